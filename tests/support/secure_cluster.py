@@ -45,7 +45,8 @@ class SecureCluster:
                     f"--http-addr={http}", f"--join={self.sql[0]}", store_flag(self.directory / f"store-{number}")]
             self.nodes.append(Process(f"node-{number}", argv, self.directory / f"node-{number}.log", self.env))
         until(self._initialised, 60, "the cluster can be initialised")
-        until(lambda: self.as_root("SELECT 1"), 60, "root gets in")
+        # The first node answers a second or two before the others have joined.
+        until(lambda: self.as_root("SELECT is_live FROM crdb_internal.gossip_nodes") == [(True,)] * len(self.nodes), 60, "all nodes are live")
         return self
 
     def _initialised(self):
@@ -63,6 +64,7 @@ class SecureCluster:
         host, port = self.sql[0].split(":")
         try:
             connection = psycopg2.connect(host=host, port=port, user="root", dbname="system", connect_timeout=10,
+                                          options="-c allow_unsafe_internals=true",
                                           sslmode="verify-full", sslrootcert=self.certs / "ca.crt",
                                           sslcert=self.certs / "client.root.crt",
                                           sslkey=self.certs / "client.root.key")
