@@ -20,10 +20,6 @@ std::string prometheus_complaint(const std::string& text) {
   return address ? "" : address.error().message;
 }
 
-bool is_loopback(const std::string& host) {
-  return host == "localhost" || host.starts_with("127.") || host == "::1" || host == "[::1]";
-}
-
 /// Flags that are converted before they are stored in ChaosdConfig.
 struct RawFlags {
   std::string runtime = "docker";
@@ -131,7 +127,7 @@ std::string read_access(ChaosdConfig& config, const std::string& token_file) {
   }
   config.access.hosts.push_back(config.listen_address);
   if (token_file.empty()) {
-    if (is_loopback(listen->host)) return "";
+    if (listen->is_loopback()) return "";
     return "--web.listen-address " + config.listen_address +
            " is not a loopback address; set --web.token-file, or listen on 127.0.0.1";
   }

@@ -40,10 +40,6 @@ Named split_name(const std::string& text) {
   return {text.substr(0, equals), text.substr(equals + 1)};
 }
 
-bool is_loopback(const std::string& host) {
-  return host == "localhost" || host.starts_with("127.") || host == "::1";
-}
-
 /// Without a name of its own.
 Result<std::string> name_by(const std::string& address, const net::Endpoint& to) {
   if (to.is_unix()) return std::string{"local"};
@@ -140,7 +136,7 @@ Result<std::vector<DockerHost>> read_docker_hosts(const DockerHostFlags& flags) 
   for (const auto& host : *hosts) {
     if (!host.address.starts_with(kTcp) || host.tls != nullptr || flags.plain_tcp) continue;
     const auto to = net::parse_endpoint(host.address.substr(kTcp.size()));
-    if (to && is_loopback(to->host)) continue;
+    if (to && to->is_loopback()) continue;
     return wrong_host(host.address,
                       "without TLS, others on the network could take over that machine; use "
                       "--docker.tls-dir, or --docker.plain-tcp if the network is trusted");

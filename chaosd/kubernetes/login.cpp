@@ -158,10 +158,7 @@ class Reader {
     const auto endpoint = net::parse_endpoint(login_.endpoint);
     if (!endpoint) throw Wrong{"its server: " + endpoint.error().message};
     if (!plain) return read_certificates(cluster, user);
-    if (endpoint->host == "localhost" || endpoint->host == "::1" ||
-        endpoint->host.starts_with("127.")) {
-      return;
-    }
+    if (endpoint->is_loopback()) return;
     throw Wrong{"its server has no TLS, and the token would be sent in the clear; use https://"};
   }
 

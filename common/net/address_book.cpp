@@ -49,6 +49,10 @@ bool is_numeric(const std::string& host) {
          ::inet_pton(AF_INET6, host.c_str(), &buffer) == 1;
 }
 
+bool Endpoint::is_loopback() const {
+  return host == "localhost" || host == "::1" || (host.starts_with("127.") && is_numeric(host));
+}
+
 Result<Endpoint> parse_endpoint(std::string_view text) {
   constexpr std::string_view kUnix = "unix:";
   if (text.starts_with(kUnix)) {

@@ -21,6 +21,8 @@ struct Endpoint {
   std::string port;
   std::string path;  ///< Of a unix socket, else empty.
   [[nodiscard]] bool is_unix() const { return !path.empty(); }
+  /// localhost or a loopback address: what is sent there does not leave this machine.
+  [[nodiscard]] bool is_loopback() const;
 };
 
 [[nodiscard]] bool is_numeric(const std::string& host);  ///< An IPv4 or IPv6 address, no name.

@@ -5,6 +5,15 @@
 namespace faultline::net {
 namespace {
 
+TEST(Endpoint, ANameThatBeginsLikeALoopbackAddressIsNotOne) {
+  for (const char* here : {"localhost:1", "127.0.0.1:1", "127.8.9.1:1", "[::1]:1"}) {
+    EXPECT_TRUE(parse_endpoint(here)->is_loopback()) << here;
+  }
+  for (const char* far : {"127.example.com:1", "127.0.0.1.example.com:1", "10.0.0.1:1", "[::]:1"}) {
+    EXPECT_FALSE(parse_endpoint(far)->is_loopback()) << far;
+  }
+}
+
 TEST(ParseEndpoint, ReadsHostsPortsAndSockets) {
   const auto v4 = parse_endpoint("roach1:26257");
   ASSERT_TRUE(v4);
