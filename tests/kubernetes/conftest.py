@@ -17,7 +17,7 @@ def objects(tmp_path_factory):
     if api_server.missing():
         yield kube.ObjectsInMemory()
         return
-    server = api_server.ObjectsInApiServer(tmp_path_factory.mktemp("api-server"))
+    server = api_server.ApiServer(tmp_path_factory.mktemp("api-server"))
     yield server
     server.close()
 

@@ -1,7 +1,5 @@
 """The chart is valid with every switch, and refuses what would not work."""
 
-import os
-import pathlib
 import re
 import subprocess
 import urllib.request
@@ -9,12 +7,13 @@ import urllib.request
 import pytest
 import yaml
 
+import api_server
 import kube
 from scene import TARGET
 from server import ROOT
 
 CHART = ROOT / "packaging/helm"
-HELM = pathlib.Path(os.environ.get("FAULTLINE_KUBERNETES_TOOLS", ROOT / "build/kubernetes")) / "helm"
+HELM = api_server.TOOLS / "helm"
 ALL = ["chaosd.enabled=true", "serviceMonitor.enabled=true", "prometheusRule.enabled=true", "cockroachdb.namespace=crdb",
        "cockroachdb.certsSecret=certs", "cockroachdb.passwordSecret=password", "serviceMonitor.labels.release=prometheus"]
 

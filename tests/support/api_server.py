@@ -1,24 +1,26 @@
-"""A real API server for custom resources, apiextensions-apiserver over etcd, with Chaos Mesh's definitions: it checks each
-object against its schema as any cluster does. tools/kubernetes_tools builds it; FAULTLINE_CHAOS_MESH_CRDS names the folder of
-the definitions, which are not part of this repository."""
+"""A real kube-apiserver over etcd, with roles and with Chaos Mesh's definitions: it checks each object against its schema as any
+cluster does. No controller and no kubelet runs. tools/kubernetes_tools installs it; FAULTLINE_CHAOS_MESH_CRDS names the folder of the
+definitions, which are not part of this repository."""
 
+import http.client
 import json
 import os
 import pathlib
+import secrets
 import shutil
 import ssl
-import subprocess
-import urllib.error
-import urllib.request
+import threading
 
 import yaml
 
-from cluster import free_ports, until
-from json_server import JsonServer
+import certs
+from cluster import HOST, free_ports, until
 from kube import GROUP, KINDS, SPACE
+from local.processes import Process
 from server import ROOT
 
-PROGRAM = pathlib.Path(os.environ.get("FAULTLINE_KUBERNETES_TOOLS", ROOT / "build/kubernetes")) / "apiextensions-apiserver"
+TOOLS = pathlib.Path(os.environ.get("FAULTLINE_KUBERNETES_TOOLS", ROOT / "build/kubernetes/bin"))
+PROGRAM = TOOLS / "kube-apiserver"
 DEFINITIONS = pathlib.Path(os.environ.get("FAULTLINE_CHAOS_MESH_CRDS", ROOT.parent / "shared/data/chaos-mesh"))
 
 
@@ -32,71 +34,65 @@ def missing():
     return None if shutil.which("etcd") else "etcd is not installed; run tools/install_deps test"
 
 
-class LoginStandIn(JsonServer):
-    """Answers the API server's questions about its callers: everybody may do everything."""
-
-    def answer(self, path, query):
-        return 200, {}
-
-    def answer_post(self, path, document):
-        users = {"authenticated": True, "user": {"username": "tests", "groups": ["system:masters"]}}
-        document["status"] = users if path.endswith("tokenreviews") else {"allowed": True}
-        return 201, document
-
-
-class ObjectsInApiServer:
-    """The same as kube.ObjectsInMemory, for real."""
+class ApiServer:
+    """`handle` is that of kube.ObjectsInMemory, and acts as an administrator. Any thread may call it."""
 
     def __init__(self, directory):
-        directory = pathlib.Path(directory)
+        directory = certs.make_all(directory, [])
         client, peer, port = free_ports(3)
-        self.reviews = LoginStandIn()
-        config = directory / "reviews.kubeconfig"
-        config.write_text(json.dumps({
-            "apiVersion": "v1", "kind": "Config", "current-context": "x", "users": [{"name": "x", "user": {"token": "x"}}],
-            "clusters": [{"name": "x", "cluster": {"server": f"http://{self.reviews.address}"}}],
-            "contexts": [{"name": "x", "context": {"cluster": "x", "user": "x"}}]}))
-        self.children = [self.start(directory, "etcd", "etcd", "--data-dir", directory / "etcd",
-                                    f"--listen-client-urls=http://127.0.0.1:{client}", f"--advertise-client-urls=http://127.0.0.1:{client}",
-                                    f"--listen-peer-urls=http://127.0.0.1:{peer}", "--unsafe-no-fsync")]
-        off = ",".join(["NamespaceLifecycle", "MutatingAdmissionWebhook", "ValidatingAdmissionWebhook", "MutatingAdmissionPolicy",
-                        "ValidatingAdmissionPolicy"])
-        self.children.append(self.start(
-            directory, "api-server", PROGRAM, f"--etcd-servers=http://127.0.0.1:{client}", f"--secure-port={port}", "--bind-address=127.0.0.1",
-            f"--cert-dir={directory}", f"--kubeconfig={config}", f"--authentication-kubeconfig={config}",
-            f"--authorization-kubeconfig={config}", "--authentication-skip-lookup", f"--disable-admission-plugins={off}"))
-        self.url = f"https://127.0.0.1:{port}"
-        self.context = ssl._create_unverified_context()  # Its certificate is its own, made a moment ago.
+        self.url, self.authority, self.token = f"https://{HOST}:{port}", directory / "ca.crt", secrets.token_hex(16)
+        (directory / "tokens.csv").write_text(f"{self.token},tests,tests,system:masters\n")
+        # One connection for all requests: a handshake costs more than a request.
+        self.connection = http.client.HTTPSConnection(HOST, port, timeout=30, context=ssl.create_default_context(cafile=self.authority))
+        self.lock = threading.Lock()
+        etcd, key = f"http://{HOST}:{client}", directory / "node.key"
+        self.children = [
+            Process("etcd", ["etcd", f"--data-dir={directory / 'etcd'}", f"--listen-client-urls={etcd}", f"--advertise-client-urls={etcd}",
+                             f"--listen-peer-urls=http://{HOST}:{peer}", "--unsafe-no-fsync"], directory / "etcd.log"),
+            Process("kube-apiserver", [
+                PROGRAM, f"--etcd-servers={etcd}", f"--bind-address={HOST}", f"--advertise-address={HOST}", f"--secure-port={port}",
+                "--endpoint-reconciler-type=none", "--service-cluster-ip-range=10.96.0.0/24",
+                f"--tls-cert-file={directory / 'node.crt'}", f"--tls-private-key-file={key}",
+                f"--token-auth-file={directory / 'tokens.csv'}", "--authorization-mode=RBAC",
+                f"--service-account-issuer={self.url}", f"--service-account-key-file={key}", f"--service-account-signing-key-file={key}",
+                "--disable-admission-plugins=ServiceAccount",  # No controller creates the account `default` that pods would need.
+            ], directory / "kube-apiserver.log")]
         try:
             self.define()
         except BaseException:
             self.close()
             raise
 
+    def is_ready(self):
+        for child in self.children:
+            child.must_run()
+        return self.handle("GET", "/readyz")[0] == 200
+
     def define(self):
-        until(lambda: self.handle("GET", "/readyz")[0] == 200, 240, "the API server is ready", every=0.3)
+        until(self.is_ready, 240, "the API server is ready", every=0.3)
+        self.create("/api/v1/namespaces", {"metadata": {"name": SPACE}})
         for file in DEFINITIONS.glob("*.crd.yaml"):
             for definition in yaml.safe_load_all(file.read_text()):
-                status, answer = self.handle("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition)
-                assert status == 201, answer
+                self.create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition)
         for kind in KINDS:
             until(lambda: self.handle("GET", f"/apis/{GROUP}/v1alpha1/namespaces/{SPACE}/{kind}")[0] == 200, 60,  # noqa: B023
                   f"{kind} is established", every=0.3)
 
-    @staticmethod
-    def start(directory, name, *argv):
-        return subprocess.Popen([str(part) for part in argv], stdout=open(directory / f"{name}.log", "w"), stderr=subprocess.STDOUT)
+    def create(self, target, body):
+        status, answer = self.handle("POST", target, body)
+        assert status == 201, answer
+        return answer
 
     def handle(self, method, target, body=None):
-        request = urllib.request.Request(self.url + target, method=method, data=None if body is None else json.dumps(body).encode(),
-                                         headers={"Authorization": "Bearer x", "Content-Type": "application/json"})
-        try:
-            with urllib.request.urlopen(request, timeout=10, context=self.context) as answer:
+        with self.lock:
+            try:
+                self.connection.request(method, target, None if body is None else json.dumps(body),
+                                        {"Authorization": f"Bearer {self.token}", "Content-Type": "application/json"})
+                answer = self.connection.getresponse()
                 status, text = answer.status, answer.read()
-        except urllib.error.HTTPError as error:
-            status, text = error.code, error.read()
-        except OSError as error:
-            return 0, str(error)
+            except (OSError, http.client.HTTPException) as error:
+                self.connection.close()
+                return 0, str(error)
         try:
             return status, json.loads(text)
         except ValueError:
@@ -105,4 +101,3 @@ class ObjectsInApiServer:
     def close(self):
         for child in reversed(self.children):
             child.kill()
-            child.wait()

@@ -8,8 +8,7 @@ from urllib.parse import parse_qs, urlsplit
 
 
 class JsonServer:
-    """A subclass says what: `answer(path, query)` returns the status and the document, as `answer_post(path, document)` does. It is silent
-    once `silent` is set."""
+    """A subclass says what: `answer(path, query)` returns the status and the document. It is silent once `silent` is set."""
 
     def __init__(self):
         self.silent = threading.Event()
@@ -21,13 +20,7 @@ class JsonServer:
                     time.sleep(30)
                     return
                 url = urlsplit(self.path)
-                self.respond(*outer.answer(url.path, parse_qs(url.query)))
-
-            def do_POST(self):
-                asked = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-                self.respond(*outer.answer_post(urlsplit(self.path).path, asked))
-
-            def respond(self, status, document):
+                status, document = outer.answer(url.path, parse_qs(url.query))
                 body = json.dumps(document).encode()
                 self.send_response(status)
                 self.send_header("Content-Type", "application/json")
