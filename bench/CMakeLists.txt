@@ -1,7 +1,7 @@
 # Measuring programs; the tables are printed by bench/run.
 faultline_program(bench_stream OUTPUT bench_stream
   SOURCES stream/main.cpp stream/readers.cpp stream/senders.cpp
-  LINKS faultline_exporter_stream CLI11::CLI11)
+  LINKS faultline_exporter CLI11::CLI11)
 
 faultline_program(bench_healing OUTPUT bench_healing
   SOURCES healing/main.cpp

@@ -1,5 +1,4 @@
 pkg_check_modules(PISTACHE REQUIRED IMPORTED_TARGET libpistache)
-find_package(OpenSSL REQUIRED)
 
 # The API document is part of the program: what it serves is what it was built from.
 set(FAULTLINE_OPENAPI_FILE ${PROJECT_SOURCE_DIR}/schema/chaos-api.yaml)
@@ -15,44 +14,42 @@ faultline_library(chaosd_runtime
   SOURCES runtime/capability.cpp runtime/disk_limits.cpp runtime/hosts.cpp runtime/limits.cpp runtime/net_rules.cpp runtime/ownership_marks.cpp runtime/read_time.cpp
   LINKS faultline_common)
 
-# One of the two is linked: nothing, or death at a named point for the crash matrix.
+# For tests that do not bring their own fault points.
 faultline_library(chaosd_fault_points_none SOURCES runtime/fault_point_none.cpp)
-faultline_library(chaosd_fault_points_crash SOURCES runtime/fault_point_crash.cpp)
 
 faultline_library(chaosd_core
   SOURCES
     faults/catalogue.cpp faults/chaos_mesh.cpp faults/disk_faults.cpp faults/fault_params.cpp faults/held_fault.cpp faults/limits_faults.cpp
     faults/net_change.cpp faults/net_faults.cpp faults/overlap.cpp faults/pod_faults.cpp faults/state_faults.cpp
-    store/audit.cpp service/chaos_clock.cpp service/chaos_service.cpp
-    service/container_watch.cpp store/digest.cpp store/durable_file.cpp service/event_feed.cpp service/exporter_client.cpp service/fault_check.cpp
+    store/audit.cpp store/digest.cpp store/durable_file.cpp
+    service/chaos_clock.cpp service/chaos_service.cpp service/container_watch.cpp service/event_feed.cpp service/exporter_client.cpp
+    service/fault_check.cpp service/fault_marks.cpp service/fault_ownership.cpp service/fault_record.cpp service/fault_worker.cpp
+    service/guard.cpp service/journal.cpp service/ledger.cpp service/ledger_jobs.cpp service/lever.cpp service/mark_folder.cpp
+    service/outcome.cpp service/plan.cpp service/plan_desk.cpp service/reconcile.cpp service/selection.cpp service/target_board.cpp
+    service/vigil.cpp
     experiments/conditions.cpp experiments/experiment.cpp experiments/experiment_book.cpp experiments/experiment_lines.cpp
     experiments/experiment_runner.cpp experiments/experiment_service.cpp experiments/metric_query.cpp experiments/schedule.cpp
-    service/fault_marks.cpp service/fault_ownership.cpp service/fault_record.cpp service/fault_worker.cpp service/guard.cpp
-    service/journal.cpp service/ledger.cpp service/ledger_jobs.cpp
-    service/lever.cpp service/mark_folder.cpp service/outcome.cpp service/plan.cpp service/plan_desk.cpp
-    service/reconcile.cpp service/selection.cpp service/target_board.cpp service/vigil.cpp
-  LINKS faultline_common chaosd_runtime OpenSSL::Crypto)
+  LINKS chaosd_runtime)
 
-faultline_library(chaosd_http
+# What talks to others: the runtimes, and the API.
+faultline_library(faultline_chaosd
   SOURCES
+    config.cpp runtimes.cpp
+    docker/docker_engine.cpp docker/docker_holds.cpp docker/docker_host.cpp docker/docker_json.cpp docker/docker_limits.cpp
+    docker/docker_marks.cpp docker/docker_runtime.cpp docker/holder_json.cpp docker/holder_specs.cpp docker/host_gate.cpp
+    kubernetes/api_server.cpp kubernetes/chaos_objects.cpp kubernetes/kubernetes_runtime.cpp kubernetes/login.cpp kubernetes/pod_json.cpp
+    process/launch.cpp process/pidfd.cpp process/proc_entry.cpp process/process_file.cpp process/process_runtime.cpp
+    metrics/page.cpp
     http/access.cpp http/api.cpp http/body_reader.cpp http/documents.cpp http/experiment_request.cpp http/experiment_routes.cpp
-    http/fault_request.cpp http/fault_routes.cpp http/idempotency.cpp http/reply.cpp http/request.cpp http/request_reader.cpp http/server.cpp
-    http/service_routes.cpp http/target_routes.cpp
+    http/fault_request.cpp http/fault_routes.cpp http/idempotency.cpp http/reply.cpp http/request.cpp http/request_reader.cpp
+    http/server.cpp http/service_routes.cpp http/target_routes.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
-  LINKS chaosd_core chaosd_metrics PkgConfig::PISTACHE)
+  LINKS chaosd_core PkgConfig::PISTACHE prometheus-cpp::core yaml-cpp)
 
 add_subdirectory(nethold)
-add_subdirectory(docker)
-add_subdirectory(metrics)
-add_subdirectory(process)
-add_subdirectory(kubernetes)
 
-faultline_library(chaosd_config SOURCES config.cpp LINKS chaosd_http chaosd_docker chaosd_kubernetes)
-faultline_library(chaosd_runtimes SOURCES runtimes.cpp LINKS chaosd_config chaosd_docker chaosd_kubernetes chaosd_process)
-faultline_program(chaosd OUTPUT faultline-chaosd
-  SOURCES main.cpp
-  LINKS chaosd_runtimes chaosd_config chaosd_http chaosd_docker chaosd_process chaosd_fault_points_none)
-faultline_program(chaosd_crashing OUTPUT faultline-chaosd-crashing
-  SOURCES main.cpp
-  LINKS chaosd_runtimes chaosd_config chaosd_http chaosd_docker chaosd_process chaosd_fault_points_crash)
+faultline_library(chaosd_main SOURCES main.cpp LINKS faultline_chaosd)
+faultline_program(chaosd OUTPUT faultline-chaosd SOURCES runtime/fault_point_none.cpp LINKS chaosd_main)
+# For the crash matrix: it dies at a named point.
+faultline_program(chaosd_crashing OUTPUT faultline-chaosd-crashing SOURCES runtime/fault_point_crash.cpp LINKS chaosd_main)
 set_target_properties(chaosd_crashing PROPERTIES EXCLUDE_FROM_ALL TRUE)

@@ -1,5 +1,3 @@
-find_package(yaml-cpp REQUIRED)
-
 set(FAULTLINE_SCENARIO_FILE ${PROJECT_SOURCE_DIR}/schema/scenario.schema.json)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${FAULTLINE_SCENARIO_FILE})
 file(READ ${FAULTLINE_SCENARIO_FILE} FAULTLINE_SCENARIO_SCHEMA)
@@ -17,6 +15,6 @@ faultline_library(faultline_cli
     view/checks.cpp view/fault_text.cpp view/live_text.cpp view/manifests.cpp
     view/node_choice.cpp view/plan_text.cpp view/report_text.cpp view/schema_check.cpp view/status_text.cpp
     view/stop_answer.cpp view/table.cpp view/words.cpp
-  LINKS faultline_common faultline_exporter_core yaml-cpp)
+  LINKS faultline_common faultline_exporter)
 
 faultline_program(cli OUTPUT faultline SOURCES main.cpp LINKS faultline_cli)

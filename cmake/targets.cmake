@@ -29,6 +29,10 @@ function(_faultline_rules target)
     if(FAULTLINE_SANITIZE MATCHES "undefined" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
       target_compile_options(${target} PRIVATE -fno-sanitize=function,null,alignment,vptr)
     endif()
+    # This check is off at run time in Clang 14, but its code would still be compiled into every function.
+    if(FAULTLINE_SANITIZE MATCHES "address" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
+      target_compile_options(${target} PRIVATE -fsanitize-address-use-after-return=never)
+    endif()
   endif()
 endfunction()
 

@@ -1,24 +1,31 @@
 # The exporter runs all the time, beside the database; for everything else -O1 is fast enough, and compiles in four fifths of the time.
 add_compile_options($<$<CONFIG:Release>:-O2>)
 
-add_subdirectory(sources)
-add_subdirectory(observe)
-add_subdirectory(metrics)
-add_subdirectory(recorder)
-add_subdirectory(reports)
-if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/stream/CMakeLists.txt)
-  add_subdirectory(stream)
-endif()
+pkg_check_modules(PQXX REQUIRED IMPORTED_TARGET libpqxx libpq)  # It has no CMake package.
 
-faultline_library(faultline_exporter_core
+# What reads and judges a cluster.
+faultline_library(faultline_exporter_observe
+  SOURCES
+    sources/access.cpp sources/cells.cpp sources/cluster_log.cpp sources/containers.cpp sources/dialect.cpp sources/gateway_session.cpp
+    sources/gossip.cpp sources/kv_status.cpp sources/kv_tier.cpp sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp
+    sources/node_metrics.cpp sources/placement.cpp sources/pqxx_session.cpp sources/probe.cpp sources/probe_ledger.cpp
+    sources/probe_table.cpp sources/process.cpp sources/roster.cpp sources/session_pool.cpp sources/statement_counts.cpp
+    sources/vars_text.cpp
+    observe/assemble.cpp observe/client_load.cpp observe/connectivity.cpp observe/descriptors.cpp observe/diff.cpp observe/healing.cpp
+    observe/healing_words.cpp observe/impact.cpp observe/impact_words.cpp observe/inventory.cpp observe/liveness.cpp observe/log_events.cpp
+    observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp observe/opinions.cpp observe/quorum.cpp observe/ranges.cpp
+    observe/snapshot_board.cpp observe/standing.cpp observe/verdict.cpp
+  LINKS faultline_common PkgConfig::PQXX)
+
+faultline_library(faultline_exporter
   SOURCES
     cluster_config.cpp collectors.cpp config.cpp targets.cpp targets_file.cpp watched_cluster.cpp
-  LINKS
-    faultline_common faultline_exporter_sources faultline_exporter_observe
-    faultline_exporter_metrics faultline_exporter_stream yaml-cpp)
+    metrics/page.cpp metrics/self_stats.cpp metrics/to_families.cpp
+    recorder/recorder.cpp recorder/segment_files.cpp
+    reports/reports.cpp reports/shelf.cpp
+    stream/gate.cpp stream/http_session.cpp stream/hub.cpp stream/outbox.cpp stream/pages.cpp stream/publication.cpp stream/query.cpp
+    stream/ranges_news.cpp stream/routes.cpp stream/stream_server.cpp stream/tls_pump.cpp stream/web_config.cpp stream/ws_client.cpp
+    stream/ws_frame.cpp stream/ws_upgrade.cpp
+  LINKS faultline_exporter_observe prometheus-cpp::core yaml-cpp crypt)
 
-faultline_program(exporter OUTPUT faultline-exporter
-  SOURCES main.cpp
-  LINKS
-    faultline_common faultline_exporter_core faultline_exporter_metrics
-    faultline_exporter_stream)
+faultline_program(exporter OUTPUT faultline-exporter SOURCES main.cpp LINKS faultline_exporter)

@@ -1,8 +1,28 @@
-foreach(folder client cluster sql pgwire tables http host fleet)
-  add_subdirectory(${folder})
-endforeach()
+faultline_library(faultline_sim_cluster STEPS_MUCH
+  SOURCES
+    cluster/allocator.cpp cluster/allocator_leases.cpp cluster/engine.cpp cluster/gauges.cpp cluster/gossip.cpp cluster/heartbeat.cpp
+    cluster/layout.cpp cluster/message.cpp cluster/node.cpp cluster/node_messages.cpp cluster/node_stores.cpp cluster/node_work.cpp
+    cluster/profile.cpp cluster/replica.cpp cluster/replica_breaker.cpp cluster/replica_lease.cpp cluster/report.cpp cluster/router.cpp
+    cluster/rpc_link.cpp cluster/zone.cpp
+  LINKS faultline_common)
 
-faultline_program(crdbsim OUTPUT crdbsim
-  SOURCES main.cpp
-  LINKS faultline_sim_host faultline_sim_http faultline_sim_tables faultline_sim_pgwire
-    faultline_sim_client faultline_sim_fleet)
+faultline_library(faultline_sim_sql
+  SOURCES
+    sql/datum.cpp sql/expression.cpp sql/failure.cpp sql/grammar_expression.cpp sql/grammar_query.cpp sql/grammar_role.cpp
+    sql/grammar_statement.cpp sql/lexer.cpp sql/parser.cpp sql/scram.cpp sql/select.cpp sql/session.cpp sql/settings.cpp sql/show.cpp
+    sql/source.cpp sql/types.cpp sql/unsafe_internals.cpp sql/write.cpp
+    pgwire/connection.cpp pgwire/login.cpp pgwire/message.cpp pgwire/scram_server.cpp pgwire/server.cpp pgwire/startup.cpp pgwire/tls.cpp
+    tables/access.cpp tables/catalog.cpp tables/catalog_ranges.cpp tables/catalog_roles.cpp tables/catalog_zones.cpp
+    tables/gossip_tables.cpp tables/kv_tables.cpp tables/local_tables.cpp tables/range_tables.cpp tables/roles.cpp tables/schemas.cpp
+    tables/settings.cpp tables/show_ranges.cpp tables/user_table.cpp tables/virtual_table.cpp
+  LINKS faultline_sim_cluster)
+
+faultline_library(faultline_sim
+  SOURCES
+    client/cert.cpp client/sql_shell.cpp
+    host/control.cpp host/disks.cpp host/file_store.cpp host/node_commands.cpp host/options.cpp host/peer_net.cpp host/store_spec.cpp
+    http/pages.cpp http/server.cpp
+    fleet/catalog.cpp fleet/fleet.cpp fleet/options.cpp fleet/plan.cpp
+  LINKS faultline_sim_sql)
+
+faultline_program(crdbsim OUTPUT crdbsim SOURCES main.cpp LINKS faultline_sim)

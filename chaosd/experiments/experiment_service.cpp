@@ -9,8 +9,6 @@ namespace faultline::chaos {
 
 namespace {
 
-constexpr std::size_t kHashDigits = 32;
-
 std::string pointer(const char* list, std::size_t index) {
   return "/" + std::string{list} + "/" + std::to_string(index);
 }
@@ -19,7 +17,7 @@ std::string pointer(const char* list, std::size_t index) {
 std::string hash_of(const std::vector<Plan>& plans) {
   std::string text;
   for (const auto& plan : plans) text += plan.hash + "\n";
-  return sha256_hex(text).substr(0, kHashDigits);
+  return short_hash(text);
 }
 
 Error not_judged(const std::string& expectation) {

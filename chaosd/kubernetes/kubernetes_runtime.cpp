@@ -16,14 +16,14 @@ namespace {
 using namespace kubernetes;
 using namespace std::chrono_literals;
 
-constexpr auto kOpenLimit = 2s;
+constexpr auto kWatchOpenLimit = 2s;
 constexpr auto kWatchFor = 10s;    // Then the API server ends a watch,
 constexpr auto kWatchLimit = 12s;  // and one that is still open has lost its connection.
 constexpr auto kMemoryLimit = 500ms;
 constexpr auto kMemoryEvery = 15s;  // As often as metrics-server measures.
 
 /// It becomes part of paths.
-bool is_name(std::string_view text) {
+bool is_object_name(std::string_view text) {
   return !text.empty() && text.size() <= 253 && std::all_of(text.begin(), text.end(), [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '.';
   });
@@ -131,7 +131,7 @@ Result<std::vector<TargetInfo>> KubernetesRuntime::list(Deadline deadline) {
 Result<TargetInfo> KubernetesRuntime::inspect(const std::string& id, Deadline deadline) {
   const std::string prefix = "pod:" + server_.space() + "/";
   const std::string name = id.starts_with(prefix) ? id.substr(prefix.size()) : "";
-  if (!is_name(name)) {
+  if (!is_object_name(name)) {
     // Not `not_found`: it may still be broken by us.
     return Error{ErrorCode::unavailable, "\"" + id.substr(0, 80) + "\" is not a pod of namespace " +
                                              server_.space() + " (--kubernetes.namespace)"};
@@ -193,7 +193,7 @@ Status KubernetesRuntime::open_watch(const std::stop_token& stop) {
   auto opened = server_.open(server_.in_space("api/v1", "pods") +
                                  "?watch=1&allowWatchBookmarks=true&timeoutSeconds=" +
                                  std::to_string(kWatchFor.count()) + "&resourceVersion=" + version_,
-                             now + kOpenLimit, stop);
+                             now + kWatchOpenLimit, stop);
   if (!opened) return opened.error();
   watch_ = std::move(opened).value();
   watch_until_ = now + kWatchLimit;
@@ -258,7 +258,7 @@ Result<std::unique_ptr<Runtime>> make_kubernetes_runtime(const KubernetesOptions
   if (!login) return login.error();
   std::string space = options.space.empty() ? login->space : options.space;
   if (space.empty()) space = "default";
-  if (!is_name(space)) {
+  if (!is_object_name(space)) {
     return Error{ErrorCode::invalid, "\"" + space + "\" is not the name of a namespace",
                  "--kubernetes.namespace"};
   }

@@ -24,7 +24,7 @@ constexpr const char* kTokenInstead =
     "; use a token instead, for example that of `kubectl create token NAME --duration=24h`";
 
 /// Thrown within this file only, where yaml-cpp throws as well.
-struct Wrong {
+struct BadLogin {
   std::string sentence;
 };
 
@@ -34,7 +34,7 @@ class MemoryFile {
   explicit MemoryFile(const std::string& content) : file_(::memfd_create("pem", MFD_CLOEXEC)) {
     const auto size = static_cast<ssize_t>(content.size());
     if (::write(file_.get(), content.data(), content.size()) != size) {
-      throw Wrong{"there is no memory for a certificate"};
+      throw BadLogin{"there is no memory for a certificate"};
     }
   }
   [[nodiscard]] std::string path() const { return "/proc/self/fd/" + std::to_string(file_.get()); }
@@ -49,7 +49,7 @@ std::string decoded(const std::string& field, std::string text) {
   const int size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(out.data()),
                                    reinterpret_cast<const unsigned char*>(text.data()),
                                    static_cast<int>(text.size()));
-  if (size < 0) throw Wrong{field + " is not base64"};
+  if (size < 0) throw BadLogin{field + " is not base64"};
   out.resize(static_cast<std::size_t>(size));  // Padding becomes NULs, which PEM readers skip.
   return out;
 }
@@ -74,7 +74,7 @@ class Reader {
 
   Login read() {
     const std::string chosen = text(document_, "current-context");
-    if (chosen.empty()) throw Wrong{"it has no current-context; set one with kubectl"};
+    if (chosen.empty()) throw BadLogin{"it has no current-context; set one with kubectl"};
     const YAML::Node context = named("contexts", chosen, "context");
     login_.space = text(context, "namespace");
     const YAML::Node cluster = named("clusters", text(context, "cluster"), "cluster");
@@ -104,28 +104,28 @@ class Reader {
       const YAML::Node one = all[i];
       if (text(one, "name") == name && one[what] && one[what].IsMap()) return one[what];
     }
-    throw Wrong{"it has no " + std::string{what} + " \"" + name + "\" in " + list};
+    throw BadLogin{"it has no " + std::string{what} + " \"" + name + "\" in " + list};
   }
 
   static void refuse_unknown(const YAML::Node& cluster, const YAML::Node& user) {
     for (const char* program : {"exec", "auth-provider"}) {
       if (!has(user, program)) continue;
-      throw Wrong{"its user gets a token from another program (" + std::string{program} +
-                  "), which chaosd does not run" + kTokenInstead};
+      throw BadLogin{"its user gets a token from another program (" + std::string{program} +
+                     "), which chaosd does not run" + kTokenInstead};
     }
     if (has(user, "username")) {
-      throw Wrong{std::string{"passwords are not supported"} + kTokenInstead};
+      throw BadLogin{std::string{"passwords are not supported"} + kTokenInstead};
     }
     for (const char* key : {"as", "as-uid", "as-groups", "as-user-extra"}) {
       if (!has(user, key)) continue;
-      throw Wrong{"its user acts as another one (" + std::string{key} +
-                  "), which is not supported" + kTokenInstead};
+      throw BadLogin{"its user acts as another one (" + std::string{key} +
+                     "), which is not supported" + kTokenInstead};
     }
     if (text(cluster, "insecure-skip-tls-verify") == "true") {
-      throw Wrong{"insecure-skip-tls-verify is not supported; set certificate-authority"};
+      throw BadLogin{"insecure-skip-tls-verify is not supported; set certificate-authority"};
     }
     for (const char* key : {"proxy-url", "tls-server-name"}) {
-      if (has(cluster, key)) throw Wrong{std::string{key} + " is not supported; leave it out"};
+      if (has(cluster, key)) throw BadLogin{std::string{key} + " is not supported; leave it out"};
     }
   }
 
@@ -133,11 +133,11 @@ class Reader {
     login_.token = text(user, "token");
     if (const auto file = path_of(text(user, "tokenFile")); !file.empty()) {
       login_.token = read_token_file(file);
-      if (login_.token.empty()) throw Wrong{"its tokenFile " + file + " cannot be read"};
+      if (login_.token.empty()) throw BadLogin{"its tokenFile " + file + " cannot be read"};
       login_.source = file;
     }
     if (std::any_of(login_.token.begin(), login_.token.end(), [](char c) { return c <= ' '; })) {
-      throw Wrong{"its token has a blank or a line break"};
+      throw BadLogin{"its token has a blank or a line break"};
     }
   }
 
@@ -145,7 +145,7 @@ class Reader {
     std::string server = text(cluster, "server");
     const bool plain = server.starts_with("http://");
     if (!plain && !server.starts_with("https://")) {
-      throw Wrong{"its server is \"" + server + "\"; use https://host:port"};
+      throw BadLogin{"its server is \"" + server + "\"; use https://host:port"};
     }
     server.erase(0, plain ? 7 : 8);
     const auto slash = std::min(server.find('/'), server.size());
@@ -156,10 +156,10 @@ class Reader {
         login_.endpoint.find(':', login_.endpoint.find(']') + 1) != std::string::npos;
     if (!has_port) login_.endpoint += plain ? ":80" : ":443";
     const auto endpoint = net::parse_endpoint(login_.endpoint);
-    if (!endpoint) throw Wrong{"its server: " + endpoint.error().message};
+    if (!endpoint) throw BadLogin{"its server: " + endpoint.error().message};
     if (!plain) return read_certificates(cluster, user);
     if (endpoint->is_loopback()) return;
-    throw Wrong{"its server has no TLS, and the token would be sent in the clear; use https://"};
+    throw BadLogin{"its server has no TLS, and the token would be sent in the clear; use https://"};
   }
 
   void read_certificates(const YAML::Node& cluster, const YAML::Node& user) {
@@ -169,13 +169,13 @@ class Reader {
     files.certificate = pem(user, "client-certificate");
     files.key = pem(user, "client-key");
     if (files.certificate.empty() != files.key.empty()) {
-      throw Wrong{"client-certificate and client-key belong together; set both"};
+      throw BadLogin{"client-certificate and client-key belong together; set both"};
     }
     if (files.certificate.empty() && login_.token.empty()) {
-      throw Wrong{"its user has neither a token nor a client certificate"};
+      throw BadLogin{"its user has neither a token nor a client certificate"};
     }
     auto trust = net::TlsTrust::from_files(files);
-    if (!trust) throw Wrong{in_words(trust.error().message)};
+    if (!trust) throw BadLogin{in_words(trust.error().message)};
     login_.tls = std::move(trust).value();
   }
 
@@ -249,7 +249,7 @@ Result<Login> read_login(const KubernetesOptions& options) {
   try {
     const YAML::Node document = YAML::Load(*content);
     return Reader{document, options.config}.read();
-  } catch (const Wrong& wrong) {
+  } catch (const BadLogin& wrong) {
     return wrong_config(options.config + " cannot be used: " + wrong.sentence);
   } catch (const YAML::Exception&) {
     // Not its message, which may have a part of the file in it.

@@ -39,15 +39,15 @@ const char* words(Step step) {
 
 /// Everything the child needs, made before the fork: afterwards, in a copy of a
 /// program with threads, it may not allocate.
-struct Plan {
+struct LaunchPlan {
   std::vector<char*> argv;
   std::vector<std::string> environment;
   std::vector<char*> envp;
   std::string pid_file_new;
 };
 
-Plan make_plan(const ProcessSpec& spec) {
-  Plan plan;
+LaunchPlan make_plan(const ProcessSpec& spec) {
+  LaunchPlan plan;
   for (const auto& word : spec.argv) plan.argv.push_back(const_cast<char*>(word.c_str()));
   plan.argv.push_back(nullptr);
   for (const auto& [name, value] : spec.env) {
@@ -73,7 +73,7 @@ Plan make_plan(const ProcessSpec& spec) {
 }
 
 /// Written aside and renamed, so that a reader never sees half a number.
-bool write_pid(const Plan& plan, const char* pid_file) {
+bool write_pid(const LaunchPlan& plan, const char* pid_file) {
   std::array<char, 16> digits{};
   char* const end = std::to_chars(digits.begin(), digits.end() - 1, ::getpid()).ptr;
   *end = '\n';
@@ -86,7 +86,7 @@ bool write_pid(const Plan& plan, const char* pid_file) {
 }
 
 /// The grandchild: becomes the program. Async-signal-safe calls only.
-[[noreturn]] void become(const Plan& plan, const ProcessSpec& spec, int report) {
+[[noreturn]] void become(const LaunchPlan& plan, const ProcessSpec& spec, int report) {
   // Signals that our threads block or ignore must reach the program.
   for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGPIPE, SIGCHLD}) ::signal(signal, SIG_DFL);
   sigset_t none;
@@ -112,7 +112,7 @@ bool write_pid(const Plan& plan, const char* pid_file) {
 }  // namespace
 
 Status launch(const ProcessSpec& spec, Deadline deadline) {
-  const Plan plan = make_plan(spec);
+  const LaunchPlan plan = make_plan(spec);
   std::array<int, 2> report{};
   if (::pipe2(report.data(), O_CLOEXEC) != 0) {
     return Error{ErrorCode::upstream, "cannot start " + spec.name + ": " + std::strerror(errno)};

@@ -9,8 +9,6 @@ namespace faultline::chaos {
 
 namespace {
 
-constexpr std::size_t kHashDigits = 32;
-
 std::string ranges_text(std::int64_t count) {
   return std::to_string(count) + (count == 1 ? " range" : " ranges");
 }
@@ -145,7 +143,7 @@ Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
                           "the impact is not known: " + unknown_reason(input, impact)});
   }
   judge(input, plan);
-  plan.hash = sha256_hex(fingerprint(input, plan)).substr(0, kHashDigits);
+  plan.hash = short_hash(fingerprint(input, plan));
   return plan;
 }
 

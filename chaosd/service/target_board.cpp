@@ -39,7 +39,7 @@ FaultSupport of_kind(const std::vector<FaultSupport>& all, FaultKind kind) {
   return {kind, Support::supported, ""};
 }
 
-std::string joined(const std::vector<std::string>& names) {
+std::string names_or_none(const std::vector<std::string>& names) {
   std::string text;
   for (const auto& name : names) text += (text.empty() ? "" : ", ") + name;
   return text.empty() ? "none" : text;
@@ -228,7 +228,7 @@ Result<TargetInfo> TargetBoard::find(const std::string& name) const {
   if (meant.empty()) return Error{ErrorCode::not_found, "no target is named \"" + name + "\""};
   if (meant.size() == 1) return *last;
   return Error{ErrorCode::conflict,
-               "\"" + name + "\" may be " + joined(meant) + "; name one of them", "/target"};
+               "\"" + name + "\" may be " + names_or_none(meant) + "; name one of them", "/target"};
 }
 
 std::optional<NodeId> TargetBoard::node_of_target(const std::string& name) const {
@@ -266,9 +266,10 @@ Result<TargetInfo> TargetBoard::find_node(NodeId id) const {
     if (node == id) return target;
     if (node) known.push_back(std::to_string(node->value));
   }
-  return Error{ErrorCode::not_found,
-               "no target is node " + std::to_string(id.value) + "; known nodes: " + joined(known),
-               "/node_id"};
+  return Error{
+      ErrorCode::not_found,
+      "no target is node " + std::to_string(id.value) + "; known nodes: " + names_or_none(known),
+      "/node_id"};
 }
 
 std::vector<Candidate> TargetBoard::candidates() const {

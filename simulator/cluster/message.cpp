@@ -11,7 +11,7 @@ namespace {
 using Json = nlohmann::json;
 
 // In the order of the variant.
-constexpr std::array<std::string_view, std::variant_size_v<Message>> kNames = {
+constexpr std::array<std::string_view, std::variant_size_v<Message>> kMessageNames = {
     "hello",    "ping",         "gossip",     "prepare",      "promise",
     "accept",   "accepted",     "take_lease", "drop_replica", "kv_request",
     "kv_reply", "join_request", "join_reply", "drain_node"};
@@ -20,7 +20,8 @@ template <std::size_t... I>
 std::optional<Message> decode_as(std::string_view name, const Json& body,
                                  std::index_sequence<I...> /*all*/) {
   std::optional<Message> found;
-  ((name == kNames[I] ? void(found = body.get<std::variant_alternative_t<I, Message>>()) : void()),
+  ((name == kMessageNames[I] ? void(found = body.get<std::variant_alternative_t<I, Message>>())
+                             : void()),
    ...);
   return found;
 }
@@ -30,7 +31,7 @@ std::optional<Message> decode_as(std::string_view name, const Json& body,
 std::string encode(const Message& message) {
   Json body;
   std::visit([&body](const auto& value) { body = value; }, message);
-  const Json whole = {{"m", kNames[message.index()]}, {"b", std::move(body)}};
+  const Json whole = {{"m", kMessageNames[message.index()]}, {"b", std::move(body)}};
   return whole.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 

@@ -2,7 +2,7 @@
 # themselves need Clang (tools/fuzz).
 option(FAULTLINE_FUZZ "Build the libFuzzer programs (Clang only)" OFF)
 
-faultline_library(fuzz_targets SOURCES targets.cpp LINKS chaosd_http chaosd_docker chaosd_kubernetes chaosd_fault_points_none)
+faultline_library(fuzz_targets SOURCES targets.cpp LINKS faultline_chaosd chaosd_fault_points_none)
 faultline_test(unit_fuzz_corpus LABEL unit ONE_THREAD SOURCES corpus_test.cpp LINKS fuzz_targets)
 
 if(FAULTLINE_FUZZ)

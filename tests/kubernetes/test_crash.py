@@ -1,13 +1,11 @@
 """chaosd is killed at every step of its journal, and around the creation of the objects: they are gone when it is back."""
 
 import contextlib
-import fcntl
 import http.client
-import subprocess
 
 import pytest
 
-from cluster import BUILD, ROOT, until
+from cluster import BUILD, until
 from scene import TARGET
 
 PROGRAM = BUILD / "bin/faultline-chaosd-crashing"
@@ -16,19 +14,10 @@ POINTS = [f"{side}:{state}" for state in STATES for side in ("before", "after")]
 KINDS = {"kill": {}, "net.isolate": {}, "disk.stall": {}, "cpu.throttle": {"percent": 20}}
 
 
-@pytest.fixture(scope="session")
-def program():
-    with open(BUILD / "crashing.lock", "w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        subprocess.run(["cmake", "--build", BUILD, "--target", "faultline-chaosd-crashing", "--", "--quiet"], check=True,
-                       cwd=ROOT, stdout=subprocess.DEVNULL)
-    return PROGRAM
-
-
 @pytest.mark.parametrize("number, point", enumerate(POINTS))
-def test_the_objects_are_gone(scene, program, number, point):
+def test_the_objects_are_gone(scene, number, point):
     kind = list(KINDS)[number % len(KINDS)]
-    scene.start(program, crash_at=point)
+    scene.start(PROGRAM, crash_at=point)
     # It may die before it answers.
     with contextlib.suppress(OSError, http.client.HTTPException):
         scene.api.post("faults", {"kind": kind, "target": TARGET, "duration_s": 3, **KINDS[kind]})

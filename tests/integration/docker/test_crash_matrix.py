@@ -4,18 +4,16 @@ A seeded sample of cells, or with FAULTLINE_MATRIX=all every one (`make matrix`)
 sample; it is printed. FAULTLINE_MATRIX_SHARE=1/2 is every second cell of it, for runs side by side. The program is faultline-chaosd-crashing: chaosd linked with fault points (chaosd/runtime/fault_point.hpp)."""
 
 import contextlib
-import fcntl
 import http.client
 import itertools
 import os
 import random
-import subprocess
 
 import pytest
 
 import netns
 from bench import docker, look
-from support.cluster import BUILD, ROOT, until
+from support.cluster import BUILD, until
 from test_disk_faults import small_disk  # noqa: F401  the fixture
 from test_network_faults import NetBench, helper  # noqa: F401  the fixture
 
@@ -46,17 +44,8 @@ def cells():
     return share
 
 
-@pytest.fixture(scope="session")
-def program():
-    with open(BUILD / "crashing.lock", "w") as lock:  # Another share may run beside this one.
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        subprocess.run(["cmake", "--build", BUILD, "--target", "faultline-chaosd-crashing", "--", "--quiet"], check=True,
-                       cwd=ROOT, stdout=subprocess.DEVNULL)
-    return PROGRAM
-
-
 @pytest.fixture
-def bench(tmp_path, engine, helper, program):  # noqa: F811
+def bench(tmp_path, engine, helper):  # noqa: F811
     bench = NetBench(tmp_path, engine, helper)
     yield bench
     bench.close()
@@ -68,7 +57,7 @@ def world(bench, names):
 
 
 @pytest.mark.parametrize("kind, point, meanwhile", cells())
-def test_the_world_is_as_it_was(bench, program, request, kind, point, meanwhile):
+def test_the_world_is_as_it_was(bench, request, kind, point, meanwhile):
     disk = request.getfixturevalue("small_disk") if kind.startswith("disk.") else None
     target, peer = bench.node("target", *(["-v", f"{disk.path}:/data"] if disk else [])), bench.node("peer")
 
@@ -84,7 +73,7 @@ def test_the_world_is_as_it_was(bench, program, request, kind, point, meanwhile)
     bench.start_chaosd()
     bench.await_targets(target, peer)
     bench.chaosd.kill()
-    bench.chaosd.argv[0], bench.chaosd.env = program, {**os.environ, "FAULTLINE_CRASH_AT": point}
+    bench.chaosd.argv[0], bench.chaosd.env = PROGRAM, {**os.environ, "FAULTLINE_CRASH_AT": point}
     bench.start_chaosd()
     bench.await_targets(target, peer)
     more = {name: [peer] if name == "peers" else value for name, value in PARAMETERS[kind].items()}

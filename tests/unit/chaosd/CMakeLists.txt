@@ -2,7 +2,7 @@ faultline_test(unit_chaosd LABEL unit
   SOURCES
     access_test.cpp api_test.cpp chaos_service_test.cpp event_feed_test.cpp experiment_api_test.cpp exporter_client_test.cpp fault_point_throw.cpp
     fault_worker_test.cpp http_server_test.cpp metrics_test.cpp request_reader_test.cpp sanitizer_options.cpp
-  LINKS chaosd_config chaosd_http yaml-cpp)
+  LINKS faultline_chaosd)
 
 # Lives of chaosd stepped by hand, and what is computed.
 faultline_test(unit_chaosd_life LABEL unit ONE_THREAD
@@ -15,7 +15,7 @@ faultline_test(unit_chaosd_life LABEL unit ONE_THREAD
     overlap_test.cpp plan_test.cpp pod_fault_test.cpp steady_state_test.cpp
     random_life_test.cpp
     selection_test.cpp several_hosts_test.cpp target_board_test.cpp vigil_test.cpp
-  LINKS chaosd_config chaosd_http yaml-cpp)
+  LINKS faultline_chaosd)
 
 faultline_test(unit_chaosd_runtime LABEL unit
   SOURCES
@@ -24,4 +24,4 @@ faultline_test(unit_chaosd_runtime LABEL unit
     disk_throttle_test.cpp io_trial_test.cpp throttle_held_test.cpp
     docker_host_test.cpp docker_hosts_test.cpp docker_tls_test.cpp host_gate_test.cpp
     kubernetes_login_test.cpp
-  LINKS chaosd_docker chaosd_kubernetes chaosd_process chaosd_nethold chaosd_fault_points_none)
+  LINKS faultline_chaosd chaosd_nethold chaosd_fault_points_none)

@@ -29,30 +29,29 @@ TEST_P(UndoPlans, TouchOnlyWhatWeDid) {
 }
 
 std::vector<UndoRow> undo_rows() {
-  using State = ContainerState;
   std::vector<UndoRow> rows;
   for (const FaultKind kind : {FaultKind::stop, FaultKind::kill, FaultKind::restart}) {
-    rows.push_back({kind, State::exited, "run-1", Action::act});
-    rows.push_back({kind, State::exited, "", Action::act});
-    rows.push_back({kind, State::created, "run-1", Action::act});
-    rows.push_back({kind, State::exited, "run-0", Action::nothing});
-    rows.push_back({kind, State::running, "run-1", Action::nothing});
-    rows.push_back({kind, State::paused, "run-1", Action::nothing});
-    rows.push_back({kind, State::restarting, "run-1", Action::nothing});
-    rows.push_back({kind, State::removed, "run-1", Action::nothing});
-    rows.push_back({kind, State::unknown, "run-1", Action::wait});
+    rows.push_back({kind, ContainerState::exited, "run-1", Action::act});
+    rows.push_back({kind, ContainerState::exited, "", Action::act});
+    rows.push_back({kind, ContainerState::created, "run-1", Action::act});
+    rows.push_back({kind, ContainerState::exited, "run-0", Action::nothing});
+    rows.push_back({kind, ContainerState::running, "run-1", Action::nothing});
+    rows.push_back({kind, ContainerState::paused, "run-1", Action::nothing});
+    rows.push_back({kind, ContainerState::restarting, "run-1", Action::nothing});
+    rows.push_back({kind, ContainerState::removed, "run-1", Action::nothing});
+    rows.push_back({kind, ContainerState::unknown, "run-1", Action::wait});
   }
-  rows.push_back({FaultKind::pause, State::paused, "run-1", Action::act});
-  rows.push_back({FaultKind::pause, State::paused, "", Action::act});
-  rows.push_back({FaultKind::pause, State::paused, "run-0", Action::nothing});
+  rows.push_back({FaultKind::pause, ContainerState::paused, "run-1", Action::act});
+  rows.push_back({FaultKind::pause, ContainerState::paused, "", Action::act});
+  rows.push_back({FaultKind::pause, ContainerState::paused, "run-0", Action::nothing});
   // The Engine answers 500 to an unpause of what runs, and any signal may have thawed it.
-  rows.push_back({FaultKind::pause, State::running, "run-1", Action::nothing});
+  rows.push_back({FaultKind::pause, ContainerState::running, "run-1", Action::nothing});
   // A kill of a paused container unpauses it: someone else has stopped a target that is down now.
-  rows.push_back({FaultKind::pause, State::exited, "run-1", Action::nothing});
-  rows.push_back({FaultKind::pause, State::created, "run-1", Action::nothing});
-  rows.push_back({FaultKind::pause, State::restarting, "run-1", Action::nothing});
-  rows.push_back({FaultKind::pause, State::removed, "run-1", Action::nothing});
-  rows.push_back({FaultKind::pause, State::unknown, "run-1", Action::wait});
+  rows.push_back({FaultKind::pause, ContainerState::exited, "run-1", Action::nothing});
+  rows.push_back({FaultKind::pause, ContainerState::created, "run-1", Action::nothing});
+  rows.push_back({FaultKind::pause, ContainerState::restarting, "run-1", Action::nothing});
+  rows.push_back({FaultKind::pause, ContainerState::removed, "run-1", Action::nothing});
+  rows.push_back({FaultKind::pause, ContainerState::unknown, "run-1", Action::wait});
   return rows;
 }
 

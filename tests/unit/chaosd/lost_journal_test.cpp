@@ -60,7 +60,7 @@ std::vector<FaultKind> kinds() {
 
 INSTANTIATE_TEST_SUITE_P(Kinds, LostJournalOf, ::testing::ValuesIn(kinds()));
 
-struct Cell {
+struct LossCell {
   FaultKind kind;
   std::string point;
   bool restarted;  ///< By someone else, while chaosd is down.
@@ -68,7 +68,7 @@ struct Cell {
 
 /// Every marked fault × before and after every record of the journal and every mark, but for the
 /// instant that no mark covers: between the effect of a kill or a pause and its mark.
-class LostJournalMatrix : public LostJournal, public ::testing::WithParamInterface<Cell> {};
+class LostJournalMatrix : public LostJournal, public ::testing::WithParamInterface<LossCell> {};
 
 TEST_P(LostJournalMatrix, LeavesTheWorldAsItWas) {
   const auto& cell = GetParam();
@@ -84,8 +84,8 @@ TEST_P(LostJournalMatrix, LeavesTheWorldAsItWas) {
   if (cell.restarted && !fault_of(cell.kind).leaves_marks()) EXPECT_EQ(world.calls.size(), calls);
 }
 
-std::vector<Cell> cells() {
-  std::vector<Cell> all;
+std::vector<LossCell> loss_cells() {
+  std::vector<LossCell> all;
   for (const Fault* fault : fault_catalogue()) {
     if (!fault->needs_mark()) continue;
     for (const char* point :
@@ -98,7 +98,7 @@ std::vector<Cell> cells() {
   return all;
 }
 
-INSTANTIATE_TEST_SUITE_P(Cells, LostJournalMatrix, ::testing::ValuesIn(cells()));
+INSTANTIATE_TEST_SUITE_P(Cells, LostJournalMatrix, ::testing::ValuesIn(loss_cells()));
 
 TEST_F(LostJournal, AFaultFoundByItsMarkIsShownAsWhatItWas) {
   const auto id = active(FaultKind::pause);

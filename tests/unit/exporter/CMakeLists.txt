@@ -1,8 +1,8 @@
 faultline_test(unit_exporter_stream LABEL unit
   SOURCES
-    stream_frame_test.cpp stream_http_test.cpp stream_outbox_test.cpp stream_peer.cpp stream_ranges_test.cpp
+    recorder_test.cpp reports_test.cpp stream_frame_test.cpp stream_http_test.cpp stream_outbox_test.cpp stream_peer.cpp stream_ranges_test.cpp
     stream_server_test.cpp stream_targets_test.cpp stream_wire_test.cpp web_config_test.cpp
-  LINKS faultline_exporter_stream)
+  LINKS faultline_exporter)
 
 # A scripted cluster that writes what the sources would; the scenarios use it too.
 faultline_library(faultline_toy_cluster SOURCES toy_cluster.cpp LINKS faultline_exporter_observe)
@@ -13,15 +13,11 @@ faultline_test(unit_exporter LABEL unit ONE_THREAD
     doubt_test.cpp impact_test.cpp kv_status_test.cpp kv_tier_test.cpp leaseholders_test.cpp liveness_test.cpp
     departures_test.cpp directory_test.cpp healing_test.cpp lost_stores_test.cpp metrics_test.cpp observer_test.cpp old_descriptors_test.cpp
     options_test.cpp probe_ledger_test.cpp quorum_test.cpp range_events_test.cpp ranges_test.cpp standing_test.cpp timeline_test.cpp verdict_test.cpp witness_test.cpp
-  LINKS faultline_toy_cluster faultline_exporter_core faultline_exporter_metrics)
+  LINKS faultline_toy_cluster faultline_exporter)
 
 # What waits for peers, with threads and deadlines.
 faultline_test(unit_exporter_sources LABEL unit
   SOURCES
     gateway_session_test.cpp log_test.cpp many_nodes_test.cpp poller_test.cpp probe_test.cpp process_test.cpp
     source_reads_test.cpp sql_test.cpp targets_test.cpp
-  LINKS faultline_toy_cluster faultline_exporter_core faultline_exporter_metrics)
-
-faultline_test(unit_exporter_recorder LABEL unit ONE_THREAD SOURCES recorder_test.cpp LINKS faultline_exporter_recorder)
-
-faultline_test(unit_exporter_reports LABEL unit SOURCES reports_test.cpp LINKS faultline_exporter_reports)
+  LINKS faultline_toy_cluster faultline_exporter)

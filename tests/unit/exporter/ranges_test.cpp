@@ -79,7 +79,7 @@ TEST(Ranges, TheStateFollowsTheNodesThatAreUpAndALostNodeHoldsNoLease) {
 }
 
 TEST(Ranges, TheirSumsAreTheHeadlinesNumbersWhateverHappens) {
-  using State = test::ToyCluster::State;
+  using Toy = test::ToyCluster::State;
   test::ToyCluster cluster{5, 60};
   const auto expect_agreement = [&](const ClusterSnapshot& snapshot, const char* when) {
     const auto ranges = list_ranges(&cluster.basis, nullptr, cluster.now);
@@ -93,13 +93,13 @@ TEST(Ranges, TheirSumsAreTheHeadlinesNumbersWhateverHappens) {
     EXPECT_EQ(underreplicated, snapshot.ranges_underreplicated) << when;
   };
   expect_agreement(cluster.watch(std::chrono::seconds{2}), "healthy");
-  cluster.set(2, State::killed);
+  cluster.set(2, Toy::killed);
   expect_agreement(cluster.watch(std::chrono::seconds{20}), "one lost");
-  cluster.set(3, State::killed);
+  cluster.set(3, Toy::killed);
   const auto& lost = cluster.watch(std::chrono::seconds{20});
   EXPECT_GT(lost.ranges_unavailable, 0);
   expect_agreement(lost, "two lost");
-  cluster.set(3, State::up);
+  cluster.set(3, Toy::up);
   expect_agreement(cluster.watch(std::chrono::seconds{40}), "one is back");
 }
 

@@ -7,7 +7,7 @@
 namespace faultline::observe {
 namespace {
 
-const WallTime kNow = from_ms(1'795'423'340'000);
+const WallTime kJudgedAt = from_ms(1'795'423'340'000);
 
 /// What the headline is made of. Three nodes, all well, 66 ranges on all of them.
 struct Given {
@@ -18,8 +18,8 @@ struct Given {
                    .may_be_up = 3,
                    .processes_known = true,
                    .confirmed = true};
-  Opinions opinions{.native = {true, 0, "", kNow},
-                    .computed = {true, 0, "", kNow},
+  Opinions opinions{.native = {true, 0, "", kJudgedAt},
+                    .computed = {true, 0, "", kJudgedAt},
                     .quorum = Quorum{.ranges = 66, .can_lose_nodes = 1},
                     .up = 3,
                     .underreplicated = 0};
@@ -91,7 +91,7 @@ const Case kCases[] = {
      VerdictState::unavailable, "No quorum: 1 of 3 nodes is up"},
     {"ProbeFails",
      [](Given& given) {
-       given.opinions.probe = {true, 1, "", kNow};
+       given.opinions.probe = {true, 1, "", kJudgedAt};
      },
      VerdictState::unavailable, "Writes of the probe are not answered"},
     {"AllSilent",
@@ -148,7 +148,8 @@ class VerdictOf : public testing::TestWithParam<Case> {};
 TEST_P(VerdictOf, Is) {
   Given given;
   GetParam().change(given);
-  const auto verdict = judge(given.nodes, given.opinions, given.cuts, given.remarks, nullptr, kNow);
+  const auto verdict =
+      judge(given.nodes, given.opinions, given.cuts, given.remarks, nullptr, kJudgedAt);
   EXPECT_EQ(verdict.state, GetParam().state) << to_string(verdict.state);
   EXPECT_EQ(verdict.sentence, GetParam().sentence);
 }

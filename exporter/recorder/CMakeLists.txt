@@ -1,1 +1,0 @@
-faultline_library(faultline_exporter_recorder SOURCES recorder.cpp segment_files.cpp LINKS faultline_common)

@@ -1,1 +1,0 @@
-faultline_library(faultline_exporter_reports SOURCES reports.cpp shelf.cpp LINKS faultline_exporter_recorder)
