@@ -7,9 +7,9 @@ lint:        ; @tools/lint
 bench:       ; @tools/bench
 fuzz:        ; @tools/install_deps build test && tools/fuzz
 fuzz-api:    ; @tools/install_deps build test && tools/build programs && tools/fuzz_api
-integration: ; @tools/test --only packages programs page integration docker
+integration: ; @tools/test --only packages programs integration docker
 matrix:      ; @tools/matrix
-e2e:         ; @tools/test --only packages programs page e2e
+e2e:         ; @tools/test --only packages programs e2e
 states:      ; @tools/install_deps build test && tools/build programs && FAULTLINE_STATES=all /usr/bin/python3 -m pytest -q -p no:cacheprovider tests/states
 tsan:        ; @tools/test --only packages tsan
 soak:        ; @tools/soak
