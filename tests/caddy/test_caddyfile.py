@@ -18,6 +18,9 @@ from cluster import free_ports, until
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 
+# Of "s3cret", with bcrypt's lowest cost: at that of `caddy hash-password` each wrong password takes seconds.
+PASSWORD_HASH = "$2b$04$CCR23rp4Z4rRHs0jDSP2Tu/Slz4aL3povHXNDox2b9H7PS9l2c3KK"
+
 
 def adapt(caddy, **environment):
     return subprocess.run([caddy, "validate", "--config", "Caddyfile", "--adapter", "caddyfile"], cwd=ROOT,
@@ -234,9 +237,8 @@ def basic(user, password):
     return {"Authorization": "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()}
 
 
-def test_with_a_user_everything_asks_for_the_password(start_site, caddy, chaosd_stub):
-    hashed = subprocess.run([caddy, "hash-password", "--plaintext", "s3cret"], capture_output=True, text=True).stdout.strip()
-    site = start_site(FAULTLINE_USER="ops", FAULTLINE_PASSWORD_HASH=hashed)
+def test_with_a_user_everything_asks_for_the_password(start_site, chaosd_stub):
+    site = start_site(FAULTLINE_USER="ops", FAULTLINE_PASSWORD_HASH=PASSWORD_HASH)
     for path in ("/", "/api/v1/state", "/api/chaos/v1/targets", "/assets/index-abc123.js"):
         assert wire.call(site.url + path).status == 401, path
         assert wire.call(site.url + path, headers=basic("ops", "wrong")).status == 401, path
@@ -281,9 +283,8 @@ def test_over_https_without_a_password_the_token_is_not_lent(start_site, chaosd_
     assert headers["Strict-Transport-Security"].startswith("max-age=")
 
 
-def test_over_https_with_a_password_the_token_is_lent(start_site, caddy, chaosd_stub):
-    hashed = subprocess.run([caddy, "hash-password", "--plaintext", "s3cret"], capture_output=True, text=True).stdout.strip()
-    site = start_site(FAULTLINE_SITE_ADDRESS="https://localhost:{port}", FAULTLINE_USER="ops", FAULTLINE_PASSWORD_HASH=hashed)
+def test_over_https_with_a_password_the_token_is_lent(start_site, chaosd_stub):
+    site = start_site(FAULTLINE_SITE_ADDRESS="https://localhost:{port}", FAULTLINE_USER="ops", FAULTLINE_PASSWORD_HASH=PASSWORD_HASH)
     assert over_tls(site.port, "/api/chaos/v1/targets")[0] == 401
     assert over_tls(site.port, "/api/chaos/v1/targets", basic("ops", "s3cret"))[0] == 200
     assert chaosd_stub.last()[2].get_all("Authorization") == ["Bearer the-operators"]
