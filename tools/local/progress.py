@@ -95,5 +95,5 @@ def share_done(log):
 
 def time_left(share, seconds):
     """Estimated from the speed so far; empty while it is too early for that."""
-    known = share > 0 and (seconds >= 60 or share >= 0.1 and seconds >= 5)
+    known = share >= 0.4 and seconds >= 5  # A build has few steps, and the first ones are the longest.
     return minutes(seconds * (1 - share) / share) if known else ""
