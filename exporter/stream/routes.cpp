@@ -232,8 +232,7 @@ Reply Routes::reload(std::string_view method) const {
 Reply Routes::ready() const {
   const auto was_read = [](Cluster& cluster) {
     const SnapshotPtr latest = cluster.board().latest();
-    return latest && std::any_of(latest->sources.begin(), latest->sources.end(),
-                                 [](const SourceHealth& source) { return source.read_at; });
+    return latest && !latest->nodes.empty();  // An answer of chaosd alone names no node.
   };
   const auto all = targets();
   // Without a main cluster one target is enough: another that does not answer must not hide it.
@@ -246,7 +245,7 @@ Reply Routes::ready() const {
   return {.status = 503,
           .content_type = kText,
           .body = begins ? "No snapshot yet.\n"
-                         : "No source has been read yet: the cluster does not answer.\n"};
+                         : "No node is known yet: the cluster does not answer.\n"};
 }
 
 Reply Routes::landing() const {

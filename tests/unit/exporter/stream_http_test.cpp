@@ -165,11 +165,12 @@ TEST_F(RoutesTest, AQueryThatCannotBeUsedIsA400ThatNamesTheField) {
   EXPECT_EQ(timeline("other=x&since=0&limit=1000&").status, 200);
 }
 
-TEST_F(RoutesTest, ReadyOnlyOnceASourceWasRead) {
+TEST_F(RoutesTest, ReadyOnlyOnceANodeIsKnown) {
   EXPECT_EQ(get("/-/healthy").status, 200);
   EXPECT_EQ(get("/-/ready").status, 503);
   ClusterSnapshot unread = sample_snapshot(1);
-  unread.sources[0].read_at.reset();
+  unread.nodes.clear();
+  ASSERT_TRUE(unread.sources[0].read_at) << "as when only chaosd has answered";
   board_.publish(share(unread), {});
   EXPECT_EQ(get("/-/ready").status, 503);
   EXPECT_NE(get("/-/ready").body.find("does not answer"), std::string::npos);
