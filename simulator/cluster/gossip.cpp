@@ -5,11 +5,9 @@
 namespace faultline::sim::cluster {
 namespace {
 
-bool ended(const Info& info, Time now) { return info.ttl > 0 && info.written_at + info.ttl <= now; }
-
 // Several nodes publish the same liveness record, so its content decides which one is newer.
 bool newer(const Info& candidate, const Info& known) {
-  if (candidate.key.starts_with("liveness/")) {
+  if (candidate.key.starts_with("liveness/") && candidate.value != known.value) {
     const auto a = decode_liveness(candidate.value);
     const auto b = decode_liveness(known.value);
     if (a && b && (a->epoch != b->epoch || a->expiration != b->expiration)) {

@@ -230,11 +230,7 @@ bool Node::reachable(NodeNumber node) const {
 }
 
 std::optional<Liveness> Node::liveness(NodeNumber node) const {
-  const Info* info = gossip_.find(row_key("liveness", node));
-  if (info == nullptr) return std::nullopt;
-  KnownLiveness& known = known_liveness_[node];
-  if (known.text != info->value) known = {info->value, decode_liveness(info->value)};
-  return known.record;
+  return gossip_.value(row_key("liveness", node), now_, decode_liveness);
 }
 
 bool Node::live(NodeNumber node) const {
@@ -251,17 +247,14 @@ std::int64_t Node::livenodes() const {
 
 std::map<NodeNumber, Liveness> Node::livenesses() const {
   std::map<NodeNumber, Liveness> all;
-  for (const Info& info : gossip_.list("liveness/", now_)) {
-    if (const auto record = decode_liveness(info.value)) all[record->node] = *record;
+  for (const Liveness& record : gossip_.list("liveness/", now_, decode_liveness)) {
+    all[record.node] = record;
   }
   return all;
 }
 
 std::vector<NodeDescriptor> Node::nodes() const {
-  std::vector<NodeDescriptor> all;
-  for (const Info& info : gossip_.list("node/", now_)) {
-    if (const auto node = decode_node(info.value)) all.push_back(*node);
-  }
+  auto all = gossip_.list("node/", now_, decode_node);
   std::ranges::sort(all, {}, &NodeDescriptor::node);
   return all;
 }
@@ -324,14 +317,12 @@ double Node::dead_after_seconds() const {
 }
 
 Zone Node::zone(RangeNumber range) const {
-  const auto text = gossip_.value(row_key("zone", range), now_);
-  return text ? decode_zone(*text).value_or(Zone{}) : Zone{};
+  return gossip_.value(row_key("zone", range), now_, decode_zone).value_or(Zone{});
 }
 
 bool Node::in_zone(NodeNumber node, const Zone& zone) const {
   if (zone.constraints.empty()) return true;  // The usual case.
-  const auto text = gossip_.value(row_key("node", node), now_);
-  const auto known = text ? decode_node(*text) : std::nullopt;
+  const auto known = gossip_.value(row_key("node", node), now_, decode_node);
   return known && allows(zone, known->locality);
 }
 
@@ -347,8 +338,7 @@ std::optional<Descriptor> Node::local_descriptor(RangeNumber range) const {
 }
 
 std::optional<Descriptor> Node::first_range() const {
-  const auto text = gossip_.value("first-range", now_);
-  return text ? decode_descriptor(*text) : std::nullopt;
+  return gossip_.value("first-range", now_, decode_descriptor);
 }
 
 }  // namespace faultline::sim::cluster

@@ -201,11 +201,6 @@ class Node final : public ReplicaHost,
     std::int64_t capacity = 0;
     StoreDescriptor shown{0, 0, -1, -1};  ///< The last gossiped value.
   };
-  /// A decoded record and its text. Cached, because each replica reads it at each step.
-  struct KnownLiveness {
-    std::string text;
-    std::optional<Liveness> record;
-  };
 
   void handle(const std::string& from, const Message& message);
   void on(const std::string& from, const Hello& message);
@@ -280,7 +275,6 @@ class Node final : public ReplicaHost,
   Gauges gauges_;
   Histogram round_trips_;
   Histogram service_latency_;
-  mutable std::map<NodeNumber, KnownLiveness> known_liveness_;
 
   std::string join_token_;
   std::size_t join_turn_ = 0;

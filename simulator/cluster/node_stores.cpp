@@ -161,11 +161,7 @@ void Node::publish_stores(bool at_once) {
 }
 
 std::vector<StoreDescriptor> Node::gossiped_stores(Time now) const {
-  std::vector<StoreDescriptor> all;
-  for (const Info& info : gossip_.list("store/", now)) {
-    if (const auto store = decode_store(info.value)) all.push_back(*store);
-  }
-  return all;
+  return gossip_.list("store/", now, decode_store);
 }
 
 StoreDescriptor Node::gossiped_sum(NodeNumber node, Time now) const {
@@ -198,8 +194,7 @@ std::vector<StoreLoad> Node::stores() const {
     const Time heard = std::max(info == nullptr ? 0 : info->written_at, started_at_);
     load.dead = load.dead || heard + dead_after <= now_;
     load.live = live(node) && has_store(node, store, std::numeric_limits<Time>::max());
-    const auto text = gossip_.value(key, now_);
-    if (const auto said = text ? decode_store(*text) : std::nullopt) {
+    if (const auto said = gossip_.value(key, now_, decode_store)) {
       load.ranges = said->ranges;
       load.leases = said->leases;
     }

@@ -17,6 +17,19 @@ TEST(Gossip, NothingIsSentBackToItsSender) {
   EXPECT_TRUE(gossip.news_for("n2:26257", kNow).empty());
 }
 
+TEST(Gossip, ADecodedRecordIsReplacedAndExpiresWithItsValue) {
+  Gossip gossip;
+  gossip.add("store/1", encode_store({1, 1, 5, 0}), kNow);
+  gossip.add("store/2", "invalid", kNow);
+  EXPECT_EQ(gossip.value("store/1", kNow, decode_store).value().ranges, 5);
+
+  gossip.merge({{"store/1", encode_store({1, 1, 6, 0}), kNow + 1, kSecond}}, "n3:26257");
+
+  EXPECT_EQ(gossip.value("store/1", kNow, decode_store).value().ranges, 6);
+  EXPECT_EQ(gossip.list("store/", kNow, decode_store).size(), 1U);
+  EXPECT_FALSE(gossip.value("store/1", kNow + 2 * kSecond, decode_store));
+}
+
 TEST(Gossip, APeerThatReconnectsGetsEverything) {
   Gossip gossip;
   gossip.merge({{"table/104", "t", kNow, 0}}, "n3:26257");
