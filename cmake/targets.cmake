@@ -14,7 +14,8 @@ function(_faultline_rules target)
   endif()
   target_include_directories(${target} PUBLIC ${PROJECT_SOURCE_DIR})
   if(FAULTLINE_SANITIZE)
-    target_compile_options(${target} PRIVATE -fsanitize=${FAULTLINE_SANITIZE} -fno-omit-frame-pointer)
+    # By default, undefined behaviour is only printed, and the test passes.
+    target_compile_options(${target} PRIVATE -fsanitize=${FAULTLINE_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
     target_link_options(${target} PUBLIC -fsanitize=${FAULTLINE_SANITIZE})
     # With sanitizers GCC 12 reports members of std::stop_token as uninitialised.
     if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
