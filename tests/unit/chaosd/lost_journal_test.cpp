@@ -36,7 +36,7 @@ class LostJournal : public ChaosdTest {
   }
   void sweep() {
     life->healer.sweep();
-    life->pass(15s);
+    life->pass(15s, kCrashStep);
   }
 };
 

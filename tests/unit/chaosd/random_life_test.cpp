@@ -15,7 +15,7 @@ constexpr int kSteps = 10'000;
 constexpr int kHealEvery = 100;  ///< Then the world must be as it was.
 
 /// Random faults, undos, heals, deaths of chaosd, losses of its journal, absences of the runtime
-/// and other hands on the targets, against what must hold after each step. The seed is printed;
+/// and changes by someone else, against what must hold after each step. The seed is printed;
 /// FAULTLINE_SEED repeats a run.
 class RandomLife : public ChaosdTest {
  protected:
@@ -28,6 +28,10 @@ class RandomLife : public ChaosdTest {
     return given != nullptr ? static_cast<unsigned>(std::strtoul(given, nullptr, 10)) : 20'261'125U;
   }
   int below(int limit) { return std::uniform_int_distribution<int>{0, limit - 1}(random_); }
+  template <class List>
+  typename List::value_type one_of(const List& list) {
+    return list[static_cast<std::size_t>(below(static_cast<int>(list.size())))];
+  }
   std::string any_target() { return "n" + std::to_string(1 + below(3)); }
 
   void step() {
@@ -37,18 +41,18 @@ class RandomLife : public ChaosdTest {
       case 2: inject(); break;
       case 3: undo(); break;
       case 4: arm_crash(); break;
-      case 5: another_hand(); break;
+      case 5: interfere(); break;
       case 6: fail_a_verb(); break;
       case 7: lose_the_journal(); break;
       default: break;
     }
-    survive([&] { life->pass(milliseconds{100 * below(40)}); });
+    survive([&] { life->pass(milliseconds{100 * below(40)}, kCrashStep); });
     if (below(4) == 0) survive([&] { life->healer.sweep(); });
     check();
   }
 
   void inject() {
-    const Fault& fault = *fault_catalogue()[static_cast<std::size_t>(below(11))];
+    const Fault& fault = *one_of(fault_catalogue());
     auto request = request_for(fault.kind(), any_target(), 1 + below(20));
     if (fault.shape().takes_on_restart) {
       request.params.on_restart = std::string{to_string(static_cast<OnRestart>(below(3)))};
@@ -63,8 +67,7 @@ class RandomLife : public ChaosdTest {
       }
       const auto open = life->service.faults(true);
       if (open.empty()) return;
-      (void)life->service.undo(
-          open[static_cast<std::size_t>(below(static_cast<int>(open.size())))].id);
+      (void)life->service.undo(one_of(open).id);
     });
   }
   void arm_crash() {
@@ -74,12 +77,11 @@ class RandomLife : public ChaosdTest {
       world.calls_until_crash = below(12);
       world.crash_after_effect = below(2) == 0;
     } else {
-      crash_at() =
-          (below(2) == 0 ? "before:" : "after:") + kStates[static_cast<std::size_t>(below(7))];
+      crash_at() = (below(2) == 0 ? "before:" : "after:") + one_of(kStates);
     }
   }
-  /// What is done to a target is undone by the same hand at the next heal_all().
-  void another_hand() {
+  /// Someone else starts or stops a target, and undoes that at the next heal_all().
+  void interfere() {
     const auto name = any_target();
     if (below(2) == 0) {
       world.start(name);
@@ -94,7 +96,7 @@ class RandomLife : public ChaosdTest {
     world.errors.clear();
     world.late_errors.clear();
     world.ignored.clear();
-    const auto& verb = kVerbs[static_cast<std::size_t>(below(static_cast<int>(kVerbs.size())))];
+    const auto verb = one_of(kVerbs);
     switch (below(4)) {
       case 0: world.errors[verb] = {ErrorCode::timeout, "no answer"}; break;
       case 1: world.late_errors[verb] = {ErrorCode::timeout, "no answer"}; break;
@@ -107,12 +109,12 @@ class RandomLife : public ChaosdTest {
   /// before an effect is proven, which no mark covers.
   void lose_the_journal() {
     const auto open = life->ledger().records_since(WallTime::max());
-    const bool all_told = std::all_of(open.begin(), open.end(), [&](const FaultRecord& record) {
+    const bool all_marked = std::all_of(open.begin(), open.end(), [&](const FaultRecord& record) {
       const auto& id = record.view.id.value;
       return record.view.state == FaultState::queued || world.marks.contains(id) ||
              world.holds.contains(id);
     });
-    if (!all_told) return;
+    if (!all_marked) return;
     losses_ += 1;
     whole_ = false;
     no_more_crashes();
@@ -152,7 +154,7 @@ class RandomLife : public ChaosdTest {
     }
   }
 
-  /// The runtime is well again, other hands mend what they broke, and everything is healed.
+  /// The runtime is well again, others repair what they broke, and everything is healed.
   void heal_all() {
     no_more_crashes();
     world.errors.clear();
@@ -160,7 +162,7 @@ class RandomLife : public ChaosdTest {
     world.ignored.clear();
     life->service.heal("the end");
     life->healer.sweep();
-    life->pass(30s);
+    life->pass(30s, kCrashStep);
     life->healer.sweep();
     whole_ = true;
     for (const char* name : {"n1", "n2", "n3"}) {

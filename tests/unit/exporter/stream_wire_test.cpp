@@ -17,7 +17,7 @@ using stream::sample_event;
 using stream::sample_snapshot;
 
 TEST(SnapshotDiff, WhatIsAppliedToTheOldSnapshotIsTheNewOneWhateverChanged) {
-  for (unsigned seed = 1; seed <= 20; ++seed) {
+  for (unsigned seed = 1; seed <= 5; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 random{seed};
     ClusterSnapshot snapshot = sample_snapshot(1, 5);

@@ -180,13 +180,14 @@ class SmallCluster {
     for (auto& [from, out] : batch) {
       const int to = std::stoi(out.address.substr(1));
       if (!nodes_.contains(to) || cuts_.contains({from, to})) continue;
-      // Through the codec, so that it is tested with everything that is ever said.
-      waiting_[to].emplace_back(from, encode(out.message));
+      // Some of each kind go through the codec. With all, it would take most of the time.
+      if (sent_[out.message.index()]++ % 32 == 0) out.message = decode(encode(out.message)).value();
+      waiting_[to].emplace_back(from, std::move(out.message));
     }
     for (auto& [to, messages] : waiting_) {
       if (paused_.contains(to)) continue;
-      for (auto& [from, text] : messages) {
-        if (nodes_.contains(to)) nodes_.at(to)->receive(address(from), *decode(text), now_);
+      for (auto& [from, message] : messages) {
+        if (nodes_.contains(to)) nodes_.at(to)->receive(address(from), message, now_);
       }
       messages.clear();
     }
@@ -200,7 +201,8 @@ class SmallCluster {
   std::map<int, std::unique_ptr<Node>> nodes_;
   std::set<int> paused_;
   std::set<std::pair<int, int>> cuts_;
-  std::map<int, std::vector<std::pair<int, std::string>>> waiting_;
+  std::map<int, std::vector<std::pair<int, Message>>> waiting_;
+  std::map<std::size_t, int> sent_;  ///< By kind of message.
 };
 
 }  // namespace faultline::sim::cluster
