@@ -1,5 +1,5 @@
 """A real kube-apiserver over etcd, with roles and with Chaos Mesh's definitions: it checks each object against its schema as any
-cluster does. No controller and no kubelet runs. tools/kubernetes_tools installs it; FAULTLINE_CHAOS_MESH_CRDS names the folder of the
+cluster does. No controller and no kubelet runs. tools/conda_tools installs it; FAULTLINE_CHAOS_MESH_CRDS names the folder of the
 definitions, which are not part of this repository."""
 
 import http.client
@@ -19,7 +19,7 @@ from kube import GROUP, KINDS, SPACE
 from local.processes import Process
 from server import ROOT
 
-TOOLS = pathlib.Path(os.environ.get("FAULTLINE_KUBERNETES_TOOLS", ROOT / "build/kubernetes/bin"))
+TOOLS = pathlib.Path(os.environ.get("FAULTLINE_KUBERNETES_TOOLS", ROOT / "build/conda/bin"))
 PROGRAM = TOOLS / "kube-apiserver"
 DEFINITIONS = pathlib.Path(os.environ.get("FAULTLINE_CHAOS_MESH_CRDS", ROOT.parent / "shared/data/chaos-mesh"))
 
@@ -30,7 +30,7 @@ def missing():
         return (f"{DEFINITIONS} has no definitions of Chaos Mesh (*.crd.yaml), so no object was checked against its schema; "
                 "set FAULTLINE_CHAOS_MESH_CRDS")
     if not PROGRAM.exists():
-        return f"{PROGRAM} does not exist; run tools/kubernetes_tools"
+        return f"{PROGRAM} does not exist; run tools/conda_tools"
     return None if shutil.which("etcd") else "etcd is not installed; run tools/install_deps test"
 
 
@@ -72,7 +72,7 @@ class ApiServer:
         until(self.is_ready, 240, "the API server is ready", every=0.3)
         self.create("/api/v1/namespaces", {"metadata": {"name": SPACE}})
         for file in DEFINITIONS.glob("*.crd.yaml"):
-            for definition in yaml.safe_load_all(file.read_text()):
+            for definition in yaml.load_all(file.read_text(), yaml.CSafeLoader):
                 self.create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition)
         for kind in KINDS:
             until(lambda: self.handle("GET", f"/apis/{GROUP}/v1alpha1/namespaces/{SPACE}/{kind}")[0] == 200, 60,  # noqa: B023

@@ -130,10 +130,11 @@ def wait_until(true, seconds, every=0.02):
     """The first truthy result of `true()`, or None after that time."""
     deadline = time.monotonic() + seconds
     while True:
+        is_last = time.monotonic() >= deadline  # Before the attempt: a slow one says nothing about the time of its end.
         answer = true()
         if answer:
             return answer
-        if time.monotonic() >= deadline:
+        if is_last:
             return None
         time.sleep(every)
 
