@@ -1,8 +1,11 @@
 """A real Engine, containers of one test, and a chaosd that knows no others."""
 
-import json
+import functools
+import os
 import secrets
 import subprocess
+
+from docker import APIClient
 
 from support import wire
 from support.cluster import BIN, HOST, Daemon, free_ports, until
@@ -16,9 +19,21 @@ def docker(*arguments):
     return done.stdout.strip()
 
 
+_client_of = functools.cache(APIClient)
+
+
+def engine_api():
+    """For what is asked again and again: starting the docker command costs far more than a request."""
+    return _client_of(os.environ["DOCKER_HOST"])
+
+
+def inspect(name):
+    return engine_api().inspect_container(name)
+
+
 def look(name):
     """State as the Engine itself says it."""
-    return json.loads(docker("inspect", "--format", "{{json .State}}", name))
+    return inspect(name)["State"]
 
 
 class Bench:
@@ -27,15 +42,18 @@ class Bench:
     def __init__(self, directory, engine):
         self.directory = directory
         self.label = f"io.faultline.test-{secrets.token_hex(4)}"
+        self.owner = f"io.faultline.owner={self.label}"
         self.names = []
         self.engine = engine
+        self.program, self.environment = BIN / "faultline-chaosd", None
         self.chaosd = None
 
     def container(self, name, *extra, opted_in=True, command=()):
         full = f"{name}-{self.label[-8:]}"
         labels = ["--label", f"{self.label}=true"] if opted_in else []
+        network = [] if "--network" in extra else ["--network", "none"]  # A network takes longer to set up than a container.
         # --init: a sleep that is process 1 would not hear SIGTERM.
-        docker("run", "-d", "--init", "--name", full, *labels, *extra, "debian:bookworm-slim",
+        docker("run", "-d", "--init", "--name", full, *labels, *network, *extra, "debian:bookworm-slim",
                *(command or ("sleep", "86400")))
         self.names.append(full)
         return full
@@ -46,8 +64,8 @@ class Bench:
             state = self.directory / "state"
             state.mkdir()
             self.chaosd = Daemon("chaosd", self.directory, [
-                BIN / "faultline-chaosd", f"--web.listen-address={HOST}:{port}", "--runtime=docker",
-                f"--docker.host={self.engine}", f"--docker.label={self.label}", f"--state-dir={state}", *flags], port)
+                self.program, f"--web.listen-address={HOST}:{port}", "--runtime=docker",
+                f"--docker.host={self.engine}", f"--docker.label={self.label}", f"--state-dir={state}", *flags], port, self.environment)
         return self.chaosd.start(ready="/-/ready")  # It has listed its targets once.
 
     def call(self, path, **options):
@@ -56,7 +74,7 @@ class Bench:
     def targets(self):
         return {target["name"]: target for target in self.call("/targets").json["targets"]}
 
-    def await_targets(self, *names, seconds=15):
+    def await_targets(self, *names, seconds=30):
         """chaosd has listed them; before its first listing it answers 503."""
         def listed():
             answer = self.call("/targets")
@@ -72,25 +90,30 @@ class Bench:
     def fault(self, fault_id):
         return self.call(f"/faults/{fault_id}").json
 
-    def await_fault(self, fault_id, state, seconds=15):
-        return until(lambda: (f := self.fault(fault_id))["state"] == state and f, seconds, f"the fault is {state}")
+    def await_fault(self, fault_id, state, seconds=30):
+        """Without its journal, chaosd does not know the fault until it has found its mark."""
+        return until(lambda: (f := self.fault(fault_id)).get("state") == state and f, seconds, f"the fault is {state}")
 
-    def await_container(self, name, status, seconds=15):
+    def await_container(self, name, status, seconds=30):
         return until(lambda: (s := look(name))["Status"] == status and s, seconds, f"{name} is {status}")
 
-    def helpers(self, *filters):
+    def helpers(self, *labels, **filters):
         """Containers that chaosd itself has started."""
-        return docker("ps", "-aq", "--filter", f"label=io.faultline.owner={self.label}", *filters).split()
+        return [one["Id"] for one in engine_api().containers(all=True, filters={"label": [self.owner, *labels], **filters})]
+
+    def holders(self, **filters):
+        """Helpers that hold a fault, without the one that asks what the kernel can do."""
+        return self.helpers(name="faultline-nethold-f-", **filters)
 
     def marks(self):
         """Volumes that say which target chaosd has broken."""
-        return docker("volume", "ls", "-q", "--filter", f"label=io.faultline.owner={self.label}").split()
+        return sorted(one["Name"] for one in engine_api().volumes({"label": self.owner})["Volumes"] or [])
 
     def close(self):
         if self.chaosd:
             self.chaosd.kill()
-        for name in self.names:
-            subprocess.run(["docker", "rm", "-f", "-v", name], capture_output=True)
+        if self.names:
+            subprocess.run(["docker", "rm", "-f", "-v", *self.names], capture_output=True)
         # chaosd may have been killed in the middle of its probe.
         if left := self.helpers():
             subprocess.run(["docker", "rm", "-f", *left], capture_output=True)

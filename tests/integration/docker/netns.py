@@ -1,7 +1,6 @@
 """Sockets and looks inside the network namespace of a container, without a program in its image."""
 
 import contextlib
-import json
 import os
 import re
 import socket
@@ -10,19 +9,24 @@ import threading
 
 import pytest
 
-from bench import docker
+from bench import inspect
 from network import set_namespace, this_namespace
 
 
 def pid_of(name):
-    pid = int(docker("inspect", "--format", "{{.State.Pid}}", name))
+    pid = inspect(name)["State"]["Pid"]
     if os.geteuid() != 0 or not os.path.exists(f"/proc/{pid}/ns/net"):
         pytest.skip("needs root, and the Engine on this very machine")
     return pid
 
 
+def addresses_of(name):
+    return [network["IPAddress"] for network in inspect(name)["NetworkSettings"]["Networks"].values()]
+
+
 def address_of(name):
-    return docker("inspect", "--format", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", name)
+    [address] = addresses_of(name)
+    return address
 
 
 @contextlib.contextmanager
@@ -102,13 +106,13 @@ def rules_in(name):
 
 def fingerprint(name):
     """Everything that a network or resource fault may leave in or on a container."""
-    host = json.loads(docker("inspect", "--format", "{{json .HostConfig}}", name))
+    container = inspect(name)
+    host, full = container["HostConfig"], container["Id"]
     bounded = {key: host[key] for key in ("CpuPeriod", "CpuQuota", "NanoCpus", "Memory", "MemorySwap")}
     # Two ways to write "no limit".
     bounded = {key: 0 if value == -1 or value >= 1 << 62 else value for key, value in bounded.items()}
     queues = sorted(line for line in run_in(name, "tc", "qdisc", "show").splitlines() if " noqueue " not in line)
     cgroups = []
-    full = docker("inspect", "--format", "{{.Id}}", name)
     for path in (f"/sys/fs/cgroup/cpu/docker/{full}/cpu.cfs_quota_us", f"/sys/fs/cgroup/memory/docker/{full}/memory.limit_in_bytes",
                  f"/sys/fs/cgroup/docker/{full}/cpu.max", f"/sys/fs/cgroup/docker/{full}/memory.max",
                  f"/sys/fs/cgroup/docker/{full}/io.max",

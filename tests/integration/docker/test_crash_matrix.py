@@ -59,7 +59,8 @@ def world(bench, names):
 @pytest.mark.parametrize("kind, point, meanwhile", cells())
 def test_the_world_is_as_it_was(bench, request, kind, point, meanwhile):
     disk = request.getfixturevalue("small_disk") if kind.startswith("disk.") else None
-    target, peer = bench.node("target", *(["-v", f"{disk.path}:/data"] if disk else [])), bench.node("peer")
+    start = bench.node if kind.startswith("net.") else bench.container
+    target, peer = start("target", *(["-v", f"{disk.path}:/data"] if disk else [])), start("peer")
 
     if kind == "net.latency":
         netns.Echo(target, 26257)  # What proves it is an answer that comes late.
@@ -70,10 +71,7 @@ def test_the_world_is_as_it_was(bench, request, kind, point, meanwhile):
         return {**world(bench, standing), "disk": disk and disk.free_mb(), "marks": bench.marks()}
 
     before = world_now()
-    bench.start_chaosd()
-    bench.await_targets(target, peer)
-    bench.chaosd.kill()
-    bench.chaosd.argv[0], bench.chaosd.env = PROGRAM, {**os.environ, "FAULTLINE_CRASH_AT": point}
+    bench.program, bench.environment = PROGRAM, {"FAULTLINE_CRASH_AT": point}
     bench.start_chaosd()
     bench.await_targets(target, peer)
     more = {name: [peer] if name == "peers" else value for name, value in PARAMETERS[kind].items()}

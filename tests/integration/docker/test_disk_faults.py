@@ -84,14 +84,14 @@ def test_a_disk_is_filled_up_to_what_is_to_be_left_and_is_free_again(bench, smal
     bench.await_fault(fault, "reverted")
     assert small_disk.free_mb() == before
     assert look(target)["Status"] == "running"
-    assert not bench.helpers()
+    assert not bench.holders()
 
 
 @pytest.mark.parametrize("who", ["helper", "chaosd"])
 def test_the_room_is_back_whoever_dies(bench, small_disk, who):
     target = begin(bench, small_disk)
     before = small_disk.free_mb()
-    fault = bench.inject("disk.fill", target, leave_mb=8, duration_s=4 if who == "chaosd" else 120)
+    fault = bench.inject("disk.fill", target, leave_mb=8, duration_s=10 if who == "chaosd" else 120)
     bench.await_fault(fault, "active")
     if who == "helper":
         docker("kill", bench.holder())

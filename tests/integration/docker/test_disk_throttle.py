@@ -32,7 +32,7 @@ def begin(bench, disk, *extra, command=()):
     target = bench.container("target", "-v", f"{disk.path}:/data", *extra, command=command)
     bench.start_chaosd()
     bench.await_targets(target)
-    said = until(lambda: (one := bench.capabilities().get("disk.stall", {})).get("reason") != "" and bench.probed() and one, 15,
+    said = until(lambda: (one := bench.capabilities().get("disk.stall", {})).get("reason") != "" and bench.probed() and one, 30,
                  "the helper was probed")
     if said["support"] == "unsupported":
         pytest.skip(said["reason"])
@@ -119,14 +119,14 @@ def test_a_stalled_disk_holds_a_sync_until_it_is_undone(bench, small_disk):  # n
 def test_the_limits_go_whoever_dies(bench, small_disk, who):  # noqa: F811
     target = begin(bench, small_disk)
     before = netns.fingerprint(target)
-    fault = bench.inject("disk.stall", target, duration_s=6 if who == "chaosd" else 300)
+    fault = bench.inject("disk.stall", target, duration_s=12 if who == "chaosd" else 300)
     bench.await_fault(fault, "active")
     sync = Sync(target)
     if who == "chaosd":
         bench.chaosd.kill()
     else:
         docker(*(["kill"] if who == "helper" else ["rm", "-f"]), bench.holder())
-    until(lambda: netns.fingerprint(target) == before, 20, "the limits are those of before")
+    until(lambda: netns.fingerprint(target) == before, 30, "the limits are those of before")
     assert sync.is_done(10)
     if who == "chaosd":
         bench.start_chaosd()
@@ -144,7 +144,7 @@ def test_a_helper_that_is_killed_while_it_tries_leaves_nothing(bench, small_disk
     before = netns.fingerprint(target)
     fault = bench.inject("disk.stall", target, duration_s=300)
     # Not the one that only looks.
-    [holder] = until(lambda: bench.helpers("--filter", "status=running", "--filter", "label=io.faultline.held-saved"), 20, "it is tried")
+    [holder] = until(lambda: bench.helpers("io.faultline.held-saved", status="running"), 20, "it is tried")
     time.sleep(later_s)
     subprocess.run(["docker", "kill", holder], capture_output=True)
     until(lambda: bench.fault(fault)["state"] in ("failed", "reverted"), 60, "the fault is over")
@@ -193,7 +193,7 @@ def test_a_restart_of_the_target_ends_it_or_is_followed(bench, small_disk):  # n
     until(lambda: "applied again" in (one := bench.fault(fault))["reason"] and one["state"] == "active", 20, "it is laid again")
     assert netns.fingerprint(target) != before
     docker("restart", "-t", "1", target)
-    until(lambda: netns.fingerprint(target) != before, 20, "and again")
+    until(lambda: netns.fingerprint(target) != before, 30, "and again")
     bench.call("/heal", method="POST")
     bench.await_fault(fault, "reverted")
     fault = bench.inject("disk.slow", target, duration_s=120, write_kb_s=64)

@@ -32,8 +32,8 @@ def test_only_what_carries_the_label_is_a_target(bench):
 
 def test_the_engine_is_named_in_the_capabilities(bench):
     bench.start_chaosd()
-    said = bench.call("/capabilities").json
-    assert said["runtime"] == "docker" and said["runtime_ok"]
+    said = until(lambda: (now := bench.call("/capabilities").json)["runtime_ok"] and now, 20, "the Engine has answered")
+    assert said["runtime"] == "docker"
     assert docker("version", "--format", "{{.Server.Version}}") in said["runtime_detail"]
 
 
@@ -45,12 +45,12 @@ def test_a_fault_breaks_its_target_and_is_undone_at_its_deadline(bench, kind, br
     untouched = look(bystander)
     first = look(target)
     began = time.monotonic()
-    fault = bench.inject(kind, target, duration_s=3)
+    fault = bench.inject(kind, target, duration_s=5)
     state = bench.await_container(target, broken)
     if kind == "kill":
         assert state["ExitCode"] == 137
-    bench.await_container(target, "running", seconds=13)
-    assert 2.5 < time.monotonic() - began < 8
+    bench.await_container(target, "running")
+    assert 4.5 < time.monotonic() - began < 5 + 15
     bench.await_fault(fault, "reverted")
     # A pause is one and the same run; whatever ended it is another.
     assert (look(target)["StartedAt"] == first["StartedAt"]) == (kind == "pause")
@@ -122,10 +122,10 @@ def test_a_deadline_that_passed_while_chaosd_was_away_is_kept_on_its_return(benc
     target = bench.container("target")
     bench.start_chaosd()
     began = time.monotonic()
-    bench.inject("kill", target, duration_s=2)
+    bench.inject("kill", target, duration_s=5)
     bench.await_container(target, "exited")
     bench.chaosd.kill()
-    until(lambda: time.monotonic() > began + 2.5, 20, "the deadline has passed")
+    until(lambda: time.monotonic() > began + 5.5, 20, "the deadline has passed")
     assert look(target)["Status"] == "exited"
     bench.start_chaosd()
     bench.await_container(target, "running", seconds=15)

@@ -57,7 +57,7 @@ def await_mended(bench, *broken):
 
 @pytest.mark.parametrize("kind", list(BROKEN))
 @pytest.mark.parametrize("lose", [remove, put_a_folder_there])
-def test_what_was_broken_is_mended_and_what_another_hand_did_is_left(bench, kind, lose):
+def test_what_was_broken_is_mended_and_what_someone_else_did_is_left(bench, kind, lose):
     target, theirs, down = bench.container("target"), bench.container("theirs"), bench.container("down")
     before = limits(target)
     bench.start_chaosd()
@@ -108,7 +108,7 @@ def test_heal_looks_for_marks_at_once_not_only_at_the_start(bench):
     await_mended(bench, (fault, target))
 
 
-def test_a_target_that_was_started_and_stopped_by_another_hand_stays_down(bench):
+def test_a_target_that_was_started_and_stopped_by_someone_else_stays_down(bench):
     target = bench.container("target")
     bench.start_chaosd()
     fault = bench.inject("kill", target, duration_s=600)

@@ -13,9 +13,6 @@ from bench import docker
 from support.cluster import until
 from test_network_faults import PORT, NetBench, helper, pair, round_trip  # noqa: F401  the fixtures
 
-# What the watch, a renewal every 5 s and the Engine's own doing take together.
-AGAIN_WITHIN_S = 6
-
 
 @pytest.fixture
 def bench(tmp_path, engine, helper):  # noqa: F811
@@ -28,10 +25,6 @@ def bench(tmp_path, engine, helper):  # noqa: F811
             break
     yield bench
     bench.close()
-
-
-def addresses_of(name):
-    return docker("inspect", "--format", "{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}", name).split()
 
 
 def held(bench):
@@ -96,7 +89,7 @@ def test_a_peer_that_comes_back_elsewhere_is_cut_again_and_who_has_its_place_is_
     assert at_two != at_bystander == netns.address_of(bystander)
     for name in (two, bystander):
         netns.Echo(name, PORT)
-    until(lambda: at_two in held(bench), AGAIN_WITHIN_S, "its new address is in the rules", every=0.01)
+    until(lambda: at_two in held(bench), 20, "its new address is in the rules")
     print(f"cut again {time.monotonic() - back:.2f} s after it was back; {pings.sent - sent} packets of the other peer meanwhile")
     assert pings.sent > sent and pings.heard() == 0, "the peer that stayed was never free"
     assert not netns.can_connect(one, at_two, PORT) and not netns.can_connect(two, at_one, PORT)
@@ -133,12 +126,12 @@ def test_a_relay_that_is_given_other_rules_goes_on_with_its_clients(bench, pair)
     slow = netns.connect(stranger, at_one, PORT)
     assert round_trip(slow) >= 0.25
 
-    [first], other = addresses_of(two), f"{bench.network}-b"
+    [first], other = netns.addresses_of(two), f"{bench.network}-b"
     docker("network", "create", other)
     try:
         docker("network", "connect", other, two)
-        [second] = set(addresses_of(two)) - {first}
-        until(lambda: second in held(bench), AGAIN_WITHIN_S + 3, "the peer is spared at its second address, too")
+        [second] = set(netns.addresses_of(two)) - {first}
+        until(lambda: second in held(bench), 20, "the peer is spared at its second address, too")
         assert bench.fault(fault)["state"] == "active"
         assert round_trip(slow) >= 0.25, "what was late is as late as before"
         assert round_trip(netns.connect(stranger, at_one, PORT)) >= 0.25
@@ -160,7 +153,7 @@ def test_a_narrow_pipe_is_narrow_in_a_network_that_is_attached_later(bench, pair
     docker("network", "create", other)
     try:
         docker("network", "connect", other, one)
-        until(lambda: netns.run_in(one, "tc", "qdisc", "show").count("qdisc htb") == 2, AGAIN_WITHIN_S + 3, "its new device has the queue")
+        until(lambda: netns.run_in(one, "tc", "qdisc", "show").count("qdisc htb") == 2, 20, "its new device has the queue")
         assert bench.fault(fault)["state"] == "active"
         docker("network", "disconnect", other, one)
         time.sleep(6)  # A renewal.

@@ -4,13 +4,14 @@ import os
 import re
 import shutil
 import socket
+import statistics
 import subprocess
 import time
 
 import pytest
 
 import netns
-from bench import Bench, docker
+from bench import Bench, docker, engine_api
 from support import wire
 from support.cluster import BUILD, ROOT, until
 
@@ -44,13 +45,11 @@ class NetBench(Bench):
 
     def probed(self):
         """The probe's own container has come and gone."""
-        events = subprocess.run(["docker", "events", "--since", "60s", "--until", "0s", "--filter", "event=destroy", "--filter",
-                                 f"container=faultline-nethold-probe-{self.label}"], capture_output=True, text=True)
-        return bool(events.stdout.strip())
+        wanted = {"event": "destroy", "container": f"faultline-nethold-probe-{self.label}"}
+        return bool(list(engine_api().events(since=1, until=f"{time.time():.9f}", filters=wanted)))
 
     def holder(self):
-        """The one container that holds a fault, not the one that asks what the kernel can do."""
-        [running] = until(lambda: self.helpers("--filter", "status=running", "--filter", "name=faultline-nethold-f-"), 20, "a fault is held")
+        [running] = until(lambda: self.holders(status="running"), 20, "a fault is held")
         return running
 
     def close(self):
@@ -85,7 +84,7 @@ def test_a_partition_cuts_established_and_new_connections_both_ways_and_nothing_
     to_two, to_one = netns.connect(one, at_two, PORT), netns.connect(two, at_one, PORT)
     aside = netns.connect(one, at_third, PORT)
     before = netns.fingerprint(one)
-    assert all(netns.answers(client) for client in (to_two, to_one, aside))
+    assert all(netns.answers(client, 10) for client in (to_two, to_one, aside))
 
     fault = bench.inject("net.partition", one, duration_s=120, peers=[two])
     record = bench.await_fault(fault, "active")
@@ -93,7 +92,7 @@ def test_a_partition_cuts_established_and_new_connections_both_ways_and_nothing_
     # What is active is in the packets' way already: no grace is given here.
     assert not netns.answers(to_two) and not netns.answers(to_one)
     assert not netns.can_connect(one, at_two, PORT) and not netns.can_connect(two, at_one, PORT)
-    assert netns.answers(aside) and netns.can_connect(third, at_one, PORT), "the third is not a peer"
+    assert netns.answers(aside, 10) and netns.can_connect(third, at_one, PORT), "the third is not a peer"
     assert netns.can_connect(two, at_one, CONSOLE), "the console is not CockroachDB's port"
 
     assert bench.call(f"/faults/{fault}", method="DELETE").status == 202
@@ -102,7 +101,7 @@ def test_a_partition_cuts_established_and_new_connections_both_ways_and_nothing_
         until(lambda c=client: netns.answers(c), 30, "the established connection is back")
     assert netns.can_connect(one, at_two, PORT) and netns.can_connect(two, at_one, PORT)
     assert netns.fingerprint(one) == before
-    assert not bench.helpers()
+    assert not bench.holders()
 
 
 def test_one_way_is_what_the_packets_do(bench, pair):
@@ -202,7 +201,7 @@ def test_a_narrow_pipe_is_as_narrow_as_was_asked_for(bench, pair, kbit):
         return received * 8 / 1000 / (time.monotonic() - began)
 
     pump(2)  # What the queue and the buffers take at first.
-    rate = pump(8)
+    rate = statistics.median(pump(2) for _ in range(5))  # A busy machine may disturb some.
     print(f"measured rate: {rate:.0f} kbit/s")
     assert 0.9 * kbit <= rate <= 1.1 * kbit
     bench.call("/heal", method="POST")
@@ -212,7 +211,7 @@ def test_a_narrow_pipe_is_as_narrow_as_was_asked_for(bench, pair, kbit):
 
 def test_what_the_kernel_cannot_do_is_refused_with_the_reason(bench, pair):
     # Until the probe has answered, everything is taken to be possible.
-    until(bench.probed, 20, "it was probed")
+    until(bench.probed, 30, "it was probed")
     said = bench.capabilities()
     if said["net.latency"]["support"] == "supported":
         pytest.skip("this kernel has netem")
@@ -222,7 +221,7 @@ def test_what_the_kernel_cannot_do_is_refused_with_the_reason(bench, pair):
         answer = bench.call("/faults", method="POST", json_body={
             "kind": "net.latency", "target": pair[0], "latency_ms": 50, "duration_s": 9, **more})
         assert "path: sql is possible" in wire.problem(answer, 501)["detail"]
-    assert not bench.helpers()
+    assert not bench.holders()
 
 
 def round_trip(client):
@@ -277,7 +276,7 @@ def test_sql_clients_wait_and_peers_and_what_was_there_do_not(bench, pair):
     assert min(round_trip(earlier) for _ in range(3)) < 0.2
     assert min(round_trip(netns.connect(stranger, at_one, PORT)) for _ in range(3)) < 0.2
     assert netns.fingerprint(one) == before
-    assert not bench.helpers()
+    assert not bench.holders()
 
 
 def test_a_sql_port_that_does_not_answer_is_no_proof_of_latency(bench, pair):
@@ -349,7 +348,7 @@ def test_without_the_helpers_image_the_capabilities_say_so(bench):
 def test_a_partition_ends_whoever_dies(bench, pair, who):
     one, two = pair
     before = netns.fingerprint(one)
-    fault = bench.inject("net.partition", one, duration_s=6 if who == "chaosd" else 120, peers=[two])
+    fault = bench.inject("net.partition", one, duration_s=10 if who == "chaosd" else 120, peers=[two])
     bench.await_fault(fault, "active")
     if who == "chaosd":
         # Without chaosd the helper undoes it at the deadline.

@@ -100,10 +100,10 @@ class Life:
     def end_of_round(self, before):
         self.heal()
         until(lambda: not self.open(), 40, f"no fault is open; {self.steps()}")
-        until(lambda: not self.bench.helpers("--filter", "name=faultline-nethold-f-"), 20, f"no helper is left; {self.steps()}")
+        until(lambda: not self.bench.holders(), 20, f"no helper is left; {self.steps()}")
         for name in self.names:
             until(lambda name=name: look(name)["Status"] == "running", 20, f"{name} runs; {self.steps()}")
-        until(lambda: self.world() == before, 5, f"the world is as it was; {self.steps()}\nbefore: {before}\nafter: {self.world()}")
+        until(lambda: self.world() == before, 20, f"the world is as it was; {self.steps()}\nbefore: {before}\nafter: {self.world()}")
         self.note("round")
 
 

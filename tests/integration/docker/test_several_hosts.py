@@ -173,9 +173,9 @@ def test_a_host_that_is_silent_costs_the_other_nothing_and_its_targets_are_unkno
     assert 'faultline_chaosd_docker_host_up{docker_host="eu"} 1' in metrics
     # It is asked to be undone, which cannot be done now; the other's is, by its deadline.
     assert bench.call(f"/faults/{open_there}", method="DELETE").status == 202
-    fault = bench.inject("kill", bench.eu, duration_s=3)
+    fault = bench.inject("kill", bench.eu, duration_s=5)
     bench.await_container(bench.name, "exited")
-    bench.await_container(bench.name, "running", seconds=3 + 15)
+    bench.await_container(bench.name, "running", seconds=5 + 15)
     bench.await_fault(fault, "reverted")
     until(lambda: bench.fault(open_there)["state"] in ("reverting", "revert_failed"), 20, "what is there waits to be undone")
     bench.other.thaw()
@@ -187,13 +187,14 @@ def test_a_host_that_is_silent_costs_the_other_nothing_and_its_targets_are_unkno
 def test_an_engine_that_restarts_takes_its_containers_along_and_what_is_open_is_undone(bench):
     bench.start_chaosd()
     bench.await_targets(bench.eu, bench.us)
-    fault = bench.inject("kill", bench.us, duration_s=25)
+    fault = bench.inject("kill", bench.us, duration_s=600)
     bench.await_fault(fault, "active")
     bench.other.stop()
     bench.await_state(bench.us, "unknown", seconds=30)
     assert bench.fault(fault)["state"] in ("active", "reverting", "revert_failed"), "who cannot be asked has not ended it"
     bench.other.start()
     bench.await_state(bench.us, "exited")
+    assert bench.call(f"/faults/{fault}", method="DELETE").status == 202
     bench.await_on_other("running", seconds=40)
     bench.await_fault(fault, "reverted")
 
