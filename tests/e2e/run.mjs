@@ -30,11 +30,9 @@ try {
   )) {
     const began = Date.now();
     try {
-      const note = await run(page, stage);
+      await run(page, stage);
       passed += 1;
-      console.log(
-        `  ok    ${name} (${Date.now() - began} ms)${note ? `: ${note}` : ""}`,
-      );
+      console.log(`  ok    ${name} (${Date.now() - began} ms)`);
     } catch (error) {
       failed.push(name);
       console.log(`  FAIL  ${name}\n        ${error.stack ?? error}`);

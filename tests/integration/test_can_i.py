@@ -66,11 +66,10 @@ def all_live(cluster):
 def ask(cluster, numbers):
     """The exit code and the answer, from the cluster itself."""
     addresses = ",".join(node.address for node in cluster.nodes)
-    began = time.monotonic()
     done = subprocess.run([BIN / "faultline", "can-i", "stop", *(f"n{number}" for number in numbers),
                            f"--cockroach.sql={addresses}", "--output=json"], capture_output=True, text=True, timeout=30)
     assert done.returncode in (0, 1, 3), done
-    return done.returncode, json.loads(done.stdout) if done.stdout else {}, time.monotonic() - began
+    return done.returncode, json.loads(done.stdout) if done.stdout else {}
 
 
 @pytest.fixture(scope="module")
@@ -92,7 +91,7 @@ def test_the_answer_is_what_happens(bank):
 
         def answered():
             before = bank.placement()
-            code, answer, _ = ask(cluster, [id_of[number] for number in numbers])
+            code, answer = ask(cluster, [id_of[number] for number in numbers])
             # Of no use if a replica has moved meanwhile.
             return code != 3 and bank.placement() == before and (code, answer)
 
@@ -113,18 +112,18 @@ def test_the_answer_is_what_happens(bank):
             cluster.restart(number)
 
 
-def test_it_answers_within_two_seconds_also_while_a_node_hangs(bank):
-    until(lambda: ask(bank.cluster, [1])[0] != 3, 60, "the cluster is whole")
+def test_it_answers_also_while_a_node_hangs(bank):
+    until(lambda: all_live(bank.cluster) and ask(bank.cluster, [1])[0] != 3, 60, "the cluster is whole")
     bank.cluster.pause(2)
     try:
-        code, answer, took = ask(bank.cluster, [3])
-        assert took < 2 + 1, f"{took} s, with a second for a busy machine"
-        assert code in (0, 1, 3) and answer
+        _, answer = ask(bank.cluster, [3])  # How soon: `bench/run can-i`.
+        assert answer
     finally:
         bank.cluster.resume(2)
 
 
 def test_doctor_names_the_node_that_hangs_and_no_other(bank):
+    until(lambda: all_live(bank.cluster), 60, "every node is back")
     id_of = truth.node_ids(bank.cluster.nodes)
     bank.cluster.pause(2)
     try:

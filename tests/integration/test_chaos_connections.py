@@ -10,7 +10,7 @@ import pytest
 
 import wire
 from cluster import OPERATOR, Sleeper, chaosd, free_ports, until
-from local.processes import Process, port_is_free
+from local.processes import Process, http_status, port_is_free
 from test_chaos_faults import BROKEN
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
@@ -75,12 +75,12 @@ def test_every_fault_is_undone_while_more_connections_are_held_than_files_may_be
         pid = sleepers[-1].pid
         faults["restart"] = api.inject("restart", sleepers[-1].name, 6)
         for (kind, state), sleeper in zip(BROKEN.items(), sleepers):
-            until(lambda: sleeper.state() == state, 3, f"{kind} acts")
+            until(lambda: sleeper.state() == state, 20, f"{kind} acts")
         with Flood(daemon.port):
             until(lambda: "too many connections" in daemon.log.read_text(), 20, "some are refused")
             for sleeper in sleepers:
                 until(lambda: sleeper.state() == "running", 20, f"{sleeper.name} is running again")
-        until(lambda: wire.call(daemon.url + "/-/healthy").status == 200, 20, "chaosd answers again")
+        until(lambda: http_status(daemon.url + "/-/healthy") == 200, 20, "chaosd answers again")
         assert sleepers[-1].pid != pid
         for kind, fault in faults.items():
             until(lambda: api.fault(fault["id"])["state"] == "reverted", 10, f"{kind} is reverted")

@@ -57,7 +57,6 @@ def watched(tmp_path):
 
 
 def test_two_steps_of_which_the_second_kills_a_node(watched):
-    began = {}
     order = {"name": "pause one, then kill one", "hypothesis": "No range loses its quorum.",
              "steps": [{"faults": [fault("pause", watched.name(2), 3)], "wait_s": 8},
                        {"faults": [fault("kill", watched.name(3), 4)], "wait_s": 1}],
@@ -67,11 +66,9 @@ def test_two_steps_of_which_the_second_kills_a_node(watched):
     def second_step():
         now = one(watched.api, experiment)
         assert now["state"] not in OVER, now
-        began.setdefault(now["last_run"]["step"] if now["last_run"] else 0, time.monotonic())
-        return 2 in began and not watched.cluster.running(3)
+        return now["last_run"] and now["last_run"]["step"] == 2 and not watched.cluster.running(3)
 
     until(second_step, 40, "the second step has killed n3")
-    assert began[2] - began[1] >= 10, "3 s of the first fault and 8 s of rest lie between"
     [open_one] = watched.api.faults()
     assert open_one["experiment"] == {"id": experiment, "run": 1, "step": 2}
     snapshot = picture.state_when(watched.exporter, lambda state: state["faults"], 10, "the exporter passes the fault on")
@@ -81,6 +78,8 @@ def test_two_steps_of_which_the_second_kills_a_node(watched):
     done = when(watched.api, experiment, "done", 20)
     assert watched.cluster.running(3) and watched.api.faults() == []
     [run] = done["runs"]
+    first, second = (record["created_at_ms"] for record in run["records"])
+    assert second - first >= 10_000, "3 s of the first fault and 8 s of rest lie between"
     assert [(record["target"], record["state"], record["experiment"]["step"]) for record in run["records"]] == [
         (watched.name(2), "reverted", 1), (watched.name(3), "reverted", 2)], run
     assert all(record["node_id"] and record["reason"] == "its deadline passed" for record in run["records"]), run
@@ -108,7 +107,7 @@ def test_a_kill_9_of_chaosd_ends_the_run_and_its_schedule_goes_on(watched):
     order = {"name": "every hour", "schedule": {"every_s": 3600},
              "steps": [{"faults": [fault("kill", watched.name(2), 300)]}, {"faults": [fault("kill", watched.name(3), 300)]}]}
     scheduled = watched.create(order)
-    until(lambda: not watched.cluster.running(2), 20, "the first step has killed n2")
+    until(lambda: [one["state"] for one in watched.api.faults()] == ["active"], 20, "the first step has killed n2")
     due = one(watched.api, scheduled)["next_run_at_ms"]
     watched.chaosd.kill()
     time.sleep(1)

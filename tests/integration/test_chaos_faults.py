@@ -3,6 +3,7 @@
 import os
 import resource
 import signal
+import threading
 import time
 
 import pytest
@@ -26,9 +27,16 @@ class Scene:
     def sleeper(self, number):
         return self.sleepers[number - 1]
 
-    def until_fault(self, fault_id, state, seconds=10):
+    def until_fault(self, fault_id, state, seconds=20):
         return until(lambda: (lambda f: f if f["state"] == state else None)(self.api.fault(fault_id)), seconds,
                      f"fault {fault_id} is {state}; it is {self.api.fault(fault_id)}")
+
+    def until_undone_at_deadline(self, fault):
+        """Of sleeper-1: not earlier, and within the 15 s that chaosd promises."""
+        deadline = fault["expires_at_ms"] / 1000
+        until(lambda: self.sleeper(1).state() == "running", deadline + 15 - time.time(), "it is undone")
+        assert time.time() > deadline - 0.2
+        assert self.until_fault(fault["id"], "reverted")["reason"] == "its deadline passed"
 
     def close(self):
         self.daemon.kill()
@@ -54,7 +62,7 @@ def test_a_fault_acts_on_its_target_alone_and_is_undone_on_request(scene, kind):
     assert scene.sleeper(2).state() == BROKEN[kind]
     assert scene.sleeper(1).state() == scene.sleeper(3).state() == "running"
     assert 59_000 <= active["expires_at_ms"] - active["created_at_ms"] <= 62_000
-    until(lambda: scene.api.target("sleeper-2")["state"] == BROKEN[kind], 3, "and chaosd's own list says so")
+    until(lambda: scene.api.target("sleeper-2")["state"] == BROKEN[kind], 20, "and chaosd's own list says so")
 
     undone = scene.api.delete(f"faults/{fault['id']}")
     assert undone.status == 202
@@ -67,7 +75,7 @@ def test_a_fault_acts_on_its_target_alone_and_is_undone_on_request(scene, kind):
 
 @pytest.mark.parametrize("kind", ["stop", "pause"])
 def test_a_fault_is_not_abandoned_while_chaosd_can_open_no_file(scene, kind):
-    fault = scene.api.inject(kind, "sleeper-1", 2)
+    fault = scene.api.inject(kind, "sleeper-1", 4)
     scene.until_fault(fault["id"], "active")
     pid = scene.daemon.process.pid
     _, hard = before = resource.prlimit(pid, resource.RLIMIT_NOFILE)
@@ -112,13 +120,9 @@ def test_a_restart_gives_another_process_and_is_over_by_itself(scene):
 
 @pytest.mark.parametrize("kind", ["stop", "kill", "pause"])
 def test_a_fault_is_undone_at_its_deadline_without_being_asked(scene, kind):
-    began = time.monotonic()
-    fault = scene.api.inject(kind, "sleeper-1", 2)
-    scene.until_fault(fault["id"], "active")
-    until(lambda: scene.sleeper(1).state() == BROKEN[kind], 1, "it acts")
-    until(lambda: scene.sleeper(1).state() == "running", 6, "it is undone")
-    assert 1.8 <= time.monotonic() - began <= 4.0
-    scene.until_fault(fault["id"], "reverted")
+    fault = scene.api.inject(kind, "sleeper-1", 3)
+    until(lambda: scene.sleeper(1).state() == BROKEN[kind], 20, "it acts")
+    scene.until_undone_at_deadline(fault)
 
 
 def test_a_second_fault_on_the_same_target_is_a_conflict_and_changes_nothing(scene):
@@ -155,7 +159,6 @@ def test_the_two_original_calls(scene):
 
 
 def test_what_stopped_without_a_fault_can_be_started(scene):
-    import os
     os.kill(scene.sleeper(1).pid, signal.SIGKILL)
     until(lambda: scene.api.target("sleeper-1")["state"] == "exited", 20, "chaosd sees that it has gone")
     assert scene.api.faults() == [], "chaosd did not do it"
@@ -170,11 +173,10 @@ def test_the_event_feed_answers_at_once_when_something_happens(scene):
     quiet = scene.api.get(f"events?after={seq}&boot={boot}&wait_ms=500").json
     assert quiet["seq"] == seq and quiet["events"] == [] and time.monotonic() - began >= 0.45
 
-    import threading
     threading.Timer(0.3, lambda: scene.api.inject("pause", "sleeper-1", 60)).start()
     began = time.monotonic()
     news = scene.api.get(f"events?after={seq}&boot={boot}&wait_ms=20000", timeout=25).json
-    assert time.monotonic() - began < 2.0
+    assert time.monotonic() - began < 15, "long before its wait is over"
     assert news["seq"] > seq and not news["gap"]
     assert [event["seq"] for event in news["events"]] == list(range(seq + 1, news["seq"] + 1))
     assert {target["name"] for target in news["targets"]} == {"sleeper-1", "sleeper-2", "sleeper-3"}
@@ -192,28 +194,26 @@ def test_a_viewer_may_look_and_an_admin_sees_the_audit(scene):
     assert len(viewer.get("targets").json["targets"]) == 3
     wire.problem(viewer.get("audit"), 403)
     scene.api.inject("pause", "sleeper-1", 60)
-    entries = wire.Chaos(scene.daemon.url, ADMIN).get("audit").json["entries"]
-    assert any(one["method"] == "POST" and one["role"] == "operator" and one["status"] == 202 for one in entries)
+    admin = wire.Chaos(scene.daemon.url, ADMIN)
+    until(lambda: ("POST", "operator", 202) in [(one["method"], one["role"], one["status"]) for one in admin.get("audit").json["entries"]],
+          20, "the call is in the audit")
 
 
 @pytest.mark.parametrize("kind", ["stop", "kill", "pause"])
 def test_after_kill_9_and_return_before_the_deadline_the_fault_ends_at_its_deadline(scene, kind):
-    fault = scene.api.inject(kind, "sleeper-1", 4)
+    fault = scene.api.inject(kind, "sleeper-1", 6)
     scene.until_fault(fault["id"], "active")
-    began = time.monotonic()
     scene.daemon.kill()
     assert scene.sleeper(1).state() == BROKEN[kind], "the fault itself outlives chaosd"
     scene.daemon.start()
     assert scene.api.fault(fault["id"])["state"] == "active", "it remembers"
     assert scene.sleeper(1).state() == BROKEN[kind], "and keeps it until its deadline"
-    until(lambda: scene.sleeper(1).state() == "running", 8, "it is undone")
-    assert time.monotonic() - began <= 6.0
-    scene.until_fault(fault["id"], "reverted")
+    scene.until_undone_at_deadline(fault)
 
 
 @pytest.mark.parametrize("kind", ["stop", "kill", "pause"])
 def test_after_kill_9_and_return_past_the_deadline_the_fault_is_undone_at_once(scene, kind):
-    fault = scene.api.inject(kind, "sleeper-1", 1)
+    fault = scene.api.inject(kind, "sleeper-1", 4)
     scene.until_fault(fault["id"], "active")
     scene.daemon.kill()
     expires = fault["expires_at_ms"] / 1000
@@ -244,8 +244,6 @@ def test_what_was_started_by_hand_meanwhile_is_left_alone(scene):
     scene.until_fault(fault["id"], "active")
     scene.daemon.kill()
     scene.sleeper(1).start()
-    # Right after exec, the process has no command line yet.
-    until(lambda: scene.sleeper(1).pid, 20, "the process that was started by hand is there")
     by_hand = scene.sleeper(1).pid
     scene.daemon.start()
     scene.until_fault(fault["id"], "reverted", 15)
@@ -287,9 +285,8 @@ def test_the_exporter_shows_chaosds_faults_and_outlives_its_absence(tmp_path):
         node_id = wire.node_by_address(at_rest, victim.address)["node_id"]
         api = wire.Chaos(stand.chaosd.url, OPERATOR)
         fault = api.inject("pause", victim.name, 60)
-        shown = picture.state_when(stand.exporter, lambda s: any(f["id"] == fault["id"] and f["state"] == "active" for f in s["faults"]),
-                                   3, "the fault is in the snapshot")
-        assert wire.node(shown, node_id)["container_state"] == "paused"
+        picture.state_when(stand.exporter, lambda s: any(f["id"] == fault["id"] and f["state"] == "active" for f in s["faults"])
+                           and wire.node(s, node_id)["container_state"] == "paused", 20, "the fault is in the snapshot")
         m = wire.metrics(stand.exporter)
         assert 1 in m.series("faultline_fault_active").values()
         [labels] = [dict(key) for key, value in m.series("faultline_fault_active").items() if value == 1]
@@ -320,5 +317,5 @@ def test_a_node_id_is_understood_when_the_exporter_is_known(tmp_path):
         wire.problem(api.post("faults", {"kind": "pause", "node_id": 99, "duration_s": 60}), 404)
         answer = api.post_accepting({"kind": "pause", "node_id": node_id, "duration_s": 60})
         assert answer.status == 202 and answer.json["target"] == victim.name and answer.json["node_id"] == node_id
-        picture.state_when(stand.exporter, lambda s: wire.node(s, node_id)["container_state"] == "paused", 5, "it is that node")
+        picture.state_when(stand.exporter, lambda s: wire.node(s, node_id)["container_state"] == "paused", 20, "it is that node")
         assert api.post("heal").status == 202

@@ -68,9 +68,9 @@ def test_what_loses_quorum_is_done_only_once_its_plan_is_accepted(scene):
 def test_a_harmless_one_is_done_at_once_and_the_next_one_is_judged_with_it(scene):
     exporter, api, _ = scene
     assert api.post("faults", KILL).status == 202
-    assert exporter.asked[-1] == ("1", "pause")
+    assert ("1", "pause") in exporter.asked
     wire.problem(api.post("faults", {**KILL, "target": "sleeper-2"}), 409)
-    assert exporter.asked[-1] == ("1,2", "pause"), "the node that is broken already counts"
+    assert ("1,2", "pause") in exporter.asked, "the node that is broken already counts"
 
 
 def test_a_selection_by_role_finds_the_node_that_the_exporter_names(scene):

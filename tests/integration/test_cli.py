@@ -10,6 +10,7 @@ import subprocess
 
 import pytest
 
+import picture
 import wire
 from cluster import BIN, OPERATOR, until
 from local.parts import secret_file
@@ -46,7 +47,7 @@ class Cli:
 def stand(tmp_path_factory):
     with Watched(tmp_path_factory.mktemp("cli")) as running:
         until(lambda: all(one["node_id"] for one in running.api.get("targets").json["targets"]), 20, "chaosd knows the nodes")
-        until(lambda: wire.state(running.exporter)["verdict"]["can_lose_nodes"] == 1, 30, "the cluster is fully replicated")
+        picture.await_settled(running)
         yield running
 
 
@@ -56,7 +57,7 @@ def cli(stand, tmp_path):
     # The next test finds the cluster as this one did.
     assert stand.api.post("heal").status == 202
     until(lambda: not stand.api.faults(), 60, "everything is reverted")
-    until(lambda: wire.state(stand.exporter)["verdict"]["can_lose_nodes"] == 1, 60, "the cluster is whole again")
+    picture.await_healed(stand)
 
 
 def test_can_i_stop(cli, stand):
@@ -76,7 +77,7 @@ def test_status(cli):
 def test_a_fault_is_in_effect_when_the_command_returns(cli, stand):
     [fault] = cli.json("fault", "kill", "n3", "--for", "120s")["faults"]
     assert fault["state"] == "active" and fault["node_id"] == 3
-    assert stand.api.target(fault["target"])["state"] == "exited"
+    assert next(node for node in stand.cluster.nodes if node.name == fault["target"]).pid is None
     until(lambda: cli_answer(cli, "n2") == "no", 30, "n2 must stay while n3 is down")
     assert fault["id"] in cli.run("status", code="yes").stdout
     [healed] = cli.json("heal")["faults"]
@@ -98,7 +99,7 @@ def test_without_a_terminal_quorum_is_lost_only_with_yes(cli, stand):
 
 
 def test_wait_returns_when_the_fault_is_reverted(cli):
-    [fault] = cli.json("fault", "pause", "crdb-2", "--for=2s", "--wait")["faults"]
+    [fault] = cli.json("fault", "pause", "crdb-2", "--for=3s", "--wait")["faults"]
     assert fault["state"] == "reverted"
 
 

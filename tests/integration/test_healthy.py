@@ -95,9 +95,9 @@ def test_the_metrics_say_the_same_as_the_state(healthy, at_rest):
 
 
 def test_each_source_says_whether_and_when_it_was_read(healthy, at_rest):
-    m = wire.metrics(healthy.exporter)
     for source in ("process", "metrics", "gossip", "placement", "containers"):
-        assert m.value("faultline_scrape_collector_success", collector=source) == 1, source
+        until(lambda: wire.metrics(healthy.exporter).value("faultline_scrape_collector_success", collector=source) == 1, 30, f"{source} is read")
+        m = wire.metrics(healthy.exporter)
         assert m.value("faultline_scrape_collector_duration_seconds", collector=source) is not None, source
         assert 0 <= m.value("faultline_source_age_seconds", collector=source) < 75, source
 
@@ -124,7 +124,7 @@ def test_promtool_finds_nothing_wrong_with_the_metrics(healthy):
 
 def test_the_snapshot_time_moves_on(healthy):
     first = wire.metrics(healthy.exporter).value("faultline_snapshot_timestamp_seconds")
-    until(lambda: wire.metrics(healthy.exporter).value("faultline_snapshot_timestamp_seconds") > first, 10,
+    until(lambda: wire.metrics(healthy.exporter).value("faultline_snapshot_timestamp_seconds") > first, 30,
           "a newer snapshot")
 
 

@@ -93,10 +93,15 @@ def test_what_the_exporter_tells_is_what_the_database_says_and_chaosd_takes_that
     names = {node.name for node in asked.cluster.nodes}
     ids = until(lambda: (lambda found: found if None not in found.values() else None)(
         {name: api.target(name)["node_id"] for name in names}), 20, "chaosd knows which target is which node")
-    plan = api.post("plans", {"kind": "pause", "duration_s": 30, "select": {"role": "leaseholder", "table": "app.kv", "mode": "one"}})
-    assert plan.status == 200, plan
-    most = leaseholders(asked.exporter)["nodes"][0]["node_id"]
-    assert [ids[one["target"]] for one in plan.json["targets"]] == [most]
+
+    def chosen_and_holder():
+        before = asked.by_database()
+        plan = api.post("plans", {"kind": "pause", "duration_s": 30, "select": {"role": "leaseholder", "table": "app.kv", "mode": "one"}})
+        # Of no use if the lease has moved meanwhile.
+        return plan.status == 200 and agrees() and asked.by_database() == before and (plan.json["targets"], list(before))
+
+    chosen, holder = until(chosen_and_holder, 30, "there is a plan", every=2.1)
+    assert [ids[one["target"]] for one in chosen] == holder
 
 
 def test_a_name_is_only_ever_a_name(asked):

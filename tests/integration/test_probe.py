@@ -7,7 +7,7 @@ import pytest
 import picture
 import truth
 import wire
-from cluster import Stand, either, until
+from cluster import Stand, either, until, until_quiet
 
 OPERATIONS = ("select", "write", "read")
 
@@ -41,6 +41,7 @@ def test_nothing_acknowledged_is_lost_through_a_kill_and_a_loss_of_quorum(probed
     picture.await_counted(probed)
     killed = probed.cluster.nodes[2]
     node_id = wire.node_by_address(at_rest, killed.address)["node_id"]
+    picture.await_settled(probed)  # Now with the ranges of the probe.
     forecast = wire.call(probed.exporter.url + f"/api/v1/impact?nodes={node_id}").json
     assert forecast["valid"] and forecast["quorum_lost"] == 0 and forecast["can_lose_nodes_after"] == 0, forecast
     probed.cluster.kill(killed.number)
@@ -99,14 +100,24 @@ def writes(exporter, node_ids):
             for name in ("faultline_probe_duration_seconds_count", "faultline_probe_failures_total")]
 
 
+def next_hundred_writes(exporter, node_ids):
+    """Their rate, and the share that failed."""
+    began, before = wire.state(exporter)["clients"]["at_ms"], writes(exporter, node_ids)
+    after = until(lambda: sum(now := writes(exporter, node_ids)) >= sum(before) + 100 and now, 30, "a hundred more writes", every=0.5)
+    seconds = (wire.state(exporter)["clients"]["at_ms"] - began) / 1000
+    count = sum(after) - sum(before)
+    return count / seconds, (after[1] - before[1]) / count
+
+
 def test_losing_two_of_five_nodes_stops_only_the_writes_to_ranges_without_quorum(tmp_path):
     extra = ("--collector.probe", f"--probe.timeout={either('1s', '3s')}")
     with Stand(tmp_path, nodes=5, with_chaosd=False, exporter_extra=extra) as stand:
         picture.await_settled(stand)
         picture.state_when(stand.exporter, lambda s: all(works(n) and n["clients"]["errors"] == 0 for n in s["nodes"])
                            and 15 <= s["clients"]["rate"] <= 25, 30, "four writes a second through each node, and none fails")
-        traffic = picture.state_when(stand.exporter, lambda s: s["traffic"]["valid"], 30, "the nodes count their clients' statements")
-        assert traffic["traffic"]["rate"] > 10 and traffic["traffic"]["p99_ms"] > 0, traffic["traffic"]
+        picture.state_when(stand.exporter, lambda s: s["traffic"]["valid"] and s["traffic"]["rate"] > 10 and s["traffic"]["p99_ms"] > 0, 30,
+                           "the nodes count their clients' statements")
+        until_quiet(lambda: truth.placement(stand.cluster.node(1)), 4, 120, "no replica moves")
 
         count, pair = pair_that_costs_some_ranges(stand.cluster.nodes)
         ids = truth.node_ids(stand.cluster.nodes)
@@ -116,17 +127,13 @@ def test_losing_two_of_five_nodes_stops_only_the_writes_to_ranges_without_quorum
         picture.state_when(stand.exporter, lambda s: s["verdict"]["state"] == "unavailable" and s["verdict"]["probe"]["ranges_unavailable"] == 1,
                            60, "the probe finds a range that takes no writes")
 
-        began, (worked, failed) = wire.state(stand.exporter)["clients"]["at_ms"], writes(stand.exporter, alive)
+        def only_they_fail():
+            rate, share = next_hundred_writes(stand.exporter, alive)
+            print(f"{rate:.1f} writes a second, {share:.0%} failed")
+            return 9 <= rate <= 15 and 0 < share < count / 16 + 0.15
 
-        def hundred_more():
-            now = writes(stand.exporter, alive)
-            return now if sum(now) >= worked + failed + 100 else None
-
-        now = until(hundred_more, 30, "a hundred more writes through the nodes that are left")
-        seconds = (wire.state(stand.exporter)["clients"]["at_ms"] - began) / 1000
-        rate, share = (sum(now) - worked - failed) / seconds, (now[1] - failed) / (sum(now) - worked - failed)
-        assert 9 <= rate <= 15, f"{rate}/s: the rate does not sink because some writes hang"
-        assert 0 < share < count / 16 + 0.15, f"{share}, with {count} of 16 ranges lost"
+        # At first, writes also fail where a lease has not moved yet.
+        until(only_they_fail, 40, f"the rate stays, and only writes to {count} of 16 ranges fail")
 
         for number in pair:
             stand.cluster.restart(number)

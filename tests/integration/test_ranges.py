@@ -36,6 +36,7 @@ def test_a_table_is_named_and_its_ranges_lose_and_regain_replicas(tmp_path):
         truth.ask(stand.cluster.node(1), "CREATE DATABASE IF NOT EXISTS app", 10)
         truth.ask(stand.cluster.node(1), "CREATE TABLE IF NOT EXISTS app.kv (k INT PRIMARY KEY, v STRING)", 30)
         until(lambda: "app.kv" in [table["name"] for table in ranges(exporter)["tables"]], 90, "the table is listed")
+        picture.await_settled(stand)
         number = next(node.number for node in stand.cluster.nodes if wire.node_by_address(wire.state(exporter), node.address)["node_id"] == 2)
         stand.cluster.kill(number)
 

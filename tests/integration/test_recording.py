@@ -3,6 +3,7 @@
 import gzip
 import json
 
+import picture
 import wire
 from cluster import Stand, until
 
@@ -37,10 +38,10 @@ def test_a_kill_is_in_the_recording_and_on_disk_after_the_exporter_was_killed(tm
         def get(path):
             return wire.call(exporter.url + path)
 
-        until(lambda: wire.state(exporter)["verdict"]["state"] == "available", 60, "available")
+        picture.await_settled(stand)
         number = next(node.number for node in stand.cluster.nodes if wire.node_by_address(wire.state(exporter), node.address)["node_id"] == 2)
         stand.cluster.kill(number)
-        until(lambda: wire.node(wire.state(exporter), 2)["process"]["state"] == "unreachable", 20, "n2 is gone")
+        until(lambda: wire.node(replay(get("/api/v1/recording").text)[0][-1], 2)["process"]["state"] == "unreachable", 20, "n2 is gone")
 
         answer = get("/api/v1/recording")
         assert answer.status == 200 and answer.headers["content-type"] == "application/x-ndjson"
@@ -59,7 +60,7 @@ def test_a_kill_is_in_the_recording_and_on_disk_after_the_exporter_was_killed(tm
             wrong = get(f"/api/v1/recording?{query}")
             assert wrong.status == 400 and field in wrong.json["detail"], wrong
 
-        last = wire.state(exporter)["timestamp"]
+        last = picture.recorded_state(exporter)["timestamp"]
         exporter.kill()
         text = b""
         for path in sorted(folder.glob("*.ndjson.gz"), key=lambda path: int(path.name.split(".")[0])):

@@ -6,6 +6,7 @@ import xml.etree.ElementTree
 
 import jsonschema
 
+import picture
 import wire
 from cluster import OPERATOR, ROOT, Stand, until
 
@@ -29,19 +30,19 @@ def test_a_killed_node_gets_a_report_that_outlives_a_killed_exporter(tmp_path):
         assert get("reports").json == {"reports": []}
         fault = wire.Chaos(stand.chaosd.url, OPERATOR).inject("kill", "crdb-2", 15)
         until(lambda: wire.state(exporter)["faults"] and report(), 20, "the fault has a report")
-        [entry] = get("reports").json["reports"]
+        [entry] = until(lambda: get("reports").json["reports"], 20, "it is listed")
         assert (entry["id"], entry["state"], entry["outcome"]) == (fault["id"], "running", "none")
         assert report()["state"] == "running" and report()["healed_at_ms"] is None
 
         # Killed in the middle: at most the last second is lost.
-        before = wire.state(exporter)
+        before = picture.recorded_state(exporter)
         exporter.kill()
         exporter.start(ready="/-/ready", seconds=30)
         frames = [json.loads(line) for line in get("recording").text.splitlines()]
         times = [frame.get("snapshot", frame.get("set", {})).get("timestamp", 0) for frame in frames if frame["boot"] == before["boot"]]
         assert max(times) >= before["timestamp"] - 1100
 
-        until(lambda: report()["state"] == "complete", 120, "the report is complete", every=0.5)
+        until(lambda: (report() or {}).get("state") == "complete", 120, "the report is complete", every=0.5)
         live = {name: get(f"reports/{fault['id']}?format={name}") for name in FORMATS}
         for name, content_type in FORMATS.items():
             assert live[name].headers.get_content_type() == content_type

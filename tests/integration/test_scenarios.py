@@ -5,6 +5,7 @@ import json
 import os
 import pty
 import re
+import select
 import signal
 import subprocess
 import xml.etree.ElementTree
@@ -135,6 +136,7 @@ def test_each_question_waits_for_its_answer_or_for_ctrl_c(cli, stand):
     running = cli.start(quorum, quorum, stdout=subprocess.DEVNULL, stderr=theirs, terminal=theirs)
     shown = ""
     while shown.count("[y/N]") < 2:
+        assert select.select([ours], [], [], 120)[0], f"no question within 120 s: {shown}"
         shown += os.read(ours, 4096).decode()
         if shown.endswith("[y/N] ") and shown.count("[y/N]") == 1:
             os.write(ours, b"no\n")

@@ -53,9 +53,10 @@ def test_where_the_certificate_of_the_pages_is_not_believed_the_gauges_come_over
     stranger = tls_peer.Certificates(tmp_path / "stranger")
     shutil.copyfile(stranger.directory / "ca.crt", secure.certs / "ca-ui.crt")
     daemon = secure.exporter()
-    snapshot = picture.state_when(daemon, lambda s: gauges_from(s, "node_metrics"), 60, "the gauges are known all the same")
+    snapshot = picture.state_when(daemon, lambda s: gauges_from(s, "node_metrics") and all(n["process"]["state"] == "reachable" for n in s["nodes"]),
+                                  60, "the gauges are known all the same")
     assert snapshot["verdict"]["native"]["ranges_unavailable"] == 0
-    assert all(n["process"]["state"] == "reachable" and n["process"]["ready"] is None for n in snapshot["nodes"])
+    assert all(n["process"]["ready"] is None for n in snapshot["nodes"])
     picture.state_when(daemon, lambda s: all("certificate problem" in n["process"]["reason"] and "ca-ui.crt" in n["process"]["reason"]
                                              for n in s["nodes"]), 30, "each node says why its pages are not read")
     secure.signal_all(signal.SIGSTOP)

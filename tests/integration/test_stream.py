@@ -7,6 +7,7 @@ import websockets
 
 import picture
 import wire
+from cluster import until
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -41,7 +42,7 @@ def apply(snapshot, delta):
 
 
 def test_without_a_subprotocol_each_message_is_a_whole_snapshot_with_the_original_names(healthy):
-    messages = wire.listen(healthy.exporter, lambda got: len(got) >= 3, 20)
+    messages = wire.listen(healthy.exporter, lambda got: len(got) >= 3, 40)
     assert len(messages) >= 3
     for message in messages:
         picture.assert_valid(message, "Snapshot")
@@ -51,9 +52,13 @@ def test_without_a_subprotocol_each_message_is_a_whole_snapshot_with_the_origina
     assert times == sorted(times) and times[0] < times[-1]
 
 
-def test_the_first_snapshot_comes_at_once(healthy):
-    messages = wire.listen(healthy.exporter, lambda got: len(got) >= 1, 0.5)
-    assert len(messages) == 1
+def test_a_new_client_does_not_wait_for_the_next_snapshot(healthy):
+    def gets_the_latest():
+        latest = wire.state(healthy.exporter)
+        [first] = wire.listen(healthy.exporter, lambda got: got, 20)
+        return first["seq"] == latest["seq"]
+
+    until(gets_the_latest, 20, "the first message is the snapshot that was there before")
 
 
 def test_with_the_subprotocol_hello_then_a_snapshot_then_what_changed(healthy):
@@ -114,5 +119,5 @@ def test_a_message_that_is_too_long_ends_that_connection_only(healthy):
 
 def test_clients_are_counted(healthy):
     before = wire.metrics(healthy.exporter).value("faultline_stream_messages_sent_total")
-    wire.listen(healthy.exporter, lambda got: len(got) >= 2, 10)
+    wire.listen(healthy.exporter, lambda got: len(got) >= 2, 30)
     assert wire.metrics(healthy.exporter).value("faultline_stream_messages_sent_total") >= before + 2

@@ -27,7 +27,7 @@ def test_with_every_node_paused_a_thousand_scrapes_are_answered_and_say_that_the
         print(f"1,000 scrapes with every node paused: median {statistics.median(took) * 1000:.2f} ms, "
               f"p99 {took[989] * 1000:.2f} ms, worst {took[-1] * 1000:.2f} ms")
         # The promise of 10 ms is the benchmark's business; this only finds a scrape that waits for a database.
-        assert took[-1] < 1.0
+        assert took[989] < 0.5
 
         # The headline may know from the containers, before the processes have been missed.
         s = picture.state_when(stand.exporter, lambda s: {n["process"]["state"] for n in s["nodes"]} == {"unresponsive"}, 15,
@@ -110,7 +110,7 @@ def test_a_peer_that_accepts_and_says_nothing_is_unresponsive_and_hangs_nobody(t
               "gossip has failed by its deadline")
         assert wire.Scraper(daemon).scrape()[2] < 1.0
         daemon.process.signal(15)
-        assert daemon.process.wait(5), "and it ends when asked to"
+        assert daemon.process.wait(15), "and it ends when asked to"
     finally:
         daemon.kill()
         for s in silent:

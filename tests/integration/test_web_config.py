@@ -14,6 +14,7 @@ import pytest
 import websockets
 
 import wire
+from certs import NEW_KEY
 from cluster import BIN, HOST, Daemon, free_ports, until
 from local.processes import Process
 
@@ -21,7 +22,7 @@ from local.processes import Process
 def certificate(folder, name):
     """A new key and a certificate of its own; returns its path."""
     cert, key = folder / f"{name}.crt", folder / f"{name}.key"
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2",
+    subprocess.run(["openssl", "req", "-x509", *NEW_KEY, "-days", "2",
                     "-subj", f"/CN={name}", "-addext", f"subjectAltName=IP:{HOST}", "-keyout", key, "-out", cert],
                    check=True, capture_output=True)
     return cert
@@ -149,7 +150,7 @@ def test_reload_takes_a_new_certificate_and_new_logins_and_refuses_a_broken_file
 def signed(folder, name, authority):
     """A key and a certificate for clients that `authority` has signed; returns its path."""
     cert, key, request = (folder / f"{name}.{end}" for end in ("crt", "key", "csr"))
-    subprocess.run(["openssl", "req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", f"/CN={name}",
+    subprocess.run(["openssl", "req", *NEW_KEY, "-subj", f"/CN={name}",
                     "-keyout", key, "-out", request], check=True, capture_output=True)
     subprocess.run(["openssl", "x509", "-req", "-in", request, "-CA", authority, "-CAkey", authority.with_suffix(".key"),
                     "-CAcreateserial", "-days", "2", "-out", cert], check=True, capture_output=True)

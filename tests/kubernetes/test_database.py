@@ -31,11 +31,12 @@ def watched(tmp_path, objects):
 def test_a_killed_node_must_be_live_again(watched):
     scene, cluster = watched
     node_id = until(lambda: scene.api.target(TARGET)["node_id"], 20, "the pod is known as a node")
-    answer = scene.api.post_accepting({"kind": "kill", "node_id": node_id, "duration_s": 5})
+    answer = scene.api.post_accepting({"kind": "kill", "node_id": node_id, "duration_s": 120})
     assert answer.status == 202, answer
     fault = answer.json["id"]
     scene.until_fault(fault, "active")
     assert not cluster.running(2)
+    assert scene.api.delete(f"faults/{fault}").status == 202
     until(lambda: scene.left() == {}, 30, "Chaos Mesh has undone it")
     assert scene.api.fault(fault)["state"] == "reverting", "the node is still down"
     cluster.restart(2)

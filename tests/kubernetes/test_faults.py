@@ -44,7 +44,7 @@ def test_every_kind_of_fault_is_injected_and_removed(scene):
         until(lambda: scene.state() == "running", 20, f"{TARGET} runs again after {kind}")
     assert {one["kind"] for one in scene.mesh.seen} == set(kube.KINDS.values())
     lasting = [one for one in scene.mesh.seen if one["spec"].get("action") not in ("pod-kill", "container-kill")]
-    assert all(one["spec"]["duration"] in ("59s", "60s") for one in lasting)
+    assert all(45 < int(one["spec"]["duration"].removesuffix("s")) <= 60 for one in lasting)
     assert all(one["metadata"]["labels"]["io.faultline.owner"] == kube.LABEL for one in scene.mesh.seen)
 
 
@@ -131,7 +131,7 @@ def test_a_client_certificate_is_read_again_when_it_is_renewed(scene):
 
 def test_a_silent_api_server_is_noticed_and_the_fault_ends_by_itself(scene):
     scene.start()
-    fault = scene.api.inject("net.isolate", TARGET, 5)
+    fault = scene.api.inject("net.isolate", TARGET, 10)
     scene.until_fault(fault["id"], "active")
     scene.core.silent.set()
     until(lambda: scene.state() == "unknown", 20, "no old state is shown")

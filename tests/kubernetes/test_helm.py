@@ -1,19 +1,15 @@
 """The chart is valid with every switch, and refuses what would not work."""
 
 import re
-import subprocess
 import urllib.request
 
 import pytest
 import yaml
 
-import api_server
 import kube
+from chart import HELM, helm
 from scene import TARGET
-from server import ROOT
 
-CHART = ROOT / "packaging/helm"
-HELM = api_server.TOOLS / "helm"
 ALL = ["chaosd.enabled=true", "serviceMonitor.enabled=true", "prometheusRule.enabled=true", "cockroachdb.namespace=crdb",
        "cockroachdb.certsSecret=certs", "cockroachdb.passwordSecret=password", "serviceMonitor.labels.release=prometheus"]
 
@@ -21,12 +17,7 @@ ALL = ["chaosd.enabled=true", "serviceMonitor.enabled=true", "prometheusRule.ena
 @pytest.fixture(autouse=True)
 def has_helm():
     if not HELM.exists():
-        pytest.skip(f"{HELM} does not exist; run tools/kubernetes_tools")
-
-
-def helm(*words, values=()):
-    settings = [word for value in values for word in ("--set", value)]
-    return subprocess.run([HELM, *words, CHART, *settings], capture_output=True, text=True, timeout=60)
+        pytest.skip(f"{HELM} does not exist; run tools/conda_tools")
 
 
 def rendered(*values, release="faultline", namespace="tools"):

@@ -5,9 +5,9 @@ import pytest
 
 import api_server
 import kube
+from chart import helm
 from cluster import until
 from scene import TARGET
-from test_helm import helm
 
 pytestmark = pytest.mark.skipif(bool(api_server.missing()), reason=api_server.missing() or "")
 

@@ -215,7 +215,8 @@ class Cell:
         fresh = exporter(self.directory, self.cluster.nodes, name="newcomer")
         try:
             began = time.monotonic()
-            with Watcher(fresh.start()) as watcher:
+            picture.state_when(fresh.start(), lambda _: True, 40, "the new exporter has a state")
+            with Watcher(fresh) as watcher:
                 until(lambda: watcher.looks, 40, "the new exporter reports a state")
                 while not judge.verdict_is(watcher.looks[-1].state, phase.newcomer) and time.monotonic() < began + 40:
                     self._pause_for(LOOK_EVERY)

@@ -3,6 +3,8 @@
 import pathlib
 import subprocess
 
+NEW_KEY = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"]  # An RSA key can take a second.
+
 
 def _openssl(*arguments):
     subprocess.run(["openssl", *map(str, arguments)], check=True, capture_output=True, timeout=60)
@@ -12,7 +14,7 @@ def make_authority(directory):
     """ca.crt and ca.key in `directory`, which is made."""
     directory = pathlib.Path(directory)
     directory.mkdir(parents=True, exist_ok=True)
-    _openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", 2, "-subj", "/O=Cockroach/CN=Cockroach CA",
+    _openssl("req", "-x509", *NEW_KEY, "-days", 2, "-subj", "/O=Cockroach/CN=Cockroach CA",
              "-keyout", directory / "ca.key", "-out", directory / "ca.crt")
     return directory
 
@@ -22,7 +24,7 @@ def make_certificate(directory, name, common_name):
     directory = pathlib.Path(directory)
     request, extensions = directory / f"{name}.csr", directory / f"{name}.ext"
     extensions.write_text("subjectAltName=DNS:localhost,IP:127.0.0.1\n")
-    _openssl("req", "-newkey", "rsa:2048", "-nodes", "-subj", f"/O=Cockroach/CN={common_name}",
+    _openssl("req", *NEW_KEY, "-subj", f"/O=Cockroach/CN={common_name}",
              "-keyout", directory / f"{name}.key", "-out", request)
     _openssl("x509", "-req", "-in", request, "-days", 2, "-CA", directory / "ca.crt", "-CAkey", directory / "ca.key",
              "-CAcreateserial", "-extfile", extensions, "-out", directory / f"{name}.crt")

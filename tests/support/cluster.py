@@ -12,6 +12,7 @@ import time
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent.parent / "tools"), str(HERE)]
 
+import wire  # noqa: E402
 from local import parts  # noqa: E402
 from local.processes import Process, http_status, kill_pid, pid_of, port_is_free, wait_until  # noqa: E402
 from server import BIN, BUILD, ROOT, cockroach_binary, either, is_simulated, patience  # noqa: E402, F401
@@ -44,7 +45,7 @@ def free_ports(count):
     return [port for _ in range(count) for port in ports_in_a_row(1)]
 
 
-def until(true, seconds, sentence, every=0.05):
+def until(true, seconds, sentence, every=0.1):
     """Waits for a truthy `true()`. Fails with the sentence and what was seen last."""
     seconds = patience(seconds)
     last = None
@@ -234,13 +235,17 @@ class Sleeper:
     def start(self):
         self._child = Process(self.name, self.argv, self.log)
         self.pid_file.write_text(f"{self._child.pid}\n")
+        until(lambda: self.pid, 20, f"{self.name} has its command line")  # Right after exec it has none.
 
     def state(self):
         """As the kernel has it, whatever chaosd says."""
         pid = self.pid
         if pid is None:
             return "exited"
-        status = pathlib.Path(f"/proc/{pid}/status").read_text()
+        try:
+            status = pathlib.Path(f"/proc/{pid}/status").read_text()
+        except OSError:  # It ended meanwhile.
+            return "exited"
         return "paused" if "State:\tT" in status else "running"
 
     def close(self):
@@ -267,13 +272,20 @@ class Stand:
         try:
             self.cluster.start()
             if self.chaosd:
-                self.chaosd.start()
+                self.chaosd.start(ready="/-/ready")
             if self.exporter:
                 self.exporter.start(ready="/-/ready", seconds=30)
+                until(self._is_known, 30, "the exporter knows every node and target")
         except BaseException:
             self.close()
             raise
         return self
+
+    def _is_known(self):
+        """The exporter is ready with its first node, and its sources answer in any order."""
+        state, nodes = wire.state(self.exporter), self.cluster.nodes
+        return ({node["sql_address"] for node in state["nodes"]} == {node.address for node in nodes}
+                and (not self.chaosd or len(state["targets"]) == len(nodes)))
 
     def close(self):
         # chaosd before the nodes: it would start them again.

@@ -262,7 +262,7 @@ class ControllerStandIn:
         self.thread.join(10)
 
     def run(self):
-        while not self.stopped.wait(0.1):
+        while not self.stopped.wait(0.2):
             for plural in KINDS:
                 path = f"/apis/{GROUP}/v1alpha1/namespaces/{SPACE}/{plural}"
                 status, listed = self.core.objects.handle("GET", path)

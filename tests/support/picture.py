@@ -45,6 +45,13 @@ def state_when(daemon, true, seconds, sentence):
         raise AssertionError(f"not within {seconds} s: {sentence}; instead: {told(last)}") from None
 
 
+def recorded_state(daemon):
+    """A state that the recorder has been given: that is certain once the next one is there."""
+    state = wire.state(daemon)
+    state_when(daemon, lambda s: s["seq"] > state["seq"], 20, "the next state")
+    return state
+
+
 def told(snapshot):
     """What matters of a snapshot, short enough to read in a red test."""
     if snapshot is None:
@@ -63,22 +70,30 @@ def told(snapshot):
 def settled(snapshot, nodes=3):
     """Everything there and nothing in motion: replicas placed, addresses known."""
     return (snapshot["verdict"]["state"] == "available" and len(snapshot["nodes"]) == nodes
-            and all(n["liveness"]["state"] == "live" and n["process"]["state"] == "reachable" and n["http_address"]
+            and all(n["liveness"]["state"] == "live" and n["process"]["state"] == "reachable" and n["process"]["ready"]
                     for n in snapshot["nodes"])
             and (snapshot["verdict"]["can_lose_nodes"] or 0) >= 1
             and snapshot["ranges_total"] and snapshot["ranges_underreplicated"] == 0)
 
 
-def every_lease_held(snapshot):
+def leases_are_spread(snapshot):
     """True of a cluster that has just come up. After an outage leases stay expired until somebody wants the range."""
-    return sum(n["leader_ranges"] or 0 for n in snapshot["nodes"]) == snapshot["ranges_total"]
+    leases = [n["leader_ranges"] for n in snapshot["nodes"]]
+    return all(leases) and sum(leases) == snapshot["ranges_total"]
 
 
 def await_settled(stand, seconds=60, leases=False):
     """A cluster that has just come up still places replicas for some 10 s, and spreads its leases for some 10 more."""
     count = len(stand.cluster.nodes)
-    return state_when(stand.exporter, lambda s: settled(s, count) and (not leases or every_lease_held(s)), seconds,
+    return state_when(stand.exporter, lambda s: settled(s, count) and (not leases or leases_are_spread(s)), seconds,
                       "the cluster is available and at rest")
+
+
+def await_healed(stand):
+    """Settled, after the exporter has heard how every fault ended."""
+    ended = {(fault["id"], fault["state"]) for fault in stand.api.faults("all")}
+    state_when(stand.exporter, lambda s: settled(s, len(stand.cluster.nodes)) and all((f["id"], f["state"]) in ended for f in s["faults"])
+               and all(target["state"] == "running" for target in s["targets"]), 60, "the cluster is whole again")
 
 
 def await_counted(stand):

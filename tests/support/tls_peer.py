@@ -9,6 +9,7 @@ import shutil
 import subprocess
 import tempfile
 
+from certs import NEW_KEY
 from cluster import free_ports, until
 from local.processes import Process
 
@@ -31,13 +32,13 @@ class Certificates:
     def __init__(self, directory, host="localhost"):
         self.directory = pathlib.Path(directory)
         self.directory.mkdir(parents=True)
-        run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=Faultline tests CA",
+        run("openssl", "req", "-x509", *NEW_KEY, "-days", "2", "-subj", "/CN=Faultline tests CA",
             "-keyout", self.directory / "ca.key", "-out", self.directory / "ca.crt")
         self.sign("node", f"DNS:{host}")
 
     def sign(self, name, alternative=None, common_name=None):
         key, request, certificate = (self.directory / f"{name}.{end}" for end in ("key", "csr", "crt"))
-        run("openssl", "req", "-newkey", "rsa:2048", "-nodes", "-subj", f"/CN={common_name or name}", "-keyout", key, "-out", request)
+        run("openssl", "req", *NEW_KEY, "-subj", f"/CN={common_name or name}", "-keyout", key, "-out", request)
         more = ["-extfile", "/dev/stdin"] if alternative else []
         run("openssl", "x509", "-req", "-in", request, "-CA", self.directory / "ca.crt", "-CAkey", self.directory / "ca.key",
             "-days", "2", "-out", certificate, *more, input=f"subjectAltName={alternative}\n" if alternative else None)

@@ -7,7 +7,7 @@ import urllib.request
 import psycopg2
 
 import truth
-from cluster import Cluster, is_simulated
+from cluster import Cluster, is_simulated, wait_until
 
 SCALE = 5.0
 
@@ -32,14 +32,13 @@ class Observed:
 
     def until(self, limit, what, true):
         """The time at which it held, counted from mark()."""
-        begun = time.monotonic()
-        last = None
-        while (time.monotonic() - begun) * self.scale < limit:
-            last = true()
-            if last:
-                return self.t
-            time.sleep(0.1 / self.scale)
-        raise AssertionError(f"not within {limit} s: {what}; last: {last!r} {self.seen or ''}")
+        if not wait_until(true, limit / self.scale, every=min(0.1, limit / 50 / self.scale)):
+            raise AssertionError(f"not within {limit} s: {what}; {self.seen or ''}")
+        return self.t
+
+    def between(self, earliest, latest, what, true):
+        """It begins to hold between these times. A test that looks too late does not fail the server."""
+        assert self.until(max(0.0, latest - self.t), what, true) >= earliest, f"before {earliest} s: {what}"
 
     def wait_to(self, t):
         remaining = (t - self.t) / self.scale

@@ -84,8 +84,8 @@ def test_a_node_is_decommissioned_from_the_command_line(tmp_path):
             return False
 
         until(refuses, 20, "the decommissioned node takes no clients")
-        assert ask(first.sql_port, "select membership from crdb_internal.gossip_liveness "
-                                   f"where node_id = {target}") == [("decommissioned",)]
+        membership = f"select membership from crdb_internal.gossip_liveness where node_id = {target}"
+        until(lambda: ask(first.sql_port, membership) == [("decommissioned",)], 20, "the others know it")
         other = ask(cluster.node(3).sql_port, "select crdb_internal.node_id()")[0][0]
         drained = subprocess.run([cockroach_binary(), "node", "drain", str(other), *host],
                                  capture_output=True, text=True, timeout=120)

@@ -10,6 +10,8 @@ import time
 import psycopg2
 import pytest
 
+import truth
+from cluster import until_quiet
 from observed import Observed, is_simulated
 from server import release
 
@@ -47,13 +49,13 @@ def test_one_of_three_killed(three):
     ids, stores = three.ids(), three.stores()
     epoch = _epoch(three, 1, ids[3])
     total = three.sql(1, "select count(*) from crdb_internal.ranges_no_leases", timeout=10)[0][0]
-    three.cluster.kill(3)
+    three.until(60, "n3 holds a lease", lambda: stores[3] in dict(three.answers(1, RANGES) or {}))
     three.mark()
+    three.cluster.kill(3)
     assert three.sql(1, "select 1") == [(1,)], "a new login to a survivor always works"
-    assert three.is_live(1, ids[3]), "gossip has not noticed yet"
+    assert three.is_live(1, ids[3]) or three.t >= 1.9, "gossip has not noticed yet"
     assert three.hangs(1, RANGES), "the view needs every range's leaseholder"
-    noticed = three.until(6, "is_live is false", lambda: lost(three, 1, ids[3]))
-    assert 1.9 <= noticed <= 5.0
+    three.between(1.9, 5.0, "is_live is false", lambda: lost(three, 1, ids[3]))
     dead = three.until(25, "liveness_livenodes is 2", lambda: three.var(1, "liveness_livenodes") == 2)
     assert 4.0 <= dead
     held = {}
@@ -70,7 +72,7 @@ def test_one_of_three_killed(three):
     three.until(25, "no range is unavailable", lambda: three.sum((1, 2), "ranges_unavailable") == 0)
     assert three.ready(1) == 200 and three.ready(2) == 200
     assert _epoch(three, 2, ids[3]) == epoch + 1, "whoever took a lease has ended the dead node's epoch"
-    assert three.sql(2, "upsert into app.kv values (3, 'c')") == "INSERT 0 1"
+    assert three.sql(2, "upsert into app.kv values (3, 'c')", timeout=10) == "INSERT 0 1"
     assert three.sql(1, "select count(*) from app.kv") == [(3,)]
     statuses = three.sql(1, "select node_id from crdb_internal.kv_node_status")
     assert len(statuses) == 3, "the dead node's last row stays"
@@ -80,9 +82,9 @@ def test_two_of_three_killed_and_one_comes_back(three):
     three.make_table()
     ids = three.ids()
     three.sql(1, "select count(*) from app.kv")
+    three.mark()
     three.cluster.kill(2)
     three.cluster.kill(3)
-    three.mark()
     assert three.sql(1, "select 1") == [(1,)]
     three.until(6, "is_live is false for both", lambda: lost(three, 1, ids[2]) and lost(three, 1, ids[3]))
     unready = three.until(14, "ready says 503", lambda: three.ready(1) == 503)
@@ -137,9 +139,9 @@ def test_session_outside_database_system_needs_its_descriptor(three):
     three.cluster.kill(1)
     three.cluster.restart(1)
     three.until(60, "n1 is back", lambda: three.ready(1) == 200)
+    three.mark()
     three.cluster.kill(2)
     three.cluster.kill(3)
-    three.mark()
     three.until(14, "ready says 503", lambda: three.ready(1) == 503)
     nodes = "select count(*) from crdb_internal.gossip_nodes"
     assert three.sql(1, nodes, database="system") == [(3,)]
@@ -151,10 +153,9 @@ def test_session_outside_database_system_needs_its_descriptor(three):
 def test_one_of_three_paused(three):
     three.make_table()
     ids = three.ids()
-    three.cluster.pause(3)
     three.mark()
-    noticed = three.until(6, "is_live is false", lambda: lost(three, 1, ids[3]))
-    assert 1.9 <= noticed <= 5.0
+    three.cluster.pause(3)
+    three.between(1.9, 5.0, "is_live is false", lambda: lost(three, 1, ids[3]))
     three.until(25, "liveness_livenodes is 2", lambda: three.var(1, "liveness_livenodes") == 2)
     three.until(40, "reads answer again", lambda: three.answers(1, "select count(*) from app.kv"))
     three.wait_to(40)
@@ -172,6 +173,7 @@ def test_one_of_three_paused(three):
 
 def test_two_of_five_killed(five):
     five.make_table()
+    until_quiet(lambda: truth.placement(five.cluster.node(1)), 10 / five.scale, 120, "no replica moves")
     numbers = {store: number for number, store in five.stores().items()}
     # The table's leaseholder and one more of its three replicas: a leaseholder that lives would go on answering reads.
     holder = five.sql(1, "select lease_holder from crdb_internal.ranges where table_name = 'kv'", timeout=10)[0][0]
@@ -182,9 +184,9 @@ def test_two_of_five_killed(five):
     replicas = [set(row[0]) for row in five.sql(1, "select replicas from crdb_internal.ranges_no_leases", timeout=10)]
     expected = sum(1 for each in replicas if 2 * len(each - set(victims)) <= len(each))
     assert expected >= 1
+    five.mark()
     for number in dead:
         five.cluster.kill(number)
-    five.mark()
     assert five.hangs(gateway, RANGES)
     reported = five.until(60, "the survivors' gauges add up to the ranges without quorum",
                       lambda: five.sum(alive, "ranges_unavailable") == expected)

@@ -138,8 +138,7 @@ def _gossip(secure, connection):
 
 
 def test_https_without_login_and_http_is_sent_there(secure):
-    status, body = secure.get(0, "/_status/vars")
-    assert status == 200 and "liveness_livenodes 3" in body
+    until(lambda: "liveness_livenodes 3" in secure.get(0, "/_status/vars")[1], 20, "the gauges are served")
     assert secure.get(0, "/health", tls=False) == (200, "{\n\n}")
     assert secure.get(0, "/_status/vars", tls=False)[0] == 307
 
@@ -147,6 +146,10 @@ def test_https_without_login_and_http_is_sent_there(secure):
 def test_without_quorum_root_gets_in_by_certificate_and_a_stranger_waits_ten_seconds(tmp_path):
     cluster = SecureCluster(tmp_path, "24.3")
     try:
+        # Until then the first node has the only replicas, and needs no other.
+        short = "select count(*) from crdb_internal.ranges_no_leases where array_length(replicas, 1) < 3"
+        root = cluster.login(0, "root", certificate="root")
+        until(lambda: cluster.ask(root, short) == [(0,)], 60, "every range has its replicas")
         for child in cluster.children[1:]:
             os.kill(child.pid, signal.SIGKILL)
             child.wait(10)

@@ -77,23 +77,12 @@ export function isGone(pid) {
   }
 }
 
-/** The instant, on the clock that the browser has as well. */
-export async function whenGone(pid, withinMs = 10_000) {
-  const end = Date.now() + withinMs;
-  while (!isGone(pid)) {
-    if (Date.now() > end)
-      throw new Error(`process ${pid} is still there after ${withinMs} ms`);
-    await new Promise((resolve) => setTimeout(resolve, 1));
-  }
-  return Date.now();
-}
-
-export async function until(what, check, withinMs = 10_000) {
+export async function until(what, check, withinMs = 30_000) {
   const end = Date.now() + withinMs;
   for (;;) {
     const value = await check();
     if (value) return value;
     if (Date.now() > end) throw new Error(`not within ${withinMs} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await new Promise((resolve) => setTimeout(resolve, 200));
   }
 }
