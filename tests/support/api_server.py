@@ -54,7 +54,8 @@ class ApiServer:
                 "--endpoint-reconciler-type=none", "--service-cluster-ip-range=10.96.0.0/24",
                 f"--tls-cert-file={directory / 'node.crt'}", f"--tls-private-key-file={key}",
                 f"--token-auth-file={directory / 'tokens.csv'}", "--authorization-mode=RBAC",
-                f"--service-account-issuer={self.url}", f"--service-account-key-file={key}", f"--service-account-signing-key-file={key}",
+                f"--service-account-issuer={self.url}", f"--service-account-key-file={directory / 'node.crt'}",
+                f"--service-account-signing-key-file={key}",
                 "--disable-admission-plugins=ServiceAccount",  # No controller creates the account `default` that pods would need.
             ], directory / "kube-apiserver.log")]
         try:
