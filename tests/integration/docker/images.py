@@ -1,6 +1,7 @@
 """The images of compose/images, made of programs that are built already: this machine and the base are one Debian."""
 
 import os
+import shutil
 import subprocess
 
 from support.cluster import BUILD, ROOT
@@ -26,9 +27,8 @@ def build(context):
     if not (ROOT / "dashboard/dist/index.html").exists():
         run("tools/build", "page")
     # Stands in for Caddy's own image, which cannot be pulled everywhere.
-    (context / "Dockerfile").write_text(
-        "FROM debian:bookworm-slim\n"
-        "RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends caddy && rm -rf /var/lib/apt/lists/*\n")
+    shutil.copy(shutil.which("caddy"), context)
+    (context / "Dockerfile").write_text("FROM debian:bookworm-slim\nCOPY caddy /usr/bin/\n")
     run("docker", "build", "-q", "-t", NAMES["caddy"], context)
     run("tools/images", "test", FAULTLINE_BUILD=str(BUILD), CADDY_IMAGE=NAMES["caddy"])
     return NAMES

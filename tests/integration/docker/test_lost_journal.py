@@ -56,8 +56,7 @@ def await_mended(bench, *broken):
 
 
 @pytest.mark.parametrize("kind", list(BROKEN))
-@pytest.mark.parametrize("lose", [remove, put_a_folder_there])
-def test_what_was_broken_is_mended_and_what_someone_else_did_is_left(bench, kind, lose):
+def test_what_was_broken_is_mended_and_what_someone_else_did_is_left(bench, kind):
     target, theirs, down = bench.container("target"), bench.container("theirs"), bench.container("down")
     before = limits(target)
     bench.start_chaosd()
@@ -67,14 +66,14 @@ def test_what_was_broken_is_mended_and_what_someone_else_did_is_left(bench, kind
     assert look(target)["Status"] == BROKEN[kind] and len(bench.marks()) == 1
     docker("pause", theirs)
     docker("kill", down)
-    die_and_lose(bench, lose)
+    die_and_lose(bench)
     bench.start_chaosd()
     await_mended(bench, (fault, target))
     assert limits(target) == before
     assert look(theirs)["Status"] == "paused" and look(down)["Status"] == "exited"
 
 
-@pytest.mark.parametrize("lose", [scribble, lose_everything])
+@pytest.mark.parametrize("lose", [scribble, put_a_folder_there, lose_everything])
 def test_several_at_once_are_healed_by_one_call_that_may_be_repeated(bench, lose):
     broken = {kind: bench.container(kind) for kind in ("kill", "stop", "pause")}
     bench.start_chaosd()

@@ -17,7 +17,7 @@ from test_network_faults import PORT, NetBench, helper, pair, round_trip  # noqa
 @pytest.fixture
 def bench(tmp_path, engine, helper):  # noqa: F811
     bench = NetBench(tmp_path, engine, helper)
-    docker("network", "rm", bench.network)
+    bench.network = f"nf-{bench.label[-8:]}"
     # Addresses can be chosen only where the range was.
     for number in range(200, 250):
         made = subprocess.run(["docker", "network", "create", "--subnet", f"10.{number}.77.0/24", bench.network], capture_output=True)

@@ -31,10 +31,13 @@ class NetBench(Bench):
     def __init__(self, directory, engine, helper):
         super().__init__(directory, engine)
         self.helper = helper
-        self.network = f"nf-{self.label[-8:]}"
-        docker("network", "create", self.network)
+        self.network = None
 
     def node(self, name, *extra):
+        """A container in this test's network, which is created for the first one."""
+        if not self.network:
+            self.network = f"nf-{self.label[-8:]}"
+            docker("network", "create", self.network)
         return self.container(name, "--network", self.network, *extra)
 
     def start_chaosd(self, *flags):
@@ -54,7 +57,8 @@ class NetBench(Bench):
 
     def close(self):
         super().close()
-        subprocess.run(["docker", "network", "rm", self.network], capture_output=True)
+        if self.network:
+            subprocess.run(["docker", "network", "rm", self.network], capture_output=True)
 
 
 @pytest.fixture
