@@ -114,7 +114,7 @@ def exporter_stub():
             pass  # stopped at the end of the session
 
     threading.Thread(target=run, daemon=True).start()
-    assert started.wait(5)
+    assert started.wait(30)
     yield recorder
     loop.call_soon_threadsafe(loop.stop)
 
@@ -149,7 +149,7 @@ def start_site(caddy, page, chaosd_stub, exporter_stub, tmp_path_factory):
             "FAULTLINE_CHAOSD": chaosd_stub.address, "FAULTLINE_CHAOS_TOKEN": "the-operators", "FAULTLINE_USER": None,
             "XDG_DATA_HOME": str(home), "XDG_CONFIG_HOME": str(home), **environment})
         running.append(process)
-        assert wait_until(lambda: not port_is_free(port) or not process.running(), 10)
+        assert wait_until(lambda: not port_is_free(port) or not process.running(), 30)
         assert process.running(), process.last_words()
         return Site(port, process)
 

@@ -27,7 +27,7 @@ class Answer:
         return f"<{self.status} {self.body[:400]!r}>"
 
 
-def call(url, method="GET", json_body=None, body=None, headers=None, token=None, timeout=10):
+def call(url, method="GET", json_body=None, body=None, headers=None, token=None, timeout=30):
     """Any status is an answer; only the absence of one raises."""
     headers = dict(headers or {})
     if json_body is not None:

@@ -78,7 +78,7 @@ TEST_P(LostJournalMatrix, LeavesTheWorldAsItWas) {
   const auto calls = world.calls.size();
   lose_journal();
   life->healer.sweep();
-  life->pass(40s);  // A drain may still be under way for as long as its grace.
+  life->pass(40s, kCrashStep);  // A drain may still be under way for as long as its grace.
   EXPECT_EQ(world.fingerprint(), before);
   EXPECT_EQ(life->ledger().faults(true).size(), 0U);
   if (cell.restarted && !fault_of(cell.kind).leaves_marks()) EXPECT_EQ(world.calls.size(), calls);
