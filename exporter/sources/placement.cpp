@@ -186,11 +186,13 @@ void PlacementSource::name_tables(std::map<std::int64_t, std::string>& tables, D
       if (const auto names = parse_table_names(*rows)) {
         for (const auto& [id, name] : *names) names_.insert_or_assign(id, name);
       }
+    } else if (rows.error().code == ErrorCode::forbidden) {
+      names_.insert(tables.begin(), tables.end());  // Asking again at once would not help.
     }
-    // What has no name is not asked for again at once: perhaps the user may not read the names.
-    names_.insert(tables.begin(), tables.end());
   }
-  for (auto& table : tables) table.second = names_.at(table.first);
+  for (auto& [id, name] : tables) {
+    if (names_.contains(id)) name = names_.at(id);
+  }
 }
 
 std::int64_t PlacementSource::guess_ranges(Deadline deadline) {

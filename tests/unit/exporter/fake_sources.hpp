@@ -17,6 +17,7 @@ inline Deadline soon() { return std::chrono::steady_clock::now() + std::chrono::
 /// Answers statements from a table; what is not in it is an SQL error.
 struct FakeDatabase {
   std::map<std::string, sql::Rows> tables;
+  Error error{ErrorCode::upstream, "42501: no"};
   std::vector<std::string> asked;
   std::int64_t generation = 1;
 
@@ -25,7 +26,7 @@ struct FakeDatabase {
     Result<sql::Rows> query(const std::string& statement, Deadline) override {
       database.asked.push_back(statement);
       const auto rows = database.tables.find(statement);
-      if (rows == database.tables.end()) return Error{ErrorCode::upstream, "42501: no"};
+      if (rows == database.tables.end()) return database.error;
       return rows->second;
     }
     std::int64_t generation() const override { return database.generation; }

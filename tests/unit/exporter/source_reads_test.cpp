@@ -94,6 +94,7 @@ TEST_F(SqlSources, NamesOfTablesAreReadOnceForTenReadsOfThePlacementAndNotNeeded
   const auto asked = [&] {
     return std::count(database.asked.begin(), database.asked.end(), statement);
   };
+  database.error.code = ErrorCode::forbidden;
   EXPECT_EQ(name(), "table 106") << "the user may not read names";
   database.tables[statement] = {{"104", "0", "0", "app"}, {"106", "104", "105", "kv"}};
   for (int i = 1; i < PlacementSource::kNamesEvery; ++i) EXPECT_EQ(name(), "table 106");
@@ -101,6 +102,18 @@ TEST_F(SqlSources, NamesOfTablesAreReadOnceForTenReadsOfThePlacementAndNotNeeded
   EXPECT_EQ(name(), "app.kv");
   database.tables[PlacementSource::kStatement].push_back({"8", "1,2,3", "/Table/108"});
   EXPECT_EQ(name(), "app.kv") << "a new table is asked for at once, and the old one keeps its name";
+}
+
+TEST_F(SqlSources, ANameThatWasMissedIsAskedForByTheNextRead) {
+  database.tables = {{PlacementSource::kStatement, {{"7", "1,2,3", "/Table/106"}}}};
+  PlacementSource source{session};
+  const auto name = [&] { return source.read(soon())->tables.at(106); };
+  EXPECT_EQ(name(), "table 106") << "the statement failed";
+  auto& names = database.tables[PlacementSource::names_statement({{106, ""}})];
+  names = {{"104", "0", "0", "app"}};
+  EXPECT_EQ(name(), "table 106") << "the range is there before the name";
+  names.push_back({"106", "104", "105", "kv"});
+  EXPECT_EQ(name(), "app.kv");
 }
 
 /// A new server that has closed crdb_internal to us.
