@@ -82,7 +82,7 @@ def test_it_shows_five_simulated_nodes_and_a_fault_through_the_door(demo):
     demo.start()
     assert f"http://localhost:{demo.port}" in demo.said() and "SIMULATED" in demo.said()
     assert b"<title>Faultline</title>" in wire.call(demo.url + "/").body
-    assert len(demo.state()["nodes"]) == 5, "the first look is a whole one"
+    assert [node["container_state"] for node in demo.state()["nodes"]] == ["running"] * 5, "the page is complete at once"
     until(lambda: demo.state()["verdict"]["can_lose_nodes"], 60, "every range has its replicas")
     assert demo.state()["cluster"]["simulated"] is True
 
