@@ -155,7 +155,7 @@ def test_the_original_calls_check_too(running, path):
 
 
 @pytest.mark.parametrize("path", ["node/stop?name=unknown", "node/start?name=unknown"])
-def test_the_original_calls_find_nobody(running, path):
+def test_the_original_calls_find_no_target(running, path):
     wire.problem(wire.call(f"{running.url}/api/chaos/{path}", "POST", token=OPERATOR), 404)
 
 

@@ -297,7 +297,7 @@ def test_the_exporter_shows_chaosds_faults_and_outlives_its_absence(tmp_path):
         until(lambda: wire.metrics(stand.exporter).value("faultline_scrape_collector_success", collector="containers") == 0, 10,
               "the exporter says that chaosd is away")
         s = wire.state(stand.exporter)
-        assert len(s["nodes"]) == 3 and s["verdict"]["state"] in ("degraded", "settling", "available"), picture.told(s)
+        assert len(s["nodes"]) == 3 and s["verdict"]["state"] in ("degraded", "settling", "available"), picture.summary(s)
         stand.chaosd.start()
         assert api.post("heal").status == 202
         picture.state_when(stand.exporter, picture.settled, 60, "all is well again")

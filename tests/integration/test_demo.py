@@ -143,7 +143,7 @@ def test_node_ids_follow_the_names_and_two_kills_leave_some_of_its_simulated_ran
     until(lambda: without_quorum() == 0, 30, "quorum is back")
 
 
-def test_a_second_one_beside_a_running_one_is_told_where_that_is(demo):
+def test_a_second_one_beside_a_running_one_prints_its_address(demo):
     demo.start()
     second = run(demo)
     assert second.returncode == 1

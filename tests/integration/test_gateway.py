@@ -23,7 +23,7 @@ def test_when_its_gateway_goes_silent_the_exporter_asks_another(stand, how):
     def moved():
         s = wire.state(stand.exporter)
         if len(s["nodes"]) != 3 or s["ranges_total"] is None:
-            blanks.append(picture.told(s))
+            blanks.append(picture.summary(s))
         gossip = next(source for source in s["sources"] if source["name"] == "gossip")
         return s if gossip["ok"] and gossip["gateway"] != address and gossip["read_at_ms"] > began_ms else None
 

@@ -23,12 +23,12 @@ def test_the_state_keeps_the_contract(healthy, at_rest):
 def test_every_node_is_there_under_its_own_address(healthy, at_rest):
     assert {n["sql_address"] for n in at_rest["nodes"]} == {n.address for n in healthy.cluster.nodes}
     for ours in healthy.cluster.nodes:
-        told = wire.node_by_address(at_rest, ours.address)
-        assert told["address"] == ours.address
-        assert told["http_address"] == ours.http_address
-        assert told["locality"] == ours.locality
-        assert told["is_live"] is True and told["process"]["ready"] is True
-        assert told["version"]
+        reported = wire.node_by_address(at_rest, ours.address)
+        assert reported["address"] == ours.address
+        assert reported["http_address"] == ours.http_address
+        assert reported["locality"] == ours.locality
+        assert reported["is_live"] is True and reported["process"]["ready"] is True
+        assert reported["version"]
 
 
 def test_the_verdict_of_three_healthy_nodes_is_available_and_one_may_go(at_rest):
@@ -55,10 +55,10 @@ def test_every_range_has_one_leaseholder(healthy, at_rest):
 
 def test_targets_of_chaosd_are_matched_with_nodes_by_address(healthy, at_rest):
     for ours in healthy.cluster.nodes:
-        told = wire.node_by_address(at_rest, ours.address)
-        assert told["container"]["name"] == ours.name
-        assert told["container_state"] == "running"
-        assert told["container_id"]
+        reported = wire.node_by_address(at_rest, ours.address)
+        assert reported["container"]["name"] == ours.name
+        assert reported["container_state"] == "running"
+        assert reported["container_id"]
 
 
 def test_what_is_simulated_is_said_to_be(at_rest):

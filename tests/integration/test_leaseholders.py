@@ -56,25 +56,25 @@ def asked(request, tmp_path):
 
 def leaseholders(daemon, table=TABLE, seconds=10):
     """The first answer that is one; each question is answered at once."""
-    def told():
+    def reported():
         began = time.monotonic()
         answer = wire.call(daemon.url + "/api/v1/leaseholders?table=" + urllib.parse.quote(table))
         assert time.monotonic() - began < 2, "no page waits for the database"
         assert answer.status == 200, answer
         return answer.json if answer.json["state"] != "reading" else None
 
-    return until(told, seconds, f"it is told who has the leases of {table}, or why not")
+    return until(reported, seconds, f"the exporter reports who has the leases of {table}, or why it cannot")
 
 
 def known(daemon, table=TABLE, seconds=60):
     """Soon after a start, whose a store is may not have been read yet."""
     seen = {}
 
-    def told():
+    def reported():
         seen.update(leaseholders(daemon, table))
         return seen["state"] == "known"
 
-    until(lambda: told() or print(seen), seconds, f"it is known who has the leases of {table}", every=2.1)
+    until(lambda: reported() or print(seen), seconds, f"it is known who has the leases of {table}", every=2.1)
     return seen
 
 
@@ -84,11 +84,11 @@ PLAYED = either({"as recorded": None, "23.1": "23.1", "25.2": "25.2"}, {"as it i
 @pytest.mark.parametrize("asked", [{"profile": profile} for profile in PLAYED.values()], indirect=True, ids=list(PLAYED))
 def test_what_the_exporter_tells_is_what_the_database_says_and_chaosd_takes_that_node(asked):
     def agrees():
-        told = leaseholders(asked.exporter)
-        return told if {one["node_id"]: one["leases"] for one in told["nodes"]} == asked.by_database() and told["nodes"] else None
+        reported = leaseholders(asked.exporter)
+        return reported if {one["node_id"]: one["leases"] for one in reported["nodes"]} == asked.by_database() and reported["nodes"] else None
 
-    told = until(agrees, 30, "both say the same", every=2.1)
-    assert told["state"] == "known" and told["table"] == TABLE and told["ranges"] == sum(one["leases"] for one in told["nodes"])
+    reported = until(agrees, 30, "both say the same", every=2.1)
+    assert reported["state"] == "known" and reported["table"] == TABLE and reported["ranges"] == sum(one["leases"] for one in reported["nodes"])
     api = wire.Chaos(asked.chaosd.url, OPERATOR)
     names = {node.name for node in asked.cluster.nodes}
     ids = until(lambda: (lambda found: found if None not in found.values() else None)(
@@ -121,13 +121,13 @@ def test_a_name_is_only_ever_a_name(asked):
         assert answer.json["errors"][0]["pointer"] == "/select/table", answer.json
 
 
-def test_without_quorum_it_is_unknown_and_nobody_is_chosen(asked):
+def test_without_quorum_it_is_unknown_and_no_node_is_chosen(asked):
     known(asked.exporter)
     asked.cluster.kill(2)
     asked.cluster.kill(3)
     until(lambda: leaseholders(asked.exporter)["state"] == "unknown", 60, "the answer of before is gone", every=1)
-    told = leaseholders(asked.exporter)
-    assert told["reason"] and told["nodes"] == [] and told["ranges"] is None
+    reported = leaseholders(asked.exporter)
+    assert reported["reason"] and reported["nodes"] == [] and reported["ranges"] is None
     answer = wire.Chaos(asked.chaosd.url, OPERATOR).post("faults", {
         "kind": "pause", "duration_s": 30, "select": {"role": "leaseholder", "table": TABLE, "mode": "one"}})
     said = wire.problem(answer, 409)
@@ -147,11 +147,11 @@ def test_the_least_grant_is_named_and_helps(tmp_path):
         secure.as_root("CREATE TABLE app.kv (k INT PRIMARY KEY)")
         daemon = secure.exporter("watcher")
 
-        def told():
+        def reported():
             answer = leaseholders(daemon)
             return answer if "run GRANT" in answer["reason"] or answer["state"] == "known" else None
 
-        refused = until(told, 60, "the GRANT is named", every=2.1)
+        refused = until(reported, 60, "the GRANT is named", every=2.1)
         assert refused["state"] == "unknown", refused
         grant = refused["reason"][refused["reason"].index("GRANT "):]
         assert grant == 'GRANT ZONECONFIG ON TABLE "app"."public"."kv" TO watcher', refused

@@ -85,17 +85,17 @@ def test_a_node_has_the_sum_of_its_stores(two_stores):
 def test_the_forecast_names_nodes_and_counts_by_them(two_stores):
     def agrees():
         ranges = voting_nodes(two_stores)
-        told = {}
+        reported = {}
         for lost in [*itertools.combinations(range(1, NODES + 1), 1), *itertools.combinations(range(1, NODES + 1), 2)]:
             answer = forecast(two_stores, lost)
             assert answer["nodes"] == list(lost)
-            told[lost] = (answer["valid"], answer["quorum_lost"], answer["under_replicated"], expected_losses(ranges, lost))
-        return told if all(valid and (quorum, under) == expected for valid, quorum, under, expected in told.values()) else None
+            reported[lost] = (answer["valid"], answer["quorum_lost"], answer["under_replicated"], expected_losses(ranges, lost))
+        return reported if all(valid and (quorum, under) == expected for valid, quorum, under, expected in reported.values()) else None
 
-    told = until(agrees, 40, "the forecast is what the database's own descriptors give", every=0.5)
-    assert all(quorum == 0 for lost, (_, quorum, _, _) in told.items() if len(lost) == 1)
-    assert any(quorum > 0 for lost, (_, quorum, _, _) in told.items() if len(lost) == 2)
-    # A store's id is no node: those above the number of nodes are nobody.
+    reported = until(agrees, 40, "the forecast is what the database's own descriptors give", every=0.5)
+    assert all(quorum == 0 for lost, (_, quorum, _, _) in reported.items() if len(lost) == 1)
+    assert any(quorum > 0 for lost, (_, quorum, _, _) in reported.items() if len(lost) == 2)
+    # A store id is not a node id: ids above the number of nodes are unknown.
     answer = wire.call(two_stores.exporter.url + f"/api/v1/impact?fault=kill&nodes={2 * NODES}")
     assert answer.status in (400, 422) and "nodes" in answer.text, answer
 

@@ -20,29 +20,29 @@ def victim_of(stand, at_rest):
     return max(free, key=lambda node: wire.node_by_address(at_rest, node.address)["leader_ranges"] or 0)
 
 
-def test_a_killed_node_is_told_from_every_side_and_comes_back(stand):
+def test_a_killed_node_is_reported_by_every_source_and_comes_back(stand):
     at_rest = picture.await_settled(stand, leases=True)
     victim = victim_of(stand, at_rest)
     node_id = wire.node_by_address(at_rest, victim.address)["node_id"]
     seen_states = set()
 
-    def told(s):
+    def reported(s):
         seen_states.add(s["verdict"]["state"])
         return wire.node(s, node_id)
 
     stand.cluster.kill(victim.number)
 
     # The process. How soon: `bench/run flip`.
-    gone = picture.state_when(stand.exporter, lambda s: told(s)["process"]["state"] == "unreachable", 20,
+    gone = picture.state_when(stand.exporter, lambda s: reported(s)["process"]["state"] == "unreachable", 20,
                               "the killed process is unreachable")
     assert wire.node(gone, node_id)["process"]["reason"]
     assert len(gone["nodes"]) == 3, "a lost node stays in the picture"
 
     # Its container too, from chaosd.
-    picture.state_when(stand.exporter, lambda s: told(s)["container_state"] == "exited", 20, "its target is exited")
+    picture.state_when(stand.exporter, lambda s: reported(s)["container_state"] == "exited", 20, "its target is exited")
 
     # Liveness: when the record expires, at most 9 s after the last heartbeat, and then some for gossip.
-    suspect = picture.state_when(stand.exporter, lambda s: told(s)["liveness"]["state"] == "suspect", 20,
+    suspect = picture.state_when(stand.exporter, lambda s: reported(s)["liveness"]["state"] == "suspect", 20,
                                  "the cluster calls it suspect")
     lost = wire.node(suspect, node_id)
     assert lost["is_live"] is False
@@ -50,7 +50,7 @@ def test_a_killed_node_is_told_from_every_side_and_comes_back(stand):
     assert lost["liveness"]["witness_node_id"] != node_id
 
     # Gossip forgets a node before its record runs out; then it is known when it will be dead.
-    expired = picture.state_when(stand.exporter, lambda s: "expired" in told(s)["liveness"]["reason"], 15,
+    expired = picture.state_when(stand.exporter, lambda s: "expired" in reported(s)["liveness"]["reason"], 15,
                                  "its liveness record has expired")
     assert wire.node(expired, node_id)["liveness"]["next_state"] == "dead"
     assert wire.node(expired, node_id)["liveness"]["next_at_ms"] > expired["timestamp"]
@@ -62,7 +62,7 @@ def test_a_killed_node_is_told_from_every_side_and_comes_back(stand):
     before = held_by_others(at_rest)
 
     def taken_over(s):
-        told(s)
+        reported(s)
         return held_by_others(s) > before and not wire.node(s, node_id)["leader_ranges"]
 
     picture.state_when(stand.exporter, taken_over, 60, f"the survivors hold more than the {before} leases they had")

@@ -5,7 +5,7 @@ import wire
 from cluster import Stand
 
 
-def test_two_of_three_killed_is_told_as_lost_quorum_and_so_is_the_recovery(stand):
+def test_two_of_three_killed_is_reported_as_lost_quorum_and_so_is_the_recovery(stand):
     picture.await_settled(stand)
     picture.await_counted(stand)
     at_rest = picture.await_settled(stand)
@@ -44,7 +44,7 @@ def test_two_of_three_killed_is_told_as_lost_quorum_and_so_is_the_recovery(stand
     picture.state_when(stand.exporter, lambda s: wire.node(s, node_id)["replication"]["valid"] is False, 40,
                        "the survivor does not count itself as live, so its metrics are not used")
     later = wire.state(stand.exporter)
-    assert later["verdict"]["state"] == "unavailable" and later["ranges_unavailable"] == total, picture.told(later)
+    assert later["verdict"]["state"] == "unavailable" and later["ranges_unavailable"] == total, picture.summary(later)
     assert wire.node(later, node_id)["process"]["state"] == "reachable"
 
     # One back is a quorum again.

@@ -58,11 +58,11 @@ NOT_YET = ("", "not read yet", "there is no other node to ask")
 
 def gossip_error(daemon):
     """What the gossip source says is wrong, other than that a busy machine was too slow for once."""
-    def told(s):
+    def reported(s):
         error = source(s, "gossip")["error"]
         return error not in NOT_YET and "before the deadline" not in error
 
-    return source(picture.state_when(daemon, told, 15, "gossip says what is wrong"), "gossip")["error"]
+    return source(picture.state_when(daemon, reported, 15, "gossip says what is wrong"), "gossip")["error"]
 
 
 def test_a_client_certificate_and_a_password_get_in(secure, run):
@@ -102,7 +102,7 @@ def test_another_user_s_certificate_is_a_refused_login(secure, run):
 
 def test_a_planted_secret_is_nowhere_in_what_the_exporter_says(secure, run, tmp_path):
     peer, certs, _ = secure
-    # A wrong password, so that there are errors about it to be told, and a token for a chaosd that is not there.
+    # A wrong password, so that there are errors to report, and a token for a chaosd that is not there.
     daemon = run(peer.address, "--cockroach.user=by-password", f"--cockroach.certs-dir={certs}",
                  f"--cockroach.password-file={secret_file(tmp_path / 'password', PASSWORD + '-wrong')}",
                  "--chaosd.address=127.0.0.1:1", f"--chaosd.token-file={secret_file(tmp_path / 'token', TOKEN)}")
@@ -113,7 +113,7 @@ def test_a_planted_secret_is_nowhere_in_what_the_exporter_says(secure, run, tmp_
     daemon.stop()
     said["the log"] = daemon.log.read_text()
     assert "source failed source=gossip" in said["the log"], "the log must have had a reason to speak"
-    told = [line.split("error=")[1] for line in said["the log"].splitlines() if "source failed source=gossip" in line]
-    assert len(told) == len(set(told)), "each reason once, not with each try"
+    reported = [line.split("error=")[1] for line in said["the log"].splitlines() if "source failed source=gossip" in line]
+    assert len(reported) == len(set(reported)), "each reason once, not with each try"
     for where, text in said.items():
         assert "planted" not in text, f"a secret is in {where}"

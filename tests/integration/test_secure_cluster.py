@@ -30,7 +30,7 @@ def source(snapshot, name):
 
 
 def gauges_from(snapshot, source):
-    """All three nodes told their gauges this way."""
+    """All three nodes reported their gauges this way."""
     return (len(snapshot["nodes"]) == 3 and snapshot["verdict"]["native"]["valid"] and snapshot["connectivity"]["valid"]
             and all(n["connectivity"]["source"] == source for n in snapshot["nodes"]))
 
@@ -77,7 +77,7 @@ def test_the_grant_that_the_error_names_is_the_one_that_helps(secure):
             secure.as_root(grant)
             granted.append(grant)
         picture.state_when(daemon, lambda s, name=name: source(s, name)["ok"], 90, f"{name} works after {granted}")
-    assert granted, "nobody may look without having been allowed to"
+    assert granted, "reading must need a grant"
 
 
 def doctor(secure, user):

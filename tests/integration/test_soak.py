@@ -91,30 +91,30 @@ class Trial:
 
     def fault_becomes(self, fault, state):
         url = f"{self.stand.chaosd.url}/api/chaos/v1/faults/{fault}"
-        until(lambda: wire.call(url, token=OPERATOR).json["state"] == state, 30, f"the fault is {state}; {self.told()}")
+        until(lambda: wire.call(url, token=OPERATOR).json["state"] == state, 30, f"the fault is {state}; {self.summary()}")
 
     def agree(self):
         """The verdict becomes the true one and raises no other alarm; clients experience what it says."""
         expected = EXPECTED[len(self.up())]
         s = picture.state_when(self.stand.exporter, lambda s: s["verdict"]["state"] == expected, 60,
-                               f"the verdict is {expected}; {self.told()}")
+                               f"the verdict is {expected}; {self.summary()}")
         if expected == "available":
-            s = picture.state_when(self.stand.exporter, picture.settled, 90, f"all is settled; {self.told()}")
+            s = picture.state_when(self.stand.exporter, picture.settled, 90, f"all is settled; {self.summary()}")
         picture.assert_valid(s, "Snapshot")
         for number in self.up():
             writer = Writer(self.stand.cluster.node(number))
             if expected in ("available", "degraded"):
-                until(writer.succeeds, 60, f"a write through node {number} while the verdict is {expected}; {self.told()}")
+                until(writer.succeeds, 60, f"a write through node {number} while the verdict is {expected}; {self.summary()}")
             else:
-                assert not writer.succeeds(), f"a write through node {number} while the verdict is {expected}; {self.told()}"
+                assert not writer.succeeds(), f"a write through node {number} while the verdict is {expected}; {self.summary()}"
         now = wire.state(self.stand.exporter)
         verdict = now["verdict"]
         # Survivors may not trust each other for some seconds after a death, and on a busy machine a record may run out for
         # a moment: that is no alarm, and the exporter says what the cluster says.
         doubted = expected == "available" and verdict["state"] == "degraded" and not all(n["is_live"] for n in now["nodes"])
-        assert doubted or verdict["state"] in (expected, "settling"), f"{verdict['sentence']}; {self.told()}"
+        assert doubted or verdict["state"] in (expected, "settling"), f"{verdict['sentence']}; {self.summary()}"
 
-    def told(self):
+    def summary(self):
         return f"seed {SEED}: {', '.join(self.done)}; now {self.state}"
 
 
@@ -160,11 +160,11 @@ def test_every_verdict_agrees_with_what_clients_experience_and_nothing_leaks(tmp
             trial.bring_back(next(number for number, state in trial.state.items() if state != "up"))
         trial.agree()
 
-        print(f"soak of {SECONDS} s, {trial.told()}")
+        print(f"soak of {SECONDS} s, {trial.summary()}")
         for daemon in daemons:
             after = most_held(daemon)
             print(f"{daemon.name}: {before[daemon.name]} -> {after}")
-            assert after["threads"] <= before[daemon.name]["threads"], trial.told()
-            assert after["descriptors"] <= before[daemon.name]["descriptors"] + 3, trial.told()
+            assert after["threads"] <= before[daemon.name]["threads"], trial.summary()
+            assert after["descriptors"] <= before[daemon.name]["descriptors"] + 3, trial.summary()
             # The event history and malloc's arenas fill up to their limits; a leak has none.
-            assert after["rss_kb"] <= before[daemon.name]["rss_kb"] + 6 * 1024, trial.told()
+            assert after["rss_kb"] <= before[daemon.name]["rss_kb"] + 6 * 1024, trial.summary()

@@ -103,7 +103,7 @@ def test_a_foreign_origin_is_refused(healthy):
 
 
 @pytest.mark.parametrize("nonsense", ["", "not json", "[]", '{"type":"please"}', '{"type":' + "[" * 500])
-def test_nonsense_from_a_client_hurts_nobody_else(healthy, nonsense):
+def test_nonsense_from_a_client_does_not_affect_other_clients(healthy, nonsense):
     try:
         wire.listen(healthy.exporter, lambda got: len(got) >= 2, 3, "faultline.v1", send=[nonsense])
     except websockets.ConnectionClosed:

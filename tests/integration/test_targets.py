@@ -67,7 +67,7 @@ def watch(tmp_path):
     made.daemon.stop()
 
 
-def test_each_target_is_told_of_alone_and_one_that_is_away_disturbs_nobody(clusters, watch):
+def test_each_target_is_reported_separately_and_one_that_is_away_does_not_affect_the_others(clusters, watch):
     first, second = clusters
     watch.write(first=of(first), second=of(second), gone={"cockroach__sql": f"{HOST}:1"})
     watch.daemon.start(ready="/-/ready")
@@ -170,14 +170,14 @@ def test_a_main_cluster_in_clear_and_a_secure_target_with_a_password_that_is_now
         secure.close()
 
 
-@pytest.mark.parametrize("text, told", [
+@pytest.mark.parametrize("text, message", [
     ("targets:\n  a:\n    cockroach.sql: nohost\n", "line 3"),
     ("targets:\n  a:\n    cockroach.sql: n:1\n    cockroach.password: hunter2\n", "cockroach.password is unknown"),
     ("targets: [\n", "line"), ("", "targets")])
-def test_a_file_that_is_wrong_stops_the_program_at_start(tmp_path, text, told):
+def test_a_file_that_is_wrong_stops_the_program_at_start(tmp_path, text, message):
     file = tmp_path / "targets.yml"
     file.write_text(text)
     done = subprocess.run([BIN / "faultline-exporter", f"--targets.file={file}", f"--web.listen-address={HOST}:0"],
                           capture_output=True, text=True, timeout=20)
-    assert done.returncode == 2 and told in done.stderr and str(file) in done.stderr, done
+    assert done.returncode == 2 and message in done.stderr and str(file) in done.stderr, done
     assert done.stderr.count("\n") == 1 and "hunter2" not in done.stderr, done.stderr

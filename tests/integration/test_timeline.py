@@ -55,7 +55,7 @@ def test_a_kill_and_what_follows_it_name_the_kill_and_the_cluster_tells_its_own_
     events = everything(stand.exporter)
     assert [e["id"] for e in events] == list(range(events[0]["id"], events[-1]["id"] + 1)), "each once, in order"
     assert len({(e["kind"], e["sentence"], e["at_ms"]) for e in events if e["kind"] == "node_log"}) == \
-        len([e for e in events if e["kind"] == "node_log"]), "what the cluster logged once is told once"
+        len([e for e in events if e["kind"] == "node_log"]), "what the cluster logged once is reported once"
     picture.state_when(stand.exporter, picture.settled, 60, "all is well again")
 
 

@@ -45,9 +45,9 @@ def test_with_every_node_paused_a_thousand_scrapes_are_answered_and_say_that_the
         m = until(old, 30, "the age of gossip grows past 10 s")
         assert m.value("faultline_up") == 0
         assert m.one_of("faultline_verdict") == "unreachable"
-        # Past its limit a value leaves the metrics: Prometheus marks it stale, nobody takes it for current.
+        # Past its limit a value leaves the metrics: Prometheus marks it stale.
         until(lambda: not wire.metrics(stand.exporter).series("faultline_node_leaseholders"), 60,
-              "leases that nobody has confirmed leave the metrics")
+              "unconfirmed leases leave the metrics")
         picture.state_when(stand.exporter, lambda s: all(x["stale"] for x in s["sources"] if x["name"] == "gossip"),
                            60, "gossip is marked as stale")
     finally:
@@ -96,8 +96,8 @@ def test_a_cluster_that_comes_up_later_is_found(tmp_path):
         cluster.close()
 
 
-def test_a_peer_that_accepts_and_says_nothing_is_unresponsive_and_hangs_nobody(tmp_path):
-    """A listening socket that nobody serves: the kernel accepts, as for a stopped process."""
+def test_a_peer_that_accepts_and_says_nothing_is_unresponsive_and_blocks_nothing(tmp_path):
+    """A listening socket that is never read: the kernel accepts, as for a stopped process."""
     import socket
     silent = [socket.create_server((HOST, 0), backlog=64) for _ in range(2)]
     sql, http = (s.getsockname()[1] for s in silent)

@@ -18,9 +18,9 @@ def test_nodes_that_answer_are_up_whatever_chaosd_reports(tmp_path):
         began = time.monotonic()
         while time.monotonic() < began + 15:
             s = wire.state(stand.exporter)
-            assert s["verdict"]["state"] not in ("unavailable", "unreachable"), picture.told(s)
+            assert s["verdict"]["state"] not in ("unavailable", "unreachable"), picture.summary(s)
             assert all(target["state"] in ("exited", "unknown") for target in s["targets"]), s["targets"]
             time.sleep(0.2)
         s = picture.state_when(stand.exporter, lambda s: s["verdict"]["state"] == "available", 30, "the cluster is available")
-        assert s["cluster"]["nodes_up"] == 3, picture.told(s)
-        assert all(node["container_state"] == "unknown" for node in s["nodes"]), picture.told(s)
+        assert s["cluster"]["nodes_up"] == 3, picture.summary(s)
+        assert all(node["container_state"] == "unknown" for node in s["nodes"]), picture.summary(s)

@@ -206,7 +206,7 @@ class Cell:
         looks = [look for look in watcher.looks if look.at >= before]
         self.wrong += judge.sequence(looks, window, self)
         if wrong:
-            self.wrong.append("instead: " + picture.told(watcher.looks[-1].state))
+            self.wrong.append("instead: " + picture.summary(watcher.looks[-1].state))
         if phase.newcomer:
             self._newcomer(phase, window)
 
@@ -223,7 +223,7 @@ class Cell:
                 self._pause_for(5)
             last = watcher.looks[-1].state
             if not judge.verdict_is(last, phase.newcomer):
-                self.wrong.append(f"a new exporter does not report {phase.newcomer!r} but {picture.told(last)}")
+                self.wrong.append(f"a new exporter does not report {phase.newcomer!r} but {picture.summary(last)}")
             window = dataclasses.replace(window, before=began, acted=began, newcomer=True, alarm_before=False)
             self.wrong += [f"a new exporter: {one}" for one in
                            judge.always(watcher.looks) + judge.sequence(watcher.looks, window, self)]

@@ -30,7 +30,7 @@ _PORT_FIRST, _PORT_LAST = map(int, os.environ.get("FAULTLINE_TEST_PORTS", "15000
 
 
 def ports_in_a_row(count):
-    """Ports that nothing listens on and nobody else is given, below the range the kernel takes client ports from, so
+    """Ports that nothing listens on and no other test is given, below the range the kernel takes client ports from, so
     that they stay free until they are used and while a killed node is away."""
     with _handing_out:
         while True:

@@ -247,7 +247,7 @@ class CoreStandIn:
 
 class ControllerStandIn:
     """Stands in for Chaos Mesh's controllers and daemon: finalizer, conditions and records as they write them, and for
-    PodChaos what becomes of the pod. `down` and `up` are told of nodes, by the number of the pod."""
+    PodChaos what becomes of the pod. `down` and `up` are called with the number of the pod."""
 
     def __init__(self, core, down=lambda number: None, up=lambda number: None):
         self.core, self.down, self.up = core, down, up

@@ -42,7 +42,7 @@ def state_when(daemon, true, seconds, sentence):
     try:
         return until(ask, seconds, sentence)
     except AssertionError:
-        raise AssertionError(f"not within {seconds} s: {sentence}; instead: {told(last)}") from None
+        raise AssertionError(f"not within {seconds} s: {sentence}; instead: {summary(last)}") from None
 
 
 def recorded_state(daemon):
@@ -52,7 +52,7 @@ def recorded_state(daemon):
     return state
 
 
-def told(snapshot):
+def summary(snapshot):
     """What matters of a snapshot, short enough to read in a red test."""
     if snapshot is None:
         return "no state at all"

@@ -261,7 +261,7 @@ def test_sigterm_drains(three):
 
 
 @pytest.mark.skipif(not is_simulated(), reason="about the simulator's own port")
-def test_only_on_the_simulator_garbage_on_the_shared_port_harms_nobody(three):
+def test_only_on_the_simulator_garbage_on_the_shared_port_does_no_harm(three):
     node = three.cluster.node(1)
     for garbage in (b"FLSIMP1\n\xff\xff\xff\xff", b"FLSIMP1\n\x00\x00\x00\x02{]", b"FLSIMX1\n", b"FLSIMC1\nnonsense\n",
                     b"FLSIMC1\n" + b"x" * 100_000, b"FLSIMP1\n\x00\x00\x00\x1e" + b'{"m":"prepare","b":{"range":1}'):

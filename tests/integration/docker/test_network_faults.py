@@ -131,7 +131,7 @@ def test_one_way_is_what_the_packets_do(bench, pair):
     assert arrives(one, two) and not arrives(two, one)
 
 
-def test_an_isolated_node_reaches_nobody_but_its_gateway_and_us(bench, pair):
+def test_an_isolated_node_reaches_only_its_gateway_and_us(bench, pair):
     one, two = pair
     ours = bench.container("ours", "--network", bench.network, "--label", "io.faultline.role=exporter", opted_in=False)
     stranger = bench.container("stranger", "--network", bench.network, opted_in=False)

@@ -75,7 +75,7 @@ def bench(tmp_path, engine, other):
     bench.close()
 
 
-def test_targets_of_both_are_told_apart_and_each_engine_says_what_it_is(bench):
+def test_targets_of_both_are_distinct_and_each_engine_says_what_it_is(bench):
     bench.start_chaosd()
     bench.await_targets(bench.eu, bench.us)
     version = docker("version", "--format", "{{.Server.Version}}")
@@ -199,7 +199,7 @@ def test_an_engine_that_restarts_takes_its_containers_along_and_what_is_open_is_
     bench.await_fault(fault, "reverted")
 
 
-def test_a_pause_that_an_engines_restart_ended_is_told_and_the_container_is_left_as_it_is(bench):
+def test_a_pause_that_an_engines_restart_ended_is_reported_and_the_container_is_left_as_it_is(bench):
     bench.start_chaosd()
     bench.await_targets(bench.eu, bench.us)
     fault = bench.inject("pause", bench.us, duration_s=600)
@@ -212,7 +212,7 @@ def test_a_pause_that_an_engines_restart_ended_is_told_and_the_container_is_left
     bench.await_state(bench.us, "exited")  # Its event was never seen.
 
 
-def test_who_has_no_certificate_or_believes_another_ca_is_told_so(bench, tmp_path):
+def test_who_has_no_certificate_or_believes_another_ca_gets_the_reason(bench, tmp_path):
     bare = tmp_path / "bare"
     bare.mkdir()
     shutil.copy(bench.other.certificates / "ca.pem", bare)
