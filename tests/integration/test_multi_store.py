@@ -39,7 +39,7 @@ def voting_nodes(stand, owners=None):
     return [[owners[store] for store in stores] for stores in voters(stand).values()]
 
 
-def voting_nodes_once_told(stand, owners):
+def voting_nodes_once_reported(stand, owners):
     """None while the database does not say: for 12 s after a death it may not."""
     try:
         return voting_nodes(stand, owners)
@@ -114,7 +114,7 @@ def test_with_a_node_both_of_its_stores_are_gone(two_stores):
         lost = wire.node(s, node_id)
         if lost["liveness"]["state"] != "suspect" or s["verdict"]["state"] != "degraded":
             return False
-        ranges = voting_nodes_once_told(two_stores, owners)
+        ranges = voting_nodes_once_reported(two_stores, owners)
         if ranges is None:
             return False
         on_it = sum(node_id in nodes for nodes in ranges)
@@ -128,7 +128,7 @@ def test_with_a_node_both_of_its_stores_are_gone(two_stores):
     others = [n["node_id"] for n in s["nodes"] if n["node_id"] != node_id]
 
     def agrees():
-        ranges = voting_nodes_once_told(two_stores, owners)
+        ranges = voting_nodes_once_reported(two_stores, owners)
         return ranges is not None and all(forecast(two_stores, [other])["quorum_lost"] == expected_losses(ranges, {node_id, other})[0] for other in others)
 
     # The survivors may still move replicas, and the exporter reads descriptors every ten seconds.

@@ -100,7 +100,7 @@ class Cell:
                 self.network.hide(range(2, self.row.nodes + 1), NOBODY)
                 self.stand.exporter.argv = ["setpriv", f"--reuid={NOBODY}", "--clear-groups", *self.stand.exporter.argv]
             self.stand.exporter.start(ready="/-/ready", seconds=30)
-            self._await_told_rest()
+            self._await_reported_rest()
             with Watcher(self.stand.exporter) as watcher:
                 self._pause_for(2)
                 # Last of all: leases move.
@@ -127,7 +127,7 @@ class Cell:
 
         until_quiet(whole, either(5, 30), 300, "the replicas move no more", every=0)
 
-    def _await_told_rest(self):
+    def _await_reported_rest(self):
         """The exporter has seen all of it, its own table among it."""
 
         def at_rest(s):

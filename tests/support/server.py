@@ -30,18 +30,18 @@ def cockroach_binary():
 
 
 @functools.cache
-def _told_version():
+def _version_output():
     done = subprocess.run([cockroach_binary(), "version"], capture_output=True, text=True, timeout=20)
     return done.stdout + done.stderr
 
 
 def is_simulated():
-    return not os.environ.get("COCKROACH_BINARY") or "crdbsim" in _told_version()
+    return not os.environ.get("COCKROACH_BINARY") or "crdbsim" in _version_output()
 
 
 def release():
     """(22, 1, 0) of a real server; of the simulator, which plays many, nothing."""
-    found = None if is_simulated() else re.search(r"v(\d+)\.(\d+)\.(\d+)", _told_version())
+    found = None if is_simulated() else re.search(r"v(\d+)\.(\d+)\.(\d+)", _version_output())
     return tuple(map(int, found.groups())) if found else None
 
 
