@@ -47,12 +47,12 @@ Check check_node(const json& state, const json& node) {
   const auto reason = text_at(node, "process/reason");
   const auto detail = reason.empty() ? "" : " (" + reason + ")";
   if (liveness == "decommissioned") return {Finding::ok, name + " is decommissioned", ""};
-  if (process == "reachable" && liveness == "live") {
-    return {Finding::ok, name + " can be reached at " + address + ", " + text_at(node, "version"),
-            ""};
-  }
   if (process == "reachable") {
-    return {Finding::warning, name + " can be reached, and the cluster calls it " + liveness,
+    const auto reached = name + " can be reached at " + address;
+    if (liveness == "live") return {Finding::ok, reached + ", " + text_at(node, "version"), ""};
+    const auto why = text_at(node, "liveness/reason");
+    return {Finding::warning,
+            reached + ", but its status is " + liveness + (why.empty() ? "" : " (" + why + ")"),
             "wait some seconds; if it stays, read the log of " + name};
   }
   if (liveness == "live") {

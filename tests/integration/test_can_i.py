@@ -132,6 +132,7 @@ def test_doctor_names_the_node_that_hangs_and_no_other(bank):
     finally:
         bank.cluster.resume(2)
     sentences = [check["sentence"] for check in json.loads(done.stdout)["checks"]]
+    # They need not be live: if the paused node had the lease of the liveness range, all records expire for a moment.
     reached = [sentence for sentence in sentences if " can be reached at " in sentence]
     assert len(reached) == NODES - 1 and not any(f"n{id_of[2]} " in sentence for sentence in reached), sentences
 

@@ -39,6 +39,13 @@ TEST(Checks, WhatCannotBeReachedIsNotDown) {
   EXPECT_EQ(finding(check_exporter(state), "n2 is live in the cluster"), Finding::warning);
 }
 
+TEST(Checks, AReachableNodeOfUnknownStatusIsAWarningWithTheReason) {
+  auto state = fixture("snapshot.json");
+  state["nodes"][0]["liveness"] = {{"state", "unknown"}, {"reason", "no record"}};
+  EXPECT_EQ(finding(check_exporter(state), "but its status is unknown (no record)"),
+            Finding::warning);
+}
+
 TEST(Checks, MixedVersionsAndASimulatedClusterAreNamed) {
   auto state = fixture("snapshot.json");
   state["nodes"][0]["version"] = "v22.2.0";
