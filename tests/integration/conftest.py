@@ -15,6 +15,16 @@ def pytest_collection_modifyitems(items):
         raise pytest.UsageError(f"{BIN} has no {', '.join(missing)}: build first (tools/build programs), or set FAULTLINE_BUILD")
 
 
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item):
+    """A failure shows the end of the daemons' logs: the next runs of pytest remove the test's folder."""
+    report = (yield).get_result()
+    if report.failed and (folder := item.funcargs.get("tmp_path")):
+        for log in (folder / "chaosd.log", folder / "exporter.log"):
+            if log.exists():
+                report.sections.append((log.name, "\n".join(log.read_text(errors="replace").splitlines()[-15:])))
+
+
 @pytest.fixture
 def stand(tmp_path):
     """Three nodes, chaosd and the exporter, for a test that breaks something."""
