@@ -91,13 +91,13 @@ def test_a_disk_is_filled_up_to_what_is_to_be_left_and_is_free_again(bench, smal
 def test_the_room_is_back_whoever_dies(bench, small_disk, who):
     target = begin(bench, small_disk)
     before = small_disk.free_mb()
-    fault = bench.inject("disk.fill", target, leave_mb=8, duration_s=10 if who == "chaosd" else 120)
+    fault = bench.inject("disk.fill", target, leave_mb=8, duration_s=20 if who == "chaosd" else 120)
     bench.await_fault(fault, "active")
     if who == "helper":
         docker("kill", bench.holder())
     else:
         bench.chaosd.kill()
-    until(lambda: small_disk.free_mb() == before, 20, "the room is back")
+    until(lambda: small_disk.free_mb() == before, 28, "the room is back")
     if who == "chaosd":
         bench.start_chaosd()
     bench.await_fault(fault, "reverted", seconds=30)

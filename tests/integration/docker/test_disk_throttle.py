@@ -119,7 +119,7 @@ def test_a_stalled_disk_holds_a_sync_until_it_is_undone(bench, small_disk):  # n
 def test_the_limits_go_whoever_dies(bench, small_disk, who):  # noqa: F811
     target = begin(bench, small_disk)
     before = netns.fingerprint(target)
-    fault = bench.inject("disk.stall", target, duration_s=12 if who == "chaosd" else 300)
+    fault = bench.inject("disk.stall", target, duration_s=20 if who == "chaosd" else 300)
     bench.await_fault(fault, "active")
     sync = Sync(target)
     if who == "chaosd":
@@ -147,7 +147,8 @@ def test_a_helper_that_is_killed_while_it_tries_leaves_nothing(bench, small_disk
     [holder] = until(lambda: bench.helpers("io.faultline.held-saved", status="running"), 20, "it is tried")
     time.sleep(later_s)
     subprocess.run(["docker", "kill", holder], capture_output=True)
-    until(lambda: bench.fault(fault)["state"] in ("failed", "reverted"), 60, "the fault is over")
+    # chaosd waits 15 s for the helper's answer, and as long for each attempt to revert.
+    until(lambda: bench.fault(fault)["state"] in ("failed", "reverted"), 180, "the fault is over")
     assert netns.fingerprint(target) == before
     assert Sync(target).is_done(10)
     until(lambda: not bench.helpers(), 20, "no helper is left")

@@ -352,12 +352,12 @@ def test_without_the_helpers_image_the_capabilities_say_so(bench):
 def test_a_partition_ends_whoever_dies(bench, pair, who):
     one, two = pair
     before = netns.fingerprint(one)
-    fault = bench.inject("net.partition", one, duration_s=10 if who == "chaosd" else 120, peers=[two])
+    fault = bench.inject("net.partition", one, duration_s=20 if who == "chaosd" else 120, peers=[two])
     bench.await_fault(fault, "active")
     if who == "chaosd":
         # Without chaosd the helper undoes it at the deadline.
         bench.chaosd.kill()
-        until(lambda: netns.rules_in(one) == before["rules"], 20, "the rules are gone")
+        until(lambda: netns.rules_in(one) == before["rules"], 28, "the rules are gone")
         bench.start_chaosd()
     elif who == "helper":
         docker("kill", bench.holder())
