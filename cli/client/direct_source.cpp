@@ -80,6 +80,10 @@ bool is_read(const ClusterSnapshot& snapshot) {
   const bool all_asked = std::none_of(snapshot.nodes.begin(), snapshot.nodes.end(), [](auto& node) {
     return node.process.reason == observe::kNotProbed;
   });
+  // The first read includes the login, and may miss its deadline where the second does not.
+  const bool gossip_fails = std::any_of(snapshot.sources.begin(), snapshot.sources.end(),
+                                        [](auto& one) { return one.name == "gossip" && !one.ok; });
+  if (gossip_fails && !snapshot.nodes.empty()) return false;
   return all_asked &&
          std::all_of(snapshot.sources.begin(), snapshot.sources.end(), [&](const auto& source) {
            return source.ok || !source.off.empty() || !not_yet(source.error);

@@ -42,7 +42,8 @@ class DirectSource final : public ClusterSource {
 
 /// The verdict is certain, and where the ranges are is known.
 [[nodiscard]] bool is_judged(const ClusterSnapshot& snapshot);
-/// Every source has been read, or failed, and every node was asked.
+/// Every source has been read, or failed, and every node was asked. Once nodes are known, gossip
+/// must have been read.
 [[nodiscard]] bool is_read(const ClusterSnapshot& snapshot);
 
 }  // namespace faultline::cli
