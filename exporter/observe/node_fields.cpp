@@ -21,7 +21,7 @@ WallTime read_at(const std::optional<poll::Reading<Part>>& reading) {
   return *reading->health.read_at;
 }
 
-/// Voting replicas on the node's stores by the descriptors; empty: those are too old, or no store
+/// Replicas on the node's stores by the descriptors; empty: those are too old, or no store
 /// of the node is known.
 std::optional<std::int64_t> replicas_placed(NodeId id, const Readings& readings,
                                             const Directory& directory, WallTime now) {
@@ -38,7 +38,8 @@ std::optional<std::int64_t> replicas_placed(NodeId id, const Readings& readings,
   std::int64_t replicas = 0;
   for (const auto& group : part->groups) {
     const auto here = std::count_if(group.voters.begin(), group.voters.end(), is_on) +
-                      std::count_if(group.outgoing.begin(), group.outgoing.end(), is_on);
+                      std::count_if(group.outgoing.begin(), group.outgoing.end(), is_on) +
+                      std::count_if(group.others.begin(), group.others.end(), is_on);
     replicas += here * group.ranges;
   }
   return replicas;
@@ -242,6 +243,9 @@ ReplicaCounts counts_of(const NodeView& node, const Readings& readings,
       page != nullptr && node.replication.valid) {
     counts = {page->vars->replicas, page->vars->leaseholders};
   }
+  // Gossip has only what a lost node sent last; the descriptors are still updated.
+  if (lost && !counts.replicas)
+    counts.replicas = replicas_placed(node.id, readings, directory, now);
   for (const auto& witness : witnesses) {
     const auto* row = witness.valid ? row_of(*witness.view, node.id) : nullptr;
     if (row == nullptr) continue;
@@ -250,8 +254,6 @@ ReplicaCounts counts_of(const NodeView& node, const Readings& readings,
     if (!counts.replicas && !forgotten) counts.replicas = row->ranges;
     if (!counts.leases && !expired) counts.leases = row->leases;
   }
-  if (lost && !counts.replicas)
-    counts.replicas = replicas_placed(node.id, readings, directory, now);
   // A process that does not run holds no lease. One that runs may hold leases although its record
   // has expired: leader leases do not depend on it.
   if (expired && node.up == false) counts.leases = 0;

@@ -58,6 +58,21 @@ TEST(Assemble, OneKilledIsToldByItsProcessAtOnceAndByLivenessWhenGossipSaysSo) {
   EXPECT_EQ(dead.nodes.at(2).liveness.state, Liveness::dead);
 }
 
+TEST(Assemble, ReplicasOfALostNodeAreThoseOfTheDescriptorsNotOfItsLastGossip) {
+  ToyCluster cluster{3, 65};
+  cluster.watch(seconds{1});
+  cluster.set(3, State::killed);
+  cluster.watch(seconds{20});
+  auto outdated = *cluster.readings.gossip->part;
+  outdated.rows.at(2).ranges = 64;
+  cluster.readings.gossip->part = std::make_shared<const sources::GossipView>(outdated);
+  EXPECT_EQ(cluster.assemble().nodes.at(2).ranges, 65);
+  auto placed = *cluster.readings.placement->part;
+  placed.groups.push_back({.voters = {StoreId{11}}, .ranges = 2, .others = {StoreId{13}}});
+  cluster.readings.placement->part = std::make_shared<const sources::PlacementPart>(placed);
+  EXPECT_EQ(cluster.assemble().nodes.at(2).ranges, 67) << "non-voting replicas count, too";
+}
+
 TEST(Assemble, ReplicasOfADeadNodeWhoseStoresGossipHasForgottenAreCountedInTheDescriptors) {
   ToyCluster cluster{3, 65};
   cluster.watch(seconds{1});
