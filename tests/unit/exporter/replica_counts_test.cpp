@@ -1,0 +1,53 @@
+#include <gtest/gtest.h>
+
+#include "tests/unit/exporter/toy_cluster.hpp"
+
+namespace faultline::observe {
+namespace {
+
+using test::ToyCluster;
+using State = ToyCluster::State;
+using std::chrono::seconds;
+
+TEST(ReplicaCounts, OfALostNodeAreThoseOfTheDescriptorsNotOfItsLastGossip) {
+  ToyCluster cluster{3, 65};
+  cluster.watch(seconds{1});
+  cluster.set(3, State::killed);
+  cluster.watch(seconds{20});
+  auto outdated = *cluster.readings.gossip->part;
+  outdated.rows.at(2).ranges = 64;
+  cluster.readings.gossip->part = std::make_shared<const sources::GossipView>(outdated);
+  EXPECT_EQ(cluster.assemble().nodes.at(2).ranges, 65);
+  auto placed = *cluster.readings.placement->part;
+  placed.groups.push_back({.voters = {StoreId{11}}, .ranges = 2, .others = {StoreId{13}}});
+  cluster.readings.placement->part = std::make_shared<const sources::PlacementPart>(placed);
+  EXPECT_EQ(cluster.assemble().nodes.at(2).ranges, 67) << "non-voting replicas count, too";
+}
+
+TEST(ReplicaCounts, OfADeadNodeWhoseStoresGossipHasForgottenAreCountedInTheDescriptors) {
+  ToyCluster cluster{3, 65};
+  cluster.watch(seconds{1});
+  cluster.set(3, State::killed);
+  cluster.watch(seconds{125});
+  ASSERT_EQ(cluster.readings.gossip->part->rows.at(2).ranges, 0) << "the false zero";
+  const auto stores = cluster.memory.inventory.directory;
+  cluster.memory = {};  // The exporter is started again, and finds the node dead.
+  EXPECT_EQ(cluster.look().nodes.at(2).ranges, std::nullopt) << "whose stores are they?";
+  cluster.memory.inventory.directory = stores;
+  const auto& dead = cluster.look().nodes.at(2);
+  EXPECT_EQ(dead.ranges, 65);
+  EXPECT_EQ(dead.leader_ranges, 0);
+  const auto as_read = *cluster.readings.placement;
+  cluster.poll();
+  auto healed = *as_read.part;
+  for (auto& group : healed.groups) std::erase(group.voters, StoreId{13});
+  cluster.readings.placement->part = std::make_shared<const sources::PlacementPart>(healed);
+  EXPECT_EQ(cluster.assemble().nodes.at(2).ranges, 0) << "moved elsewhere";
+  cluster.advance(seconds{301});
+  cluster.poll();
+  cluster.readings.placement = as_read;
+  EXPECT_EQ(cluster.assemble().nodes.at(2).ranges, std::nullopt) << "unknown by now";
+}
+
+}  // namespace
+}  // namespace faultline::observe
