@@ -214,12 +214,11 @@ def test_a_narrow_pipe_is_as_narrow_as_was_asked_for(bench, pair, kbit):
 
 
 def test_what_the_kernel_cannot_do_is_refused_with_the_reason(bench, pair):
-    # Until the probe has answered, everything is taken to be possible.
-    until(bench.probed, 30, "it was probed")
-    said = bench.capabilities()
-    if said["net.latency"]["support"] == "supported":
+    if subprocess.run("unshare --net tc qdisc add dev lo root netem".split(), capture_output=True).returncode == 0:
         pytest.skip("this kernel has netem")
-    assert said["net.latency"]["support"] == "degraded", "its SQL clients can be slowed down all the same"
+    # Until the probe has answered, everything is taken to be possible.
+    until(lambda: bench.capabilities()["net.latency"]["support"] == "degraded", 60, "only SQL clients can be slowed down")
+    said = bench.capabilities()
     assert "netem" in said["net.latency"]["reason"] and "path sql" in said["net.latency"]["reason"]
     for more in ({}, {"path": "all"}):
         answer = bench.call("/faults", method="POST", json_body={
