@@ -105,4 +105,4 @@ def test_doctor_takes_a_new_user_from_no_login_to_no_problem(secure):
         assert sum(unknown in line for line in lines) == 1, lines
     secure.as_root(grant)
     code, lines = doctor(secure, "newcomer")
-    assert code == 0 and sum("can be reached at" in line for line in lines) == 3, lines
+    assert code == 0 and sum(line.startswith("ok") and "can be reached at" in line for line in lines) == 3, lines
