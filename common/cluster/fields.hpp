@@ -140,6 +140,7 @@ void visit_fields(const NodeView&, const Visit& field) {
   field("connectivity", &NodeView::connectivity);
   field("stores", &NodeView::stores, kCanWait);
   field("stores_missing", &NodeView::stores_missing);
+  field("serving", &NodeView::serving);
   field("clients", &NodeView::clients);
   field("traffic", &NodeView::traffic);
 }
@@ -217,6 +218,7 @@ void visit_fields(const std::optional<LedgerCounts>&, const Visit& field) {
   };
   field("on", [](const Ledger& ledger) { return ledger.has_value(); });
   count("acknowledged", &LedgerCounts::acknowledged, kCanWait);
+  count("read_back", &LedgerCounts::read_back, kCanWait);
   count("refused", &LedgerCounts::refused, kCanWait);
   count("ambiguous", &LedgerCounts::ambiguous, kCanWait);
   count("landed", &LedgerCounts::landed, kCanWait);
@@ -237,6 +239,7 @@ void visit_fields(const ClusterSnapshot&, const Visit& field) {
   field("ranges_total", &ClusterSnapshot::ranges_total);
   field("ranges_unavailable", &ClusterSnapshot::ranges_unavailable);
   field("ranges_underreplicated", &ClusterSnapshot::ranges_underreplicated);
+  field("ranges_without_lease", &ClusterSnapshot::ranges_without_lease);
   field("nodes", &ClusterSnapshot::nodes);
   field("connectivity", &ClusterSnapshot::connectivity);
   field("sources", &ClusterSnapshot::sources);
@@ -244,6 +247,7 @@ void visit_fields(const ClusterSnapshot&, const Visit& field) {
   field("targets", &ClusterSnapshot::targets);
   field("ledger", &ClusterSnapshot::ledger);
   field("clients", &ClusterSnapshot::clients);
+  field("clients_balanced", &ClusterSnapshot::clients_balanced);
   field("traffic", &ClusterSnapshot::traffic);
   field("healing", &ClusterSnapshot::healing);
   field("experiments", &ClusterSnapshot::experiments);

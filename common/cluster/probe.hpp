@@ -55,6 +55,7 @@ struct LedgerCounts {
   std::int64_t unresolved = 0;    ///< Not known yet.
   std::int64_t lost = 0;          ///< Acknowledged and then not found: must be 0.
   std::int64_t phantom = 0;       ///< Refused and found all the same.
+  std::int64_t read_back = 0;     ///< Acknowledged and then found.
   bool operator==(const LedgerCounts&) const = default;
 };
 

@@ -131,7 +131,9 @@ struct NodeView {
   NodeConnectivity connectivity = {};
   std::optional<std::int64_t> stores_missing = {};  ///< Hold replicas; the node runs without them.
   ClientLoad clients = {};                          ///< The probe's writes through this node.
-  ClientLoad traffic = {};  ///< What the node itself counts of all its clients.
+  ClientLoad traffic = {};                   ///< What the node itself counts of all its clients.
+  bool serving = true;                       ///< A load balancer would send clients to it.
+  std::optional<WallTime> ready_since = {};  ///< What `serving` follows from; not in the stream.
 };
 
 /// One of the three ways to count ranges without quorum.
@@ -188,13 +190,15 @@ struct ClusterSnapshot {
   std::optional<std::int64_t> ranges_total;
   std::optional<std::int64_t> ranges_unavailable;
   std::optional<std::int64_t> ranges_underreplicated;
-  std::vector<NodeView> nodes;  ///< By id.
+  std::optional<std::int64_t> ranges_without_lease;  ///< Held by no node that is up.
+  std::vector<NodeView> nodes;                       ///< By id.
   Connectivity connectivity;
   std::vector<SourceHealth> sources;
   std::vector<FaultView> faults;
   std::vector<TargetView> targets;
   std::optional<LedgerCounts> ledger;  ///< Of the probe; empty while it is off.
   ClientLoad clients;                  ///< The probe's writes through all nodes.
+  ClientLoad clients_balanced;         ///< The same through the nodes that are serving.
   ClientLoad traffic;                  ///< What all nodes count of their clients.
   Healing healing;
   std::vector<ExperimentView> experiments;  ///< Those that run, or ended in the last minute.

@@ -71,6 +71,25 @@ void add_faults(ClusterSnapshot& snapshot, const Readings& readings) {
   }
 }
 
+std::optional<std::int64_t> without_lease(const ClusterSnapshot& snapshot) {
+  if (!snapshot.ranges_total) return std::nullopt;
+  bool all_up = true;
+  bool all_counted = true;
+  std::int64_t held = 0;
+  for (const auto& node : snapshot.nodes) {
+    if (node.liveness.state == Liveness::decommissioned) continue;
+    const bool up = node.up.value_or(node.is_live.value_or(true));
+    all_up = all_up && up;
+    if (!up) continue;
+    all_counted = all_counted && node.leader_ranges.has_value();
+    held += node.leader_ranges.value_or(0);
+  }
+  // Gauges are read one after another, so a lease that moves may be missing for a moment.
+  if (all_up) return 0;
+  if (!all_counted) return std::nullopt;
+  return std::max<std::int64_t>(0, *snapshot.ranges_total - held);
+}
+
 /// The snapshot from the stages before.
 ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Opinions& opinions,
                         Verdict verdict, const Readings& readings, WallTime now) {
@@ -94,6 +113,7 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Op
                   snapshot.ranges_unavailable);
   drop_unless_sum(snapshot.nodes, &NodeReplication::ranges_underreplicated,
                   snapshot.ranges_underreplicated);
+  snapshot.ranges_without_lease = without_lease(snapshot);
   snapshot.connectivity = nodes.connectivity;
   snapshot.sources = sources_of(readings, now);
   add_faults(snapshot, readings);
@@ -126,8 +146,8 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto verdict =
       judge(nodes.counts, opinions, nodes.connectivity.sentence, nodes.remarks, last_verdict, now);
   auto load = measure_load(readings, before.load, now);
-  auto snapshot =
-      with_load(compose(inventory, nodes, opinions, std::move(verdict), readings, now), load);
+  auto snapshot = with_load(compose(inventory, nodes, opinions, std::move(verdict), readings, now),
+                            load, previous);
 
   auto basis = basis_of(nodes, opinions, readings);
   auto plan = plan_healing(snapshot, basis, inventory.time_until_store_dead);

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <string>
 #include <utility>
+#include <vector>
+
+#include "exporter/observe/standing.hpp"
 
 namespace faultline::observe {
 
@@ -12,6 +15,9 @@ using sources::StatementCounts;
 
 /// Two readings that are closer show more chance than load.
 constexpr milliseconds kPeriodMin{900};
+
+/// Until then, the figures of a node that is back still have the writes that failed before.
+constexpr milliseconds kServingAfter{3'000};
 
 struct Sample {
   StatementCounts counts;
@@ -125,6 +131,25 @@ ClientLoad load_at(NodeId id, const LoadTrack<Part>& track) {
   return unknown(track.all.valid ? "the last read had no figures of this node" : track.all.reason);
 }
 
+/// As a load balancer decides: by /health?ready=1, or by a connection that fails.
+std::optional<WallTime> ready_since(const NodeView& node, const NodeView* before, WallTime now) {
+  if (is_silent(node.process) || node.process.ready == false) return std::nullopt;
+  return before == nullptr ? WallTime{} : before->ready_since.value_or(now);
+}
+
+/// The probe writes through every node. Clients of one that is not serving would go elsewhere.
+ClientLoad balanced(const ClientLoad& all, const std::vector<NodeView>& nodes) {
+  std::map<NodeId, ClientLoad> serving;
+  for (const auto& node : nodes) {
+    if (node.serving) serving.emplace(node.id, node.clients);
+  }
+  auto load = sum_of(serving, {});
+  if (!load.valid) return all;
+  load.p50_ms = all.p50_ms;
+  load.p99_ms = all.p99_ms;
+  return load;
+}
+
 }  // namespace
 
 LoadMemory measure_load(const Readings& readings, const LoadMemory& before, WallTime now) {
@@ -133,13 +158,18 @@ LoadMemory measure_load(const Readings& readings, const LoadMemory& before, Wall
                  now)};
 }
 
-ClusterSnapshot with_load(ClusterSnapshot snapshot, const LoadMemory& load) {
+ClusterSnapshot with_load(ClusterSnapshot snapshot, const LoadMemory& load,
+                          const ClusterSnapshot* previous) {
   snapshot.clients = load.clients.all;
   snapshot.traffic = load.traffic.all;
   for (auto& node : snapshot.nodes) {
     node.clients = load_at(node.id, load.clients);
     node.traffic = load_at(node.id, load.traffic);
+    const auto* before = previous == nullptr ? nullptr : find_node(previous->nodes, node.id);
+    node.ready_since = ready_since(node, before, snapshot.at);
+    node.serving = node.ready_since && snapshot.at - *node.ready_since >= kServingAfter;
   }
+  snapshot.clients_balanced = balanced(snapshot.clients, snapshot.nodes);
   return snapshot;
 }
 

@@ -26,7 +26,8 @@ struct LoadMemory {
 [[nodiscard]] LoadMemory measure_load(const Readings& readings, const LoadMemory& before,
                                       WallTime now);
 
-/// Fills `clients` and `traffic`.
-[[nodiscard]] ClusterSnapshot with_load(ClusterSnapshot snapshot, const LoadMemory& load);
+/// Fills `serving`, `clients` and `traffic`. `previous` is null at first.
+[[nodiscard]] ClusterSnapshot with_load(ClusterSnapshot snapshot, const LoadMemory& load,
+                                        const ClusterSnapshot* previous);
 
 }  // namespace faultline::observe

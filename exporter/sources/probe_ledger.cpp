@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "common/base/ensure.hpp"
 
@@ -123,6 +124,7 @@ void ProbeLedger::settle_slot(Ring& ring, Slot& slot, WriteEnd expected, std::in
     case WriteEnd::acknowledged: {
       const bool overtaken =
           std::find(slot.abandoned.begin(), slot.abandoned.end(), found) != slot.abandoned.end();
+      if (there && !std::exchange(slot.found, true)) ++counts_.read_back;
       if (there || overtaken) return;
       ++counts_.lost;
       slot.judged = true;
@@ -139,6 +141,7 @@ void ProbeLedger::settle_slot(Ring& ring, Slot& slot, WriteEnd expected, std::in
   if (there) {
     ++counts_.landed;
     slot.end = WriteEnd::acknowledged;
+    slot.found = true;
   } else if (now - slot.open_since >= kWatch) {
     ++counts_.absent;
     constexpr std::size_t kRemembered = 8;

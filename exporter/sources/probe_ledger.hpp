@@ -87,6 +87,7 @@ class ProbeLedger {
     WriteEnd end = WriteEnd::acknowledged;
     bool used = false;
     bool in_flight = false;
+    bool found = false;      ///< A read has found it, and it is counted.
     bool judged = false;     ///< Lost or phantom, and counted.
     bool forgotten = false;  ///< In flight when its table was gone.
     WallTime open_since;

@@ -56,6 +56,10 @@ export interface Snapshot {
    */
   ranges_underreplicated: number | null;
   /**
+   * Ranges whose lease is held by no node that is up, by the nodes' gauges, which are up to 10 s old. null: unknown.
+   */
+  ranges_without_lease?: number | null;
+  /**
    * Sorted by node_id.
    */
   nodes: Node[];
@@ -71,7 +75,8 @@ export interface Snapshot {
   targets: Target[];
   ledger?: Ledger;
   clients?: ClientLoad2;
-  traffic?: ClientLoad3;
+  clients_balanced?: ClientLoad3;
+  traffic?: ClientLoad4;
   healing?: Healing;
   /**
    * Experiments that run, or whose last run ended in the last minute.
@@ -180,6 +185,10 @@ export interface Node {
    * Stores that hold replicas and that the running node does not have; null when unknown.
    */
   stores_missing?: number | null;
+  /**
+   * A load balancer would send clients to it: it has answered and been ready for 3 s.
+   */
+  serving?: boolean;
   clients?: ClientLoad;
   traffic?: ClientLoad1;
 }
@@ -525,6 +534,10 @@ export interface Ledger {
    */
   acknowledged: number | null;
   /**
+   * Acknowledged, and found by a later read. The newest writes have not been read yet, and at a high --probe.rate some are overwritten first.
+   */
+  read_back?: number | null;
+  /**
    * The database refused them.
    */
   refused: number | null;
@@ -579,9 +592,37 @@ export interface ClientLoad2 {
   p99_ms: number | null;
 }
 /**
- * The statements of all clients, as the nodes count them.
+ * As clients, but rate and errors only count the nodes that are serving, if any is.
  */
 export interface ClientLoad3 {
+  valid: boolean;
+  /**
+   * Why it is not valid; empty when it is.
+   */
+  reason: string;
+  /**
+   * The end of the period.
+   */
+  at_ms: number | null;
+  period_ms: number | null;
+  /**
+   * Statements per second, including those that failed.
+   */
+  rate: number | null;
+  /**
+   * Statements per second that failed.
+   */
+  errors: number | null;
+  /**
+   * Latency of those that succeeded; null if none did.
+   */
+  p50_ms: number | null;
+  p99_ms: number | null;
+}
+/**
+ * The statements of all clients, as the nodes count them.
+ */
+export interface ClientLoad4 {
   valid: boolean;
   /**
    * Why it is not valid; empty when it is.
@@ -658,7 +699,7 @@ export interface Expectations {
    */
   writes_lost: number | null;
   /**
-   * Clients have 80 % of their earlier rate again within this time after the first fault.
+   * Clients have 80 % of their earlier rate again within this time after each fault.
    */
   clients_back_within_s: number | null;
   /**

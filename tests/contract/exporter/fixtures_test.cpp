@@ -50,7 +50,7 @@ poll::Reading<sources::ProbePart> probed(WallTime now) {
     if (id == 3) probe.failing_since = now - seconds{4};
     part.writes[NodeId{id}];
   }
-  part.ledger = {300, 1, 4, 2, 1, 1, 0, 0};
+  part.ledger = {300, 1, 4, 2, 1, 1, 0, 0, 280};
   part.parts.fill({now - milliseconds{120}, {}, {}});
   part.counted_at = now - milliseconds{120};
   poll::Reading<sources::ProbePart> reading;

@@ -52,7 +52,7 @@ struct Traffic : testing::Test {
     ClusterSnapshot snapshot;
     snapshot.nodes.resize(1);
     snapshot.nodes[0].id = NodeId{id};
-    return with_load(snapshot, memory).nodes[0].traffic;
+    return with_load(snapshot, memory, nullptr).nodes[0].traffic;
   }
   Readings readings;
   LoadMemory memory;
@@ -103,6 +103,34 @@ TEST_F(Traffic, ExpiresWithItsReading) {
   memory = measure_load(readings, memory, now);
   EXPECT_FALSE(memory.traffic.all.valid);
   EXPECT_THAT(node(1).reason, HasSubstr("too old"));
+}
+
+TEST(BalancedClients, LeaveOutANodeUntilItHasBeenReadyForThreeSeconds) {
+  const auto per_second = [](double rate, double errors) {
+    return ClientLoad{true, "", {}, {}, rate, errors, {}, {}};
+  };
+  LoadMemory load;
+  load.clients.nodes = {{NodeId{1}, per_second(4, 0)}, {NodeId{2}, per_second(4, 4)}};
+  load.clients.all = per_second(8, 4);
+  std::optional<ClusterSnapshot> last;
+  const auto errors_at = [&](std::int64_t second, ProcessState n1, ProcessState n2) {
+    ClusterSnapshot snapshot;
+    snapshot.at = from_ms(1'000'000) + seconds{second};
+    for (const auto state : {n1, n2}) {
+      auto& node = snapshot.nodes.emplace_back();
+      node.id = NodeId{std::ssize(snapshot.nodes)};
+      node.process.state = state;
+    }
+    last = with_load(snapshot, load, last ? &*last : nullptr);
+    return last->clients_balanced.errors;
+  };
+  constexpr auto kUp = ProcessState::reachable;
+  constexpr auto kDown = ProcessState::unreachable;
+  EXPECT_EQ(errors_at(0, kUp, kDown), 0);
+  EXPECT_EQ(errors_at(1, kUp, kUp), 0) << "its figures are of the time before";
+  EXPECT_EQ(errors_at(3, kUp, kUp), 0);
+  EXPECT_EQ(errors_at(4, kUp, kUp), 4);
+  EXPECT_EQ(errors_at(5, kDown, kDown), 4) << "clients have nowhere else to go";
 }
 
 TEST(VarsText, TheHistogramOfStatementsIsReadFromCumulativeBucketsOfEachTenant) {

@@ -25,10 +25,12 @@ struct LedgerTest : testing::Test {
   WallTime now = from_ms(1'000'000);
 };
 
-TEST_F(LedgerTest, AnAcknowledgedWriteThatIsReadBackIsNothingSpecial) {
+TEST_F(LedgerTest, AnAcknowledgedWriteCountsAsReadBackOnceAReadHasFoundIt) {
   const auto sent = write(WriteEnd::acknowledged);
-  read({{sent.slot, sent.seq}});
   EXPECT_EQ(ledger.counts(), (LedgerCounts{.acknowledged = 1}));
+  read({{sent.slot, sent.seq}});
+  read({{sent.slot, sent.seq}});
+  EXPECT_EQ(ledger.counts(), (LedgerCounts{.acknowledged = 1, .read_back = 1}));
 }
 
 TEST_F(LedgerTest, AnAcknowledgedWriteThatIsNotThereIsLostAndCountedOnce) {
@@ -60,6 +62,7 @@ TEST_F(LedgerTest, AnAmbiguousWriteIsOpenUntilItIsFoundOrTheWatchIsOver) {
   EXPECT_EQ(ledger.counts().absent, 1);
   EXPECT_EQ(ledger.counts().unresolved, 0);
   EXPECT_EQ(ledger.counts().lost, 0);
+  EXPECT_EQ(ledger.counts().read_back, 0) << "it was not acknowledged";
   static_cast<void>(never);
 }
 
@@ -75,7 +78,7 @@ TEST_F(LedgerTest, AWriteThatWasNeverSentIsNoWrite) {
   const auto unsent = ledger.begin_write(kOwner);
   ledger.cancel_write(unsent);
   read({{sent.slot, sent.seq}});
-  EXPECT_EQ(ledger.counts(), (LedgerCounts{.acknowledged = 1}));
+  EXPECT_EQ(ledger.counts(), (LedgerCounts{.acknowledged = 1, .read_back = 1}));
 }
 
 TEST_F(LedgerTest, ASlotWithAnOpenQuestionIsLeftAlone) {

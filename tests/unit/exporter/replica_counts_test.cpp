@@ -24,6 +24,20 @@ TEST(ReplicaCounts, OfALostNodeAreThoseOfTheDescriptorsNotOfItsLastGossip) {
   EXPECT_EQ(cluster.assemble().nodes.at(2).ranges, 67) << "non-voting replicas count, too";
 }
 
+TEST(RangesWithoutLease, AreThoseThatNoNodeThatIsUpHolds) {
+  ToyCluster cluster{3, 65};
+  cluster.watch(seconds{1});
+  EXPECT_EQ(cluster.look().ranges_without_lease, 0);
+  cluster.set(3, State::killed);
+  cluster.watch(seconds{20});
+  auto pages = *cluster.readings.metrics->part;
+  for (auto& page : pages.pages) {
+    if (page.vars) page.vars->leaseholders = 20;
+  }
+  cluster.readings.metrics->part = std::make_shared<const sources::MetricsPart>(pages);
+  EXPECT_EQ(cluster.assemble().ranges_without_lease, 25);
+}
+
 TEST(ReplicaCounts, OfADeadNodeWhoseStoresGossipHasForgottenAreCountedInTheDescriptors) {
   ToyCluster cluster{3, 65};
   cluster.watch(seconds{1});
