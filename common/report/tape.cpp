@@ -29,8 +29,9 @@ bool is_not_live(const json& node) {
   return state == "suspect" || state == "draining" || state == "dead";
 }
 
-/// As a load balancer decides by /health?ready=1, or by a connection that fails.
+/// Older recordings only say whether the process answers and is ready.
 bool is_serving(const json& node) {
+  if (const auto serving = get<bool>(node, "serving")) return *serving;
   const json& process = wire::at(node, "process");
   const auto state = text_at(process, "state");
   return state != "unreachable" && state != "unresponsive" && get<bool>(process, "ready") != false;
@@ -51,6 +52,9 @@ Sample sample_of(const json& snapshot, WallTime at) {
   const auto verdict = text_at(snapshot, "verdict/state");
   sample.available = verdict == "available";
   sample.settling = verdict == "settling";
+  const json& computed = wire::at(snapshot, "verdict/computed");
+  sample.quorum_computed = get<bool>(computed, "valid") == true &&
+                           get<std::int64_t>(computed, "ranges_unavailable") == 0;
   sample.ranges = get<std::int64_t>(snapshot, "ranges_total");
   sample.without_quorum = get<std::int64_t>(snapshot, "ranges_unavailable");
   sample.underreplicated = get<std::int64_t>(snapshot, "ranges_underreplicated");

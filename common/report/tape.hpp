@@ -21,8 +21,9 @@ namespace faultline::report {
 struct Sample {
   WallTime at;
   std::string boot;
-  bool available = false;  ///< By the verdict: every range has quorum and all replicas.
-  bool settling = false;   ///< The counts are not judged yet.
+  bool available = false;        ///< By the verdict: every range has quorum and all replicas.
+  bool settling = false;         ///< The counts are not judged yet.
+  bool quorum_computed = false;  ///< By the range descriptors, every range has quorum.
   std::optional<std::int64_t> ranges;
   std::optional<std::int64_t> without_quorum;
   std::optional<std::int64_t> underreplicated;

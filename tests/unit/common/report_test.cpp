@@ -46,6 +46,24 @@ Story one_killed() {
   return story;
 }
 
+TEST(Report, QuorumIsBackWhenTheDescriptorsSaySoIfTheGaugesAgreeLater) {
+  const auto quorum_back = [](bool descriptors_valid) {
+    Story story;
+    story.run(0).fault("f-1", "kill", 2, 0, 20);
+    story.verdict = "unavailable";
+    story.without_quorum = 4;
+    story.run(20).end_fault(0, 20);
+    story.verdict = "settling";
+    story.computed = {{"valid", descriptors_valid}, {"ranges_unavailable", 0}};
+    story.run(29);
+    story.verdict = "available";
+    story.without_quorum = 0;
+    return report_of(story.run(45).text).times.quorum;
+  };
+  EXPECT_EQ(quorum_back(true), seconds{21});
+  EXPECT_EQ(quorum_back(false), seconds{30});
+}
+
 TEST(Report, OneKilledNodeIsMeasuredFromItsStartUntilEverythingHasHealed) {
   const auto report = report_of(one_killed().run(75).text);
   EXPECT_EQ(report.id, "f-1");

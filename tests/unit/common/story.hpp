@@ -25,6 +25,7 @@ class Story {
   std::string boot = "b1";
   std::string verdict = "available";
   std::int64_t without_quorum = 0;
+  json computed = nullptr;  ///< The verdict's opinion from the descriptors.
   std::int64_t underreplicated = 0;
   std::vector<Node> nodes = std::vector<Node>(3);
   json faults = json::array();
@@ -136,7 +137,7 @@ class Story {
                     {"version", "CockroachDB CCL v25.2.1 (linux amd64)"},
                     {"simulated", true},
                     {"nodes_expected", nodes.size()}}},
-                  {"verdict", {{"state", verdict}}},
+                  {"verdict", {{"state", verdict}, {"computed", computed}}},
                   {"ranges_total", 59},
                   {"ranges_unavailable", without_quorum},
                   {"ranges_underreplicated", underreplicated},
