@@ -26,7 +26,7 @@ Result<std::unique_ptr<Recorder>> Recorder::create(const RecorderOptions& option
 }
 
 Recorder::Recorder(const RecorderOptions& options, std::optional<SegmentFiles> files)
-    : options_(options), files_(std::move(files)) {}
+    : options_(options), summary_(options.memory_for), files_(std::move(files)) {}
 
 bool Recorder::wants_snapshot(WallTime at) const {
   const std::lock_guard lock(mutex_);
@@ -118,10 +118,31 @@ Result<std::string> Recorder::read(const recording::Window& window) {
   return cutter.finish();
 }
 
+std::string Recorder::read_summary(WallTime from, WallTime to) {
+  if (const auto first = summary_.first(); first && files_ && from < *first) {
+    std::call_once(files_summarized_, [&] { summarize_files(*first); });
+  }
+  return summary_.read(from, to);
+}
+
+void Recorder::summarize_files(WallTime before) {
+  Summary older{options_.memory_for};
+  recording::Replay replay;
+  for (const auto& segment :
+       segments_of({before - options_.memory_for, before - milliseconds{1}})) {
+    recording::each_line(recording::gunzip(segment, kAnswerMax).text, [&](std::string_view line) {
+      if (!replay.feed(line) || replay.at() >= before) return;
+      if (replay.has_new_snapshot()) older.add(replay.snapshot());
+      if (!replay.event().is_null()) older.add_event(replay.event());
+    });
+  }
+  summary_.prepend(std::move(older));
+}
+
 RecorderStats Recorder::stats() const {
   const std::lock_guard lock(mutex_);
   RecorderStats stats;
-  stats.memory_bytes = bytes_;
+  stats.memory_bytes = bytes_ + summary_.bytes();
   if (files_) {
     stats.disk_bytes = files_->bytes();
     stats.disk_errors_total = files_->errors();

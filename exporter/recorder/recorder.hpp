@@ -17,6 +17,7 @@
 #include "common/recording/gzip.hpp"
 #include "common/recording/recording.hpp"
 #include "exporter/recorder/segment_files.hpp"
+#include "exporter/recorder/summary.hpp"
 
 namespace faultline::recorder {
 
@@ -55,6 +56,11 @@ class Recorder {
   [[nodiscard]] Result<std::string> read(const recording::Window& window);
   [[nodiscard]] RecorderStats stats() const;
 
+  /// The stream adds to it.
+  [[nodiscard]] Summary& summary() { return summary_; }
+  /// The first call also summarizes the files of the time before this process began.
+  [[nodiscard]] std::string read_summary(WallTime from, WallTime to);
+
   static constexpr std::size_t kAnswerMax = 64U << 20U;
 
  private:
@@ -70,10 +76,13 @@ class Recorder {
   void store(const std::string& bytes);
   void flush(WallTime at);
   void forget_old(WallTime now);
+  void summarize_files(WallTime before);
   /// The segments that hold something of the window, oldest first, each still compressed.
   [[nodiscard]] std::vector<std::string> segments_of(const recording::Window& window);
 
   const RecorderOptions options_;
+  Summary summary_;
+  std::once_flag files_summarized_;
   mutable std::mutex mutex_;  // Guards all below; held for copies and for writing to a file.
   std::deque<Segment> segments_;
   std::size_t bytes_ = 0;

@@ -7,6 +7,7 @@
 #include <boost/asio/post.hpp>
 
 #include "common/wire/frame_json.hpp"
+#include "common/wire/json_write.hpp"
 
 namespace faultline::stream {
 
@@ -53,7 +54,7 @@ void Hub::broadcast() {
   current_ = std::make_unique<Publication>(std::move(news.snapshot), news.events,
                                            delta_wanted ? current_.get() : nullptr);
   const bool ranges = (recorder_ != nullptr || has_range_watchers()) && update_ranges();
-  if (recorder_ != nullptr) record(ranges);
+  if (recorder_ != nullptr) record(ranges, news.events);
   if (!news.events.empty()) last_event_id_ = news.events.back().id;
   begin_round(true, ranges);
 }
@@ -107,7 +108,7 @@ void Hub::left() {
   --stats_.clients;
 }
 
-void Hub::record(bool ranges_changed) {
+void Hub::record(bool ranges_changed, const std::vector<ClusterEvent>& events) {
   const bool begins = recorder_->wants_snapshot(current_->at());
   const bool whole = begins || !current_->delta();
   std::vector<std::string_view> more;
@@ -119,6 +120,8 @@ void Hub::record(bool ranges_changed) {
   for (const Frame& event : current_->events()) more.push_back(payload_of(event));
   recorder_->add(current_->at(), payload_of(whole ? current_->whole() : current_->delta()), more,
                  begins);
+  recorder_->summary().add(current_->json());
+  for (const auto& event : events) recorder_->summary().add_event(wire::to_json(event));
 }
 
 void Hub::begin_round(bool news, bool ranges) {

@@ -67,7 +67,7 @@ class Hub {
   };
   void broadcast();
   [[nodiscard]] bool update_ranges();
-  void record(bool ranges_changed);
+  void record(bool ranges_changed, const std::vector<ClusterEvent>& events);
   void begin_round(bool news, bool ranges = false);
   void send_batch();
   void greet(WsClient& client);

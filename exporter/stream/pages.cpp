@@ -214,8 +214,16 @@ Reply recording_page(recorder::Recorder& recorder, Query& query) {
   const auto from = query.number("from", to - kSpanMs, 0, kLatest);
   const auto step = query.number("step", 0, 0, kYearMs);
   if (from > to) query.fail("from", "is after to; give the earlier time first");
+  const auto detail = query.one("detail").value_or("full");
+  const bool is_summary = detail == "summary";
+  if (!is_summary && detail != "full") {
+    query.fail("detail", "is \"" + detail + "\"; use full or summary");
+  }
+  if (is_summary && step > 0)
+    query.fail("step", "cannot be used with detail=summary; leave it out");
   if (query.error()) return problem(*query.error());
-  auto lines = recorder.read({from_ms(from), from_ms(to), milliseconds{step}});
+  auto lines = is_summary ? Result<std::string>{recorder.read_summary(from_ms(from), from_ms(to))}
+                          : recorder.read({from_ms(from), from_ms(to), milliseconds{step}});
   if (!lines) return problem(lines.error());
   return {.content_type = "application/x-ndjson", .body = std::move(lines).value()};
 }

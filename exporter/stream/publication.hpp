@@ -28,9 +28,9 @@ class Publication {
   [[nodiscard]] const Frame& delta() const { return delta_; }
   [[nodiscard]] const Frame& whole() const;  ///< The snapshot, as a v1 frame.
   [[nodiscard]] const Frame& bare() const;   ///< The snapshot and nothing around it.
+  [[nodiscard]] const nlohmann::json& json() const;
 
  private:
-  [[nodiscard]] const nlohmann::json& json() const;
   [[nodiscard]] const std::string& text() const;
 
   SnapshotPtr snapshot_;

@@ -56,7 +56,13 @@ def test_a_kill_is_in_the_recording_and_on_disk_after_the_exporter_was_killed(tm
         assert all(after - before >= 5000 for before, after in zip(times, times[1:-1]))
         assert "faultline_recorder_memory_bytes" in get("/metrics").text
 
-        for query, field in (("from=x", "from"), ("step=-1", "step"), ("from=9&to=8", "from")):
+        summary, summary_events = replay(get("/api/v1/recording?detail=summary").text)
+        picture.assert_valid(summary[-1], "Snapshot")
+        assert summary[-1]["nodes"] == [] and summary[-1]["ranges_total"] > 0
+        assert any(event["kind"] == "process_state" and event["node_id"] == 2 for event in summary_events)
+
+        for query, field in (("from=x", "from"), ("step=-1", "step"), ("from=9&to=8", "from"), ("detail=some", "detail"),
+                             ("detail=summary&step=5", "step")):
             wrong = get(f"/api/v1/recording?{query}")
             assert wrong.status == 400 and field in wrong.json["detail"], wrong
 
@@ -72,3 +78,7 @@ def test_a_kill_is_in_the_recording_and_on_disk_after_the_exporter_was_killed(tm
                     pass  # The last file ends in the middle.
         on_disk, _ = replay(text.decode()[:text.decode().rindex("\n")])
         assert on_disk[-1]["timestamp"] >= last - 1100, "a killed exporter loses at most a second"
+
+        exporter.start(ready="/-/ready", seconds=30)
+        until(lambda: len({one["boot"] for one in replay(get("/api/v1/recording?detail=summary").text)[0]}) == 2, 20,
+              "the summary also has what the files say of the time before")
