@@ -83,6 +83,7 @@ Result<Report> read_report(std::string_view text) {
 Entry entry_of(const Report& report) {
   Entry entry{report.id,      report.title,      report.state,
               report.outcome, report.started_at, report.started_at};
+  if (report.experiment) entry.experiment = report.experiment->name;
   for (const auto& fault : report.faults) {
     if (!fault.ended_at) {
       entry.ended_at.reset();

@@ -56,8 +56,9 @@ struct Entry {
   State state = State::running;
   Outcome outcome = Outcome::none;
   WallTime started_at;
-  std::optional<WallTime> ended_at;  ///< Of the last fault.
-  FAULTLINE_FIELDS(id, title, state, outcome, started_at, ended_at);
+  std::optional<WallTime> ended_at;            ///< Of the last fault.
+  std::optional<std::string> experiment = {};  ///< Its name, if the report is of a run.
+  FAULTLINE_FIELDS(id, title, state, outcome, started_at, ended_at, experiment);
 };
 [[nodiscard]] Entry entry_of(const Report& report);
 /// As ReportList in the schema.
