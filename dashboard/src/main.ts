@@ -5,19 +5,27 @@ import { ChaosApi } from './api/chaos_api';
 import { ExporterApi } from './api/exporter_api';
 import App from './App.svelte';
 import { Desk } from './state/desk.svelte';
+import { batched } from './stream/batch';
 import { ClusterFeed, kProtocol } from './stream/feed';
+
+/** After this the page is shown without data, and says what it waits for. */
+const kBlankMsMax = 400;
 
 const recording = document.getElementById('recording');
 if (recording) inReport(recording.textContent, Number(recording.dataset.startedAtMs));
-else live();
+else void live();
 
-function live(): void {
+async function live(): Promise<void> {
   const target = document.getElementById('app');
   if (!target) throw new Error('index.html has no #app');
   const desk = new Desk(new ChaosApi(), new ExporterApi());
   const scheme = location.protocol === 'https:' ? 'wss' : 'ws';
   const dial = () => new WebSocket(`${scheme}://${location.host}/ws`, kProtocol);
-  mount(App, { target, props: { desk, feed: new ClusterFeed({ dial, listener: desk.listener }) } });
+  const feed = new ClusterFeed({ dial, listener: batched(desk.listener) });
+  feed.start();
+  // With its data the page is rendered once instead of four times, and does not flicker.
+  await Promise.race([desk.ready(), new Promise((late) => setTimeout(late, kBlankMsMax))]);
+  mount(App, { target, props: { desk, feed } });
 }
 
 /** A report (common/report) carries this script and its recording. Its link replays the run here. */

@@ -1,8 +1,11 @@
+import { readFileSync } from 'node:fs';
+import { load } from 'js-yaml';
 import { describe, expect, test } from 'vitest';
 import { fieldProblem, kFaults, orderOf, type Draft } from '../src/view/catalogue';
 import { kStartView, readAddress, writeAddress } from '../src/view/address';
 import { shortened } from '../src/components/grid_paint';
 import { countsOf, gridOf, rowsOf } from '../src/view/grid';
+import { kNoMarks } from '../src/view/marks';
 import { placeNames, placesOf, toggled } from '../src/view/places';
 import type { Node } from '../src/stream/types';
 import { fixtureSnapshot } from './fixtures';
@@ -38,10 +41,16 @@ describe('the rows', () => {
 describe('the grid', () => {
   const snapshot = at(0, (it) => down(it, 2));
   const rows = rowsOf(snapshot.nodes);
-  const none = new Set<number>();
+  const none = kNoMarks;
 
   test('has a column for each range while there is room', () => {
-    const grid = gridOf(snapshot, rangesOn('123', '13'), rows, 100, new Set([2]));
+    const grid = gridOf(
+      snapshot,
+      rangesOn('123', '13'),
+      rows,
+      100,
+      new Map([[2, 'bank.accounts']]),
+    );
     const [first, second] = grid.tables[0]?.columns ?? [];
     expect(first?.cells.map((cell) => [cell.replicas, cell.live, cell.leases])).toEqual([
       [1, 1, 1],
@@ -72,6 +81,8 @@ describe('the grid', () => {
     const [table] = ranges.tables;
     const sums = { ...ranges, ranges: [], tables: [{ ...table!, ranges: 1e6, unavailable: 1 }] };
     expect(red(gridOf(snapshot, sums, rows, 100, none))).toHaveLength(1);
+    const planned = gridOf(snapshot, sums, rows, 100, new Map([[7, 'bank.accounts']]));
+    expect(planned.tables[0]?.columns.filter((column) => column.marked)).toHaveLength(1);
   });
 });
 
@@ -96,12 +107,41 @@ describe('a fault that is being put together', () => {
       percent: 5,
     });
     expect(orderOf({ ...draft, nodes: [] }, all)).toBeNull();
+    const role = { role: 'leaseholder', table: 'bank.accounts' } as const;
+    const fields = { jitter_ms: null, path: 'sql' };
+    expect(orderOf({ ...draft, kind: 'net.latency', nodes: [], role, fields }, all)).toEqual({
+      kind: 'net.latency',
+      select: { ...role, mode: 'one' },
+      duration_s: 60,
+      latency_ms: 100,
+      path: 'sql',
+    });
   });
 
   test('names the parameter that is out of its limits', () => {
     const loss: Draft = { ...draft, kind: 'net.loss', fields: { percent: 101 } };
-    expect(fieldProblem(loss)).toBe('Enter a whole number from 1 to 100 %.');
+    expect(fieldProblem(loss)).toBe('Loss must be a whole number, 1 to 100 %.');
     for (const { kind } of kFaults) expect(fieldProblem({ ...draft, kind })).toBeNull();
+  });
+
+  test('can have every parameter of chaosd, within its limits', () => {
+    type Property = { minimum?: number; maximum?: number; enum?: unknown[] };
+    const api = load(readFileSync('../schema/chaos-api.yaml', 'utf8')) as {
+      components: { schemas: { FaultRequest: { properties: Record<string, Property> } } };
+    };
+    const { properties } = api.components.schemas.FaultRequest;
+    const fields = kFaults.flatMap((entry) => entry.fields);
+    const choices = kFaults.flatMap((entry) => entry.choices);
+    const own = ['kind', 'target', 'node_id', 'select', 'duration_s', 'peers'];
+    expect(new Set([...own, ...[...fields, ...choices].map((one) => one.name)])).toEqual(
+      new Set(Object.keys(properties)),
+    );
+    for (const { name, min, max } of fields) {
+      const { minimum, maximum = max } = properties[name] as Property;
+      expect([name, min, max]).toEqual([name, minimum, maximum]);
+    }
+    for (const { name, options } of choices)
+      expect(new Set([...Object.keys(options), null])).toEqual(new Set(properties[name]?.enum));
   });
 
   test('zones and regions add all their nodes, or take them away', () => {

@@ -1,12 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { History, nodeColumn, rangesWithoutLease } from '../src/stream/history';
+import { History, nodeColumn } from '../src/stream/history';
 import { loadOf } from '../src/stream/load';
 import { Tape } from '../src/stream/tape';
-import type { Node } from '../src/stream/types';
-import { frameOf } from './fixtures';
-import { at, down, kZero, load } from './scenes';
+import type { Snapshot } from '../src/stream/types';
+import { frameOf, node } from './fixtures';
+import { at, kill, kZero, load } from './scenes';
+
+function historyOf(...snapshots: Snapshot[]): History {
+  const history = new History();
+  for (const snapshot of snapshots) history.add(snapshot);
+  return history;
+}
 
 describe('History', () => {
   test('has one row a second, and one more for each change of the cluster', () => {
@@ -55,11 +61,46 @@ describe('History', () => {
     const live = new History();
     live.add(at(10));
     const recorded = new History();
-    for (const second of [8, 9, 10, 11])
-      recorded.add(at(second, (it) => (it.ranges_unavailable = second)));
-    live.prepend(recorded);
+    for (const second of [8, 9]) recorded.add(at(second, (it) => (it.ranges_unavailable = second)));
+    live.merge(recorded);
     expect(live.column('unavailable')).toEqual([8, 9, 0]);
     expect(live.column(nodeColumn(2, 'leases'))).toHaveLength(3);
+  });
+
+  test('fills a gap from the recording, and leaves one where that has nothing either', () => {
+    const merged = (...seconds: number[]) => {
+      const live = historyOf(at(0), at(20), at(100));
+      live.merge(historyOf(...seconds.map((second) => at(second))));
+      return live.column('unavailable');
+    };
+    expect(merged(0, 10, 20)).toEqual([0, 0, 0, null, 0]);
+    expect(merged(-60)).toEqual([0, null, 0, null, 0, null, 0]);
+  });
+
+  test('gets the figures of nodes from the whole recording', () => {
+    const summary = historyOf(...[0, 1, 2, 3].map((second) => at(second, (it) => (it.nodes = []))));
+    const leases = (second: number) => at(second, (it) => (node(it, 2).leader_ranges = second));
+    summary.fillNodes(historyOf(leases(1), leases(3)));
+    expect(summary.column(nodeColumn(2, 'leases'))).toEqual([null, 1, 1, 3]);
+  });
+
+  test('a fault whose end was missed does not stay open', () => {
+    const history = historyOf(
+      at(0, (it) => (it.faults = [kill(2, 0, 30)])),
+      at(200),
+    );
+    expect(history.faults.get('f-2')?.ended_at_ms).toBe(kZero + 30_000);
+  });
+
+  test('quorum was back while the gauges lagged, if they agree in the end', () => {
+    const lost = (second: number) => at(second, (it) => (it.ranges_unavailable = 4));
+    const settling = at(1, (it) => {
+      it.verdict.state = 'settling';
+      it.verdict.computed = { valid: true, ranges_unavailable: 0, reason: '', read_at_ms: kZero };
+    });
+    expect(historyOf(lost(0), settling).column('unavailable')).toEqual([4, null]);
+    expect(historyOf(lost(0), settling, at(2)).column('unavailable')).toEqual([4, 0, 0]);
+    expect(historyOf(lost(0), settling, lost(2)).column('unavailable')).toEqual([4, null, 4]);
   });
 
   test('forgets what is too old', () => {
@@ -80,15 +121,6 @@ describe('History', () => {
   });
 });
 
-test('ranges whose leaseholder is down are counted, and a lease that moves is not', () => {
-  const two = at(0, (it) => {
-    for (const node of it.nodes) node.leader_ranges = 20;
-  });
-  expect(rangesWithoutLease(two)).toBe(0);
-  down(two, 2);
-  expect(rangesWithoutLease(two)).toBe(25);
-});
-
 test("without the probe, the cluster's own numbers are used and named", () => {
   expect(loadOf({ clients: load(7), traffic: load(1) })).toMatchObject({
     source: 'probe',
@@ -100,10 +132,15 @@ test("without the probe, the cluster's own numbers are used and named", () => {
     failing: 1,
   });
   expect(loadOf({ clients: off })).toMatchObject({ failing: null, reason: 'the probe is off' });
-  // A load balancer avoids a node that does not answer.
-  const [up, gone] = [at(0).nodes[0] as Node, structuredClone(at(0).nodes[0]) as Node];
-  [up.clients, gone.clients, gone.process.state] = [load(0), load(100), 'unreachable'];
-  expect(loadOf({ clients: load(50), nodes: [up, gone] })).toMatchObject({ failing: 0, rate: 100 });
+  expect(loadOf({ clients: load(50), clients_balanced: load(0) }).failing).toBe(0);
+});
+
+test('if no write of the probe ends, all hang; a cluster without statements is only idle', () => {
+  const none = { ...load(0), rate: 0 };
+  expect([loadOf({ clients: none }).failing, loadOf({ traffic: none }).failing]).toEqual([
+    100,
+    null,
+  ]);
 });
 
 describe('Tape', () => {

@@ -1,7 +1,7 @@
+import type { ExperimentOrder } from '../src/api/chaos_api';
 import { History } from '../src/stream/history';
 import type { ClientLoad, Fault, Ranges, Snapshot } from '../src/stream/types';
-import { incidentAt, incidentsOf } from '../src/view/incident';
-import type { Scene } from '../src/view/scene';
+import { sceneOf as sceneAt, type Scene } from '../src/view/scene';
 import { healthySnapshot, killFault, node } from './fixtures';
 
 /** The start of everything in these tests. */
@@ -68,14 +68,15 @@ export function rangesOn(...replicas: string[]): Ranges {
 }
 
 /** The scene at the last snapshot, after all of them. */
-export function sceneOf(snapshots: Snapshot[], ranges: Ranges | null = null): Scene {
+export function sceneOf(
+  snapshots: Snapshot[],
+  ranges: Ranges | null = null,
+  definition: ExperimentOrder | null = null,
+): Scene {
   const history = new History();
   for (const snapshot of snapshots) history.add(snapshot);
   const snapshot = snapshots.at(-1) as Snapshot;
-  const now = snapshot.timestamp;
-  const incidents = incidentsOf(history, now);
-  const incident = incidentAt(incidents, now);
-  return { snapshot, ranges, history, now, past: false, incidents, incident };
+  return sceneAt({ snapshot, ranges, history, now: snapshot.timestamp, past: false }, definition);
 }
 
 /** n2 is killed at 0 s, some writes fail for 5 s, and it is down until 60 s. */

@@ -1,11 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { barsOf, namePlaces } from '../src/view/bars';
 import { headlineOf, pastHeadline } from '../src/view/headline';
-import { affectedMs } from '../src/view/incident';
 import { figuresOf } from '../src/view/numbers';
 import { expectedOf, forecast, wouldLose } from '../src/view/quorum';
-import { storyOf } from '../src/view/story';
-import { spanOf, ticksOf } from '../src/view/span';
 import { node } from './fixtures';
 import { at, down, kill, kZero, load, outage, rangesOn, sceneOf } from './scenes';
 
@@ -24,7 +21,7 @@ describe('the headline', () => {
     ],
     [
       'the proof that nothing was lost',
-      [at(0, (it) => (it.ledger = { ...kLedger, acknowledged: 18_204, lost: 0 }))],
+      [at(0, (it) => (it.ledger = { ...kLedger, acknowledged: 18_300, read_back: 18_204 }))],
       'All is well: any one node can fail',
       'No acknowledged write was lost: 18,204 of 18,204 read back.',
     ],
@@ -187,6 +184,31 @@ describe('the five numbers', () => {
     ]);
   });
 
+  test('an earlier outage is not what they are compared with', () => {
+    const second = (time: number) =>
+      at(time, (it) => {
+        const isOutage = (time >= 10 && time < 70) || time >= 90;
+        if (time >= 90) it.faults = [kill(2, 90, 150)];
+        it.clients = isOutage ? load(50, 900) : load(0);
+        it.ranges_unavailable = isOutage ? 4 : 0;
+      });
+    const [clients, speed] = numbers(
+      sceneOf(Array.from({ length: 92 }, (_, time) => second(time))),
+    );
+    expect([clients, speed]).toEqual([
+      'Writes that fail: 50 %, was 0 %',
+      'Slow writes (p99): 900 ms, was 21',
+    ]);
+  });
+
+  test('without the probe they say where they come from', () => {
+    const off = at(0, (it) => {
+      it.clients = { ...load(0), valid: false };
+      it.traffic = load(0);
+    });
+    expect(numbers(sceneOf([off]))[0]).toBe('Statements: 100 per second, by the nodes’ metrics');
+  });
+
   test('what is not known is a dash and not zero', () => {
     const unknown = at(0, (it) => {
       it.clients = { ...load(0), valid: false, reason: 'the probe is off' };
@@ -196,88 +218,6 @@ describe('the five numbers', () => {
     const figures = figuresOf(sceneOf([unknown]));
     expect(figures.map((figure) => figure.value)).toEqual(['–', '–', '–', '–', '–']);
     expect(figures[0]?.note).toBe('the probe is off');
-  });
-});
-
-describe('an incident', () => {
-  test('is not what a few errors of clients are', () => {
-    const errors = (seconds: number) =>
-      [...outage(90), ...[...Array(60).keys()].map((second) => at(91 + second))].map((snapshot) => {
-        const since = (snapshot.timestamp - kZero) / 1_000;
-        if (since > 110 && since <= 110 + seconds) snapshot.clients = load(5);
-        return snapshot;
-      });
-    expect(sceneOf(errors(2)).incident?.start).toBe(kZero);
-    expect(sceneOf(errors(5)).incident?.start).toBe(kZero + 111_000);
-  });
-
-  test('that ends in a gap is not said to be over', () => {
-    const lines = storyOf(sceneOf([...outage(3), at(100)])).map((line) => line.text);
-    expect(lines).not.toContain('All writes succeed again');
-  });
-
-  test('lasts until everything has been well for a while', () => {
-    expect(sceneOf(outage(70)).incident?.end).toBeNull();
-    const over = sceneOf(outage(90));
-    expect(over.incident).toMatchObject({ start: kZero, end: kZero + 60_000 });
-    expect(affectedMs(over.history, kZero, over.now)).toBe(5_000);
-  });
-
-  test('is listed oldest first, with causes and effects', () => {
-    const lines = storyOf(sceneOf(outage(90))).map(
-      ({ at: time, did, text }) => `${(time - kZero) / 1_000} ${did ?? ''} ${text}`,
-    );
-    expect(lines).toEqual([
-      '0 Kill n2 ',
-      '0  20 % of writes fail',
-      '0  65 ranges miss a replica',
-      '5  All writes succeed again',
-      '60  All ranges have all their replicas again',
-    ]);
-  });
-
-  test('ends with what is planned', () => {
-    const last = storyOf(sceneOf(outage(20))).at(-1);
-    expect(last).toMatchObject({ text: 'n2 starts again', next: true, at: kZero + 60_000 });
-  });
-
-  test('says which of several ends gives quorum back', () => {
-    const lines = storyOf(
-      sceneOf(
-        [
-          at(14, (it) => {
-            it.faults = [kill(2, 0, 60), kill(3, 6, 30)];
-            it.faults.forEach((fault) => down(it, fault.node_id as number));
-            it.ranges_unavailable = 2;
-          }),
-        ],
-        kRanges,
-      ),
-    );
-    expect(lines.filter((line) => line.next).map((line) => line.text)).toEqual([
-      'n3 starts again, quorum expected',
-      'n2 starts again',
-    ]);
-  });
-
-  test('does not begin again after a gap in the data', () => {
-    const withGap = outage(50).filter((_, index) => index < 40 || index > 60);
-    const texts = storyOf(sceneOf(withGap)).map((line) => line.text);
-    expect(texts.filter((text) => text === '65 ranges miss a replica')).toHaveLength(1);
-  });
-
-  test('fills the time axis, with its planned end to the right of now', () => {
-    const scene = sceneOf(outage(20));
-    const span = spanOf(scene);
-    expect(span.from).toBeLessThan(kZero);
-    expect(span.to).toBeGreaterThan(scene.now + 20_000);
-    expect(ticksOf(span, scene, 5).map((tick) => tick.name)).toEqual([
-      '0 s',
-      '+10 s',
-      '+20 s',
-      '+30 s',
-      '+40 s',
-    ]);
   });
 });
 
@@ -334,6 +274,15 @@ describe('the forecast', () => {
     ]);
   });
 
+  test('expects the survivors back that are only suspect because the majority is down', () => {
+    const suspect = structuredClone(snapshot);
+    Object.assign(node(suspect, 1).liveness, { state: 'suspect' });
+    expect(forecast(suspect, kRanges)?.at(-1)).toMatchObject({
+      unavailable: 0,
+      underreplicated: 0,
+    });
+  });
+
   test('lets the missing replicas come one after another while they are copied', () => {
     const copied = at(10, (it) => {
       it.faults = [kill(2, 0, 60)];
@@ -348,8 +297,8 @@ describe('the forecast', () => {
   });
 
   test('marks the ranges that would lose their quorum, without those that already have', () => {
-    expect([...wouldLose(rangesOn('123', '145', '1'), at(0), [1])]).toEqual([3]);
-    expect([...wouldLose(rangesOn('123', '124'), snapshot, [1])]).toEqual([2]);
+    expect(wouldLose(rangesOn('123', '145', '1'), at(0), [1])).toMatchObject([{ id: 3 }]);
+    expect(wouldLose(rangesOn('123', '124'), snapshot, [1])).toMatchObject([{ id: 2 }]);
   });
 
   test('is unknown without the ranges', () => {

@@ -25,7 +25,8 @@ export async function call<T>(
   read: (answer: Response) => Promise<T | null>,
 ): Promise<Outcome<T>> {
   // Caddy adds the operator's token only where a page of another site cannot send this header.
-  const headers: Record<string, string> = { 'X-Faultline': 'page' };
+  // Calls to the exporter have none, or the browser would not use what index.html preloads.
+  const headers: Record<string, string> = program === 'chaosd' ? { 'X-Faultline': 'page' } : {};
   const init: RequestInit = { method, headers, signal: AbortSignal.timeout(kDeadlineMs) };
   if (body !== undefined) {
     headers['Content-Type'] = 'application/json';

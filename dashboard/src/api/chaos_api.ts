@@ -22,7 +22,10 @@ export interface Capabilities {
 /** Selects targets; see Selector in schema/chaos-api.yaml. */
 export interface Selector {
   node_ids?: number[];
-  role?: 'most_leases' | 'gateway';
+  locality?: string | string[];
+  role?: 'most_leases' | 'gateway' | 'leaseholder';
+  /** For the role leaseholder. */
+  table?: string;
   mode: 'one' | 'all';
 }
 

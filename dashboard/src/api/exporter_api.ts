@@ -10,9 +10,16 @@ export interface Impact {
   quorum_lost: number | null;
   quorum_lost_already: number | null;
   under_replicated: number | null;
-  ranges: { range_id: number; name: string; loses: 'quorum' | 'lease' | 'replica' }[];
+  /** At most 200, the worst first. The system's ranges have no table. */
+  ranges: { range_id: number; table?: string; loses: 'quorum' | 'lease' | 'replica' }[];
   can_lose_nodes_after: number | null;
   sentence: string;
+}
+
+/** With `from`, the nodes are cut off from those, or from all others if it is empty. */
+export interface ImpactQuestion {
+  nodes: number[];
+  from?: number[];
 }
 
 export interface ReportEntry {
@@ -22,6 +29,7 @@ export interface ReportEntry {
   outcome: 'met' | 'not_met' | 'none';
   started_at_ms: number;
   ended_at_ms: number | null;
+  experiment?: string | null;
 }
 
 /** As in schema/report.schema.json, without what the page does not use. */
@@ -42,10 +50,11 @@ export class ExporterApi {
     this.#fetch = fetcher;
   }
 
-  /** What would happen to the ranges if these nodes were stopped. */
-  impact(nodes: number[]): Promise<Outcome<Impact>> {
+  /** What would happen to the ranges if these nodes were stopped, or cut off. */
+  impact({ nodes, from }: ImpactQuestion): Promise<Outcome<Impact>> {
+    const fault = !from ? 'stop' : from.length > 0 ? `partition&from=${from.join()}` : 'partition';
     return this.#get(
-      `/api/v1/impact?fault=stop&nodes=${nodes.join()}`,
+      `/api/v1/impact?nodes=${nodes.join()}&fault=${fault}`,
       json<Impact>(hasList('ranges')),
     );
   }
@@ -54,6 +63,12 @@ export class ExporterApi {
   recording(fromMs: number, toMs: number, stepMs: number): Promise<Outcome<string>> {
     const query = `from=${Math.floor(fromMs)}&to=${Math.ceil(toMs)}&step=${Math.round(stepMs)}`;
     return this.#get(`/api/v1/recording?${query}`, (answer) => answer.text());
+  }
+
+  /** The same without nodes and ranges, since `fromMs` or for the last 15 minutes. */
+  summary(fromMs: number | null): Promise<Outcome<string>> {
+    const from = fromMs === null ? '' : `&from=${Math.floor(fromMs)}`;
+    return this.#get(`/api/v1/recording?detail=summary${from}`, (answer) => answer.text());
   }
 
   reports(): Promise<Outcome<{ reports: ReportEntry[] }>> {

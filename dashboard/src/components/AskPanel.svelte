@@ -1,64 +1,35 @@
 <script lang="ts">
-  import type { Impact } from '../api/exporter_api';
   import { useDesk } from '../state/context';
-  import { nodeNames, plural } from '../view/format';
-  import { tablesOf } from '../view/plan';
+  import { ImpactWatch } from '../state/impact_watch.svelte';
+  import { kNoMarks, marksOf, marksSentence } from '../view/marks';
   import { wouldLose } from '../view/quorum';
+  import { stopAnswer } from '../view/stop_answer';
   import Answer from './Answer.svelte';
   import PlacePicker from './PlacePicker.svelte';
 
-  /** "Can I stop these nodes?", answered by the exporter as `faultline can-i` does. */
+  /** "Can I stop these nodes?", with the answer of `faultline can-i`. */
   const desk = useDesk();
-  const kAgainMs = 2_000;
+  const { cluster } = desk;
 
-  let impact = $state.raw<Impact | null>(null);
-  let problem = $state.raw<string | null>(null);
-  const nodes = $derived(desk.cluster.snapshot?.nodes ?? []);
+  const nodes = $derived(cluster.snapshot?.nodes ?? []);
   const chosen = $derived(desk.view.nodes);
-  const names = $derived(nodeNames(chosen));
+  const watch = new ImpactWatch(desk.exporter, () =>
+    chosen.length > 0 ? { nodes: chosen } : null,
+  );
+  const lost = $derived(watch.impact?.quorum_lost);
+  const answer = $derived(
+    stopAnswer(chosen, cluster.stale ? null : cluster.snapshot, watch.outcome),
+  );
 
-  // The answer is for this moment, so it is asked for again while it is shown.
-  $effect(() => {
-    const asked = chosen;
-    if (asked.length === 0) return;
-    let gone = false;
-    const ask = async () => {
-      const outcome = await desk.exporter.impact(asked);
-      if (gone) return;
-      impact = outcome.ok ? outcome.value : null;
-      problem = outcome.ok ? null : outcome.sentence;
-      const lost = impact?.ranges.filter((range) => range.loses === 'quorum') ?? [];
-      desk.mark(new Set(lost.map((range) => range.range_id)));
-    };
-    void ask();
-    const timer = setInterval(ask, kAgainMs);
-    return () => {
-      gone = true;
-      clearInterval(timer);
-      desk.mark(new Set());
-    };
-  });
+  $effect(() => desk.mark(marksOf(watch.impact)));
+  $effect(() => () => desk.mark(kNoMarks));
 
-  const tables = $derived(tablesOf(desk.marked, desk.cluster.ranges));
   /** Of several nodes that cannot be stopped together, each may be fine. */
   const alone = $derived.by(() => {
-    const { ranges, snapshot } = desk.cluster;
-    if (!snapshot || !ranges?.ranges.length || chosen.length < 2 || !impact?.quorum_lost) return [];
-    return chosen.map((id) => ({ id, fine: wouldLose(ranges, snapshot, [id]).size === 0 }));
-  });
-
-  const answer = $derived.by(() => {
-    if (chosen.length === 0) return { title: 'Choose a node or a zone', tone: 'none' } as const;
-    if (problem) return { title: 'No answer', tone: 'risk' } as const;
-    if (!impact) return { title: 'Asking…', tone: 'none' } as const;
-    if (!impact.valid || impact.quorum_lost === null)
-      return { title: 'Not known', tone: 'risk' } as const;
-    return impact.quorum_lost > 0
-      ? ({
-          title: `No, not ${names}${chosen.length > 1 ? ' together' : ''}`,
-          tone: 'risk',
-        } as const)
-      : ({ title: `Yes, ${names}${chosen.length > 1 ? ' together' : ''}`, tone: 'none' } as const);
+    const { ranges, snapshot } = cluster;
+    if (!snapshot || !ranges?.ranges.length || chosen.length < 2 || !lost) return [];
+    if (snapshot.verdict.state !== 'available') return [];
+    return chosen.map((id) => ({ id, fine: wouldLose(ranges, snapshot, [id]).length === 0 }));
   });
 </script>
 
@@ -67,17 +38,8 @@
   <PlacePicker {nodes} {chosen} change={(ids) => desk.show({ nodes: ids })} />
 </div>
 <Answer title={answer.title} tone={answer.tone}>
-  {#if chosen.length === 0}
-    The answer says which ranges would lose their quorum.
-  {:else if problem}
-    {problem}.
-  {:else if impact}
-    {impact.valid ? impact.sentence : impact.reason}.
-    {#if tables}In the grid: {tables}.{/if}
-    {#if impact.can_lose_nodes_after !== null && impact.quorum_lost === 0}
-      After that, {plural(impact.can_lose_nodes_after, 'more node')} can fail.
-    {/if}
-  {/if}
+  {answer.text}
+  {marksSentence(desk.marked, lost)}
 </Answer>
 {#if alone.length > 0}
   <ul class="lines">

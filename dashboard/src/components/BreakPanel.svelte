@@ -1,32 +1,24 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
-  import {
-    durationChoices,
-    entryOf,
-    kFaults,
-    type Draft,
-    type Field,
-    type Role,
-  } from '../view/catalogue';
-  import { duration, nodeNames } from '../view/format';
-  import { planWords, tablesOf } from '../view/plan';
-  import { wouldLose } from '../view/quorum';
+  import { ImpactWatch } from '../state/impact_watch.svelte';
+  import { durationChoices, entryOf, kFaults, type Draft, type Role } from '../view/catalogue';
+  import { duration } from '../view/format';
+  import { kNoMarks, marksOf, marksSentence, marksWithout } from '../view/marks';
+  import { placeNames } from '../view/places';
+  import { planWords } from '../view/plan';
   import Answer from './Answer.svelte';
+  import FaultParameters from './FaultParameters.svelte';
   import PlacePicker from './PlacePicker.svelte';
 
   /** Every fault that chaosd can inject, with its plan before it happens. */
   const desk = useDesk();
   const { faults, cluster } = desk;
   const kGroups = ['Process', 'Network', 'Machine', 'Disk'] as const;
-  const kRoles: { role: Role; name: string }[] = [
-    { role: 'most_leases', name: 'most leaseholders' },
-    { role: 'gateway', name: 'gateway of the exporter' },
-  ];
 
   const draft = $derived(faults.draft);
   const entry = $derived(entryOf(draft.kind));
   const nodes = $derived(cluster.snapshot?.nodes ?? []);
-  const others = $derived(nodes.filter((node) => !draft.nodes.includes(node.node_id)));
+  const isPartition = $derived(draft.kind === 'net.partition');
   const support = $derived(
     new Map(faults.capabilities?.faults.map((one) => [one.kind, one] as const)),
   );
@@ -37,39 +29,53 @@
     const choices = durationChoices(faults.capabilities?.max_duration_s ?? Infinity);
     return [...new Set([...choices, draft.durationS])].sort((a, b) => a - b);
   });
-  const limited = $derived(support.get(draft.kind)?.reason ?? '');
+  const roles = $derived([
+    { name: 'none', role: null },
+    { name: 'has the most leases', role: { role: 'most_leases' } },
+    { name: 'gateway of the exporter', role: { role: 'gateway' } },
+    ...(cluster.ranges?.tables ?? [])
+      .filter(({ name }) => name.includes('.'))
+      .map(({ name: table }) => {
+        return { name: `leaseholder of ${table}`, role: { role: 'leaseholder', table } };
+      }),
+  ] as { name: string; role: Role | null }[]);
+  const role = $derived(
+    roles.find((one) => JSON.stringify(one.role) === JSON.stringify(draft.role))?.name,
+  );
 
+  const plan = $derived(faults.planned.state === 'ready' ? faults.planned.plan : null);
   const targets = $derived(
-    draft.role !== null && faults.planned.state === 'ready'
-      ? faults.planned.plan.targets.flatMap((one) => one.node_id ?? [])
-      : draft.nodes,
+    draft.role !== null && plan ? plan.targets.flatMap((one) => one.node_id ?? []) : draft.nodes,
   );
-  const lost = $derived(
-    cluster.snapshot && entry.takesDown
-      ? wouldLose(cluster.ranges, cluster.snapshot, targets)
-      : new Set<number>(),
-  );
-  $effect(() => desk.mark(lost));
+  // The page can tell at once what the loss of nodes does to ranges that it knows one by one.
+  const asks = $derived(isPartition || (entry.takesDown && !cluster.ranges?.ranges.length));
+  const watch = new ImpactWatch(desk.exporter, () => {
+    if (!asks || targets.length === 0) return null;
+    const from = draft.peers.filter((id) => !targets.includes(id));
+    return isPartition ? { nodes: targets, from } : { nodes: targets };
+  });
+  $effect(() => {
+    const { ranges, snapshot } = cluster;
+    if (asks || !snapshot) desk.mark(marksOf(watch.impact));
+    else desk.mark(marksWithout(ranges, snapshot, entry.takesDown ? targets : []));
+  });
   $effect(() => () => {
-    desk.mark(new Set());
+    desk.mark(kNoMarks);
     faults.leave();
   });
   // The plan is for the cluster as it is when the panel opens.
   $effect(() => faults.refresh());
 
   const words = $derived(planWords(faults.planned, draft.durationS));
-  /** chaosd may have planned for the cluster as it was some seconds ago. */
-  const agrees = $derived(
-    faults.planned.state === 'ready' && faults.planned.plan.forecast?.quorum_lost === lost.size,
+  const name = $derived(`${entry.word} ${placeNames(nodes, targets) || 'a node'}`);
+  const limited = $derived(
+    support.get(draft.kind)?.support === 'degraded' ? support.get(draft.kind)?.reason : '',
   );
-  const tables = $derived(agrees ? tablesOf(lost, cluster.ranges) : '');
-  const name = $derived(`${entry.word} ${nodeNames(targets) || 'a node'}`);
-  /** Empty if what was typed is not a number. */
-  const valueOf = ({ name: key, value }: Field) => {
-    const given = draft.fields[key] ?? value;
-    return Number.isNaN(given) ? '' : given;
-  };
   const change = (part: Partial<Draft>) => faults.change(part);
+
+  function choose(kind: Draft['kind']): void {
+    change({ kind, fields: {}, peers: [], role: kind === 'net.partition' ? null : draft.role });
+  }
 
   async function inject(): Promise<void> {
     if (!words.ready || faults.busy) return;
@@ -87,71 +93,18 @@
     <h3>{group}</h3>
     <div class="chips" role="group" aria-label={group}>
       {#each kFaults.filter((one) => one.group === group) as one (one.kind)}
-        {@const able = support.get(one.kind)?.support !== 'unsupported'}
+        {@const able = !unsupported.includes(one)}
         <button
-          class="chip"
+          class={['chip', { unable: !able }]}
           type="button"
           aria-pressed={draft.kind === one.kind}
-          aria-disabled={!able}
-          title={able ? one.does : support.get(one.kind)?.reason}
-          onclick={() => able && change({ kind: one.kind, fields: {} })}>{one.name}</button
+          title={able ? one.does : `Not possible here: ${support.get(one.kind)?.reason}`}
+          onclick={() => choose(one.kind)}>{one.name}</button
         >
       {/each}
     </div>
   {/each}
-  <p class="does">{entry.does}{limited ? ` ${limited}.` : ''}</p>
   <PlacePicker {nodes} chosen={draft.nodes} change={(ids) => change({ nodes: ids, role: null })} />
-  {#if draft.kind === 'net.partition'}
-    <h3>From</h3>
-    <div class="chips" role="group" aria-label="From">
-      <button
-        class="chip"
-        type="button"
-        aria-pressed={draft.peers.length === 0}
-        onclick={() => change({ peers: [] })}>all others</button
-      >
-      {#each others.slice(0, 20) as { node_id: id } (id)}
-        {@const on = draft.peers.includes(id)}
-        <button
-          class="chip"
-          type="button"
-          aria-pressed={on}
-          aria-label="From n{id}"
-          onclick={() =>
-            change({ peers: on ? draft.peers.filter((one) => one !== id) : [...draft.peers, id] })}
-          >n{id}</button
-        >
-      {/each}
-    </div>
-  {:else}
-    <h3>Role</h3>
-    <div class="chips" role="group" aria-label="By role">
-      {#each kRoles as { role, name: text } (role)}
-        <button
-          class="chip"
-          type="button"
-          aria-pressed={draft.role === role}
-          onclick={() => change({ role: draft.role === role ? null : role, nodes: [] })}
-          >{text}</button
-        >
-      {/each}
-    </div>
-  {/if}
-  {#each entry.fields as field (field.name)}
-    <h3>Value</h3>
-    <label>
-      <input
-        type="number"
-        min={field.min}
-        max={field.max}
-        value={valueOf(field)}
-        oninput={({ currentTarget }) =>
-          change({ fields: { ...draft.fields, [field.name]: currentTarget.valueAsNumber } })}
-      />
-      {field.unit}
-      {field.label}
-    </label>
-  {/each}
   <h3>For</h3>
   <div class="chips" role="group" aria-label="For">
     {#each durations as seconds (seconds)}
@@ -163,19 +116,18 @@
       >
     {/each}
   </div>
-</div>
-
-<div class="foot">
-  <Answer title={words.title} tone={words.tone}>
-    {words.text}
-    {#if tables}In the grid: {tables}.{/if}
-  </Answer>
-  <button
-    class="go order"
-    type="button"
-    aria-disabled={!words.ready || faults.busy}
-    onclick={inject}>{name}</button
+  <h3><label for="role">Role</label></h3>
+  <select
+    id="role"
+    value={role}
+    disabled={isPartition}
+    onchange={({ currentTarget }) =>
+      change({ role: roles[currentTarget.selectedIndex]?.role ?? null, nodes: [] })}
   >
+    {#each roles as one (one.name)}<option>{one.name}</option>{/each}
+  </select>
+  <p class="does"><b>{entry.name}:</b> {entry.does}{limited ? ` Here, ${limited}.` : ''}</p>
+  {#if !unsupported.includes(entry)}<FaultParameters {draft} {nodes} {change} />{/if}
 </div>
 {#if unsupported.length > 0}
   <details class="small quiet">
@@ -187,6 +139,18 @@
     </ul>
   </details>
 {/if}
+<div class="foot">
+  <Answer title={words.title} tone={words.tone}>
+    {words.text}
+    {marksSentence(desk.marked, plan?.forecast?.quorum_lost)}
+  </Answer>
+  <button
+    class="go order"
+    type="button"
+    aria-disabled={!words.ready || faults.busy}
+    onclick={inject}>{name}</button
+  >
+</div>
 
 <style>
   .pick {
@@ -197,24 +161,28 @@
     font-size: var(--small);
   }
   .does {
-    grid-column: 2;
+    grid-column: 1 / -1;
+    padding-top: 0.4em;
+    border-top: 1px solid var(--line);
     color: var(--quiet);
   }
-  input {
-    width: 8em;
+  .unable:not([aria-pressed='true']) {
+    border-style: dashed;
+    color: var(--quiet);
   }
-  /* The answer and its button are always in view. */
+  /* The answer and its button are always in view, and the button keeps its place. */
   .foot {
     position: sticky;
     bottom: -0.4rem;
     display: grid;
     gap: 0.5rem;
+    margin: auto 0 -0.4rem;
     padding-block: 0.3rem;
     background: var(--card);
   }
-  /* The button below keeps its place when the plan gets another line. */
-  .foot :global(.answer) {
-    min-height: 7.2em;
+  .order {
+    overflow: hidden;
+    text-overflow: ellipsis;
   }
   summary {
     cursor: pointer;

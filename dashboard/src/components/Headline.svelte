@@ -108,6 +108,7 @@
   .help {
     flex: none;
     width: 2.2em;
+    height: 2.2em;
     border-color: currentColor;
     border-radius: 50%;
     color: inherit;

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
-  import { keysFor } from '../state/keys';
+  import { keysFor, toggleFullScreen } from '../state/keys';
   import { kGlossary } from '../view/words';
 
   const desk = useDesk();
@@ -24,6 +24,9 @@
     aria-pressed={desk.view.wall}
     onclick={() => desk.show({ wall: !desk.view.wall })}>For a wall</button
   >
+  {#if document.fullscreenEnabled}
+    <button class="chip" type="button" onclick={toggleFullScreen}>Full screen</button>
+  {/if}
 </div>
 <h2>Recording</h2>
 <div class="chips">

@@ -152,7 +152,7 @@
         <i class="bad"></i>
         <span
           >without quorum<span class="more"
-            >: at least one of the {plural(Math.round(grid?.per ?? 1), 'range')} in a column</span
+            >: at least one of about {plural(Math.round(grid?.per ?? 1), 'range')} in a column</span
           ></span
         >
       </p>
@@ -203,7 +203,8 @@
         bind:this={canvas}
         aria-hidden="true"
         onpointermove={point}
-        onpointerleave={() => (pointed = '')}
+        onpointerdown={point}
+        onpointerleave={({ pointerType }) => pointerType !== 'touch' && (pointed = '')}
       ></canvas>
     </div>
   </div>

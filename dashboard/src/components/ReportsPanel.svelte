@@ -26,7 +26,7 @@
 
   async function replay(report: ReportEntry): Promise<void> {
     const end = report.ended_at_ms ?? desk.cluster.serverNow;
-    await desk.goTo(report.started_at_ms, report.started_at_ms - 30_000, end + 15_000);
+    await desk.goTo(report.started_at_ms, end + 15_000);
     desk.replay.play();
   }
 
@@ -66,7 +66,12 @@
     <li>
       <b>{report.title}</b>
       <p class="quiet small">
-        {[dayAndTime(report.started_at_ms), kState[report.state], kOutcome[report.outcome]]
+        {[
+          report.experiment,
+          dayAndTime(report.started_at_ms),
+          kState[report.state],
+          kOutcome[report.outcome],
+        ]
           .filter(Boolean)
           .join(' · ')}
       </p>

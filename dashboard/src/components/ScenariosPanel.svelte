@@ -1,7 +1,6 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
-  import { shortOf, sizeOf } from '../view/expectations';
-  import { runningExperiment } from '../view/headline';
+  import { expectationsOf, sizeOf } from '../view/expectations';
   import { inOrder, kScenarios, whyNotHere, type Scenario } from '../view/scenarios';
 
   /** The scenarios that ship with Faultline, and those that chaosd knows. */
@@ -26,11 +25,7 @@
   }
   $effect(() => void load());
 
-  const busy = $derived(
-    desk.whyNoFaults !== null ||
-      faults.busy ||
-      (desk.cluster.snapshot !== null && runningExperiment(desk.cluster.snapshot) !== null),
-  );
+  const busy = $derived(desk.whyNoFaults !== null || faults.busy || faults.isRunning);
 </script>
 
 {#snippet cards(all: Scenario[])}
@@ -51,7 +46,10 @@
         {#if one.teaches}<p>{one.teaches}</p>{/if}
         <p class="quiet small">
           {why === null
-            ? [sizeOf(one.order.steps), ...shortOf(one.order.expect)].join(' · ')
+            ? [
+                sizeOf(one.order.steps),
+                ...expectationsOf(one.order.expect).map(({ short }) => short),
+              ].join(' · ')
             : `Not possible here: ${why}`}
         </p>
       </li>

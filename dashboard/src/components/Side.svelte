@@ -18,9 +18,10 @@
 
   const panel = $derived(desk.view.panel);
   let details = $state.raw<HTMLElement>();
+  // Not at first: it needs a layout.
   $effect(() => {
     void panel;
-    details?.scrollTo(0, 0);
+    return () => details?.scrollTo(0, 0);
   });
   /** The next Tab goes on in the panel, also after it was closed. */
   export function focusPanel(): void {
@@ -32,9 +33,9 @@
     ...(desk.watchOnly || offline ? [] : [{ panel: 'scenarios', name: 'Scenarios' } as const]),
     ...(offline ? [] : [{ panel: 'reports', name: 'Reports' } as const]),
   ]);
-  const open = $derived(cluster.snapshot?.faults.filter(isOpen).length ?? 0);
+  /** Between two steps of a run no fault is open, and healing stops the run. */
+  const canHeal = $derived(faults.isRunning || (cluster.snapshot?.faults.some(isOpen) ?? false));
   const disconnected = $derived(cluster.retryInMs !== null);
-  const nothing = $derived(open === 0 ? 'No fault is open.' : null);
 </script>
 
 <aside class="card" aria-label="Details and actions">
@@ -89,7 +90,7 @@
         >
       {:else}
         <button
-          class={{ go: open === 0 && panel !== 'break' }}
+          class={{ go: !canHeal && panel !== 'break' }}
           type="button"
           aria-pressed={panel === 'break'}
           aria-disabled={desk.whyNoFaults !== null}
@@ -99,11 +100,11 @@
       {/if}
       {#if !desk.watchOnly}
         <button
-          class={{ go: open > 0 }}
+          class={{ go: canHeal }}
           type="button"
-          aria-disabled={nothing !== null || faults.healing}
-          title={nothing}
-          onclick={() => open > 0 && desk.heal()}
+          aria-disabled={!canHeal || faults.healing}
+          title={canHeal ? null : 'No fault is open.'}
+          onclick={() => canHeal && desk.heal()}
           >{faults.healing ? 'Healing…' : 'Heal everything'}</button
         >
       {/if}

@@ -1,9 +1,9 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
   import { ago, offset } from '../view/format';
-  import { runningExperiment } from '../view/headline';
+  import { isRunning } from '../view/run';
   import { isActive } from '../view/scene';
-  import { storyOf } from '../view/story';
+  import { outcomeOf, storyOf } from '../view/story';
   import ExperimentSteps from './ExperimentSteps.svelte';
   import Mesh from './Mesh.svelte';
   import { NextFrame } from './next_frame';
@@ -12,9 +12,10 @@
   const desk = useDesk();
   const scene = $derived(desk.scene);
   const lines = $derived(scene ? storyOf(scene) : []);
+  const outcome = $derived(scene ? outcomeOf(scene) : '');
   const start = $derived(scene?.incident?.start ?? 0);
   const active = $derived(scene !== null && isActive(scene));
-  const running = $derived(scene && runningExperiment(scene.snapshot));
+  const running = $derived(scene?.run ? isRunning(scene.run.experiment) : false);
   const cuts = $derived(
     scene?.snapshot.nodes.some((node) =>
       node.connectivity.peers.some((peer) => peer.state === 'cut'),
@@ -40,9 +41,15 @@
     const panel = list?.closest('.panel');
     if (panel && follows && atEnd) frame.ask(() => (panel.scrollTop = panel.scrollHeight));
   });
+  // The steps of a run, and what an incident came to, stand at the top.
+  const showsTop = $derived(running || outcome !== '');
+  $effect(() => {
+    if (showsTop) frame.ask(() => list?.closest('.panel')?.scrollTo(0, 0));
+    else atEnd = true;
+  });
 </script>
 
-{#if running}<ExperimentSteps {running} />{/if}
+{#if scene?.run}<ExperimentSteps run={scene.run} {scene} />{/if}
 {#if cuts && scene}<Mesh snapshot={scene.snapshot} />{/if}
 {#if lines.length > 0}
   <h2>
@@ -50,11 +57,12 @@
         (scene?.now ?? 0) - start,
       )}{/if}
   </h2>
+  {#if outcome}<p data-testid="outcome"><b>{outcome}</b></p>{/if}
   <ol class="lines" bind:this={list} data-testid="story">
     {#each lines as line (line.key)}
       <li class={{ next: line.next }}>
         <time datetime={new Date(line.at).toISOString()}>{offset(line.at - start)}</time>
-        <span class={{ hurt: line.hurt }}>
+        <span class={{ hurt: line.hurt, did: line.ours }}>
           {#if line.did}<b class="chip">{line.did}</b>{/if}
           {line.text}
           {#if line.fault && !scene?.past}
@@ -87,7 +95,7 @@
     border-top-style: dashed;
     color: var(--quiet);
   }
-  .next .hurt {
+  .next > span {
     color: inherit;
   }
   .end {

@@ -1,12 +1,16 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
-  import { barsOf, namePlaces, type Place } from '../view/bars';
-  import { countdown, offset, timeOfDay } from '../view/format';
+  import { barsOf } from '../view/bars';
+  import { checksOf } from '../view/expectations';
+  import { offset, timeOfDay } from '../view/format';
   import { lanesOf, tableOf } from '../view/lanes';
   import { expectedOf } from '../view/quorum';
+  import { isActive } from '../view/scene';
   import { spanOf, ticksOf } from '../view/span';
-  import { isOpen } from '../view/words';
   import { AxisPlot, type AxisListener, type Drawing, type PlacedLane } from './axis_plot';
+  import { rowTop, textWidth } from './axis_scale';
+  import AxisChecks from './AxisChecks.svelte';
+  import FaultBars from './FaultBars.svelte';
   import { NextFrame } from './next_frame';
   import Term from './Term.svelte';
 
@@ -18,7 +22,7 @@
   /** The time under the pointer. */
   let hovered = $state.raw<number | null>(null);
 
-  const scene = $derived(desk.scene);
+  const scene = $derived(desk.chartScene);
   const span = $derived(scene && (desk.view.span ?? spanOf(scene)));
   /** The size of the text in pixels: it depends on the screen in wall mode. */
   const em = $derived.by(() => {
@@ -27,22 +31,23 @@
   });
   const narrow = $derived(width < 500);
   const pxPerMs = $derived(span ? width / (span.to - span.from) : 0);
-  // Whole pixels: what does not visibly move is not laid out again.
   const x = (at: number) => (span ? Math.round((at - span.from) * pxPerMs) : 0);
-  const textWidth = (text: string) => (text.length * 0.6 + 1.2) * em;
 
   const bars = $derived(
-    !scene || !span || !pxPerMs ? [] : barsOf(scene, span, (name) => textWidth(name) / pxPerMs),
+    !scene || !span || !pxPerMs ? [] : barsOf(scene, span, (name) => textWidth(name, em) / pxPerMs),
   );
-  const rowHeight = $derived(em * 1.75);
   const rows = $derived(Math.max(0, ...bars.map((bar) => bar.row + 1)));
   const floor = $derived(Math.max(10, height - em * 1.9));
+  const scale = $derived({ x, width, floor, em });
   const nodeId = $derived(desk.view.panel === 'node' ? (desk.view.nodes[0] ?? null) : null);
+  $effect(() => {
+    if (nodeId !== null && !desk.offline) void desk.recorded.loadNodes();
+  });
 
   const lanes = $derived.by((): PlacedLane[] => {
     if (!scene || !span) return [];
-    const all = lanesOf({ ...scene, now: hovered ?? scene.now }, span, nodeId);
-    const start = em * 0.7 + rows * rowHeight;
+    const all = lanesOf(scene, span, nodeId);
+    const start = rowTop(rows, em);
     const share = (floor - start) / all.reduce((sum, lane) => sum + lane.weight, 0);
     let bottom = start;
     return all.map((lane) => {
@@ -50,6 +55,14 @@
       bottom += lane.weight * share;
       return { ...lane, top, base: bottom - 2 };
     });
+  });
+
+  /** Of the same moment as the five numbers, unless the pointer is on the axis. */
+  const values = $derived.by(() => {
+    const { history, now = 0 } = desk.scene ?? {};
+    return lanes.map(
+      ({ column }) => history?.column(column)[history.rowAt(hovered ?? now)] ?? null,
+    );
   });
 
   const expected = $derived(scene && !scene.past ? expectedOf(scene) : []);
@@ -65,7 +78,7 @@
   const listener: AxisListener = {
     zoom: (part) => desk.show({ span: part }),
     pick: (at) => {
-      if (scene && (scene.past || at < scene.now)) void desk.goTo(at);
+      if (scene && (scene.past || at < scene.now)) desk.moveTo(at);
     },
     hover: (at) => (hovered = scene && at !== null && (scene.past || at < scene.now) ? at : null),
   };
@@ -101,52 +114,6 @@
     if (!scene.past) return desk.cluster.stale ? 'last data' : 'now';
     return scene.incident ? offset(scene.now - scene.incident.start) : timeOfDay(scene.now);
   });
-
-  interface Shown {
-    id: string;
-    name: string;
-    top: number;
-    left: number;
-    done: number;
-    rest: number;
-    start: number;
-    place: Place;
-    planned: string;
-  }
-  const shown = $derived.by((): Shown[] => {
-    if (!scene) return [];
-    const now = x(scene.now);
-    const boxes = bars.map((bar) => {
-      const [left, end] = [Math.max(-2, x(bar.from)), Math.min(width, x(bar.to))];
-      return { row: bar.row, left, end, name: textWidth(bar.name) };
-    });
-    const places = namePlaces(boxes, now, width);
-    return bars.flatMap((bar, index) => {
-      const [[fault], box] = [bar.faults, boxes[index]];
-      if (!fault || !box) return [];
-      const { left, end } = box;
-      const until = scene.past ? end : Math.min(end, now);
-      const open = !scene.past && isOpen(fault);
-      // Right of now, there is room in what is planned.
-      const fits = box.name <= until - left;
-      const name = open && !fits ? bar.name : '';
-      const time = countdown(fault.expires_at_ms - scene.now);
-      const ends = open && fault.expires_at_ms > scene.now ? [`ends in ${time}`, time] : [];
-      const texts = [...ends.map((text) => (name ? `${name}, ${text}` : text)), name];
-      const planned = texts.find((text) => textWidth(text) <= width - until) ?? '';
-      return {
-        id: fault.id,
-        name: name && planned ? '' : bar.name,
-        top: em * 0.7 + bar.row * rowHeight,
-        left,
-        done: Math.max(2, until - left),
-        rest: Math.max(0, end - Math.max(until, left)),
-        start: x(bar.from),
-        place: open ? (fits ? 'inside' : 'none') : (places[index] ?? 'none'),
-        planned,
-      };
-    });
-  });
 </script>
 
 <section class="time card" aria-labelledby="time-title" bind:this={section}>
@@ -156,10 +123,11 @@
     {#if nodeId !== null && lanes[0] && !narrow}
       <span class="quiet" style:top="{lanes[0].top}px">Only n{nodeId}</span>
     {/if}
-    {#each lanes as lane (lane.column)}
+    {#each lanes as lane, index (lane.column)}
+      {@const value = values[index] ?? null}
       <div class="lane" style:top="{narrow ? lane.top - em * 1.5 : lane.base - em * 1.35}px">
         <Term term={lane.term} text={lane.name} />
-        <b class={lane.isZero ? '' : lane.tone} data-testid="lane-{lane.column}">{lane.value}</b>
+        <b class={value ? lane.tone : ''} data-testid="lane-{lane.column}">{lane.format(value)}</b>
       </div>
     {/each}
   </div>
@@ -170,36 +138,10 @@
     <div bind:this={element} data-testid="axis"></div>
     {#if scene && span}
       <div class="over">
-        {#each shown as bar (bar.id)}
-          {#if bar.start >= 0}
-            <i
-              class="start"
-              style:left="{bar.start}px"
-              style:top="{bar.top}px"
-              style:height="{floor - bar.top}px"
-            ></i>
-          {/if}
-        {/each}
-        <ul aria-label="Faults">
-          {#each shown as bar (bar.id)}
-            <li
-              style:top="{bar.top}px"
-              style:left="{bar.left}px"
-              style:height="{rowHeight * 0.82}px"
-            >
-              <i class="done" style:width="{bar.done}px"></i>
-              {#if bar.rest > 1}<i class="rest" style:left="{bar.done}px" style:width="{bar.rest}px"
-                ></i>{/if}
-              <b
-                class={bar.place === 'none' ? 'sr-only' : bar.place}
-                style:left={bar.place === 'after' ? `${bar.done + bar.rest}px` : '0'}>{bar.name}</b
-              >
-              {#if bar.planned}
-                <span style:left="{bar.done}px">{bar.planned}</span>
-              {/if}
-            </li>
-          {/each}
-        </ul>
+        <FaultBars {bars} now={scene.now} {scale} />
+        {#if scene.run && (scene.past || isActive(scene))}
+          <AxisChecks checks={checksOf(scene.run, scene)} {lanes} {scale} />
+        {/if}
         <i class="now" style:left="{x(scene.now)}px" style:height="{floor}px"></i>
         <p class="tick" style:left="{Math.min(x(scene.now), width - em * 2.2)}px">
           <b>{nowName}</b>
@@ -245,7 +187,7 @@
   .plot {
     position: relative;
     min-width: 0;
-    overflow: hidden;
+    contain: strict;
     border-radius: 0 0.6rem 0.6rem 0;
   }
   .plot :global(.u-over) {
@@ -270,62 +212,15 @@
     inset: 0;
     pointer-events: none;
   }
-  .over i,
-  .over li,
-  .over li > *,
+  .now,
   .tick {
     position: absolute;
-  }
-  .start {
-    width: 2px;
-    margin-left: -1px;
-    background: var(--did);
   }
   .now {
     top: 0;
     width: 3px;
     margin-left: -1.5px;
     background: var(--ink);
-  }
-  li {
-    line-height: 1.45;
-    white-space: nowrap;
-  }
-  li i {
-    height: 100%;
-  }
-  .done {
-    left: 0;
-    background: var(--did);
-  }
-  .rest {
-    border: 1px dashed var(--did);
-    background: repeating-linear-gradient(
-      -45deg,
-      transparent 0 6px,
-      color-mix(in srgb, var(--did) 30%, transparent) 6px 8px
-    );
-  }
-  li b,
-  li span {
-    padding: 0 0.4em;
-  }
-  /* The lines of other bars end behind it. */
-  li .after,
-  li .before {
-    background: var(--card);
-  }
-  li span {
-    text-shadow:
-      0 0 3px var(--card),
-      0 0 3px var(--card),
-      0 0 5px var(--card);
-  }
-  li .inside {
-    color: var(--card);
-  }
-  li .before {
-    translate: -100%;
   }
   .tick {
     bottom: 0.35em;

@@ -8,7 +8,7 @@
   /** The whole recording in one line: what we did, when clients suffered, and where we are. */
   const desk = useDesk();
   const { replay } = desk;
-  const scene = $derived(desk.scene);
+  const scene = $derived(desk.chartScene);
   const from = $derived(scene?.history.from ?? 0);
   const to = $derived(scene ? (scene.past ? (scene.history.to ?? scene.now) : scene.now) : 1);
   const share = (at: number) =>
@@ -33,8 +33,7 @@
 
   function scrub(event: Event & { currentTarget: HTMLInputElement }): void {
     const at = Number(event.currentTarget.value);
-    if (replay.tape) replay.seek(at);
-    else if (at < to - 1_000) void desk.goTo(at);
+    if (replay.tape || at < to - 1_000) desk.moveTo(at);
   }
 </script>
 
@@ -49,6 +48,14 @@
       aria-label={replay.playing ? 'Pause' : 'Play'}
       onclick={() => replay.toggle()}>{replay.playing ? '‖' : '▶'}</button
     >
+    <span class="speeds chips">
+      <button class="chip" type="button" aria-label="Step back" onclick={() => replay.step(-1)}
+        >‹</button
+      >
+      <button class="chip" type="button" aria-label="Step forward" onclick={() => replay.step(1)}
+        >›</button
+      >
+    </span>
     <span class="speeds chips" role="group" aria-label="Speed">
       {#each kSpeeds as speed (speed)}
         <button
@@ -76,7 +83,7 @@
       aria-valuetext={scene ? timeOfDay(scene.now) : 'nothing recorded'}
       min={from}
       max={to}
-      step="100"
+      step="any"
       value={scene?.now ?? to}
       onchange={scrub}
       oninput={(event) => replay.tape && scrub(event)}

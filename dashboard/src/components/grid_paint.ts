@@ -17,6 +17,8 @@ export interface ColumnBox {
 /** Between tables; many small tables stand closer together. */
 const gapOf = (grid: Grid) => (grid.tables.length > 8 ? 3 : 9);
 const kMarkPx = 4;
+/** A narrower ring would look filled, like a leaseholder. */
+const kRingPxMin = 4.5;
 /** How far a name may stand left of its table. */
 const kShiftPx = 40;
 const kLettersMin = 3;
@@ -145,7 +147,12 @@ function paintReplica(
     ctx.fillRect(x + w * 0.3, top + height * 0.3, w * 0.4, height * 0.4);
     return;
   }
-  if (cell.live === 0) return ring(column.unavailable ? palette.hurt : palette.lead);
+  if (cell.live === 0) {
+    const color = column.unavailable ? palette.hurt : palette.lead;
+    if (w >= kRingPxMin) return ring(color);
+    ctx.fillStyle = color;
+    return ctx.fillRect(x, top + height / 2 - 1, w, 2);
+  }
   ctx.fillStyle = cell.leases > 0 ? palette.lead : palette.faint;
   if (column.unavailable) ctx.fillStyle = palette.hurt;
   ctx.fillRect(x, top, w, height);

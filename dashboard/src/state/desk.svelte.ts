@@ -1,43 +1,43 @@
+import { untrack } from 'svelte';
 import type { ChaosApi } from '../api/chaos_api';
 import type { ExporterApi } from '../api/exporter_api';
 import type { FeedListener } from '../stream/feed';
-import { History } from '../stream/history';
-import { Tape } from '../stream/tape';
 import { contactHeadline, kOpening, withoutNodes } from '../view/contact';
 import { headlineOf, pastHeadline, type Headline } from '../view/headline';
-import { incidentAt, incidentsOf } from '../view/incident';
 import { kStartView, type Panel, type View } from '../view/address';
+import { isSame, kNoMarks, type Marks } from '../view/marks';
 import { pageTitle, type PageTone } from '../view/page_title';
-import { isWatchOnly, whyNoFaults, type Scene } from '../view/scene';
+import { isActive, isWatchOnly, sceneOf, whyNoFaults, type Scene } from '../view/scene';
 import { Announcer } from './announcer.svelte';
 import { ClusterState } from './cluster_state.svelte';
 import { FaultDesk } from './fault_desk.svelte';
+import { LiveHistory } from './live_history.svelte';
 import { Preferences } from './preferences.svelte';
 import { Replay } from './replay.svelte';
 
 const kNewsMs = 10_000;
-const kHistoryMs = 15 * 60_000;
-const kRecentMs = 2 * 60_000;
-/** Of the recording that fills the charts. Snapshots of large clusters take longer to read. */
-const kStepMs = 1_000;
-const kStepMsPerNode = 40;
+/** Outside of an incident the axis is long, and moves by less than a pixel in this time. */
+const kQuietChartsMs = 1_000;
+/** Of a moment that is older than the page's history, so much is read. */
+const kOlder = { beforeMs: 60_000, afterMs: 5 * 60_000 };
 
 /** Everything that components share. Built once, in main.ts or in a test. */
 export class Desk {
   readonly cluster: ClusterState;
   readonly announcer = new Announcer();
   readonly preferences = new Preferences();
+  readonly recorded: LiveHistory;
   readonly replay: Replay;
   readonly faults: FaultDesk;
   readonly exporter: ExporterApi;
   /** There is no server, only a recording. */
   readonly offline: boolean;
   readonly #now: () => number;
-  readonly #history = new History({ keepMs: kHistoryMs });
-  #changes = $state.raw(0);
+  #chartsAt = $state.raw(0);
+  readonly #hasSnapshot = $derived.by(() => this.cluster.snapshot !== null);
+  #onRanges = () => {};
   #view = $state.raw<View>(kStartView);
-  #marked = $state.raw<ReadonlySet<number>>(new Set());
-  #asksRecorder = true;
+  #marked = $state.raw<Marks>(kNoMarks);
 
   constructor(
     chaos: ChaosApi,
@@ -49,12 +49,23 @@ export class Desk {
     this.offline = offline;
     this.exporter = exporter;
     this.cluster = new ClusterState(now());
+    this.recorded = new LiveHistory(exporter);
     this.replay = new Replay(exporter);
     this.faults = new FaultDesk(chaos, (sentence) => this.announcer.say(sentence));
   }
 
   /** What the page shows: live, or the moment that is replayed. null: nothing is known yet. */
   readonly scene: Scene | null = $derived.by(() => this.#past() ?? this.#live());
+
+  /**
+   * The same for the charts. Live, it only follows a few times a second: drawing them must not delay
+   * the texts, and snapshots often come in bursts.
+   */
+  readonly chartScene: Scene | null = $derived.by(() => {
+    if (this.replay.tape || !this.#hasSnapshot) return this.scene;
+    void [this.#chartsAt, this.recorded.history];
+    return untrack(() => this.scene);
+  });
 
   readonly headline: Headline = $derived.by(() => {
     const { scene, cluster } = this;
@@ -86,37 +97,49 @@ export class Desk {
     return this.#view;
   }
   /** The ranges that would lose their quorum if what is being planned happened. */
-  get marked(): ReadonlySet<number> {
+  get marked(): Marks {
     return this.#marked;
   }
 
   /** Receives what the feed reads. */
   readonly listener: FeedListener = {
     status: (status) => {
+      if (status.phase === 'live') void this.recorded.load();
+      else if (status.phase !== 'connecting') this.recorded.expire();
       this.cluster.setStatus(status, this.#now());
       this.announcer.connection(status.phase);
     },
     snapshot: (snapshot) => {
       if (!this.cluster.apply(snapshot)) return;
-      this.#history.add(snapshot);
+      this.recorded.add(snapshot);
       this.faults.observe(snapshot);
       this.announcer.observe(snapshot);
-      if (this.#asksRecorder) void this.#askRecorder(snapshot.nodes.length);
     },
     event: (event, boot) => {
-      if (!this.#history.addEvent(event, boot)) return;
-      this.#changes += 1;
+      if (!this.recorded.addEvent(event, boot)) return;
       // Older events are listed, but not announced.
       if (this.cluster.serverNow - event.at_ms < kNewsMs) this.announcer.event(event);
     },
-    ranges: (ranges) => this.cluster.applyRanges(ranges),
+    ranges: (ranges) => {
+      this.cluster.applyRanges(ranges);
+      this.#onRanges();
+    },
     serverTime: (atMs) => this.cluster.setServerTime(atMs, this.#now()),
     problem: (sentence) => this.cluster.report(sentence),
   };
 
+  /** When the history and the ranges have arrived; they follow the first snapshot. */
+  async ready(): Promise<void> {
+    const ranges = new Promise<void>((resolve) => (this.#onRanges = resolve));
+    await Promise.all([this.recorded.load(), ranges]);
+  }
+
   tick(): void {
-    this.cluster.tick(this.#now());
-    this.replay.tick(this.#now());
+    const now = this.#now();
+    this.cluster.tick(now);
+    this.replay.tick(now);
+    const isQuiet = this.scene === null || !isActive(this.scene);
+    if (!isQuiet || Math.abs(now - this.#chartsAt) >= kQuietChartsMs) this.#chartsAt = now;
   }
 
   show(view: Partial<View>): void {
@@ -136,14 +159,23 @@ export class Desk {
     if (!this.watchOnly) await this.faults.healAll();
   }
 
-  mark(ranges: ReadonlySet<number>): void {
-    if (ranges.size > 0 || this.#marked.size > 0) this.#marked = ranges;
+  mark(marks: Marks): void {
+    if (!isSame(marks, this.#marked)) this.#marked = marks;
   }
 
-  /** Replays the moment `at` with the 15 minutes before now around it, or with the given time. */
-  async goTo(at: number, from?: number, to?: number): Promise<void> {
-    const now = this.cluster.serverNow;
-    await this.replay.open(at, from ?? Math.min(at - 60_000, now - kHistoryMs), to ?? now);
+  /** Replays the moment `at` of the exporter's recording. `until`: the end of what is of interest. */
+  async goTo(at: number, until = at + kOlder.afterMs): Promise<void> {
+    await this.recorded.load();
+    const { history } = this.recorded;
+    const nodes = this.cluster.snapshot?.nodes.length ?? 0;
+    if (at >= (history.from ?? Infinity)) await this.replay.openIn(history, at, nodes);
+    else await this.replay.open(at, at - kOlder.beforeMs, until, nodes);
+  }
+
+  /** Another moment of what the page shows now: of the replay, or else of the last 15 minutes. */
+  moveTo(at: number): void {
+    if (this.replay.tape) this.replay.seek(at);
+    else void this.goTo(Math.max(at, this.recorded.history.from ?? at));
   }
 
   backToLive(): void {
@@ -154,40 +186,15 @@ export class Desk {
 
   #live(): Scene | null {
     const { snapshot, ranges } = this.cluster;
-    if (!snapshot || this.#changes < 0) return null;
+    if (!snapshot) return null;
     // Without current data, time stands still.
     const now = this.cluster.stale ? snapshot.timestamp : this.cluster.serverNow;
-    const incidents = incidentsOf(this.#history, now);
-    const incident = incidentAt(incidents, now);
-    return { snapshot, ranges, history: this.#history, now, past: false, incidents, incident };
+    const given = { snapshot, ranges, history: this.recorded.history, now, past: false };
+    return sceneOf(given, this.faults.definition);
   }
 
   #past(): Scene | null {
-    const { tape, moment, at } = this.replay;
-    if (!tape || !moment) return null;
-    const incidents = incidentsOf(tape.history, tape.to);
-    const incident = incidentAt(incidents, at);
-    return { ...moment, history: tape.history, now: at, past: true, incidents, incident };
-  }
-
-  /**
-   * Once: what happened before the page was opened. The last minutes come first, because they are
-   * short, and have three times as many snapshots as the rest.
-   */
-  async #askRecorder(nodes: number): Promise<void> {
-    this.#asksRecorder = false;
-    const now = this.cluster.serverNow;
-    const step = Math.max(kStepMs, nodes * kStepMsPerNode);
-    const read = async (from: number, to: number, stepMs: number) => {
-      const outcome = await this.exporter.recording(now - from, now - to, stepMs);
-      return { stepMs, text: outcome.ok ? outcome.value : '' };
-    };
-    for (const part of [read(kRecentMs, 0, step), read(kHistoryMs, kRecentMs, 3 * step)]) {
-      const { text, stepMs } = await part;
-      const tape = await Tape.read(text, stepMs);
-      if (!tape) return;
-      this.#history.prepend(tape.history);
-      this.#changes += 1;
-    }
+    const { history, moment, at } = this.replay;
+    return history && moment && sceneOf({ ...moment, history, now: at, past: true });
   }
 }

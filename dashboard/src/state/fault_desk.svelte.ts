@@ -8,6 +8,7 @@ import {
 import type { Outcome } from '../api/call';
 import type { Fault, Snapshot } from '../stream/types';
 import { fieldProblem, orderOf, type Draft } from '../view/catalogue';
+import { isRunning } from '../view/run';
 import { isOpen } from '../view/words';
 
 /** The plan follows the last change after this time, and is asked for again while it is shown. */
@@ -47,6 +48,8 @@ export class FaultDesk {
   #busy = $state.raw(false);
   #healing = $state.raw(false);
   #error = $state.raw<string | null>(null);
+  #running = $state.raw<string | null>(null);
+  #definition = $state.raw<ExperimentOrder | null>(null);
   #allNodes: number[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
   #request = 0;
@@ -83,12 +86,22 @@ export class FaultDesk {
   get error(): string | null {
     return this.#error;
   }
+  /** An experiment runs. */
+  get isRunning(): boolean {
+    return this.#running !== null;
+  }
+  /** Of the experiment that runs; null until chaosd has sent it. */
+  get definition(): ExperimentOrder | null {
+    return this.#definition;
+  }
 
   observe(snapshot: Snapshot): void {
     this.#allNodes = snapshot.nodes
       .filter((node) => node.liveness.state !== 'decommissioned')
       .map((node) => node.node_id);
-    if (this.#healing && !snapshot.faults.some(isOpen)) this.#healing = false;
+    const running = snapshot.experiments?.find(isRunning)?.id ?? null;
+    if (running !== this.#running) void this.#follow(running);
+    if (this.#healing && !running && !snapshot.faults.some(isOpen)) this.#healing = false;
     const answers = snapshot.sources.some((source) => source.name === 'containers' && source.ok);
     if (answers && !this.#chaosAnswers) void this.#loadCapabilities();
     this.#chaosAnswers = answers;
@@ -190,7 +203,7 @@ export class FaultDesk {
     clearTimeout(this.#timer);
     const request = (this.#request += 1);
     const order = orderOf(this.#draft, this.#allNodes);
-    const problem = fieldProblem(this.#draft);
+    const problem = this.#whyUnsupported() ?? fieldProblem(this.#draft);
     if (!order || problem) {
       this.#planned = problem ? { state: 'refused', sentence: problem } : { state: 'none' };
       return;
@@ -203,6 +216,19 @@ export class FaultDesk {
         : { state: 'refused', sentence: `${outcome.sentence}.`.replace(/\.\.$/, '.') };
       this.#planSoon(kPlanAgainMs);
     }, afterMs);
+  }
+
+  #whyUnsupported(): string | null {
+    const found = this.#capabilities?.faults.find((one) => one.kind === this.#draft.kind);
+    return found?.support === 'unsupported' ? `${found.reason}.` : null;
+  }
+
+  async #follow(id: string | null): Promise<void> {
+    this.#running = id;
+    this.#definition = null;
+    if (id === null) return;
+    const outcome = await this.#api.experiment(id);
+    if (outcome.ok && id === this.#running) this.#definition = outcome.value.definition;
   }
 
   async #loadCapabilities(): Promise<void> {

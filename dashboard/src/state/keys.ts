@@ -63,7 +63,7 @@ const kKeys: Key[] = [
     does: 'In a replay: one step back or forward. Live: look back',
     run: (desk, key) => {
       if (desk.replay.tape) desk.replay.step(key === 'ArrowLeft' ? -1 : 1);
-      else if (key === 'ArrowLeft') void desk.goTo(desk.cluster.serverNow - 1_000);
+      else if (key === 'ArrowLeft') desk.moveTo(desk.cluster.serverNow - 1_000);
     },
   },
   {
@@ -90,10 +90,7 @@ const kKeys: Key[] = [
     keys: ['f'],
     name: 'F',
     does: 'Full screen',
-    run: () =>
-      void (document.fullscreenElement
-        ? document.exitFullscreen()
-        : document.documentElement.requestFullscreen()),
+    run: toggleFullScreen,
   },
   { keys: ['t'], name: 'T', does: 'Colours', run: (desk) => desk.preferences.nextTheme() },
   {
@@ -111,6 +108,12 @@ const kKeys: Key[] = [
     run: (desk) => desk.open('story'),
   },
 ];
+
+export function toggleFullScreen(): void {
+  void (document.fullscreenElement
+    ? document.exitFullscreen()
+    : document.documentElement.requestFullscreen());
+}
 
 export function keysFor({ offline }: Desk): Key[] {
   return kKeys.filter((key) => !(key.live && offline));

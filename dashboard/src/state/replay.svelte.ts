@@ -1,9 +1,13 @@
 import type { ExporterApi } from '../api/exporter_api';
+import type { History } from '../stream/history';
 import { Tape, type Moment } from '../stream/tape';
 
 /** About so many moments are read for a replay. */
 const kMoments = 900;
-const kStepMsMin = 100;
+/** Snapshots of large clusters take longer to read. */
+const kStepMsPerNode = 10;
+/** Of the page's own history, only this part around the moment is read, and more as it plays. */
+const kPart = { beforeMs: 10_000, afterMs: 40_000 };
 const kBeforeMs = 2_000;
 /** Larger files do not fit into the memory of a browser's tab. */
 const kFileBytesMax = 512 * 1024 * 1024;
@@ -14,6 +18,11 @@ export const kSpeeds = [0.5, 1, 4, 16] as const;
 export class Replay {
   readonly #api: ExporterApi;
   #tape = $state.raw<Tape | null>(null);
+  /** The page's own history, if the tape is only a part of it. */
+  #around = $state.raw<History | null>(null);
+  #part = { from: 0, to: 0, nodes: 0 };
+  /** The moment whose part is being read. */
+  #wanted: number | null = null;
   #at = $state.raw(0);
   #playing = $state.raw(false);
   #speed = $state.raw(1);
@@ -31,6 +40,10 @@ export class Replay {
 
   get tape(): Tape | null {
     return this.#tape;
+  }
+  /** All that can be replayed. */
+  get history(): History | null {
+    return this.#tape && (this.#around ?? this.#tape.history);
   }
   get at(): number {
     return this.#at;
@@ -53,15 +66,22 @@ export class Replay {
   }
 
   /** Shows the moment `at`, from the exporter's recording of `from` to `to`. */
-  async open(at: number, from: number, to: number): Promise<void> {
-    if (this.#tape && at >= this.#tape.from && at <= this.#tape.to) return this.seek(at);
-    const step = Math.max(kStepMsMin, (to - from) / kMoments);
+  async open(at: number, from: number, to: number, nodes: number): Promise<void> {
     const request = this.#begin();
-    const outcome = await this.#api.recording(from, to, step);
-    if (!outcome.ok)
-      return this.#fail(request, `The recording cannot be read: ${outcome.sentence}.`);
-    const tape = await Tape.read(outcome.value, step);
-    this.#show(request, tape, at, '', 'Nothing was recorded at that time.');
+    const tape = await this.#read(request, from, to, nodes);
+    if (tape) this.#show(tape, null, at, '');
+  }
+
+  /** Shows the moment `at` of the page's own history. */
+  async openIn(history: History, at: number, nodes: number): Promise<void> {
+    const request = this.#begin();
+    this.#wanted = at;
+    const [from, to] = [at - kPart.beforeMs, Math.min(at + kPart.afterMs, history.to ?? at)];
+    const tape = await this.#read(request, Math.min(from, to), to, nodes);
+    if (!tape) return;
+    this.#part = { from, to, nodes };
+    this.#at = Math.min(at, to);
+    this.#show(tape, history, this.#wanted ?? at, '');
   }
 
   async openFile(file: Blob & { name: string }): Promise<void> {
@@ -69,8 +89,9 @@ export class Replay {
     if (file.size > kFileBytesMax) return this.#fail(request, `${file.name} is over 512 MB.`);
     const text = await textOf(file).catch(() => '');
     const tape = await Tape.read(text);
-    const wrong = `${file.name} is not a recording of Faultline, or is damaged.`;
-    this.#show(request, tape, tape?.from ?? 0, file.name, wrong);
+    if (!tape)
+      return this.#fail(request, `${file.name} is not a recording of Faultline, or is damaged.`);
+    if (request === this.#request) this.#show(tape, null, tape.from, file.name);
   }
 
   /** Unless the reader wants no motion. */
@@ -88,22 +109,31 @@ export class Replay {
   close(): void {
     this.#request += 1;
     this.#tape = null;
+    this.#wanted = null;
     this.#playing = false;
     this.#loading = false;
     this.#error = null;
   }
 
   seek(at: number): void {
-    if (this.#tape) this.#at = Math.min(this.#tape.to, Math.max(this.#tape.from, at));
+    const { from = null, to = null } = this.history ?? {};
+    if (from === null || to === null) return;
+    const moment = Math.min(this.#around ? to : (this.#tape?.to ?? to), Math.max(from, at));
+    if (this.#wanted !== null) this.#wanted = moment;
+    else if (this.#around && (moment < this.#part.from || moment > this.#part.to))
+      void this.openIn(this.#around, moment, this.#part.nodes);
+    else this.#at = moment;
   }
 
   step(by: 1 | -1): void {
     this.#playing = false;
-    if (this.#tape) this.seek(this.#tape.step(this.#at, by));
+    const next = this.#tape?.step(this.#at, by) ?? this.#at;
+    // At the edge of a part, the next snapshot is not known yet.
+    this.seek((next - this.#at) * by > 0 ? next : this.#at + by * 1_000);
   }
 
   toggle(): void {
-    if (this.#tape && this.#at >= this.#tape.to) this.seek(this.#tape.from);
+    if (!this.#playing && this.#isAtEnd()) this.seek(-Infinity);
     this.#playing = !this.#playing && this.#tape !== null;
   }
 
@@ -114,27 +144,43 @@ export class Replay {
   tick(now: number): void {
     const passed = now - this.#tickedAt;
     this.#tickedAt = now;
-    if (!this.#playing || !this.#tape) return;
-    this.seek(this.#at + Math.min(passed, 1_000) * this.#speed);
-    if (this.#at >= this.#tape.to) this.#playing = false;
+    if (!this.#playing || this.#wanted !== null) return;
+    if (this.#isAtEnd()) this.#playing = false;
+    else this.seek(this.#at + Math.min(passed, 1_000) * this.#speed);
+  }
+
+  #isAtEnd(): boolean {
+    return this.#at >= ((this.#around ?? this.#tape)?.to ?? 0);
+  }
+
+  /** null: it has failed, or something else was asked for meanwhile. */
+  async #read(request: number, from: number, to: number, nodes: number): Promise<Tape | null> {
+    const step = Math.max(nodes * kStepMsPerNode, (to - from) / kMoments);
+    const outcome = await this.#api.recording(from, to, step);
+    const tape = outcome.ok ? await Tape.read(outcome.value, step) : null;
+    if (!outcome.ok) this.#fail(request, `The recording cannot be read: ${outcome.sentence}.`);
+    else if (!tape) this.#fail(request, 'Nothing was recorded at that time.');
+    return request === this.#request ? tape : null;
   }
 
   #begin(): number {
     this.#loading = true;
+    this.#wanted = null;
     this.#error = null;
     return (this.#request += 1);
   }
 
   #fail(request: number, sentence: string): void {
     if (request !== this.#request) return;
-    this.#loading = false;
+    this.#loading = this.#playing = false;
+    this.#wanted = null;
     this.#error = sentence;
   }
 
-  #show(request: number, tape: Tape | null, at: number, source: string, wrong: string): void {
-    if (!tape) return this.#fail(request, wrong);
-    if (request !== this.#request) return;
+  #show(tape: Tape, around: History | null, at: number, source: string): void {
     this.#loading = false;
+    this.#wanted = null;
+    this.#around = around;
     this.#source = source;
     this.#tape = tape;
     this.seek(at);

@@ -35,7 +35,9 @@ export class History {
   #at: number[] = [];
   #last = '';
   #errors = { at: 0, failing: 0 };
-  #events: LoggedEvent[] = [];
+  #unconfirmedSince: number | null = null;
+  readonly #events: LoggedEvent[] = [];
+  readonly #eventKeys = new Set<string>();
   readonly faults = new Map<string, Fault>();
   readonly experiments = new Map<string, Experiment>();
 
@@ -64,6 +66,16 @@ export class History {
     return this.#columns.get(name) ?? this.#at.map(() => null);
   }
 
+  /** The highest value of a column in this time; 0 if none is known. */
+  highest(name: string, from: number, to: number): number {
+    const values = this.#columns.get(name) ?? [];
+    const last = this.rowAt(to);
+    let most = 0;
+    for (let row = Math.max(0, this.rowAt(from)); row <= last; row += 1)
+      most = Math.max(most, values[row] ?? 0);
+    return most;
+  }
+
   /** The last row at or before `at`; -1 if there is none. */
   rowAt(at: number): number {
     let low = 0;
@@ -77,17 +89,20 @@ export class History {
   }
 
   add(snapshot: Snapshot): void {
-    for (const fault of snapshot.faults) this.faults.set(fault.id, fault);
-    for (const one of snapshot.experiments ?? []) this.experiments.set(`${one.id}.${one.run}`, one);
+    this.#addCauses(snapshot);
     const before = this.to;
     const at = snapshot.timestamp;
     if (before !== null && at <= before) return;
     const row = clusterRow(snapshot);
     this.#bridge(row, at);
+    this.#confirm(snapshot);
     const numbers = [...row.values()].join();
     if (before !== null && numbers === this.#last && at - before < kRowEveryMs) return;
     this.#last = numbers;
-    if (before !== null && at - before > this.#gapMs) this.#push(before + 1, new Map());
+    if (before !== null && at - before > this.#gapMs) {
+      this.#push(before + 1, new Map());
+      this.#unconfirmedSince = null;
+    }
     addNodes(row, snapshot);
     this.#push(at, row);
     this.#forget(at - this.#keepMs);
@@ -96,29 +111,81 @@ export class History {
   /** False for a known event: the exporter repeats the latest ones after a reconnect. */
   addEvent(event: Event, boot: string): boolean {
     const key = `${boot}-${event.id}`;
-    let position = this.#events.length;
-    // The cluster's own log entries arrive later than newer events.
-    while (position > 0 && (this.#events[position - 1] as LoggedEvent).at_ms > event.at_ms)
-      position -= 1;
-    if (this.#events.some((known) => known.key === key)) return false;
-    this.#events.splice(position, 0, { ...event, key });
-    if (this.#events.length > kEventsMax) this.#events.shift();
+    if (this.#eventKeys.has(key)) return false;
+    this.#insert({ ...event, key });
     return true;
   }
 
-  /** Puts what is older in `past` in front. */
-  prepend(past: History): void {
-    const end = this.from === null ? past.#at.length : past.rowAt(this.from - 1) + 1;
-    const names = new Set([...past.#columns.keys(), ...this.#columns.keys()]);
-    for (const name of names)
-      this.#columns.set(name, [...past.column(name).slice(0, end), ...this.column(name)]);
-    this.#at = [...past.#at.slice(0, end), ...this.#at];
-    for (const [id, fault] of past.faults) if (!this.faults.has(id)) this.faults.set(id, fault);
-    for (const [id, one] of past.experiments)
-      if (!this.experiments.has(id)) this.experiments.set(id, one);
-    const known = new Set(this.#events.map((event) => event.key));
-    const older = past.#events.filter((event) => !known.has(event.key));
-    this.#events = [...older, ...this.#events].sort((a, b) => a.at_ms - b.at_ms);
+  /** Takes the rows of `recorded` for the time that it covers, and its faults and events. */
+  merge(recorded: History): void {
+    const { from, to } = recorded;
+    if (from === null || to === null) return;
+    const [head, tail] = [this.rowAt(from - 1) + 1, this.rowAt(to) + 1];
+    const gap = (last?: number, next?: number) =>
+      last !== undefined && next !== undefined && next - last > recorded.#gapMs ? [last + 1] : [];
+    const [before, after] = [gap(this.#at[head - 1], from), gap(to, this.#at[tail])];
+    const joined = <T>(own: T[], theirs: T[], inGap: (at: number) => T) =>
+      own.slice(0, head).concat(before.map(inGap), theirs, after.map(inGap), own.slice(tail));
+    for (const name of new Set([...recorded.#columns.keys(), ...this.#columns.keys()]))
+      this.#columns.set(
+        name,
+        joined(this.column(name), recorded.column(name), () => null),
+      );
+    this.#at = joined(this.#at, recorded.#at, (at) => at);
+    for (const [id, fault] of recorded.faults)
+      if (fault.ended_at_ms !== null || !this.faults.has(id)) this.faults.set(id, fault);
+    for (const [id, one] of recorded.experiments)
+      if (one.ended_at_ms !== null || !this.experiments.has(id)) this.experiments.set(id, one);
+    for (const event of recorded.#events) if (!this.#eventKeys.has(event.key)) this.#insert(event);
+  }
+
+  /** Fills in the columns of nodes, which the exporter's summary does not have. */
+  fillNodes(recorded: History): void {
+    const end = this.rowAt(recorded.to ?? -Infinity) + 1;
+    const rows = this.#at.slice(0, end).map((at) => recorded.rowAt(at));
+    for (const [name, theirs] of recorded.#columns) {
+      if (!name.includes('.')) continue;
+      const own = this.column(name);
+      rows.forEach((their, row) => (own[row] ??= theirs[their] ?? null));
+      this.#columns.set(name, own);
+    }
+  }
+
+  #insert(event: LoggedEvent): void {
+    // The cluster's own log entries arrive later than newer events.
+    const before = this.#events.findLastIndex((known) => known.at_ms <= event.at_ms);
+    this.#events.splice(before + 1, 0, event);
+    this.#eventKeys.add(event.key);
+    if (this.#events.length > kEventsMax) this.#eventKeys.delete(this.#events.shift()?.key ?? '');
+  }
+
+  /** What chaosd no longer lists has ended, even if no snapshot of its end has arrived. */
+  #addCauses({ faults, experiments = [], sources, timestamp: at }: Snapshot): void {
+    if (sources.some(({ name, ok }) => name === 'containers' && ok)) {
+      for (const [id, fault] of this.faults)
+        if (fault.ended_at_ms === null) {
+          const end = Math.min(at, fault.expires_at_ms);
+          this.faults.set(id, { ...fault, state: 'reverted', ended_at_ms: end });
+        }
+      for (const [id, one] of this.experiments)
+        if (one.ended_at_ms === null)
+          this.experiments.set(id, { ...one, state: 'done', ended_at_ms: this.to ?? at });
+    }
+    for (const fault of faults) this.faults.set(fault.id, fault);
+    for (const one of experiments) this.experiments.set(`${one.id}.${one.run}`, one);
+  }
+
+  /**
+   * After an outage the nodes' gauges lag behind the descriptors, and the exporter settles. If they
+   * come to agree, quorum was back all that time. Reports judge in the same way.
+   */
+  #confirm({ verdict, ranges_unavailable: lost, timestamp: at }: Snapshot): void {
+    const since = this.#unconfirmedSince;
+    const isSettling = verdict.state === 'settling';
+    const seemsOver = verdict.computed.valid && verdict.computed.ranges_unavailable === 0;
+    this.#unconfirmedSince = isSettling && seemsOver ? (since ?? at) : null;
+    if (!isSettling && lost === 0 && since !== null)
+      this.column('unavailable').fill(0, this.rowAt(since - 1) + 1);
   }
 
   /** A second in which no write was due for a range without quorum is no recovery. */
@@ -158,7 +225,7 @@ function clusterRow(snapshot: Snapshot): Row {
   row.set('failing', failing).set('p99', p99).set('rate', rate);
   row.set('unavailable', rangesWithoutQuorum(snapshot));
   row.set('underreplicated', snapshot.ranges_underreplicated);
-  return row.set('unled', rangesWithoutLease(snapshot));
+  return row.set('unled', snapshot.ranges_without_lease ?? null);
 }
 
 function addNodes(row: Row, snapshot: Snapshot): void {
@@ -173,20 +240,11 @@ function addNodes(row: Row, snapshot: Snapshot): void {
 
 /**
  * null while the exporter settles: gauges of nodes are up to 10 s old, and still count ranges that
- * have their quorum back. Reports judge in the same way.
+ * have their quorum back.
  */
 export function rangesWithoutQuorum({
   verdict,
   ranges_unavailable: lost,
 }: Snapshot): number | null {
   return verdict.state === 'settling' ? null : lost;
-}
-
-/** Ranges whose lease is held by no node that is up. */
-export function rangesWithoutLease({ ranges_total: total, nodes }: Snapshot): number | null {
-  const up = nodes.filter((node) => node.up ?? node.is_live ?? true);
-  // Gauges are read one after another, so a lease that moves may be missing for a moment.
-  if (up.length === nodes.length) return total === null ? null : 0;
-  if (total === null || up.some((node) => node.leader_ranges === null)) return null;
-  return Math.max(0, total - up.reduce((sum, node) => sum + (node.leader_ranges ?? 0), 0));
 }

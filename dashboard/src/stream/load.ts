@@ -1,4 +1,4 @@
-import type { ClientLoad, Node } from './types';
+import type { ClientLoad } from './types';
 
 /** What clients do and experience, and who says so. */
 export interface Load {
@@ -14,43 +14,30 @@ export interface Load {
   reason: string;
 }
 
+/** A snapshot, or one of its nodes. */
 interface Loaded {
+  clients_balanced?: ClientLoad;
   clients?: ClientLoad;
   traffic?: ClientLoad;
-  nodes?: Node[];
 }
 
 /** The probe's load, because it is the same before and during a fault; else the cluster's. */
-export function loadOf(of: Loaded): Load {
-  const load = of.clients?.valid ? of.clients : of.traffic?.valid ? of.traffic : null;
+export function loadOf({ clients_balanced: balanced, clients, traffic }: Loaded): Load {
+  const probe = balanced ?? clients;
+  const load = probe?.valid ? probe : traffic?.valid ? traffic : null;
   if (!load) {
-    const reason = of.clients?.reason || of.traffic?.reason || 'the exporter does not report it';
+    const reason = probe?.reason || traffic?.reason || 'the exporter does not report it';
     return { source: null, rate: null, failing: null, p99: null, readAt: null, reason };
   }
-  const { rate, errors } = load === of.clients ? balanced(load, of.nodes ?? []) : load;
+  const { rate, errors } = load;
+  // The probe always writes: if none of its writes has ended, all of them hang.
+  const idle = load === probe ? 100 : null;
   return {
-    source: load === of.clients ? 'probe' : 'cluster',
+    source: load === probe ? 'probe' : 'cluster',
     rate,
-    failing: rate === null || errors === null || rate === 0 ? null : (100 * errors) / rate,
+    failing: rate === null || errors === null ? null : rate === 0 ? idle : (100 * errors) / rate,
     p99: load.p99_ms,
     readAt: load.at_ms,
     reason: '',
   };
-}
-
-/**
- * The probe writes through every node. Writes through one that a load balancer would avoid do not
- * count, because its clients would go elsewhere. Reports judge in the same way.
- */
-function balanced(all: ClientLoad, nodes: Node[]): Pick<ClientLoad, 'rate' | 'errors'> {
-  const serving = nodes.filter(isServing);
-  const known = serving.flatMap(({ clients }) => (clients?.valid ? clients : []));
-  if (serving.length === nodes.length || known.length === 0) return all;
-  const sum = (of: 'rate' | 'errors') => known.reduce((total, one) => total + (one[of] ?? 0), 0);
-  return { rate: sum('rate'), errors: sum('errors') };
-}
-
-function isServing({ process }: Node): boolean {
-  const answers = process.state !== 'unreachable' && process.state !== 'unresponsive';
-  return answers && process.ready !== false;
 }

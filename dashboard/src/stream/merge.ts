@@ -10,7 +10,7 @@ export type Merged = { snapshot: Snapshot } | { refused: string };
 export function mergePatch(target: unknown, patch: unknown): unknown {
   if (!isObject(patch)) return patch;
   const merged: Record<string, unknown> = isObject(target) ? { ...target } : {};
-  for (const [name, part] of Object.entries(patch)) merged[name] = mergePatch(merged[name], part);
+  for (const name in patch) merged[name] = mergePatch(merged[name], patch[name]);
   return merged;
 }
 
@@ -19,10 +19,8 @@ export function mergePatch(target: unknown, patch: unknown): unknown {
  * rendered. The result is checked again, because a valid patch can make an invalid snapshot.
  */
 export function applyDelta(base: Snapshot, delta: DeltaFrame): Merged {
-  const { nodes: ignored, ...set } = delta.set as Record<string, unknown>;
-  void ignored;
-  const top = mergePatch({ ...base, nodes: [] }, set) as Snapshot;
-  for (const member of Object.keys(set)) {
+  const top = mergePatch(base, delta.set) as Snapshot;
+  for (const member in delta.set) {
     const refused = conformance.memberComplaint('Snapshot', member, top[member as keyof Snapshot]);
     if (refused) return { refused };
   }
@@ -39,7 +37,7 @@ export function applyDelta(base: Snapshot, delta: DeltaFrame): Merged {
   }
   for (const id of delta.removed_nodes) byId.delete(id);
   const nodes = [...byId.values()].sort((a, b) => a.node_id - b.node_id);
-  return { snapshot: { ...top, seq: delta.seq, boot: delta.boot, nodes } };
+  return { snapshot: Object.assign(top, { seq: delta.seq, boot: delta.boot, nodes }) };
 }
 
 /** Only what was patched: the rest has been checked. */

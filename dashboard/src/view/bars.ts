@@ -1,13 +1,13 @@
-import type { Fault } from '../stream/types';
 import { faultNameIn } from './places';
 import type { Scene } from './scene';
 import type { Span } from './span';
-import { groupsOf, startOf } from './words';
+import { groupsOf, isOpen, startOf } from './words';
 
-/** A bar on the time axis, for faults of one kind that start and end together. */
+/** On the time axis: faults of one kind that start and end together, or a step that is to come. */
 export interface Bar {
-  faults: Fault[];
+  key: string;
   name: string;
+  state: 'over' | 'open' | 'planned';
   from: number;
   to: number;
   row: number;
@@ -16,25 +16,38 @@ export interface Bar {
 /** With more rows, there is no room for the effects: then names are left out. */
 const kNamedRowsMax = 3;
 
-/** Each bar is in the first row that has room for it and its name. `room`: the time that a name covers. */
-export function barsOf(scene: Scene, span: Span, room: (name: string) => number): Bar[] {
-  const { history, now, past } = scene;
-  const rows: { barEnd: number; nameEnd: number }[] = [];
+function allBars({ snapshot, history, now, past, run }: Scene): Omit<Bar, 'row'>[] {
   const shown = [...history.faults.values()].filter(
     (fault) => fault.state !== 'failed' && (past || startOf(fault) <= now),
   );
-  return groupsOf(shown).flatMap((faults) => {
-    const [first] = faults as [Fault];
-    const from = startOf(first);
-    const to = first.ended_at_ms ?? Math.max(first.expires_at_ms, past ? 0 : now);
+  const begun = groupsOf(shown).flatMap((faults) => {
+    const [first] = faults;
+    if (!first) return [];
+    return {
+      key: first.id,
+      name: faultNameIn(snapshot.nodes, faults),
+      state: !past && isOpen(first) ? ('open' as const) : ('over' as const),
+      from: startOf(first),
+      to: first.ended_at_ms ?? Math.max(first.expires_at_ms, past ? 0 : now),
+    };
+  });
+  // A replay has the faults of the later steps.
+  const planned = past ? [] : (run?.steps.filter((step) => step.state === 'planned') ?? []);
+  return [...begun, ...planned.map((step) => ({ ...step, key: `step-${step.number}` }))];
+}
+
+/** Each bar is in the first row that has room for it and its name. `room`: the time that a name covers. */
+export function barsOf(scene: Scene, span: Span, room: (name: string) => number): Bar[] {
+  const rows: { barEnd: number; nameEnd: number }[] = [];
+  return allBars(scene).flatMap((bar) => {
+    const { name, from, to } = bar;
     if (to < span.from || from > span.to) return [];
-    const name = faultNameIn(scene.snapshot.nodes, faults);
     let row = rows.findIndex((one) => one.nameEnd <= from);
     if (row < 0 && rows.length >= kNamedRowsMax) row = rows.findIndex((one) => one.barEnd <= from);
     if (row < 0) row = rows.length;
     // The name of a short bar stands behind it.
     rows[row] = { barEnd: to, nameEnd: to - from > room(name) ? to : to + room(name) };
-    return [{ faults, name, from, to, row }];
+    return [{ ...bar, row }];
   });
 }
 

@@ -3,26 +3,22 @@ const kMinute = 60 * kSecond;
 const kHour = 60 * kMinute;
 const kDay = 24 * kHour;
 
-const number = new Intl.NumberFormat('en');
-const clock = new Intl.DateTimeFormat('en-GB', {
-  hour: '2-digit',
-  minute: '2-digit',
-  second: '2-digit',
-});
-const day = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'long' });
+// Without Intl, whose data takes longer to load than all the rest of the page's script.
+const kMonths =
+  'January February March April May June July August September October November December';
 
 /** For unknown values, which are never shown as 0. */
 export const kUnknown = '–';
 
 export function count(value: number | null): string {
-  return value === null ? kUnknown : number.format(value);
+  return value === null ? kUnknown : String(value).replace(/\B(?=(\d{3})+(\.|$))/g, ',');
 }
 
 /** "7 %", "0.4 %", "under 0.1 %": a share that is not zero is never shown as 0 %. */
 export function percent(value: number | null): string {
   if (value === null) return kUnknown;
   if (value > 0 && value < 0.1) return 'under 0.1 %';
-  return `${value < 1 ? number.format(Math.round(value * 10) / 10) : Math.round(value)} %`;
+  return `${value < 1 ? Math.round(value * 10) / 10 : Math.round(value)} %`;
 }
 
 /** "3 s", "2 min 5 s", "1 h 4 min": two units at most, whole seconds, never negative. */
@@ -53,9 +49,12 @@ export function countdown(ms: number): string {
 }
 
 function minutes(seconds: number): string {
-  const two = (part: number) => String(part).padStart(2, '0');
   const [h, m, s] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60];
-  return h > 0 ? `${h}:${two(m)}:${two(s)}` : `${m}:${two(s)}`;
+  return h > 0 ? `${h}:${padded(m)}:${padded(s)}` : `${m}:${padded(s)}`;
+}
+
+function padded(part: number): string {
+  return String(part).padStart(2, '0');
 }
 
 /** Since the start of something: "0.0 s", "+4.9 s", "+36 s", "+1:15", "−2.0 s". */
@@ -72,11 +71,13 @@ export function ago(ms: number): string {
 }
 
 export function timeOfDay(atMs: number): string {
-  return clock.format(atMs);
+  const at = new Date(atMs);
+  return [at.getHours(), at.getMinutes(), at.getSeconds()].map(padded).join(':');
 }
 
 export function dayAndTime(atMs: number): string {
-  return `${day.format(atMs)}, ${clock.format(atMs)}`;
+  const at = new Date(atMs);
+  return `${at.getDate()} ${kMonths.split(' ')[at.getMonth()]}, ${timeOfDay(atMs)}`;
 }
 
 export function plural(amount: number, one: string, many = `${one}s`): string {

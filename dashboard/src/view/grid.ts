@@ -1,6 +1,7 @@
 import { rangesWithoutQuorum } from '../stream/history';
 import type { Node, Ranges, Snapshot, TableRanges } from '../stream/types';
 import { count } from './format';
+import { countByTable, type Marks } from './marks';
 import { goneNodes, stateOf } from './node_state';
 
 /** A row of the grid: a node, or in large clusters a zone or a region. */
@@ -72,10 +73,10 @@ function grouped(
   return [...rows.values()].sort((a, b) => compare(a.name, b.name));
 }
 
-const collator = new Intl.Collator('en', { numeric: true });
-
+/** Numbers by their value: z2 comes before z10. */
 function compare(a = '', b = ''): number {
-  return collator.compare(a, b);
+  const [x, y] = [a, b].map((name) => name.replace(/\d+/g, (digits) => digits.padStart(9, '0')));
+  return x === y ? 0 : (x as string) < (y as string) ? -1 : 1;
 }
 
 /** The grid for screen readers: each table with its ranges, under-replicated and without quorum. */
@@ -131,16 +132,16 @@ export function gridOf(
   ranges: Ranges | null,
   rows: Row[],
   columnsMax: number,
-  marked: ReadonlySet<number>,
+  marked: Marks,
 ): Grid {
   const known = ranges !== null && ranges.tables.length > 0;
   const tables = !known
     ? countsOnly(snapshot, rows, columnsMax)
     : ranges.ranges.length > 0
       ? oneByOne(ranges, snapshot, rows, columnsMax, marked)
-      : inSums(ranges.tables, snapshot, rows, columnsMax);
+      : inSums(ranges.tables, snapshot, rows, columnsMax, marked);
   const columns = tables.reduce((sum, table) => sum + table.columns.length, 0);
-  return { tables, columns, per: tables[0]?.columns[0]?.size ?? 1 };
+  return { tables, columns, per: Math.max(1, ...tables.map((one) => one.columns[0]?.size ?? 1)) };
 }
 
 /** While it is not known where the ranges are: how many replicas and leases each row has, as a bar. */
@@ -179,7 +180,7 @@ function oneByOne(
   snapshot: Snapshot,
   rows: Row[],
   columnsMax: number,
-  marked: ReadonlySet<number>,
+  marked: Marks,
 ): Table[] {
   const gone = goneNodes(snapshot);
   const unsure = new Set(
@@ -221,8 +222,10 @@ function inSums(
   snapshot: Snapshot,
   rows: Row[],
   columnsMax: number,
+  marked: Marks,
 ): Table[] {
   const gone = goneNodes(snapshot);
+  const marks = countByTable(marked);
   const total = tables.reduce((sum, table) => sum + table.ranges, 0);
   const room = Math.min(columnsMax, 120);
   return tables
@@ -230,6 +233,7 @@ function inSums(
     .map((table) => {
       const count = Math.max(1, Math.round((room * table.ranges) / total));
       const lost = Math.ceil((count * table.unavailable) / table.ranges);
+      const planned = Math.ceil((count * (marks.get(table.name) ?? 0)) / table.ranges);
       const cells = rows.map((row) => {
         const sum = (of: Record<string, number> | null, ids: number[]) =>
           ids.reduce((all, id) => all + (of?.[id] ?? 0), 0) / count;
@@ -246,7 +250,7 @@ function inSums(
         id: null,
         unavailable: index < lost,
         moving: false,
-        marked: false,
+        marked: index >= lost && index < lost + planned,
         cells,
       });
       return {

@@ -1,12 +1,16 @@
 import { rangesWithoutQuorum } from '../stream/history';
 import { loadOf } from '../stream/load';
-import type { Experiment, Fault, Node, Snapshot } from '../stream/types';
+import type { Fault, Node, Snapshot } from '../stream/types';
 import { count, countdown, list, offset, percent, plural } from './format';
 import { stateOf } from './node_state';
 import { faultNameIn, placeNames } from './places';
-import { forecast } from './quorum';
+import { comesBackUnaided, forecast } from './quorum';
+import { isRunning } from './run';
 import { failingNow, isActive, isWatchOnly, openFaults, type Scene } from './scene';
 import { capital, endOf, groupsOf, isOne, type Tone } from './words';
+
+/** So long after an outage the nodes may still report ranges without quorum. */
+const kGaugesLagMs = 20_000;
 
 /** The one sentence of the page. */
 export interface Headline {
@@ -84,11 +88,7 @@ function withoutQuorum(scene: Scene): Headline | null {
   const effect = failing
     ? `${percent(failing)} of ${subject(snapshot)} fail`
     : `${down ? 't' : 'T'}heir clients wait`;
-  const steps = forecast(snapshot, scene.ranges);
-  const fault = steps
-    ? steps.find((step) => step.unavailable === 0)?.fault
-    : openFaults(scene).at(-1);
-  const text = `${down && `${capital(down)}: `}${effect}${untilEnd(fault, scene)}`;
+  const text = `${down && `${capital(down)}: `}${effect}${untilQuorum(scene)}.`;
   return { tone: 'hurt', sign: '✕', title, text };
 }
 
@@ -151,12 +151,20 @@ function settlingHeadline(scene: Scene): Headline {
   const { snapshot } = scene;
   const sentence = snapshot.verdict.sentence.replace(/^Settling: /, '');
   const down = downNow(snapshot);
+  const { computed } = snapshot.verdict;
+  const wasLost = scene.history.highest('unavailable', scene.now - kGaugesLagMs, scene.now) > 0;
+  const isOver = wasLost && computed.valid && computed.ranges_unavailable === 0;
+  const why = isOver ? 'The nodes’ own metrics take some seconds to confirm it' : sentence;
   return {
     tone: down ? 'risk' : 'none',
     sign: '?',
     unsure: true,
-    title: down ? `${capital(down)}, checking quorum` : 'Something has changed, checking',
-    text: [stop(capital(sentence)), nextEnd(scene)].filter(Boolean).join(' '),
+    title: down
+      ? `${capital(down)}, checking quorum`
+      : isOver
+        ? 'Quorum seems to be back, checking'
+        : 'Something has changed, checking',
+    text: [stop(capital(why)), nextEnd(scene)].filter(Boolean).join(' '),
   };
 }
 
@@ -164,7 +172,11 @@ function clientsFail(scene: Scene): Headline | null {
   const { failing } = loadOf(scene.snapshot);
   if (!failing) return null;
   const cause = downNow(scene.snapshot) || faultWords(scene);
-  const ends = nextEnd(scene);
+  const { ranges_without_lease: unled, ranges_unavailable: lost } = scene.snapshot;
+  // That ends the errors, long before the fault does.
+  const moving =
+    unled && lost === 0 ? `Other nodes are taking over ${plural(unled, 'lease')}.` : '';
+  const ends = moving || nextEnd(scene);
   return {
     tone: 'hurt',
     sign: '✕',
@@ -174,7 +186,7 @@ function clientsFail(scene: Scene): Headline | null {
 }
 
 function running({ snapshot }: Scene): Headline | null {
-  const one = runningExperiment(snapshot);
+  const one = snapshot.experiments?.find(isRunning);
   if (!one) return null;
   const { failing } = loadOf(snapshot);
   const clients = failing === null ? '' : ' No client has errors.';
@@ -185,14 +197,6 @@ function running({ snapshot }: Scene): Headline | null {
     title: `${one.name}, step ${one.step} of ${one.steps_total}`,
     text: `${down ? `${capital(down)}.` : 'Waiting for the next step.'}${clients}`,
   };
-}
-
-export function runningExperiment(snapshot: Snapshot): Experiment | null {
-  return (
-    (snapshot.experiments ?? []).find(
-      (one) => one.state === 'running' || one.state === 'stopping',
-    ) ?? null
-  );
 }
 
 /** Where no range is known to have lost it. */
@@ -248,11 +252,14 @@ function allIsWell(scene: Scene): Headline {
   return { tone: 'none', sign: '✓', title, text };
 }
 
-/** The proof of the probe: it reads back every write that the database has confirmed. */
+/** The proof of the probe: of the confirmed writes that it has looked for, it has found all. */
 export function nothingLost({ ledger }: Snapshot): string | null {
   if (!ledger?.on || !ledger.acknowledged || ledger.lost !== 0) return null;
-  const all = count(ledger.acknowledged);
-  return `No acknowledged write was lost: ${all} of ${all} read back.`;
+  // Older recordings do not have the count.
+  if (ledger.read_back === undefined) return 'No acknowledged write was lost.';
+  if (!ledger.read_back) return null;
+  const found = count(ledger.read_back);
+  return `No acknowledged write was lost: ${found} of ${found} read back.`;
 }
 
 /** What the verdict says in addition, such as that nodes cannot be reached from here. */
@@ -272,7 +279,9 @@ export function downNow(snapshot: Snapshot): string {
     const name = word === 'Restarts' ? 'restarting' : word.toLowerCase();
     byWord.set(name, [...(byWord.get(name) ?? []), node.node_id]);
   }
+  // Nodes become suspect because of what happened to them or to others, so they come last.
   return [...byWord]
+    .sort(([a], [b]) => Number(a === 'suspect') - Number(b === 'suspect'))
     .map(([word, ids]) => {
       const names = placeNames(snapshot.nodes, ids);
       return `${names} ${isOne(names) ? 'is' : 'are'} ${word}`;
@@ -288,10 +297,17 @@ function faultWords(scene: Scene): string {
   return list(names.map((name) => name.charAt(0).toLowerCase() + name.slice(1)));
 }
 
-function untilEnd(fault: Fault | undefined, scene: Scene): string {
-  if (!fault) return '.';
-  const left = fault.expires_at_ms - scene.now;
-  return ` until ${endWith(fault, scene)}${left > 0 ? `, in ${countdown(left)}` : ''}.`;
+/** " until n3 starts again, in 16 s"; empty if no end is known. */
+function untilQuorum(scene: Scene): string {
+  const { snapshot, ranges, now } = scene;
+  if (comesBackUnaided(snapshot, ranges)) return ' for a moment longer';
+  const steps = forecast(snapshot, ranges);
+  const fault = steps
+    ? steps.find((step) => step.unavailable === 0)?.fault
+    : openFaults(scene).at(-1);
+  if (!fault) return '';
+  const left = fault.expires_at_ms - now;
+  return ` until ${endWith(fault, scene)}${left > 0 ? `, in ${countdown(left)}` : ''}`;
 }
 
 /** "n2 and n3 start again", if their faults end together. */

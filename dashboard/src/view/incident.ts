@@ -7,6 +7,8 @@ export interface Incident {
   start: number;
   /** null: it is not over. */
   end: number | null;
+  /** Its end, if nothing else goes wrong. */
+  lastWrong: number;
   /** By their start. */
   faults: Fault[];
 }
@@ -32,31 +34,38 @@ export function incidentsOf(history: History, until: number): Incident[] {
   const faults = [...history.faults.values()]
     .filter((fault) => startOf(fault) <= until && (fault.ended_at_ms ?? until) >= first)
     .sort((a, b) => startOf(a) - startOf(b));
-  const effects = (columns: string[], isLight: boolean) =>
-    spellsOf(history, columns, -Infinity, until).map((spell) => ({ ...spell, isLight }));
+  const effects = (columns: string[], kind: 'ranges' | 'clients') =>
+    spellsOf(history, columns, -Infinity, until).map((spell) => ({ ...spell, kind }));
   const spells = [
     ...faults.map((fault) => {
-      return { from: startOf(fault), to: fault.ended_at_ms ?? until, isLight: false };
+      // The pauses between the steps of a run are part of it.
+      const { id, run } = fault.experiment ?? {};
+      const { ended_at_ms: end } = history.experiments.get(`${id}.${run}`) ?? fault;
+      const to = Math.max(fault.ended_at_ms ?? until, end ?? until);
+      return { from: startOf(fault), to, kind: 'fault' as const };
     }),
-    ...effects(['unavailable', 'underreplicated'], false),
-    ...effects(['failing'], true).filter((spell) => spell.to - spell.from >= kBriefMs),
+    ...effects(['unavailable', 'underreplicated'], 'ranges'),
+    ...effects(['failing'], 'clients').filter((spell) => spell.to - spell.from >= kBriefMs),
   ].sort((a, b) => a.from - b.from);
   const merged: typeof spells = [];
   for (const spell of spells) {
     const last = merged.at(-1);
-    const near = last !== undefined && spell.from - last.to < kQuietMs;
-    if (near && (spell.isLight || !last.isLight)) last.to = Math.max(last.to, spell.to);
+    // Effects may come late. A fault that begins when all is well again is a new cause.
+    const near = last && spell.from - last.to < (spell.kind === 'fault' ? 1 : kQuietMs);
+    if (near && (spell.kind === 'clients' || last.kind !== 'clients'))
+      last.to = Math.max(last.to, spell.to);
     else {
       // Some errors of clients before are no part of it: it begins with its cause.
       if (last) last.to = Math.min(last.to, spell.from);
       merged.push({ ...spell });
     }
   }
-  return merged.map(({ from, to }) => {
+  return merged.map(({ from, to }, index) => {
     const own = faults.filter((fault) => startOf(fault) >= from && startOf(fault) <= to);
     // The exporter may see the effect of a fault before it hears of the fault.
     const cause = own[0] && startOf(own[0]) - from < kNoticedMs ? startOf(own[0]) : from;
-    return { start: cause, end: until - to < kQuietMs ? null : to, faults: own };
+    const goesOn = index === merged.length - 1 && until - to < kQuietMs;
+    return { start: cause, end: goesOn ? null : to, lastWrong: to, faults: own };
   });
 }
 
@@ -65,12 +74,13 @@ export function incidentAt(incidents: Incident[], at: number): Incident | null {
   return incidents.findLast((one) => one.start <= at) ?? null;
 }
 
-/** The times in which one of the columns is above zero. Short breaks are part of them. */
+/** The times in which one of the columns is above `limit`. Short breaks are part of them. */
 export function spellsOf(
   history: History,
   columns: string[],
   from: number,
   to: number,
+  limit = 0,
 ): Spell[] {
   const values = columns.map((name) => history.column(name));
   const spells: Spell[] = [];
@@ -79,7 +89,7 @@ export function spellsOf(
   for (let row = Math.max(0, history.rowAt(from)); row < at.length; row += 1) {
     const time = at[row] as number;
     if (time > to) break;
-    const wrong = values.some((column) => (column[row] ?? 0) > 0);
+    const wrong = values.some((column) => (column[row] ?? 0) > limit);
     if (wrong && !open) {
       const last = spells.at(-1);
       if (last && time - last.to < kBridgeMs) open = last;
@@ -109,14 +119,17 @@ export function affectedMs(history: History, from: number, to: number): number |
   );
 }
 
-/** The usual value in the minute before `at`; null if it is not known. */
+/** The usual value in the last minute before `at` that was no part of an outage; null if unknown. */
 export function usualBefore(history: History, column: string, at: number): number | null {
   const values = history.column(column);
+  const wrong = [history.column('unavailable'), history.column('underreplicated')];
   const known: number[] = [];
+  let first = -Infinity;
   for (let row = history.rowAt(at - 1); row >= 0; row -= 1) {
-    if ((history.at[row] as number) < at - 60_000) break;
-    const value = values[row];
-    if (value !== null && value !== undefined) known.push(value);
+    const [time, value = null] = [history.at[row] as number, values[row]];
+    if (time < first) break;
+    if (value === null || wrong.some((ranges) => ranges[row])) continue;
+    if (known.push(value) === 1) first = time - 60_000;
   }
   known.sort((a, b) => a - b);
   return known[Math.floor(known.length / 2)] ?? null;

@@ -1,4 +1,4 @@
-import { kGapMs, nodeColumn, type Column, type History, type Values } from '../stream/history';
+import { kGapMs, nodeColumn, type Column, type Values } from '../stream/history';
 import { loadOf } from '../stream/load';
 import { count, percent } from './format';
 import { isActive, type Scene } from './scene';
@@ -15,10 +15,7 @@ export interface Lane {
   weight: number;
   /** The value at the top. */
   max: number;
-  /** At the moment of the scene. */
-  value: string;
-  /** Nothing is wrong, or nothing is known. */
-  isZero: boolean;
+  format: (value: number | null) => string;
 }
 
 interface Plan {
@@ -37,10 +34,11 @@ const whole = (value: number | null) => count(value === null ? null : Math.round
 export function lanesOf(scene: Scene, span: Span, nodeId: number | null): Lane[] {
   const name = loadOf(scene.snapshot).source === 'cluster' ? 'Statements' : 'Writes';
   const column = (one: Column) => (nodeId === null ? one : nodeColumn(nodeId, one));
+  const highest = (key: string) => scene.history.highest(key, span.from, span.to);
   const fails =
-    isActive(scene) || mostIn(scene.history, column('failing'), span) > 0
+    isActive(scene) || highest(column('failing')) > 0
       ? { column: 'failing', name: `${name} that fail`, tone: 'hurt', least: 10, format: percent }
-      : { column: 'rate', name: `${name} per second`, tone: 'none', least: 1, format: whole };
+      : { column: 'rate', name: `${name}/s`, tone: 'none', least: 1, format: whole };
   const term = name === 'Statements' ? 'cluster' : 'probe';
   const clients = { ...fails, term, weight: 1.7 } as Plan;
   const p99 = { column: 'p99', name: 'p99, ms', term: 'p99', tone: 'none', weight: 1.1 } as const;
@@ -49,17 +47,14 @@ export function lanesOf(scene: Scene, span: Span, nodeId: number | null): Lane[]
   else plans.push({ ...kLeases });
   return plans.map((plan) => {
     const key = column(plan.column);
-    const values = scene.history.column(key);
-    const value = values[scene.history.rowAt(scene.now)] ?? null;
     return {
       column: key,
       name: plan.name,
       term: plan.term,
       tone: plan.tone,
       weight: plan.weight,
-      max: Math.max(plan.least, mostIn(scene.history, key, span)) * 1.12,
-      value: plan.format(value),
-      isZero: !value,
+      max: Math.max(plan.least, highest(key)) * 1.12,
+      format: plan.format,
     };
   });
 }
@@ -103,15 +98,6 @@ const kLeases: Plan = {
   least: 4,
   format: whole,
 };
-
-function mostIn(history: History, column: string, { from, to }: Span): number {
-  const values = history.column(column);
-  let most = 0;
-  const last = history.rowAt(to);
-  for (let row = Math.max(0, history.rowAt(from)); row <= last; row += 1)
-    most = Math.max(most, values[row] ?? 0);
-  return most;
-}
 
 /**
  * The rows that the axis draws: one before the span, so that lines begin at its edge, and live, the

@@ -41,7 +41,7 @@ export function factsOf(node: Node, snapshot: Snapshot, now: number): Fact[] {
       odd: odd && process.state === 'reachable',
     },
     {
-      name: runtime === 'docker' ? 'Container' : 'Target',
+      name: runtime === 'kubernetes' ? 'Pod' : runtime === 'process' ? 'Target' : 'Container',
       value:
         container.name === null
           ? 'None'

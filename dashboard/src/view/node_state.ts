@@ -45,10 +45,18 @@ function isCutOff(node: Node, snapshot: Snapshot): boolean {
   return lost > 0 && lost * 2 > snapshot.cluster.nodes_expected - 1;
 }
 
+let states = { snapshot: null as Snapshot | null, of: new Map<Node, NodeState>() };
+
+/** Asked for several times for each node and snapshot. */
 export function stateOf(node: Node, snapshot: Snapshot): NodeState {
-  const known = knownStateOf(node, snapshot);
-  const isStarting = kNoAnswer.has(known.word) && isNew(node, snapshot);
-  return isStarting ? { ...known, sign: '↻', word: 'Starting' } : known;
+  if (states.snapshot !== snapshot) states = { snapshot, of: new Map() };
+  let state = states.of.get(node);
+  if (state) return state;
+  state = knownStateOf(node, snapshot);
+  if (kNoAnswer.has(state.word) && isNew(node, snapshot))
+    state = { ...state, sign: '↻', word: 'Starting' };
+  states.of.set(node, state);
+  return state;
 }
 
 /** Its process has just started. One that was paused is the same as before. */

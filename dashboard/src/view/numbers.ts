@@ -28,7 +28,8 @@ function clients(scene: Scene): Figure {
   const failing = failingNow(scene);
   const term: Term = load.source === 'cluster' ? 'cluster' : 'probe';
   const name = load.source === 'cluster' ? 'Statements' : 'Writes';
-  const base = { id: 'clients', term, note: load.reason } as const;
+  const from = load.source === 'cluster' ? 'by the nodes’ metrics' : '';
+  const base = { id: 'clients', term, note: load.reason || from } as const;
   if (!failing && !isActive(scene))
     return {
       ...base,
@@ -44,16 +45,16 @@ function clients(scene: Scene): Figure {
     value: percent(failing).replace(' %', ''),
     unit: failing === null ? '' : '%',
     tone: failing ? 'hurt' : 'none',
-    note:
-      load.reason || (before === failing || before === null ? '' : `was ${percent(before)}`),
+    note: base.note || (before === failing || before === null ? '' : `was ${percent(before)}`),
   };
 }
 
 function speed(scene: Scene): Figure {
   const { snapshot, history, incident } = scene;
-  const { p99, source, reason } = loadOf(snapshot);
+  const { p99, source, rate, reason } = loadOf(snapshot);
   const before = isActive(scene) && incident ? usualBefore(history, 'p99', incident.start) : null;
   const was = before === null ? '' : `was ${milliseconds(before)}`;
+  const why = source === 'cluster' && rate === 0 ? 'no statements' : 'none succeeded';
   return {
     id: 'speed',
     label: `Slow ${source === 'cluster' ? 'statements' : 'writes'} (p99)`,
@@ -61,7 +62,7 @@ function speed(scene: Scene): Figure {
     value: p99 === null ? kUnknown : milliseconds(p99),
     unit: p99 === null ? '' : 'ms',
     tone: 'none',
-    note: p99 === null && source !== null ? 'none succeeded' : reason || was,
+    note: p99 === null && source !== null ? why : reason || was,
   };
 }
 
@@ -119,7 +120,10 @@ function affected(scene: Scene): Figure {
     value,
     unit,
     tone: active && ms !== null && failingNow(scene) ? 'hurt' : 'none',
-    note: active || !incident || ms === null ? '' : ago(now - end),
+    note:
+      active || !incident || ms === null
+        ? ''
+        : `${ms > 0 ? 'ended' : 'last fault'} ${ago(now - end)}`,
   };
 }
 

@@ -1,8 +1,7 @@
 import type { Plan } from '../api/chaos_api';
 import type { Planned } from '../state/fault_desk.svelte';
-import type { Ranges } from '../stream/types';
-import { count, duration, list, plural } from './format';
-import type { Tone } from './words';
+import { count, duration, plural } from './format';
+import { capital, type Tone } from './words';
 
 export interface PlanWords {
   title: string;
@@ -62,20 +61,4 @@ function severity(forecast: NonNullable<Plan['forecast']>): { title: string; ton
   if (lost > 0) return { title: 'Clients would have errors', tone: 'hurt' };
   if (leases !== 0) return { title: 'Clients would wait for some seconds', tone: 'none' };
   return { title: 'Clients would hardly notice', tone: 'none' };
-}
-
-function capital(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
-}
-
-/** "bank.accounts: 4, system: 2": the tables of these ranges, or with many tables, the databases. */
-export function tablesOf(ids: ReadonlySet<number>, ranges: Ranges | null): string {
-  const lost = (ranges?.ranges ?? []).filter((range) => ids.has(range.id));
-  const by = (nameOf: (table: string) => string) => {
-    const tables = new Map<string, number>();
-    for (const { table } of lost) tables.set(nameOf(table), (tables.get(nameOf(table)) ?? 0) + 1);
-    return [...tables].sort((a, b) => b[1] - a[1]).map(([name, amount]) => `${name}: ${amount}`);
-  };
-  const tables = by((table) => table);
-  return list(tables.length > 4 ? by((table) => table.replace(/\..*/, '')) : tables);
 }

@@ -1,5 +1,5 @@
 import type { Fault, Range, Ranges, Snapshot } from '../stream/types';
-import { goneNodes } from './node_state';
+import { goneNodes, stateOf } from './node_state';
 import type { Scene } from './scene';
 import { isOpen } from './words';
 
@@ -10,18 +10,14 @@ export function losesQuorum(range: Range, gone: ReadonlySet<number>): boolean {
 }
 
 /**
- * The ids of the ranges that have quorum now and would lose it without `more`. Empty if it is not
- * known where the ranges are, one by one.
+ * The ranges that have quorum now and would lose it without `more`. Empty if it is not known where
+ * the ranges are, one by one.
  */
-export function wouldLose(ranges: Ranges | null, snapshot: Snapshot, more: number[]): Set<number> {
-  if (!ranges || more.length === 0) return new Set();
+export function wouldLose(ranges: Ranges | null, snapshot: Snapshot, more: number[]): Range[] {
+  if (!ranges || more.length === 0) return [];
   const now = goneNodes(snapshot);
   const then = new Set([...now, ...more]);
-  return new Set(
-    ranges.ranges
-      .filter((range) => losesQuorum(range, then) && !losesQuorum(range, now))
-      .map((range) => range.id),
-  );
+  return ranges.ranges.filter((range) => losesQuorum(range, then) && !losesQuorum(range, now));
 }
 
 /** What is expected when a fault ends as planned. */
@@ -45,8 +41,31 @@ export function forecast(snapshot: Snapshot, ranges: Ranges | null): Step[] | nu
   return last.steps;
 }
 
-function stepsOf(snapshot: Snapshot, ranges: Ranges): Step[] {
+/**
+ * Without a majority no node can renew its liveness record, so the survivors are suspect as well.
+ * They are back as soon as the others are, and so are nodes that are starting.
+ */
+function stayingDown(snapshot: Snapshot): Set<number> {
   const gone = new Set(goneNodes(snapshot));
+  const hasMajority = gone.size * 2 < snapshot.cluster.nodes_expected;
+  for (const node of snapshot.nodes) {
+    const { ours, word } = stateOf(node, snapshot);
+    const waits = !hasMajority && node.process.state === 'reachable';
+    if (!ours && (waits || word === 'Starting')) gone.delete(node.node_id);
+  }
+  return gone;
+}
+
+/** Quorum returns with the nodes that are starting, without the end of another fault. */
+export function comesBackUnaided(snapshot: Snapshot, ranges: Ranges | null): boolean {
+  if (!ranges?.ranges.length) return false;
+  if (!snapshot.nodes.some((node) => stateOf(node, snapshot).word === 'Starting')) return false;
+  const gone = stayingDown(snapshot);
+  return !ranges.ranges.some((range) => losesQuorum(range, gone));
+}
+
+function stepsOf(snapshot: Snapshot, ranges: Ranges): Step[] {
+  const gone = stayingDown(snapshot);
   const faults = snapshot.faults
     .filter((fault) => isOpen(fault) && fault.node_id !== null)
     .sort((a, b) => a.expires_at_ms - b.expires_at_ms);

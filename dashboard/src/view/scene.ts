@@ -1,8 +1,9 @@
-import type { Capabilities } from '../api/chaos_api';
+import type { Capabilities, ExperimentOrder } from '../api/chaos_api';
 import type { History } from '../stream/history';
 import { loadOf } from '../stream/load';
 import type { Fault, Ranges, Snapshot } from '../stream/types';
-import type { Incident } from './incident';
+import { incidentAt, incidentsOf, type Incident } from './incident';
+import { runOf, type Run } from './run';
 import { isOpen } from './words';
 
 /**
@@ -17,9 +18,19 @@ export interface Scene {
   now: number;
   /** It is replayed, so the history also has what came later. */
   past: boolean;
-  incidents: Incident[];
   /** The current incident, or else the last one. */
   incident: Incident | null;
+  /** The run of a scenario that goes on, or that the incident belongs to. */
+  run: Run | null;
+}
+
+type Given = Pick<Scene, 'snapshot' | 'ranges' | 'history' | 'now' | 'past'>;
+
+/** `definition`: of the experiment that runs, if it is known. */
+export function sceneOf(given: Given, definition: ExperimentOrder | null = null): Scene {
+  const { history, now, past } = given;
+  const incident = incidentAt(incidentsOf(history, past ? (history.to ?? now) : now), now);
+  return { ...given, incident, run: runOf({ ...given, incident }, definition) };
 }
 
 export function isActive({ incident, now }: Scene): boolean {

@@ -15,6 +15,8 @@ export interface Tick {
 const kQuietSpanMs = 15 * 60_000;
 /** Right after the page was opened, or after a fault, there is not more to show. */
 const kShortestMs = 30_000;
+/** So much of the steps of a run that are still to come is shown. */
+const kRunAheadMs = 3 * 60_000;
 const kBeforeMs = 4_000;
 const kStepsMs = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800, 3600, 21600, 86400].map(
   (seconds) => seconds * 1_000,
@@ -38,7 +40,11 @@ export function spanOf(scene: Scene): Span {
   }
   const elapsed = Math.min(now - incident.start, kQuietSpanMs);
   const planned = Math.max(0, ...openFaults(scene).map((fault) => fault.expires_at_ms - now));
-  const ahead = Math.min(planned * 1.06, Math.max(12_000, elapsed * 1.1));
+  const steps = scene.run?.steps.filter((step) => step.state !== 'over') ?? [];
+  const ahead = Math.max(
+    Math.min(planned * 1.06, Math.max(12_000, elapsed * 1.1)),
+    ...steps.map((step) => Math.min(kRunAheadMs, step.to - now + (step.to - now + elapsed) * 0.1)),
+  );
   // What is planned has room for its text.
   const to = now + Math.max(ahead, elapsed * (planned > 0 ? 0.3 : 0.12), 4_000);
   const from = now - elapsed;

@@ -1,11 +1,12 @@
-import { rangesWithoutQuorum, type LoggedEvent } from '../stream/history';
+import { rangesWithoutQuorum } from '../stream/history';
 import type { Fault } from '../stream/types';
-import { count, percent, plural } from './format';
+import { duration, list, percent, plural } from './format';
 import { endOfAll, nothingLost, subject } from './headline';
-import { spellsOf } from './incident';
+import { affectedMs, spellsOf } from './incident';
 import { forecast } from './quorum';
 import { faultNameIn } from './places';
 import { isActive, openFaults, type Scene } from './scene';
+import { eventLines } from './story_events';
 import { capital, groupsOf, isOpen, startOf } from './words';
 
 /** One line of "What happened": a cause or an effect. */
@@ -16,18 +17,16 @@ export interface StoryLine {
   did?: string;
   text: string;
   hurt?: boolean;
+  /** One of our faults ends. */
+  ours?: boolean;
   /** It is expected, or in a replay, it comes later. */
   next?: boolean;
   /** Can be ended now. */
   fault?: Fault;
 }
 
-/** Events this close to each other may say the same. */
-const kNearMs = 2_000;
-/** How long ago the record expired is only true at that moment. */
-const kExpiry = /[:;] its liveness record (has just expired|expired \d+ s ago|expires in \d+ s)/;
-/** The exporter may see the effect of a fault before it hears of the fault. */
-const kNoticedMs = 2_000;
+/** Nothing has been wrong for this long. */
+const kOverMs = 2_000;
 
 /** The current incident, or else the last one: oldest first. */
 export function storyOf(scene: Scene): StoryLine[] {
@@ -38,12 +37,44 @@ export function storyOf(scene: Scene): StoryLine[] {
     ...faultLines(scene, incident.faults, past ? Infinity : now),
     ...eventLines(scene, incident.start, incident.end ?? end),
     ...effectLines(scene, incident.start, end),
+    ...lostLine(scene, incident.lastWrong),
     ...(past ? [] : expected(scene)),
   ].map((line) => (line.at > now ? { ...line, next: true } : line));
-  const order = (line: StoryLine) => (line.did ? 0 : 1);
+  const order = (line: StoryLine) => (line.did || line.ours ? 0 : 1);
   lines.sort((a, b) => a.at - b.at || order(a) - order(b));
-  const news = lines.filter((line, index) => line.text !== lines[index - 1]?.text || line.did);
-  return [...news, ...lostLine(scene, news.at(-1)?.at ?? end)];
+  return lines.filter((line, index) => line.text !== lines[index - 1]?.text || line.did);
+}
+
+/** What an incident that is over came to, in one or two sentences; otherwise empty. */
+export function outcomeOf(scene: Scene): string {
+  const { incident, history, snapshot } = scene;
+  if (!incident || scene.now - incident.lastWrong < kOverMs) return '';
+  const { start, lastWrong: end, faults } = incident;
+  // Where the data has a gap, it may have gone on.
+  const least = spellsOf(history, ['failing', 'underreplicated'], start, end).some(
+    ({ cut }) => cut,
+  );
+  const lasted = (ms: number) =>
+    `${least ? 'at least ' : ''}${duration(Math.max(1, Math.round(ms / 1_000)) * 1_000)}`;
+  const highest = (column: string) => history.highest(column, start, end);
+  const who = subject(snapshot);
+  const errorsMs = affectedMs(history, start, end);
+  const lostMs = spellsOf(history, ['unavailable'], start, end).reduce(
+    (sum, spell) => sum + spell.to - spell.from,
+    0,
+  );
+  const effects = [
+    lostMs > 0 && `${plural(highest('unavailable'), 'range')} had no quorum for ${lasted(lostMs)}`,
+    errorsMs &&
+      `${who} failed for ${lasted(errorsMs)} (up to ${percent(highest('failing'))} of them)`,
+    errorsMs === 0 && `all ${who} succeeded`,
+  ].filter((effect) => typeof effect === 'string');
+  const causes = list(
+    groupsOf(faults).map((group) => faultNameIn(snapshot.nodes, group)),
+    3,
+  );
+  if (effects.length === 0) return '';
+  return capital(`${causes && `${causes}: `}${effects.join(', and ')}.`);
 }
 
 function faultLines({ snapshot }: Scene, faults: Fault[], until: number): StoryLine[] {
@@ -57,7 +88,10 @@ function faultLines({ snapshot }: Scene, faults: Fault[], until: number): StoryL
       text: stateText(first),
     };
     if (group.length === 1 && isOpen(first)) line.fault = first;
-    return [line];
+    const ended = Math.max(...group.map((fault) => fault.ended_at_ms ?? Infinity));
+    if (first.state !== 'reverted' || ended > until || ended === Infinity) return [line];
+    const text = capital(endOfAll(group, snapshot));
+    return [line, { key: `ended-${first.id}`, at: ended, text, ours: true }];
   });
 }
 
@@ -78,55 +112,15 @@ function stateText(fault: Fault): string {
   }
 }
 
-/** What the exporter has seen, without what other lines say already. */
-function eventLines({ history, incident }: Scene, from: number, to: number): StoryLine[] {
-  const faults = incident?.faults ?? [];
-  return history.events
-    .filter((event) => event.at_ms >= from - kNoticedMs && event.at_ms <= to)
-    .filter((event) => isTold(event, faults))
-    .filter((event, _, all) => !all.some((other) => saysMore(other, event)))
-    .map((event) => ({
-      key: event.key,
-      at: event.at_ms,
-      text: capital(event.sentence.replace(kExpiry, '')),
-    }));
-}
-
-/** "n2 started again" in the cluster's own log, and "n2 is live" right after it. */
-function saysMore(other: LoggedEvent, event: LoggedEvent): boolean {
-  const near = Math.abs(other.at_ms - event.at_ms) < kNearMs;
-  const same = other.node_id === event.node_id && near;
-  return same && other.kind === 'node_log' && / is live$/.test(event.sentence);
-}
-
-function isTold(event: LoggedEvent, faults: Fault[]): boolean {
-  const ours = (fault: Fault) =>
-    fault.node_id === event.node_id &&
-    event.at_ms > startOf(fault) - kNoticedMs &&
-    event.at_ms < (fault.ended_at_ms ?? Infinity) + kNoticedMs;
-  switch (event.kind) {
-    case 'liveness_state':
-    case 'leases_moved':
-    case 'node_joined':
-    case 'node_removed':
-    case 'connectivity':
-    case 'node_log':
-      return true;
-    // With a fault of ours, they only repeat it.
-    case 'container_state':
-    case 'process_state':
-      return event.severity !== 'info' && event.fault_id === null && !faults.some(ours);
-    default:
-      return false;
-  }
-}
-
 function effectLines(scene: Scene, from: number, to: number): StoryLine[] {
-  const { snapshot } = scene;
+  const { snapshot, history } = scene;
   const who = subject(snapshot);
+  const leasesMove = (at: number) =>
+    history.highest('unled', at, at) > 0 && history.highest('unavailable', at, at) === 0;
   return [
     ...turns(scene, 'failing', from, to, {
-      begins: (most) => `${percent(most)} of ${who} fail`,
+      begins: (most, at) =>
+        `${percent(most)} of ${who} fail${leasesMove(at) ? ' while leases move' : ''}`,
       ends: `All ${who} succeed again`,
       hurt: true,
     }),
@@ -144,7 +138,7 @@ function effectLines(scene: Scene, from: number, to: number): StoryLine[] {
 }
 
 interface Turn {
-  begins: (most: number) => string;
+  begins: (most: number, at: number) => string;
   ends: string;
   hurt: boolean;
 }
@@ -157,30 +151,34 @@ function turns(scene: Scene, column: string, from: number, to: number, words: Tu
     .flatMap((spell, index, all) => {
       const before = all[index - 1];
       const between = before && values.slice(history.rowAt(before.to), history.rowAt(spell.from));
-      const rows = values.slice(history.rowAt(spell.from), history.rowAt(spell.from + 3_000) + 1);
-      const most = Math.max(...rows.map((value) => value ?? 0));
-      const begin = { at: Math.max(from, spell.from), text: words.begins(most), hurt: words.hurt };
-      // What was wrong already in the first row, or before a gap in the data, does not begin here.
+      const most = history.highest(column, spell.from, Math.min(spell.to - 1, spell.from + 3_000));
+      // What was wrong already in the first known row, or before a gap, does not begin here.
       const goesOn = before?.cut === true && between?.every((value) => value === null);
-      const known = spell.from > (history.from ?? 0) && !goesOn;
-      const lines: StoryLine[] = known ? [{ key: `${column}-${spell.from}`, ...begin }] : [];
+      const isOld = values.findIndex((value) => value !== null) === history.rowAt(spell.from);
+      const text = `${words.begins(most, spell.from)}${isOld ? ', since before the recording began' : ''}`;
+      const begin = { at: Math.max(from, spell.from), text, hurt: words.hurt };
+      const lines: StoryLine[] = goesOn ? [] : [{ key: `${column}-${spell.from}`, ...begin }];
       // It may have ended while nothing was known.
       const row = values.findIndex(
         (value, index) => value !== null && (history.at[index] as number) >= spell.to,
       );
       const end = history.at[row];
-      if (end !== undefined && end < to && values[row] === 0)
+      if (end !== undefined && (end < to || end === spell.to) && values[row] === 0)
         lines.push({ key: `${column}-${spell.to}`, at: end, text: words.ends });
       return lines;
     });
 }
 
-/** The last line of an incident that is over. */
-function lostLine(scene: Scene, last: number): StoryLine[] {
-  const { incident, snapshot } = scene;
+/** Once clients are fine again: the last line of an incident that is over, or else the latest. */
+function lostLine(scene: Scene, end: number): StoryLine[] {
+  const { incident, snapshot, history, now } = scene;
   const text = nothingLost(snapshot);
-  if (isActive(scene) || incident?.end == null || text === null) return [];
-  return [{ key: 'ledger', at: Math.max(incident.end, last), text }];
+  if (!incident || text === null) return [];
+  const hadErrors = (from: number) => history.highest('failing', from, now) > 0;
+  if (!isActive(scene)) return [{ key: 'ledger', at: end, text }];
+  return hadErrors(incident.start) && !hadErrors(now - kOverMs) && !rangesWithoutQuorum(snapshot)
+    ? [{ key: 'ledger', at: now, text }]
+    : [];
 }
 
 function endOfGroup(group: Fault[]): number {
@@ -198,7 +196,7 @@ function expected(scene: Scene): StoryLine[] {
     const step = steps?.findLast((one) => group.some((fault) => fault.id === one.fault.id));
     const back = step && lost > 0 && step.unavailable < lost;
     const left = step?.unavailable ?? 0;
-    const effect = left === 0 ? 'quorum expected' : `${count(left)} ranges still without quorum`;
+    const effect = left === 0 ? 'quorum expected' : `${plural(left, 'range')} still without quorum`;
     lost = step?.unavailable ?? lost;
     return {
       key: `end-${last.id}`,

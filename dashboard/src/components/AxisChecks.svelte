@@ -1,0 +1,66 @@
+<script lang="ts">
+  import type { Expectations } from '../stream/types';
+  import { kCheckSign, type Check } from '../view/expectations';
+  import type { PlacedLane } from './axis_plot';
+  import { textWidth, type AxisScale } from './axis_scale';
+
+  /** What a run expects, each in the lane of its subject: a dotted line where it is due. */
+  interface Props {
+    checks: Check[];
+    lanes: PlacedLane[];
+    scale: AxisScale;
+  }
+  const { checks, lanes, scale }: Props = $props();
+  const { x, width, em } = $derived(scale);
+
+  /** Lost writes have no lane. */
+  const kColumns: Partial<Record<keyof Expectations, string[]>> = {
+    clients_back_within_s: ['failing', 'rate'],
+    ranges_without_quorum: ['unavailable'],
+    healed_within_s: ['underreplicated'],
+  };
+  const shown = $derived(
+    checks.flatMap(({ name, short, state, due }) => {
+      const lane = lanes.find((one) => kColumns[name]?.includes(one.column));
+      if (!lane || (due !== null && x(due) < 0)) return [];
+      const at = due !== null && x(due) < width ? x(due) : null;
+      const text = `${kCheckSign[state]} ${short}${due !== null && at === null ? ' →' : ''}`;
+      const isLeft = at === null || at + textWidth(text, em) > width;
+      return { name, state, text, lane, at, isLeft };
+    }),
+  );
+</script>
+
+<ul aria-hidden="true" data-testid="axis-checks">
+  {#each shown as { name, state, text, lane, at, isLeft } (name)}
+    <li
+      class={{ hurt: state === 'broken', due: at !== null, left: isLeft }}
+      style:left="{at ?? width}px"
+      style:top="{lane.top}px"
+      style:height="{lane.base - lane.top}px"
+    >
+      <span>{text}</span>
+    </li>
+  {/each}
+</ul>
+
+<style>
+  li {
+    position: absolute;
+  }
+  .due {
+    border-left: 2px dotted;
+  }
+  span {
+    position: absolute;
+    top: -0.4em;
+    margin: 0 0.3em;
+    padding: 0 0.3em;
+    border-radius: 0.3em;
+    background: var(--card);
+    white-space: nowrap;
+  }
+  .left span {
+    right: 0;
+  }
+</style>

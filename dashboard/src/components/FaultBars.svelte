@@ -1,0 +1,96 @@
+<script lang="ts">
+  import { namePlaces, type Bar } from '../view/bars';
+  import { countdown } from '../view/format';
+  import { rowTop, textWidth, type AxisScale } from './axis_scale';
+
+  /** The faults on the time axis. They hang from above, and their start lines cross every effect. */
+  const { bars, now, scale }: { bars: Bar[]; now: number; scale: AxisScale } = $props();
+  const { x, width, floor, em } = $derived(scale);
+
+  const shown = $derived.by(() => {
+    const boxes = bars.map((bar) => {
+      const [left, end] = [Math.max(-2, x(bar.from)), Math.min(width, x(bar.to))];
+      return { bar, row: bar.row, left, end, name: textWidth(bar.name, em) };
+    });
+    const places = namePlaces(boxes, x(now), width);
+    return boxes.map(({ bar, row, left, end, name }, index) => {
+      const until = { over: end, open: Math.min(end, x(now)), planned: left }[bar.state];
+      const done = bar.state === 'planned' ? 0 : Math.max(2, until - left);
+      const box = { bar, top: rowTop(row, em), left, done, rest: Math.max(0, end - left - done) };
+      if (bar.state !== 'open') return { ...box, place: places[index], planned: '' };
+      // Right of now, there is room in what is planned.
+      const place = name <= until - left ? 'inside' : 'none';
+      const time = countdown(bar.to - now);
+      const ends = bar.to > now ? [`ends in ${time}`, time] : [];
+      const texts =
+        place === 'inside' ? ends : [...ends.map((text) => `${bar.name}, ${text}`), bar.name];
+      const next = boxes.slice(index + 1).find((one) => one.row === row)?.left ?? width;
+      const planned = texts.find((text) => textWidth(text, em) <= next - until) ?? '';
+      return { ...box, place, planned };
+    });
+  });
+</script>
+
+{#each shown as { bar, top } (bar.key)}
+  {#if bar.state !== 'planned' && x(bar.from) >= 0}
+    <i class="start" style:left="{x(bar.from)}px" style:top="{top}px" style:height="{floor - top}px"
+    ></i>
+  {/if}
+{/each}
+<ul aria-label="Faults" data-testid="bars">
+  {#each shown as { bar, top, left, done, rest, place, planned } (bar.key)}
+    <li class={bar.state} style:top="{top}px" style:left="{left}px">
+      {#if done > 0}<i class="done" style:width="{done}px"></i>{/if}
+      {#if rest > 1}<i class="rest" style:left="{done}px" style:width="{rest}px"></i>{/if}
+      <b
+        class={place === 'none' ? 'sr-only' : place}
+        style:left={place === 'after' ? `${done + rest}px` : '0'}>{bar.name}</b
+      >
+      {#if planned}<span style:left="{done}px">{planned}</span>{/if}
+    </li>
+  {/each}
+</ul>
+
+<style>
+  i,
+  li,
+  li > * {
+    position: absolute;
+  }
+  .start {
+    width: 2px;
+    margin-left: -1px;
+    background: var(--did);
+  }
+  li {
+    height: 1.44em;
+    line-height: 1.45;
+    white-space: nowrap;
+  }
+  li i {
+    height: 100%;
+  }
+  .done {
+    left: 0;
+    background: var(--did);
+  }
+  .rest {
+    border: 1px dashed var(--did);
+    background: var(--did-soft);
+  }
+  b,
+  span {
+    padding: 0 0.4em;
+  }
+  /* The lines of other bars end behind it. */
+  .after,
+  .before {
+    background: var(--card);
+  }
+  li:not(.planned) .inside {
+    color: var(--card);
+  }
+  .before {
+    translate: -100%;
+  }
+</style>

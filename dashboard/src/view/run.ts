@@ -1,0 +1,80 @@
+import type { ExperimentOrder, FaultOrder } from '../api/chaos_api';
+import type { Experiment, Fault } from '../stream/types';
+import { entryOf } from './catalogue';
+import { list } from './format';
+import { faultNameIn, placeNames } from './places';
+import type { Scene } from './scene';
+import { groupsOf, isOpen, startOf } from './words';
+
+/** A step of a run. The times of one that has not begun are estimates. */
+export interface Step {
+  number: number;
+  name: string;
+  state: 'over' | 'open' | 'planned';
+  from: number;
+  to: number;
+}
+
+/** A run of a scenario, as of one moment. */
+export interface Run {
+  experiment: Experiment;
+  /** Those that have begun. */
+  faults: Fault[];
+  steps: Step[];
+}
+
+type Known = Pick<Scene, 'snapshot' | 'history' | 'now' | 'incident'>;
+
+export function isRunning({ state }: Experiment): boolean {
+  return state === 'running' || state === 'stopping';
+}
+
+/** The run that goes on, or else the one that the incident belongs to. */
+export function experimentOf({
+  snapshot,
+  history,
+  incident,
+}: Omit<Known, 'now'>): Experiment | null {
+  const running = snapshot.experiments?.find(isRunning);
+  const last = incident?.faults.at(-1)?.experiment;
+  return running ?? (last && history.experiments.get(`${last.id}.${last.run}`)) ?? null;
+}
+
+/** `definition` has the steps that are still to come; null: it is not known. */
+export function runOf(known: Known, definition: ExperimentOrder | null): Run | null {
+  const { snapshot, history, now } = known;
+  const experiment = experimentOf(known);
+  if (!experiment) return null;
+  const all = [...history.faults.values()].filter(
+    (fault) => fault.experiment?.id === experiment.id && fault.experiment.run === experiment.run,
+  );
+  const steps: Step[] = [];
+  let next = now;
+  for (let number = 1; number <= experiment.steps_total; number += 1) {
+    const own = all.filter((fault) => fault.experiment?.step === number);
+    const order = definition?.steps[number - 1];
+    let step: Step;
+    if (own.length > 0) {
+      const from = Math.min(...own.map(startOf));
+      const to = Math.max(...own.map((fault) => fault.ended_at_ms ?? fault.expires_at_ms));
+      const names = groupsOf(own).map((group) => faultNameIn(snapshot.nodes, group));
+      const state = from > now ? 'planned' : to > now || own.some(isOpen) ? 'open' : 'over';
+      step = { number, name: list(names, 3), state, from, to };
+    } else if (order && experiment.state === 'running' && number >= experiment.step) {
+      const from = Math.max(now, next);
+      const to = from + 1_000 * Math.max(...order.faults.map((fault) => fault.duration_s));
+      const names = order.faults.map((one) => `${entryOf(one.kind).word} ${whom(one, known)}`);
+      step = { number, name: list(names, 3), state: 'planned', from, to };
+    } else continue;
+    steps.push(step);
+    next = step.to + 1_000 * (order?.wait_s ?? 0);
+  }
+  return { experiment, faults: all.filter((fault) => startOf(fault) <= now), steps };
+}
+
+function whom({ node_id: id, target, select }: FaultOrder, { snapshot }: Known): string {
+  const ids = id ? [id] : select?.node_ids;
+  if (ids) return placeNames(snapshot.nodes, ids);
+  if (select?.locality) return String(select.locality);
+  return typeof target === 'string' ? target : 'a node';
+}

@@ -1,0 +1,15 @@
+import { expect, test, vi } from 'vitest';
+import { batched } from '../src/stream/batch';
+import { deskWith, healthySnapshot, later } from './fixtures';
+
+test('a burst of frames is passed on at once, in its order', () => {
+  vi.useFakeTimers();
+  const first = healthySnapshot();
+  const { desk } = deskWith(first);
+  const listener = batched(desk.listener);
+  listener.problem('the frame is not JSON');
+  listener.snapshot(later(first));
+  expect(desk.cluster.snapshot).toBe(first);
+  vi.advanceTimersByTime(3);
+  expect([desk.cluster.snapshot?.seq, desk.cluster.problem]).toEqual([first.seq + 1, null]);
+});

@@ -1,0 +1,67 @@
+import { expect, test, vi } from 'vitest';
+import { ChaosApi } from '../src/api/chaos_api';
+import { ExporterApi } from '../src/api/exporter_api';
+import { Desk } from '../src/state/desk.svelte';
+import { at, kZero } from './scenes';
+
+/** A page at second 600, and an exporter with a snapshot every 5 s since second 0. */
+async function opened() {
+  const asked: string[] = [];
+  const fakeExporter = (async (url: string) => {
+    const query = new URL(url, 'http://exporter').searchParams;
+    if (!url.startsWith('/api/v1/recording')) return new Response('{}', { status: 404 });
+    const second = (name: string, none: number) =>
+      query.has(name) ? (Number(query.get(name)) - kZero) / 1_000 : none;
+    const [from, to] = [second('from', 0), second('to', 700)];
+    asked.push(query.get('detail') ?? `${from} to ${to}`);
+    const lines = [];
+    for (let time = Math.max(0, from - (from % 5)); time <= Math.min(to, last); time += 5) {
+      const snapshot = at(time, (it) => (it.ranges_total = time));
+      const { v, boot, seq } = snapshot;
+      lines.push(JSON.stringify({ v, boot, seq, type: 'snapshot', snapshot }));
+    }
+    return new Response(lines.join('\n'));
+  }) as unknown as typeof fetch;
+  let last = 600;
+  const desk = new Desk(new ChaosApi(fakeExporter), new ExporterApi(fakeExporter));
+  const connect = async (second: number) => {
+    last = second;
+    desk.listener.status({ phase: 'live' });
+    desk.listener.serverTime(at(second).timestamp);
+    desk.listener.snapshot(at(second));
+    await desk.recorded.load();
+  };
+  void desk.recorded.load();
+  await connect(600);
+  return { desk, asked, connect };
+}
+
+test('the history comes from the summary', async () => {
+  const { desk, asked } = await opened();
+  expect(desk.scene?.history.from).toBe(kZero);
+  expect(asked).toEqual(['summary']);
+});
+
+test('what happened without a connection is read when it is back', async () => {
+  const { desk, connect } = await opened();
+  desk.listener.status({ phase: 'reconnecting', retryAt: 0 });
+  await connect(700);
+  expect(desk.scene?.history.to).toBe(kZero + 700_000);
+  expect(desk.scene?.history.column('unavailable')).not.toContain(null);
+});
+
+test('a replay reads the part around its moment, and shows the whole history', async () => {
+  const { desk, asked } = await opened();
+  await desk.goTo(kZero + 100_000);
+  expect([desk.scene?.snapshot.ranges_total, desk.scene?.history.to]).toEqual([
+    100,
+    kZero + 600_000,
+  ]);
+  desk.moveTo(kZero + 120_000);
+  expect(desk.scene?.snapshot.ranges_total).toBe(120);
+  desk.moveTo(kZero + 300_000);
+  desk.moveTo(kZero + 500_000);
+  expect(desk.scene?.now, 'it keeps its moment until the next has been read').toBe(kZero + 120_000);
+  await vi.waitFor(() => expect(desk.scene?.snapshot.ranges_total).toBe(500));
+  expect(asked.slice(-3)).toEqual(['90 to 140', '290 to 340', '490 to 540']);
+});
