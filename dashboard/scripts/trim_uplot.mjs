@@ -1,5 +1,5 @@
 // uPlot is one module that no bundler can shake, and it loads the data of Intl when it starts. The
-// page uses neither its bars and splines nor its dates and numbers.
+// page uses none of its axes, legend, bars, splines, dates and numbers.
 const kUnused = [
   'uPlot.join = join;',
   'uPlot.fmtDate = fmtDate;',
@@ -12,6 +12,9 @@ const kUnused = [
 const kReplaced = [
   ...kUnused.map((text) => [text, '']),
   ['numFormatter.format(val)', 'String(val)'],
+  ['showLegend = legend.show;', 'showLegend = false;'],
+  ['axesConverged = axesCalc(cycleNum);', 'axesConverged = true;'],
+  ['axes: drawAxesGrid,', 'axes: () => {},'],
 ];
 
 /** For vite. Fails the build if another version of uPlot lacks one of the statements. */

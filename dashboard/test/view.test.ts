@@ -126,6 +126,35 @@ describe('the headline', () => {
       'One more node lost would take quorum from 65 ranges.',
     ],
     [
+      'a node that is back, and suspect for a while as since v23.1',
+      [
+        at(0, (it) =>
+          Object.assign(node(it, 2).liveness, { state: 'suspect', next_state: 'live' }),
+        ),
+      ],
+      'All is well: any one node can fail',
+      'All 65 ranges have all their replicas.',
+    ],
+    [
+      'a fault that has had no effect so far',
+      [at(1, (it) => (it.faults = [{ ...kill(2, 0, 60), kind: 'net.latency' }]))],
+      'Latency on n2: no errors so far',
+      'n2 is back to normal in 59 s.',
+    ],
+    [
+      'ranges whose majority is cut off',
+      [
+        at(9, (it) => {
+          it.faults = [{ ...kill(2, 0, 60), kind: 'net.isolate' }];
+          node(it, 2).liveness.state = 'suspect';
+          it.clients = load(9);
+          it.ranges_unavailable = 5;
+        }),
+      ],
+      'n2 is cut off from the rest',
+      '5 of 65 ranges have most replicas there: 9 % of writes fail. n2 is connected again in 51 s.',
+    ],
+    [
       'an experiment that clients do not notice',
       [at(1, (it) => (it.experiments = [kRun]))],
       'Rolling restart, step 3 of 4',

@@ -66,7 +66,7 @@
   // The plan is for the cluster as it is when the panel opens.
   $effect(() => faults.refresh());
 
-  const words = $derived(planWords(faults.planned, draft.durationS));
+  const words = $derived(planWords(faults.planned, draft));
   const name = $derived(`${entry.word} ${placeNames(nodes, targets) || 'a node'}`);
   const limited = $derived(
     support.get(draft.kind)?.support === 'degraded' ? support.get(draft.kind)?.reason : '',
@@ -74,7 +74,9 @@
   const change = (part: Partial<Draft>) => faults.change(part);
 
   function choose(kind: Draft['kind']): void {
-    change({ kind, fields: {}, peers: [], role: kind === 'net.partition' ? null : draft.role });
+    // Without netem, only the clients of a node can be delayed.
+    const fields = support.get(kind)?.reason.endsWith('(path sql)') ? { path: 'sql' } : {};
+    change({ kind, fields, peers: [], role: kind === 'net.partition' ? null : draft.role });
   }
 
   async function inject(): Promise<void> {

@@ -3,6 +3,7 @@
   import { useDesk } from '../state/context';
   import { count, list, plural } from '../view/format';
   import { countsOf, gridOf, rowsOf, type Row } from '../view/grid';
+  import { isPartitioned } from '../view/headline';
   import { stateOf } from '../view/node_state';
   import { paintGrid, placeColumns, type RowBox } from './grid_paint';
   import { NextFrame } from './next_frame';
@@ -126,6 +127,7 @@
     desk.view.panel === 'node' && desk.view.nodes.join() === row.nodes.join();
   const tables = $derived(scene ? countsOf(scene.snapshot, scene.ranges) : []);
   const anyDown = $derived(labels.some((label) => label.nodes.some((node) => node.gone)));
+  const isCut = $derived(scene !== null && isPartitioned(scene.snapshot));
 </script>
 
 <section
@@ -160,7 +162,8 @@
       <p class="key">
         <i class="lead"></i><Term term="leaseholder" text="leaseholder" end />
         <i class="replica"></i><Term term="replica" text="replica" end />
-        {#if anyDown}<i class="gone"></i><span>on a node that is down</span>{/if}
+        {#if anyDown}<i class="gone"></i><span>on a node that is {isCut ? 'cut off' : 'down'}</span
+          >{/if}
         {#if desk.marked.size > 0}<i class="would"></i><span>would lose quorum</span>{/if}
       </p>
     {/if}

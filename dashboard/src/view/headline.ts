@@ -2,12 +2,12 @@ import { rangesWithoutQuorum } from '../stream/history';
 import { loadOf } from '../stream/load';
 import type { Fault, Node, Snapshot } from '../stream/types';
 import { count, countdown, list, offset, percent, plural } from './format';
-import { stateOf } from './node_state';
+import { isLive, stateOf } from './node_state';
 import { faultNameIn, placeNames } from './places';
 import { comesBackUnaided, forecast } from './quorum';
 import { isRunning } from './run';
 import { failingNow, isActive, isWatchOnly, openFaults, type Scene } from './scene';
-import { capital, endOf, groupsOf, isOne, type Tone } from './words';
+import { capital, endOf, groupsOf, isOne, lower, type Tone } from './words';
 
 /** So long after an outage the nodes may still report ranges without quorum. */
 const kGaugesLagMs = 20_000;
@@ -34,6 +34,7 @@ export function headlineOf(scene: Scene): Headline {
     running,
     missingReplicas,
     unknown,
+    harmlessSoFar,
   ];
   for (const rule of rules) {
     const headline = rule(scene);
@@ -88,8 +89,21 @@ function withoutQuorum(scene: Scene): Headline | null {
   const effect = failing
     ? `${percent(failing)} of ${subject(snapshot)} fail`
     : `${down ? 't' : 'T'}heir clients wait`;
+  // They may have a majority there, but most clients cannot reach it.
+  if (lost > 0 && isPartitioned(snapshot)) {
+    const why = `${capital(ranges)} ${lost === 1 ? 'has' : 'have'} most replicas there`;
+    const text = `${why}: ${effect}. ${nextEnd(scene)}`.trim();
+    return { tone: 'hurt', sign: '✕', title: `${capital(down)} from the rest`, text };
+  }
   const text = `${down && `${capital(down)}: `}${effect}${untilQuorum(scene)}.`;
   return { tone: 'hurt', sign: '✕', title, text };
+}
+
+/** Nodes are missing, and all of them are only cut off. */
+export function isPartitioned(snapshot: Snapshot): boolean {
+  const states = snapshot.nodes.map((node) => stateOf(node, snapshot));
+  const missing = states.filter(({ gone, word }) => gone && word !== 'Decommissioned');
+  return missing.length > 0 && missing.every(({ word }) => word === 'Cut off');
 }
 
 /** Nodes that do not answer, while the others have not yet taken over their ranges. */
@@ -97,7 +111,7 @@ function undecided(scene: Scene): Headline | null {
   const { snapshot } = scene;
   const silent = snapshot.nodes.filter((node) => {
     const { unsure, gone } = stateOf(node, snapshot);
-    return unsure || (gone && node.liveness.state === 'live');
+    return unsure || (gone && isLive(node));
   });
   const { failing } = loadOf(snapshot);
   if (silent.length === 0)
@@ -239,6 +253,13 @@ function unknown({ snapshot }: Scene): Headline | null {
   return { tone: 'none', sign: '?', unsure: true, title, text: stop(sentence) };
 }
 
+function harmlessSoFar(scene: Scene): Headline | null {
+  const faults = faultWords(scene);
+  if (!faults) return null;
+  const fine = loadOf(scene.snapshot).failing === 0 ? 'no errors so far' : 'every range has quorum';
+  return { tone: 'did', sign: '!', title: `${capital(faults)}: ${fine}`, text: nextEnd(scene) };
+}
+
 function allIsWell(scene: Scene): Headline {
   const { snapshot } = scene;
   const verb = isWatchOnly(snapshot) ? 'be stopped' : 'fail';
@@ -294,7 +315,7 @@ function faultWords(scene: Scene): string {
   const names = groupsOf(openFaults(scene)).map((group) =>
     faultNameIn(scene.snapshot.nodes, group),
   );
-  return list(names.map((name) => name.charAt(0).toLowerCase() + name.slice(1)));
+  return list(names.map(lower));
 }
 
 /** " until n3 starts again, in 16 s"; empty if no end is known. */

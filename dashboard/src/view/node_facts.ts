@@ -1,6 +1,7 @@
 import { loadOf } from '../stream/load';
 import type { Node, Snapshot } from '../stream/types';
 import { ago, count, countdown, duration, percent } from './format';
+import { isLive } from './node_state';
 import { capital, type Term } from './words';
 
 /** One of the five things that are easily confused, with its source and age. */
@@ -21,7 +22,7 @@ export interface Disagreement {
 export function factsOf(node: Node, snapshot: Snapshot, now: number): Fact[] {
   const { liveness, process, container, replication } = node;
   const age = (at: number | null) => (at === null ? 'never read' : ago(now - at));
-  const up = new Set([liveness.state === 'live', process.state === 'reachable']);
+  const up = new Set([isLive(node), process.state === 'reachable']);
   if (container.name !== null) up.add(container.state === 'running');
   const odd = up.size > 1 && liveness.state !== 'unknown' && process.state !== 'unknown';
   const witness = liveness.witness_node_id === null ? 'gossip' : `n${liveness.witness_node_id}`;
@@ -30,9 +31,9 @@ export function factsOf(node: Node, snapshot: Snapshot, now: number): Fact[] {
     {
       name: 'Liveness',
       term: 'liveness',
-      value: capital(liveness.state),
+      value: `${capital(liveness.state)}${liveness.reason && `: ${liveness.reason}`}`,
       source: `${witness}, ${age(liveness.read_at_ms)}`,
-      odd: odd && liveness.state === 'live',
+      odd: odd && isLive(node),
     },
     {
       name: 'Process',

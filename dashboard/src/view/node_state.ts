@@ -34,6 +34,11 @@ export function targetOf(node: Node, snapshot: Snapshot): Target | null {
   );
 }
 
+/** Since v23.1 a node that is back is suspect for a while: it gets no leases, but it serves. */
+export function isLive({ liveness: { state, next_state: next } }: Node): boolean {
+  return state === 'live' || (state === 'suspect' && next === 'live');
+}
+
 /** The other nodes that are up and cannot connect to this one. */
 export function cutOffFrom(node: Node): number[] {
   return node.connectivity.peers.filter((peer) => peer.state === 'cut').map((peer) => peer.node_id);
@@ -73,7 +78,7 @@ function knownStateOf(node: Node, snapshot: Snapshot): NodeState {
     return { sign, word, gone, unsure, ours };
   };
   const { liveness, process, container } = node;
-  const undecided = liveness.state === 'live' && node.up !== false;
+  const undecided = isLive(node) && node.up !== false;
   if (liveness.state === 'decommissioned') return state('–', 'Decommissioned', true);
   if (container.state === 'paused') return state('‖', 'Paused', !undecided, undecided);
   if (container.state === 'restarting' || faults.some((fault) => fault.kind === 'restart'))
@@ -85,13 +90,13 @@ function knownStateOf(node: Node, snapshot: Snapshot): NodeState {
   const isolated = faults.some((fault) => fault.kind === 'net.isolate' && fault.state === 'active');
   if (isolated || isCutOff(node, snapshot)) return state('✕', 'Cut off', !undecided, undecided);
   if (liveness.state === 'dead') return state('✕', 'Dead', true);
-  if (liveness.state === 'suspect') return state('?', 'Suspect', true);
+  if (liveness.state === 'suspect' && !isLive(node)) return state('?', 'Suspect', true);
   if (liveness.state === 'draining') return state('↓', 'Draining');
   if (liveness.state === 'decommissioning') return state('↓', 'Leaving');
   if (liveness.state === 'unknown') return state('?', 'Unknown', node.up === false, true);
   // A node that the cluster calls live is up, whether or not we can connect to it.
   if (process.state === 'unresponsive') return state('?', 'Silent', false, true);
-  return state('', 'Live');
+  return liveness.state === 'live' ? state('', 'Live') : state('↻', 'Back');
 }
 
 let last: { snapshot: Snapshot; gone: Set<number> } | null = null;

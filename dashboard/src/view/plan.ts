@@ -1,7 +1,8 @@
 import type { Plan } from '../api/chaos_api';
 import type { Planned } from '../state/fault_desk.svelte';
+import { entryOf, type Draft } from './catalogue';
 import { count, duration, plural } from './format';
-import { capital, type Tone } from './words';
+import { capital, lower, type Tone } from './words';
 
 export interface PlanWords {
   title: string;
@@ -12,7 +13,7 @@ export interface PlanWords {
 }
 
 /** What the plan means for clients. */
-export function planWords(planned: Planned, durationS: number): PlanWords {
+export function planWords(planned: Planned, { kind, durationS }: Draft): PlanWords {
   if (planned.state === 'none')
     return {
       title: 'Choose a node',
@@ -41,7 +42,13 @@ export function planWords(planned: Planned, durationS: number): PlanWords {
       ready: true,
     };
   }
-  return { ...severity(forecast), text: `${effect(forecast)} ${reverted}`, ready: true };
+  const { title, tone } = severity(forecast, kind === 'stop' || kind === 'restart');
+  const text = `${effect(forecast)} ${reverted}`;
+  if (entryOf(kind).takesDown || kind === 'net.partition')
+    return { title, tone, text, ready: true };
+  // chaosd plans a slow node as a lost one.
+  const worst = `If the node fails because of it: ${lower(text)}`;
+  return { title: `At worst, ${lower(title)}`, tone, text: worst, ready: true };
 }
 
 function effect(forecast: NonNullable<Plan['forecast']>): string {
@@ -55,10 +62,14 @@ function effect(forecast: NonNullable<Plan['forecast']>): string {
   return `Every range keeps its quorum.${moved}`;
 }
 
-function severity(forecast: NonNullable<Plan['forecast']>): { title: string; tone: Tone } {
+function severity(
+  forecast: NonNullable<Plan['forecast']>,
+  drains: boolean,
+): { title: string; tone: Tone } {
   const { quorum_lost: lost, ranges_total: total, lease_lost: leases } = forecast;
   if (lost * 2 > total) return { title: 'Almost everything would stop', tone: 'hurt' };
   if (lost > 0) return { title: 'Clients would have errors', tone: 'hurt' };
-  if (leases !== 0) return { title: 'Clients would wait for some seconds', tone: 'none' };
+  if (leases !== 0 && !drains)
+    return { title: 'Clients would wait for some seconds', tone: 'none' };
   return { title: 'Clients would hardly notice', tone: 'none' };
 }

@@ -1,4 +1,4 @@
-import { rangesWithoutQuorum } from '../stream/history';
+import { kGapMs, rangesWithoutQuorum } from '../stream/history';
 import type { Fault } from '../stream/types';
 import { duration, list, percent, plural } from './format';
 import { endOfAll, nothingLost, subject } from './headline';
@@ -85,7 +85,11 @@ function faultLines({ snapshot }: Scene, faults: Fault[], until: number): StoryL
       key: first.id,
       at: startOf(first),
       did: faultNameIn(snapshot.nodes, group),
-      text: stateText(first),
+      // chaosd names peers by their containers.
+      text: stateText(first).replace(/[^\s,;]+/g, (word) => {
+        const id = snapshot.targets.find(({ name }) => name === word)?.node_id;
+        return id ? `n${id}` : word;
+      }),
     };
     if (group.length === 1 && isOpen(first)) line.fault = first;
     const ended = Math.max(...group.map((fault) => fault.ended_at_ms ?? Infinity));
@@ -158,12 +162,15 @@ function turns(scene: Scene, column: string, from: number, to: number, words: Tu
       const text = `${words.begins(most, spell.from)}${isOld ? ', since before the recording began' : ''}`;
       const begin = { at: Math.max(from, spell.from), text, hurt: words.hurt };
       const lines: StoryLine[] = goesOn ? [] : [{ key: `${column}-${spell.from}`, ...begin }];
-      // It may have ended while nothing was known.
-      const row = values.findIndex(
-        (value, index) => value !== null && (history.at[index] as number) >= spell.to,
-      );
+      // It may have ended while nothing was known. A moment's zero between two doubts is no end.
+      const row = values.findIndex((value, index) => {
+        const at = history.at[index] as number;
+        if (value === null || at < spell.to) return false;
+        return value > 0 || !values.slice(index, history.rowAt(at + kOverMs) + 1).includes(null);
+      });
       const end = history.at[row];
-      if (end !== undefined && (end < to || end === spell.to) && values[row] === 0)
+      const isKnown = end !== undefined && (end < to || end - spell.to < kGapMs);
+      if (isKnown && values[row] === 0)
         lines.push({ key: `${column}-${spell.to}`, at: end, text: words.ends });
       return lines;
     });

@@ -13,7 +13,7 @@ const kTogetherMs = 4_000;
 const kDetails =
   /[:;] (n\d+ reports it not live|its liveness record (has just expired|expire[ds] [^;:]*))/g;
 /** "n2 is suspect: …" and "n2 lost all of its leases; …", without the node and the details. */
-const kOfNode = /^n\d+ (is \w+|lost all of its leases|started again)(?=$|[:;])/;
+const kOfNode = /^n\d+ (is \w+|lost all of its leases|started again)(?=$|[:;,])/;
 
 /** What the exporter has seen from `from` to `to`, without what other lines say already. */
 export function eventLines(scene: Scene, from: number, to: number): StoryLine[] {
@@ -22,14 +22,16 @@ export function eventLines(scene: Scene, from: number, to: number): StoryLine[] 
   const notLive = new Set<number | null>();
   for (const event of scene.history.events) {
     if (event.at_ms < from - kNoticedMs || event.at_ms > to) continue;
-    const { kind, node_id: id, sentence, at_ms: at } = event;
+    const { kind, node_id: id, at_ms: at } = event;
+    const sentence = event.sentence.replace('is suspect: it is back', 'is back');
     const what = kOfNode.exec(sentence)?.[1];
-    if (kind === 'liveness_state') notLive[what === 'is live' ? 'delete' : 'add'](id);
+    if (kind === 'liveness_state')
+      notLive[what === 'is live' || what === 'is back' ? 'delete' : 'add'](id);
     if (!isListed(event, faults, notLive.has(id))) continue;
     const group = groups.findLast((one) => one.what === what);
     if (what && id !== null && group && at - group.first.at_ms < kTogetherMs) {
       if (!group.nodes.includes(id)) group.nodes.push(id);
-    } else groups.push({ what, first: event, nodes: id === null ? [] : [id] });
+    } else groups.push({ what, first: { ...event, sentence }, nodes: id === null ? [] : [id] });
   }
   return groups.map(({ what = '', first, nodes }) => {
     const names = placeNames(scene.snapshot.nodes, nodes);

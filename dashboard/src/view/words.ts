@@ -82,6 +82,10 @@ export function capital(word: string): string {
   return /^n\d/.test(word) ? word : word.charAt(0).toUpperCase() + word.slice(1);
 }
 
+export function lower(text: string): string {
+  return text.charAt(0).toLowerCase() + text.slice(1);
+}
+
 /** The words of the database, explained on hover, focus and touch. */
 export const kGlossary = {
   range:
