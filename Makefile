@@ -10,6 +10,7 @@ fuzz-api:    ; @tools/install_deps build test && tools/build programs && tools/f
 integration: ; @tools/test --only packages programs integration docker
 matrix:      ; @tools/matrix
 e2e:         ; @tools/test --only packages programs e2e
+pictures:    ; @tools/install_deps build test && tools/build programs page e2e && tools/with_node node tests/e2e/pictures.mjs
 states:      ; @tools/install_deps build test && tools/build programs && FAULTLINE_STATES=all /usr/bin/python3 -m pytest -q -p no:cacheprovider tests/states
 tsan:        ; @tools/test --only packages tsan
 soak:        ; @tools/soak
@@ -17,4 +18,4 @@ release:     ; @tools/release
 first-start: ; @bench/first_start
 clean:       ; @tools/demo stop; rm -rf build .demo dashboard/dist
 
-.PHONY: demo build test lint bench fuzz fuzz-api soak tsan states integration matrix e2e first-start release clean
+.PHONY: demo build test lint bench fuzz fuzz-api soak tsan states integration matrix e2e pictures first-start release clean

@@ -1,22 +1,26 @@
 // usage: page.mjs BUILD DIRECTORY ROUNDS SECONDS. The last line of stdout is JSON, in milliseconds:
 //   page_ms     from `kill -9` of a node of the demo to its row changed, for each round
-//   history_ms  from opening the page to 15 minutes of history drawn
+//   history_ms  from opening the page during an outage to 15 minutes of the exporter's history drawn
+//   new_tab_ms  the same from an empty tab, for which the browser must start a process
 //   tasks_ms    the tasks over 50 ms while 200 nodes change 10 times a second for SECONDS
 //   core        the share of a core that the page's process uses meanwhile
-import { createServer } from 'node:http';
-import { FakeCluster } from '../../tests/e2e/lib/fake_cluster.mjs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { gzipSync } from 'node:zlib';
 import { Page } from '../../tests/e2e/lib/page.mjs';
-import { serveFake } from '../../tests/e2e/lib/serve_fake.mjs';
 import { Stage } from '../../tests/e2e/lib/stage.mjs';
+import { FakeCluster } from './fake/fake_cluster.mjs';
+import { serveFake } from './fake/serve_fake.mjs';
 
 const [build, directory, rounds, seconds] = process.argv.slice(2);
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 // A browser or a program that does not answer must not stop the benchmark. Both end with this process.
-const limitS = 240 + 20 * Number(rounds) + 2 * Number(seconds);
+const limitS = 420 + 20 * Number(rounds) + 2 * Number(seconds);
 setTimeout(() => {
   console.error(`page: not finished after ${limitS} s`);
   process.exit(1);
 }, limitS * 1_000).unref();
+
+const kUndisturbedMs = 300;
 
 async function flips(page, stage) {
   const took = [];
@@ -24,9 +28,12 @@ async function flips(page, stage) {
     await page.untilWord(2, 'Live', 90_000);
     const pid = await stage.pidOfNode(2);
     await page.watchWord(2, ['Down', 'Silent', 'Suspect']);
+    // Playwright works in the page's own thread, so it does nothing around the kill.
+    await pause(kUndisturbedMs);
     // From the signal, a little before the process is gone: on a busy machine that instant is seen late.
     const killed = Date.now();
     process.kill(pid, 'SIGKILL');
+    await pause(kUndisturbedMs);
     took.push((await page.changedAt(2)) - killed);
     await page.untilWord(2, 'Down', 10_000);
     await fetch(`${stage.url}/api/chaos/node/start?name=crdb-2`, {
@@ -38,48 +45,61 @@ async function flips(page, stage) {
 
 const kZones = ['eu-a', 'eu-b', 'eu-c', 'us-a', 'us-b'];
 
-async function history(page, url) {
-  const tab = (await page.another()).tab;
-  const cluster = new FakeCluster({
-    count: 5,
-    zones: kZones,
-    tables: [{ name: 'bank', ranges: 60 }],
-  });
-  cluster.kill(2, Date.now() - 500_000, Date.now() - 400_000);
-  const stop = await serveFake(tab, cluster);
-  // From a server, as in production: Playwright would pass a large answer on slowly.
-  const recordings = {};
-  const recorder = createServer((request, response) => {
-    const query = new URL(request.url, url).searchParams;
-    const [from, to, step] = ['from', 'to', 'step'].map((name) => Number(query.get(name)));
-    // Made once for each question of the page: that takes longer than to read it.
-    response.end(
-      (recordings[Math.round((to - from) / 1_000)] ??= cluster.recording(from, to, step)),
-    );
-  });
-  await new Promise((listening) => recorder.listen(0, '127.0.0.1', listening));
-  await tab.route('**/api/v1/recording*', (route) => {
-    const { pathname, search } = new URL(route.request().url());
-    return route.continue({
-      url: `http://127.0.0.1:${recorder.address().port}${pathname}${search}`,
-    });
-  });
-  const took = [];
-  for (let round = 0; round < 5; round += 1) {
-    await tab.goto(url);
-    // The bar below the axis begins where the history begins. The charts are drawn one frame later.
-    const drawn = await tab.waitForFunction(() => {
-      const bar = document.querySelector('input[type=range]');
-      if (!bar || bar.max - bar.min <= 840_000) return 0;
-      window.frames_since = (window.frames_since ?? 0) + 1;
-      return window.frames_since > 1 ? performance.now() : 0;
-    });
-    took.push(await drawn.jsonValue());
+/** Files for --recorder.dir: the last 15 minutes are the given recording, again and again. */
+async function repeat(text, folder) {
+  const times = [...text.matchAll(/"timestamp":(\d+)/g)].map(([, at]) => Number(at));
+  const length = times.at(-1) - times[0] + 1;
+  await mkdir(folder);
+  const now = Date.now();
+  for (let at = now - length; at > now - 900_000 - length; at -= length) {
+    const moved = text
+      .replaceAll(/\b1\d{12}\b/g, (time) => Number(time) - times[0] + at)
+      .replaceAll('"boot":"', `"boot":"${at}-`)
+      .replaceAll('"f-', `"f-${at}-`);
+    await writeFile(`${folder}/${at}.ndjson.gz`, gzipSync(moved));
   }
-  stop();
-  recorder.close();
-  await tab.close();
-  return took;
+}
+
+/** A node is killed for 20 s in each minute of the history, and is down when the page opens. */
+async function history(page, stage) {
+  const kill = (durationS) =>
+    fetch(`${stage.url}/api/chaos/v1/faults`, {
+      method: 'POST',
+      headers: { 'Content-Type': 'application/json' },
+      body: JSON.stringify({ kind: 'kill', node_id: 2, duration_s: durationS }),
+    }).then(async (answer) => answer.ok || Promise.reject(new Error(await answer.text())));
+  await page.untilHeadline(/^All is well/, 90_000);
+  const from = Date.now();
+  await kill(20);
+  await pause(60_000);
+  const recording = await fetch(`${stage.exporter}/api/v1/recording?from=${from}`);
+  await repeat(await recording.text(), `${directory}/recording`);
+  page.outage = true;
+  await stage.watch(`${directory}/recording`);
+  await page.tab.reload();
+  await page.untilHeadline(/^All is well/, 90_000);
+  await kill(90);
+  await pause(10_000);
+  await page.tab.addInitScript(() => {
+    // The bar below the axis begins where the history begins. The charts are drawn one frame later.
+    const look = () => {
+      const bar = document.querySelector('input[type=range]');
+      if (!bar || bar.max - bar.min <= 840_000) requestAnimationFrame(look);
+      else requestAnimationFrame(() => (window.drawn = performance.now()));
+    };
+    look();
+  });
+  const open = async (before) => {
+    await page.tab.goto(before);
+    await pause(1_000);
+    await page.tab.goto(stage.url, { waitUntil: 'commit' });
+    await pause(1_500);
+    return page.until('it is drawn', () => page.tab.evaluate(() => window.drawn));
+  };
+  const [history_ms, new_tab_ms] = [[], []];
+  for (let round = 0; round < 9; round += 1) history_ms.push(await open(stage.url));
+  for (let round = 0; round < 5; round += 1) new_tab_ms.push(await open('about:blank'));
+  return { history_ms, new_tab_ms };
 }
 
 async function load(page, url) {
@@ -119,10 +139,10 @@ let page;
 try {
   page = await Page.open(stage.url, directory);
   const page_ms = await flips(page, stage);
+  const opened = await history(page, stage);
   await page.tab.goto('about:blank');
-  const history_ms = await history(page, stage.url);
   const { core, tasks } = await load(page, stage.url);
-  console.log(JSON.stringify({ page_ms, history_ms, tasks_ms: tasks, core }));
+  console.log(JSON.stringify({ page_ms, ...opened, tasks_ms: tasks, core }));
 } finally {
   await page?.close();
   await stage.end();

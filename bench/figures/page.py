@@ -19,6 +19,8 @@ def measure(build, quick=False):
     yield from spread("kill -9 → page changed", [ms / 1000 for ms in result["page_ms"]], median_ms=33, p99_ms=100)
     yield Figure("page opened → 15 minutes of history drawn: median", percentile(result["history_ms"], 0.5), "ms", 500,
                  f"{len(result['history_ms'])} times")
+    yield Figure("the same in a new process of the browser: median", percentile(result["new_tab_ms"], 0.5), "ms", None,
+                 f"{len(result['new_tab_ms'])} times")
     yield Figure("200 nodes, 10 frames/s: tasks over 50 ms", len(result["tasks_ms"]), "", 0,
                  f"in {seconds} s" + (f"; longest {max(result['tasks_ms'])} ms" if result["tasks_ms"] else ""))
     yield Figure("200 nodes, 10 frames/s: CPU of the page", 100 * result["core"], "% of a core", 50)

@@ -2,8 +2,6 @@
 import { strict as assert } from "node:assert";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { FakeCluster } from "./lib/fake_cluster.mjs";
-import { serveFake } from "./lib/serve_fake.mjs";
 import { until } from "./lib/stage.mjs";
 
 const kAllIds = [1, 2, 3, 4, 5];
@@ -54,7 +52,7 @@ journey(
     await page.untilHeadline(/n2 is down|fail/);
     await until(
       "the others have taken over",
-      async () => /lost all of its leases/.test(await page.text(page.story)),
+      async () => /n2 lost .* leases/.test(await page.text(page.story)),
       kSettleMs,
     );
     const story = await page.text(page.story);
@@ -117,6 +115,7 @@ journey(
     );
     await page.tab.setViewportSize({ width: 1440, height: 900 });
     assert.ok(wide <= 390, `nothing sticks out of a phone (${wide} px)`);
+    await page.untilText(page.story, /start again, quorum expected/);
     await page.button("Heal everything").click();
     await healthy(page);
   },
@@ -139,6 +138,12 @@ journey(
     await page.untilWord(5, "Down");
     assert.match(await page.text(page.headline), /^At \+/);
     await noFindings(page, "replay");
+    const moment = page.tab.url();
+    await page.button("Step forward").click();
+    await until(
+      "the address has the next moment",
+      () => page.tab.url() > moment,
+    );
     await page.button("Back to live").click();
     assert.equal(await page.text(mode), "Live");
     assert.equal(new URL(page.tab.url()).search, "");
@@ -171,36 +176,21 @@ journey(
   "a scenario runs step by step, and ends in a report",
   async (page, stage) => {
     await healthy(page);
-    const order = {
-      name: "Lose one node",
-      steps: [{ faults: [{ kind: "kill", node_id: 2, duration_s: 8 }] }],
-    };
-    const run = page.tab.getByRole("button", { name: /^Run Lose one node/ });
     await page.button("Scenarios").click();
-    if ((await run.count()) === 0) {
-      // One that chaosd knows is listed as well.
-      await fetch(`${stage.url}/api/chaos/v1/experiments`, {
-        method: "POST",
-        headers: { "Content-Type": "application/json" },
-        body: JSON.stringify(order),
-      });
-      await healthy(page);
-      await page.button("Scenarios").click();
-    }
-    await until(
-      "the run can start",
-      async () => (await run.first().getAttribute("aria-disabled")) === "false",
-      kSettleMs,
-    );
-    await run.first().click();
-    await page.tab.getByTestId("steps").waitFor({ timeout: 20_000 });
+    await page.button("Run Rolling restart").click();
+    const planned = page.tab.getByTestId("bars").locator(".planned");
+    await page.untilText(planned.last(), /^Stop n3/);
+    await page.untilText(page.tab.getByTestId("axis-checks"), /quorum kept/);
+    await page.untilText(page.tab.getByTestId("steps"), /1\. Stop n1 ends in/);
     await noFindings(page, "scenario");
+    await page.button("Stop and revert").click();
+    await page.tab.getByText(/^Rolling restart was stopped/).waitFor();
     await healthy(page);
     await page.button("Reports").click();
     const reports = page.tab.getByTestId("reports");
     await until(
       "there is a report",
-      async () => /Replay/.test(await page.text(reports)),
+      async () => /Rolling restart/.test(await page.text(reports)),
       kSettleMs,
     );
     await noFindings(page, "reports");
@@ -243,6 +233,7 @@ journey("nothing can be broken while chaosd is down", async (page, stage) => {
     "true",
   );
   assert.equal(await page.word(1), "Live", "the cluster is still shown");
+  await noFindings(page, "no-chaosd");
   await stage.restart("chaosd");
   await why.waitFor({ state: "detached", timeout: 30_000 });
   page.outage = false;
@@ -268,53 +259,9 @@ journey("the page works with the keyboard alone", async (page) => {
   const theme = () =>
     page.tab.evaluate(() => document.documentElement.dataset.theme);
   await until("the theme is back", async () => (await theme()) === "dark");
-  await page.tab.keyboard.press("t");
   await healthy(page);
-});
-
-journey(
-  "without chaosd, the page answers whether a node can be stopped",
-  async (page, stage) => {
-    const fake = await page.another();
-    const cluster = new FakeCluster({
-      count: 5,
-      zones: ["eu-a", "eu-b", "us-a"],
-      tables: [{ name: "bank.accounts", ranges: 40 }],
-    });
-    cluster.watchOnly = true;
-    const stop = await serveFake(fake.tab, cluster);
-    await fake.tab.goto(stage.url);
-    await fake.untilHeadline(/can be stopped$/);
-    assert.equal(await fake.button("Heal everything").count(), 0);
-    await fake.button("Can I stop a node?").click();
-    await fake.button("n2").click();
-    await until("it answers", async () =>
-      /Yes, n2|No, not n2/.test(await fake.text(fake.answer)),
-    );
-    await noFindings(fake, "watch");
-    stop();
-    await fake.tab.close();
-  },
-);
-
-journey("a partition shows who reaches whom", async (page, stage) => {
-  // Local processes have no network of their own that could be cut.
-  const fake = await page.another();
-  const cluster = new FakeCluster({
-    count: 5,
-    zones: ["eu-a", "eu-b", "us-a"],
-    tables: [{ name: "bank.accounts", ranges: 40 }],
-  });
-  cluster.cut([1, 2], Date.now() - 12_000, Date.now() + 60_000);
-  const stop = await serveFake(fake.tab, cluster);
-  await fake.tab.goto(stage.url);
-  const mesh = fake.tab.getByTestId("mesh");
-  await mesh.waitFor();
-  assert.equal(await mesh.locator(".cut").count(), 12);
-  assert.equal(await fake.word(1), "Cut off");
-  await noFindings(fake, "partition");
-  stop();
-  await fake.tab.close();
+  await page.tab.keyboard.press("t");
+  await until("the system chooses again", async () => !(await theme()));
 });
 
 journey(
@@ -355,6 +302,39 @@ journey(
     await report.tab.close();
   },
 );
+
+journey(
+  "without chaosd, the page answers whether a node can be stopped",
+  async (page, stage) => {
+    await healthy(page);
+    page.outage = true;
+    await stage.watch("alone");
+    await page.untilHeadline(/can be stopped$/, kSettleMs);
+    assert.equal(await page.button("Heal everything").count(), 0);
+    await page.untilText(page.number("clients"), /by the nodes’ metrics/);
+    await page.button("Can I stop a node?").click();
+    await page.button("n2").click();
+    await page.untilText(page.answer, /^Yes, n2/);
+    await page.button("eu").click();
+    await page.untilText(page.answer, /^No, not n1, n2 and n3 together/);
+    await noFindings(page, "watch");
+  },
+);
+
+journey("60 nodes and 24,000 ranges fit on one screen", async (page, stage) => {
+  await stage.watch("fleet");
+  await page.tab.goto(stage.url);
+  await page.untilText(page.tab.locator("#grid-title"), /24,000 .* 60 nodes/);
+  await page.untilHeadline(/n59|n60|quorum/, kSettleMs);
+  assert.equal(await page.tab.getByTestId(/^row-/).count(), 9, "one per zone");
+  const high = await page.tab.evaluate(() => document.body.scrollHeight);
+  assert.ok(high <= 900, `the page is ${high} px high`);
+  await noFindings(page, "big");
+  await stage.watch("demo");
+  await page.tab.goto(stage.url);
+  await healthy(page);
+  page.outage = false;
+});
 
 journey("the browser reported no errors or policy violations", async (page) => {
   assert.deepEqual(page.complaints, []);

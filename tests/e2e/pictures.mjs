@@ -1,13 +1,11 @@
 // Pictures of the page in every state, from the running product: for a wall, a desk and a phone.
 //   npm run pictures -- [BUILD]     build/release, or the folder in FAULTLINE_BUILD
-// They are in build/e2e/pictures; the README's moving picture is docs/outage.webp.
+// The partition needs Docker. They are in build/e2e/pictures; the README's moving picture is docs/outage.webp.
 import { mkdir, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { FakeCluster } from "./lib/fake_cluster.mjs";
 import { movingPicture } from "./lib/moving_picture.mjs";
 import { Page } from "./lib/page.mjs";
-import { serveFake } from "./lib/serve_fake.mjs";
 import { Stage } from "./lib/stage.mjs";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -73,87 +71,50 @@ async function outage(page) {
   await pictures(page, "plan");
   await page.tab.keyboard.press("Escape");
   await film(24_000, 2_000);
-  await page.untilHeadline(/^All is well/, kSettleMs);
-  frames.push({ png: await page.tab.screenshot(), ms: 2_500 });
   return frames;
 }
 
-function largeCluster() {
-  const now = Date.now();
-  const large = new FakeCluster({
-    count: 60,
-    zones: [
-      "us-a",
-      "us-b",
-      "us-c",
-      "eu-a",
-      "eu-b",
-      "eu-c",
-      "ap-a",
-      "ap-b",
-      "ap-c",
-    ],
-    tables: [
-      { name: "system", ranges: 1_500 },
-      { name: "users", ranges: 4_500 },
-      { name: "orders.us", ranges: 9_000, zones: [0, 1, 2] },
-      { name: "orders.eu", ranges: 6_000, zones: [3, 4, 5] },
-      { name: "orders.ap", ranges: 3_000, zones: [6, 7, 8] },
-    ],
-  });
-  for (const id of large.zone("eu-b"))
-    large.kill(id, now - 48_000, now + 72_000);
-  for (const id of large.zone("eu-c").slice(2, 5))
-    large.kill(id, now - 28_000, now + 62_000);
-  return large;
-}
-
-function smallCluster() {
-  return new FakeCluster({
-    count: 5,
-    zones: ["eu-a", "eu-b", "eu-c", "us-a", "us-b"],
-    tables: [
-      { name: "system", ranges: 39 },
-      { name: "bank.accounts", ranges: 12 },
-      { name: "bank.history", ranges: 8 },
-    ],
-  });
-}
-
 /** A node counts as dead, and its ranges are copied to the others. */
-function healing() {
-  const cluster = smallCluster();
-  cluster.kill(2, Date.now() - 120_000, Date.now() + 180_000);
-  cluster.replace(2, Date.now() - 45_000, 3_000);
-  return cluster;
+async function healing(page, stage) {
+  await stage.sql("SET CLUSTER SETTING server.time_until_store_dead = '1m15s'");
+  await page.act("Kill", 2);
+  await page.untilText(page.story, /n2 is dead/, 2 * kSettleMs);
+  await pause(15_000);
+  await pictures(page, "healing");
+  await page.button("Heal everything").click();
+  await page.untilHeadline(/^All is well/, kSettleMs);
 }
 
-function partition() {
-  const cluster = smallCluster();
-  cluster.cut([1, 2], Date.now() - 12_000, Date.now() + 60_000);
-  return cluster;
+/** The exporter alone: beside the demo's cluster, and beside a large one. */
+async function watching(page, stage) {
+  await stage.watch("alone");
+  await page.tab.goto(`${stage.url}/?panel=ask&nodes=2,4`);
+  await page.untilText(page.answer, /^(Yes|No),/, kSettleMs);
+  await page.untilText(page.number("clients"), /metrics/);
+  await pictures(page, "watch");
+  await stage.watch("fleet");
+  await page.tab.goto(stage.url);
+  await page.untilText(page.tab.locator("#grid-title"), /24,000/, kSettleMs);
+  await pause(20_000);
+  await pictures(page, "big");
 }
 
-function watched() {
-  const cluster = smallCluster();
-  cluster.watchOnly = true;
-  return cluster;
-}
-
-async function fakes(page, url) {
-  for (const [state, make, query] of [
-    ["big", largeCluster, ""],
-    ["healing", healing, ""],
-    ["partition", partition, ""],
-    ["watch", watched, "?panel=ask&nodes=2,4"],
-  ]) {
-    const fake = await page.another();
-    const stop = await serveFake(fake.tab, make());
-    await fake.tab.goto(`${url}/${query}`);
-    await pause(3_000);
-    await pictures(fake, state);
-    stop();
-    await fake.tab.close();
+/** Only containers have a network that can be cut. */
+async function partition() {
+  const engine = join(root, "build/docker");
+  const stage = await Stage.start(build, engine, "compose_stage.py");
+  const page = await Page.open(stage.url, folder);
+  try {
+    await page.untilText(page.tab.locator("#grid-title"), /5 nodes/, kSettleMs);
+    await page.untilHeadline(/^All is well/, kSettleMs);
+    await pause(30_000); // Replicas spread to all five.
+    await page.act("Partition", [1, 2], "1 min");
+    await page.tab.getByTestId("mesh").waitFor({ timeout: kSettleMs });
+    await pause(5_000);
+    await pictures(page, "partition");
+  } finally {
+    await page.close();
+    await stage.end();
   }
 }
 
@@ -177,8 +138,12 @@ const stage = await Stage.start(build, join(folder, "demo"));
 const page = await Page.open(stage.url, folder);
 try {
   await page.untilHeadline(/^All is well/, kSettleMs);
+  await pause(20_000); // For the charts.
   await pictures(page, "healthy");
+  const began = Date.now();
   const frames = await outage(page);
+  await page.tab.getByTestId("outcome").waitFor({ timeout: kSettleMs });
+  frames.push({ png: await page.tab.screenshot(), ms: 3_500 });
   await pictures(page, "healed");
   const film = await movingPicture(page.tab, frames);
   await writeFile(join(root, "docs/outage.webp"), film);
@@ -202,8 +167,7 @@ try {
     await page.button("Stop and revert").click();
   }
   await page.tab.keyboard.press("Escape");
-  const { timestamp } = await stage.state();
-  await page.tab.goto(`${stage.url}/?at=${timestamp - 60_000}`);
+  await page.tab.goto(`${stage.url}/?at=${began + 20_000}`);
   await page.until(
     "it replays",
     async () => (await page.text(page.tab.getByTestId("mode"))) === "Replay",
@@ -211,11 +175,13 @@ try {
   );
   await pictures(page, "replay");
   await page.button("Back to live").click();
+  await healing(page, stage);
   await stage.kill("exporter");
   await page.untilHeadline(/^No contact/, 10_000);
   await pictures(page, "lost-contact");
-  await fakes(page, stage.url);
+  await watching(page, stage);
 } finally {
   await page.close();
   await stage.end();
 }
+await partition();

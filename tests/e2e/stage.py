@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 """The demo (tools/demo) on free ports, for the browser tests, which tell it on stdin whom to kill and start.
 
-Commands, one a line, answered by one line of JSON each: `pid NAME`, `kill NAME`, `start NAME` (exporter or chaosd).
+Commands, one a line, answered by one line of JSON each: `pid NAME`, `kill NAME`, `start NAME` (exporter or chaosd), `sql STATEMENT`, and
+`watch WHAT`, which starts the exporter anew: `alone` without chaosd and probe, `fleet` for 60 nodes with 24,000 ranges, `demo` as at first.
+`watch FOLDER` is the demo's exporter with the recording in that folder.
 The end of stdin ends everything."""
 
 import importlib.util
@@ -19,6 +21,8 @@ loader.exec_module(demo_module)
 
 from local.processes import Process, port_is_free, wait_until  # noqa: E402  (tools/demo put tools/ into the path)
 
+FLEET_NODES = 60
+
 
 def free_ports(count):
     """The first of `count` consecutive ports, in FAULTLINE_TEST_PORTS if it is set."""
@@ -32,11 +36,13 @@ def free_ports(count):
 class Stage(demo_module.Demo):
     """The demo, but it continues when the exporter or chaosd ends."""
 
+    demo_argv = None
+
     def watch(self):
         print(json.dumps({"url": f"http://127.0.0.1:{self.chosen.port}",
                           "exporter": f"http://127.0.0.1:{self.chosen.exporter_port}"}), flush=True)
         for line in sys.stdin:
-            verb, name = line.split()
+            verb, name = line.strip().split(maxsplit=1)
             answer = getattr(self, f"do_{verb}")(name)
             print(json.dumps({verb: name, **answer}), flush=True)
 
@@ -53,6 +59,34 @@ class Stage(demo_module.Demo):
         old = self.running(name)
         self.processes.remove(old)
         return {"pid": self.spawn(Process(name, old.argv, old.log)).pid}
+
+    def do_sql(self, statement):
+        if error := demo_module.parts.run_sql(self.nodes[0], statement):
+            raise demo_module.Failed(error)
+        return {}
+
+    def do_watch(self, what):
+        old = self.running("exporter")
+        self.demo_argv = self.demo_argv or old.argv
+        for process in [process for process in self.processes if process.name in ("exporter", "fleet")]:
+            process.kill()
+            self.processes.remove(process)
+        left_out = {"alone": ("--chaosd.", "--collector.probe"), "fleet": ("--chaosd.", "--collector.", "--cockroach.")}.get(what, ())
+        argv = [flag for flag in self.demo_argv if not str(flag).startswith(left_out)]
+        if what == "fleet":
+            argv += self.start_fleet()
+        elif os.path.isdir(what):
+            argv.append(f"--recorder.dir={what}")
+        return {"pid": self.spawn(Process("exporter", argv, old.log)).pid}
+
+    def start_fleet(self):
+        """The exporter's flags for it."""
+        sql = free_ports(2 * FLEET_NODES)
+        http = sql + FLEET_NODES
+        self.spawn(Process("fleet", [self.nodes[0].binary, "fleet", f"--nodes={FLEET_NODES}", "--ranges=24000", "--localities=9", "--dead=2",
+                                     f"--sql-port={sql}", f"--http-port={http}"], self.fresh_log("fleet")))
+        return [f"--cockroach.{kind}={demo_module.HOST}:{first + number}"
+                for kind, first in (("sql", sql), ("http", http)) for number in range(FLEET_NODES)]
 
     def running(self, name):
         return next(process for process in self.processes if process.name == name)

@@ -52,7 +52,7 @@ export class Page {
     return page;
   }
 
-  /** A second tab, for a cluster that is made up (lib/fake_cluster.mjs). */
+  /** A second tab. */
   async another() {
     const page = new Page();
     page.#pictures = this.#pictures;
@@ -97,8 +97,11 @@ export class Page {
     return this.tab.getByTestId("answer");
   }
   /** One of the five: clients, speed, ranges, duration, margin. */
+  number(id) {
+    return this.tab.getByTestId(`number-${id}`);
+  }
   figure(id) {
-    return this.text(this.tab.getByTestId(`number-${id}`));
+    return this.text(this.number(id));
   }
 
   async text(locator) {
@@ -119,11 +122,14 @@ export class Page {
     );
   }
   untilHeadline(pattern, withinMs) {
-    return until(
-      `the headline says ${pattern}`,
-      async () => pattern.test(await this.text(this.headline)),
-      withinMs,
-    );
+    return this.untilText(this.headline, pattern, withinMs);
+  }
+  async untilText(locator, pattern, withinMs) {
+    let text;
+    const says = async () => pattern.test((text = await this.text(locator)));
+    await until(`${locator} says ${pattern}`, says, withinMs).catch((error) => {
+      throw new Error(`${error.message}; it says: ${text}`);
+    });
   }
 
   /** Records when the node's row first shows one of `words`; see `changedAt`. */

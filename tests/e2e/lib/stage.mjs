@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
-const kStartMs = 60_000;
+const kStartMs = 300_000;
 
 export class Stage {
   #child;
@@ -12,9 +12,10 @@ export class Stage {
   url = "";
   exporter = "";
 
-  static async start(build, directory) {
+  /** `name`: stage.py, or compose_stage.py for nodes in containers. */
+  static async start(build, directory, name = "stage.py") {
     const stage = new Stage();
-    const script = fileURLToPath(new URL("../stage.py", import.meta.url));
+    const script = fileURLToPath(new URL(`../${name}`, import.meta.url));
     stage.#child = spawn("/usr/bin/python3", [script, build, directory], {
       stdio: ["pipe", "pipe", "inherit"],
     });
@@ -29,7 +30,7 @@ export class Stage {
 
   async #answer() {
     const { value, done } = await this.#answers.next();
-    if (done) throw new Error("stage.py ended; see its output above");
+    if (done) throw new Error("the stage ended; see its output above");
     return JSON.parse(value);
   }
 
@@ -51,6 +52,13 @@ export class Stage {
   }
   restart(name) {
     return this.#tell(`start ${name}`);
+  }
+  sql(statement) {
+    return this.#tell(`sql ${statement}`);
+  }
+  /** Starts the exporter anew: "alone", "fleet" or "demo". */
+  watch(what) {
+    return this.#tell(`watch ${what}`);
   }
 
   /** What the exporter says, asked directly: the page is compared with it. */

@@ -17,22 +17,9 @@ export async function serveFake(tab, cluster, { everyMs = 500 } = {}) {
   await tab.route("**/api/chaos/v1/capabilities", (route) =>
     route.fulfill({ json: capabilities }),
   );
-  await tab.route("**/api/v1/recording*", (route) => {
-    const query = new URL(route.request().url()).searchParams;
-    const step = Math.max(1_000, Number(query.get("step")));
-    const body = cluster.recording(
-      Number(query.get("from")),
-      Number(query.get("to")),
-      step,
-    );
-    return route.fulfill({ contentType: "application/x-ndjson", body });
-  });
-  await tab.route("**/api/v1/impact*", (route) => {
-    const nodes = new URL(route.request().url()).searchParams.get("nodes");
-    return route.fulfill({
-      json: cluster.impactOf(nodes.split(",").map(Number)),
-    });
-  });
+  await tab.route("**/api/v1/recording*", (route) =>
+    route.fulfill({ body: "" }),
+  );
   const timers = [];
   await tab.routeWebSocket("**/ws", (socket) => {
     const send = (frame) => socket.send(JSON.stringify(frame));

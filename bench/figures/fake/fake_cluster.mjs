@@ -1,4 +1,4 @@
-// A made-up cluster of any size, for what the simulator is too heavy for: the page with 60 and 200 nodes. It answers
+// A made-up cluster, for what the simulator cannot be: 200 nodes that change ten times a second. It answers
 // as the exporter does (schema/stream.schema.json); the page's own checks refuse a frame that does not conform.
 import { readFileSync } from "node:fs";
 import { sumRanges } from "./fake_ranges.mjs";
@@ -18,10 +18,6 @@ export class FakeCluster {
   #ids;
   #zones;
   #faults = [];
-  #cuts = [];
-  #copies = null;
-  /** There is no chaosd. */
-  watchOnly = false;
   #known = { key: null, states: [] };
   #sums = { states: null };
   ranges = [];
@@ -54,49 +50,8 @@ export class FakeCluster {
     return this.#ids.filter((id) => (id - 1) % this.#zones.length === zone);
   }
 
-  zone(name) {
-    return this.#members(this.#zones.indexOf(name));
-  }
-
   kill(nodeId, from, to) {
     this.#faults.push({ kind: "kill", nodeId, from, to });
-  }
-
-  /** From then on each range of the node gets a replica on another one, one after the other. */
-  replace(nodeId, from, everyMs) {
-    const ranges = this.ranges.filter((one) => one.replicas.includes(nodeId));
-    this.#copies = {
-      nodeId,
-      from,
-      everyMs,
-      to: from + ranges.length * everyMs,
-    };
-  }
-
-  #copied(at) {
-    const { from, everyMs } = this.#copies ?? { from: Infinity };
-    return at < from ? 0 : Math.floor((at - from) / everyMs);
-  }
-
-  /** Separates these nodes from all others. */
-  cut(nodeIds, from, to) {
-    this.#cuts.push({ nodeIds, from, to });
-    for (const nodeId of nodeIds)
-      this.#faults.push({ kind: "net.partition", nodeId, from, to });
-  }
-
-  #peers(id, at) {
-    const sideOf = ({ nodeIds }, one) => nodeIds.includes(one);
-    const cuts = this.#cuts.filter(({ from, to }) => at >= from && at < to);
-    return this.#ids
-      .filter((peer) => peer !== id)
-      .map((peer) => ({
-        node_id: peer,
-        state: cuts.some((cut) => sideOf(cut, id) !== sideOf(cut, peer))
-          ? "cut"
-          : "connected",
-        latency_ms: 0.4 + ((id * peer) % 5) / 10,
-      }));
   }
 
   #isDown(id, at) {
@@ -120,7 +75,6 @@ export class FakeCluster {
         this.#isDown(nodeId, at),
         at >= this.#gone(nodeId, at),
       ])
-      .concat(this.#copied(at))
       .join();
     if (this.#known.key !== key)
       this.#known = { key, states: this.#statesAt(at) };
@@ -128,18 +82,7 @@ export class FakeCluster {
   }
 
   #statesAt(at) {
-    let copied = this.#copied(at);
-    const moved = (range) => {
-      const { nodeId } = this.#copies ?? {};
-      if (copied === 0 || !range.replicas.includes(nodeId)) return range;
-      copied -= 1;
-      const free = this.#ids.filter((id) => !range.replicas.includes(id));
-      const replicas = range.replicas.map((id) =>
-        id === nodeId ? free[range.id % free.length] : id,
-      );
-      return { ...range, replicas };
-    };
-    return this.ranges.map(moved).map((range) => {
+    return this.ranges.map((range) => {
       const live = range.replicas.filter((id) => !this.#isDown(id, at));
       const first = range.replicas[range.id % range.replicas.length];
       const waits = !live.includes(first) && at < this.#gone(first, at);
@@ -201,32 +144,23 @@ export class FakeCluster {
               : "Available, can lose 1 more node",
         can_lose_nodes: lost + missing > 0 ? 0 : 1,
       },
-      ...(this.#copies && {
-        healing: {
-          state: "copying",
-          ranges: missing,
-          done_at_ms: this.#copies.to,
-          sentence: `${missing} ranges are copied to other nodes`,
-        },
-      }),
       ranges_total: total,
       ranges_unavailable: lost,
       ranges_underreplicated: missing,
-      clients: {
+      ranges_without_lease: waiting,
+      clients_balanced: {
         ...traffic,
         p50_ms: 3,
         p99_ms: 21 + 3 * Math.sin(at / 4_000) + (waiting > 0 ? 40 : 0),
       },
       nodes: this.#ids.map((id) => this.#node(id, at, leases, replicas)),
-      sources: fixture.sources
-        .filter(({ name }) => !this.watchOnly || name !== "containers")
-        .map((source) => ({
-          ...source,
-          ok: true,
-          stale: false,
-          error: "",
-          read_at_ms: at,
-        })),
+      sources: fixture.sources.map((source) => ({
+        ...source,
+        ok: true,
+        stale: false,
+        error: "",
+        read_at_ms: at,
+      })),
       faults: this.#faults
         .filter(({ from, to }) => at >= from && at < to + 60_000)
         .map(({ kind, nodeId, from, to }) => ({
@@ -310,7 +244,7 @@ export class FakeCluster {
       replication: { ...template.replication, valid: !isDown, read_at_ms: at },
       connectivity: {
         ...template.connectivity,
-        peers: this.#count > 16 ? [] : this.#peers(id, at),
+        peers: [],
       },
       stores: null,
     };
@@ -354,46 +288,5 @@ export class FakeCluster {
       removed: [],
       ranges,
     };
-  }
-
-  /** What GET /api/v1/impact answers. */
-  impactOf(nodes) {
-    const lost = this.ranges.filter(
-      ({ replicas }) =>
-        replicas.filter((id) => !nodes.includes(id)).length * 2 <=
-        replicas.length,
-    );
-    const name = nodes.map((id) => `n${id}`).join(", ");
-    return {
-      valid: true,
-      reason: "",
-      ranges_total: this.ranges.length,
-      lease_lost: 0,
-      quorum_lost: lost.length,
-      quorum_lost_already: 0,
-      under_replicated: 0,
-      can_lose_nodes_after: 0,
-      ranges: lost.map(({ id }) => ({
-        range_id: id,
-        name: `r${id}`,
-        loses: "quorum",
-      })),
-      sentence: `Stopping ${name} takes quorum from ${lost.length} ranges`,
-    };
-  }
-
-  /** What GET /api/v1/recording answers. */
-  recording(from, to, step) {
-    let last = this.snapshotAt(from, 1);
-    const head = { v: 1, boot: "fake", seq: 1 };
-    const frames = [{ ...head, type: "snapshot", snapshot: last }];
-    for (let at = from + step; at <= to; at += step) {
-      const { frame, next } = this.deltaAt(at, last, true);
-      frames.push(frame);
-      if (next.ranges_underreplicated !== last.ranges_underreplicated)
-        frames.push(this.rangesFrame(at, next.seq));
-      last = next;
-    }
-    return frames.map((frame) => JSON.stringify(frame)).join("\n");
   }
 }

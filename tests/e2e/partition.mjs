@@ -1,0 +1,34 @@
+// The journey that needs containers, because local processes have no network of their own that could be cut:
+//   node partition.mjs URL     of the compose file with five nodes (tests/integration/docker/test_compose.py)
+import { strict as assert } from "node:assert";
+import { mkdir } from "node:fs/promises";
+import { fileURLToPath } from "node:url";
+import { Page } from "./lib/page.mjs";
+
+const kSettleMs = 120_000;
+const pictures = fileURLToPath(new URL("../../build/e2e", import.meta.url));
+await mkdir(pictures, { recursive: true });
+
+const url = process.argv[2];
+const page = await Page.open(url, pictures);
+try {
+  await page.untilText(page.tab.locator("#grid-title"), /5 nodes/, kSettleMs);
+  await page.untilHeadline(/^All is well/, kSettleMs);
+  await page.act("Partition", 2);
+  await page.untilWord(2, "Cut off", kSettleMs);
+  const cuts = page.tab.getByTestId("mesh").locator(".cut");
+  const isAlone = async () => (await cuts.count()) === 8;
+  await page.until("n2 reaches none of the four others", isAlone, kSettleMs);
+  await page.untilText(page.story, /Partition n2.*n2 is connected again/);
+  assert.deepEqual(await page.axeFindings("partition"), []);
+  await page.button("Heal everything").click();
+  await page.untilHeadline(/^All is well/, kSettleMs);
+  assert.match(await page.word(2), /Back|Live/);
+  assert.deepEqual(page.complaints, []);
+} catch (error) {
+  await page.picture("failed-partition");
+  await fetch(`${url}/api/chaos/v1/heal`, { method: "POST" });
+  throw error;
+} finally {
+  await page.close();
+}

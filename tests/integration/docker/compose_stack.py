@@ -1,0 +1,91 @@
+"""The compose file that users run, with the images of images.py, as a project of its own."""
+
+import asyncio
+import contextlib
+import json
+import os
+import shutil
+import subprocess
+import time
+
+import pytest
+import websockets
+
+from support import wire
+from support.cluster import ROOT, free_ports
+
+PREFIX = "faultline-test-"
+PROJECT = "faultline-test"
+PROFILES = ("five", "observability", "secure", "wal-failover")
+
+
+def compose_command():
+    plugin = subprocess.run(["docker", "compose", "version"], capture_output=True).returncode == 0
+    if not plugin and not shutil.which("docker-compose"):
+        pytest.fail("there is a Docker Engine but neither `docker compose` nor docker-compose")
+    return ["docker", "compose"] if plugin else ["docker-compose"]
+
+
+class Stack:
+    """The compose project and its page's address."""
+
+    def __init__(self, engine, images):
+        self.port, self.secure_port = free_ports(2)
+        self.command = [*compose_command(), "-p", PROJECT, "-f", str(ROOT / "compose/docker-compose.yml")]
+        self.environment = {
+            **os.environ,
+            "COCKROACH_IMAGE": os.environ.get("COCKROACH_IMAGE", images["crdbsim"]),
+            "FAULTLINE_EXPORTER_IMAGE": images["exporter"],
+            "FAULTLINE_CHAOSD_IMAGE": images["chaosd"],
+            "FAULTLINE_NETHOLD_IMAGE": images["nethold"],
+            "FAULTLINE_PAGE_IMAGE": images["page"],
+            "FAULTLINE_PORT": str(self.port),
+            "FAULTLINE_SECURE_PORT": str(self.secure_port),
+            "FAULTLINE_NAME_PREFIX": PREFIX,
+            "DOCKER_SOCKET": engine.removeprefix("unix://"),
+        }
+
+    @property
+    def url(self):
+        return f"http://localhost:{self.port}"
+
+    def compose(self, *arguments, check=True):
+        done = subprocess.run([*self.command, *arguments], env=self.environment, capture_output=True, text=True)
+        assert not check or done.returncode == 0, f"compose {' '.join(arguments)}\n{done.stdout}\n{done.stderr}"
+        return done.stdout + done.stderr
+
+    def up(self, *profiles, services=()):
+        flags = [word for profile in profiles for word in ("--profile", profile)]
+        self.compose(*flags, "up", "-d", "--no-build", *services)
+
+    def down(self):
+        flags = [word for profile in PROFILES for word in ("--profile", profile)]
+        return self.compose(*flags, "down", "-v", "--remove-orphans", "-t", "1")
+
+    def chaos(self, path, **options):
+        return wire.call(self.url + "/api/chaos/" + path, **options)
+
+    def first_snapshot(self, enough, seconds, sentence):
+        """The first message of /ws, through Caddy, that is `enough`; later ones are not waited for."""
+
+        async def watch():
+            last = None
+            with contextlib.suppress(asyncio.TimeoutError):
+                async with websockets.connect(f"ws://localhost:{self.port}/ws", max_size=None) as socket:
+                    deadline = time.monotonic() + seconds
+                    while (left := deadline - time.monotonic()) > 0:
+                        last = json.loads(await asyncio.wait_for(socket.recv(), left))
+                        if enough(last):
+                            return last
+            raise AssertionError(f"not within {seconds} s: {sentence}; last: {json.dumps(last)[:3000]}")
+
+        return asyncio.run(watch())
+
+    def await_node(self, name, seconds, sentence, **wanted):
+        """`name` is its host; node ids follow the order of joining."""
+
+        def so(snapshot):
+            nodes = [n for n in snapshot["nodes"] if n["address"] == f"{name}:26257"]
+            return len(nodes) == 1 and all(nodes[0].get(key) == value for key, value in wanted.items())
+
+        return self.first_snapshot(so, seconds, sentence)
