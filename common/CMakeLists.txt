@@ -7,7 +7,7 @@ faultline_library(faultline_common
     base/descriptor.cpp base/ensure.cpp base/log.cpp base/read_file.cpp base/result.cpp base/startup_pages.cpp base/utf8.cpp
     config/man_page.cpp config/options.cpp ${CMAKE_CURRENT_BINARY_DIR}/version.cpp
     poll/wakeup.cpp
-    recording/gzip.cpp recording/recording.cpp
+    recording/gzip.cpp recording/recording.cpp recording/summary.cpp
     report/chart.cpp report/clients.cpp report/effect.cpp report/expectations.cpp report/formats.cpp report/html.cpp
     report/incident.cpp report/report.cpp report/sentences.cpp report/tables.cpp report/tape.cpp
     report/window.cpp

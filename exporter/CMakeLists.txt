@@ -21,7 +21,7 @@ faultline_library(faultline_exporter
   SOURCES
     cluster_config.cpp collectors.cpp config.cpp targets.cpp targets_file.cpp watched_cluster.cpp
     metrics/page.cpp metrics/self_stats.cpp metrics/to_families.cpp
-    recorder/recorder.cpp recorder/segment_files.cpp recorder/summary.cpp
+    recorder/recorder.cpp recorder/segment_files.cpp
     reports/reports.cpp reports/shelf.cpp
     stream/gate.cpp stream/http_session.cpp stream/hub.cpp stream/outbox.cpp stream/pages.cpp stream/publication.cpp stream/query.cpp
     stream/ranges_news.cpp stream/routes.cpp stream/stream_server.cpp stream/tls_pump.cpp stream/web_config.cpp stream/ws_client.cpp

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <utility>
 
 #include "common/report/window.hpp"
 
@@ -27,24 +26,14 @@ std::optional<milliseconds> recovery(const Tape& tape, WallTime started,
                                      Count (*count)(const Sample&)) {
   bool ever_lost = false;
   std::optional<milliseconds> back_after;
-  std::optional<WallTime> unconfirmed_since;
   for (const auto& sample : tape.samples) {
-    if (sample.at < started) continue;
+    if (sample.at < started || sample.settling) continue;
     const auto value = count(sample);
-    if (sample.settling) {
-      // After an outage the nodes' gauges lag behind the descriptors. If they come to agree, it was
-      // over all that time.
-      const bool seems_over = sample.quorum_computed && value.value_or(0) == 0;
-      unconfirmed_since =
-          seems_over ? unconfirmed_since.value_or(sample.at) : std::optional<WallTime>{};
-      continue;
-    }
-    const auto since = std::exchange(unconfirmed_since, std::nullopt).value_or(sample.at);
     ever_lost = ever_lost || value.value_or(0) > 0;
     if (value != 0) {
       if (ever_lost) back_after.reset();
     } else if (!back_after) {
-      back_after = since - started;
+      back_after = sample.at - started;
     }
   }
   return back_after && !ever_lost ? std::optional{milliseconds{0}} : back_after;

@@ -117,6 +117,19 @@ void keep_seen(std::vector<Row>& rows, WallTime from, WallTime to) {
   std::erase_if(rows, [&](const Row& row) { return row.seen_at <= from || row.seen_at > to; });
 }
 
+/// After an outage the nodes' gauges lag behind the descriptors, and the exporter settles. If they
+/// come to agree, quorum was back all that time.
+void confirm_quorum(std::vector<Sample>& samples) {
+  bool confirmed = false;
+  for (auto sample = samples.rbegin(); sample != samples.rend(); ++sample) {
+    confirmed =
+        sample->settling ? confirmed && sample->quorum_computed : sample->without_quorum == 0;
+    if (!confirmed) continue;
+    sample->settling = false;
+    sample->without_quorum = 0;
+  }
+}
+
 }  // namespace
 
 Tape Tape::cut(WallTime from, WallTime to) const {
@@ -125,6 +138,7 @@ Tape Tape::cut(WallTime from, WallTime to) const {
                                   [&](const Sample& sample) { return sample.at > from; });
   if (after != part.samples.begin()) part.samples.erase(part.samples.begin(), std::prev(after));
   std::erase_if(part.samples, [&](const Sample& sample) { return sample.at > to; });
+  confirm_quorum(part.samples);
   keep_seen(part.probe, from, to);
   keep_seen(part.traffic, from, to);
   keep_seen(part.events, from, to);

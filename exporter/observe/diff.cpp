@@ -155,7 +155,9 @@ void add_disagreement(EventList& list, const ClusterSnapshot& before,
 /// A node that has lost all of its leases.
 void add_leases(EventList& list, const NodeView& before, const NodeView& after) {
   const auto had = before.leader_ranges.value_or(0);
-  if (had <= 0 || after.leader_ranges != 0) return;
+  // The gauge of a node that has just come back replaces what gossip remembered of it.
+  const bool just_back = after.ready_since && !after.serving;
+  if (had <= 0 || after.leader_ranges != 0 || just_back) return;
   list.add_of_node(EventKind::leases_moved, Severity::info, after.id,
                    node_name(after.id) + " lost all of its leases; it had " + std::to_string(had));
 }

@@ -126,7 +126,7 @@ std::string Recorder::read_summary(WallTime from, WallTime to) {
 }
 
 void Recorder::summarize_files(WallTime before) {
-  Summary older{options_.memory_for};
+  recording::Summary older{options_.memory_for};
   recording::Replay replay;
   for (const auto& segment :
        segments_of({before - options_.memory_for, before - milliseconds{1}})) {

@@ -16,8 +16,8 @@
 #include "common/base/result.hpp"
 #include "common/recording/gzip.hpp"
 #include "common/recording/recording.hpp"
+#include "common/recording/summary.hpp"
 #include "exporter/recorder/segment_files.hpp"
-#include "exporter/recorder/summary.hpp"
 
 namespace faultline::recorder {
 
@@ -57,7 +57,7 @@ class Recorder {
   [[nodiscard]] RecorderStats stats() const;
 
   /// The stream adds to it.
-  [[nodiscard]] Summary& summary() { return summary_; }
+  [[nodiscard]] recording::Summary& summary() { return summary_; }
   /// The first call also summarizes the files of the time before this process began.
   [[nodiscard]] std::string read_summary(WallTime from, WallTime to);
 
@@ -81,7 +81,7 @@ class Recorder {
   [[nodiscard]] std::vector<std::string> segments_of(const recording::Window& window);
 
   const RecorderOptions options_;
-  Summary summary_;
+  recording::Summary summary_;
   std::once_flag files_summarized_;
   mutable std::mutex mutex_;  // Guards all below; held for copies and for writing to a file.
   std::deque<Segment> segments_;

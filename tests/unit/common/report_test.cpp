@@ -58,10 +58,11 @@ TEST(Report, QuorumIsBackWhenTheDescriptorsSaySoIfTheGaugesAgreeLater) {
     story.run(29);
     story.verdict = "available";
     story.without_quorum = 0;
-    return report_of(story.run(45).text).times.quorum;
+    return report_of(story.run(45).text);
   };
-  EXPECT_EQ(quorum_back(true), seconds{21});
-  EXPECT_EQ(quorum_back(false), seconds{30});
+  EXPECT_EQ(quorum_back(true).times.quorum, seconds{21});
+  EXPECT_NE(quorum_back(true).faults.at(0).effect.find("quorum for 20 s"), std::string::npos);
+  EXPECT_EQ(quorum_back(false).times.quorum, seconds{30});
 }
 
 TEST(Report, OneKilledNodeIsMeasuredFromItsStartUntilEverythingHasHealed) {

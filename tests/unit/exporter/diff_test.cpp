@@ -100,6 +100,15 @@ TEST(Diff, ANodeJoinsWithItsAddressOrWithoutOne) {
   EXPECT_EQ(diff(&before, after).at(0).sentence, "n4 joined at h:4");
 }
 
+TEST(Diff, ANodeThatHasJustComeBackLosesNoLeases) {
+  const auto before = healthy();
+  auto after = before;
+  after.nodes[1].leader_ranges = 0;
+  after.nodes[1].ready_since = after.at;
+  after.nodes[1].serving = false;
+  EXPECT_TRUE(diff(&before, after).empty());
+}
+
 TEST(Diff, EveryKindOfChangeHasItsEvent) {
   const auto before = healthy();
   auto after = before;

@@ -11,7 +11,7 @@
 
 #include "common/base/clock.hpp"
 
-namespace faultline::recorder {
+namespace faultline::recording {
 
 /// A second, small recording in memory: the cluster's numbers, faults and events, without nodes
 /// and ranges. Its size does not depend on the cluster's, and reading it parses nothing, so the
@@ -53,4 +53,4 @@ class Summary {
   nlohmann::json written_;  ///< The last snapshot in `minutes_`.
 };
 
-}  // namespace faultline::recorder
+}  // namespace faultline::recording

@@ -1,4 +1,4 @@
-#include "exporter/recorder/summary.hpp"
+#include "common/recording/summary.hpp"
 
 #include <algorithm>
 #include <array>
@@ -11,7 +11,7 @@
 #include "common/wire/json_write.hpp"
 #include "common/wire/snapshot_diff.hpp"
 
-namespace faultline::recorder {
+namespace faultline::recording {
 
 namespace {
 
@@ -140,4 +140,4 @@ std::size_t Summary::bytes() const {
   return bytes_;
 }
 
-}  // namespace faultline::recorder
+}  // namespace faultline::recording

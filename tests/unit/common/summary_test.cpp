@@ -1,4 +1,4 @@
-#include "exporter/recorder/summary.hpp"
+#include "common/recording/summary.hpp"
 
 #include <string>
 #include <vector>
@@ -9,7 +9,7 @@
 #include "common/recording/recording.hpp"
 #include "common/wire/json_write.hpp"
 
-namespace faultline::recorder {
+namespace faultline::recording {
 namespace {
 
 constexpr std::chrono::minutes kKeep{15};
@@ -33,9 +33,9 @@ nlohmann::json outage_at(std::int64_t second, std::size_t nodes = 3) {
 /// What the reader of recordings makes of a summary.
 struct ReadSummary {
   explicit ReadSummary(const Summary& summary, std::int64_t from_s = 0, std::int64_t to_s = 9'999) {
-    recording::Replay replay;
+    Replay replay;
     const auto text = summary.read(from_ms(from_s * 1'000), from_ms(to_s * 1'000));
-    recording::each_line(text, [&](std::string_view line) {
+    each_line(text, [&](std::string_view line) {
       ASSERT_TRUE(replay.feed(line)) << line;
       if (!replay.event().is_null()) events.push_back(replay.event().at("sentence"));
       if (!replay.has_new_snapshot()) return;
@@ -106,4 +106,4 @@ TEST(Summary, StaysWithinItsMemoryAndKeepsTheNewest) {
 }
 
 }  // namespace
-}  // namespace faultline::recorder
+}  // namespace faultline::recording
