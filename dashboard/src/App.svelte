@@ -45,7 +45,9 @@
     wanted = null;
   });
   $effect(() => {
-    const at = replay.tape && replay.source === '' && !replay.playing ? replay.at : null;
+    // While it plays, the address keeps the moment where that began.
+    const moment = replay.playing ? readAddress(location.search).at : replay.at;
+    const at = replay.tape && replay.source === '' ? moment : null;
     const address = writeAddress({ ...desk.view, at: wanted ?? at }, location.search);
     if (feed && address !== location.search)
       history.replaceState(null, '', `${location.pathname}${address}`);

@@ -60,6 +60,12 @@ describe('the grid', () => {
     expect([first?.marked, second?.marked]).toEqual([false, true]);
   });
 
+  test('does not show the leases that a node had before it was restarted', () => {
+    const restarted = at(9, (it) => (it.nodes[0]!.started_at_ms = it.timestamp));
+    const grid = gridOf(restarted, rangesOn('123'), rows, 100, none);
+    expect(grid.tables[0]?.columns[0]?.cells[0]).toMatchObject({ live: 1, leases: 0 });
+  });
+
   test('says to screen readers what is unknown', () => {
     const settling = at(0, (it) => (it.verdict.state = 'settling'));
     expect(countsOf(at(0), rangesOn('123'))).toEqual([['bank.accounts', ['1', '0', '0']]]);

@@ -124,8 +124,15 @@ test('once clients are fine again, it says that nothing was lost', () => {
   const latest = (until: number) =>
     storyOf(sceneOf(outage(until).map((one) => ({ ...one, ledger })))).findLast((one) => !one.next);
   expect(latest(3)?.key).not.toBe('ledger');
-  for (const until of [20, 90])
-    expect(latest(until)?.text).toBe('No acknowledged write was lost: 90 of 90 read back.');
+  expect(latest(20)?.text).toBe('No acknowledged write was lost: 90 of 90 read back.');
+  expect(latest(90)?.text).toBe('No acknowledged write was lost');
+});
+
+test('the worst moment of clients has a line, if it is much worse than the first', () => {
+  const snapshots = outage(20);
+  snapshots[34]!.clients = load(100);
+  const texts = storyOf(sceneOf(snapshots)).flatMap((line) => (line.hurt ? line.text : []));
+  expect(texts).toEqual(['20 % of writes fail', '100 % of writes fail']);
 });
 
 describe('events', () => {
@@ -148,13 +155,13 @@ describe('events', () => {
         [4, 'liveness_state', 'n3 is suspect: n1 reports it not live'],
         [6, 'leases_moved', 'n2 lost all of its leases; it had 16'],
         [7, 'leases_moved', 'n3 lost all of its leases; it had 9'],
-        [30, 'liveness_state', 'n1 is suspect: n3 reports it not live'],
+        [7, 'liveness_state', 'n1 is suspect: n3 reports it not live'],
         [33, 'leases_moved', 'n1 lost all of its leases; it had 12'],
       ),
     ).toEqual([
-      'n2 and n3 are suspect',
+      'n2 is suspect',
+      'n1 and n3 are suspect too: liveness heartbeats fail',
       'n2 and n3 lost all of their leases',
-      'n1 is suspect',
       'n1 lost its 12 leases',
     ]);
   });

@@ -144,6 +144,9 @@ journey(
       "the address has the next moment",
       () => page.tab.url() > moment,
     );
+    await page.row(1).click();
+    await page.untilText(page.tab.getByTestId("lane-1.leases"), /^\d+$/);
+    await page.tab.keyboard.press("Escape");
     await page.button("Back to live").click();
     assert.equal(await page.text(mode), "Live");
     assert.equal(new URL(page.tab.url()).search, "");

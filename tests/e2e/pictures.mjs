@@ -1,5 +1,5 @@
 // Pictures of the page in every state, from the running product: for a wall, a desk and a phone.
-//   npm run pictures -- [BUILD]     build/release, or the folder in FAULTLINE_BUILD
+//   make pictures, or npm run pictures -- [BUILD]     build/release, or the folder in FAULTLINE_BUILD
 // The partition needs Docker. They are in build/e2e/pictures; the README's moving picture is docs/outage.webp.
 import { mkdir, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";

@@ -21,7 +21,12 @@
   <p class="mode">
     <b data-testid="mode">{mode}</b>
     <span class="when">
-      {[when, simulated ? 'simulated cluster' : '', desk.watchOnly ? 'watch only' : '']
+      {[
+        past && !desk.offline ? replay.source : '',
+        when,
+        simulated ? 'simulated cluster' : '',
+        desk.watchOnly ? 'watch only' : '',
+      ]
         .filter(Boolean)
         .join(' · ')}
     </span>
@@ -130,8 +135,8 @@
       flex: 1 0 calc(100% - 4rem);
       min-width: 0;
       margin: 0;
-      overflow: hidden;
       text-align: left;
+      white-space: normal;
     }
     .help {
       order: -1;

@@ -195,6 +195,7 @@ export class Desk {
 
   #past(): Scene | null {
     const { history, moment, at } = this.replay;
+    void this.recorded.history; // It may be the replay's, and get the figures of nodes later.
     return history && moment && sceneOf({ ...moment, history, now: at, past: true });
   }
 }

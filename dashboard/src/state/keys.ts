@@ -124,8 +124,9 @@ function isUsed(event: KeyboardEvent): boolean {
   const element = event.target instanceof Element ? event.target : null;
   if (element?.closest('dialog')) return true;
   if (event.key === 'Escape') return false;
-  if (element?.closest('input, select, textarea')) return true;
-  return event.key === ' ' && element?.closest('button, a, summary') != null;
+  if (element?.closest('[type=range]')) return event.key.startsWith('Arrow');
+  if (element?.closest('input:not([type=file]), select, textarea')) return true;
+  return event.key === ' ' && element?.closest('button, a, summary, input') != null;
 }
 
 /** `focusPanel` is called after a key has opened or closed a panel. */

@@ -1,6 +1,7 @@
 import type { ExporterApi } from '../api/exporter_api';
 import type { History } from '../stream/history';
 import { Tape, type Moment } from '../stream/tape';
+import { incidentsOf } from '../view/incident';
 
 /** About so many moments are read for a replay. */
 const kMoments = 900;
@@ -91,7 +92,10 @@ export class Replay {
     const tape = await Tape.read(text);
     if (!tape)
       return this.#fail(request, `${file.name} is not a recording of Faultline, or is damaged.`);
-    if (request === this.#request) this.#show(tape, null, tape.from, file.name);
+    if (request !== this.#request) return;
+    // From its first incident. Its very first moment may know nothing of the cluster.
+    const first = incidentsOf(tape.history, tape.to).find((one) => one.faults.length > 0);
+    this.#show(tape, null, first ? first.start - kBeforeMs : tape.to, file.name);
   }
 
   /** Unless the reader wants no motion. */

@@ -176,7 +176,7 @@ function countsOnly(snapshot: Snapshot, rows: Row[], columnsMax: number): Table[
 }
 
 function oneByOne(
-  { tables, ranges }: Ranges,
+  { tables, ranges, leases_read_at_ms: leasesRead }: Ranges,
   snapshot: Snapshot,
   rows: Row[],
   columnsMax: number,
@@ -185,6 +185,12 @@ function oneByOne(
   const gone = goneNodes(snapshot);
   const unsure = new Set(
     snapshot.nodes.filter((node) => stateOf(node, snapshot).unsure).map((node) => node.node_id),
+  );
+  // What a node held before it was restarted says nothing about now.
+  const restarted = new Set(
+    snapshot.nodes
+      .filter((node) => (node.started_at_ms ?? 0) > (leasesRead ?? 0))
+      .map((node) => node.node_id),
   );
   const rowOf = new Map(rows.flatMap((row, index) => row.nodes.map((id) => [id, index] as const)));
   const per = Math.max(1, Math.ceil(ranges.length / columnsMax));
@@ -201,7 +207,7 @@ function oneByOne(
           cell.replicas += 1;
           if (!gone.has(id)) cell.live += 1;
           if (unsure.has(id)) cell.unsure = true;
-          if (range.leaseholder === id) cell.leases += 1;
+          if (range.leaseholder === id && !restarted.has(id)) cell.leases += 1;
         }
       columns.push({
         size: run.length,

@@ -25,7 +25,8 @@ export function factsOf(node: Node, snapshot: Snapshot, now: number): Fact[] {
   const up = new Set([isLive(node), process.state === 'reachable']);
   if (container.name !== null) up.add(container.state === 'running');
   const odd = up.size > 1 && liveness.state !== 'unknown' && process.state !== 'unknown';
-  const witness = liveness.witness_node_id === null ? 'gossip' : `n${liveness.witness_node_id}`;
+  const witness =
+    liveness.witness_node_id === null ? 'gossip' : `gossip of n${liveness.witness_node_id}`;
   const runtime = snapshot.targets.find((target) => target.name === container.name)?.runtime;
   return [
     {

@@ -113,6 +113,11 @@ function affected(scene: Scene): Figure {
   const base = { id: 'duration', term: 'clients', tone: 'none' } as const;
   const end = Math.min(now, incident?.end ?? now);
   const ms = affectedMs(history, incident?.start ?? history.from ?? now, end);
+  const when = incident
+    ? `${ms ? 'ended' : 'last fault'} ${ago(now - end)}`
+    : ms
+      ? 'without a fault'
+      : '';
   const [value = kUnknown, unit = ''] = ms === null ? [] : spent(ms);
   return {
     ...base,
@@ -120,10 +125,7 @@ function affected(scene: Scene): Figure {
     value,
     unit,
     tone: active && ms !== null && failingNow(scene) ? 'hurt' : 'none',
-    note:
-      active || !incident || ms === null
-        ? ''
-        : `${ms > 0 ? 'ended' : 'last fault'} ${ago(now - end)}`,
+    note: active || ms === null ? '' : when,
   };
 }
 

@@ -70,6 +70,6 @@ function severity(
   if (lost * 2 > total) return { title: 'Almost everything would stop', tone: 'hurt' };
   if (lost > 0) return { title: 'Clients would have errors', tone: 'hurt' };
   if (leases !== 0 && !drains)
-    return { title: 'Clients would wait for some seconds', tone: 'none' };
+    return { title: 'Some writes would fail for a few seconds', tone: 'none' };
   return { title: 'Clients would hardly notice', tone: 'none' };
 }

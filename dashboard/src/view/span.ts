@@ -60,7 +60,7 @@ function padded({ from, to }: Span): Span {
 export function ticksOf({ from, to }: Span, scene: Scene, count: number): Tick[] {
   const { incident, now } = scene;
   const near = incident && incident.start > from - (to - from) && incident.start < to;
-  const quiet = !near || (!isActive(scene) && !scene.past);
+  const quiet = scene.past ? !incident : !near || !isActive(scene);
   const zero = quiet ? now : (incident?.start ?? now);
   const wanted = (to - from) / Math.max(2, count);
   const step = kStepsMs.find((one) => one >= wanted) ?? wanted;

@@ -27,6 +27,8 @@ export interface StoryLine {
 
 /** Nothing has been wrong for this long. */
 const kOverMs = 2_000;
+/** So many more writes that fail get a line of their own. */
+const kWorsePercent = 25;
 
 /** The current incident, or else the last one: oldest first. */
 export function storyOf(scene: Scene): StoryLine[] {
@@ -149,7 +151,7 @@ interface Turn {
 
 function turns(scene: Scene, column: string, from: number, to: number, words: Turn): StoryLine[] {
   const { history } = scene;
-  const values = history.column(column);
+  const [values, lost] = [history.column(column), history.column('unavailable')];
   return spellsOf(history, [column], from, to)
     .filter((spell) => spell.to > from)
     .flatMap((spell, index, all) => {
@@ -162,10 +164,17 @@ function turns(scene: Scene, column: string, from: number, to: number, words: Tu
       const text = `${words.begins(most, spell.from)}${isOld ? ', since before the recording began' : ''}`;
       const begin = { at: Math.max(from, spell.from), text, hurt: words.hurt };
       const lines: StoryLine[] = goesOn ? [] : [{ key: `${column}-${spell.from}`, ...begin }];
+      const worst = history.highest(column, spell.from, spell.to - 1);
+      if (column === 'failing' && worst >= most + kWorsePercent) {
+        const at = history.at[values.indexOf(worst, history.rowAt(spell.from))] as number;
+        lines.push({ key: `worst-${at}`, at, text: words.begins(worst, at), hurt: true });
+      }
       // It may have ended while nothing was known. A moment's zero between two doubts is no end.
       const row = values.findIndex((value, index) => {
         const at = history.at[index] as number;
         if (value === null || at < spell.to) return false;
+        // The probe may notice a moment later that quorum is back.
+        if (value === 0 && column === 'underreplicated' && lost[index]) return false;
         return value > 0 || !values.slice(index, history.rowAt(at + kOverMs) + 1).includes(null);
       });
       const end = history.at[row];
@@ -182,7 +191,8 @@ function lostLine(scene: Scene, end: number): StoryLine[] {
   const text = nothingLost(snapshot);
   if (!incident || text === null) return [];
   const hadErrors = (from: number) => history.highest('failing', from, now) > 0;
-  if (!isActive(scene)) return [{ key: 'ledger', at: end, text }];
+  // The count goes on, so it is not said of the past.
+  if (!isActive(scene)) return [{ key: 'ledger', at: end, text: text.replace(/:.*/, '') }];
   return hadErrors(incident.start) && !hadErrors(now - kOverMs) && !rangesWithoutQuorum(snapshot)
     ? [{ key: 'ledger', at: now, text }]
     : [];

@@ -14,30 +14,35 @@ const kDetails =
   /[:;] (n\d+ reports it not live|its liveness record (has just expired|expire[ds] [^;:]*))/g;
 /** "n2 is suspect: …" and "n2 lost all of its leases; …", without the node and the details. */
 const kOfNode = /^n\d+ (is \w+|lost all of its leases|started again)(?=$|[:;,])/;
+/** Why nodes without a fault become suspect. */
+const kBystanders = ' too: liveness heartbeats fail';
 
 /** What the exporter has seen from `from` to `to`, without what other lines say already. */
 export function eventLines(scene: Scene, from: number, to: number): StoryLine[] {
   const faults = scene.incident?.faults ?? [];
-  const groups: { what: string | undefined; first: LoggedEvent; nodes: number[] }[] = [];
+  const groups: { what: string; why: string; first: LoggedEvent; nodes: number[] }[] = [];
   const notLive = new Set<number | null>();
   for (const event of scene.history.events) {
     if (event.at_ms < from - kNoticedMs || event.at_ms > to) continue;
     const { kind, node_id: id, at_ms: at } = event;
     const sentence = event.sentence.replace('is suspect: it is back', 'is back');
-    const what = kOfNode.exec(sentence)?.[1];
+    const what = kOfNode.exec(sentence)?.[1] ?? '';
     if (kind === 'liveness_state')
       notLive[what === 'is live' || what === 'is back' ? 'delete' : 'add'](id);
     if (!isListed(event, faults, notLive.has(id))) continue;
-    const group = groups.findLast((one) => one.what === what);
+    const isBystander = faults.length > 0 && !faults.some((fault) => fault.node_id === id);
+    const why = what === 'is suspect' && isBystander ? kBystanders : '';
+    const group = groups.findLast((one) => one.what === what && one.why === why);
     if (what && id !== null && group && at - group.first.at_ms < kTogetherMs) {
       if (!group.nodes.includes(id)) group.nodes.push(id);
-    } else groups.push({ what, first: { ...event, sentence }, nodes: id === null ? [] : [id] });
+    } else
+      groups.push({ what, why, first: { ...event, sentence }, nodes: id === null ? [] : [id] });
   }
-  return groups.map(({ what = '', first, nodes }) => {
+  return groups.map(({ what, why, first, nodes }) => {
     const names = placeNames(scene.snapshot.nodes, nodes);
     const plural = what.replace(/^is/, 'are').replace('its', 'their');
     const together = `${names} ${isOne(names) ? what : plural}`;
-    const text = nodes.length > 1 ? together : shortened(first.sentence);
+    const text = nodes.length > 1 || why ? together + why : shortened(first.sentence);
     return { key: first.key, at: first.at_ms, text: capital(text) };
   });
 }

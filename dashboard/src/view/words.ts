@@ -97,7 +97,7 @@ export const kGlossary = {
   underreplicated:
     'Ranges with a replica on a node that is down. They still work; the cluster makes new replicas after a while.',
   unled:
-    'Ranges whose leaseholder was on a node that is down. They wait until another node takes over. The nodes report it up to 10 s late.',
+    'Ranges whose leaseholder was on a node that is down. They wait until another node takes over. An idle range may not get one until it is used, and the nodes report it up to 10 s late.',
   liveness:
     'A record that every node renews every few seconds. When it expires, other nodes take over.',
   p99: '99 of 100 are faster than this.',
