@@ -30,7 +30,7 @@ describe('an incident', () => {
 
   test('that began before the recording does not say when it began', () => {
     const texts = storyOf(sceneOf(outage(20).slice(40))).map((line) => line.text);
-    expect(texts).toContain('65 ranges miss a replica, since before the recording began');
+    expect(texts).toContain('65 ranges miss a replica (before the recording began)');
   });
 
   test('that ends in a gap is not said to be over', () => {

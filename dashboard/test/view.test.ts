@@ -152,7 +152,7 @@ describe('the headline', () => {
         }),
       ],
       'n2 is cut off from the rest',
-      '5 of 65 ranges have most replicas there: 9 % of writes fail. n2 is connected again in 51 s.',
+      '5 of 65 ranges have most replicas there: 9 % of writes fail for 51 s more.',
     ],
     [
       'an experiment that clients do not notice',

@@ -11,6 +11,10 @@
   const { experiment, steps } = $derived(run);
   const checks = $derived(checksOf(run, scene));
   const start = $derived(scene.incident?.start ?? scene.now);
+  const ending = $derived.by(() => {
+    const { state, reason } = experiment;
+    return reason.startsWith(state) ? reason : [state, reason].filter(Boolean).join(': ');
+  });
 
   function stateText({ state, from, to }: Step): string {
     if (state === 'planned') return '';
@@ -42,7 +46,7 @@
     {/each}
   </ol>
 {:else if experiment.state !== 'done'}
-  <p>{experiment.name} was {experiment.state}{experiment.reason && `: ${experiment.reason}`}.</p>
+  <p>{experiment.name} was {ending}.</p>
 {/if}
 {#if checks.length > 0}
   <h2>{isRunning(experiment) ? 'Expected, and held so far' : `Expected of ${experiment.name}`}</h2>

@@ -24,7 +24,7 @@
 
   let list = $state.raw<HTMLElement>();
   const amount = $derived(lines.length);
-  const follows = $derived(active && !running && !scene?.past);
+  const follows = $derived(active && !running && !cuts && !scene?.past);
   /** Follows the newest line, unless the reader has scrolled up. */
   let atEnd = true;
   const frame = new NextFrame();
@@ -41,8 +41,8 @@
     const panel = list?.closest('.panel');
     if (panel && follows && atEnd) frame.ask(() => (panel.scrollTop = panel.scrollHeight));
   });
-  // The steps of a run, and what an incident came to, stand at the top.
-  const showsTop = $derived(running || outcome !== '');
+  // The steps of a run, who reaches whom, and what an incident came to stand at the top.
+  const showsTop = $derived(running || cuts || outcome !== '');
   $effect(() => {
     if (showsTop) frame.ask(() => list?.closest('.panel')?.scrollTo(0, 0));
     else atEnd = true;

@@ -108,6 +108,8 @@ const kJudges: Record<keyof Expectations, Judge> = {
 
 /** What has held so far. The report of the run judges at its end. */
 export function checksOf(run: Run, scene: Scene): Check[] {
+  // A run that was cut short proves nothing.
+  if (!isRunning(run.experiment) && run.experiment.state !== 'done') return [];
   return expectationsOf(run.experiment.expect).map((one) => {
     return { ...one, ...kJudges[one.name](one.limit, run, scene) };
   });

@@ -92,7 +92,8 @@ function withoutQuorum(scene: Scene): Headline | null {
   // They may have a majority there, but most clients cannot reach it.
   if (lost > 0 && isPartitioned(snapshot)) {
     const why = `${capital(ranges)} ${lost === 1 ? 'has' : 'have'} most replicas there`;
-    const text = `${why}: ${effect}. ${nextEnd(scene)}`.trim();
+    const left = (openFaults(scene).at(-1)?.expires_at_ms ?? 0) - scene.now;
+    const text = `${why}: ${effect}${left > 0 ? ` for ${countdown(left)} more` : ''}.`;
     return { tone: 'hurt', sign: '✕', title: `${capital(down)} from the rest`, text };
   }
   const text = `${down && `${capital(down)}: `}${effect}${untilQuorum(scene)}.`;

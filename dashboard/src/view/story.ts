@@ -161,7 +161,7 @@ function turns(scene: Scene, column: string, from: number, to: number, words: Tu
       // What was wrong already in the first known row, or before a gap, does not begin here.
       const goesOn = before?.cut === true && between?.every((value) => value === null);
       const isOld = values.findIndex((value) => value !== null) === history.rowAt(spell.from);
-      const text = `${words.begins(most, spell.from)}${isOld ? ', since before the recording began' : ''}`;
+      const text = `${words.begins(most, spell.from)}${isOld ? ' (before the recording began)' : ''}`;
       const begin = { at: Math.max(from, spell.from), text, hurt: words.hurt };
       const lines: StoryLine[] = goesOn ? [] : [{ key: `${column}-${spell.from}`, ...begin }];
       const worst = history.highest(column, spell.from, spell.to - 1);
