@@ -77,6 +77,8 @@ async function outage(page) {
 /** A node counts as dead, and its ranges are copied to the others. */
 async function healing(page, stage) {
   await stage.sql("SET CLUSTER SETTING server.time_until_store_dead = '1m15s'");
+  await stage.restart("exporter"); // It reads the setting at its start, and then rarely.
+  await page.untilHeadline(/^All is well/, kSettleMs);
   await page.act("Kill", 2);
   await page.untilText(page.story, /n2 is dead/, 2 * kSettleMs);
   await pause(15_000);
@@ -175,10 +177,10 @@ try {
   );
   await pictures(page, "replay");
   await page.button("Back to live").click();
-  await healing(page, stage);
   await stage.kill("exporter");
   await page.untilHeadline(/^No contact/, 10_000);
   await pictures(page, "lost-contact");
+  await healing(page, stage);
   await watching(page, stage);
 } finally {
   await page.close();
