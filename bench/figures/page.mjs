@@ -109,8 +109,10 @@ async function load(page, url) {
     zones: kZones,
     tables: [{ name: 'bank', ranges: 1_900 }],
   });
-  cluster.kill(7, Date.now() + 10_000, Date.now() + 40_000);
-  const stop = await serveFake(tab, cluster, { everyMs: 100 });
+  const from = Date.now();
+  cluster.kill(7, from + 10_000, from + 40_000);
+  const forMs = 1_000 * (Number(seconds) + 15);
+  const stop = await serveFake(tab, cluster, from, { everyMs: 100, forMs });
   await tab.goto(url);
   await pause(5_000);
   await tab.evaluate(() => {
@@ -129,6 +131,9 @@ async function load(page, url) {
   await pause(Number(seconds) * 1_000);
   const core = (1_000 * ((await used()) - before)) / (Date.now() - began);
   const tasks = await tab.evaluate(() => window.tasks);
+  const shown = await tab.locator('#grid-title').textContent();
+  const mode = await tab.getByTestId('mode').textContent();
+  if (!/200 nodes/.test(shown) || mode !== 'Live') throw new Error(`the page says ${mode}: ${shown}`);
   stop();
   await tab.close();
   return { core, tasks };

@@ -1,10 +1,36 @@
 // Serves a made-up cluster to one tab, in place of the exporter and chaosd.
 import { readFileSync } from "node:fs";
 
+/** What the stream sends at each tick, as text: all nodes once a second, and ranges when they change. */
+function ticksOf(cluster, from, { everyMs, forMs }) {
+  let last = cluster.snapshotAt(from, 1);
+  const head = { v: 1, boot: "fake", seq: last.seq };
+  const ticks = [
+    [
+      { ...head, type: "hello", server: "fake", heartbeat_ms: 5_000 },
+      { ...head, type: "snapshot", snapshot: last },
+      cluster.rangesFrame(from, last.seq),
+    ],
+  ];
+  for (let at = from + everyMs; at <= from + forMs; at += everyMs) {
+    const { frame, next } = cluster.deltaAt(
+      at,
+      last,
+      (at - from) % 1_000 === 0,
+    );
+    const moved = next.ranges_underreplicated !== last.ranges_underreplicated;
+    ticks.push(moved ? [frame, cluster.rangesFrame(at, next.seq)] : [frame]);
+    last = next;
+  }
+  return ticks.map((frames) => frames.map((frame) => JSON.stringify(frame)));
+}
+
 /**
- * Answers the page's calls with the made-up cluster. everyMs: the time between two frames.
+ * Answers the page's calls with the made-up cluster, from the time `from` on. The frames are made
+ * beforehand, so that this does not compete with the page for the CPU.
  */
-export async function serveFake(tab, cluster, { everyMs = 500 } = {}) {
+export async function serveFake(tab, cluster, from, pace) {
+  const ticks = ticksOf(cluster, from, pace);
   const capabilities = JSON.parse(
     readFileSync(
       new URL(
@@ -20,28 +46,11 @@ export async function serveFake(tab, cluster, { everyMs = 500 } = {}) {
   await tab.route("**/api/v1/recording*", (route) =>
     route.fulfill({ body: "" }),
   );
-  const timers = [];
+  let timer;
   await tab.routeWebSocket("**/ws", (socket) => {
-    const send = (frame) => socket.send(JSON.stringify(frame));
-    let last = cluster.snapshotAt(Date.now(), 100_000);
-    const head = { v: 1, boot: "fake", seq: last.seq };
-    send({ ...head, type: "hello", server: "fake", heartbeat_ms: 5_000 });
-    send({ ...head, type: "snapshot", snapshot: last });
-    socket.onMessage(() => send(cluster.rangesFrame(Date.now(), last.seq)));
-    const perSecond = Math.round(1_000 / everyMs);
-    const tick = () => {
-      const at = Date.now();
-      const { frame, next } = cluster.deltaAt(
-        at,
-        last,
-        last.seq % perSecond === 0,
-      );
-      send(frame);
-      if (next.ranges_underreplicated !== last.ranges_underreplicated)
-        send(cluster.rangesFrame(at, next.seq));
-      last = next;
-    };
-    timers.push(setInterval(tick, everyMs));
+    const tick = () => ticks.shift()?.forEach((text) => socket.send(text));
+    tick();
+    timer = setInterval(tick, pace.everyMs);
   });
-  return () => timers.forEach(clearInterval);
+  return () => clearInterval(timer);
 }
