@@ -115,7 +115,7 @@ journey(
     );
     await page.tab.setViewportSize({ width: 1440, height: 900 });
     assert.ok(wide <= 390, `nothing sticks out of a phone (${wide} px)`);
-    await page.untilText(page.story, /start again, quorum expected/);
+    await page.untilText(page.story, /starts? again, quorum expected/);
     await page.button("Heal everything").click();
     await healthy(page);
   },
