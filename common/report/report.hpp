@@ -157,6 +157,30 @@ struct Event {
   FAULTLINE_FIELDS(at, kind, node_id, sentence, cause);
 };
 
+FAULTLINE_ENUM(CheckKind, workload, sql, http, command);
+FAULTLINE_ENUM(CheckState, passed, failed, cannot_tell);
+
+/// Attempts in a row that ended alike.
+struct CheckSpan {
+  WallTime from;
+  WallTime to;
+  CheckState state = CheckState::cannot_tell;
+  FAULTLINE_FIELDS(from, to, state);
+};
+
+/// The workload of a scenario, or one of its checks. No recording has them: `faultline run` adds
+/// them with `add_checks`.
+struct Check {
+  std::string name;
+  CheckKind kind = CheckKind::command;
+  CheckState state = CheckState::cannot_tell;
+  std::string sentence = {};
+  std::string output = {};  ///< Its end: printable lines without passwords.
+  std::vector<CheckSpan> spans = {};
+  std::optional<milliseconds> longest_gap = {};
+  FAULTLINE_FIELDS(name, kind, state, sentence, output, spans, longest_gap);
+};
+
 struct Report {
   std::string id;
   std::string title;
@@ -186,12 +210,14 @@ struct Report {
   std::vector<StoryLine> story;
   std::optional<Reads> reads;         ///< Empty: none was checked.
   std::vector<Partition> partitions;  ///< By their start.
-  static constexpr std::array kLeftOutIfEmpty{"result", "closed_at_ms", "unseen",
-                                              "story",  "reads",        "partitions"};
+  std::optional<std::vector<Check>> checks = {};
+  static constexpr std::array kLeftOutIfEmpty{"result", "checks", "closed_at_ms", "unseen",
+                                              "story",  "reads",  "partitions"};
   static constexpr int kVersion = 1;
   FAULTLINE_FIELDS(id, title, summary, state, reason, outcome, cluster, from, to, started_at,
                    healed_at, experiment, faults, times, clients, ranges, writes, expectations,
-                   series, events, notes, result, closed_at, unseen, story, reads, partitions);
+                   series, events, notes, result, closed_at, unseen, story, reads, partitions,
+                   checks);
 };
 
 /// Also of a report of an earlier release, which only has `outcome`.

@@ -168,6 +168,9 @@ Result<ConnectionUrl> parse_connection_url(std::string_view text,
   if (constexpr auto kVirtual = "cluster:"sv; database->starts_with(kVirtual)) {
     const auto name = database->substr(kVirtual.size());
     url.options += " -c cluster=" + name.substr(0, name.find('/'));
+    url.database = contains(name, "/") ? name.substr(name.find('/') + 1) : "";
+  } else {
+    url.database = *database;
   }
   if (auto taken = take_tls(*rest, folder, !contains(query, "@"), url.tls); !taken) {
     return taken.error();

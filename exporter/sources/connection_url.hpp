@@ -12,7 +12,7 @@
 namespace faultline::sql {
 
 /// What a URL such as postgresql://user:password@host:26257/db?sslmode=verify-full says. What it
-/// leaves out is empty. The database is not kept: every session is in `system`.
+/// leaves out is empty.
 struct ConnectionUrl {
   std::vector<std::string> addresses;  ///< host:port, at least one.
   std::string user;
@@ -20,6 +20,7 @@ struct ConnectionUrl {
   Parameters tls;  ///< libpq's ssl* parameters, but for sslpassword.
   Secret key_password;
   std::string options;
+  std::string database = {};  ///< The exporter's sessions are in `system` all the same.
 };
 
 /// Whether the text is meant as a URL, right or wrong.

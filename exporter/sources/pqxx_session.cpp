@@ -63,13 +63,14 @@ Parameters session_parameters(const SessionOptions& options, const net::Endpoint
                  " -c allow_unsafe_internals=true -c default_transaction_read_only=" +
                  (options.read_only ? "on" : "off");
   for (const auto& setting : options.settings) startup += " -c " + setting;
+  const bool is_users = !options.users_database.empty();
   // libpq looks names up without a deadline, so it gets the number; the name stays
   // for the certificate.
   return {{"host", to.host},
           {"hostaddr", numeric},
           {"port", to.port},
-          {"dbname", "system"},
-          {"application_name", "faultline-exporter"},
+          {"dbname", is_users ? options.users_database : "system"},
+          {"application_name", is_users ? "faultline-run" : "faultline-exporter"},
           {"gssencmode", "disable"},
           {"keepalives", "1"},
           {"keepalives_idle", "2"},
@@ -144,6 +145,9 @@ Error PqxxSession::lost() const {
 Error PqxxSession::refused(const std::string& sqlstate, const std::string& what) const {
   auto error = explain_refusal({sqlstate, what, statement_, options_.login.user,
                                 parse_server_version(version_), options_.statement_timeout});
+  if (!options_.users_database.empty()) {
+    error = {ErrorCode::upstream, sqlstate + ": " + first_line(what)};
+  }
   error.message = options_.login.password.current().redact(std::move(error.message));
   return error;
 }

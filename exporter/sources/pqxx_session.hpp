@@ -25,6 +25,8 @@ struct SessionOptions {
   /// More session settings, each "name=value" as check_session_setting wants it.
   std::vector<std::string> settings = {};
   AnswerLimits limits = {};
+  /// For a user's own statements: their database. Errors are then in the server's words.
+  std::string users_database = {};
 };
 
 /// libpq's parameters for one numeric address, but for those of the login. Pure.
