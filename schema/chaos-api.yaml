@@ -335,6 +335,10 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/IdempotencyKey"}
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/PlainText"}, example: f-6b042173e3f7-1}
+        - name: others
+          in: query
+          schema: {type: string, enum: [revert, keep], default: revert}
+          description: "For a fault of an experiment, whose run is then aborted. keep: only after the other faults of the step have had their time."
       responses:
         "202":
           description: The fault is being reverted or has ended.
@@ -397,13 +401,14 @@ paths:
       summary: Run several faults in steps, once or on a schedule
       description: |
         The faults of a step have the fields of POST /faults and start together. The next step starts when all of them have ended
-        and `wait_s` has passed. Each step is planned when the experiment is created, when a run starts and when it is injected. If
+        and `wait_s` has passed, and with `until` when the cluster has healed. `for_each` is expanded anew for every run. `workload` and
+        `checks` are refused: only `faultline run` runs them. Each step is planned when the experiment is created, when a run starts and when it is injected. If
         a plan must be accepted, the response is 409 `plan_not_accepted` with the plan of each step. Send the same body with that
         response's `plan_hash` as `accept_plan`. Each step is then allowed as long as its plan does not change. A run that is not
         allowed to start is recorded as `refused`.
 
         A run is aborted and its faults are reverted when an `abort` condition is met or cannot be checked for about five seconds,
-        when one of its faults fails or ends early, when the lever is engaged, and when chaosd restarts. A run does not start while
+        when one of its faults fails or ends early, when the cluster does not heal in a step's `timeout_s`, when the lever is engaged, and when chaosd restarts. A run does not start while
         a condition is met, or while `steady_state` does not hold. The report of each run judges `expect`. Unknown fields outside of
         the faults are an error.
       x-faultline-role: operator
@@ -476,7 +481,43 @@ paths:
                   - type: object
                     properties:
                       plan_hash: {type: string, description: Hash over all plans. Send it as accept_plan.}
-                      plans: {type: array, items: {$ref: "#/components/schemas/Plan"}, description: One per step.}
+                      plans: {type: array, items: {$ref: "#/components/schemas/Plan"}, description: "One per step that has faults, with for_each expanded."}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/WrongType"}
+        "422": {$ref: "#/components/responses/Invalid"}
+        "501": {$ref: "#/components/responses/Unsupported"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /api/chaos/v1/experiment-plans:
+    post:
+      operationId: planExperiment
+      tags: [experiments]
+      summary: List the steps of an experiment with their plans, without running it
+      description: |
+        Takes the body of POST /api/chaos/v1/experiments, expands `for_each`, and plans every step as POST /plans does, on the cluster
+        as it is now. The steady state is not checked. 503 if planning takes more than 20 s.
+      x-faultline-role: viewer
+      parameters:
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      requestBody:
+        required: true
+        description: At most 64 KiB.
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/ExperimentOrder"}
+            examples:
+              rolling_restart:
+                value:
+                  name: rolling restart
+                  steps: [{for_each: node, faults: [{kind: stop, duration_s: 20}], until: healed}]
+      responses:
+        "200":
+          description: The steps in their order.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ExperimentPlan"}}}
+        "400": {$ref: "#/components/responses/Malformed"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/WrongType"}
         "422": {$ref: "#/components/responses/Invalid"}
@@ -925,7 +966,7 @@ components:
       type: object
       required: [kind, duration_s]
       description: |
-        Exactly one of target, node_id and select is required. Containers started with --rm do not support faults that may end them:
+        Exactly one of target, node_id and select is required, except in a step with for_each. Containers started with --rm do not support faults that may end them:
         stop, kill, restart, memory.pressure and disk.* (409). Targets that share the network of the host or of another container do
         not support net.* (501). Limits must be below the machine's capacity.
       properties:
@@ -1183,7 +1224,7 @@ components:
       type: object
       required: [name, steps]
       additionalProperties: false
-      description: One run can take at most 24 hours and have at most 256 faults.
+      description: The faults and pauses of one run can take at most 24 hours. It can have at most 1000 faults.
       properties:
         name: {type: string, minLength: 1, maxLength: 100}
         hypothesis: {type: [string, "null"], maxLength: 500, description: The expected result.}
@@ -1217,18 +1258,59 @@ components:
         writes_lost: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At most; of the writes that were acknowledged to the exporter's probe.}
         stale_reads: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At most; of the probe's reads of a write that another node had acknowledged.}
         clients_back_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "After the first fault, clients are back at 80 percent of their rate before."}
-        healed_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "After the last fault has ended, all ranges have all replicas."}
+        healed_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "After the last fault has ended, all ranges have all replicas and the cluster is called available. That includes the 30 s in which a node that has returned is suspect."}
+        p99_ms: {type: [integer, "null"], minimum: 1, maximum: 3600000, description: "At most, in every second from the first fault until the cluster has healed; of the probe's writes that succeed."}
+        writes_failed_percent: {type: [number, "null"], minimum: 0, maximum: 100, description: "At most; of the probe's writes from the first fault until the cluster has healed."}
     ExperimentStep:
       type: object
-      required: [faults]
       additionalProperties: false
+      description: Its faults, then wait_s, then until. It needs at least one of the three.
       properties:
-        faults: {type: array, minItems: 1, maxItems: 16, items: {$ref: "#/components/schemas/FaultRequest"}}
+        for_each:
+          type: [string, "null"]
+          enum: [node, zone, null]
+          description: "Repeats the step for every node or zone of the cluster, one after the other. Its faults then name no target. Needs the exporter."
+        faults: {type: [array, "null"], minItems: 1, maxItems: 16, items: {$ref: "#/components/schemas/FaultRequest"}}
         wait_s:
           type: [integer, "null"]
           minimum: 0
           maximum: 3600
           description: "The pause after the last fault of the step has ended. Abort conditions still apply. The default is 0."
+        until:
+          type: [string, "null"]
+          enum: [healed, null]
+          description: "After the faults and the pause, the step lasts until the cluster has healed. Needs the exporter."
+        timeout_s:
+          type: [integer, "null"]
+          minimum: 15
+          maximum: 86400
+          description: "For until. The run is aborted if the cluster has not healed in this time. The default is 600."
+    ExpandedStep:
+      type: object
+      required: [written_as, turn, faults, wait_s, until, timeout_s, longest_s]
+      description: A step as it runs. One with for_each becomes one of these for each node or zone.
+      properties:
+        written_as: {type: integer, description: "The step of the request that it comes from, from 1."}
+        turn: {type: string, description: "The node (n3) or the zone (region=eu,zone=a) of for_each; else empty."}
+        faults: {type: array, items: {$ref: "#/components/schemas/FaultRequest"}, description: With their targets. Empty if the step only waits.}
+        wait_s: {type: integer}
+        until: {type: [string, "null"], enum: [healed, null]}
+        timeout_s: {type: [integer, "null"]}
+        longest_s: {type: integer, description: "Its longest fault, wait_s and timeout_s together."}
+    ExperimentPlan:
+      type: object
+      required: [plan_hash, steps]
+      properties:
+        plan_hash: {type: string, description: Hash over all plans. Send it as accept_plan.}
+        steps:
+          type: array
+          items:
+            allOf:
+              - {$ref: "#/components/schemas/ExpandedStep"}
+              - type: object
+                required: [plan]
+                properties:
+                  plan: {oneOf: [{$ref: "#/components/schemas/Plan"}, {type: "null"}], description: "Null: the step only waits."}
     Schedule:
       type: object
       required: [every_s]
@@ -1306,7 +1388,7 @@ components:
         next_run_at_ms: {type: [integer, "null"]}
         runs_total: {type: integer}
         runs_missed: {type: integer, description: Runs that were skipped because they were late.}
-        steps_total: {type: integer}
+        steps_total: {type: integer, description: "With for_each expanded, as is the step of a run."}
         expect: {$ref: "#/components/schemas/Expectations"}
         last_run: {oneOf: [{$ref: "#/components/schemas/ExperimentRun"}, {type: "null"}]}
     ExperimentRecord:
@@ -1318,6 +1400,10 @@ components:
             definition:
               description: "The request. Null: not readable by this version of chaosd."
               oneOf: [{$ref: "#/components/schemas/ExperimentOrder"}, {type: "null"}]
+            steps:
+              type: array
+              items: {$ref: "#/components/schemas/ExpandedStep"}
+              description: Of the current or last run; before the first one, as they were planned.
             accepted_plans:
               type: array
               items: {type: [string, "null"]}

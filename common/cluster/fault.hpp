@@ -81,9 +81,11 @@ struct Expectations {
   std::optional<std::chrono::seconds> clients_back_within{};  ///< After the first fault.
   std::optional<std::chrono::seconds> healed_within{};        ///< After the last fault has ended.
   std::optional<std::int64_t> stale_reads = {};               ///< At most.
-  static constexpr std::array kLeftOutIfEmpty{"stale_reads"};
+  std::optional<milliseconds> p99 = {};                       ///< At most, in every second.
+  std::optional<double> writes_failed_percent = {};           ///< At most, of the whole run.
+  static constexpr std::array kLeftOutIfEmpty{"stale_reads", "p99_ms", "writes_failed_percent"};
   FAULTLINE_FIELDS(ranges_without_quorum, writes_lost, clients_back_within, healed_within,
-                   stale_reads);
+                   stale_reads, p99, writes_failed_percent);
   bool operator==(const Expectations&) const = default;
 };
 

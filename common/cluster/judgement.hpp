@@ -135,8 +135,9 @@ struct Expectation {
   std::string sentence;
   std::optional<ExpectationState> state = {};  ///< Empty in reports of earlier releases.
   std::optional<WallTime> due = {};            ///< By when it must be true, if that is known.
-  static constexpr std::array kLeftOutIfEmpty{"state", "due_ms"};
-  FAULTLINE_FIELDS(name, expected, actual, met, sentence, state, due);
+  std::optional<double> expected_exact = {};   ///< If it is not whole; `expected` is rounded up.
+  static constexpr std::array kLeftOutIfEmpty{"state", "due_ms", "expected_exact"};
+  FAULTLINE_FIELDS(name, expected, actual, met, sentence, state, due, expected_exact);
   bool operator==(const Expectation&) const = default;
 };
 
@@ -184,8 +185,11 @@ struct Judgement {
   std::vector<StoryLine> next;              ///< What is expected, by its time.
   std::optional<IncidentView> incident;     ///< The current one, or else the last.
   std::optional<Partition> partition = {};  ///< Empty: there is none, or its sides are not known.
+  std::optional<bool> healed = {};          ///< By the last readings. Empty: not judged.
+  std::string not_healed = {};              ///< What is missing, or not known.
+  static constexpr std::array kLeftOutIfEmpty{"healed", "not_healed"};
   FAULTLINE_FIELDS(headline, clients, ranges_without_quorum, at_least, partitioned, next, incident,
-                   partition);
+                   partition, healed, not_healed);
   bool operator==(const Judgement&) const = default;
 };
 

@@ -22,11 +22,11 @@
     {#if result !== 'open' && expectations.length > 0}<b>{met} of {expectations.length} met</b>{/if}
   </p>
   <ul data-testid="checks">
-    {#each expectations as { name, expected, state, sentence } (name)}
+    {#each expectations as { name, expected, expected_exact: exact, state, sentence } (name)}
       {@const { sign, word, tone } = kCheckLooks[state]}
       <li class={tone}>
         <b role="img" aria-label={word}>{sign}</b>
-        <span>{capital(kShortNames[name](expected))}</span>
+        <span>{capital(kShortNames[name](exact ?? expected))}</span>
         {#if state !== 'open'}<span class="quiet small">{capital(sentence)}</span>{/if}
       </li>
     {/each}

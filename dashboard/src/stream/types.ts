@@ -786,13 +786,21 @@ export interface Expectations {
    */
   clients_back_within_s: number | null;
   /**
-   * Every range has all replicas again within this time after the last fault has ended.
+   * The cluster has healed within this time after the last fault has ended.
    */
   healed_within_s: number | null;
   /**
    * At most. Omitted if it is not asked for.
    */
   stale_reads?: number | null;
+  /**
+   * At most, in every second. Omitted if it is not asked for.
+   */
+  p99_ms?: number | null;
+  /**
+   * At most, of the probe's writes in the whole run. Omitted if it is not asked for.
+   */
+  writes_failed_percent?: number | null;
 }
 /**
  * What the ranges without quorum belong to, by the descriptors.
@@ -858,6 +866,14 @@ export interface Judgement {
    * null: there is none, or the cuts do not form sides.
    */
   partition?: Partition | null;
+  /**
+   * By the last readings no fault is open, every range has all replicas, and every node is live and no longer suspect.
+   */
+  healed?: boolean;
+  /**
+   * What is missing for that, or not known. Omitted if it has healed.
+   */
+  not_healed?: string;
 }
 /**
  * The worst that was true in the last 3 seconds. It has no number that moves with the clock.
@@ -1021,8 +1037,14 @@ export interface Check {
     | 'writes_lost'
     | 'clients_back_within_s'
     | 'healed_within_s'
-    | 'stale_reads';
+    | 'stale_reads'
+    | 'p99_ms'
+    | 'writes_failed_percent';
   expected: number;
+  /**
+   * Only if the limit is not a whole number; expected is then rounded up.
+   */
+  expected_exact?: number;
   actual: number | null;
   met: boolean | null;
   sentence: string;

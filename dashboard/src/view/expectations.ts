@@ -33,6 +33,9 @@ export const kShortNames: Record<keyof Expectations, (limit: number) => string> 
   stale_reads: (most) => (most === 0 ? 'no stale read' : plural(most, 'stale read')),
   clients_back_within_s: (seconds) => `clients back within ${duration(seconds * 1_000)}`,
   healed_within_s: (seconds) => `healed within ${duration(seconds * 1_000)}`,
+  p99_ms: (most) => `p99 at most ${most} ms`,
+  writes_failed_percent: (most) =>
+    most === 0 ? 'no write fails' : `at most ${most} % of writes fail`,
 };
 
 export function shortNamesOf(expect: Partial<Expectations> | null | undefined): string[] {
