@@ -212,35 +212,34 @@ void visit_fields(const SourceHealth&, const Visit& field) {
 }
 
 template <class Visit>
+void visit_ledger(const Visit& field) {
+  field("acknowledged", &LedgerCounts::acknowledged, kCanWait);
+  field("read_back", &LedgerCounts::read_back, kCanWait);
+  field("refused", &LedgerCounts::refused, kCanWait);
+  field("ambiguous", &LedgerCounts::ambiguous, kCanWait);
+  field("landed", &LedgerCounts::landed, kCanWait);
+  field("absent", &LedgerCounts::absent, kCanWait);
+  field("unresolved", &LedgerCounts::unresolved, kCanWait);
+  field("lost", &LedgerCounts::lost, Change::sent_at_once);
+  field("phantom", &LedgerCounts::phantom, Change::sent_at_once);
+  field("reads_checked", &LedgerCounts::reads_checked, kCanWait);
+  field("stale_reads", &LedgerCounts::stale_reads, Change::sent_at_once);
+  field("checked_from_ms", &LedgerCounts::checked_from, kCanWait);
+  field("checked_until_ms", &LedgerCounts::checked_until, kCanWait);
+  field("stale_at_ms", &LedgerCounts::stale_at, kCanWait);
+  field("rate", &LedgerCounts::rate, kCanWait);
+}
+
+template <class Visit>
 void visit_fields(const std::optional<LedgerCounts>&, const Visit& field) {
   using Ledger = std::optional<LedgerCounts>;
-  const auto count = [&](const char* name, std::int64_t LedgerCounts::*member, Change change) {
+  field("on", [](const Ledger& ledger) { return ledger.has_value(); });
+  visit_ledger([&](const char* name, auto member, Change change) {
     const auto get = [member](const Ledger& ledger) {
       return ledger ? std::optional{(*ledger).*member} : std::nullopt;
     };
     field(name, get, change);
-  };
-  field("on", [](const Ledger& ledger) { return ledger.has_value(); });
-  count("acknowledged", &LedgerCounts::acknowledged, kCanWait);
-  count("read_back", &LedgerCounts::read_back, kCanWait);
-  count("refused", &LedgerCounts::refused, kCanWait);
-  count("ambiguous", &LedgerCounts::ambiguous, kCanWait);
-  count("landed", &LedgerCounts::landed, kCanWait);
-  count("absent", &LedgerCounts::absent, kCanWait);
-  count("unresolved", &LedgerCounts::unresolved, kCanWait);
-  count("lost", &LedgerCounts::lost, Change::sent_at_once);
-  count("phantom", &LedgerCounts::phantom, Change::sent_at_once);
-  count("reads_checked", &LedgerCounts::reads_checked, kCanWait);
-  count("stale_reads", &LedgerCounts::stale_reads, Change::sent_at_once);
-  const auto time = [&](const char* name, std::optional<WallTime> LedgerCounts::*member) {
-    const auto get = [member](const Ledger& ledger) {
-      return ledger ? (*ledger).*member : std::nullopt;
-    };
-    field(name, get, kCanWait);
-  };
-  time("checked_from_ms", &LedgerCounts::checked_from);
-  time("checked_until_ms", &LedgerCounts::checked_until);
-  time("stale_at_ms", &LedgerCounts::stale_at);
+  });
 }
 
 template <class Visit>

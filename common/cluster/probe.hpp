@@ -66,6 +66,7 @@ struct LedgerCounts {
   std::int64_t reads_checked = 0;
   std::int64_t stale_reads = 0;           ///< Those of them that had an older value: must be 0.
   std::optional<WallTime> stale_at = {};  ///< When the last one was found.
+  std::optional<double> rate = {};        ///< Writes that are due, per node and second.
   bool operator==(const LedgerCounts&) const = default;
 };
 

@@ -65,19 +65,14 @@ std::optional<double> failed_share(const Balanced& now, double failed_before) {
   return failed < kNoticeable ? 0 : round_to(std::min(failed, 1.0), 3);
 }
 
-/// The probe writes at a steady rate. A period with more has caught up on writes that had to wait,
-/// which no later period can be held to.
-void leave_out_bursts(Baseline& baseline, const std::vector<const Sample*>& before) {
+/// A period with more than the probe's rate has caught up on writes that had to wait, which no later
+/// period can be held to.
+void leave_out_bursts(Baseline& baseline, double due) {
   constexpr double kJitter = 1.1;
-  std::map<NodeId, std::vector<double>> tried;
-  for (const auto* sample : before) {
-    for (const auto& node : sample->load->nodes) tried[node.node_id].push_back(node.load.rate);
-  }
   for (auto& [id, rate] : baseline.nodes) {
-    const double usual = quantile(tried[id], 0.5).value_or(0);
-    if (usual <= 0 || rate <= kJitter * usual) continue;
-    baseline.total = std::max(baseline.total.value_or(0) - (rate - usual), usual);
-    rate = usual;
+    if (rate <= kJitter * due) continue;
+    baseline.total = std::max(baseline.total.value_or(0) - (rate - due), due);
+    rate = due;
   }
 }
 
@@ -112,7 +107,8 @@ Baseline baseline_of(const std::vector<const Sample*>& before) {
     baseline.nodes[id] /= seen.first;
     if (const auto median = quantile(seen.second, 0.5)) baseline.nodes_p99_ms[id] = *median;
   }
-  if (samples.back()->load->source == ClientSource::probe) leave_out_bursts(baseline, before);
+  const auto& ledger = samples.back()->ledger;
+  if (ledger && ledger->rate > 0) leave_out_bursts(baseline, *ledger->rate);
   return baseline;
 }
 

@@ -44,22 +44,8 @@ void take_rest(const json& from, Cut& cut) {
 void take_rest(const json& from, std::optional<LedgerCounts>& ledger) {
   if (!is_true_at(from, "on")) return;
   auto& counts = ledger.emplace();
-  for (const auto& [name, count] : {std::pair{"acknowledged", &counts.acknowledged},
-                                    {"read_back", &counts.read_back},
-                                    {"refused", &counts.refused},
-                                    {"ambiguous", &counts.ambiguous},
-                                    {"landed", &counts.landed},
-                                    {"absent", &counts.absent},
-                                    {"unresolved", &counts.unresolved},
-                                    {"lost", &counts.lost},
-                                    {"phantom", &counts.phantom},
-                                    {"reads_checked", &counts.reads_checked},
-                                    {"stale_reads", &counts.stale_reads}}) {
-    take_field(from, name, *count);
-  }
-  take_field(from, "checked_from_ms", counts.checked_from);
-  take_field(from, "checked_until_ms", counts.checked_until);
-  take_field(from, "stale_at_ms", counts.stale_at);
+  visit_ledger(
+      [&](const char* name, auto member, Change) { take_field(from, name, counts.*member); });
 }
 
 template <HasFields T>

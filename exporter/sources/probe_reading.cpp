@@ -27,6 +27,7 @@ void Probe::publish(SteadyTime now) {
   part->counted_at = wiring_.clock.wall();
   part->parts = parts_;
   part->ledger = ledger_.counts();
+  part->ledger.rate = options_.rate;
   if (const auto before = latest().part;
       before && part->ledger.stale_reads > before->ledger.stale_reads) {
     log_->error("reads returned old data stale_reads={}", part->ledger.stale_reads);

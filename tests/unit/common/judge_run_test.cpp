@@ -205,8 +205,8 @@ TEST(Run, TheExportersOwnStatementsAreNotTakenForClients) {
 
 TEST(Run, WritesThatTheProbeCaughtUpOnAreNotItsRateBefore) {
   Script script;
-  script.verdict = "degraded";
-  script.run(-1).verdict = "available";
+  script.more = {{"ledger", {{"rate", 10}}}};
+  script.skip(-1).run(-1);  // So there is only one period.
   for (auto& node : script.nodes) node.rate = 15;
   script.run(0).fault("f-1", "pause", 2, 0, 5);
   for (auto& node : script.nodes) node.rate = 10;
