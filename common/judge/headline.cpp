@@ -101,7 +101,7 @@ Found quorum_is_lost(const Facts& facts) {
     if (number > kListed) names.push_back(report::with_commas(number - kListed) + " more");
     if (number > 2) headline.text += " The tables are " + listed(names) + ".";
   } else if (outage.tables_total > 0) {
-    headline.text += " None of them belongs to your tables.";
+    headline.text += " No range of your tables has lost quorum.";
   }
   if (!outage.system.empty()) headline.text += " This stops " + listed(outage.system) + ".";
   if (outage.probe_table) headline.text += " The probe's table is affected.";

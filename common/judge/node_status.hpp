@@ -12,6 +12,10 @@ namespace faultline::judge {
 
 [[nodiscard]] bool is_on(const FaultView& fault, const NodeView& node);
 
+[[nodiscard]] inline bool cuts_connections(const FaultView& fault) {
+  return fault.kind == FaultKind::net_partition || fault.kind == FaultKind::net_isolate;
+}
+
 /// If chaosd does not answer, nobody may be there to end a fault at its deadline.
 [[nodiscard]] bool ends_as_planned(const FaultView& fault, const ClusterSnapshot& snapshot);
 

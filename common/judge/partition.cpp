@@ -29,10 +29,6 @@ bool can_be_on_a_side(const NodeView& node) {
          process != ProcessState::unresponsive;
 }
 
-bool cuts_connections(const FaultView& fault) {
-  return fault.kind == FaultKind::net_partition || fault.kind == FaultKind::net_isolate;
-}
-
 /// A fault that is proven counts at once, and one way counts as both: a connection needs both.
 void add_cuts_of_faults(const ClusterSnapshot& snapshot, CutPairs& cuts) {
   for (const auto& fault : snapshot.faults) {

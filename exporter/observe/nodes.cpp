@@ -5,6 +5,7 @@
 #include <set>
 
 #include "common/base/text.hpp"
+#include "common/judge/node_status.hpp"
 #include "exporter/observe/connectivity.hpp"
 #include "exporter/observe/node_fields.hpp"
 #include "exporter/observe/verdict.hpp"
@@ -81,9 +82,7 @@ std::map<NodeId, SelfReport> self_reports(const std::vector<NodeView>& nodes,
 bool is_cut_ordered(const Readings& readings) {
   if (!readings.containers || !readings.containers->part) return false;
   return std::ranges::any_of(readings.containers->part->faults, [](const FaultView& fault) {
-    const bool cuts =
-        fault.kind == FaultKind::net_partition || fault.kind == FaultKind::net_isolate;
-    return cuts && is_open(fault.state);
+    return judge::cuts_connections(fault) && is_open(fault.state);
   });
 }
 

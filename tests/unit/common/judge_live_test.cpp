@@ -125,7 +125,7 @@ TEST(Headline, WhenOnlyTheProbesRangesAreLostItSaysSo) {
   auto script = two_killed({{"probe_table", true}});
   script.nodes[0].errors = 10;
   EXPECT_EQ(last_of(script.run(10)).headline.text,
-            "n2 and n3 are down. None of them belongs to your tables. The probe's table is "
+            "n2 and n3 are down. No range of your tables has lost quorum. The probe's table is "
             "affected.");
   EXPECT_THAT(sentences_of(script), Contains("100 % of the probe's writes fail"));
 }
