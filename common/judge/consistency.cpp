@@ -12,9 +12,7 @@ std::optional<StoryLine> Consistency::add(const Sample* before, const Sample& sa
   if (sample.at < started) return std::nullopt;
   if (in_window) add_partition(sample);
   if (before == nullptr || !sample.ledger || sample.at == started) return std::nullopt;
-  // The counts begin at 0 with each start of the exporter.
-  const bool goes_on = before->boot == sample.boot && before->ledger;
-  const LedgerCounts base = goes_on ? *before->ledger : LedgerCounts{};
+  const LedgerCounts base = counted_before(before, sample);
   const auto stale = std::max<std::int64_t>(0, sample.ledger->stale_reads - base.stale_reads);
   const bool is_first = reads_.stale == 0 && stale > 0;
   reads_.stale += stale;

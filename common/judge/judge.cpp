@@ -55,6 +55,7 @@ class Judge::State {
   std::deque<Moment> recent_;
   std::optional<ClientRow> clients_;
   std::map<std::string, WallTime> known_;  ///< Faults and runs, and when they were last listed.
+  bool chaosd_heard_ = false;
   std::optional<WallTime> trouble_since_;
   std::optional<IncidentView> incident_;
   Headlines headlines_;
@@ -109,10 +110,17 @@ std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, Now
   for (const auto& listed : snapshot.faults) {
     if (!is_new(listed.id.value)) continue;
     auto fault = as_of(listed, now);
+    // It began before our first look, whatever chaosd's clock says.
+    if (!chaosd_heard_ && listed.created_at > snapshot.at) {
+      fault.created_at = *began_ - milliseconds{1};
+    }
     // chaosd lists a fault for a while after its end. Only a run is owed a report of that.
     if (fault.ended_at && fault.ended_at < began_ && !fault.experiment) continue;
     news.push_back({{fault}, {}, fault.created_at});
   }
+  chaosd_heard_ = chaosd_heard_ || std::ranges::none_of(snapshot.sources, [](const auto& source) {
+                    return source.name == "containers" && !source.read_at;
+                  });
   std::stable_sort(news.begin(), news.end(),
                    [](const auto& a, const auto& b) { return a.started_at < b.started_at; });
   return news;

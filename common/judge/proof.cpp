@@ -10,10 +10,16 @@ void Proof::add(const Sample* before, const Sample& sample, WallTime started, bo
   if (restarted) ledger_.reset();
   if (restarted && !begun) writes_.reset();
   restarted_ |= restarted && begun;
+  if (const auto& id = sample.cluster.cluster_id) {
+    const bool is_other = begun && cluster_id_ && cluster_id_ != id;
+    if (is_other && writes_) left_behind_ = writes_->acknowledged;
+    cluster_id_ = id;
+  }
+  // A probe that still knows its writes counts those that it misses.
+  if (restarted_ && writes_) writes_->lost = std::max(writes_->lost, left_behind_);
   if (!sample.ledger) return;
-  // The counts begin at 0 with each start of the exporter.
   const LedgerCounts now = *sample.ledger;
-  const LedgerCounts base = ledger_.value_or(writes_ ? LedgerCounts{} : now);
+  const LedgerCounts base = counted_before(before, sample);
   ledger_ = now;
   if (!writes_) writes_.emplace().read_back = false;
   if (begun) writes_->lost += std::max<std::int64_t>(0, now.lost - base.lost);
@@ -41,8 +47,10 @@ void Proof::finish(WallTime started, WallTime to, Coverage& coverage) {
     writes_->read_back =
         !restarted_ && ledger.read_back + ledger.lost >= acknowledged_while_wrong_ && ledger_;
     if (writes_->read_back == false) missing(started, to, "the recording does not show it");
-  } else if (*ledger.checked_from > started) {
-    missing(started, *ledger.checked_from, "the probe does not know what was written then");
+  } else if (restarted_ || *ledger.checked_from > started) {
+    // After a restart its times are no proof: the clock may have been set back meanwhile.
+    missing(started, *ledger.checked_from > started ? *ledger.checked_from : to,
+            "the probe does not know what was written then");
   } else if (ledger.checked_until < to) {
     missing(ledger.checked_until.value_or(started), to, "the probe could not read its table");
   } else {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 
 #include "common/judge/coverage.hpp"
 
@@ -25,6 +26,8 @@ class Proof {
   /// For exporters of earlier releases, which only count what they have read back.
   std::int64_t acknowledged_while_wrong_ = 0;
   bool restarted_ = false;
+  std::optional<std::string> cluster_id_;
+  std::int64_t left_behind_ = 0;  ///< Writes that a cluster with another id has acknowledged.
 };
 
 }  // namespace faultline::judge

@@ -122,4 +122,9 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
   return sample;
 }
 
+LedgerCounts counted_before(const Sample* before, const Sample& sample) {
+  if (before == nullptr) return *sample.ledger;
+  return before->boot == sample.boot && before->ledger ? *before->ledger : LedgerCounts{};
+}
+
 }  // namespace faultline::judge
