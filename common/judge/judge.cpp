@@ -41,6 +41,7 @@ class Judge::State {
 
  private:
   Sample take_sample(const ClusterSnapshot& snapshot);
+  void hold_blip(Sample& sample, const ClusterSnapshot& snapshot);
   /// Faults and runs that were not listed before, as incidents of their own, by their start.
   std::vector<Incident> news_of(const ClusterSnapshot& snapshot, Now now);
   void take(Incident news, const ClusterSnapshot& snapshot);
@@ -56,6 +57,8 @@ class Judge::State {
   std::optional<ClientRow> clients_;
   std::map<std::string, WallTime> known_;  ///< Faults and runs, and when they were last listed.
   bool chaosd_heard_ = false;
+  std::ptrdiff_t doubted_ = 0;  ///< Nodes that answer and are called not live.
+  WallTime doubted_at_;         ///< When there were last more of them than before.
   std::optional<WallTime> trouble_since_;
   std::optional<IncidentView> incident_;
   Headlines headlines_;
@@ -82,7 +85,27 @@ Sample Judge::State::take_sample(const ClusterSnapshot& snapshot) {
   if (!sample.load) clients_.reset();
   // Each period counts once.
   if (clients_ && sample.load->at <= clients_->at) sample.load.reset();
+  hold_blip(sample, snapshot);
   return sample;
+}
+
+/// Gossip may call a node that answers not live for a single look. While ranges are in trouble
+/// already, that makes no new peak until it has lasted.
+void Judge::State::hold_blip(Sample& sample, const ClusterSnapshot& snapshot) {
+  constexpr milliseconds kBlip{1'000};
+  const auto doubted = std::ranges::count_if(snapshot.nodes, [](const NodeView& node) {
+    return !node.up && node.process.state == ProcessState::reachable;
+  });
+  if (doubted > std::exchange(doubted_, doubted)) doubted_at_ = sample.at;
+  if (doubted == 0 || recent_.empty() || std::chrono::abs(sample.at - doubted_at_) >= kBlip) return;
+  const Sample& before = recent_.back().sample;
+  if (before.underreplicated > 0 && sample.underreplicated > before.underreplicated) {
+    sample.underreplicated = before.underreplicated;
+  }
+  if (before.without_quorum > 0 && sample.without_quorum > before.without_quorum) {
+    sample.without_quorum = before.without_quorum;
+    sample.outage = before.outage;
+  }
 }
 
 std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, Now now) {
