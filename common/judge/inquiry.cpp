@@ -284,11 +284,28 @@ std::vector<std::string> Inquiry::notes() const {
   return all;
 }
 
+std::vector<const ExperimentView*> Inquiry::runs() const {
+  std::vector<const ExperimentView*> all;
+  all.reserve(incident_.runs.size());
+  for (const auto& run : incident_.runs) all.push_back(&run);
+  if (all.empty() && incident_.has_report()) all.push_back(nullptr);
+  return all;
+}
+
 std::vector<report::Report> Inquiry::reports() const {
   std::vector<report::Report> all;
-  all.reserve(incident_.runs.size());
-  for (const auto& run : incident_.runs) all.push_back(report(&run));
-  if (all.empty() && incident_.has_report()) all.push_back(report(nullptr));
+  for (const auto* run : runs()) all.push_back(report(run));
+  return all;
+}
+
+report::Report Inquiry::report_of(std::string_view id) const {
+  const auto named = std::ranges::find(incident_.runs, id, id_of);
+  return report(named != incident_.runs.end() ? &*named : runs().front());
+}
+
+std::vector<report::Entry> Inquiry::entries() const {
+  std::vector<report::Entry> all;
+  for (const auto* run : runs()) all.push_back(report::entry_of(figures(run)));
   return all;
 }
 

@@ -12,6 +12,7 @@
 #include "common/judge/series.hpp"
 #include "common/judge/story.hpp"
 #include "common/judge/window.hpp"
+#include "common/report/formats.hpp"
 
 namespace faultline::judge {
 
@@ -44,6 +45,10 @@ class Inquiry {
   [[nodiscard]] IncidentView view() const;
   /// One for each of its runs, with the expectations of that run; the incident's own is the first.
   [[nodiscard]] std::vector<report::Report> reports() const;
+  /// The one of those with this fault or run, which the incident has.
+  [[nodiscard]] report::Report report_of(std::string_view id) const;
+  /// The same reports as a list has them.
+  [[nodiscard]] std::vector<report::Entry> entries() const;
 
  private:
   /// What followed a fault: until the next one began, and also until its own end.
@@ -56,6 +61,8 @@ class Inquiry {
   void measure(const Sample& sample, const std::vector<NodeView>& nodes);
   void measure_faults(const Sample& sample, const ClientRow* row, bool after_gap);
   void close(WallTime at);
+  /// One for each report.
+  [[nodiscard]] std::vector<const ExperimentView*> runs() const;
   /// The report without its long lists. `run`: null if there is none.
   [[nodiscard]] report::Report figures(const ExperimentView* run) const;
   [[nodiscard]] report::Report report(const ExperimentView* run) const;

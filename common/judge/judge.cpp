@@ -255,11 +255,12 @@ void Judge::miss() {
   state_->damaged = true;
 }
 
-std::vector<report::Report> Judge::reports() const {
+std::vector<report::Entry> Judge::entries() const {
   const std::lock_guard lock(mutex_);
-  auto all = state_->closed;
+  std::vector<report::Entry> all;
+  std::ranges::transform(state_->closed, std::back_inserter(all), report::entry_of);
   for (const auto& inquiry : state_->inquiries) {
-    std::ranges::move(inquiry.reports(), std::back_inserter(all));
+    std::ranges::move(inquiry.entries(), std::back_inserter(all));
   }
   return all;
 }
@@ -270,10 +271,7 @@ std::optional<report::Report> Judge::report(std::string_view id) const {
     if (report::is_about(closed, id)) return closed;
   }
   for (const auto& inquiry : state_->inquiries) {
-    if (!inquiry.incident().has(id)) continue;
-    for (auto& open : inquiry.reports()) {
-      if (report::is_about(open, id)) return std::move(open);
-    }
+    if (inquiry.incident().has(id)) return inquiry.report_of(id);
   }
   return std::nullopt;
 }

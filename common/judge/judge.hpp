@@ -8,7 +8,7 @@
 
 #include "common/cluster/event.hpp"
 #include "common/cluster/snapshot.hpp"
-#include "common/report/report.hpp"
+#include "common/report/formats.hpp"
 
 namespace faultline::judge {
 
@@ -31,7 +31,7 @@ class Judge {
   void miss();
 
   /// The reports that go on or have not been taken, oldest first.
-  [[nodiscard]] std::vector<report::Report> reports() const;
+  [[nodiscard]] std::vector<report::Entry> entries() const;
   /// The one of those that has this fault ("f-17") or run ("e-3.1").
   [[nodiscard]] std::optional<report::Report> report(std::string_view id) const;
   /// Hands over those that will not change any more.

@@ -83,9 +83,8 @@ Result<report::Report> make_report(const Lines& lines, std::string_view id) {
   if (!read_into(judge, lines)) {
     return Error{ErrorCode::malformed, "this is no recording of Faultline, or an empty one"};
   }
-  if (id.empty()) {
-    if (auto all = judge.reports(); !all.empty()) return std::move(all.back());
-  } else if (auto found = judge.report(id)) {
+  const auto all = judge.entries();
+  if (auto found = judge.report(id.empty() && !all.empty() ? all.back().id : id)) {
     return std::move(*found);
   }
   const std::string what = id.empty() ? "any fault" : "the fault or run " + std::string{id};

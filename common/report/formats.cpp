@@ -120,6 +120,7 @@ Result<Report> read_report(std::string_view text) {
 Entry entry_of(const Report& report) {
   Entry entry{report.id,      report.title,      report.state,
               report.outcome, report.started_at, report.started_at};
+  entry.result = result_of(report);
   if (report.experiment) entry.experiment = report.experiment->name;
   for (const auto& fault : report.faults) {
     if (!fault.ended_at) {

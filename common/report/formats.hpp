@@ -63,7 +63,8 @@ struct Entry {
   WallTime started_at;
   std::optional<WallTime> ended_at;            ///< Of the last fault.
   std::optional<std::string> experiment = {};  ///< Its name, if the report is of a run.
-  FAULTLINE_FIELDS(id, title, state, outcome, started_at, ended_at, experiment);
+  RunResult result = RunResult::open;
+  FAULTLINE_FIELDS(id, title, state, outcome, started_at, ended_at, experiment, result);
 };
 [[nodiscard]] Entry entry_of(const Report& report);
 /// As ReportList in the schema.

@@ -78,10 +78,10 @@ void Reports::shelve() {
   }
 }
 
-std::vector<report::Report> Reports::unshelved() const {
+std::vector<report::Entry> Reports::unshelved() const {
   const std::lock_guard lock(mutex_);
-  auto all = judge_.reports();
-  all.insert(all.end(), finished_.begin(), finished_.end());
+  auto all = judge_.entries();
+  for (const auto& finished : finished_) all.push_back(report::entry_of(finished));
   return all;
 }
 
@@ -99,7 +99,7 @@ std::vector<report::Entry> Reports::entries() {
   for (const auto& other : others) {
     const bool shelved = std::any_of(all.begin(), all.end(),
                                      [&](const auto& entry) { return entry.id == other.id; });
-    if (!shelved) all.push_back(report::entry_of(other));
+    if (!shelved) all.push_back(other);
   }
   std::stable_sort(all.begin(), all.end(),
                    [](const auto& a, const auto& b) { return a.started_at > b.started_at; });

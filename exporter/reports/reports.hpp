@@ -40,7 +40,7 @@ class Reports {
  private:
   void recall(WallTime now);
   /// Those that are not on the shelf yet.
-  [[nodiscard]] std::vector<report::Report> unshelved() const;
+  [[nodiscard]] std::vector<report::Entry> unshelved() const;
   [[nodiscard]] std::optional<report::Report> find_unshelved(std::string_view id) const;
   void shelve();
 
