@@ -1082,8 +1082,8 @@ components:
             score:
               type: [string, "null"]
               description: |
-                Forecast against outcome, by the ranges without quorum. Begins with "as forecast", "better", "worse" or "unknown"
-                (no forecast, or no reports from the exporter for more than five seconds); "so far" while it is open. Null:
+                The grade of the forecast in the exporter's report. Begins with "as forecast", "better", "worse" or "unknown"
+                (no forecast, no grade, or no reports from the exporter for more than five seconds); "so far" while it is open. Null:
                 the fault is not in effect.
     KeptForecast:
       type: object

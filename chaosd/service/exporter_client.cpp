@@ -155,6 +155,7 @@ Result<FaultFigures> read_figures(std::string_view body, const FaultId& fault) {
                          wire::number_at(*report, "ranges/underreplicated_max"), std::nullopt,
                          wire::number_at(one, "ended_at_ms").has_value()};
     if (!report->contains("result")) return figures;
+    figures.grade = wire::text_at(one, "forecast/result");
     const auto from = time(one, "started_at_ms");
     const auto to = figures.has_ended ? time(one, "ended_at_ms") : time(*report, "to_ms");
     auto watched = to - from;

@@ -53,6 +53,7 @@ struct FaultFigures {
   std::optional<std::int64_t> under_replicated;
   std::optional<milliseconds> watched;  ///< Empty: an earlier release does not say what it missed.
   bool has_ended = false;
+  std::string grade = {};  ///< "as forecast", "better", "worse" or "unknown".
 };
 
 // All read an answer of the exporter; `upstream` if it cannot be used. Pure.

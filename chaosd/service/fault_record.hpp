@@ -42,6 +42,7 @@ struct Outcome {
   std::string blind;                               ///< Why the last report is missing, if it is.
   std::vector<FaultId> together_with;              ///< Faults that were open at the same time.
   bool complete = false;                           ///< Looked at after its end: nothing is added.
+  std::string grade = {};                          ///< The report's word for the forecast.
 };
 
 /// A fault with everything that undoing it needs after a crash; one line of the journal.

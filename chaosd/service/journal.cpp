@@ -61,7 +61,8 @@ json to_json(const std::optional<Outcome>& outcome) {
           {"watched_ms", outcome->watched.count()},
           {"blind", outcome->blind},
           {"together_with", together},
-          {"complete", outcome->complete}};
+          {"complete", outcome->complete},
+          {"grade", outcome->grade}};
 }
 
 /// Without a readable outcome the record can still be undone.
@@ -78,6 +79,7 @@ std::optional<Outcome> outcome_of(const json& seen) {
   outcome.blind = reader.text("blind");
   for (auto& id : reader.texts_or_empty("together_with")) outcome.together_with.push_back({id});
   outcome.complete = reader.boolean("complete");
+  outcome.grade = reader.text_or("grade", "");
   if (reader.error()) return std::nullopt;
   return outcome;
 }

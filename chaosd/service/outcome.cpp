@@ -40,13 +40,14 @@ void add_figures(Outcome& outcome, const Result<FaultFigures>& figures) {
   outcome.blind = figures->watched ? "" : "this exporter is too old to say what it has not seen";
   outcome.ranges_unavailable = figures->ranges_unavailable;
   outcome.under_replicated = figures->under_replicated;
+  outcome.grade = figures->grade;
   outcome.watched = figures->watched.value_or(milliseconds{0});
 }
 
 bool same_facts(const Outcome& a, const Outcome& b) {
   const auto facts = [](const Outcome& one) {
     return std::tie(one.ranges_unavailable, one.under_replicated, one.can_lose_nodes, one.verdicts,
-                    one.blind, one.together_with, one.complete);
+                    one.blind, one.together_with, one.complete, one.grade);
   };
   return facts(a) == facts(b);
 }
@@ -64,18 +65,18 @@ std::string score(const FaultRecord& record, WallTime now) {
     return "unknown: the exporter did not report the ranges while the fault was in effect";
   }
   const Outcome& outcome = *record.outcome;
-  const std::int64_t seen = *outcome.ranges_unavailable;
-  const std::int64_t forecast = record.plan->quorum_lost_in_all();
-  const std::string so_far = is_open(record.view.state) ? " so far" : "";
-  const std::string both = " (ranges without quorum: " + std::to_string(seen) + " seen, " +
-                           std::to_string(forecast) + " forecast" + others(outcome) + ")";
-  if (seen > forecast) return "worse" + so_far + both;
-  const std::string rest = seen == forecast ? "as forecast" : "better";
-  if (unwatched(record, now) > kUnwatchedMost) {
+  const auto& grade = outcome.grade;
+  const std::string both =
+      " (ranges without quorum: " + std::to_string(*outcome.ranges_unavailable) + " seen, " +
+      std::to_string(*record.plan->quorum_lost) + " forecast" + others(outcome) + ")";
+  // The last report may be old.
+  if (grade != "worse" && unwatched(record, now) > kUnwatchedMost) {
     return "unknown: the exporter reported during " + seconds(outcome.watched) + " of " +
-           seconds(in_effect(record, now)) + "; " + rest + " in that time";
+           seconds(in_effect(record, now));
   }
-  return rest + so_far + (seen == forecast ? "" : both);
+  if (grade.empty() || grade == "unknown") return "unknown: the report has no grade" + both;
+  const std::string so_far = is_open(record.view.state) ? " so far" : "";
+  return grade + so_far + (grade == "as forecast" ? "" : both);
 }
 
 }  // namespace faultline::chaos

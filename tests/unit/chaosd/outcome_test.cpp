@@ -61,31 +61,35 @@ FaultRecord scored() {
   record.outcome.emplace();
   record.outcome->ranges_unavailable = 0;
   record.outcome->watched = 59s;
+  record.outcome->grade = "as forecast";
   record.outcome->complete = true;
   return record;
 }
 
-TEST(AScore, ComparesTheOutcomeWithTheForecast) {
+TEST(AScore, IsTheGradeOfTheReportWithItsFigures) {
   auto record = scored();
   EXPECT_EQ(score(record, {}), "as forecast");
-  record.outcome->ranges_unavailable = 12;
+  add_figures(*record.outcome, FaultFigures{12, 39, 59s, true, "worse"});
   EXPECT_EQ(score(record, {}), "worse (ranges without quorum: 12 seen, 0 forecast)");
   record.outcome->together_with = {{"f-2"}};
   EXPECT_THAT(score(record, {}), HasSubstr("open at the same time: f-2"));
   record.outcome->together_with.clear();
   record.plan->quorum_lost = 20;
-  EXPECT_EQ(score(record, {}), "better (ranges without quorum: 12 seen, 20 forecast)");
-  record.plan->quorum_lost = 5;
   record.plan->quorum_lost_already = 7;
-  EXPECT_EQ(score(record, {}), "as forecast") << "what was lost before does not count";
+  record.outcome->grade = "better";
+  EXPECT_EQ(score(record, {}), "better (ranges without quorum: 12 seen, 20 forecast)")
+      << "neither counts what was lost before";
+  for (const char* none : {"unknown", ""}) {
+    record.outcome->grade = none;
+    EXPECT_THAT(score(record, {}), StartsWith("unknown: the report has no grade (ranges"));
+  }
 }
 
 TEST(AScore, IsUnknownWithoutAForecastOrAnOutcome) {
   auto record = scored();
   record.outcome->watched = 50s;
-  EXPECT_EQ(score(record, {}),
-            "unknown: the exporter reported during 50 s of 60 s; as forecast in that time");
-  record.outcome->ranges_unavailable = 3;
+  EXPECT_EQ(score(record, {}), "unknown: the exporter reported during 50 s of 60 s");
+  add_figures(*record.outcome, FaultFigures{3, 39, 50s, true, "worse"});
   EXPECT_THAT(score(record, {}), StartsWith("worse")) << "what was seen counts";
   record.outcome->ranges_unavailable.reset();
   EXPECT_THAT(score(record, {}), StartsWith("unknown: the exporter did not report"));
@@ -161,16 +165,16 @@ TEST_F(Scored, TheForecastIsComparedWithTheExportersReports) {
   EXPECT_EQ(get(id)["forecast"]["can_lose_nodes_after"], 0);
   EXPECT_TRUE(get(id)["outcome"].is_null());
   auto vigil = watcher();
-  exporter.figures_answer = FaultFigures{0, 39, 20s, false};
+  exporter.figures_answer = FaultFigures{0, 39, 20s, false, "as forecast"};
   watch(vigil, 20s);
   EXPECT_EQ(get(id)["score"], "as forecast so far");
   exporter.state_answer = seeing(VerdictState::unavailable, std::nullopt);
-  exporter.figures_answer = FaultFigures{12, 65, 30s, false};
+  exporter.figures_answer = FaultFigures{12, 65, 30s, false, "worse"};
   watch(vigil, 10s);
   EXPECT_THAT(get(id)["score"].get<std::string>(),
               StartsWith("worse so far (ranges without quorum: 12 seen"));
   exporter.state_answer = FakeExporter::calm();
-  exporter.figures_answer = FaultFigures{12, 65, 60s, true};
+  exporter.figures_answer = FaultFigures{12, 65, 60s, true, "worse"};
   watch(vigil, 40s);
   const auto ended = get(id);
   EXPECT_EQ(ended["state"], "reverted");
