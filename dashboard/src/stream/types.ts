@@ -645,6 +645,10 @@ export interface Ledger {
    * When the last stale read was found.
    */
   stale_at_ms?: number | null;
+  /**
+   * Writes that are due per node and second: --probe.rate.
+   */
+  rate?: number | null;
 }
 /**
  * The probe's writes through all nodes, in the last second.
