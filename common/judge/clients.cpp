@@ -65,8 +65,8 @@ std::optional<double> failed_share(const Balanced& now, double failed_before) {
   return failed < kNoticeable ? 0 : round_to(std::min(failed, 1.0), 3);
 }
 
-/// A period with more than the probe's rate has caught up on writes that had to wait, which no later
-/// period can be held to.
+/// A period with more than the probe's rate has caught up on writes that had to wait, which no
+/// later period can be held to.
 void leave_out_bursts(Baseline& baseline, double due) {
   constexpr double kJitter = 1.1;
   for (auto& [id, rate] : baseline.nodes) {
@@ -114,10 +114,13 @@ Baseline baseline_of(const std::vector<const Sample*>& before) {
 
 ClientRow compare(const LoadRow& row, const Baseline& baseline) {
   const auto now = balanced(row, baseline);
+  const auto seconds = static_cast<double>((row.at - row.from).count()) / 1'000;
   return {row.from,
           row.at,
           {row.source, failed_share(now, baseline.failed), round_to(now.load.succeeded(), 1),
-           rounded(row.total.p99_ms)}};
+           rounded(row.total.p99_ms)},
+          std::llround(now.load.rate * seconds),
+          std::llround(now.load.errors * seconds)};
 }
 
 void Dips::add(const ClientRow& row) {

@@ -35,6 +35,8 @@ struct ClientRow {
   WallTime from;
   WallTime at;
   ClientsNow figures;
+  std::int64_t tried = 0;   ///< Statements, as they were counted.
+  std::int64_t failed = 0;  ///< Of these.
 
   [[nodiscard]] bool is_below() const { return figures.failed_share > 1 - kBackAt; }
 };

@@ -41,11 +41,14 @@ void Effect::add_loss(const Sample& sample) {
 
 void Effect::add(const ClientRow& row) {
   p99_max_ms = std::max(p99_max_ms, row.figures.p99_ms);
-  const auto& failed = row.figures.failed_share;
-  failed_share_max = std::max(failed_share_max, failed);
-  if (failed.value_or(0) <= 0) return;
+  if (!row.figures.p99_ms) without_p99 += row.at - row.from;
+  tried += row.tried;
+  failed += row.failed;
+  const auto& share = row.figures.failed_share;
+  failed_share_max = std::max(failed_share_max, share);
+  if (share.value_or(0) <= 0) return;
   affected += row.at - row.from;
-  failed_ms_ += *failed * static_cast<double>((row.at - row.from).count());
+  failed_ms_ += *share * static_cast<double>((row.at - row.from).count());
 }
 
 std::optional<double> Effect::failed_share() const {

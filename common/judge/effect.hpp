@@ -25,6 +25,9 @@ class Effect {
   std::optional<double> failed_share_max;  ///< In the worst period.
   std::optional<double> p99_max_ms;
   milliseconds affected{0};  ///< How long some statements failed.
+  std::int64_t tried = 0;    ///< Statements.
+  std::int64_t failed = 0;
+  milliseconds without_p99{0};  ///< How long none succeeded, so that there is no latency.
   Count without_quorum_max;
   bool count_varied = false;  ///< So that peak did not last all that time.
   bool at_least = false;      ///< The peak is a lower bound.

@@ -1,6 +1,7 @@
 #include "common/judge/expectations.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "common/judge/partition.hpp"
@@ -44,7 +45,7 @@ Finding quorum_kept(std::int64_t most, const Report& report, const Evidence& evi
                          count(actual.value_or(0), "range", "ranges") + " without quorum");
   finding.lacks = actual ? unseen(evidence, UnseenPart::quorum)
                          : "the number of ranges without quorum is unknown";
-  if (finding.lacks.empty() && evidence.uncounted) {
+  if (finding.lacks.empty() && evidence.effect.uncounted) {
     finding.lacks = "the range descriptors were not read, so more ranges may have had no quorum";
   }
   return finding;
@@ -107,14 +108,58 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
 Finding healed(std::chrono::seconds limit, const Evidence& evidence) {
   const auto& window = evidence.window;
   const WallTime end = evidence.last_end.value_or(window.to);
-  const WallTime until = window.well_since.value_or(window.to);
-  auto finding = within("healed_within_s", limit, std::max(until, end) - end,
-                        window.well_since.has_value(), "healed", " after the last fault ended");
+  const auto since = evidence.waited ? window.fine_since : window.well_since;
+  auto finding = within("healed_within_s", limit, std::max(since.value_or(window.to), end) - end,
+                        since.has_value(), "healed", " after the last fault ended");
   if (evidence.last_end) finding.expectation.due = end + limit;
   if (const auto gap = unseen(evidence, UnseenPart::everything); !gap.empty()) {
     finding.broken = finding.broken && window.wrong_at > end + limit;
     finding.lacks = gap;
   }
+  return finding;
+}
+
+constexpr auto kNoProbe = "the probe's writes were not measured; enable it with --collector.probe";
+
+/// A second in which no write succeeded has no latency, and that is no good one.
+Finding fast_enough(milliseconds limit, const Report& report, const Evidence& evidence) {
+  Finding finding{{"p99_ms", limit.count(), {}, {}, ""}, false, kNoProbe};
+  if (report.clients.source != ClientSource::probe) return finding;
+  const Effect& effect = evidence.effect;
+  finding.lacks = effect.without_p99.count() > 0
+                      ? "no write succeeded for " + duration(effect.without_p99)
+                  : !effect.p99_max_ms ? "no write was measured after the first fault"
+                                       : unseen(evidence, UnseenPart::clients);
+  if (!effect.p99_max_ms) return finding;
+  finding.broken = *effect.p99_max_ms > static_cast<double>(limit.count());
+  finding.expectation.actual = effect.p99_max_ms;
+  finding.expectation.sentence = "p99 of " + report::decimal(*effect.p99_max_ms) +
+                                 " ms in the worst second; expected at most " +
+                                 std::to_string(limit.count()) + " ms";
+  return finding;
+}
+
+/// Writes that are still to come, or that were not seen, may lower the share. So only a limit of 0
+/// is broken before the whole run is known.
+Finding few_failed(double most, const Report& report, const Evidence& evidence) {
+  const auto whole = static_cast<std::int64_t>(std::ceil(most));
+  Finding finding{{"writes_failed_percent", whole, {}, {}, ""}, false, kNoProbe};
+  if (static_cast<double>(whole) > most) finding.expectation.expected_exact = most;
+  if (report.clients.source != ClientSource::probe) return finding;
+  const Effect& effect = evidence.effect;
+  finding.lacks = effect.tried <= 0 ? "no write was measured after the first fault"
+                                    : unseen(evidence, UnseenPart::clients);
+  if (effect.tried <= 0) return finding;
+  const double percent =
+      100 * static_cast<double>(effect.failed) / static_cast<double>(effect.tried);
+  const bool is_final = report.state != report::State::running && finding.lacks.empty() &&
+                        report::cut_short(report).empty();
+  finding.broken = percent > most && (is_final || most <= 0);
+  finding.expectation.actual = round_to(percent, 3);
+  finding.expectation.sentence = report::with_commas(effect.failed) + " of " +
+                                 count(effect.tried, "write", "writes") + " failed (" +
+                                 report::decimal(round_to(percent, 3)) + " %); expected at most " +
+                                 report::decimal(most) + " %";
   return finding;
 }
 
@@ -168,6 +213,8 @@ void check_expectations(Report& report, const Expectations& expect, const Eviden
   if (const auto most = expect.stale_reads) add(reads_fresh(*most, report, evidence));
   if (const auto time = expect.clients_back_within) add(clients_back(*time, report, evidence));
   if (const auto time = expect.healed_within) add(healed(*time, evidence));
+  if (const auto most = expect.p99) add(fast_enough(*most, report, evidence));
+  if (const auto most = expect.writes_failed_percent) add(few_failed(*most, report, evidence));
   const auto result = result_by_expectations(report);
   report.result = result;
   // `outcome` has no word for "cannot tell", and a test must not pass because of that.

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "common/judge/coverage.hpp"
+#include "common/judge/effect.hpp"
 #include "common/judge/window.hpp"
 
 namespace faultline::judge {
@@ -13,7 +14,8 @@ struct Evidence {
   const Window& window;
   std::optional<Dips::Longest> dip;
   std::optional<WallTime> last_end;  ///< Of the last fault; empty: it is still to come.
-  bool uncounted = false;  ///< Ranges had no quorum, and only some of them could be counted.
+  bool waited = false;               ///< The run went on after that.
+  const Effect& effect;
 };
 
 /// Sets `expectations`, `result` and `outcome` from the rest of the report. An expectation is

@@ -58,6 +58,14 @@ std::optional<WallTime> Incident::ended_at() const {
   return last;
 }
 
+std::optional<WallTime> Incident::faults_ended_at() const {
+  constexpr milliseconds kAtOnce{2'000};  // A run that does not wait ends with its last fault.
+  const auto end = ended_at();
+  if (!end || faults.empty()) return end;
+  const auto last = std::ranges::max(changes());
+  return *end - last > kAtOnce ? last : end;
+}
+
 std::vector<WallTime> Incident::changes() const {
   std::vector<WallTime> times;
   for (const auto& fault : faults) {

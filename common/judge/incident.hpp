@@ -29,6 +29,8 @@ struct Incident {
   [[nodiscard]] bool has(std::string_view id) const;
   /// Empty: a fault is open, or a run goes on.
   [[nodiscard]] std::optional<WallTime> ended_at() const;
+  /// The same without the time in which a run only waited after its last fault.
+  [[nodiscard]] std::optional<WallTime> faults_ended_at() const;
   /// When faults began and ended.
   [[nodiscard]] std::vector<WallTime> changes() const;
 

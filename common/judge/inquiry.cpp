@@ -231,8 +231,10 @@ report::Report Inquiry::figures(const ExperimentView* run) const {
   all.writes = proof_.writes();
   consistency_.write_to(all);
   all.story = story_.lines();
-  check_expectations(all, run != nullptr ? run->expect : Expectations{},
-                     {coverage_, window_, dip, incident_.ended_at(), effect_.uncounted});
+  const auto last_end = incident_.faults_ended_at();
+  check_expectations(
+      all, run != nullptr ? run->expect : Expectations{},
+      {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_});
   write_title(all, incident_, effect_);
   return all;
 }

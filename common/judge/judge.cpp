@@ -155,6 +155,15 @@ void Judge::State::take(Incident news, const ClusterSnapshot& snapshot) {
     Incident& incident = current->incident();
     const auto ended = incident.ended_at();
     if (!ended || news.started_at <= *ended) {
+      for (auto& fault : news.faults) {
+        // No fault begins before its run, unless chaosd's clock was set back meanwhile.
+        if (!fault.experiment || incident.runs.empty()) continue;
+        if (fault.created_at >= incident.runs.front().started_at) continue;
+        news.started_at = recent_.back().sample.at;
+        fault.expires_at += news.started_at - fault.created_at;
+        fault.created_at = news.started_at;
+        if (fault.ended_at) fault.ended_at = news.started_at;
+      }
       const bool is_first = incident.faults.empty() && !news.faults.empty();
       incident.faults.insert(incident.faults.end(), news.faults.begin(), news.faults.end());
       incident.runs.insert(incident.runs.end(), news.runs.begin(), news.runs.end());
@@ -225,6 +234,8 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   judgement.at_least = suspected || sample.at_least;
   judgement.partitioned = is_partitioned(sample);
   judgement.partition = sample.partition;
+  judgement.not_healed = why_not_healed(sample, snapshot);
+  judgement.healed = judgement.not_healed.empty();
   judgement.next = expected_next(snapshot);
   judgement.incident = incident_;
 }

@@ -36,6 +36,25 @@ std::string trouble_of(const Sample& sample, bool clients_below) {
   return "";
 }
 
+std::string why_not_healed(const Sample& sample, const ClusterSnapshot& snapshot) {
+  for (const auto& fault : snapshot.faults) {
+    if (!fault.ended_at)
+      return report::describe(fault) + " is " + std::string{to_string(fault.state)};
+  }
+  if (auto trouble = trouble_of(sample, false); !trouble.empty()) return trouble;
+  for (const auto& node : snapshot.nodes) {
+    const auto& status = node.status;
+    if (status.code == NodeCode::decommissioned || (!status.gone && !status.unsure)) continue;
+    return "n" + std::to_string(node.id.value) + " is not known to be up";
+  }
+  if (sample.cuts && !sample.cuts->empty()) return *sample.cuts;
+  if (!sample.available) {
+    return "the exporter does not call the cluster available (" + snapshot.verdict.sentence + ")";
+  }
+  if (sample.without_quorum == 0 && sample.underreplicated == 0) return "";
+  return "it is not known whether every range has all its replicas";
+}
+
 void Window::check_end(const Sample& sample, const Incident& incident) {
   const auto ended = incident.ended_at();
   if (!ended) return;
@@ -61,6 +80,8 @@ void Window::add(const Sample& sample, const Incident& incident, bool clients_be
   }
   if (!reason.empty() || after_gap) well_but_open.clear();
   if (!reason.empty() || after_gap || !is_over) well_since.reset();
+  if (reason.empty() && well_but_open.empty()) fine_since = sample.at;
+  if (!reason.empty()) fine_since.reset();
   if (reason.empty()) well_but_open.push_back(sample.at);
   if (well_but_open.size() > kKept) well_but_open.pop_front();
   if (!is_over) reason = still_open(incident, sample.at);

@@ -19,6 +19,9 @@ inline constexpr std::chrono::minutes kLimit{10};
 /// What is known to be wrong; empty: nothing is.
 [[nodiscard]] std::string trouble_of(const Sample& sample, bool clients_below);
 
+/// What is missing, or not known, for the cluster to be healed in this sample; empty: it is.
+[[nodiscard]] std::string why_not_healed(const Sample& sample, const ClusterSnapshot& snapshot);
+
 /// What a report covers, and when everything had healed.
 struct Window {
   WallTime from = {};
@@ -26,6 +29,8 @@ struct Window {
   report::State state = report::State::running;
   std::string reason = {};  ///< Why it is not complete.
   std::optional<WallTime> well_since = {};
+  /// Since when nothing has been wrong, even if a fault was open or a run went on.
+  std::optional<WallTime> fine_since = {};
   std::optional<WallTime> wrong_at = {};  ///< When something was last seen to be wrong.
   /// The last samples in which all was well but for a fault: its end is heard a moment later.
   std::deque<WallTime> well_but_open = {};

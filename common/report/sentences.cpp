@@ -88,6 +88,13 @@ std::string short_number(double number) {
   return number < 10 ? formatted("%.1f", number, "") : with_commas(std::llround(number));
 }
 
+std::string decimal(double number) {
+  std::string text = formatted("%.6f", number, "");
+  text.erase(text.find_last_not_of('0') + 1);
+  if (text.ends_with('.')) text.pop_back();
+  return text;
+}
+
 std::string latency(double ms) {
   if (ms >= 10'000) return duration(milliseconds{static_cast<std::int64_t>(ms)});
   return short_number(ms) + " ms";

@@ -23,6 +23,8 @@ namespace faultline::report {
 [[nodiscard]] std::string duration(milliseconds time);
 /// "3.4", "220", "1,864".
 [[nodiscard]] std::string short_number(double number);
+/// "0.25", "3": with the digits that it has, up to six.
+[[nodiscard]] std::string decimal(double number);
 /// "3.4 ms", "220 ms".
 [[nodiscard]] std::string latency(double ms);
 /// "17 December 2026, 06:41:07 UTC", or only "06:41:07".
