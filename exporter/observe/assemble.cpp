@@ -45,9 +45,20 @@ FaultView aged(FaultView fault, bool heard, WallTime now) {
   return fault;
 }
 
-void add_faults(ClusterSnapshot& snapshot, const Readings& readings) {
-  if (!readings.containers || !readings.containers->part) return;
+/// What ended long ago is left out, but not before its end was shown: chaosd's clock may be behind
+/// ours, and the judge would wait for that end. `shown`: those of the snapshot before, or null.
+template <class View>
+bool is_history(const View& view, const std::vector<View>* shown, WallTime now) {
   constexpr milliseconds kEndedFor{60'000};
+  if (!view.ended_at || now - *view.ended_at <= kEndedFor) return false;
+  return shown == nullptr || std::ranges::none_of(*shown, [&](const View& before) {
+           return before.id == view.id && !before.ended_at;
+         });
+}
+
+void add_faults(ClusterSnapshot& snapshot, const Readings& readings,
+                const ClusterSnapshot* previous) {
+  if (!readings.containers || !readings.containers->part) return;
   const auto& view = *readings.containers->part;
   const bool heard = fresh(readings.containers, snapshot.at, kContainersAgeMax) != nullptr;
   const auto node_of = [&](const std::optional<NodeId>& known, const std::string& target) {
@@ -63,12 +74,13 @@ void add_faults(ClusterSnapshot& snapshot, const Readings& readings) {
     snapshot.targets.push_back(std::move(target));
   }
   for (auto fault : view.faults) {
-    if (fault.ended_at && snapshot.at - *fault.ended_at > kEndedFor) continue;
+    if (is_history(fault, previous != nullptr ? &previous->faults : nullptr, snapshot.at)) continue;
     fault.node_id = node_of(fault.node_id, fault.target);
     snapshot.faults.push_back(aged(std::move(fault), heard, snapshot.at));
   }
   for (const auto& experiment : view.experiments) {
-    if (experiment.ended_at && snapshot.at - *experiment.ended_at > kEndedFor) continue;
+    const auto* const shown = previous != nullptr ? &previous->experiments : nullptr;
+    if (is_history(experiment, shown, snapshot.at)) continue;
     if (experiment.run > 0) snapshot.experiments.push_back(experiment);
   }
 }
@@ -98,7 +110,8 @@ std::optional<std::int64_t> without_lease(const ClusterSnapshot& snapshot) {
 
 /// The snapshot from the stages before.
 ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Opinions& opinions,
-                        Verdict verdict, const Readings& readings, WallTime now) {
+                        Verdict verdict, const Readings& readings, const ClusterSnapshot* previous,
+                        WallTime now) {
   ClusterSnapshot snapshot;
   snapshot.at = now;
   snapshot.cluster = inventory.cluster;
@@ -122,7 +135,7 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Op
   snapshot.ranges_without_lease = without_lease(snapshot);
   snapshot.connectivity = nodes.connectivity;
   snapshot.sources = sources_of(readings, now);
-  add_faults(snapshot, readings);
+  add_faults(snapshot, readings, previous);
   if (readings.probe && readings.probe->part) snapshot.ledger = readings.probe->part->ledger;
   return snapshot;
 }
@@ -153,8 +166,9 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto verdict =
       judge(nodes.counts, opinions, nodes.connectivity.sentence, nodes.remarks, last_verdict, now);
   auto load = measure_load(readings, before.load, now);
-  auto snapshot = with_load(compose(inventory, nodes, opinions, std::move(verdict), readings, now),
-                            load, previous);
+  auto snapshot =
+      with_load(compose(inventory, nodes, opinions, std::move(verdict), readings, previous, now),
+                load, previous);
 
   auto basis = basis_of(nodes, opinions, readings);
   snapshot.outage = outage_of(snapshot, basis);

@@ -80,6 +80,19 @@ TEST(Healing, AFaultThatEndsBeforeBringsTheNodeBack) {
   EXPECT_THAT(with_fault(cluster, overdue).sentence, StartsWith("n2 counts as dead"));
 }
 
+TEST(Healing, TheEndOfAFaultIsShownEvenIfChaosdsClockWasSetBack) {
+  ToyCluster cluster{3, 30};
+  cluster.watch(seconds{1});
+  auto fault = fault_on_second(cluster, seconds{1'800});
+  with_fault(cluster, fault);
+  fault.state = FaultState::reverted;
+  fault.ended_at = cluster.now - seconds{3'600};
+  with_fault(cluster, fault);
+  EXPECT_THAT(cluster.memory.previous->faults, testing::ElementsAre(fault));
+  with_fault(cluster, fault);
+  EXPECT_THAT(cluster.memory.previous->faults, testing::IsEmpty());
+}
+
 TEST(Healing, WithoutASpareNodeItIsBlockedUntilTheNodeReturns) {
   ToyCluster cluster{3, 30};
   cluster.watch(seconds{1});
