@@ -1,3 +1,7 @@
+#include <memory>
+#include <optional>
+#include <string>
+
 #include "cli/client/fault_watch.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/reverting.hpp"
@@ -17,13 +21,50 @@ int heal(Session& session) {
   return await_reverted(session, interrupt, faults);
 }
 
+/// With the ids that would do.
+int no_such_fault(Session& session, const std::string& id) {
+  const auto open = session.chaosd().get("/api/chaos/v1/faults");
+  if (!open) return fail(open.error());
+  std::string known;
+  for (const auto& fault : list_at(*open, "faults")) {
+    known += (known.empty() ? "open are " : ", ") + text_at(fault, "id") + " (" +
+             text_at(fault, "kind") + " of " + text_at(fault, "target") + ")";
+  }
+  return fail(kUsage, "no fault has the id \"" + id + "\"; " +
+                          (known.empty() ? "no fault is open" : known));
+}
+
+int heal_one(Session& session, const std::string& id) {
+  const Interrupt interrupt;
+  const bool may_be_id = id.starts_with("f-") &&
+                         id.find_first_not_of("0123456789abcdefghijklmnopqrstuvwxyz-") == id.npos;
+  if (!may_be_id) return no_such_fault(session, id);
+  const auto fault = session.chaosd().remove("/api/chaos/v1/faults/" + id);
+  if (!fault && fault.error().code == ErrorCode::not_found) return no_such_fault(session, id);
+  if (!fault) return fail(fault.error());
+  const auto experiment = text_at(*fault, "experiment/id");
+  if (!experiment.empty() && !has_ended(*fault)) {
+    session.say("It is part of experiment " + experiment +
+                ", whose run is aborted, with its other faults.");
+  }
+  return await_reverted(session, interrupt, nlohmann::json::array({*fault}));
+}
+
 }  // namespace
 
 void add_heal(Program& program) {
-  auto& command = program.add("heal", "Revert every fault now, and wait until it is done", heal);
+  // An ID that is given and empty, as from an unset variable, must not mean "all".
+  const auto id = std::make_shared<std::optional<std::string>>();
+  auto& command =
+      program.add("heal", "Revert every fault now, or one, and wait until it is done",
+                  [id](Session& session) { return *id ? heal_one(session, **id) : heal(session); });
+  command.add_option_function<std::string>(
+      "ID", [id](const std::string& given) { *id = given; },
+      "Only this fault; `faultline status` shows the ids");
   command.footer(
-      "Running experiments and their schedules are stopped, too.\n"
-      "Exit code 0: everything is reverted. 4: something may not be.\n"
+      "Without ID, running experiments and their schedules are stopped, too. With the ID of a\n"
+      "fault of an experiment, that run is aborted.\n"
+      "Exit code 0: it is reverted. 2: there is no such fault. 4: something may not be reverted.\n"
       "--output json: {faults: [FaultRecord]} as in schema/chaos-api.yaml.");
 }
 
