@@ -1,5 +1,7 @@
 #include "cli/scenario_values.hpp"
 
+#include <charconv>
+#include <cmath>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -61,6 +63,16 @@ std::optional<std::int64_t> integer_of_key(std::string_view key, std::string_vie
   return std::nullopt;
 }
 
+/// "0.5", "0.5%", "2 %".
+std::optional<double> percent_in(std::string_view text) {
+  if (text.ends_with('%')) text = input::without_blanks_after(text.substr(0, text.size() - 1));
+  double number = 0;
+  const char* const end = text.data() + text.size();
+  const auto [stopped, error] = std::from_chars(text.data(), end, number);
+  const bool is_number = error == std::errc{} && stopped == end && std::isfinite(number);
+  return is_number ? std::optional{number} : std::nullopt;
+}
+
 class ScenarioValues {
  public:
   explicit ScenarioValues(const json& schema) : schema_(schema) {}
@@ -110,6 +122,10 @@ class ScenarioValues {
       json list = json::array();
       for (const auto part : split(text, ',')) list.push_back(of_text(part, is_plain, each, key));
       return list;
+    }
+    if (type == "number" && key.ends_with("percent")) {
+      const auto percent = percent_in(text);
+      return percent ? json(*percent) : json(text);
     }
     const bool may_be_either = type.is_array() && is_plain;
     const auto number = type == "integer" ? integer_of_key(key, text)

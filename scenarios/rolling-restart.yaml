@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
-# Nodes 1, 2 and 3 are drained, stopped and started again, one after the other, as in an upgrade. Add a step for each further node.
+# Every node is drained, stopped and started again, one after the other, as in an upgrade.
 #
 # Watch: leases leave a node before it stops, so clients of the other nodes notice nothing.
 # Learn: a restart is safe if the node drains first, and if the next one waits until all ranges have all replicas again.
@@ -9,14 +9,10 @@ steady-state:
   can_lose_nodes: 1
 
 method:
-  - faults:
-      - {kind: stop, node_id: 1, duration_s: 20, grace_s: 15}
-    wait_s: 20
-  - faults:
-      - {kind: stop, node_id: 2, duration_s: 20, grace_s: 15}
-    wait_s: 20
-  - faults:
-      - {kind: stop, node_id: 3, duration_s: 20, grace_s: 15}
+  - for_each: node
+    faults:
+      - {kind: stop, duration_s: 20, grace_s: 15}
+    until: healed
 
 expect:
   ranges_without_quorum: 0

@@ -335,10 +335,6 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/IdempotencyKey"}
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/PlainText"}, example: f-6b042173e3f7-1}
-        - name: others
-          in: query
-          schema: {type: string, enum: [revert, keep], default: revert}
-          description: "For a fault of an experiment, whose run is then aborted. keep: only after the other faults of the step have had their time."
       responses:
         "202":
           description: The fault is being reverted or has ended.
@@ -1259,8 +1255,8 @@ components:
         stale_reads: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At most; of the probe's reads of a write that another node had acknowledged.}
         clients_back_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "After the first fault, clients are back at 80 percent of their rate before."}
         healed_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "After the last fault has ended, all ranges have all replicas and the cluster is called available. That includes the 30 s in which a node that has returned is suspect."}
-        p99_ms: {type: [integer, "null"], minimum: 1, maximum: 3600000, description: "At most, in every second from the first fault until the cluster has healed; of the probe's writes that succeed."}
-        writes_failed_percent: {type: [number, "null"], minimum: 0, maximum: 100, description: "At most; of the probe's writes from the first fault until the cluster has healed."}
+        p99_ms: {type: [integer, "null"], minimum: 1, maximum: 3600000, description: "At most, in every second from the first fault to the end of the report; of the probe's writes that succeed."}
+        writes_failed_percent: {type: [number, "null"], minimum: 0, maximum: 100, description: "At most; of the probe's writes from the first fault to the end of the report, through the nodes that a load balancer would use."}
     ExperimentStep:
       type: object
       additionalProperties: false
@@ -1279,7 +1275,7 @@ components:
         until:
           type: [string, "null"]
           enum: [healed, null]
-          description: "After the faults and the pause, the step lasts until the cluster has healed. Needs the exporter."
+          description: "After the faults and the pause, the step lasts until the cluster has been healed for 10 s. Needs the exporter."
         timeout_s:
           type: [integer, "null"]
           minimum: 15
@@ -1370,7 +1366,7 @@ components:
       properties:
         number: {type: integer, description: Starts at 1.}
         state: {$ref: "#/components/schemas/ExperimentState"}
-        reason: {type: string}
+        reason: {type: string, description: "Why it has ended early; while it runs, what its step waits for."}
         started_at_ms: {type: integer}
         ended_at_ms: {type: [integer, "null"]}
         step: {type: integer, description: "The current or last step, from 1."}

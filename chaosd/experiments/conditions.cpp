@@ -76,6 +76,12 @@ std::string why_not_steady(const SteadyState& wanted, const Result<ClusterState>
   return "";
 }
 
+std::string why_not_healed(const Result<ClusterState>& state) {
+  if (!state) return state.error().message;
+  if (state->healed == true) return "";
+  return state->not_healed.empty() ? "the exporter does not say" : state->not_healed;
+}
+
 Finding evaluate(const AbortCondition& condition, const Result<ClusterState>& state,
                  const Result<QueryAnswer>& query) {
   if (const auto* const promql = std::get_if<QueryCondition>(&condition.of)) {

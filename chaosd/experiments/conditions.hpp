@@ -26,6 +26,9 @@ struct SteadyState {
 [[nodiscard]] std::string why_not_steady(const SteadyState& wanted,
                                          const Result<ClusterState>& state);
 
+/// Empty: the exporter says that the cluster has healed. Pure.
+[[nodiscard]] std::string why_not_healed(const Result<ClusterState>& state);
+
 /// The exporter's verdict is this or worse: degraded < unavailable < unreachable.
 struct VerdictCondition {
   VerdictState verdict = VerdictState::unavailable;

@@ -1,6 +1,7 @@
 #include "chaosd/experiments/experiment.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 namespace faultline::chaos {
@@ -16,21 +17,17 @@ void end(Experiment& experiment, ExperimentState state, std::string reason, Wall
 
 }  // namespace
 
-std::chrono::seconds longest(const ExperimentSpec& spec) {
-  std::chrono::seconds sum{0};
-  for (const auto& step : spec.steps) {
-    std::int64_t most = 0;
-    for (const auto& fault : step.faults) most = std::max(most, fault.duration_s);
-    sum += std::chrono::seconds{most} + step.wait;
+void set_turns(Experiment& experiment, Turns turns) {
+  std::map<std::pair<std::size_t, std::string>, std::string> accepted;
+  for (std::size_t i = 0; i < std::min(experiment.steps.size(), experiment.accepted.size()); ++i) {
+    accepted[{experiment.steps[i].written_as, experiment.steps[i].turn}] = experiment.accepted[i];
   }
-  return sum;
-}
-
-InjectOrder order_of(const ExperimentSpec& spec, std::size_t step) {
-  InjectOrder order;
-  order.faults = spec.steps.at(step).faults;
-  order.as_list = true;
-  return order;
+  experiment.turns = std::move(turns);
+  experiment.steps = expand(experiment.spec.steps, experiment.turns);
+  experiment.accepted.clear();
+  for (const auto& step : experiment.steps) {
+    experiment.accepted.push_back(accepted[{step.written_as, step.turn}]);
+  }
 }
 
 std::string joined(const std::vector<std::string>& reasons) {
@@ -44,7 +41,10 @@ std::string describe(const Experiment& experiment) {
                      std::string{to_string(experiment.state)};
   if (const auto* const run = experiment.current()) {
     text += ", run " + std::to_string(run->number) + ", step " + std::to_string(run->step + 1) +
-            " of " + std::to_string(experiment.spec.steps.size());
+            " of " + std::to_string(experiment.steps.size());
+    const bool has_turn =
+        run->step < experiment.steps.size() && !experiment.steps[run->step].turn.empty();
+    if (has_turn) text += " (" + experiment.steps[run->step].turn + ")";
   }
   if (!experiment.reason.empty()) text += ": " + experiment.reason;
   return text;
@@ -53,7 +53,8 @@ std::string describe(const Experiment& experiment) {
 void miss_until(Experiment& experiment, WallTime now) {
   const auto& spec = experiment.spec;
   if (!experiment.next_run_at || *experiment.next_run_at >= now || !spec.schedule) return;
-  const auto next = next_due(*spec.schedule, longest(spec), *experiment.next_run_at, now);
+  const auto next =
+      next_due(*spec.schedule, longest(experiment.steps), *experiment.next_run_at, now);
   const auto missed = next.missed + 1;
   experiment.missed += missed;
   experiment.next_run_at = next.at;

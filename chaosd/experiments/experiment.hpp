@@ -11,33 +11,22 @@
 
 #include "chaosd/experiments/conditions.hpp"
 #include "chaosd/experiments/schedule.hpp"
-#include "chaosd/service/chaos_service.hpp"
+#include "chaosd/experiments/steps.hpp"
 #include "common/cluster/fault.hpp"
 
 namespace faultline::chaos {
-
-/// Faults that are injected together, and a pause after the last of them has ended.
-struct ExperimentStep {
-  std::vector<FaultRequest> faults;
-  std::chrono::seconds wait{0};
-};
 
 /// An experiment as it was requested.
 struct ExperimentSpec {
   std::string name;
   std::string hypothesis;
-  std::vector<ExperimentStep> steps;
-  std::optional<Schedule> schedule;  ///< Empty: once, now.
+  std::vector<ExperimentStep> steps;  ///< As they were written.
+  std::optional<Schedule> schedule;   ///< Empty: once, now.
   std::vector<AbortCondition> abort;
   std::optional<std::string> accept_plan = {};   ///< Hash of the plans whose risks are accepted.
   std::optional<SteadyState> steady_state = {};  ///< Empty: a run begins in any state.
   Expectations expect = {};                      ///< The reports of its runs judge them.
 };
-
-/// The longest duration of a run by its own times, without the time that undoing takes.
-[[nodiscard]] std::chrono::seconds longest(const ExperimentSpec& spec);
-/// The step (from 0) as an order, like one of POST /faults.
-[[nodiscard]] InjectOrder order_of(const ExperimentSpec& spec, std::size_t step);
 
 /// The first three are not over yet. `scheduled`: the next run of the experiment is not due yet.
 /// `stopping`: its faults are being undone. `stopped`: on request. `aborted`: by itself, with the
@@ -71,7 +60,9 @@ struct Experiment {
   std::string id;
   std::string body;  ///< The request; `spec` is read from it again when chaosd restarts.
   ExperimentSpec spec;
-  std::vector<std::string> accepted;  ///< For each step the hash of the accepted plan, or empty.
+  Turns turns;  ///< Of the current or last run; before the first one, as it was planned.
+  std::vector<ExperimentStep> steps;  ///< Those of `spec`, expanded with `turns`.
+  std::vector<std::string> accepted;  ///< For each of them the hash of the accepted plan, or empty.
   WallTime created_at;
   std::optional<OnceKey> once = {};  ///< Empty: it was created without a key.
   bool wanted = true;                ///< Desired: on.
@@ -103,6 +94,9 @@ struct Experiment {
 [[nodiscard]] std::string describe(const Experiment& experiment);
 
 // All pure.
+
+/// Expands its steps anew. A step that it had before keeps its accepted plan; a new one has none.
+void set_turns(Experiment& experiment, Turns turns);
 
 /// Decides how an experiment of an earlier run of chaosd continues; calling it twice changes
 /// nothing. A run that was under way is aborted, as it was not watched meanwhile. A schedule

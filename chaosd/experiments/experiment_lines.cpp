@@ -66,7 +66,8 @@ Result<Experiment> order_of(const json& object, const ReadExperiment& read) {
   auto spec = read(experiment.body);
   if (spec) {
     experiment.spec = std::move(spec).value();
-    experiment.accepted.resize(experiment.spec.steps.size());
+    experiment.steps = expand(experiment.spec.steps, {});
+    experiment.accepted.resize(experiment.steps.size());
   } else {
     experiment.state = ExperimentState::aborted;
     experiment.reason = "this version of chaosd cannot read the request: " + spec.error().message;
@@ -86,6 +87,11 @@ Status apply_state(const json& object, Experiment& experiment) {
   next.ended_at = reader.maybe_time("ended_at_ms");
   next.runs_total = reader.integer("runs_total");
   next.missed = reader.integer("missed");
+  if (auto turns = reader.get<std::optional<Turns>>("turns")) {
+    if (*turns != next.turns) set_turns(next, std::move(*turns));
+    next.accepted = reader.texts_or_empty("accepted");
+    next.accepted.resize(next.steps.size());
+  }
   if (reader.error()) return *reader.error();
   if (const auto run = object.find("run"); run != object.end() && !run->is_null()) {
     auto one = run_of(*run);
@@ -135,18 +141,21 @@ std::string line_of_order(const Experiment& experiment) {
 }
 
 std::string line_of_state(const Experiment& experiment, const ExperimentRun* run) {
-  return checked_line(wire::dump({{"v", kLineVersion},
-                                  {"now",
-                                   {{"id", experiment.id},
-                                    {"wanted", experiment.wanted},
-                                    {"stop_reason", experiment.stop_reason},
-                                    {"state", to_string(experiment.state)},
-                                    {"reason", experiment.reason},
-                                    {"next_run_at_ms", wire::or_null(experiment.next_run_at)},
-                                    {"ended_at_ms", wire::or_null(experiment.ended_at)},
-                                    {"runs_total", experiment.runs_total},
-                                    {"missed", experiment.missed},
-                                    {"run", to_json(run)}}}}));
+  json now = {{"id", experiment.id},
+              {"wanted", experiment.wanted},
+              {"stop_reason", experiment.stop_reason},
+              {"state", to_string(experiment.state)},
+              {"reason", experiment.reason},
+              {"next_run_at_ms", wire::or_null(experiment.next_run_at)},
+              {"ended_at_ms", wire::or_null(experiment.ended_at)},
+              {"runs_total", experiment.runs_total},
+              {"missed", experiment.missed},
+              {"run", to_json(run)}};
+  if (experiment.turns != Turns{}) {  // They may differ from run to run, and so do the steps.
+    now["turns"] = wire::to_json(experiment.turns);
+    now["accepted"] = experiment.accepted;
+  }
+  return checked_line(wire::dump({{"v", kLineVersion}, {"now", now}}));
 }
 
 std::string lines_of(const Experiment& experiment) {

@@ -7,7 +7,14 @@ namespace faultline::chaos {
 
 namespace {
 
-std::string at_step(std::size_t step) { return "step " + std::to_string(step + 1) + ": "; }
+std::string at_step(const Experiment& experiment, std::size_t step) {
+  return name_of(experiment.steps, step) + ": ";
+}
+
+/// Of a run that goes on; empty: nothing.
+void say_waits_for(Experiment& experiment, const std::string& reason) {
+  experiment.reason = experiment.runs.back().reason = reason;
+}
 
 /// A fault that failed, or that was undone before its deadline.
 std::string ended_early(const std::vector<FaultRecord>& faults, const ExperimentRun& run,
@@ -145,8 +152,9 @@ void ExperimentRunner::keep(const Experiment& experiment) {
   }
 }
 
-/// All steps are planned before the first one is injected; each is planned again at its turn.
-std::string ExperimentRunner::why_not_begin(const Experiment& experiment) {
+/// Expands the steps for the cluster as it is now. They are planned before the first one is
+/// injected; each is planned again at its turn.
+std::string ExperimentRunner::why_not_begin(Experiment& experiment) {
   if (const auto begin = service_.may_begin(); !begin) return begin.error().message;
   const auto& spec = experiment.spec;
   if (spec.steady_state) {
@@ -155,13 +163,27 @@ std::string ExperimentRunner::why_not_begin(const Experiment& experiment) {
   }
   const std::string met = AbortWatch::why_not_begin(look(spec.abort));
   if (!met.empty()) return met;
-  for (std::size_t i = 0; i < spec.steps.size(); ++i) {
-    const auto plan = guard_.plan(order_of(spec, i));
-    if (!plan) return at_step(i) + plan.error().message;
+  if (needs_cluster(spec.steps)) {
+    auto turns = turns_of(spec.steps, cluster());
+    if (!turns) return turns.error().message;
+    set_turns(experiment, std::move(turns).value());
+    // A cluster that has grown takes longer.
+    const WallTime due = *experiment.next_run_at;
+    if (spec.schedule && first_due(*spec.schedule, longest(experiment.steps), due) != due) {
+      return "with the nodes that the cluster has now, the run does not fit into its schedule";
+    }
+  }
+  const SteadyTime until = clock_.now().steady + kPlanAheadMost;
+  for (std::size_t i = 0; i < experiment.steps.size() && clock_.now().steady <= until; ++i) {
+    if (experiment.steps[i].faults.empty()) continue;
+    const auto plan = guard_.plan(order_of(experiment.steps[i]));
+    if (!plan) return at_step(experiment, i) + plan.error().message;
     const std::string& accepted = experiment.accepted[i];
-    if (plan->verdict == GuardVerdict::refuse) return at_step(i) + joined(plan->reasons);
+    if (plan->verdict == GuardVerdict::refuse) {
+      return at_step(experiment, i) + joined(plan->reasons);
+    }
     if (plan->verdict == GuardVerdict::needs_acceptance && accepted != plan->hash) {
-      return at_step(i) +
+      return at_step(experiment, i) +
              (accepted.empty() ? "the plan now needs acceptance: "
                                : "the plan is not the one that was accepted: ") +
              joined(plan->reasons);
@@ -187,7 +209,8 @@ void ExperimentRunner::begin(Experiment experiment) {
   const WallTime due = *experiment.next_run_at;
   experiment.next_run_at.reset();
   if (spec.schedule) {
-    experiment.next_run_at = next_due(*spec.schedule, longest(spec), due, clock_.now().wall).at;
+    experiment.next_run_at =
+        next_due(*spec.schedule, longest(experiment.steps), due, clock_.now().wall).at;
   }
   experiment.runs_total += 1;
   experiment.reason.clear();
@@ -212,7 +235,13 @@ void ExperimentRunner::begin(Experiment experiment) {
 
 void ExperimentRunner::inject(Experiment& experiment) {
   ExperimentRun& run = experiment.runs.back();
-  InjectOrder order = order_of(experiment.spec, run.step);
+  progress_of(experiment).rest.reset();
+  say_waits_for(experiment, "");
+  InjectOrder order = order_of(experiment.steps[run.step]);
+  if (order.faults.empty()) {
+    (void)has_rested(experiment);  // Says what it waits for.
+    return;
+  }
   order.experiment = {experiment.id, run.number, static_cast<std::int64_t>(run.step) + 1};
   const std::string& accepted = experiment.accepted[run.step];
   if (!accepted.empty()) order.accept_plan = accepted;
@@ -227,9 +256,8 @@ void ExperimentRunner::inject(Experiment& experiment) {
   if (!why_not.empty()) {
     const bool nothing_done = run.records.empty();
     return stop(experiment, nothing_done ? ExperimentState::refused : ExperimentState::aborted,
-                at_step(run.step) + why_not);
+                at_step(experiment, run.step) + why_not);
   }
-  progress_of(experiment).waiting_since.reset();
   keep(experiment);
   // A request to stop that came while the guard was busy did not see these faults.
   const auto now = book_.find(experiment.id);
@@ -261,20 +289,57 @@ void ExperimentRunner::advance(Experiment experiment) {
   }
   const std::string why = why_abort(experiment);
   if (!why.empty()) return stop(experiment, ExperimentState::aborted, why);
-  if (!all_over(run)) return;
-  Progress& progress = progress_of(experiment);
-  const SteadyTime now = clock_.now().steady;
-  if (!progress.waiting_since) {
-    progress.waiting_since = now;
-    keep(experiment);
-  }
-  if (now - *progress.waiting_since < experiment.spec.steps[run.step].wait) return;
-  if (run.step + 1 == experiment.spec.steps.size()) {
+  if (!all_over(run) || !has_rested(experiment)) return;
+  if (run.step + 1 == experiment.steps.size()) {
+    say_waits_for(experiment, "");
     run.ending = ExperimentState::done;
     return finish(experiment);
   }
   run.step += 1;
   inject(experiment);
+}
+
+bool ExperimentRunner::has_rested(Experiment& experiment) {
+  const ExperimentStep& step = experiment.steps[experiment.runs.back().step];
+  const SteadyTime now = clock_.now().steady;
+  auto& rest = progress_of(experiment).rest;
+  if (!rest) {
+    rest = Rest{now};
+    if (step.wait.count() > 0) {
+      say_waits_for(experiment, "waiting for " + std::to_string(step.wait.count()) + " s");
+    }
+    keep(experiment);
+  }
+  if (now - rest->since < step.wait) return false;
+  return !step.heal_timeout ||
+         has_healed(experiment, *rest, rest->since + step.wait + *step.heal_timeout);
+}
+
+/// Not knowing is not healed. A cluster that has healed by the deadline gets the time to prove it.
+bool ExperimentRunner::has_healed(Experiment& experiment, Rest& rest, SteadyTime deadline) {
+  const SteadyTime now = clock_.now().steady;
+  if (rest.looked_at && now - *rest.looked_at < kLookEvery) return false;
+  rest.looked_at = now;
+  const std::string missing = why_not_healed(cluster());
+  rest.healed_since =
+      missing.empty() ? std::optional{rest.healed_since.value_or(now)} : std::nullopt;
+  if (rest.healed_since && now - *rest.healed_since >= kHealedFor) return true;
+  if (!missing.empty() && now >= deadline) {
+    const std::size_t step = experiment.runs.back().step;
+    stop(experiment, ExperimentState::aborted,
+         at_step(experiment, step) + "the cluster has not healed within " +
+             std::to_string(experiment.steps[step].heal_timeout->count()) + " s: " + missing);
+    return false;
+  }
+  const std::string reason =
+      "waiting until the cluster has healed" + (missing.empty() ? "" : ": " + missing);
+  const bool may_tell = !rest.told_at || now - *rest.told_at >= kTellEvery;
+  if (reason != experiment.reason && may_tell) {
+    rest.told_at = now;
+    say_waits_for(experiment, reason);
+    keep(experiment);
+  }
+  return false;
 }
 
 /// Called at each step until all faults are undone.

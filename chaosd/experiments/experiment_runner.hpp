@@ -48,6 +48,12 @@ class ExperimentRunner {
 
   static constexpr milliseconds kEvery{250};
   static constexpr milliseconds kLookEvery{500};
+  /// The cluster must be called healed for so long: its gauges are refreshed every 10 s.
+  static constexpr milliseconds kHealedFor{10'000};
+  /// What a step waits for is recorded and published at most so often.
+  static constexpr milliseconds kTellEvery{10'000};
+  /// Other runs are not watched meanwhile, so later steps are then planned at their turn only.
+  static constexpr milliseconds kPlanAheadMost{10'000};
   /// A run that could not begin within this time is missed, not late.
   static constexpr milliseconds kLateMost{30'000};
   /// How long a fault that is missing in the ledger may still be found by its mark: there is a
@@ -55,17 +61,27 @@ class ExperimentRunner {
   static constexpr milliseconds kLostAfter{15'000};
 
  private:
+  /// What follows the faults of a step.
+  struct Rest {
+    SteadyTime since;  ///< They have ended.
+    std::optional<SteadyTime> looked_at = {};
+    std::optional<SteadyTime> told_at = {};
+    std::optional<SteadyTime> healed_since = {};
+  };
   /// Of a run that was begun since chaosd started.
   struct Progress {
     AbortWatch watch;
     std::optional<SteadyTime> looked_at;
-    std::optional<SteadyTime> waiting_since;  ///< The faults of the step have ended.
-    std::optional<SteadyTime> lost_since;     ///< An open fault is missing in the ledger.
+    std::optional<Rest> rest;
+    std::optional<SteadyTime> lost_since;  ///< An open fault is missing in the ledger.
   };
 
   void begin(Experiment experiment);
   void advance(Experiment experiment);
   void inject(Experiment& experiment);
+  /// Whether the step's pause is over, and the cluster has healed if it waits for that.
+  [[nodiscard]] bool has_rested(Experiment& experiment);
+  [[nodiscard]] bool has_healed(Experiment& experiment, Rest& rest, SteadyTime deadline);
   void stop(Experiment& experiment, ExperimentState ending, const std::string& why);
   void finish(Experiment& experiment);
   void give_up_lost(Experiment& experiment, const std::vector<FaultView*>& lost);
@@ -74,7 +90,7 @@ class ExperimentRunner {
   [[nodiscard]] const Result<ClusterState>& cluster();
   [[nodiscard]] std::vector<Result<QueryAnswer>> ask_prometheus(
       const std::vector<std::string>& queries);
-  [[nodiscard]] std::string why_not_begin(const Experiment& experiment);
+  [[nodiscard]] std::string why_not_begin(Experiment& experiment);
   [[nodiscard]] std::string why_abort(const Experiment& experiment);
   [[nodiscard]] Progress& progress_of(const Experiment& experiment);
 

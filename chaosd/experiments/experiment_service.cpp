@@ -28,7 +28,33 @@ Error not_judged(const std::string& expectation) {
           "/expect/" + expectation};
 }
 
+/// A node that chaosd cannot reach is no mistake in a step that names none.
+Error in_step(Error error, const ExperimentStep& step) {
+  error.field = pointer("steps", step.written_as) + error.field;
+  if (step.turn.empty() || error.code == ErrorCode::invalid) return error;
+  const bool no_target = error.code == ErrorCode::not_found && !error.field.ends_with("/peers");
+  if (no_target) error.code = ErrorCode::unsupported;
+  error.message = "for " + step.turn + ": " + error.message;
+  return error;
+}
+
+Status check_count(std::size_t faults) {
+  if (faults <= ExperimentService::kRecordsMost) return kDone;
+  return Error{ErrorCode::invalid,
+               "one run has " + std::to_string(faults) + " faults; make it " +
+                   std::to_string(ExperimentService::kRecordsMost) + " or fewer",
+               "/steps"};
+}
+
 }  // namespace
+
+std::vector<const Plan*> ExperimentAdmission::plans_by_step() const {
+  std::vector<const Plan*> all;
+  all.reserve(steps.size());
+  auto next = plans.begin();
+  for (const auto& step : steps) all.push_back(step.faults.empty() ? nullptr : &*next++);
+  return all;
+}
 
 Status ExperimentService::check_conditions(const ExperimentSpec& spec) const {
   std::vector<std::string> queries;
@@ -65,9 +91,12 @@ Status ExperimentService::check_conditions(const ExperimentSpec& spec) const {
 /// scheduled run is checked when it begins.
 Status ExperimentService::check_cluster(const ExperimentSpec& spec) const {
   const auto& expect = spec.expect;
-  if (!spec.steady_state && !expect.writes_lost && !expect.stale_reads &&
-      !expect.clients_back_within)
-    return kDone;
+  const char* const of_probe = expect.writes_lost             ? "writes_lost"
+                               : expect.stale_reads           ? "stale_reads"
+                               : expect.p99                   ? "p99_ms"
+                               : expect.writes_failed_percent ? "writes_failed_percent"
+                                                              : nullptr;
+  if (!spec.steady_state && of_probe == nullptr && !expect.clients_back_within) return kDone;
   if (sources_.exporter == nullptr) {
     if (!spec.steady_state) return kDone;  // An exporter may watch chaosd all the same.
     return Error{ErrorCode::invalid,
@@ -75,8 +104,7 @@ Status ExperimentService::check_cluster(const ExperimentSpec& spec) const {
                  "/steady_state"};
   }
   const auto state = sources_.exporter->state();
-  if (state && expect.writes_lost && !state->has_ledger) return not_judged("writes_lost");
-  if (state && expect.stale_reads && !state->has_ledger) return not_judged("stale_reads");
+  if (state && of_probe != nullptr && !state->has_ledger) return not_judged(of_probe);
   if (state && expect.clients_back_within && !state->has_clients) {
     return not_judged("clients_back_within_s");
   }
@@ -86,20 +114,29 @@ Status ExperimentService::check_cluster(const ExperimentSpec& spec) const {
   return Error{ErrorCode::conflict, why, "/steady_state"};
 }
 
-Status ExperimentService::check_times(const ExperimentSpec& spec) const {
-  const auto takes = longest(spec);
-  const std::string one_run = "one run takes up to " + std::to_string(takes.count()) + " s";
-  if (takes > kRunMost) {
-    return Error{ErrorCode::invalid, one_run + "; make it 24 hours or less", "/steps"};
+/// A schedule must have room for the longest run. The limit of a day is only for faults and pauses:
+/// healing rarely takes its whole timeout, and a large cluster has hundreds of them.
+Status ExperimentService::check_times(const std::optional<Schedule>& schedule,
+                                      const std::vector<ExperimentStep>& steps) const {
+  const auto takes = longest(steps);
+  std::chrono::seconds healing{0};
+  for (const auto& step : steps) healing += step.heal_timeout.value_or(std::chrono::seconds{0});
+  const auto up_to = [](std::chrono::seconds time) {
+    return "one run takes up to " + std::to_string(time.count()) + " s";
+  };
+  if (takes - healing > kRunMost) {
+    return Error{ErrorCode::invalid, up_to(takes - healing) + "; make it 24 hours or less",
+                 "/steps"};
   }
-  if (!spec.schedule) return kDone;
-  if (spec.schedule->every < takes) {
+  if (!schedule) return kDone;
+  const std::string one_run = up_to(takes) + (healing.count() > 0 ? " with each timeout_s" : "");
+  if (schedule->every < takes) {
     return Error{ErrorCode::invalid,
-                 "every_s is " + std::to_string(spec.schedule->every.count()) + ", but " + one_run +
+                 "every_s is " + std::to_string(schedule->every.count()) + ", but " + one_run +
                      "; use that or more",
                  "/schedule/every_s"};
   }
-  if (!first_due(*spec.schedule, takes, service_.now())) {
+  if (!first_due(*schedule, takes, service_.now())) {
     return Error{ErrorCode::invalid,
                  one_run +
                      ", which does not fit into this schedule; widen window, or move "
@@ -109,32 +146,56 @@ Status ExperimentService::check_times(const ExperimentSpec& spec) const {
   return kDone;
 }
 
-Result<std::vector<Plan>> ExperimentService::plan(const ExperimentSpec& spec) const {
+Result<Turns> ExperimentService::turns_now(const ExperimentSpec& spec) const {
+  if (!needs_cluster(spec.steps)) return Turns{};
+  if (sources_.exporter != nullptr) return turns_of(spec.steps, sources_.exporter->state());
+  return turns_of(spec.steps,
+                  Error{ErrorCode::unsupported, "start chaosd with --exporter.address"});
+}
+
+/// A mistake in any step comes before what is only not possible now.
+Result<std::vector<Plan>> ExperimentService::plans_of(
+    const std::vector<ExperimentStep>& steps) const {
+  std::size_t faults = 0;
+  for (const auto& step : steps) faults += step.faults.size();
+  if (auto few = check_count(faults); !few) return few.error();
+  const SteadyTime deadline = service_.steady_now() + kPlanMost;
   std::vector<Plan> plans;
+  std::optional<Error> not_now;
   std::size_t targets = 0;
-  for (std::size_t i = 0; i < spec.steps.size(); ++i) {
-    auto plan = guard_.plan(order_of(spec, i));
-    if (!plan) {
-      Error error = plan.error();
-      error.field = pointer("steps", i) + error.field;
-      return error;
+  for (const auto& step : steps) {
+    if (step.faults.empty()) continue;
+    if (service_.steady_now() > deadline) {
+      return not_now.value_or(Error{ErrorCode::unavailable,
+                                    "nothing was done: the exporter answers too slowly to plan " +
+                                        std::to_string(steps.size()) + " steps in " +
+                                        std::to_string(kPlanMost.count()) + " s; try again"});
     }
-    if (plan->verdict == GuardVerdict::refuse) {
-      return Error{
-          ErrorCode::conflict,
-          "step " + std::to_string(i + 1) + " is not possible now: " + joined(plan->reasons),
-          pointer("steps", i)};
+    auto plan = guard_.plan(order_of(step));
+    if (plan) {
+      targets += plan->targets.size();
+      plans.push_back(std::move(plan).value());
+    } else if (plan.error().code != ErrorCode::conflict) {
+      return in_step(plan.error(), step);
+    } else if (!not_now) {
+      not_now = in_step(plan.error(), step);
     }
-    targets += plan->targets.size();
-    plans.push_back(std::move(plan).value());
   }
-  if (targets > kRecordsMost) {
-    return Error{ErrorCode::invalid,
-                 "one run has " + std::to_string(targets) + " faults; make it " +
-                     std::to_string(kRecordsMost) + " or fewer",
-                 "/steps"};
-  }
+  if (not_now) return *not_now;
+  if (auto few = check_count(targets); !few) return few.error();
   return plans;
+}
+
+Result<ExperimentAdmission> ExperimentService::plan(const ExperimentSpec& spec) const {
+  auto turns = turns_now(spec);
+  if (!turns) return turns.error();
+  auto steps = expand(spec.steps, *turns);
+  auto plans = plans_of(steps);
+  if (!plans) return plans.error();
+  if (auto times = check_times(spec.schedule, steps); !times) return times.error();
+  std::string hash = hash_of(*plans);
+  return ExperimentAdmission{std::move(turns).value(), std::move(steps), std::move(plans).value(),
+                             std::move(hash)};
 }
 
 Result<ExperimentAdmission> ExperimentService::create(const ExperimentSpec& spec,
@@ -143,26 +204,35 @@ Result<ExperimentAdmission> ExperimentService::create(const ExperimentSpec& spec
   if (auto begin = service_.may_begin(); !begin) return begin.error();
   if (auto conditions = check_conditions(spec); !conditions) return conditions.error();
   if (auto steady = check_cluster(spec); !steady) return steady.error();
-  auto plans = plan(spec);
-  if (!plans) return plans.error();
-  if (auto times = check_times(spec); !times) return times.error();
-  ExperimentAdmission admission{std::move(plans).value(), ""};
-  admission.hash = hash_of(admission.plans);
-  const bool accepted = spec.accept_plan == admission.hash;
+  auto planned = plan(spec);
+  if (!planned) return planned;
+  ExperimentAdmission admission = std::move(planned).value();
   Experiment experiment;
-  for (const auto& plan : admission.plans) {
-    const bool needs_acceptance = plan.verdict == GuardVerdict::needs_acceptance;
-    if (needs_acceptance && !accepted) return admission;
-    experiment.accepted.push_back(needs_acceptance ? plan.hash : "");
+  bool has_risks = false;
+  for (const Plan* const plan : admission.plans_by_step()) {
+    const std::size_t step = experiment.accepted.size();
+    if (plan != nullptr && plan->verdict == GuardVerdict::refuse) {
+      return Error{
+          ErrorCode::conflict,
+          name_of(admission.steps, step) + " is not possible now: " + joined(plan->reasons),
+          pointer("steps", admission.steps[step].written_as)};
+    }
+    const bool needs_acceptance =
+        plan != nullptr && plan->verdict == GuardVerdict::needs_acceptance;
+    experiment.accepted.push_back(needs_acceptance ? plan->hash : "");
+    has_risks = has_risks || needs_acceptance;
   }
+  if (has_risks && spec.accept_plan != admission.hash) return admission;
+  experiment.turns = admission.turns;
+  experiment.steps = admission.steps;
   experiment.id = "e-" + service_.run() + "-" + std::to_string(next_++);
   experiment.body = body;
   experiment.once = once;
   experiment.spec = spec;
   experiment.created_at = service_.now();
-  experiment.next_run_at = spec.schedule
-                               ? first_due(*spec.schedule, longest(spec), experiment.created_at)
-                               : experiment.created_at;
+  experiment.next_run_at =
+      spec.schedule ? first_due(*spec.schedule, longest(experiment.steps), experiment.created_at)
+                    : experiment.created_at;
   if (auto added = book_.add(experiment); !added) return added.error();
   admission.experiment = std::move(experiment);
   return admission;

@@ -14,13 +14,18 @@ namespace faultline::chaos {
 
 /// The result of a request for an experiment.
 struct ExperimentAdmission {
-  std::vector<Plan> plans;                    ///< One for each step.
+  Turns turns;
+  std::vector<ExperimentStep> steps;          ///< Expanded.
+  std::vector<Plan> plans;                    ///< One for each of them that has faults.
   std::string hash;                           ///< Of all plans.
-  std::optional<Experiment> experiment = {};  ///< Empty: plans need acceptance; nothing was done.
+  std::optional<Experiment> experiment = {};  ///< Empty: nothing was done.
+
+  /// For each step its plan; null if it only waits.
+  [[nodiscard]] std::vector<const Plan*> plans_by_step() const;
 };
 
-/// The use cases of experiments. `create` may block for the exporter and for Prometheus, so it runs
-/// on the PlanDesk; the others may be called from any thread.
+/// The use cases of experiments. `create` and `plan` may block for the exporter and for Prometheus,
+/// so they run on the PlanDesk; the others may be called from any thread.
 class ExperimentService {
  public:
   /// All outlive this.
@@ -32,6 +37,9 @@ class ExperimentService {
   /// accepted. `spec` was read from `body`; `once` is kept with it.
   Result<ExperimentAdmission> create(const ExperimentSpec& spec, const std::string& body,
                                      const std::optional<OnceKey>& once = {});
+  /// Expands and plans the steps on the cluster as it is now, also those that the guard refuses.
+  /// Changes nothing.
+  [[nodiscard]] Result<ExperimentAdmission> plan(const ExperimentSpec& spec) const;
   /// The experiment that a call with this key created within the last day, perhaps before a restart
   /// of chaosd; `invalid` if that call had another content.
   [[nodiscard]] Result<std::optional<Experiment>> asked_before(const OnceKey& once) const;
@@ -49,13 +57,17 @@ class ExperimentService {
 
   static constexpr std::chrono::hours kRunMost{24};
   static constexpr std::chrono::hours kKeyKeptFor{24};
-  static constexpr std::size_t kRecordsMost = 256;  ///< Faults of one run.
+  static constexpr std::size_t kRecordsMost = 1'000;  ///< Faults of one run.
+  /// No further step is planned after that: the caller and the PlanDesk have their limits.
+  static constexpr std::chrono::seconds kPlanMost{20};
 
  private:
   [[nodiscard]] Status check_conditions(const ExperimentSpec& spec) const;
   [[nodiscard]] Status check_cluster(const ExperimentSpec& spec) const;
-  [[nodiscard]] Status check_times(const ExperimentSpec& spec) const;
-  [[nodiscard]] Result<std::vector<Plan>> plan(const ExperimentSpec& spec) const;
+  [[nodiscard]] Status check_times(const std::optional<Schedule>& schedule,
+                                   const std::vector<ExperimentStep>& steps) const;
+  [[nodiscard]] Result<Turns> turns_now(const ExperimentSpec& spec) const;
+  [[nodiscard]] Result<std::vector<Plan>> plans_of(const std::vector<ExperimentStep>& steps) const;
   void add_records(Experiment& experiment) const;
 
   ExperimentBook& book_;

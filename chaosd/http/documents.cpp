@@ -1,8 +1,11 @@
 #include "chaosd/http/documents.hpp"
 
+#include <algorithm>
+
 #include "chaosd/http/reply.hpp"
 #include "chaosd/service/outcome.hpp"
 #include "common/wire/chaos_json.hpp"
+#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 
@@ -67,6 +70,33 @@ json to_json(const ExperimentRun& run) {
           {"started_at_ms", to_ms(run.started_at)},
           {"ended_at_ms", wire::or_null(run.ended_at)},
           {"step", run.step + 1}};
+}
+
+/// "ExpandedStep" of each. Their faults are those of the request, with the targets of the turn.
+json steps_json(const std::vector<ExperimentStep>& steps, const json& request) {
+  json all = json::array();
+  const json& written = wire::list_at(request, "steps");
+  for (const auto& step : steps) {
+    json faults = step.written_as < written.size()
+                      ? wire::list_at(written[step.written_as], "faults")
+                      : json::array();
+    for (std::size_t i = 0; step.for_each && i < std::min(faults.size(), step.faults.size()); ++i) {
+      const FaultRequest& fault = step.faults[i];
+      if (fault.node_id) faults[i]["node_id"] = fault.node_id->value;
+      if (fault.select) {
+        faults[i]["select"] = {{"node_ids", wire::to_json(fault.select->node_ids)},
+                               {"mode", "all"}};
+      }
+    }
+    all.push_back({{"written_as", step.written_as + 1},
+                   {"turn", step.turn},
+                   {"faults", faults},
+                   {"wait_s", step.wait.count()},
+                   {"until", step.heal_timeout ? json("healed") : json(nullptr)},
+                   {"timeout_s", wire::to_json(step.heal_timeout)},
+                   {"longest_s", longest(step).count()}});
+  }
+  return all;
 }
 
 /// `more`: the plans.
@@ -140,7 +170,7 @@ json to_json(const Experiment& experiment) {
           {"next_run_at_ms", wire::or_null(experiment.next_run_at)},
           {"runs_total", experiment.runs_total},
           {"runs_missed", experiment.missed},
-          {"steps_total", experiment.spec.steps.size()},
+          {"steps_total", experiment.steps.size()},
           {"expect", wire::to_json(experiment.spec.expect)},
           {"last_run", experiment.runs.empty() ? json(nullptr) : to_json(experiment.runs.back())}};
 }
@@ -150,6 +180,7 @@ json to_detailed_json(const Experiment& experiment) {
   auto definition = wire::parse_json(experiment.body);
   if (definition) definition->erase("accept_plan");  // Each step has its own.
   object["definition"] = definition ? *definition : json(nullptr);
+  object["steps"] = steps_json(experiment.steps, object["definition"]);
   object["accepted_plans"] = json::array();
   for (const auto& hash : experiment.accepted) {
     object["accepted_plans"].push_back(hash.empty() ? json(nullptr) : json(hash));
@@ -164,15 +195,27 @@ json to_detailed_json(const Experiment& experiment) {
   return object;
 }
 
+json to_json(const ExperimentAdmission& planned, std::string_view body, GuardMode mode) {
+  const auto request = wire::parse_json(body);
+  json steps = steps_json(planned.steps, request ? *request : json(nullptr));
+  const auto plans = planned.plans_by_step();
+  for (std::size_t i = 0; i < plans.size(); ++i) {
+    steps[i]["plan"] = plans[i] != nullptr ? to_json(*plans[i], mode) : json(nullptr);
+  }
+  return {{"plan_hash", planned.hash}, {"steps", steps}};
+}
+
 Reply not_accepted_reply(const ExperimentAdmission& admission, GuardMode mode,
                          const std::optional<std::string>& given) {
   std::vector<std::string> reasons;
   json plans = json::array();
-  for (const Plan& plan : admission.plans) {
-    plans.push_back(to_json(plan, mode));
-    if (plan.verdict != GuardVerdict::needs_acceptance) continue;
-    for (const auto& reason : plan.reasons) {
-      reasons.push_back("step " + std::to_string(plans.size()) + ": " + reason);
+  const auto by_step = admission.plans_by_step();
+  for (std::size_t i = 0; i < by_step.size(); ++i) {
+    if (by_step[i] == nullptr) continue;
+    plans.push_back(to_json(*by_step[i], mode));
+    if (by_step[i]->verdict != GuardVerdict::needs_acceptance) continue;
+    for (const auto& reason : by_step[i]->reasons) {
+      reasons.push_back(name_of(admission.steps, i) + ": " + reason);
     }
   }
   return not_accepted("the plans have changed since they were accepted: ", given.has_value(),

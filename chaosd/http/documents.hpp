@@ -20,6 +20,9 @@ namespace faultline::chaos {
 [[nodiscard]] nlohmann::json to_json(const Experiment& experiment);
 /// "ExperimentRecord": all of it.
 [[nodiscard]] nlohmann::json to_detailed_json(const Experiment& experiment);
+/// "ExperimentPlan". `body`: the request.
+[[nodiscard]] nlohmann::json to_json(const ExperimentAdmission& planned, std::string_view body,
+                                     GuardMode mode);
 
 // 409 with the plan, or that of each step, and what would do. `given` is the hash that did not fit.
 [[nodiscard]] Reply not_accepted_reply(const Plan& plan, GuardMode mode,

@@ -7,6 +7,7 @@
 #include "chaosd/http/fault_request.hpp"
 #include "common/base/number.hpp"
 #include "common/base/utf8.hpp"
+#include "common/wire/json_at.hpp"
 
 namespace faultline::chaos {
 
@@ -24,6 +25,9 @@ constexpr std::int64_t kWaitMost = 3600;
 constexpr std::int64_t kHoldMost = 3600;
 constexpr std::int64_t kRangesMost = 1'000'000'000;
 constexpr std::int64_t kWithinMost = 86'400;
+constexpr std::int64_t kHealTimeoutLeast = 15;
+constexpr seconds kHealTimeoutDefault{600};
+constexpr std::int64_t kLatencyMsMost = 3'600'000;
 constexpr std::int64_t kEveryLeast = 60;
 constexpr std::int64_t kEveryMost = 31 * 86'400;
 constexpr std::int64_t kTimesMost = 100'000;
@@ -41,12 +45,37 @@ std::optional<WallTime> time_in(BodyReader& reader, const char* name) {
   return ms ? std::optional{from_ms(*ms)} : std::nullopt;
 }
 
+void read_until(BodyReader& reader, ExperimentStep& step) {
+  const auto until = reader.maybe_text("until");
+  const auto timeout = seconds_in(reader, "timeout_s", kHealTimeoutLeast, kWithinMost);
+  if (until && until != "healed") reader.fail("until", "is \"" + *until + "\"; use healed");
+  if (timeout && !until) reader.fail("timeout_s", "is for until: healed; add that, or use wait_s");
+  if (until) step.heal_timeout = timeout.value_or(kHealTimeoutDefault);
+}
+
 Result<ExperimentStep> read_step(const json& object, const std::string& path) {
-  BodyReader reader{object, path, {"faults", "wait_s"}};
+  BodyReader reader{object, path, {"for_each", "faults", "wait_s", "until", "timeout_s"}};
   ExperimentStep step;
+  step.for_each = reader.get<std::optional<ForEach>>("for_each");
   step.wait = seconds_in(reader, "wait_s", 0, kWaitMost).value_or(seconds{0});
-  step.faults = reader.objects("faults", kFaultsMax, read_fault_request);
-  return reader.result(std::move(step));
+  read_until(reader, step);
+  if (reader.member("faults") != nullptr) {
+    step.faults = reader.objects("faults", kFaultsMax, read_fault_request);
+  } else if (step.for_each) {
+    reader.fail("for_each", "has no faults to repeat; add faults, or leave it out");
+  } else if (step.wait.count() == 0 && !step.heal_timeout) {
+    reader.fail("faults", "is missing; a step needs faults, wait_s above 0 or until");
+  }
+  if (reader.error()) return *reader.error();
+  for (std::size_t i = 0; step.for_each && i < step.faults.size(); ++i) {
+    const FaultRequest& fault = step.faults[i];
+    if (!fault.target && !fault.node_id && !fault.select) continue;
+    const char* const key = fault.target ? "target" : fault.node_id ? "node_id" : "select";
+    return Error{ErrorCode::invalid,
+                 std::string{"for_each chooses the targets of its step; leave out "} + key,
+                 path + "/faults/" + std::to_string(i) + "/" + key};
+  }
+  return step;
 }
 
 VerdictCondition verdict_in(BodyReader& reader, const std::string& text) {
@@ -87,12 +116,19 @@ Result<Expectations> read_expect(const json& object, const std::string& path) {
   BodyReader reader{object,
                     path,
                     {"ranges_without_quorum", "writes_lost", "clients_back_within_s",
-                     "healed_within_s", "stale_reads"}};
-  return reader.result(Expectations{reader.number_in("ranges_without_quorum", 0, kRangesMost),
-                                    reader.number_in("writes_lost", 0, kRangesMost),
-                                    seconds_in(reader, "clients_back_within_s", 1, kWithinMost),
-                                    seconds_in(reader, "healed_within_s", 1, kWithinMost),
-                                    reader.number_in("stale_reads", 0, kRangesMost)});
+                     "healed_within_s", "stale_reads", "p99_ms", "writes_failed_percent"}};
+  Expectations expect{reader.number_in("ranges_without_quorum", 0, kRangesMost),
+                      reader.number_in("writes_lost", 0, kRangesMost),
+                      seconds_in(reader, "clients_back_within_s", 1, kWithinMost),
+                      seconds_in(reader, "healed_within_s", 1, kWithinMost),
+                      reader.number_in("stale_reads", 0, kRangesMost)};
+  if (const auto ms = reader.number_in("p99_ms", 1, kLatencyMsMost)) expect.p99 = milliseconds{*ms};
+  const auto percent = reader.get<std::optional<double>>("writes_failed_percent");
+  if (percent && (*percent < 0 || *percent > 100)) {
+    reader.fail("writes_failed_percent", "is " + json(*percent).dump() + "; use 0 to 100");
+  }
+  expect.writes_failed_percent = percent;
+  return reader.result(expect);
 }
 
 Result<SteadyState> read_steady_state(const json& object, const std::string& path) {
@@ -164,6 +200,14 @@ Result<ExperimentSpec> read_experiment(std::string_view body) {
   }
   const auto document = wire::parse_json(body);
   if (!document) return document.error();
+  for (const std::string key : {"workload", "checks"}) {
+    if (wire::at(*document, key).is_null()) continue;
+    return Error{ErrorCode::invalid,
+                 "a scenario with " + key +
+                     " runs only with `faultline run`: chaosd never runs your commands, SQL or "
+                     "requests, neither once nor on a schedule",
+                 "/" + key};
+  }
   BodyReader reader{*document,
                     "",
                     {"name", "hypothesis", "steady_state", "steps", "expect", "schedule", "abort",

@@ -40,6 +40,16 @@ void create(const Call& call, const Responder& respond) {
                });
 }
 
+void plan_experiment(const Call& call, const Responder& respond) {
+  const auto spec = read_experiment(call.request.body);
+  if (!spec) return respond(error_reply(spec.error()));
+  answer_later(call, respond, [&parts = call.parts, spec = *spec, body = call.request.body] {
+    const auto planned = parts.experiments.plan(spec);
+    if (!planned) return error_reply(planned.error());
+    return json_reply(200, to_json(*planned, body, parts.guard.mode()), "plans " + planned->hash);
+  });
+}
+
 Reply list(const Call& call) {
   const auto open_only = call.open_only();
   if (!open_only) return error_reply(open_only.error());
@@ -66,6 +76,7 @@ std::vector<Route> experiment_routes() {
   const std::string one = std::string{kExperiments} + "/{id}";
   return {{"GET", kExperiments, Role::viewer, at_once<list>},
           {"POST", kExperiments, Role::fault_operator, create},
+          {"POST", "/api/chaos/v1/experiment-plans", Role::viewer, plan_experiment, Effect::none},
           {"GET", one, Role::viewer, at_once<get>},
           {"DELETE", one, Role::fault_operator, at_once<stop>, Effect::heals}};
 }

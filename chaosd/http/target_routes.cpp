@@ -115,12 +115,13 @@ json to_json(const FeedBatch& batch, const ChaosService& service,
     const auto* run = experiment.current();
     if (run == nullptr || run->state != ExperimentState::running) continue;
     // The first step is still to come while the guard plans it.
-    const auto end = std::min(run->step + 2, experiment.spec.steps.size());
-    for (auto step = run->records.empty() ? 0 : run->step + 1; step < end; ++step) {
-      const auto drafts = service.resolve(order_of(experiment.spec, step));
+    const auto& steps = experiment.steps;
+    for (auto step = run->records.empty() ? 0 : run->step + 1; step < steps.size(); ++step) {
+      const auto drafts = service.resolve(order_of(steps[step]));
       for (const auto& draft : drafts ? *drafts : std::vector<Draft>{}) {
         if (const auto node = draft.record.view.node_id) next.push_back(node->value);
       }
+      if (step > run->step && !steps[step].faults.empty()) break;
     }
   }
   return {{"boot", batch.boot},    {"seq", batch.seq},     {"gap", batch.gap},

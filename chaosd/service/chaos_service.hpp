@@ -102,6 +102,7 @@ class ChaosService {
                                       const std::optional<PlanNote>& plan,
                                       const std::optional<GuardTicket>& ticket);
   [[nodiscard]] WallTime now() const { return clock_.now().wall; }
+  [[nodiscard]] SteadyTime steady_now() const { return clock_.now().steady; }
   /// An error if chaosd accepts no new faults at all now.
   [[nodiscard]] Status may_begin() const;
   Result<FaultView> undo(const FaultId& id);

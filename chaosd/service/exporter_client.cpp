@@ -112,6 +112,10 @@ Result<ClusterState> read_state(std::string_view body) {
   state.has_ledger = wire::at(*document, "ledger").is_object();
   state.has_clients = state.has_ledger || wire::is_true_at(*document, "clients/valid") ||
                       wire::is_true_at(*document, "traffic/valid");
+  if (const auto& healed = wire::at(*document, "judgement/healed"); healed.is_boolean()) {
+    state.healed = healed.get<bool>();
+  }
+  state.not_healed = wire::text_at(*document, "judgement/not_healed");
   const auto nodes = read_nodes((*document)["nodes"], state);
   if (!nodes) return unusable(nodes.error());
   take_cut(state.well, *document);

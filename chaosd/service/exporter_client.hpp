@@ -35,8 +35,10 @@ struct ClusterState {
   std::set<NodeId> well = {};
   std::vector<NodeAddress> nodes = {};
   std::optional<std::int64_t> nodes_up = {};
-  bool has_ledger = false;   ///< The probe is on, and knows which writes are lost.
-  bool has_clients = false;  ///< It knows how many statements of clients succeed.
+  bool has_ledger = false;          ///< The probe is on, and knows which writes are lost.
+  bool has_clients = false;         ///< It knows how many statements of clients succeed.
+  std::optional<bool> healed = {};  ///< Empty: an exporter of an earlier release does not say.
+  std::string not_healed = {};      ///< What is missing for that.
 };
 
 /// "What would happen if these nodes failed, or were cut off from those?"

@@ -1,6 +1,5 @@
 #include "cli/client/run_watch.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "cli/view/json_at.hpp"
@@ -45,14 +44,11 @@ void RunWatch::tell(milliseconds longest) {
   }
 }
 
-std::chrono::seconds longest_run(const json& order) {
+std::chrono::seconds longest_run(const json& experiment) {
+  constexpr std::int64_t kBetweenStepsS = 20;  // To revert one, to be sure of healing, to plan one.
   std::int64_t sum = 0;
-  for (const auto& step : list_at(order, "steps")) {
-    std::int64_t most = 0;
-    for (const auto& fault : list_at(step, "faults")) {
-      most = std::max(most, number_at(fault, "duration_s").value_or(0));
-    }
-    sum += most + number_at(step, "wait_s").value_or(0);
+  for (const auto& step : list_at(experiment, "steps")) {
+    sum += (sum > 0 ? kBetweenStepsS : 0) + number_at(step, "longest_s").value_or(0);
   }
   return std::chrono::seconds{sum};
 }

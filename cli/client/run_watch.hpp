@@ -42,7 +42,7 @@ class RunWatch {
   bool away_ = false;  ///< chaosd did not answer; said once.
 };
 
-/// The longest that a run of this ExperimentOrder takes by its own times.
-[[nodiscard]] std::chrono::seconds longest_run(const nlohmann::json& order);
+/// The longest that a run of this ExperimentRecord takes until its last step is over.
+[[nodiscard]] std::chrono::seconds longest_run(const nlohmann::json& experiment);
 
 }  // namespace faultline::cli

@@ -51,21 +51,17 @@ Status check_node_counts(const Scenario& scenario, const json& state) {
 
 }  // namespace
 
-Result<json> ScenarioRunner::plan_step(const Scenario& scenario, std::size_t step) {
-  const json order{{"faults", list_at(list_at(scenario.order, "steps")[step], "faults")}};
-  auto plan = session_.chaosd().post("/api/chaos/v1/plans", order, kPlanPatience);
-  if (plan) return plan;
-  Error error = plan.error();
-  if (!error.field.empty()) error.field = "/steps/" + std::to_string(step) + error.field;
-  return in_terms_of_file(scenario, error);
+Result<json> ScenarioRunner::plan(const Scenario& scenario) {
+  auto plans =
+      session_.chaosd().post("/api/chaos/v1/experiment-plans", scenario.order, kPlanPatience);
+  if (plans) return plans;
+  return in_terms_of_file(scenario, plans.error());
 }
 
 Status ScenarioRunner::check(const Scenario& scenario) {
-  for (std::size_t i = 0; i < list_at(scenario.order, "steps").size(); ++i) {
-    const auto plan = plan_step(scenario, i);
-    // A target that is down now may be up at its turn.
-    if (!plan && plan.error().code != ErrorCode::conflict) return plan.error();
-  }
+  const auto plans = plan(scenario);
+  // A target that is down now may be up at its turn.
+  if (!plans && plans.error().code != ErrorCode::conflict) return plans.error();
   return check_expectations(scenario);
 }
 
@@ -73,10 +69,11 @@ Status ScenarioRunner::check_now(const Scenario& scenario) {
   const auto state = session_.exporter().get("/api/v1/state");
   if (!state) return state.error();
   if (auto enough = check_node_counts(scenario, *state); !enough) return enough;
-  for (std::size_t i = 0; i < list_at(scenario.order, "steps").size(); ++i) {
-    const auto plan = plan_step(scenario, i);
-    if (!plan) return plan.error();
-    if (auto why = refusal_of(*plan); !why.empty()) return Error{ErrorCode::conflict, why};
+  const auto plans = plan(scenario);
+  if (!plans) return plans.error();
+  for (const auto& step : list_at(*plans, "steps")) {
+    const auto why = refusal_of(at(step, "plan"));
+    if (!why.empty()) return Error{ErrorCode::conflict, why};
   }
   if (auto alone = check_alone(); !alone) return alone;
   return check_expectations(scenario);
@@ -107,6 +104,9 @@ Status ScenarioRunner::check_expectations(const Scenario& scenario) {
   const bool has_probe = is_true_at(*state, "ledger/on");
   if (expect.contains("writes_lost") && !has_probe) {
     return refuse("writes_lost", "is no ledger of writes");
+  }
+  for (const char* name : {"stale_reads", "p99_ms", "writes_failed_percent"}) {
+    if (expect.contains(name) && !has_probe) return refuse(name, "is no probe that writes");
   }
   if (expect.contains("clients_back_within_s") && !has_probe && !has_source("metrics")) {
     return refuse("clients_back_within_s", "are no client figures");
@@ -191,7 +191,7 @@ RunEnd ScenarioRunner::run(const Scenario& scenario) {
                    const auto time = from_ms(number_at(event, "at_ms").value_or(0));
                    session_.say(clock_text(time) + "  " + text_at(event, "sentence"));
                  }};
-  const auto outcome = watch.until_over(from_now(longest_run(scenario.order) + kRevertMargin));
+  const auto outcome = watch.until_over(from_now(longest_run(*created) + kRevertMargin));
   switch (outcome.end) {
     case RunWatch::End::interrupted: return revert(result, text_at(*created, "id"), watch);
     case RunWatch::End::late:

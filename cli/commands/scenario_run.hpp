@@ -38,6 +38,8 @@ class ScenarioRunner {
   ScenarioRunner(Session& session, Interrupt& interrupt, Options options)
       : session_(session), interrupt_(interrupt), options_(options) {}
 
+  /// Its ExperimentPlan (schema/chaos-api.yaml): every step as it would run now. Breaks nothing.
+  [[nodiscard]] Result<nlohmann::json> plan(const Scenario& scenario);
   /// Whether chaosd knows every target and kind of fault. Breaks nothing.
   [[nodiscard]] Status check(const Scenario& scenario);
   /// The same, and whether it could begin as things are now.
@@ -45,8 +47,6 @@ class ScenarioRunner {
   [[nodiscard]] RunEnd run(const Scenario& scenario);
 
  private:
-  /// The Plan (schema/chaos-api.yaml) of a step.
-  [[nodiscard]] Result<nlohmann::json> plan_step(const Scenario& scenario, std::size_t step);
   /// Whether the exporter will have what the expectations are about.
   [[nodiscard]] Status check_expectations(const Scenario& scenario);
   /// Fails with `conflict` while another experiment runs.

@@ -1,6 +1,7 @@
 #include "cli/view/schema_check.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <vector>
 
 #include <nlohmann/json.hpp>
@@ -33,6 +34,7 @@ bool has_type(const json& value, const std::string& type) {
          : type == "array"   ? value.is_array()
          : type == "string"  ? value.is_string()
          : type == "integer" ? value.is_number_integer()
+         : type == "number"  ? value.is_number()
                              : false;
 }
 
@@ -41,6 +43,7 @@ std::string words_for(const std::string& type, const std::string& name) {
   if (type == "object") return "keys with values";
   if (type == "array") return "a list";
   if (type == "string") return "text";
+  if (type == "number") return "a number, as 0.5 or 0.5%";
   const char* unit = name.ends_with("_ms") ? " of milliseconds, as 250 or 250ms"
                      : name == "read_kb_s" || name == "write_kb_s" ? ""
                      : name.ends_with("_s")                        ? " of seconds, as 30, 30s or 5m"
@@ -147,6 +150,11 @@ class Checker {
       const auto length = static_cast<std::int64_t>(characters_in(value.get<std::string>()));
       return check_limits(schema, "minLength", "maxLength", length, at,
                           " has " + counted(length, "character"));
+    }
+    if (value.is_number_float()) {  // Limits are whole, so it is rounded away from 0.
+      const double number = std::clamp(value.get<double>(), -1e15, 1e15);
+      const auto whole = std::llround(number < 0 ? std::floor(number) : std::ceil(number));
+      return check_limits(schema, "minimum", "maximum", whole, at, shown(value));
     }
     if (!value.is_number_integer()) return {};
     return check_limits(schema, "minimum", "maximum", value.get<std::int64_t>(), at, shown(value));

@@ -7,11 +7,14 @@ const kFolder = fileURLToPath(new URL('../../scenarios/', import.meta.url));
 
 /** The keys of a file are those of `faultline run`; chaosd's are in schema/chaos-api.yaml. */
 export function readScenario(text) {
-  const { title, method, 'steady-state': steady, expect, abort } = load(text);
+  const { title, method, 'steady-state': steady, expect, abort, workload, checks } = load(text);
   const order = { name: title, steps: method };
   if (steady) order.steady_state = steady;
   if (expect) order.expect = expect;
   if (abort) order.abort = abort;
+  // Kept, so that the page refuses it and does not run it without them.
+  if (workload) order.workload = workload;
+  if (checks) order.checks = checks;
   const comment = [...text.matchAll(/^# ?(.*)$/gm)].map(([, line]) => line);
   const learn = comment.findIndex((line) => line.startsWith('Learn: '));
   const teaches = learn < 0 ? '' : comment.slice(learn).join(' ').replace('Learn: ', '').trim();

@@ -14,7 +14,7 @@ const kDefinition: ExperimentOrder = {
 };
 
 /** n1 is down from 0 to 20 s and n2 from 40 to 60 s. */
-function runAt(until: number) {
+function runAt(until: number, definition = kDefinition) {
   const snapshots = Array.from({ length: until + 11 }, (_, index) => index - 10).map((second) =>
     at(second, (it) => {
       if (second < 0) return;
@@ -44,7 +44,7 @@ function runAt(until: number) {
       it.experiments = [experiment];
     }),
   );
-  return sceneOf(snapshots, null, kDefinition);
+  return sceneOf(snapshots, null, definition);
 }
 
 const seconds = (time: number | null) => (time === null ? null : (time - kZero) / 1_000);
@@ -62,4 +62,14 @@ test('the steps that are to come are on the axis, where they are expected', () =
 
 test('a run that is over is shown with its incident', () => {
   expect(runAt(70).run?.experiment.state).toBe('done');
+});
+
+test('a step that only waits is listed, and has no bar', () => {
+  const steps = [...kDefinition.steps.slice(0, 1), { wait_s: 30, until: 'healed' as const }];
+  const scene = runAt(3, { ...kDefinition, steps });
+  expect(scene.run?.steps.map(({ name, state }) => [name, state])).toEqual([
+    ['Kill n1', 'open'],
+    ['Wait 30 s, then until healed', 'planned'],
+  ]);
+  expect(barsOf(scene, spanOf(scene), () => 0)).toHaveLength(1);
 });

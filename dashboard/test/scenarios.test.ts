@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { readScenario } from '../scripts/scenarios.mjs';
 import { shortNamesOf, sizeOf } from '../src/view/expectations';
+import { whyNotHere } from '../src/view/scenarios';
 
 const text = `# The node with the most leases dies for 30 s.
 #
@@ -32,4 +33,17 @@ test('a scenario of `faultline run` becomes an experiment with what it teaches',
   });
   expect(sizeOf(order.steps)).toBe('1 step, 1 min');
   expect(shortNamesOf(order.expect)).toEqual(['quorum kept', 'clients back within 20 s']);
+});
+
+test('a scenario with a workload or checks is left to the command line', () => {
+  expect(whyNotHere(readScenario(text), null)).toBeNull();
+  for (const more of ['workload: {command: [./load.sh]}', 'checks: [{name: x, sql: SELECT 1}]']) {
+    expect(whyNotHere(readScenario(text + more), null)).toContain('only `faultline run`');
+  }
+});
+
+test('no length is promised where it depends on the cluster', () => {
+  expect(sizeOf([{ wait_s: 30 }])).toBe('1 step, 30 s');
+  expect(sizeOf([{ wait_s: 30 }, { until: 'healed' }])).toBe('2 steps, until it has healed');
+  expect(sizeOf([{ for_each: 'zone', faults: [] }])).toBe('one zone after the other');
 });

@@ -185,7 +185,7 @@ journey(
     await page.button("Scenarios").click();
     await page.button("Run Rolling restart").click();
     const planned = page.tab.getByTestId("bars").locator(".planned");
-    await page.untilText(planned.last(), /^Stop n3/);
+    await page.untilText(planned.nth(1), /^Stop n3/);
     await page.untilText(page.tab.getByTestId("axis-checks"), /quorum kept/);
     await page.untilText(page.tab.getByTestId("steps"), /1\. Stop n1 ends in/);
     await noFindings(page, "scenario");

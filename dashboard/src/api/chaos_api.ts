@@ -59,11 +59,19 @@ export interface Plan {
   } | null;
 }
 
+/** As in ExperimentStep of schema/chaos-api.yaml, or ExpandedStep. */
+export interface StepOrder {
+  for_each?: 'node' | 'zone' | null;
+  faults?: FaultOrder[] | null;
+  wait_s?: number | null;
+  until?: 'healed' | null;
+}
+
 /** As in ExperimentOrder of schema/chaos-api.yaml. */
 export interface ExperimentOrder {
   name: string;
   hypothesis?: string | null;
-  steps: { faults: FaultOrder[]; wait_s?: number | null }[];
+  steps: StepOrder[];
   expect?: Partial<Expectations> | null;
   accept_plan?: string;
   [more: string]: unknown;
@@ -74,6 +82,8 @@ export interface ExperimentRecord {
   name: string;
   state: string;
   definition: ExperimentOrder | null;
+  /** As they run, one for each node or zone of `for_each`. */
+  steps?: StepOrder[];
 }
 
 /** The plan in an error that says that a plan must be accepted first; null for other errors. */

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
   import { countdown, duration, offset } from '../view/format';
-  import { isRunning, type Run, type Step } from '../view/run';
+  import { isRunning, stepsNear, type Run, type Step } from '../view/run';
   import type { Scene } from '../view/scene';
   import { capital, stop } from '../view/words';
   import Verdict from './Verdict.svelte';
@@ -9,12 +9,13 @@
   /** A run of a scenario: its steps while it goes on, and how its expectations stand. */
   const { run, scene }: { run: Run; scene: Scene } = $props();
   const { faults } = useDesk();
-  const { experiment, steps } = $derived(run);
+  const { experiment } = $derived(run);
+  const steps = $derived(stepsNear(run));
   const { incident } = $derived(scene);
   const start = $derived(incident?.started_at_ms ?? scene.now);
 
-  function stateText({ state, from, to }: Step): string {
-    if (state === 'planned') return '';
+  function stateText({ state, from, to, onlyWaits }: Step): string {
+    if (state === 'planned' || onlyWaits) return '';
     return state === 'open'
       ? `ends in ${countdown(to - scene.now)}`
       : `took ${duration(to - from)}`;
@@ -42,6 +43,9 @@
       </li>
     {/each}
   </ol>
+  {#if experiment.reason}
+    <p class="quiet small">{stop(capital(experiment.reason))}</p>
+  {/if}
 {:else if experiment.state !== 'done'}
   <p>
     {experiment.name} was {experiment.state}.

@@ -258,7 +258,9 @@ export class FaultDesk {
     this.#definition = null;
     if (id === null) return;
     const outcome = await this.#api.experiment(id);
-    if (outcome.ok && id === this.#running) this.#definition = outcome.value.definition;
+    if (!outcome.ok || id !== this.#running) return;
+    const { definition, steps } = outcome.value;
+    this.#definition = definition && { ...definition, steps: steps ?? definition.steps };
   }
 
   async #loadCapabilities(): Promise<void> {

@@ -1,3 +1,4 @@
+import type { StepOrder } from '../api/chaos_api';
 import type { Check, Expectations, Incident } from '../stream/types';
 import { duration, plural } from './format';
 import type { Tone } from './words';
@@ -45,18 +46,24 @@ export function shortNamesOf(expect: Partial<Expectations> | null | undefined): 
   });
 }
 
-type Steps = { faults: { duration_s: number }[]; wait_s?: number | null }[];
-
-/** How long its faults and pauses take, in seconds. */
-export function lengthOf(steps: Steps): number {
+/** How long its faults and pauses take, in seconds; with `for_each`, for one node or zone. */
+export function lengthOf(steps: StepOrder[]): number {
   return steps.reduce(
-    (sum, step) =>
-      sum + (step.wait_s ?? 0) + Math.max(0, ...step.faults.map((fault) => fault.duration_s)),
+    (sum, { faults, wait_s: wait }) =>
+      sum + (wait ?? 0) + Math.max(0, ...(faults ?? []).map((fault) => fault.duration_s)),
     0,
   );
 }
 
+/** Its length depends on the cluster. */
+export function isOpenEnded(steps: StepOrder[]): boolean {
+  return steps.some((step) => step.for_each ?? step.until);
+}
+
 /** "4 steps, 2 min" of a scenario. */
-export function sizeOf(steps: Steps): string {
+export function sizeOf(steps: StepOrder[]): string {
+  const each = steps.find((step) => step.for_each)?.for_each;
+  if (each) return `one ${each} after the other`;
+  if (isOpenEnded(steps)) return `${plural(steps.length, 'step')}, until it has healed`;
   return `${plural(steps.length, 'step')}, ${duration(lengthOf(steps) * 1_000)}`;
 }

@@ -1,8 +1,8 @@
-import type { ExperimentOrder, FaultOrder } from '../api/chaos_api';
+import type { ExperimentOrder, FaultOrder, StepOrder } from '../api/chaos_api';
 import type { History } from '../stream/history';
 import type { Experiment, Snapshot } from '../stream/types';
 import { entryOf } from './catalogue';
-import { list } from './format';
+import { duration, list } from './format';
 import { faultNameIn, placeNames } from './places';
 import { groupsOf, isOpen, startOf } from './words';
 
@@ -13,6 +13,8 @@ export interface Step {
   state: 'over' | 'open' | 'planned';
   from: number;
   to: number;
+  /** It has no faults, so nothing shows when it began and ended. */
+  onlyWaits?: boolean;
 }
 
 /** A run of a scenario, as of one moment. */
@@ -20,6 +22,9 @@ export interface Run {
   experiment: Experiment;
   steps: Step[];
 }
+
+/** chaosd goes on when the cluster has been healed for so long. */
+const kHealingLeastMs = 10_000;
 
 interface Known {
   snapshot: Snapshot;
@@ -46,10 +51,11 @@ export function runOf(known: Known, definition: ExperimentOrder | null): Run | n
     (fault) => fault.experiment?.id === experiment.id && fault.experiment.run === experiment.run,
   );
   const steps: Step[] = [];
-  let next = now;
+  let next = experiment.started_at_ms ?? now;
   for (let number = 1; number <= experiment.steps_total; number += 1) {
     const own = all.filter((fault) => fault.experiment?.step === number);
     const order = definition?.steps[number - 1];
+    const faults = order?.faults ?? [];
     let step: Step;
     if (own.length > 0) {
       const from = Math.min(...own.map(startOf));
@@ -57,16 +63,33 @@ export function runOf(known: Known, definition: ExperimentOrder | null): Run | n
       const names = groupsOf(own).map((group) => faultNameIn(snapshot.nodes, group));
       const state = from > now ? 'planned' : to > now || own.some(isOpen) ? 'open' : 'over';
       step = { number, name: list(names, 3), state, from, to };
+    } else if (order && faults.length === 0 && experiment.state === 'running') {
+      const state =
+        number < experiment.step ? 'over' : number === experiment.step ? 'open' : 'planned';
+      const from = state === 'planned' ? Math.max(now, next) : Math.min(now, next);
+      step = { number, name: waitName(order), state, from, to: from, onlyWaits: true };
     } else if (order && experiment.state === 'running' && number >= experiment.step) {
       const from = Math.max(now, next);
-      const to = from + 1_000 * Math.max(...order.faults.map((fault) => fault.duration_s));
-      const names = order.faults.map((one) => `${entryOf(one.kind).word} ${whom(one, known)}`);
+      const to = from + 1_000 * Math.max(...faults.map((fault) => fault.duration_s));
+      const names = faults.map((one) => `${entryOf(one.kind).word} ${whom(one, known)}`);
       step = { number, name: list(names, 3), state: 'planned', from, to };
     } else continue;
     steps.push(step);
-    next = step.to + 1_000 * (order?.wait_s ?? 0);
+    next = step.to + 1_000 * (order?.wait_s ?? 0) + (order?.until ? kHealingLeastMs : 0);
   }
   return { experiment, steps };
+}
+
+function waitName({ wait_s: wait, until }: StepOrder): string {
+  const parts = [wait ? duration(wait * 1_000) : '', until ? 'until healed' : ''];
+  return `Wait ${parts.filter(Boolean).join(', then ')}`;
+}
+
+/** Of a long run, the steps around the current one. */
+export function stepsNear({ experiment, steps }: Run): Step[] {
+  const kShownMax = 16;
+  const first = Math.max(0, Math.min(experiment.step - 4, steps.length - kShownMax));
+  return steps.slice(first, first + kShownMax);
 }
 
 function whom({ node_id: id, target, select }: FaultOrder, { snapshot }: Known): string {

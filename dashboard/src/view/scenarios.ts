@@ -1,6 +1,6 @@
 import scenarios from 'virtual:scenarios';
 import type { Capabilities, ExperimentOrder } from '../api/chaos_api';
-import { lengthOf } from './expectations';
+import { isOpenEnded, lengthOf } from './expectations';
 
 /** An experiment with what it teaches. */
 export interface Scenario {
@@ -14,7 +14,10 @@ export const kScenarios: Scenario[] = scenarios;
 
 /** Why it cannot run here; null if it can. */
 export function whyNotHere({ order }: Scenario, capabilities: Capabilities | null): string | null {
-  const kinds = new Set(order.steps.flatMap((step) => step.faults.map((fault) => fault.kind)));
+  if (order['workload'] ?? order['checks']) {
+    return 'it has a workload or checks, which only `faultline run` runs';
+  }
+  const kinds = new Set(order.steps.flatMap((step) => step.faults ?? []).map(({ kind }) => kind));
   const missing = capabilities?.faults.find(
     (one) => one.support === 'unsupported' && kinds.has(one.kind as never),
   );
@@ -23,7 +26,8 @@ export function whyNotHere({ order }: Scenario, capabilities: Capabilities | nul
 
 /** What can run here first, and the short ones before the long ones. */
 export function inOrder(all: Scenario[], capabilities: Capabilities | null): Scenario[] {
-  const rank = (one: Scenario) => (whyNotHere(one, capabilities) === null ? 0 : 1);
+  const rank = (one: Scenario) =>
+    whyNotHere(one, capabilities) === null ? Number(isOpenEnded(one.order.steps)) : 2;
   return [...all].sort(
     (a, b) => rank(a) - rank(b) || lengthOf(a.order.steps) - lengthOf(b.order.steps),
   );

@@ -135,6 +135,12 @@ def experiments(chaosd):
     chaosd.check(422, "POST", path, body(abort=[{"promql": "up == 0"}]))
     chaosd.check(422, "POST", path, body(shedule={"every_s": 60}))
     chaosd.check(404, "POST", path, body(target="n9"))
+    plans = "/api/chaos/v1/experiment-plans"
+    assert chaosd.check(200, "POST", plans, body(), role="viewer")["steps"][0]["longest_s"] == 65
+    assert chaosd.check(200, "POST", plans, body(steps=[{"wait_s": 5}]))["steps"][0]["plan"] is None
+    chaosd.check(404, "POST", plans, body(target="n9"))
+    chaosd.check(422, "POST", plans, body(workload={"command": ["true"]}))
+    chaosd.check(501, "POST", plans, body(steps=[{"until": "healed"}]))
     schedule = {"every_s": 3600, "times": 3, "window": {"from": "00:00", "to": "23:59"}}
     created = chaosd.check(202, "POST", path, body(schedule=schedule), role="operator")["id"]
     wait_for("n1 is paused", lambda: target_state(chaosd, "n1") == "paused")

@@ -8,7 +8,7 @@ faultline_test(unit_chaosd LABEL unit
 faultline_test(unit_chaosd_life LABEL unit ONE_THREAD
   SOURCES
     abort_condition_test.cpp experiment_book_test.cpp experiment_request_test.cpp
-    experiment_runner_test.cpp experiment_schedule_test.cpp metric_query_test.cpp schedule_test.cpp
+    experiment_runner_test.cpp experiment_schedule_test.cpp experiment_steps_test.cpp metric_query_test.cpp schedule_test.cpp
     audit_test.cpp config_test.cpp crash_test.cpp fault_check_test.cpp fault_point_throw.cpp
     fault_request_test.cpp fault_test.cpp guard_test.cpp idempotency_test.cpp journal_test.cpp
     lever_test.cpp limits_fault_test.cpp lost_journal_test.cpp mark_folder_test.cpp marked_fault_test.cpp net_follow_test.cpp openapi_test.cpp outcome_test.cpp

@@ -138,7 +138,10 @@ TEST_F(RestApi, EachRouteNeedsItsRole) {
 TEST_F(RestApi, NoMutatingRouteIsOpenToViewers) {
   for (const auto& route : api->routes()) {
     // A plan is posted for its body, and does nothing.
-    if (route.method == "GET" || route.path == "/api/chaos/v1/plans") continue;
+    if (route.method == "GET" || route.path == "/api/chaos/v1/plans" ||
+        route.path == "/api/chaos/v1/experiment-plans") {
+      continue;
+    }
     EXPECT_GE(route.needs, Role::fault_operator) << route.path;
   }
 }

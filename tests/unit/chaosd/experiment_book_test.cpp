@@ -232,7 +232,8 @@ TEST_F(Book, EachStateIsAnEvent) {
   EXPECT_EQ(states.front(), "scheduled");
   EXPECT_EQ(states.back(), "done");
   EXPECT_EQ(std::count(states.begin(), states.end(), "fault active"), 2);
-  EXPECT_EQ(std::count(states.begin(), states.end(), "running"), 2) << "once for each step";
+  EXPECT_EQ(std::count(states.begin(), states.end(), "running"), 3)
+      << "once for each step, and for the pause";
 }
 
 /// chaosd dies before and after each line of experiments.jsonl.

@@ -35,7 +35,7 @@ TEST(ExperimentBody, IsReadWithAllThatItMaySay) {
   ASSERT_EQ(spec->steps.size(), 2U);
   EXPECT_EQ(spec->steps[0].wait, 30s);
   EXPECT_EQ(spec->steps[1].faults.size(), 2U);
-  EXPECT_EQ(longest(*spec), 5s + 30s + 9s);
+  EXPECT_EQ(longest(spec->steps), 5s + 30s + 9s);
   ASSERT_EQ(spec->abort.size(), 3U);
   EXPECT_EQ(std::get<VerdictCondition>(spec->abort[0].of).verdict, VerdictState::unavailable);
   EXPECT_EQ(spec->abort[0].hold, 3s);

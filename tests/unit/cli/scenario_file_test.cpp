@@ -57,6 +57,26 @@ method:
             json::parse(R"({"kind":"kill","target":"crdb-2","duration_s":30})"));
 }
 
+TEST_F(ScenarioFile, StepsMayWaitOrRepeatAndSharesHaveFractions) {
+  const std::string steps = R"(title: x
+method:
+  - wait_s: 10s
+  - {for_each: zone, faults: [{kind: kill, duration_s: 5}], until: healed, timeout_s: 5m}
+expect: {p99_ms: 1.5s, writes_failed_percent: )";
+  const auto scenario = read(steps + "0.5 %}");
+  ASSERT_TRUE(scenario) << scenario.error().message;
+  EXPECT_EQ(scenario->order["expect"], json({{"p99_ms", 1500}, {"writes_failed_percent", 0.5}}));
+  EXPECT_EQ(scenario->order["steps"][1]["timeout_s"], 300);
+  for (const auto& [written, advice] : {std::pair{"100.1", "use 100 or less"},
+                                        {"-0.1", "use 0 or more"},
+                                        {"nan", "use a number"},
+                                        {"few", "use a number"}}) {
+    const auto wrong = read(steps + written + "}");
+    ASSERT_FALSE(wrong) << written;
+    EXPECT_THAT(wrong.error().message, HasSubstr(advice));
+  }
+}
+
 TEST_F(ScenarioFile, TakesWhatTheCommandLineTakes) {
   const auto scenario = read(R"(title: 2025
 accept: quorum_loss
