@@ -19,6 +19,7 @@ constexpr milliseconds kQuickAttempt{500};
 constexpr milliseconds kQuickStatement{1500};
 constexpr milliseconds kLeaseStatement = sources::LeaseholderDesk::kBudget - milliseconds{300};
 constexpr milliseconds kPatientStatement = kPlacement.budget - milliseconds{500};
+constexpr std::size_t kRollCallsAtOnce = 16;
 
 }  // namespace
 
@@ -80,6 +81,11 @@ struct Collectors::Impl {
   sources::GossipSource witness_source{witness_session};
   Collector<sources::GossipView> witness{shared,   "gossip", witness_source,
                                          kWitness, true,     "witness"};
+
+  sources::RollCall roll_source{links.roster, dial(sources::RollCall::kPatience), links.clock,
+                                kRollCallsAtOnce};
+  Collector<sources::RollCallPart> roll_call{shared,    "gossip", roll_source,
+                                             kRollCall, true,     "roll_call"};
 
   sources::GatewaySession placement_session =
       session("placement", kPatientStatement, kPlacement.budget);
@@ -150,7 +156,8 @@ observe::Readings Collectors::readings() const {
           impl_->containers.reading(),
           impl_->cluster_log.reading(),
           impl_->kv_status.reading(),
-          impl_->cluster.collect_probe ? std::optional{impl_->probe.latest()} : std::nullopt};
+          impl_->cluster.collect_probe ? std::optional{impl_->probe.latest()} : std::nullopt,
+          impl_->roll_call.reading()};
 }
 
 observe::Observer::Wiring Collectors::wiring() {
@@ -172,6 +179,8 @@ sources::RangeLeasesPtr Collectors::range_leases(bool read) {
   return impl_->lease_watch.latest(read);
 }
 
+void Collectors::call_roll(SteadyTime asked) { impl_->roll_source.want(asked); }
+
 void Collectors::read_again(bool ranges) {
   const auto now = impl_->links.clock.steady();
   if (!impl_->audience.is_there(now)) impl_->metrics.pace().hurry();
@@ -181,6 +190,7 @@ void Collectors::read_again(bool ranges) {
   impl_->process.pace().hurry();
   impl_->gossip.pace().hurry();
   impl_->witness.pace().hurry();
+  impl_->roll_call.pace().hurry();
   if (ranges) impl_->placement.pace().hurry();
 }
 

@@ -46,9 +46,10 @@ Result<TableLeases> WatchedCluster::leaseholders(const std::string& table) {
   return observe::table_leases(*name, collectors_.leaseholders(*name), board_.basis().get());
 }
 
-void WatchedCluster::read_again(SteadyTime asked) {
+void WatchedCluster::read_again(const observe::ImpactQuestion& question) {
   const auto basis = board_.basis();
-  collectors_.read_again(basis && basis->looks.ranges < asked);
+  if (basis && observe::needs_roll_call(*basis, question)) collectors_.call_roll(question.asked);
+  collectors_.read_again(basis && basis->looks.ranges < question.asked);
 }
 
 void WatchedCluster::start() {

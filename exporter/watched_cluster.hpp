@@ -44,7 +44,7 @@ class WatchedCluster final : public stream::Cluster {
   [[nodiscard]] bool over_tls(const std::string& address) const override {
     return collectors_.over_tls(address);
   }
-  void read_again(SteadyTime asked) override;
+  void read_again(const observe::ImpactQuestion& question) override;
   [[nodiscard]] std::vector<NodeId> next_nodes() const override { return collectors_.next_nodes(); }
   [[nodiscard]] Result<TableLeases> leaseholders(const std::string& table) override;
   [[nodiscard]] sources::RangeLeasesPtr range_leases(bool read) override {

@@ -98,7 +98,7 @@ Result<nlohmann::json> DirectSource::impact_of_stop(const std::vector<std::int64
     auto impact = observe::impact(*cluster_.board().basis(), question, clock_.wall());
     if (!impact) return impact.error();
     if (impact->pending && question.waited < patience_.longest) {
-      cluster_.read_again(question.asked);
+      cluster_.read_again(question);
       continue;
     }
     if (impact->pending && impact->answer == ImpactAnswer::cannot_tell) {

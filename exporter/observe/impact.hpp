@@ -27,6 +27,8 @@ struct Footing {
   bool in_doubt = false;     ///< It may be up, but nothing may rely on it.
   SteadyTime alive_at = {};  ///< As in Contact.
   bool is_mute = false;  ///< It accepts connections, does not answer, and is not known to be up.
+  /// It reached its peers then or later: it renewed its liveness record, or answered the roll call.
+  SteadyTime in_touch_at = {};
 };
 
 /// A node that counts as gone, even if it still serves.
@@ -112,6 +114,10 @@ inline constexpr std::size_t kImpactRangesMax = 200;
 /// waiting cannot make it a yes. Pure.
 [[nodiscard]] Impact with_answer(Impact impact, const ImpactBasis& basis,
                                  const ImpactQuestion& question);
+/// Whether a sign of life must show that the node reaches its peers: one that has just been cut off
+/// still answers us. Not for chaosd's plans beside its open faults. Those may keep all nodes from
+/// the liveness range for some seconds, and the next fault of a scenario cannot wait for that.
+[[nodiscard]] bool needs_roll_call(const ImpactBasis& basis, const ImpactQuestion& question);
 /// Null: the node is not absent.
 [[nodiscard]] const Absence* absence_of(const ImpactBasis& basis, const ImpactQuestion& question,
                                         NodeId id);

@@ -26,6 +26,7 @@ struct Witnessed {
 
 Witnessed witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
   Witnessed nodes;
+  const auto shown = needs_roll_call(basis, question) ? &Footing::in_touch_at : &Footing::alive_at;
   for (const auto& node : basis.nodes) {
     const bool is_asked = std::ranges::count(question.nodes, node.id) > 0;
     const bool hangs = node.is_mute && basis.looks.hangs >= question.asked;
@@ -38,7 +39,7 @@ Witnessed witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question
     }
     nodes.possible.insert(node.id);
     if (!hangs) nodes.awaited.insert(node.id);
-    if (!node.in_doubt && node.alive_at >= question.asked) {
+    if (!node.in_doubt && node.*shown >= question.asked) {
       nodes.proven.insert(node.id);
     } else if (!is_asked || question.fault == ImpactFault::partition) {
       nodes.unheard.push_back(node.id);
@@ -183,6 +184,11 @@ void weigh_evidence(Impact& impact, const ImpactBasis& basis, const ImpactQuesti
 }
 
 }  // namespace
+
+bool needs_roll_call(const ImpactBasis& basis, const ImpactQuestion& question) {
+  return !question.ignores_chaosd ||
+         std::ranges::count(basis.absences, ReasonCode::fault_open, &Absence::code) == 0;
+}
 
 const Absence* absence_of(const ImpactBasis& basis, const ImpactQuestion& question, NodeId id) {
   const auto found = std::ranges::find_if(basis.absences, [&](const Absence& one) {

@@ -57,6 +57,13 @@ bool has_just_restarted(NodeId node, const Contact& contact, const Readings& rea
          });
 }
 
+SteadyTime in_touch_at(NodeId node, const Contact& contact, const Readings& readings) {
+  if (!readings.roll_call) return contact.alive_at;
+  const auto& called = readings.roll_call->part;
+  if (!called || !called->in_touch.contains(node)) return contact.renewed_at;
+  return std::max(contact.renewed_at, called->in_touch.at(node));
+}
+
 Footing footing_of(const NodeView& node, const Nodes& nodes, const Opinions& opinions,
                    const Readings& readings) {
   const auto* placement = readings.placement ? readings.placement->part.get() : nullptr;
@@ -142,6 +149,7 @@ ImpactBasis basis_of(const Nodes& nodes, const Opinions& opinions, const Reading
   for (const auto& node : nodes.views) {
     auto& footing = basis.nodes.emplace_back(footing_of(node, nodes, opinions, readings));
     footing.is_mute = node.process.state == ProcessState::unresponsive && !is_up(node);
+    footing.in_touch_at = in_touch_at(node.id, nodes.kept.contacts.at(node.id), readings);
     add_absences(basis.absences, node, chaos);
     const bool answers = node.process.state == ProcessState::reachable;
     const bool is_unread = !node.replication.read_at || (node.http_address && !node.process.ready);

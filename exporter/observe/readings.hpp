@@ -11,6 +11,7 @@
 #include "exporter/sources/placement.hpp"
 #include "exporter/sources/probe.hpp"
 #include "exporter/sources/process.hpp"
+#include "exporter/sources/roll_call.hpp"
 
 namespace faultline::observe {
 
@@ -25,6 +26,7 @@ struct Readings {
   std::optional<poll::Reading<sources::ClusterLogPart>> cluster_log;
   std::optional<poll::Reading<sources::KvStatusPart>> kv_status;
   std::optional<poll::Reading<sources::ProbePart>> probe = std::nullopt;
+  std::optional<poll::Reading<sources::RollCallPart>> roll_call = std::nullopt;
 };
 
 // How old a part may be and still count as current. Placement is kept past its limit through an

@@ -102,9 +102,12 @@ Contact follow_life(Contact contact, const NodeView& node, bool answers, const R
     if (row == nullptr || row->expires_at <= contact.record) continue;
     // The record's age is a difference of the cluster's times, so our own clock may be anywhere.
     const auto age_max = horizon_of(view, node.version) - row->expires_at;
-    if (contact.record) lived((*reading)->health.began - age_max);
+    if (contact.record) {
+      contact.renewed_at = std::max(contact.renewed_at, (*reading)->health.began - age_max);
+    }
     contact.record = row->expires_at;
   }
+  lived(contact.renewed_at);
   return contact;
 }
 

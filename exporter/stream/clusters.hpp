@@ -28,8 +28,8 @@ class Cluster {
   [[nodiscard]] virtual std::string render_metrics(const Collect& collect) const = 0;
   /// Whether a node's HTTP address speaks TLS.
   [[nodiscard]] virtual bool over_tls(const std::string& address) const = 0;
-  /// A question that was asked at that time waits for newer readings.
-  virtual void read_again(SteadyTime /*asked*/) {}
+  /// The question waits for readings that are newer than it is.
+  virtual void read_again(const observe::ImpactQuestion& /*question*/) {}
   /// The targets of the next steps of running scenarios.
   [[nodiscard]] virtual std::vector<NodeId> next_nodes() const { return {}; }
   /// Whose leases a table's are, as far as is known now, which it has read soon after. `invalid`

@@ -182,7 +182,7 @@ Reply impact_page(const Subject& subject, Query& query) {
     known.absences.push_back({id, ReasonCode::next_in_scenario});
   const auto answer = observe::impact(known, *question, SystemClock{}.wall());
   if (answer && answer->pending && question->waited < most) {
-    subject.cluster->read_again(question->asked);
+    subject.cluster->read_again(*question);
     return {.is_pending = true};
   }
   return answer ? json_page(wire::to_json(*answer)) : problem(answer.error());

@@ -113,6 +113,19 @@ def test_a_node_that_froze_just_before_the_question_is_named(calm):
     assert verdict.result() == "needs_acceptance"
 
 
+def test_a_node_that_was_just_cut_off_is_not_relied_on_without_word_from_chaosd(calm):
+    stand, _, third = calm
+    order = {"kind": "net.isolate", "target": stand.cluster.node(2).name, "duration_s": 120}
+    fault = stand.api.post_accepting(order).json["id"]
+    try:
+        until(lambda: stand.api.fault(fault)["state"] == "active", 30, "it is cut off", every=0.02)
+        first = stand.cluster.node(1).address
+        answer = can_i(str(third), f"--cockroach.sql={first}", "--timeout=5s")
+    finally:
+        stand.api.post("heal")
+    assert not answer or answer["answer"] != "yes", answer
+
+
 def test_a_node_that_drains_is_never_relied_on(calm):
     stand, _, third = calm
     stand.cluster.terminate(2)

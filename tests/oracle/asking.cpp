@@ -26,13 +26,12 @@ void Asking::ask() {
     std::ranges::sort(sent_->nodes);
     sent_->asked = stage_.clock().steady();
     boot_ = stage_.boots();
-    ever_safe_ = seemed_safe_ = false;
+    ever_safe_ = false;
   }
   stage_.exporter()->read_again(sent_->asked);
   std::set<model::NodeNumber> nodes;
   for (const auto node : sent_->nodes) nodes.insert(node.value);
-  ever_safe_ = ever_safe_ || !stopping_loses_quorum(stage_.world(), nodes, {});
-  seemed_safe_ = seemed_safe_ || !stopping_loses_quorum(stage_.world(), nodes, hidden_cuts());
+  ever_safe_ = ever_safe_ || !stopping_loses_quorum(stage_.world(), nodes);
 }
 
 void Asking::listen(Findings& findings) {
@@ -51,23 +50,11 @@ void Asking::check(const Result<Impact>& impact, Findings& findings) const {
   const auto said = "asked at " + time_text(question_.at) + ", answered at " +
                     time_text(stage_.now()) + ": " +
                     (impact ? impact->answer_sentence : impact.error().message);
-  if (answer == "yes" && !ever_safe_ && seemed_safe_) {
-    ++findings.counts["known limit: false yes while a node is cut off and still live"];
-  } else if (answer == "yes" && !ever_safe_) {
+  if (answer == "yes" && !ever_safe_) {
     findings.broken.push_back("false yes: stopping loses a quorum; " + said);
   } else if (calm && answer != (ever_safe_ ? "yes" : "no")) {
     findings.broken.push_back("no clear answer in a calm cluster; " + said);
   }
-}
-
-std::set<int> Asking::hidden_cuts() const {
-  const std::chrono::duration<double> record_holds{model::profile(history_.release).liveness_ttl_s};
-  std::set<int> hosts;
-  for (const auto& each : history_.happenings) {
-    const bool is_recent = stage_.now() - each.at <= record_holds;
-    if (each.what == Mishap::isolate && !each.by_chaosd && is_recent) hosts.insert(each.host);
-  }
-  return hosts;
 }
 
 bool Asking::is_calm() const {

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <optional>
-#include <set>
 
 #include "tests/oracle/findings.hpp"
 #include "tests/oracle/stage.hpp"
@@ -25,9 +24,6 @@ class Asking {
 
  private:
   void check(const Result<Impact>& impact, Findings& findings) const;
-  /// The limit that docs/CAN_I.md states: a node that somebody else has cut off from its peers
-  /// answers the exporter, and is relied on until its liveness record expires.
-  [[nodiscard]] std::set<int> hidden_cuts() const;
   [[nodiscard]] bool is_calm() const;
 
   const History& history_;
@@ -36,7 +32,6 @@ class Asking {
   std::optional<observe::ImpactQuestion> sent_;
   int boot_ = 0;
   bool ever_safe_ = false;
-  bool seemed_safe_ = false;  ///< Had it not been for `hidden_cuts`.
   bool over_ = false;
 };
 

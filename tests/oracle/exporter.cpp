@@ -116,6 +116,12 @@ struct Exporter::Parts {
   sources::GossipSource witness_source{witness_session};
   Turns<sources::GossipView> witness{witness_source, witness_time, exporter::kWitness, news};
 
+  ReadTime roll_time{around.clock};
+  sources::RollCall roll_source{
+      roster, sessions_over(around.way, roll_time.hung, sources::RollCall::kPatience),
+      roll_time.clock, 1};
+  Turns<sources::RollCallPart> roll_call{roll_source, roll_time, exporter::kRollCall, news};
+
   ReadTime placement_time{around.clock};
   sources::KvGate gate{around.clock};
   sources::GatewaySession placement_session =
@@ -142,6 +148,7 @@ struct Exporter::Parts {
     all.metrics = metrics.reading();
     all.gossip = gossip.reading();
     all.second_gossip = witness.reading();
+    all.roll_call = roll_call.reading();
     all.placement = placement.reading();
     if (around.chaosd != nullptr) all.containers = containers.reading();
     all.kv_status = kv_status.reading();
@@ -186,6 +193,7 @@ void Exporter::step() {
   parts.metrics.step(clock);
   parts.gossip.step(clock);
   parts.witness.step(clock);
+  parts.roll_call.step(clock);
   parts.placement.step(clock);
   parts.kv_status.step(clock);
   if (parts.around.chaosd != nullptr) parts.containers.step(clock);
@@ -202,6 +210,8 @@ void Exporter::read_again(SteadyTime asked) {
   parts.process.hurry();
   parts.gossip.hurry();
   parts.witness.hurry();
+  parts.roll_source.want(asked);
+  parts.roll_call.hurry();
   const auto basis = parts.board.basis();
   if (basis && basis->looks.ranges < asked) parts.placement.hurry();
 }

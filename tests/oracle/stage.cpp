@@ -34,9 +34,9 @@ void Stage::advance() {
   }
   list_targets();
   const auto lost = truly_without_quorum(world_);
-  moments_.push_back({now_, std::ssize(lost),
-                      std::distance(lost.lower_bound(kFirstProbeRange), lost.end()),
-                      is_truly_whole(world_), exporter() == nullptr || way_.cut_off});
+  moments_.push_back(
+      {now_, std::ssize(lost), std::distance(lost.lower_bound(kFirstProbeRange), lost.end()),
+       is_truly_whole(world_), exporter() == nullptr || way_.cut_off, has_liveness_lapsed(world_)});
 }
 
 void Stage::observe() {

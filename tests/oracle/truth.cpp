@@ -9,12 +9,10 @@ namespace faultline::oracle {
 namespace {
 
 /// The voters that work. An isolated one is of use only to a range that has no other.
-std::vector<const model::Node*> working_voters(const World& world, const model::Descriptor& range,
-                                               const std::set<int>& mended = {}) {
+std::vector<const model::Node*> working_voters(const World& world, const model::Descriptor& range) {
   std::vector<const model::Node*> found;
   for (const auto& [number, host] : world.hosts()) {
-    const bool isolated = host.isolated && !mended.contains(number);
-    if (!host.node || host.paused || (isolated && range.replicas.size() > 1)) continue;
+    if (!host.node || host.paused || (host.isolated && range.replicas.size() > 1)) continue;
     const auto store = range.store_on(host.node->self());
     if (store != 0 && std::ranges::count(host.node->store_ids(), store) > 0) {
       found.push_back(host.node.get());
@@ -43,10 +41,9 @@ std::set<model::RangeNumber> truly_without_quorum(const World& world) {
   return lost;
 }
 
-bool stopping_loses_quorum(const World& world, const std::set<model::NodeNumber>& nodes,
-                           const std::set<int>& mended) {
+bool stopping_loses_quorum(const World& world, const std::set<model::NodeNumber>& nodes) {
   for (const auto& [id, range] : world.ranges()) {
-    auto voters = working_voters(world, range, mended);
+    auto voters = working_voters(world, range);
     if (!is_majority(voters.size(), range)) continue;
     const auto stopped = std::erase_if(
         voters, [&](const model::Node* node) { return nodes.contains(node->self()); });
@@ -59,6 +56,13 @@ bool stopping_loses_quorum(const World& world, const std::set<model::NodeNumber>
 bool is_truly_whole(const World& world) {
   return std::ranges::all_of(world.ranges(), [&](const auto& range) {
     return working_voters(world, range.second).size() == range.second.replicas.size();
+  });
+}
+
+bool has_liveness_lapsed(const World& world) {
+  return std::ranges::any_of(world.hosts(), [](const auto& each) {
+    const auto& host = each.second;
+    return host.node && !host.paused && !host.isolated && !host.node->live_now();
   });
 }
 

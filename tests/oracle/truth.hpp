@@ -13,12 +13,14 @@ namespace faultline::oracle {
 [[nodiscard]] std::set<model::RangeNumber> truly_without_quorum(const World& world);
 
 /// Whether a range that has its quorum needs one of `nodes` to keep it, once the nodes that drain
-/// or are being decommissioned have gone. `mended`: hosts that are taken not to be isolated.
+/// or are being decommissioned have gone.
 [[nodiscard]] bool stopping_loses_quorum(const World& world,
-                                         const std::set<model::NodeNumber>& nodes,
-                                         const std::set<int>& mended);
+                                         const std::set<model::NodeNumber>& nodes);
 
 /// Whether every voter of every range runs with its store and can talk to the others.
 [[nodiscard]] bool is_truly_whole(const World& world);
+
+/// Whether the liveness record of a node has expired, although it runs and is not isolated.
+[[nodiscard]] bool has_liveness_lapsed(const World& world);
 
 }  // namespace faultline::oracle

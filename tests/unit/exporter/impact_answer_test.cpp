@@ -110,6 +110,23 @@ TEST(ImpactAnswer, ANodeThatFrozeJustBeforeTheQuestionIsNamedWithoutWaiting) {
   expect_no_because(cluster.ask(kThirdNode), ReasonCode::down, "n2 is down");
 }
 
+TEST(ImpactAnswer, AnAnswerToUsIsNoSignThatANodeReachesItsPeers) {
+  AskedCluster cluster;
+  cluster.watch(2s);
+  ASSERT_EQ(cluster.ask({NodeId{3}}).answer, ImpactAnswer::yes);
+  auto basis = cluster.toy.basis;
+  basis.nodes.at(1).in_touch_at = cluster.question.asked - 1ms;
+  const auto answer = [&] { return impact(basis, cluster.question, cluster.toy.now).value(); };
+  EXPECT_THAT(answer().answer_sentence, HasSubstr("it is not certain that n2 is alive"));
+  EXPECT_TRUE(answer().pending);
+  cluster.question.ignores_chaosd = true;
+  EXPECT_EQ(answer().answer, ImpactAnswer::cannot_tell);
+  basis.absences.push_back({NodeId{3}, ReasonCode::fault_open});
+  EXPECT_EQ(answer().answer, ImpactAnswer::yes) << "the next fault of a scenario does not wait";
+  cluster.question.ignores_chaosd = false;
+  EXPECT_EQ(answer().answer, ImpactAnswer::cannot_tell);
+}
+
 TEST(ImpactAnswer, AFrozenNodeThatNothingReliesOnDoesNotMatter) {
   AskedCluster cluster{5, 5};
   cluster.watch(2s);
