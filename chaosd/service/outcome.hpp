@@ -17,8 +17,8 @@ void add_figures(Outcome& outcome, const Result<FaultFigures>& figures);
 /// Equal but for the time watched.
 [[nodiscard]] bool same_facts(const Outcome& a, const Outcome& b);
 
-/// The grade that the exporter's report gives the plan's forecast, as a sentence. It begins with "as
-/// forecast", "better", "worse" or "unknown"; empty before the fault was in effect.
+/// The grade that the exporter's report gives the plan's forecast, as a sentence. It begins with
+/// "as forecast", "better", "worse" or "unknown"; empty before the fault was in effect.
 [[nodiscard]] std::string score(const FaultRecord& record, WallTime now);
 
 /// How much of a fault's time the exporter reported nothing. More than this makes its score

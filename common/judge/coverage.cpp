@@ -18,7 +18,8 @@ constexpr std::size_t kUnseenMax = 50;
 std::string why_gap(const Sample& before, const Sample& sample, const Incident& incident) {
   if (before.boot != sample.boot) return "the exporter was restarted";
   const auto& id = sample.cluster.cluster_id;
-  if (id && before.cluster.cluster_id.value_or(*id) != id) return "a cluster with another id answers";
+  if (id && before.cluster.cluster_id.value_or(*id) != id)
+    return "a cluster with another id answers";
   if (sample.set_back) return "the clock was set back";
   const auto pause = sample.at - before.at;
   if (sample.damaged && pause > kBetweenLooks) return "the recording is damaged";

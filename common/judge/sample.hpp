@@ -67,8 +67,8 @@ struct Sample {
 /// Needs the status of the nodes. `shift` is added to the times. Pure.
 [[nodiscard]] Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift);
 
-/// What the ledger of `sample` had counted by the sample before, which may be null. The counts begin
-/// at 0 with each start of the exporter. Needs a ledger. Pure.
+/// What the ledger of `sample` had counted by the sample before, which may be null. The counts
+/// begin at 0 with each start of the exporter. Needs a ledger. Pure.
 [[nodiscard]] LedgerCounts counted_before(const Sample* before, const Sample& sample);
 
 }  // namespace faultline::judge

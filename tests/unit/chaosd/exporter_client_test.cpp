@@ -54,7 +54,7 @@ TEST(ReadState, AnEarlierReleaseSaysWhichNodesAreUp) {
 
 TEST(ReadFigures, CountsOnlyWhatTheReportHasSeenOfThatFault) {
   const std::string rest = R"("to_ms":90000,"ranges":{"underreplicated_max":65},"faults":[
-    {"id":"f-1","started_at_ms":10000,"ended_at_ms":30000,"forecast":{"actual":12}},
+    {"id":"f-1","started_at_ms":10000,"ended_at_ms":30000,"forecast":{"actual":12,"result":"worse"}},
     {"id":"f-2","started_at_ms":40000,"ended_at_ms":null,"forecast":{"actual":null}}]})";
   const auto report = R"({"result":"open","unseen":[{"from_ms":25000,"to_ms":45000,
     "what":"everything"},{"from_ms":0,"to_ms":90000,"what":"clients"}],)" +
@@ -64,6 +64,7 @@ TEST(ReadFigures, CountsOnlyWhatTheReportHasSeenOfThatFault) {
   EXPECT_EQ(first.under_replicated, 65);
   EXPECT_EQ(first.watched, milliseconds{15'000});
   EXPECT_TRUE(first.has_ended);
+  EXPECT_EQ(first.grade, "worse");
   const auto second = read_figures(report, {"f-2"}).value();
   EXPECT_FALSE(second.ranges_unavailable || second.has_ended);
   EXPECT_EQ(second.watched, milliseconds{45'000});
