@@ -61,7 +61,27 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
   } else {
     end_doubt(sample.at);
   }
+  follow_stray(sample, incident);
   return !why.empty();
+}
+
+/// While the lease of the liveness range moves, the records of all nodes expire, within 3 s of each
+/// other. A node that stays not live beside live ones has a cause of its own. It may have been cut
+/// off since its last renewal, and counted as up meanwhile.
+void Coverage::follow_stray(const Sample& sample, const Incident& incident) {
+  constexpr milliseconds kAloneMax{4'000};
+  constexpr milliseconds kRecordHolds{6'000};
+  if (!sample.has_stray) return stray_.reset();
+  if (!stray_) stray_ = Stray{sample.at, sample.at};
+  if (sample.up.empty()) stray_->others_live_since = sample.at;
+  if (stray_->is_told || sample.at - stray_->others_live_since <= kAloneMax) return;
+  stray_->is_told = true;
+  const WallTime from = std::max(stray_->since - kRecordHolds, started_);
+  const auto was_open = [&](const FaultView& fault) {
+    return fault.ended_at.value_or(sample.at) > from;
+  };
+  if (std::ranges::none_of(incident.faults, was_open)) return;
+  add(from, sample.at, UnseenPart::quorum, "a node without a fault may have been cut off");
 }
 
 void Coverage::add(const ClientRow& row) {

@@ -32,12 +32,20 @@ class Coverage {
   [[nodiscard]] const Unseen* first(UnseenPart what) const;
 
  private:
+  struct Stray {
+    WallTime since;
+    WallTime others_live_since;
+    bool is_told = false;
+  };
+
+  void follow_stray(const Sample& sample, const Incident& incident);
   void end_doubt(WallTime to);
 
   WallTime started_;
   WallTime clients_until_;
   std::optional<WallTime> doubt_since_;  ///< About quorum.
   bool suspected_ = false;               ///< During that doubt.
+  std::optional<Stray> stray_;
   std::vector<Unseen> unseen_;
 };
 

@@ -80,6 +80,18 @@ Quorum quorum_of(const ClusterSnapshot& snapshot, bool quorum_computed) {
   return count && !blind ? Quorum::counted : Quorum::unseen;
 }
 
+bool is_stray(const NodeView& node, const ClusterSnapshot& snapshot) {
+  constexpr milliseconds kReturnTakesMax{30'000};
+  const auto explains = [&](const FaultView& fault) {
+    return (is_on(fault, node) || fault.kind == FaultKind::net_partition) &&
+           snapshot.at - fault.ended_at.value_or(snapshot.at) < kReturnTakesMax;
+  };
+  const auto code = node.status.code;
+  return !node.up && (code == NodeCode::suspect || code == NodeCode::cut_off) &&
+         node.process.state == ProcessState::reachable &&
+         std::ranges::none_of(snapshot.faults, explains);
+}
+
 bool is_not_live(const NodeView& node) {
   const auto state = node.liveness.state;
   return state == Liveness::suspect || state == Liveness::draining || state == Liveness::dead;
@@ -100,6 +112,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
   sample.underreplicated = snapshot.ranges_underreplicated;
   for (const auto& node : snapshot.nodes) {
     sample.not_live += is_not_live(node) ? 1 : 0;
+    sample.has_stray = sample.has_stray || is_stray(node, snapshot);
     const auto& status = node.status;
     if (status.gone && status.code != NodeCode::decommissioned) sample.gone[node.id] = status.code;
     if (!status.gone && !status.unsure) sample.up.push_back(node.id);

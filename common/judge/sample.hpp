@@ -56,6 +56,7 @@ struct Sample {
   std::int64_t not_live = 0;        ///< Nodes that the cluster does not call live.
   std::map<NodeId, NodeCode> gone;  ///< Without those that are decommissioned.
   std::vector<NodeId> up;           ///< Beyond doubt.
+  bool has_stray = false;           ///< A node answers and is not live, and no fault explains that.
   Outage outage;
   std::optional<std::string> cuts;  ///< Who cannot connect to whom; empty optional: unknown.
   std::optional<LedgerCounts> ledger;

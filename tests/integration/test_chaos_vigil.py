@@ -73,8 +73,11 @@ def test_the_forecast_is_held_against_what_the_exporter_saw(watched):
     picture.assert_valid({name: ended[name] for name in ended if name not in ("forecast", "outcome", "score")}, "Fault")
     assert ended["outcome"]["ranges_unavailable"] == 0 and ended["outcome"]["verdicts"], ended
     # On a very slow machine, the outcome may be unknown.
-    looked = ended["outcome"]["unwatched_ms"] <= 5000
-    assert ended["score"] == "as forecast" if looked else ended["score"].startswith("unknown"), ended
+    report = wire.call(f"{watched.exporter.url}/api/v1/reports/{fault}").json
+    if ended["outcome"]["unwatched_ms"] > 5000:
+        assert ended["score"].startswith("unknown"), ended
+    elif ended["score"] != "as forecast":
+        assert ended["score"].startswith("unknown") and report["faults"][-1]["forecast"]["result"] == "unknown", (ended, report)
 
 
 @pytest.mark.parametrize("watched", [3], indirect=True)

@@ -124,5 +124,20 @@ TEST(Oracle, NoYesWhenTheRecordOfANodeWithoutItsStoreArrivesBeforeItsNewStart) {
   EXPECT_EQ(play(make_history(745)).broken, std::vector<std::string>{});
 }
 
+TEST(Oracle, BehindOneAddressARunCannotTellWhileNoNodeCanRenewItsRecord) {
+  auto history = make_history(611);
+  const auto hidden = play(history);
+  EXPECT_EQ(hidden.broken, std::vector<std::string>{});
+  EXPECT_TRUE(hidden.counts.contains("harmless run, unseen behind one address"));
+  history.one_address = false;
+  EXPECT_TRUE(play(history).counts.contains("run passed"));
+}
+
+TEST(Oracle, NoPassWhileANodeThatSomebodyElseHasCutOffStillAnswers) {
+  for (const auto seed : {1100U, 1212U}) {
+    EXPECT_EQ(play(make_history(seed)).broken, std::vector<std::string>{}) << seed;
+  }
+}
+
 }  // namespace
 }  // namespace faultline::oracle

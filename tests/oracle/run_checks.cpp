@@ -104,6 +104,34 @@ std::string objection(const std::string& name, const History& history, const Sta
   return "unknown to the oracle";
 }
 
+/// Behind one address, liveness records are the only sign of the other nodes. While those have
+/// expired, a node that is well looks like one that hangs, and "cannot tell" is the right answer.
+bool could_not_be_seen(const History& history, const Stage& stage, const report::Report& run) {
+  const auto start = span_of_faults(history).from;
+  const auto is_explained = [&](const Unseen& part) {
+    const Span span{start + (part.from - run.started_at), start + (part.to - run.started_at)};
+    const auto lapsed = longest(stage, span, &Moment::lapsed);
+    if (part.what != UnseenPart::quorum) return part.what != UnseenPart::everything;
+    return span.to - span.from - lapsed <= kResolution;
+  };
+  const auto is_met = [](const auto& one) {
+    return one.met == true || one.name == "ranges_without_quorum";
+  };
+  return history.one_address &&
+         std::ranges::count(run.unseen, UnseenPart::quorum, &Unseen::what) > 0 &&
+         std::ranges::all_of(run.unseen, is_explained) &&
+         std::ranges::all_of(run.expectations, is_met);
+}
+
+/// The limit that docs/JUDGE.md states: a node that somebody else cuts off answers the exporter,
+/// and is found out only some seconds after its liveness record has expired.
+bool has_short_hidden_cut(const History& history) {
+  constexpr milliseconds kFoundWithin{11'000};
+  return std::ranges::any_of(history.happenings, [&](const Happening& each) {
+    return each.what == Mishap::isolate && !each.by_chaosd && each.lasts < kFoundWithin;
+  });
+}
+
 }  // namespace
 
 std::optional<report::Report> closed_report(const Stage& stage) {
@@ -123,12 +151,20 @@ void check_result(const History& history, const Stage& stage, const report::Repo
     said += "\n    " + each.name + ": " + each.sentence;
     const auto why_not = objection(each.name, history, stage);
     if (!why_not.empty()) ++findings.counts[each.name + " " + why_not.substr(0, why_not.find(':'))];
-    if (!why_not.empty() && (each.met == true || result == "passed")) {
+    if (why_not.empty() || (each.met != true && result != "passed")) continue;
+    if (each.name == "ranges_without_quorum" && why_not.starts_with("broken") &&
+        has_short_hidden_cut(history)) {
+      ++findings.counts["known limit: false pass beside a short cut that chaosd did not make"];
+    } else {
       findings.broken.push_back("false pass: " + each.name + " was " + why_not +
                                 "; said: " + each.sentence);
     }
   }
   if (history.harmless) ++findings.counts["harmless run"];
+  if (history.harmless && result == "cannot_tell" && could_not_be_seen(history, stage, run)) {
+    ++findings.counts["harmless run, unseen behind one address"];
+    return;
+  }
   if (run.expectations.empty() || result == "open" || (history.harmless && result != "passed")) {
     findings.broken.push_back((history.harmless ? "a harmless run is " : "a closed run is ") +
                               result + said);

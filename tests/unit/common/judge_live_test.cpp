@@ -174,6 +174,17 @@ TEST(Story, LinesAreOnlyAppended) {
                   "No acknowledged write of the probe was lost"));
 }
 
+TEST(Story, ANodeThatAnswersAndIsCalledNotLiveOnceMakesNoPeak) {
+  for (const int looks : {1, 2}) {
+    auto script = two_killed(json::object());
+    script.run(20).nodes[0].more = {{"up", nullptr}, {"liveness", {{"state", "suspect"}}}};
+    set_lost(script, 59);
+    script.run(20 + looks).nodes[0].more = json::object();
+    set_lost(script, 9);
+    EXPECT_EQ(incident_of(script.run(30)).without_quorum_max, looks == 1 ? 9 : 59);
+  }
+}
+
 TEST(Story, TroubleWithoutAFaultHasOneButNoReport) {
   Script script;
   script.run(0);

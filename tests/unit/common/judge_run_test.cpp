@@ -118,6 +118,73 @@ TEST_F(RunOfOnePause, AProbeThatHasForgottenItsWritesProvesNothing) {
   EXPECT_THAT(states(until(40)), ElementsAre(kMet, kUnsure, kMet, kMet));
 }
 
+TEST_F(RunOfOnePause, ARestartBeforeTheReadBackProvesNothingWhateverTheClockSays) {
+  script.run(20).reads_back = false;
+  end();
+  script.run(35).boot = "b2";
+  script.reads_back = true;
+  script.clock_ms = -3'600'000;
+  script.knows_writes_from = 36 - 3'600;
+  EXPECT_THAT(states(until(50)), ElementsAre(kMet, kUnsure, kMet, kMet));
+}
+
+TEST_F(RunOfOnePause, AnExporterThatStartsDuringItDoesNotPassIfChaosdsClockIsAhead) {
+  script.text.clear();
+  script.clock_ms = -60'000;
+  script.knows_writes_from = 5 - 60;
+  script.skip(5).run(20);
+  end();
+  const auto report = until(40);
+  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(states(report).at(1), kUnsure);
+}
+
+TEST_F(RunOfOnePause, AnotherClusterIdIsALossAlsoIfTheProbeHasForgottenItsWrites) {
+  script.run(3).skip(10).boot = "b2";
+  script.more["cluster"]["cluster_id"] = "another";
+  script.run(20);
+  end();
+  const auto report = until(40);
+  EXPECT_EQ(report.result, RunResult::failed);
+  EXPECT_GE(report.writes.value_or(report::Writes{}).lost, 90);
+}
+
+TEST_F(RunOfOnePause, NothingIsMetInAClusterWithAnotherId) {
+  script.run(10).more["cluster"]["cluster_id"] = "another";
+  script.run(20);
+  end();
+  const auto report = until(40);
+  EXPECT_THAT(states(report), ElementsAre(kUnsure, kUnsure, kUnsure, kUnsure));
+  EXPECT_THAT(report.unseen.at(0).sentence, HasSubstr("a cluster with another id"));
+  EXPECT_EQ(report::entry_of(report).result, RunResult::cannot_tell);
+}
+
+TEST_F(RunOfOnePause, ANodeThatAnswersAndStaysNotLiveMayHaveBeenCutOff) {
+  script.run(10).nodes[0].more = {{"up", nullptr}, {"liveness", {{"state", "suspect"}}}};
+  script.verdict = "settling";
+  script.run(16).nodes[0].more = nlohmann::json::object();
+  script.verdict = "available";
+  script.run(20);
+  end();
+  const auto report = until(40);
+  EXPECT_THAT(states(report), ElementsAre(kUnsure, kMet, kMet, kMet));
+  EXPECT_THAT(report.unseen.at(0).sentence,
+              HasSubstr("from +5 s to +16 s: a node without a fault"));
+}
+
+TEST_F(RunOfOnePause, SurvivorsThatAreNotLiveTogetherWereNotCutOff) {
+  script.run(5).verdict = "settling";
+  for (auto& node : script.nodes)
+    node.more = {{"up", nullptr}, {"liveness", {{"state", "suspect"}}}};
+  script.nodes[1].more = {{"up", false}};
+  script.run(13).nodes[2].more = nlohmann::json::object();
+  script.run(15).verdict = "available";
+  for (auto& node : script.nodes) node.more = nlohmann::json::object();
+  script.run(20);
+  end();
+  EXPECT_EQ(until(40).result, RunResult::passed);
+}
+
 TEST_F(RunOfOnePause, WritesThatHangNeitherFailItNorLetItPass) {
   set_lost(script, 1);
   script.computed["ranges_unavailable"] = 0;
