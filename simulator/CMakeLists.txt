@@ -10,7 +10,7 @@ faultline_library(faultline_sim_sql
   SOURCES
     sql/datum.cpp sql/expression.cpp sql/failure.cpp sql/grammar_expression.cpp sql/grammar_query.cpp sql/grammar_role.cpp
     sql/grammar_statement.cpp sql/lexer.cpp sql/parser.cpp sql/scram.cpp sql/select.cpp sql/session.cpp sql/settings.cpp sql/show.cpp
-    sql/source.cpp sql/types.cpp sql/unsafe_internals.cpp sql/write.cpp
+    sql/arithmetic.cpp sql/pending.cpp sql/source.cpp sql/types.cpp sql/unsafe_internals.cpp sql/write.cpp
     pgwire/connection.cpp pgwire/login.cpp pgwire/message.cpp pgwire/scram_server.cpp pgwire/server.cpp pgwire/startup.cpp
     pgwire/throttle.cpp pgwire/tls.cpp
     tables/access.cpp tables/catalog.cpp tables/catalog_ranges.cpp tables/catalog_roles.cpp tables/catalog_zones.cpp

@@ -40,7 +40,13 @@ Child client_of(const DemoCluster& cluster, const std::string& verb) {
 Child bank_maker(const DemoCluster& cluster) {
   auto command = client_of(cluster, "sql");
   command.argv.insert(command.argv.end(), {"-e", "CREATE DATABASE bank"});
+  command.argv.insert(
+      command.argv.end(),
+      {"-e", "CREATE TABLE bank.accounts (id INT8 PRIMARY KEY, note STRING, balance INT8)", "-e",
+       "INSERT INTO bank.accounts VALUES (1, 'first', 500000), (2, 'second', 300000), "
+       "(3, 'third', 200000)"});
   for (const std::string table : kBankTables) {
+    if (table == "accounts") continue;
     command.argv.insert(
         command.argv.end(),
         {"-e", "CREATE TABLE bank." + table + " (id INT8 PRIMARY KEY, note STRING)", "-e",

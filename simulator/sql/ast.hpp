@@ -25,6 +25,7 @@ enum class ExprKind : std::uint8_t {
   in_list,   ///< children: the value, then the list
   cast,      ///< children[0] to type
   call,      ///< path is the function's name
+  choice,    ///< CASE; children: a condition, its value, the next condition, ...
 };
 
 struct Expr {
@@ -88,6 +89,13 @@ struct Insert {
   bool upsert = false;
 };
 
+struct Update {
+  Source from = {};
+  std::vector<std::string> columns = {};
+  std::vector<Expr> values = {};  ///< One for each column.
+  std::optional<Expr> where = {};
+};
+
 struct Delete {
   Source from = {};
   std::optional<Expr> where = {};
@@ -128,7 +136,7 @@ struct ScatterTable {
 enum class Transaction : std::uint8_t { begin, commit, rollback };
 
 using Statement =
-    std::variant<Select, Show, Insert, Delete, CreateDatabase, CreateTable, SetVariable,
+    std::variant<Select, Show, Insert, Update, Delete, CreateDatabase, CreateTable, SetVariable,
                  SetClusterSetting, Transaction, RoleChange, ZoneChange, SplitTable, ScatterTable>;
 
 }  // namespace faultline::sim::sql

@@ -94,6 +94,17 @@ struct Context {
   std::optional<Value> first_key = {};
 };
 
+/// What a transaction did to the row with one key. Empty: there is no such row.
+struct RowChange {
+  std::optional<Row> before = {};
+  std::optional<Row> after = {};
+};
+
+/// The simulator has no transactions across ranges.
+[[nodiscard]] inline SqlError partly_committed() {
+  return {"40003", "result is ambiguous: the simulated server committed a part of the transaction"};
+}
+
 class Table {
  public:
   virtual ~Table() = default;
@@ -105,6 +116,12 @@ class Table {
                                                        bool must_be_new) = 0;
   [[nodiscard]] virtual SqlResult<std::int64_t> erase(const Context& context,
                                                       const std::vector<Row>& rows) = 0;
+  [[nodiscard]] virtual bool is_writable() const { return false; }
+  /// Makes all changes, or, with false, none: a row is no longer as it was before.
+  [[nodiscard]] virtual SqlResult<bool> change(const Context& /*context*/,
+                                               const std::vector<RowChange>& /*changes*/) {
+    return SqlError{"0A000", "unimplemented: this table cannot be written"};
+  }
 };
 
 /// CREATE USER, ALTER USER, GRANT and REVOKE, as parsed. Keywords are in upper case.

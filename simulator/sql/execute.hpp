@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "simulator/sql/ast.hpp"
+#include "simulator/sql/pending.hpp"
 #include "simulator/sql/settings.hpp"
 
 namespace faultline::sim::sql {
@@ -17,6 +18,7 @@ struct Runtime {
   const Settings& settings;
   Context context;
   Micros now;
+  Pending* pending = nullptr;  ///< Null outside of a transaction.
 };
 
 struct Field {
@@ -40,6 +42,8 @@ struct Outcome {
 [[nodiscard]] Outcome execute(Runtime& runtime, const Select& select);
 [[nodiscard]] Outcome execute(Runtime& runtime, const Show& show);
 [[nodiscard]] Outcome execute(Runtime& runtime, const Insert& insert);
+/// In a transaction only.
+[[nodiscard]] Outcome execute(Runtime& runtime, const Update& update);
 [[nodiscard]] Outcome execute(Runtime& runtime, const Delete& erase);
 [[nodiscard]] Outcome execute(Runtime& runtime, const CreateDatabase& create);
 [[nodiscard]] Outcome execute(Runtime& runtime, const CreateTable& create);
@@ -63,6 +67,13 @@ struct Bound {
 [[nodiscard]] std::function<bool(const Row&)> bind_condition(const Runtime& runtime,
                                                              const Fields& fields, const Expr& expr,
                                                              const std::string& clause);
+
+// arithmetic.cpp
+
+/// `op` is one of + - * %, and `type` that of the result.
+[[nodiscard]] Value calculate(char op, Type type, const Value& left, const Value& right);
+[[nodiscard]] Bound bind_arithmetic(char op, Bound left, Bound right);
+[[nodiscard]] Bound bind_case(const Runtime& runtime, const Fields& fields, const Expr& expr);
 
 // source.cpp
 

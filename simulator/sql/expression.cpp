@@ -132,6 +132,7 @@ class Binder {
       case ExprKind::in_list: return in_list(expr);
       case ExprKind::cast: return cast_to(expr);
       case ExprKind::call: return call(expr);
+      case ExprKind::choice: return bind_case(runtime_, fields_, expr);
     }
     throw unsupported("this expression");
   }
@@ -188,6 +189,9 @@ class Binder {
     if (op == "and" || op == "or") return logic(expr);
     if (op == "->" || op == "->>") return member(expr);
     auto [left, right] = pair(expr.children[0], expr.children[1]);
+    if (op == "+" || op == "-" || op == "*" || op == "%") {
+      return bind_arithmetic(op[0], std::move(left), std::move(right));
+    }
     const Type one = left.field.type;
     const Type other = right.field.type;
     const bool texts = takes(Type::text, one) && takes(Type::text, other);
@@ -197,6 +201,11 @@ class Binder {
     if (op == "like" ? !texts : !comparable) {
       throw failure("22023", "unsupported comparison operator: <" + short_name(one) + "> " + op +
                                  " <" + short_name(other) + ">");
+    }
+    if (one == Type::decimal && other == Type::decimal) {  // They are kept as text.
+      left.run = [run = left.run](const Row& row) {
+        return cast(run(row), Type::decimal, Type::float8);
+      };
     }
     return bound(Type::boolean,
                  [op, a = std::move(left.run), b = std::move(right.run)](const Row& row) -> Value {

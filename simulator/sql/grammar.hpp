@@ -55,7 +55,10 @@ class Grammar {
   Expr conjunction();
   Expr negation();
   Expr comparison();
+  Expr sum();
+  Expr product();
   Expr member();
+  Expr choice();
   Expr primary();
   std::vector<Expr> expressions();
   /// A longer chain of operators is a deeper tree, so it is limited, too.
@@ -74,6 +77,7 @@ class Grammar {
   Statement set();
   Insert insert(bool upsert);
   std::vector<std::vector<Expr>> value_rows();
+  Update update();
   Delete erase();
   Statement create();
   CreateTable create_table();

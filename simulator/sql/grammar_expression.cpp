@@ -41,10 +41,10 @@ Expr Grammar::negation() {
 }
 
 Expr Grammar::comparison() {
-  Expr left = member();
+  Expr left = sum();
   for (const std::string_view symbol : {"=", "<>", "!=", "<=", ">=", "<", ">"}) {
     if (take_symbol(symbol)) {
-      return operation(symbol == "!=" ? "<>" : std::string(symbol), std::move(left), member());
+      return operation(symbol == "!=" ? "<>" : std::string(symbol), std::move(left), sum());
     }
   }
   if (take_word("is")) {
@@ -65,10 +65,47 @@ Expr Grammar::comparison() {
     return made;
   }
   if (!take_word("like")) return left;
-  Expr match = operation("like", std::move(left), member());
+  Expr match = operation("like", std::move(left), sum());
   if (!negated) return match;
   Expr made{ExprKind::negation};
   made.children.push_back(std::move(match));
+  return made;
+}
+
+Expr Grammar::sum() {
+  Expr left = product();
+  while (sees_symbol("+") || sees_symbol("-")) {
+    std::string text = tokens_[at_++].text;
+    left = operation(std::move(text), std::move(left), product());
+  }
+  return left;
+}
+
+Expr Grammar::product() {
+  Expr left = member();
+  while (sees_symbol("*") || sees_symbol("%")) {
+    std::string text = tokens_[at_++].text;
+    left = operation(std::move(text), std::move(left), member());
+  }
+  return left;
+}
+
+Expr Grammar::choice() {
+  // Only a column: it is copied for each WHEN.
+  std::optional<Expr> subject;
+  if (!sees_word("when")) subject = Expr{ExprKind::column, "", dotted_name()};
+  Expr made{ExprKind::choice};
+  do {
+    need_word("when");
+    made.children.push_back(subject ? operation("=", *subject, expression()) : expression());
+    need_word("then");
+    made.children.push_back(expression());
+  } while (sees_word("when"));
+  if (take_word("else")) {
+    made.children.push_back({ExprKind::boolean, "true"});
+    made.children.push_back(expression());
+  }
+  need_word("end");
   return made;
 }
 
@@ -99,6 +136,8 @@ Expr Grammar::primary() {
     made = {ExprKind::string, tokens_[at_++].text};
   } else if (sees_word("true") || sees_word("false")) {
     made = {ExprKind::boolean, tokens_[at_++].text};
+  } else if (take_word("case")) {
+    made = choice();
   } else if (take_symbol("(")) {
     made = expression();
     need_symbol(")");

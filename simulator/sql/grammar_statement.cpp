@@ -38,6 +38,7 @@ Statement Grammar::statement() {
   if (take_word("set")) return set();
   if (take_word("insert")) return insert(false);
   if (take_word("upsert")) return insert(true);
+  if (take_word("update")) return update();
   if (take_words({"delete", "from"})) return erase();
   if (take_word("create")) return create();
   if (take_word("grant")) return grant(RoleChange::Act::grant);
@@ -78,6 +79,19 @@ std::vector<std::vector<Expr>> Grammar::value_rows() {
     need_symbol(")");
   } while (take_symbol(","));
   return rows;
+}
+
+Update Grammar::update() {
+  Update made;
+  made.from.path = dotted_name();
+  need_word("set");
+  do {
+    made.columns.push_back(identifier());
+    need_symbol("=");
+    made.values.push_back(expression());
+  } while (take_symbol(","));
+  if (take_word("where")) made.where = expression();
+  return made;
 }
 
 Delete Grammar::erase() {

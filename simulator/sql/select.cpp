@@ -30,25 +30,15 @@ bool is_aggregate(const Expr& expr) {
   return name == "count" || name == "sum" || name == "min" || name == "max";
 }
 
-Value add(const Value& total, const Value& value) {
-  if (is_null(total)) return value;
-  if (const auto* real = std::get_if<double>(&total)) return *real + std::get<double>(value);
-  std::int64_t made = 0;
-  if (__builtin_add_overflow(std::get<std::int64_t>(total), std::get<std::int64_t>(value), &made)) {
-    throw failure("22003", "integer out of range");
-  }
-  return made;
-}
-
 Value aggregate(const std::string& name, const std::function<Value(const Row&)>& argument,
-                Group rows) {
+                Type type, Group rows) {
   std::int64_t count = 0;
   Value result = Null{};
   for (const Row* row : rows) {
     const Value value = argument(*row);
     if (is_null(value)) continue;
     ++count;
-    if (name == "sum") result = add(result, value);
+    if (name == "sum") result = is_null(result) ? value : calculate('+', type, result, value);
     const int side = is_null(result) ? 0 : order(value, result);
     const bool better = is_null(result) || (name == "min" ? side < 0 : side > 0);
     if ((name == "min" || name == "max") && better) result = value;
@@ -151,13 +141,13 @@ class Selection {
     Field field{"", name, argument.field.type};
     if (name == "count") field.type = Type::int8;
     if (name == "sum") {
-      if (field.type != Type::int8 && field.type != Type::float8) {
+      if (!is_number(field.type)) {
         throw undefined_function("sum(" + short_name(field.type) + ")");
       }
       if (field.type == Type::int8) field.type = Type::decimal;
     }
-    return {field, [name, run = std::move(argument.run)](Group rows) {
-              return aggregate(name, run, rows);
+    return {field, [name, type = argument.field.type, run = std::move(argument.run)](Group rows) {
+              return aggregate(name, run, type, rows);
             }};
   }
 

@@ -1,8 +1,10 @@
 #include "simulator/sql/session.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <exception>
 #include <type_traits>
+#include <utility>
 
 #include "simulator/sql/failure.hpp"
 
@@ -21,6 +23,12 @@ Failure transaction_aborted() {
   made.error.line = 39;
   made.error.routine = "NewTransactionAbortedError";
   return made;
+}
+
+template <class Kind>
+bool has_statement(const std::vector<Statement>& all) {
+  return std::ranges::any_of(all,
+                             [](const auto& one) { return std::holds_alternative<Kind>(one); });
 }
 
 }  // namespace
@@ -46,21 +54,56 @@ SqlResult<T> Session::guarded(Act&& act) {
     error = {"XX000", std::string("internal error: ") + thrown.what()};
   }
   if (status_ == TransactionStatus::open) status_ = TransactionStatus::failed;
+  pending_.reset();
+  batch_left_ = 0;
   return error;
 }
 
 SqlResult<std::vector<Statement>> Session::parse(std::string_view text) {
-  return guarded<std::vector<Statement>>([&] { return sql::parse(text); });
+  return guarded<std::vector<Statement>>([&] {
+    auto statements = sql::parse(text);
+    if (status_ != TransactionStatus::idle) return statements;
+    const bool is_batch = statements.size() > 1 && has_statement<Update>(statements) &&
+                          !has_statement<Transaction>(statements);
+    batch_left_ = is_batch ? statements.size() : 0;
+    pending_.reset();
+    if (is_batch) pending_.emplace();
+    return statements;
+  });
 }
 
 SqlResult<Outcome> Session::execute(const Statement& statement) {
-  return guarded<Outcome>([&] { return run(statement); });
+  return guarded<Outcome>([&] {
+    Outcome outcome = run(statement);
+    if (batch_left_ > 0 && --batch_left_ == 0) commit();
+    return outcome;
+  });
 }
 
 Outcome Session::run(const Statement& statement) {
   if (const auto* change = std::get_if<Transaction>(&statement)) return transact(*change);
   if (status_ == TransactionStatus::failed) throw transaction_aborted();
   if (const auto* set = std::get_if<SetVariable>(&statement)) return set_variable(*set);
+  const Context context = new_context();
+  if (pending_ || !std::holds_alternative<Update>(statement)) return evaluate(statement, context);
+  // The server itself retries a transaction of one statement.
+  for (;; check_patience(context)) {
+    Pending& pending = pending_.emplace();
+    Outcome outcome = evaluate(statement, context);
+    if (!pending.commit(context)) continue;
+    pending_.reset();
+    return outcome;
+  }
+}
+
+void Session::commit() {
+  auto pending = std::exchange(pending_, std::nullopt);
+  if (!pending || pending->commit(new_context())) return;
+  throw failure("40001",
+                "restart transaction: TransactionRetryWithProtoRefreshError: WriteTooOldError");
+}
+
+Context Session::new_context() const {
   Context context;
   if (const auto timeout = settings_.statement_timeout()) {
     context.deadline = std::chrono::steady_clock::now() + *timeout;
@@ -68,12 +111,17 @@ Outcome Session::run(const Statement& statement) {
   context.cancelled = cancelled_;
   context.user = settings_.user();
   context.database = settings_.database();
-  Runtime runtime{catalog_, settings_, std::move(context), wall_clock()};
+  return context;
+}
+
+Outcome Session::evaluate(const Statement& statement, Context context) {
+  Runtime runtime{catalog_, settings_, std::move(context), wall_clock(),
+                  pending_ ? &*pending_ : nullptr};
   return std::visit(
       [&runtime](const auto& each) -> Outcome {
         using Kind = std::decay_t<decltype(each)>;
         if constexpr (std::is_same_v<Kind, Transaction> || std::is_same_v<Kind, SetVariable>) {
-          return {};  // Handled above.
+          return {};  // Handled by `run`.
         } else {
           return sql::execute(runtime, each);
         }
@@ -89,12 +137,15 @@ Outcome Session::transact(Transaction change) {
       throw failure("25001", "there is already a transaction in progress");
     }
     status_ = TransactionStatus::open;
+    pending_.emplace();
     return {false, {}, {}, "BEGIN"};
   }
   if (status_ == TransactionStatus::idle) {
     throw failure("25P01", "there is no transaction in progress");
   }
   status_ = TransactionStatus::idle;
+  if (change == Transaction::rollback) pending_.reset();
+  commit();
   return {false, {}, {}, change == Transaction::commit && !failed ? "COMMIT" : "ROLLBACK"};
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,6 +37,10 @@ class Session {
   template <class T, class Act>
   SqlResult<T> guarded(Act&& act);
   Outcome run(const Statement& statement);
+  Outcome evaluate(const Statement& statement, Context context);
+  [[nodiscard]] Context new_context() const;
+  /// Ends the transaction, also if it throws.
+  void commit();
   Outcome transact(Transaction change);
   Outcome set_variable(const SetVariable& set);
 
@@ -43,6 +48,8 @@ class Session {
   Settings settings_;
   const std::atomic<bool>* cancelled_;
   TransactionStatus status_ = TransactionStatus::idle;
+  std::optional<Pending> pending_;  ///< In a transaction, with or without BEGIN.
+  std::size_t batch_left_ = 0;      ///< Statements of a text that is one transaction without BEGIN.
 };
 
 }  // namespace faultline::sim::sql

@@ -19,6 +19,9 @@ Located located(const Runtime& runtime, std::string database, std::string schema
   made.context.database = database;
   made.context.database_qualified = qualified;
   made.table = runtime.catalog.find_table(database, schema, name);
+  if (made.table != nullptr && runtime.pending != nullptr) {
+    made.table = &runtime.pending->view_of(*made.table);
+  }
   made.database = std::move(database);
   made.schema = std::move(schema);
   made.name = std::move(name);

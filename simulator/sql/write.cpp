@@ -1,4 +1,4 @@
-// INSERT, UPSERT and DELETE; CREATE, GRANT and the other changes of the schema.
+// INSERT, UPSERT, UPDATE and DELETE; CREATE, GRANT and the other changes of the schema.
 #include <algorithm>
 
 #include "simulator/sql/datum.hpp"
@@ -73,6 +73,31 @@ Outcome execute(Runtime& runtime, const Insert& insert) {
   }
   const std::int64_t count = take(found.table->upsert(runtime.context, rows, !insert.upsert));
   return done("INSERT 0 " + std::to_string(count));
+}
+
+Outcome execute(Runtime& runtime, const Update& update) {
+  const Located found = locate(runtime, update.from.path);
+  const TableSchema& schema = found.table->schema();
+  const Relation source = relation(runtime, {update.from}, update.where);
+  std::function<bool(const Row&)> matches = [](const Row&) { return true; };
+  if (update.where) matches = bind_condition(runtime, source.fields, *update.where, "WHERE");
+  std::vector<std::pair<std::size_t, Bound>> values;
+  for (std::size_t at = 0; at < update.columns.size(); ++at) {
+    const std::size_t place = column_named(schema, update.columns[at]);
+    values.emplace_back(place, bind_expression(runtime, source.fields, update.values[at],
+                                               schema.columns[place].type));
+  }
+  std::vector<Row> before = source.read();
+  std::erase_if(before, [&](const Row& row) { return !matches(row); });
+  std::vector<Row> after = before;
+  for (std::size_t at = 0; at < before.size(); ++at) {
+    for (const auto& [place, value] : values) {
+      after[at][place] = cast(value.run(before[at]), value.field.type, schema.columns[place].type);
+    }
+    check_not_null(schema, after[at]);
+  }
+  take(found.table->erase(runtime.context, before));  // The key may have changed.
+  return done("UPDATE " + std::to_string(take(found.table->upsert(runtime.context, after, true))));
 }
 
 Outcome execute(Runtime& runtime, const Delete& erase) {

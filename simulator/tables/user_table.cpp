@@ -85,6 +85,22 @@ Value value_of(const json& cell) {
   return array;
 }
 
+/// `mark` identifies the statement, so that a retry after a lost answer is not a duplicate.
+std::string stored_text(const Row& row, const std::string& mark) {
+  json cells = json::array();
+  for (const Value& value : row) cells.push_back(cell(value));
+  return json({{"r", cells}, {"u", mark}}).dump();
+}
+
+/// Empty: it is no row.
+std::optional<Row> stored_row(const std::string& text) {
+  const json stored = json::parse(text, nullptr, false);
+  if (!stored.is_object() || !stored.contains("r")) return std::nullopt;
+  Row row;
+  for (const json& each : stored["r"]) row.push_back(value_of(each));
+  return row;
+}
+
 std::string unique_text() {
   thread_local std::mt19937_64 random{std::random_device{}()};
   return std::to_string(random());
@@ -231,12 +247,10 @@ Rows UserTable::read(const Context& context) {
         if (auto error = await_split(context, record)) return *error;
         return read(context);
       }
-      const json stored = json::parse(text, nullptr, false);
-      if (!stored.is_object() || !stored.contains("r")) continue;
-      Row row;
-      for (const json& each : stored["r"]) row.push_back(value_of(each));
-      row.resize(record_.schema.columns.size(), sql::Null{});
-      rows.push_back(std::move(row));
+      auto row = stored_row(text);
+      if (!row) continue;
+      row->resize(record_.schema.columns.size(), sql::Null{});
+      rows.push_back(std::move(*row));
     }
   }
   engine_.with([&](cluster::Node& node) { node.cache_database(record_.database); });
@@ -282,17 +296,14 @@ SqlResult<std::int64_t> UserTable::upsert(const Context& context, const std::vec
   }
   const TableRecord record = this->record();
   Requests requests;
-  // Identifies this statement, so that a retry after a lost answer is not a duplicate.
   const std::string mark = unique_text();
   for (const Row& row : rows) {
-    json cells = json::array();
-    for (const Value& value : row) cells.push_back(cell(value));
     const std::string key = key_of(row);
     auto& request = requests[record.range_of(key)];
     for (const auto& earlier : request.puts) {
       if (must_be_new && earlier.key == key) return duplicate(rows, key);
     }
-    request.puts.push_back({key, json({{"r", cells}, {"u", mark}}).dump(), must_be_new ? "" : "*"});
+    request.puts.push_back({key, stored_text(row, mark), must_be_new ? "" : "*"});
   }
   std::string conflict_key;
   const auto done = write(context, record, std::move(requests), conflict_key);
@@ -315,6 +326,36 @@ SqlResult<std::int64_t> UserTable::erase(const Context& context, const std::vect
   if (const auto* error = std::get_if<SqlError>(&done)) return *error;
   const auto& erased = std::get<std::optional<std::int64_t>>(done);
   return erased ? SqlResult<std::int64_t>(*erased) : erase(context, rows);
+}
+
+SqlResult<bool> UserTable::change(const Context& context,
+                                  const std::vector<sql::RowChange>& changes) {
+  const TableRecord record = this->record();
+  const std::string mark = unique_text();
+  std::map<cluster::RangeNumber, std::map<std::string, std::string>> stored;
+  Requests requests;
+  for (const auto& [before, after] : changes) {
+    const char* privilege = !before ? "INSERT" : after ? "UPDATE" : "DELETE";
+    if (auto error = refused(context, privilege)) return *error;
+    const std::string key = key_of(before ? *before : after.value());
+    const auto range = record.range_of(key);
+    if (!stored.contains(range)) {
+      const auto found = read_range(engine_, context, range, "");
+      if (const auto* error = std::get_if<SqlError>(&found)) return *error;
+      stored[range] = {std::get<0>(found).begin(), std::get<0>(found).end()};
+    }
+    const std::string& text = stored[range][key];
+    if (stored_row(text) != before) return false;
+    // An erase has no condition of its own; it comes after the puts.
+    requests[range].puts.push_back({key, after ? stored_text(*after, mark) : "", text});
+    if (!after) requests[range].erases.push_back(key);
+  }
+  std::string conflict_key;
+  const auto done = write(context, record, std::move(requests), conflict_key);
+  if (const auto* error = std::get_if<SqlError>(&done)) return *error;
+  if (conflict_key.empty()) return std::get<std::optional<std::int64_t>>(done).has_value();
+  if (record.range_of(conflict_key) == stored.begin()->first) return false;
+  return sql::partly_committed();
 }
 
 }  // namespace faultline::sim::tables

@@ -51,6 +51,9 @@ class UserTable final : public sql::Table {
   SqlResult<std::int64_t> upsert(const Context& context, const std::vector<Row>& rows,
                                  bool must_be_new) override;
   SqlResult<std::int64_t> erase(const Context& context, const std::vector<Row>& rows) override;
+  bool is_writable() const override { return true; }
+  SqlResult<bool> change(const Context& context,
+                         const std::vector<sql::RowChange>& changes) override;
 
  private:
   using Requests = std::map<cluster::RangeNumber, cluster::KvRequest>;

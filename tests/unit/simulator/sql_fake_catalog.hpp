@@ -54,6 +54,18 @@ class FakeTable : public Table {
     return static_cast<std::int64_t>(rows.size());
   }
 
+  bool is_writable() const override { return schema().schema == "public"; }
+  SqlResult<bool> change(const Context& context, const std::vector<RowChange>& changes) override {
+    const auto now = std::get<std::vector<Row>>(read(context));
+    for (const auto& one : changes) {
+      if (one.before && std::find(now.begin(), now.end(), *one.before) == now.end()) return false;
+    }
+    for (const auto& one : changes) {
+      if (one.before) (void)erase(context, {*one.before});
+      if (one.after) (void)upsert(context, {*one.after}, true);
+    }
+    return true;
+  }
   SqlResult<std::int64_t> erase(const Context&, const std::vector<Row>& rows) override {
     const std::lock_guard lock(mutex_);
     return static_cast<std::int64_t>(std::erase_if(rows_, [&](const Row& old) {

@@ -71,6 +71,41 @@ TEST_F(SqlTest, AFailedTransactionIgnoresStatementsUntilItEnds) {
   EXPECT_EQ(ask("COMMIT"), "ERROR 25P01: there is no transaction in progress");
 }
 
+constexpr const char* kAccounts =
+    "CREATE TABLE a (id INT PRIMARY KEY, balance INT); INSERT INTO a VALUES (1, 100), (2, 100)";
+
+TEST_F(SqlTest, UpdatesCalculate) {
+  (void)ask(kAccounts);
+  EXPECT_EQ(ask("UPDATE a SET balance = balance + CASE id WHEN 1 THEN -5 ELSE 5 END"), "UPDATE 2");
+  EXPECT_EQ(ask("UPDATE a SET balance = balance - 2 * 3 WHERE id = 7 % 5"), "UPDATE 1");
+  EXPECT_EQ(ask("SELECT balance FROM a ORDER BY id"), "95;99");
+  EXPECT_EQ(ask("UPDATE a SET id = 2 WHERE id = 1").substr(0, 11), "ERROR 23505");
+  EXPECT_EQ(ask("SELECT 1.50 - 2, 0.1 * 0.2, 9.5 < 10.0"), "-0.50|0.02|t");
+  EXPECT_EQ(ask("SELECT 9223372036854775807 + 1"), "ERROR 22003: integer out of range");
+  EXPECT_EQ(ask("SELECT sum(balance::DECIMAL + 0.25) FROM a"), "194.50");
+}
+
+TEST_F(SqlTest, ATransactionWritesAllOrNothing) {
+  (void)ask(kAccounts);
+  EXPECT_EQ(ask("BEGIN; UPDATE a SET balance = 0 WHERE id = 1; SELECT sum(balance) FROM a"), "100");
+  EXPECT_EQ(ask("ROLLBACK; SELECT sum(balance) FROM a"), "200");
+  EXPECT_EQ(ask("UPDATE a SET balance = 0; SELECT nosuch").substr(0, 11), "ERROR 42703");
+  EXPECT_EQ(ask("SELECT sum(balance) FROM a"), "200");
+  (void)ask("BEGIN; UPDATE a SET balance = 1; INSERT INTO a VALUES (3, 5); COMMIT");
+  (void)ask("UPDATE a SET balance = 2 WHERE id = 1; DELETE FROM a WHERE id = 2");
+  EXPECT_EQ(ask("SELECT balance FROM a ORDER BY id"), "2;5");
+}
+
+TEST_F(SqlTest, OfTwoTransactionsOnOneRowTheSecondMustStartAgain) {
+  (void)ask(kAccounts);
+  (void)ask("BEGIN; UPDATE a SET balance = balance - 1");
+  Session other(catalog, SessionOptions{"root", "app", nullptr});
+  (void)execute_first(other, "UPDATE a SET balance = balance + 10 WHERE id = 2");
+  EXPECT_EQ(ask("COMMIT").substr(0, 11), "ERROR 40001");
+  EXPECT_EQ(session.status(), TransactionStatus::idle);
+  EXPECT_EQ(ask("SELECT balance FROM a ORDER BY id"), "100;110");
+}
+
 TEST_F(SqlTest, AHangingTableEndsAtTheStatementTimeout) {
   catalog.table("app", "public", "kv").hangs = true;
   EXPECT_EQ(ask("SET statement_timeout = '20ms'; SELECT * FROM kv"),
