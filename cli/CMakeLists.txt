@@ -13,6 +13,9 @@ faultline_library(faultline_cli
     commands/can_i.cpp commands/completion.cpp commands/consent.cpp commands/direct_flags.cpp commands/doctor.cpp
     commands/fault.cpp commands/flags.cpp commands/heal.cpp commands/manual.cpp commands/plan.cpp commands/reports.cpp
     commands/reverting.cpp commands/run.cpp commands/scenario_run.cpp commands/status.cpp
+    commands/run_files.cpp commands/run_preview.cpp
+    application/command.cpp application/definition.cpp application/history.cpp application/http_check.cpp application/keeper.cpp
+    application/output.cpp application/sql_access.cpp application/sql_check.cpp application/trial.cpp
     commands/demo.cpp commands/launch_flags.cpp commands/up.cpp
     launch/child.cpp launch/cluster_access.cpp launch/demo_cluster.cpp launch/folders.cpp launch/left_faults.cpp launch/ports.cpp
     launch/process_id.cpp launch/readiness.cpp launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp launch/wiring.cpp
@@ -28,7 +31,7 @@ faultline_program(cli OUTPUT faultline SOURCES main.cpp LINKS faultline_cli)
 
 # The build folder looks like an installation: see installation.hpp.
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/faultline)
-foreach(shared scenarios docs/runbooks Caddyfile)
+foreach(shared scenarios examples docs/runbooks Caddyfile)
   get_filename_component(name ${shared} NAME)
   file(CREATE_LINK ${PROJECT_SOURCE_DIR}/${shared} ${PROJECT_BINARY_DIR}/share/faultline/${name} SYMBOLIC)
 endforeach()

@@ -1,6 +1,7 @@
 #include "cli/scenario_file.hpp"
 
 #include <array>
+#include <filesystem>
 #include <utility>
 
 #include "cli/scenario_schema.hpp"
@@ -69,7 +70,23 @@ Result<Scenario> read_scenario(const std::string& path) {
     if (read.contains(std::string{key})) scenario.order[std::string{field}] = at(read, key);
   }
   scenario.accept = list_at(read, "accept").get<std::vector<std::string>>();
+  std::error_code ignored;
+  const auto folder = std::filesystem::absolute(path, ignored).parent_path();
+  auto own = application::read_definition(*root, read, folder);
+  if (!own) return at_line(scenario, own.error().field, own.error().message);
+  scenario.application = std::move(own).value();
   return scenario;
+}
+
+Status check_application(const Scenario& scenario, bool may_run_commands) {
+  if (const auto command = scenario.application.first_command();
+      !command.empty() && !may_run_commands) {
+    return at_line(scenario, command,
+                   "this scenario runs commands on this machine; read them with --dry-run, and "
+                   "allow them with --allow-commands");
+  }
+  const auto files = application::check_files(scenario.application);
+  return files ? files : at_line(scenario, files.error().field, files.error().message);
 }
 
 Error in_terms_of_file(const Scenario& scenario, Error error) {
@@ -80,6 +97,7 @@ Error in_terms_of_file(const Scenario& scenario, Error error) {
     const std::string pointer = "/" + std::string{key} + error.field.substr(prefix.size());
     Error moved = at_line(scenario, pointer, error.message);
     moved.code = error.code;
+    moved.field = error.field;
     return moved;
   }
   return error;

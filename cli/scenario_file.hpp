@@ -5,6 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cli/application/definition.hpp"
 #include "common/base/result.hpp"
 #include "common/input/yaml.hpp"
 
@@ -16,10 +17,14 @@ struct Scenario {
   nlohmann::json order;             ///< An ExperimentOrder of schema/chaos-api.yaml.
   std::vector<std::string> accept;  ///< Risks of a plan that it accepts.
   input::Yaml written;              ///< For the line of each value.
+  application::Definition application = {};
 };
 
 /// Fails with `invalid`, the file, the line and what would do.
 [[nodiscard]] Result<Scenario> read_scenario(const std::string& path);
+
+/// Whether its programs and certificates are there, and may be run. Fails as `read_scenario` does.
+[[nodiscard]] Status check_application(const Scenario& scenario, bool may_run_commands);
 
 /// chaosd's complaint about a field of the order, with the file and the line.
 [[nodiscard]] Error in_terms_of_file(const Scenario& scenario, Error error);

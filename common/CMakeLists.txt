@@ -14,7 +14,7 @@ faultline_library(faultline_common
     judge/consistency.cpp judge/partition.cpp
     judge/inquiry.cpp judge/judge.cpp judge/next.cpp judge/node_status.cpp judge/proof.cpp judge/recorded.cpp
     judge/sample.cpp judge/series.cpp judge/story.cpp judge/titles.cpp judge/window.cpp judge/words.cpp wire/snapshot_read.cpp
-    report/chart.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp
+    report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp
     net/address_book.cpp net/allowed_host.cpp net/calls.cpp net/exchange.cpp net/http_call.cpp net/http_parser.cpp net/tls_session.cpp
     net/inflater.cpp net/names_file.cpp net/tls_trust.cpp
     wire/activity_json.cpp wire/chaos_json.cpp wire/frame_json.cpp wire/json_at.cpp wire/json_read.cpp wire/snapshot_diff.cpp

@@ -1,18 +1,19 @@
 #include <algorithm>
 #include <filesystem>
 #include <memory>
-#include <tuple>
 #include <vector>
 
 #include "cli/commands/commands.hpp"
+#include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
+#include "cli/commands/run_files.hpp"
+#include "cli/commands/run_preview.hpp"
 #include "cli/commands/scenario_run.hpp"
 #include "cli/program.hpp"
 #include "cli/scenario_library.hpp"
 #include "cli/view/report_text.hpp"
+#include "common/base/printable.hpp"
 #include "common/base/url_secrets.hpp"
-#include "common/report/formats.hpp"
-#include "common/wire/json_write.hpp"
 
 namespace faultline::cli {
 
@@ -25,6 +26,10 @@ struct RunRequest {
   std::string junit;
   std::string report;
   int repeat = 1;
+  bool allow_commands = false;
+  bool dry_run = false;
+  bool skip_unsupported = false;
+  DirectFlags cluster;
   ScenarioRunner::Options options;
 };
 
@@ -41,51 +46,15 @@ Status check_output(const RunRequest& request, const std::string& path) {
   return path.empty() ? Status{kDone} : check_writable(path);
 }
 
-/// A run that did not pass before one that did; then one with a report; then by exit code, and by
-/// how long clients suffered.
-const RunEnd& worst_of(const std::vector<RunEnd>& runs) {
-  return *std::ranges::max_element(runs, {}, [](const RunEnd& one) {
-    return std::tuple{one.code != kOk, one.report.has_value(), one.code,
-                      one.report ? one.report->times.clients_back : std::nullopt};
-  });
-}
-
-/// `page`: the worst run as the exporter shows it, with its replay; empty if it cannot be asked.
-Status write_outputs(const RunRequest& request, const std::vector<RunEnd>& runs, std::string page) {
-  std::vector<std::string> suites;
-  suites.reserve(runs.size());
-  for (const auto& one : runs) {
-    suites.push_back(
-        one.report ? report::to_junit(*one.report)
-                   : report::junit_without_report(one.scenario, without_secrets(one.trouble)));
-  }
-  if (const RunEnd& worst = worst_of(runs); page.empty()) {
-    page = worst.report
-               ? report::to_html(*worst.report)
-               : report::html_without_report(worst.scenario, without_secrets(worst.trouble));
-  }
-  const auto write = [&](const std::string& path, const std::string& text) {
+/// With `session` the HTML file can replay the run.
+Status write_outputs(const RunRequest& request, const std::vector<RunEnd>& runs, Session* session) {
+  const auto write = [&](const std::string& path, const auto& make_text) {
     const auto usable = check_output(request, path);
-    return usable && !path.empty() ? write_file(path, text) : usable;
+    return usable && !path.empty() ? write_file(path, make_text()) : usable;
   };
-  const auto junit = write(request.junit, merged_junit(suites));
-  const auto html = write(request.report, page);
+  const auto junit = write(request.junit, [&] { return runs_junit(runs); });
+  const auto html = write(request.report, [&] { return run_html(worst_of(runs), session); });
   return junit ? html : junit;
-}
-
-json runs_json(const std::vector<RunEnd>& runs) {
-  json list = json::array();
-  for (const auto& one : runs) {
-    const bool is_told = one.report && (one.code == kOk || one.code == kNo);
-    list.push_back(
-        {{"scenario", one.scenario},
-         {"exit_code", static_cast<int>(one.code)},
-         {"result", to_string(is_told ? report::result_of(*one.report) : RunResult::cannot_tell)},
-         {"trouble", without_secrets(one.trouble)},
-         {"unseen", wire::to_json(one.unseen)},
-         {"report", wire::to_json(one.report)}});
-  }
-  return {{"runs", list}};
 }
 
 /// Writes the files for scenarios that have not run, and returns the JSON.
@@ -94,12 +63,12 @@ json write_not_run(const RunRequest& request, ExitCode code, const std::string& 
   runs.reserve(request.files.size());
   for (const auto& file : request.files) runs.push_back({code, file, why});
   if (runs.empty()) runs.push_back({code, "faultline run", why});
-  (void)write_outputs(request, runs, "");
+  (void)write_outputs(request, runs, nullptr);
   return runs_json(runs);
 }
 
-/// All files are read, and their targets looked for, before anything is broken.
-Result<std::vector<Scenario>> read_all(ScenarioRunner& runner, const RunRequest& request) {
+/// All files are read before anything is broken.
+Result<std::vector<Scenario>> read_all(const RunRequest& request) {
   RunRequest earlier = request;
   for (auto* path : {&earlier.report, &earlier.junit}) {
     if (auto usable = check_output(request, *path); !usable) return usable.error();
@@ -116,45 +85,81 @@ Result<std::vector<Scenario>> read_all(ScenarioRunner& runner, const RunRequest&
     scenarios.push_back(std::move(scenario).value());
   }
   for (const auto& scenario : scenarios) {
-    if (auto known = runner.check(scenario); !known) return known.error();
+    const auto usable = check_application(scenario, request.allow_commands || request.dry_run);
+    if (!usable) return usable.error();
   }
   return scenarios;
 }
 
+/// For each scenario why it is skipped, or nothing.
+Result<std::vector<std::string>> check_all(Session& session, ScenarioRunner& runner,
+                                           const RunRequest& request,
+                                           const std::vector<Scenario>& scenarios) {
+  std::vector<std::string> reasons;
+  for (const auto& scenario : scenarios) {
+    const auto known = runner.check(scenario);
+    reasons.push_back(request.skip_unsupported ? why_unsupported(session, scenario, known) : "");
+    if (!known && reasons.back().empty()) return known.error();
+  }
+  return reasons;
+}
+
 int finish_runs(Session& session, const RunRequest& request, const std::vector<RunEnd>& runs) {
   const RunEnd& worst = worst_of(runs);
-  std::string page;
   if (worst.report && !request.report.empty()) {
-    const auto path = "/api/v1/reports/" + worst.report->id + "?format=html";
-    if (auto got = session.exporter().get_text(path, kReportPatience))
-      page = std::move(got).value();
     session.say((runs.size() > 1 ? "Report of the worst run, " + worst.scenario : "Report") + ": " +
                 request.report);
   }
-  const auto written = write_outputs(request, runs, std::move(page));
+  const auto written = write_outputs(request, runs, &session);
   session.print("", runs_json(runs));
   const int code = std::ranges::max_element(runs, {}, &RunEnd::code)->code;
   return written ? code : std::max(code, fail(kCouldNotRun, written.error().message));
 }
 
+void say_how_it_ended(const Session& session, const RunEnd& end) {
+  if (end.is_skipped) {
+    session.say((end.plan ? "Not run: " : "Skipped ") + printable(without_secrets(end.trouble)));
+    return;
+  }
+  if (end.report) {
+    session.say("\n" + report_text(*end.report, session.paint()));
+  } else if (!end.checks.empty()) {
+    session.say("\n" + user_checks_text(end.checks, session.paint()));
+  }
+  if (!end.trouble.empty()) fail(end.code, end.trouble);
+}
+
 int run_all(Session& session, const RunRequest& request) {
   Interrupt interrupt;
-  ScenarioRunner runner{session, interrupt, request.options};
-  const auto scenarios = read_all(runner, request);
-  if (!scenarios) {
-    const Error& error = scenarios.error();
+  const auto give_up = [&](const Error& error) {
     session.print("", write_not_run(request, exit_code_of(error), error.message));
     return fail(error);
+  };
+  const auto scenarios = read_all(request);
+  if (!scenarios) return give_up(scenarios.error());
+  auto options = request.options;
+  if (std::ranges::any_of(*scenarios, [](const auto& one) { return !one.application.empty(); })) {
+    const auto access = find_sql_access(request.cluster.given());
+    if (!access) return give_up(access.error());
+    options.sql = *access;
   }
+  ScenarioRunner runner{session, interrupt, options};
+  const auto skipped = check_all(session, runner, request, *scenarios);
+  if (!skipped) return give_up(skipped.error());
   std::vector<RunEnd> runs;
   const auto goes_on = [&] {
     return runs.empty() || (runs.back().code != kInterrupted && runs.back().code != kNotReverted);
   };
-  for (const auto& scenario : *scenarios) {
-    for (int run = 0; run < request.repeat && goes_on(); ++run) {
-      const RunEnd& end = runs.emplace_back(runner.run(scenario));
-      if (end.report) session.say("\n" + report_text(*end.report, session.paint()));
-      if (!end.trouble.empty()) fail(end.code, end.trouble);
+  for (std::size_t i = 0; i < scenarios->size(); ++i) {
+    const Scenario& scenario = (*scenarios)[i];
+    RunEnd skip{kOk, scenario.path, (*skipped)[i]};
+    skip.is_skipped = !skip.trouble.empty();
+    const int times = skip.is_skipped || request.dry_run ? 1 : request.repeat;
+    for (int run = 0; run < times && goes_on(); ++run) {
+      runs.push_back(skip.is_skipped   ? skip
+                     : request.dry_run ? dry_run(session, runner, scenario)
+                                       : runner.run(scenario));
+      say_how_it_ended(session, runs.back());
     }
   }
   return finish_runs(session, request, runs);
@@ -180,16 +185,23 @@ void add_run(Program& program) {
       ->type_name("N")
       ->check(CLI::Range(1, 1000));
   command.add_flag("--yes", request->options.yes, "Do not ask, even if ranges lose their quorum");
+  command.add_flag("--allow-commands", request->allow_commands,
+                   "Let scenarios run their workload and commands on this machine");
+  command.add_flag("--dry-run", request->dry_run,
+                   "Print the plan of every step; break nothing and run nothing");
+  command.add_flag("--skip-unsupported", request->skip_unsupported,
+                   "Skip scenarios that need a fault, a node or a probe that is not here");
   add_duration(command, "--steady-timeout", request->options.steady_timeout,
                "How long to wait for the steady state before a run (60s)");
   add_duration(command, "--exporter-timeout", request->options.exporter_timeout,
                "How long to wait for an exporter that is away after a run (60s)");
+  request->cluster.add_cluster_to(command, "For the SQL of the workload and the checks");
   command.footer(
       "Ctrl-C reverts every fault and waits for it. The files are written however it ends.\n"
-      "Exit code 0: all expectations are met, or there are none. 1: one is not. 2: invalid file.\n"
-      "3: cannot tell, or could not run. 4: a fault may not be reverted.\n"
+      "Exit code 0: all expectations and checks are met, or there are none. 1: one is not.\n"
+      "2: invalid file. 3: cannot tell, or could not run. 4: a fault may not be reverted.\n"
       "--output json: {runs: [{scenario, exit_code, result, trouble, unseen, report}]}, as in\n"
-      "schema/report.schema.json.");
+      "schema/report.schema.json; with a workload or checks also checks, with --dry-run plan.");
   program.on_failure(command, [request, &command](ExitCode code, const std::string& why) {
     // After an error of usage the flags may not have reached the request.
     const auto given = [&](const char* flag) {

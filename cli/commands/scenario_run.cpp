@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "cli/application/trial.hpp"
 #include "cli/commands/consent.hpp"
 #include "cli/commands/flags.hpp"
+#include "cli/commands/run_preview.hpp"
 #include "cli/view/json_at.hpp"
 #include "cli/view/plan_text.hpp"
 #include "cli/view/words.hpp"
+#include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
 #include "common/report/tables.hpp"
 
@@ -143,13 +146,28 @@ Status ScenarioRunner::agree(const Scenario& scenario, const json& plans) const 
                  "add `accept` to " + scenario.path + ", or --yes, to run it all the same");
 }
 
-Result<json> ScenarioRunner::begin(const Scenario& scenario) {
+Result<json> ScenarioRunner::await_steady(const Scenario& scenario) {
+  if (auto alone = check_alone(); !alone) return alone.error();
+  const SteadyTime deadline = from_now(options_.steady_timeout);
+  for (bool waiting = false; !interrupt_.seen(); interrupt_.wait(1s)) {
+    auto state = session_.exporter().get("/api/v1/state");
+    const auto why = state ? why_not_steady(scenario, *state) : state.error().message;
+    if (why.empty()) return state;
+    if (is_past(deadline)) {
+      return in_terms_of_file(scenario, {ErrorCode::conflict, why, state ? "/steady_state" : ""});
+    }
+    if (!std::exchange(waiting, true)) session_.say("Waiting: " + why);
+  }
+  return Error{ErrorCode::conflict, "interrupted"};
+}
+
+Result<json> ScenarioRunner::begin(const Scenario& scenario, const application::Trial& trial) {
   if (auto alone = check_alone(); !alone) return alone.error();
   json order = scenario.order;
   const SteadyTime deadline = from_now(options_.steady_timeout);
   bool waiting = false;
   while (true) {
-    if (interrupt_.seen()) return Error{ErrorCode::conflict, "interrupted"};
+    if (auto goes_on = trial.may_go_on(); !goes_on) return goes_on.error();
     auto created = session_.chaosd().post(kExperiments, order, kPlanPatience);
     if (created) return created;
     const Error error = in_terms_of_file(scenario, created.error());
@@ -172,9 +190,38 @@ Result<json> ScenarioRunner::begin(const Scenario& scenario) {
 }
 
 RunEnd ScenarioRunner::run(const Scenario& scenario) {
-  RunEnd result{kOk, scenario.path, ""};
   session_.say("Running " + scenario.path + ": " + text_at(scenario.order, "name"));
-  const auto created = begin(scenario);
+  auto access = options_.sql;
+  Status ready = kDone;
+  if (!scenario.application.empty()) {
+    const auto state = await_steady(scenario);
+    if (state) access.find_nodes(*state);
+    if (!state) ready = state.error();
+  }
+  const auto say = [this](const std::string& line) {
+    session_.say(clock_text(SystemClock{}.wall()) + "  " + line);
+  };
+  application::Trial trial{scenario.application, access, session_.book(), interrupt_, say};
+  if (ready) ready = trial.prepare();
+  RunEnd end{kInterrupted, scenario.path, "interrupted; nothing was broken"};
+  if (ready) {
+    end = run_faults(scenario, trial);
+  } else if (!interrupt_.seen()) {
+    end = failed(end, kCouldNotRun, ready.error().message + "; nothing was broken");
+  }
+  end.checks = trial.results();
+  // A check that fails before the first fault says nothing about the faults.
+  const bool has_failed = std::ranges::any_of(end.checks, [&](const report::Check& one) {
+    return one.state == report::CheckState::failed &&
+           (ready || one.kind == report::CheckKind::workload);
+  });
+  if (has_failed && end.code == kCouldNotRun) end.code = kNo;
+  return end;
+}
+
+RunEnd ScenarioRunner::run_faults(const Scenario& scenario, application::Trial& trial) {
+  RunEnd result{kOk, scenario.path, ""};
+  const auto created = begin(scenario, trial);
   if (!created) {
     const Error& error = created.error();
     if (error.code == ErrorCode::timeout) {
@@ -186,6 +233,7 @@ RunEnd ScenarioRunner::run(const Scenario& scenario) {
     if (interrupt_.seen()) return failed(result, kInterrupted, "interrupted; nothing was broken");
     return failed(result, exit_code_of(error), error.message);
   }
+  trial.watch();
   const SteadyTime began = from_now(0s);
   RunWatch watch{session_.chaosd(), interrupt_, *created, [this](const json& event) {
                    const auto time = from_ms(number_at(event, "at_ms").value_or(0));
@@ -193,7 +241,9 @@ RunEnd ScenarioRunner::run(const Scenario& scenario) {
                  }};
   const auto outcome = watch.until_over(from_now(longest_run(*created) + kRevertMargin));
   switch (outcome.end) {
-    case RunWatch::End::interrupted: return revert(result, text_at(*created, "id"), watch);
+    case RunWatch::End::interrupted:
+      trial.interrupt();
+      return revert(result, text_at(*created, "id"), watch);
     case RunWatch::End::late:
       return failed(result, kNotReverted,
                     "a fault may not be reverted" +
@@ -201,8 +251,8 @@ RunEnd ScenarioRunner::run(const Scenario& scenario) {
                         "; run `faultline heal`");
     case RunWatch::End::over: break;
   }
-  return conclude(result, outcome.experiment,
-                  std::chrono::ceil<milliseconds>(from_now(0s) - began));
+  return conclude(result, outcome.experiment, std::chrono::ceil<milliseconds>(from_now(0s) - began),
+                  trial);
 }
 
 RunEnd ScenarioRunner::revert(RunEnd result, const std::string& id, RunWatch& watch) {
@@ -225,7 +275,8 @@ RunEnd ScenarioRunner::revert(RunEnd result, const std::string& id, RunWatch& wa
                 "`faultline status`");
 }
 
-RunEnd ScenarioRunner::conclude(RunEnd result, const json& experiment, milliseconds took) {
+RunEnd ScenarioRunner::conclude(RunEnd result, const json& experiment, milliseconds took,
+                                application::Trial& trial) {
   const auto state = text_at(experiment, "last_run/state");
   const auto reason = text_at(experiment, "last_run/reason");
   if (at(experiment, "last_run").is_null()) {
@@ -245,9 +296,14 @@ RunEnd ScenarioRunner::conclude(RunEnd result, const json& experiment, milliseco
     result.unseen = {{from, from + took, UnseenPart::everything, sentence}};
     return failed(result, kCouldNotRun, "cannot tell: " + sentence);
   }
+  trial.finish(report->healed_at);
+  report::add_checks(*report, trial.results());
   const RunResult said = report::result_of(*report);
   result.unseen = report->unseen;
   result.report = std::move(report).value();
+  if (result.report->checks && interrupt_.seen()) {
+    return failed(result, kInterrupted, "interrupted; every fault is reverted");
+  }
   if (said == RunResult::failed) return failed(result, kNo, "");
   if (state != "done") return failed(result, kCouldNotRun, "the run was " + state + ": " + reason);
   if (said != RunResult::passed && said != RunResult::nothing_checked) result.code = kCouldNotRun;

@@ -2,10 +2,12 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <nlohmann/json.hpp>
 
+#include "cli/application/sql_access.hpp"
 #include "cli/client/run_watch.hpp"
 #include "cli/scenario_file.hpp"
 #include "cli/session.hpp"
@@ -13,13 +15,20 @@
 
 namespace faultline::cli {
 
+namespace application {
+class Trial;
+}
+
 /// One run of a scenario, or why there was none.
 struct RunEnd {
   ExitCode code = kOk;
   std::string scenario;  ///< Its file.
   std::string trouble;   ///< One sentence; empty when the report says it all.
   std::optional<report::Report> report = {};
-  std::vector<Unseen> unseen = {};  ///< The report's; the whole run if there is none.
+  std::vector<Unseen> unseen = {};          ///< The report's; the whole run if there is none.
+  std::vector<report::Check> checks = {};   ///< The report has them too.
+  bool is_skipped = false;                  ///< `trouble` says why.
+  std::optional<nlohmann::json> plan = {};  ///< Of a dry run.
 };
 
 /// The exporter makes a report on request, which may take seconds.
@@ -32,11 +41,12 @@ class ScenarioRunner {
     bool yes = false;                       ///< Accept every plan.
     milliseconds steady_timeout{60'000};    ///< How long to wait for the steady state.
     milliseconds exporter_timeout{60'000};  ///< And for an exporter that is away after a run.
+    application::SqlAccess sql = {};        ///< For the workload and the checks.
   };
 
   /// Both outlive this.
   ScenarioRunner(Session& session, Interrupt& interrupt, Options options)
-      : session_(session), interrupt_(interrupt), options_(options) {}
+      : session_(session), interrupt_(interrupt), options_(std::move(options)) {}
 
   /// Its ExperimentPlan (schema/chaos-api.yaml): every step as it would run now. Breaks nothing.
   [[nodiscard]] Result<nlohmann::json> plan(const Scenario& scenario);
@@ -51,12 +61,17 @@ class ScenarioRunner {
   [[nodiscard]] Status check_expectations(const Scenario& scenario);
   /// Fails with `conflict` while another experiment runs.
   [[nodiscard]] Status check_alone();
+  /// The exporter's state, once the workload and the checks may begin.
+  [[nodiscard]] Result<nlohmann::json> await_steady(const Scenario& scenario);
+  [[nodiscard]] RunEnd run_faults(const Scenario& scenario, application::Trial& trial);
   /// The new ExperimentRecord (schema/chaos-api.yaml).
-  [[nodiscard]] Result<nlohmann::json> begin(const Scenario& scenario);
+  [[nodiscard]] Result<nlohmann::json> begin(const Scenario& scenario,
+                                             const application::Trial& trial);
   [[nodiscard]] Status agree(const Scenario& scenario, const nlohmann::json& plans) const;
   /// After Ctrl-C.
   [[nodiscard]] RunEnd revert(RunEnd result, const std::string& id, RunWatch& watch);
-  [[nodiscard]] RunEnd conclude(RunEnd result, const nlohmann::json& experiment, milliseconds took);
+  [[nodiscard]] RunEnd conclude(RunEnd result, const nlohmann::json& experiment, milliseconds took,
+                                application::Trial& trial);
   /// Waits until it is closed.
   [[nodiscard]] Result<report::Report> await_report(const std::string& id);
 

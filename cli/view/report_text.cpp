@@ -7,6 +7,7 @@
 
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
+#include "common/report/checks.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
 
@@ -19,11 +20,11 @@ std::string padded(std::string text, std::size_t width) {
   return text;
 }
 
-std::string result_line(RunResult result, const std::vector<Expectation>& all, Paint paint) {
+std::string result_line(RunResult result, const std::string& words, Paint paint) {
   const Tone tone = result == RunResult::passed   ? Tone::good
                     : result == RunResult::failed ? Tone::bad
                                                   : Tone::warning;
-  return paint(tone, report::result_text(result, all)) + "\n";
+  return paint(tone, words) + "\n";
 }
 
 std::string expectation_lines(const std::vector<Expectation>& all, Paint paint) {
@@ -73,15 +74,34 @@ std::vector<std::pair<const char*, std::string>> compared(const report::Report& 
 }  // namespace
 
 std::string report_text(const report::Report& report, Paint paint) {
-  std::string text = result_line(report::result_of(report), report.expectations, paint) +
+  std::string text = result_line(report::result_of(report), report::result_text(report), paint) +
                      paint(Tone::strong, report.title) + "\n" + printable(report.summary) + "\n";
   for (const auto& one : report::findings_of(report)) text += paint(Tone::warning, one) + "\n";
-  text += expectation_lines(report.expectations, paint) + "\n";
+  text += expectation_lines(report.expectations, paint) +
+          user_checks_text(report::checks_of(report), paint) + "\n";
   for (const auto& figure : report::figures_of(report)) {
     text += "  " + padded(figure.text(), 13) + figure.label + "\n";
   }
   if (report.story.empty()) return text;
   return text + "\n" + story_lines(report.story, report.started_at, paint);
+}
+
+std::string user_checks_text(const std::vector<report::Check>& checks, Paint paint) {
+  constexpr std::size_t kLinesMost = 10;
+  std::string text;
+  for (const auto& one : checks) {
+    const Tone tone = one.state == report::CheckState::passed   ? Tone::good
+                      : one.state == report::CheckState::failed ? Tone::bad
+                                                                : Tone::warning;
+    text += "  " + paint(tone, padded(report::state_text(one), 13)) +
+            printable(one.name + ": " + one.sentence) + "\n";
+    if (tone != Tone::bad || one.output.empty()) continue;
+    const auto lines = split(one.output, '\n');
+    for (const auto line : std::span{lines}.last(std::min(kLinesMost, lines.size()))) {
+      text += padded("", 15) + paint(Tone::faint, "| " + std::string{line}) + "\n";
+    }
+  }
+  return text;
 }
 
 std::string incident_text(const IncidentView& incident, Paint paint) {
@@ -90,7 +110,8 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
                      paint(Tone::strong, incident.title) + "\n" + printable(incident.summary) +
                      "\n";
   if (!incident.expectations.empty()) {
-    text += result_line(incident.result, incident.expectations, paint);
+    text += result_line(incident.result,
+                        report::result_text(incident.result, incident.expectations), paint);
   }
   for (const auto& one : incident.unseen) {
     text += paint(Tone::warning, "Missing: " + one.sentence + ".") + "\n";

@@ -12,7 +12,9 @@ namespace faultline::cli {
 
 /// Result, title, summary, what was not seen or unavailable, expectations, figures and story.
 [[nodiscard]] std::string report_text(const report::Report& report, Paint paint);
-/// The same of an incident of the stream, with the end of its story.
+/// A line for each, and the end of the output of those that did not pass.
+[[nodiscard]] std::string user_checks_text(const std::vector<report::Check>& checks, Paint paint);
+/// As `report_text`, of an incident of the stream, with the end of its story.
 [[nodiscard]] std::string incident_text(const IncidentView& incident, Paint paint);
 
 /// The figures of two reports side by side.

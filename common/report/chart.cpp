@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/report/checks.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
 
@@ -20,8 +21,16 @@ constexpr int kPathWidth = 10'000;  ///< Of the coordinates in a path, whatever 
 /// Where a moment is, from left to right.
 class Axis {
  public:
-  explicit Axis(const Report& report)
-      : from_(report.from), length_(std::max(milliseconds{1}, milliseconds{report.to - from_})) {}
+  /// The user's checks begin before the report, and end after it.
+  explicit Axis(const Report& report) : from_(report.from) {
+    WallTime to = report.to;
+    for (const auto& check : checks_of(report)) {
+      if (check.spans.empty()) continue;
+      from_ = std::min(from_, check.spans.front().from);
+      to = std::max(to, check.spans.back().to);
+    }
+    length_ = std::max(length_, milliseconds{to - from_});
+  }
 
   /// 0 to 1.
   [[nodiscard]] double share(WallTime at) const {
@@ -41,7 +50,7 @@ class Axis {
 
  private:
   WallTime from_;
-  milliseconds length_;
+  milliseconds length_{1};
 };
 
 struct Bar {
@@ -122,6 +131,27 @@ std::string fault_row(const Report& report, const Axis& axis) {
     what += " " + label(*bar.fault) + " for " + duration(bar.end - bar.fault->started_at) + ".";
   }
   return row("Faults", "", svg(lanes * kLaneHeight, what, lines + content));
+}
+
+/// A bar for each time in which it passed, failed, or gave no answer.
+std::string check_row(const Report& report, const Axis& axis, const Check& check) {
+  constexpr double kWidthLeast = 0.008;  // One attempt takes milliseconds.
+  std::string bars;
+  std::string failures;  // On top.
+  for (const auto& span : check.spans) {
+    const double from = std::min(axis.share(span.from), 1 - kWidthLeast);
+    const double width = std::max(axis.share(span.to) - from, kWidthLeast);
+    const bool failed = span.state == CheckState::failed;
+    const char* const colour = failed ? "bad" : span.state == CheckState::passed ? "quiet" : "warn";
+    (failed ? failures : bars) += "<rect class=\"area stroke " + std::string{colour} + "\" x=\"" +
+                                  Axis::number(from * 100) + "%\" y=\"18\" width=\"" +
+                                  Axis::number(width * 100) + "%\" height=\"14\"/>";
+  }
+  std::string detail = state_text(check);
+  if (check.longest_gap) detail += ", gap " + duration(*check.longest_gap);
+  return row(check.name, detail,
+             svg(kChartHeight, check.name + ": " + check.sentence,
+                 start_lines(report, axis) + bars + failures));
 }
 
 /// The line through the points as steps; in pieces where values are unknown. `area`: down to 0.
@@ -230,6 +260,7 @@ std::string axis_row(const Report& report, const Axis& axis) {
 std::string charts(const Report& report) {
   const Axis axis{report};
   std::string rows = fault_row(report, axis);
+  for (const auto& check : checks_of(report)) rows += check_row(report, axis, check);
   for (const auto& kind : kCharts) {
     const auto series = std::find_if(report.series.begin(), report.series.end(),
                                      [&](const Series& one) { return one.name == kind.series; });

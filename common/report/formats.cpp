@@ -5,6 +5,8 @@
 #include <cstdio>
 
 #include "common/base/printable.hpp"
+#include "common/base/text.hpp"
+#include "common/report/checks.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
 #include "common/wire/json_read.hpp"
@@ -40,7 +42,37 @@ struct TestCase {
   std::string name;
   std::string_view problem = {};  ///< The element: "failure", "error" or "skipped".
   std::string message = {};
+  std::string output = {};
 };
+
+void add_cases(std::vector<TestCase>& cases, const std::vector<Check>& checks) {
+  for (const auto& one : checks) {
+    const char* const problem = one.state == CheckState::passed   ? ""
+                                : one.state == CheckState::failed ? "failure"
+                                                                  : "error";
+    cases.push_back({one.name, problem, one.sentence, one.sentence + "\n" + one.output});
+  }
+}
+
+std::string case_content(const TestCase& test) {
+  const std::string problem{test.problem};
+  const std::string output = escape(test.output);
+  std::string text;
+  if (!problem.empty()) {
+    // Some viewers show only the text of a failure, others only the output.
+    text = "<" + problem + " message=\"" + escape(test.message) + "\"" +
+           (output.empty() ? "/>" : ">" + output + "</" + problem + ">");
+  }
+  return output.empty() ? text : text + "<system-out>" + output + "</system-out>";
+}
+
+/// Indented, it is code whatever it holds.
+std::string markdown_output(const Check& check) {
+  if (check.output.empty()) return "";
+  std::string text = "\n## The end of the output: " + cell(check.name) + "\n\n";
+  for (const auto line : split(check.output, '\n')) text += "    " + printable(line) + "\n";
+  return text;
+}
 
 TestCase reverted(const Report& report) {
   TestCase test{"every fault is reverted"};
@@ -59,6 +91,7 @@ std::vector<TestCase> cases_of(const Report& report) {
   for (const auto& one : report.expectations) {
     cases.push_back({one.name, !one.met ? "error" : (*one.met ? "" : "failure"), one.sentence});
   }
+  add_cases(cases, checks_of(report));
   cases.push_back(reverted(report));
   if (const auto cut = cut_short(report); !cut.empty()) {
     cases.push_back({"every step was run", "error", cut});
@@ -79,7 +112,7 @@ std::vector<TestCase> cases_of(const Report& report) {
 }
 
 /// `more`: attributes of the suite.
-std::string junit_of(const std::string& suite, const std::string& more, RunResult result,
+std::string junit_of(const std::string& suite, const std::string& more, std::string_view result,
                      const std::vector<TestCase>& cases, const std::string& output) {
   const auto of = [&](std::string_view problem) {
     return std::to_string(std::ranges::count(cases, problem, &TestCase::problem));
@@ -90,12 +123,11 @@ std::string junit_of(const std::string& suite, const std::string& more, RunResul
   std::string text = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites" + counts +
                      ">\n<testsuite name=\"" + name + "\"" + counts + " skipped=\"" +
                      of("skipped") + "\">\n<properties><property name=\"result\" value=\"" +
-                     std::string{to_string(result)} + "\"/></properties>\n";
+                     std::string{result} + "\"/></properties>\n";
   for (const auto& one : cases) {
     text += "<testcase classname=\"" + name + "\" name=\"" + escape(one.name) + "\"";
-    text += one.problem.empty() ? "/>\n"
-                                : "><" + std::string{one.problem} + " message=\"" +
-                                      escape(one.message) + "\"/></testcase>\n";
+    const std::string content = case_content(one);
+    text += content.empty() ? "/>\n" : ">" + content + "</testcase>\n";
   }
   return text + "<system-out>" + escape(output) + "</system-out>\n</testsuite>\n</testsuites>\n";
 }
@@ -133,8 +165,7 @@ Entry entry_of(const Report& report) {
 }
 
 std::string to_markdown(const Report& report) {
-  std::string text = "# " + cell(report.title) + "\n\n**" +
-                     result_text(result_of(report), report.expectations) + "**\n\n" +
+  std::string text = "# " + cell(report.title) + "\n\n**" + result_text(report) + "**\n\n" +
                      cell(origin_of(report)) + "\n\n" + cell(report.summary) + "\n\n";
   for (const auto& finding : findings_of(report)) text += cell(finding) + "\n\n";
   for (const auto& figure : figures_of(report)) {
@@ -146,13 +177,13 @@ std::string to_markdown(const Report& report) {
     text += "\n";
     for (const auto& cells : table.rows) text += row(cells);
   }
+  for (const auto& check : checks_of(report)) text += markdown_output(check);
   return text;
 }
 
 std::string to_junit(const Report& report) {
   const RunResult result = result_of(report);
-  std::string output =
-      result_text(result, report.expectations) + "\n" + report.title + ". " + report.summary;
+  std::string output = result_text(report) + "\n" + report.title + ". " + report.summary;
   for (const auto& finding : findings_of(report)) output += "\n" + finding;
   for (const auto& one : report.expectations) {
     output += "\n" + promise_text(one) + ": " + state_text(one) + "; " + one.sentence;
@@ -163,12 +194,22 @@ std::string to_junit(const Report& report) {
   return junit_of(report.experiment ? report.experiment->name : report.id,
                   " time=\"" + seconds(report.to - report.started_at) + "\" timestamp=\"" +
                       iso_time(report.started_at) + "\"",
-                  result, cases_of(report), output);
+                  to_string(result), cases_of(report), output);
 }
 
 std::string junit_without_report(const std::string& scenario, const std::string& why) {
-  return junit_of(scenario, "", RunResult::cannot_tell, {{"the scenario runs", "error", why}},
-                  result_text(RunResult::cannot_tell, {}) + "\n" + why);
+  return to_junit(Unreported{scenario, why});
+}
+
+std::string to_junit(const Unreported& run) {
+  const bool is_skipped = run.result == RunResult::nothing_checked;
+  const char* const problem = is_skipped                        ? "skipped"
+                              : run.result == RunResult::failed ? "failure"
+                                                                : "error";
+  std::vector<TestCase> cases{{"the scenario runs", problem, run.why}};
+  add_cases(cases, run.checks);
+  return junit_of(run.scenario, "", is_skipped ? "skipped" : to_string(run.result), cases,
+                  result_text(run) + "\n" + run.why);
 }
 
 std::string_view content_type(Format format) {

@@ -10,6 +10,7 @@
 #include "common/base/base64.hpp"
 #include "common/base/read_file.hpp"
 #include "common/recording/gzip.hpp"
+#include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
 #include "common/report/style.hpp"
 #include "common/report/tables.hpp"
@@ -50,7 +51,9 @@ std::string figures(const Report& report) {
 }
 
 std::string cell(const std::string& text) {
-  const std::string_view css_class = text == "met" ? "met" : (text == "not met" ? "not-met" : "");
+  const std::string_view css_class = text == "met" || text == "passed"       ? "met"
+                                     : text == "not met" || text == "failed" ? "not-met"
+                                                                             : "";
   return (css_class.empty() ? "<td>" : "<td class=\"" + std::string{css_class} + "\">") +
          words(text) + "</td>";
 }
@@ -69,6 +72,17 @@ std::string section(const Table& table) {
     text += "</tr>\n";
   }
   return text + "</table></div>\n";
+}
+
+std::string check_outputs(const std::vector<Check>& checks) {
+  std::string text;
+  for (const auto& one : checks) {
+    if (one.output.empty()) continue;
+    const std::string title = escape("The end of the output: " + one.name);
+    text += "<h2>" + title + "</h2>\n<div class=\"scroll\" tabindex=\"0\" role=\"region\" " +
+            "aria-label=\"" + title + "\"><pre>" + escape(one.output) + "</pre></div>\n";
+  }
+  return text;
 }
 
 /// As in a Content-Security-Policy: it allows exactly this script or style.
@@ -93,14 +107,14 @@ std::string replay_parts(const Replay& replay, WallTime started_at) {
 
 /// From the start of the file to the result.
 std::string opening(const std::string& title, const Replay* replay, RunResult result,
-                    const std::vector<Expectation>& expectations) {
+                    const std::string& result_words) {
   return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
          "<meta http-equiv=\"Content-Security-Policy\" content=\"" +
          escape(html_policy(replay)) +
          "\">\n<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<title>" +
          escape(title) + "</title>\n<style>" + std::string{kStyle} +
          "</style>\n</head>\n<body>\n<main>\n" +
-         paragraph("result " + std::string{to_string(result)}, result_text(result, expectations));
+         paragraph("result " + std::string{to_string(result)}, result_words);
 }
 
 }  // namespace
@@ -117,7 +131,7 @@ std::string html_policy(const Replay* replay) {
 }
 
 std::string to_html(const Report& report, const Replay* replay) {
-  std::string text = opening(report.title, replay, result_of(report), report.expectations) +
+  std::string text = opening(report.title, replay, result_of(report), result_text(report)) +
                      paragraph("origin", origin_of(report)) + "<h1>" + words(report.title) +
                      "</h1>\n" + paragraph("summary", report.summary);
   for (const auto& finding : findings_of(report)) text += paragraph("finding", finding);
@@ -126,6 +140,7 @@ std::string to_html(const Report& report, const Replay* replay) {
     text += "<p hidden id=\"replay\"><a href=\"#replay\">Replay it second by second</a></p>\n";
   }
   for (const auto& table : tables_of(report)) text += section(table);
+  text += check_outputs(checks_of(report));
   text += "<footer>Times are UTC. Report " + escape(report.id) +
           ", made by Faultline from a recording.</footer>\n</main>\n";
   if (replay != nullptr) text += replay_parts(*replay, report.started_at);
@@ -133,8 +148,14 @@ std::string to_html(const Report& report, const Replay* replay) {
 }
 
 std::string html_without_report(const std::string& scenario, const std::string& why) {
-  return opening(scenario, nullptr, RunResult::cannot_tell, {}) + "<h1>" + escape(scenario) +
-         " has no report</h1>\n" + paragraph("summary", why) + "</main>\n</body>\n</html>\n";
+  return to_html(Unreported{scenario, why});
+}
+
+std::string to_html(const Unreported& run) {
+  return opening(run.scenario, nullptr, run.result, result_text(run)) + "<h1>" +
+         escape(run.scenario) + " has no report</h1>\n" + paragraph("summary", run.why) +
+         (run.checks.empty() ? "" : section(check_table(run.checks))) + check_outputs(run.checks) +
+         "</main>\n</body>\n</html>\n";
 }
 
 std::optional<Replay> replay_with(const std::string& folder, std::string lines) {

@@ -5,6 +5,7 @@
 #include <type_traits>
 
 #include "common/base/text.hpp"
+#include "common/report/checks.hpp"
 #include "common/report/sentences.hpp"
 
 namespace faultline::report {
@@ -239,9 +240,9 @@ std::vector<Figure> figures_of(const Report& report) {
 
 std::vector<Table> tables_of(const Report& report) {
   std::vector<Table> all;
-  for (auto& table :
-       {expectation_table(report), story_table(report), partition_table(report),
-        fault_table(report), time_table(report), client_table(report), event_table(report)}) {
+  for (auto& table : {expectation_table(report), check_table(checks_of(report)),
+                      story_table(report), partition_table(report), fault_table(report),
+                      time_table(report), client_table(report), event_table(report)}) {
     if (!table.rows.empty()) all.push_back(table);
   }
   return all;
@@ -272,6 +273,12 @@ std::string escape(std::string_view text) {
         } else {
           out += c;
         }
+    }
+  }
+  for (const char* const no_character : {"\xEF\xBF\xBE", "\xEF\xBF\xBF"}) {
+    for (auto at = out.find(no_character); at != std::string::npos;
+         at = out.find(no_character, at)) {
+      out[at + 2] = '\xBD';
     }
   }
   return out;

@@ -1,0 +1,197 @@
+#include "cli/application/command.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <filesystem>
+#include <optional>
+#include <utility>
+
+#include "cli/application/keeper.hpp"
+#include "cli/application/output.hpp"
+#include "cli/launch/child.hpp"
+#include "cli/launch/folders.hpp"
+#include "common/base/descriptor.hpp"
+#include "common/base/text.hpp"
+
+namespace faultline::cli::application {
+
+namespace {
+
+std::vector<char*> c_strings(std::vector<std::string>& texts) {
+  std::vector<char*> pointers;
+  pointers.reserve(texts.size() + 1);
+  for (auto& text : texts) pointers.push_back(text.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+Error cannot_start(const Command& command, int code) {
+  const bool is_script = code == ENOEXEC || code == ENOENT;  // The file itself has been found.
+  return {ErrorCode::unavailable,
+          "cannot start " + command.argv.front() + ": " + std::strerror(code) +
+              (is_script ? "; a script must begin with a line such as #!/bin/sh, without CR" : "")};
+}
+
+/// Our side of a keeper.
+class Kept {
+ public:
+  explicit Kept(const Command& command) : command_(command) {}
+
+  [[nodiscard]] Status start(const std::string& program) {
+    std::vector<std::string> ours;
+    for (char** entry = environ; *entry != nullptr; ++entry) ours.emplace_back(*entry);
+    auto words = command_.argv;
+    auto entries = launch::environment_of({"", {}, command_.variables}, ours);
+    const auto argv = c_strings(words);
+    const auto envp = c_strings(entries);
+    std::array<int, 2> ends{};
+    if (pipe2(ends.data(), O_CLOEXEC) != 0) return cannot_start(command_, errno);
+    output_ = Descriptor{ends[0]};
+    const Descriptor their_output{ends[1]};
+    fcntl(output_.get(), F_SETFL, O_NONBLOCK);
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
+      return cannot_start(command_, errno);
+    }
+    socket_ = Descriptor{ends[0]};
+    const Descriptor their_socket{ends[1]};
+    sigset_t all{};
+    sigset_t before{};
+    sigfillset(&all);
+    pthread_sigmask(SIG_SETMASK, &all, &before);
+    keeper_ = fork();
+    if (keeper_ == 0) {
+      become_keeper({command_.folder.c_str(), program.c_str(), argv.data(), envp.data(),
+                     their_output.get(), their_socket.get(), command_.grace});
+    }
+    const int code = errno;
+    pthread_sigmask(SIG_SETMASK, &before, nullptr);
+    return keeper_ > 0 ? Status{kDone} : cannot_start(command_, code);
+  }
+
+  [[nodiscard]] Result<CommandEnd> await_end() {
+    bool is_cancelled = false;
+    while (true) {
+      std::array<pollfd, 4> waits{{{socket_.get(), POLLIN, 0},
+                                   {output_.get(), POLLIN, 0},
+                                   {is_cancelled ? -1 : command_.cancel, POLLIN, 0},
+                                   {by_ ? -1 : command_.finish, POLLIN, 0}}};
+      ::poll(waits.data(), waits.size(), poll_ms(by_ ? give_up_at_ : command_.deadline));
+      // A flood of output gets a pipe's worth each millisecond, and not a whole core.
+      if (waits[1].revents != 0 && take_output()) ::poll(nullptr, 0, 1);
+      if (waits[0].revents != 0 && !take_note()) break;
+      const auto now = std::chrono::steady_clock::now();
+      if (by_ && now > give_up_at_) break;
+      if (waits[2].revents != 0) is_cancelled = true;
+      if (waits[2].revents != 0 || (!by_ && now >= command_.deadline)) {
+        note_end(is_cancelled ? CommandEnd::By::cancel : CommandEnd::By::deadline);
+        shutdown(socket_.get(), SHUT_WR);
+      } else if (!by_ && waits[3].revents != 0) {
+        note_end(CommandEnd::By::finish);
+        ::send(socket_.get(), "f", 1, MSG_NOSIGNAL);
+      }
+    }
+    return conclude();
+  }
+
+ private:
+  void note_end(CommandEnd::By by) {
+    if (by_) return;
+    constexpr std::chrono::seconds kKeeperMost{30};  // It needs 6 s at most, unless it is stopped.
+    by_ = by;
+    ended_at_ = std::chrono::steady_clock::now();
+    give_up_at_ = ended_at_ + command_.grace + kKeeperMost;
+  }
+
+  bool take_output() {
+    const auto size = read(output_.get(), buffer_.data(), buffer_.size());
+    if (size == 0) output_.reset();
+    if (size > 0) keep_end(text_, {buffer_.data(), static_cast<std::size_t>(size)});
+    return size > 0;
+  }
+
+  /// False: the keeper has ended.
+  bool take_note() {
+    KeeperNote note;
+    if (recv(socket_.get(), &note, sizeof note, MSG_WAITALL) != ssize_t{sizeof note}) return false;
+    if (note.kind == KeeperNote::Kind::started) group_ = note.value;
+    if (note.kind == KeeperNote::Kind::cannot_start) failure_ = note.value;
+    if (note.kind == KeeperNote::Kind::ended) {
+      status_ = note.value;
+      note_end(CommandEnd::By::itself);
+    }
+    return true;
+  }
+
+  Result<CommandEnd> conclude() {
+    if (!status_ && group_ > 0) kill(-group_, SIGKILL);  // Somebody has killed the keeper.
+    kill(keeper_, SIGKILL);
+    waitpid(keeper_, nullptr, 0);
+    constexpr int kReadsMost = 16;  // A pipe holds 1 MiB at most.
+    for (int reads = 0; reads < kReadsMost && take_output();) ++reads;
+    if (failure_ != 0) return cannot_start(command_, failure_);
+    note_end(CommandEnd::By::itself);
+    return CommandEnd{by_.value_or(CommandEnd::By::itself), status_.value_or(SIGKILL),
+                      std::move(text_), ended_at_};
+  }
+
+  const Command& command_;
+  Descriptor output_;
+  Descriptor socket_;
+  pid_t keeper_ = 0;
+  pid_t group_ = 0;
+  int failure_ = 0;
+  std::optional<int> status_;
+  std::optional<CommandEnd::By> by_;
+  SteadyTime ended_at_;
+  SteadyTime give_up_at_;
+  std::string text_;
+  std::vector<char> buffer_ = std::vector<char>(64U << 10U);
+};
+
+}  // namespace
+
+Result<std::string> find_program(const std::string& name, const std::string& folder) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  const auto can_run = [&](const fs::path& file) {
+    return fs::is_regular_file(file, ignored) && access(file.c_str(), X_OK) == 0;
+  };
+  const auto beside = fs::absolute(fs::path{folder} / name, ignored);
+  const bool is_beside = fs::is_regular_file(beside, ignored);
+  if (contains(name, "/")) {
+    if (can_run(beside)) return beside.string();
+    const std::string shown = beside.lexically_normal();
+    return Error{ErrorCode::invalid,
+                 is_beside ? shown + " is not executable; use chmod +x"
+                           : "there is no program " + shown +
+                                 "; a relative path begins at the scenario's folder, and each "
+                                 "argument is an entry of the list"};
+  }
+  const std::string search_path = launch::own_variable("PATH").value_or("/usr/bin:/bin");
+  for (const auto place : split(search_path, ':')) {
+    const auto file = fs::absolute(fs::path{place} / name, ignored);
+    if (!place.empty() && can_run(file)) return file.string();
+  }
+  const std::string advice = is_beside             ? "; write ./" + name
+                             : contains(name, " ") ? "; make each argument an entry of the list"
+                                                   : "";
+  return Error{ErrorCode::invalid, "there is no program \"" + name + "\" in PATH" + advice};
+}
+
+Result<CommandEnd> run_command(const Command& command) {
+  const auto program = find_program(command.argv.front(), command.folder);
+  if (!program) return program.error();
+  Kept kept{command};
+  if (auto started = kept.start(*program); !started) return started.error();
+  return kept.await_end();
+}
+
+}  // namespace faultline::cli::application

@@ -1,0 +1,104 @@
+#include "cli/application/history.hpp"
+
+#include <algorithm>
+
+#include "common/base/text.hpp"
+#include "common/report/sentences.hpp"
+
+namespace faultline::cli::application {
+
+namespace {
+
+using report::CheckState;
+
+std::string time_in_words(When when) {
+  return when == When::before   ? "before the first fault"
+         : when == When::during ? "during the run"
+                                : "after the run";
+}
+
+}  // namespace
+
+void History::add(When when, const Attempt& attempt) {
+  add_span(when, attempt);
+  const auto placed = [&] {
+    Attempt copy = attempt;
+    copy.sentence = time_in_words(when) + " it " + attempt.sentence;
+    return copy;
+  };
+  if (attempt.end == Attempt::End::unknown) {
+    if (!unknown_) unknown_ = placed();
+    return;
+  }
+  last_ = attempt;
+  const bool may_fail = when == When::during && check_.max_gap;
+  const bool fails =
+      attempt.end == Attempt::End::wrong || (attempt.end == Attempt::End::failed && !may_fail);
+  if (fails && !failure_) failure_ = placed();
+  if (when == When::during) follow_gap(attempt);
+}
+
+void History::follow_gap(const Attempt& attempt) {
+  const bool passed = attempt.end == Attempt::End::passed;
+  ++attempts_during_;
+  if (!passed) {
+    ++failures_during_;
+    gap_cause_ = attempt;
+  }
+  const WallTime since = gap_since_.value_or(attempt.from);
+  const milliseconds gap = attempt.to - since;
+  longest_gap_ = std::max(longest_gap_.value_or(gap), gap);
+  if (check_.max_gap && gap > *check_.max_gap && !failure_) {
+    failure_ = gap_cause_.value_or(Attempt{Attempt::End::failed, "was slow", attempt.output});
+    failed_by_gap_ = true;
+  }
+  gap_since_ = passed ? std::nullopt : std::optional{since};
+  if (passed) gap_cause_.reset();
+}
+
+void History::add_span(When when, const Attempt& attempt) {
+  constexpr std::size_t kSpansMost = 2'000;
+  const CheckState state = attempt.end == Attempt::End::passed    ? CheckState::passed
+                           : attempt.end == Attempt::End::unknown ? CheckState::cannot_tell
+                                                                  : CheckState::failed;
+  const bool goes_on = when == When::during && last_when_ == when;
+  last_when_ = when;
+  if (goes_on && (spans_.back().state == state || spans_.size() >= kSpansMost)) {
+    spans_.back().to = attempt.to;
+    if (state != CheckState::passed) spans_.back().state = state;
+    return;
+  }
+  if (goes_on) spans_.back().to = attempt.from;
+  spans_.push_back({attempt.from, attempt.to, state});
+}
+
+report::Check History::result(bool is_whole) const {
+  report::Check made{check_.name, check_.kind, CheckState::cannot_tell, "", "",
+                     spans_,      longest_gap_};
+  const std::string gap = report::duration(longest_gap_.value_or(milliseconds{0}));
+  if (const auto& cause = failure_ ? failure_ : unknown_) {
+    if (failure_) made.state = CheckState::failed;
+    made.sentence = cause->sentence;
+    made.output = cause->output;
+    if (failed_by_gap_ && check_.max_gap) {
+      made.sentence = "no success for " + gap + ", with " + report::duration(*check_.max_gap) +
+                      " allowed: it " + cause->sentence;
+    }
+    return made;
+  }
+  if (last_) made.output = last_->output;
+  if (!is_whole || !last_ || gap_since_) {
+    made.sentence = last_ ? "the run ended before this check was finished" : "it was not made";
+    return made;
+  }
+  made.state = CheckState::passed;
+  made.sentence = "it " + last_->sentence;
+  if (attempts_during_ > 0) {
+    made.sentence += "; during the run " + std::to_string(failures_during_) + " of " +
+                     counted(attempts_during_, "attempt") + " failed, and the longest gap was " +
+                     gap;
+  }
+  return made;
+}
+
+}  // namespace faultline::cli::application

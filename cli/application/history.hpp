@@ -1,0 +1,59 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/application/definition.hpp"
+
+namespace faultline::cli::application {
+
+/// A check, made once.
+struct Attempt {
+  /// `wrong`: the database answered with another value. `unknown`: it was cancelled, or its program
+  /// could not be started.
+  enum class End : std::uint8_t { passed, failed, wrong, unknown };
+  End end = End::unknown;
+  std::string sentence;  ///< "returned 999, not 1000"
+  std::string output = {};
+  WallTime from = {};
+  WallTime to = {};
+};
+
+/// The attempts of one check, and what they come to. Pure; its size is bounded.
+///
+/// Every attempt must pass. With `max_gap`, those during the run may fail if they give no wrong
+/// value, and no gap is longer. A gap lasts from the start of the first attempt after a success to
+/// the end of the next success, so a slow success is a gap too.
+class History {
+ public:
+  /// `check` outlives this.
+  explicit History(const Check& check) : check_(check) {}
+
+  void add(When when, const Attempt& attempt);
+  /// Whether the last attempts failed, and it is still open whether the next is soon enough.
+  [[nodiscard]] bool is_in_gap() const { return gap_since_ && !failure_; }
+
+  /// `is_whole`: it was made at all its times. Sentence and output are as the attempts had them.
+  [[nodiscard]] report::Check result(bool is_whole) const;
+
+ private:
+  void add_span(When when, const Attempt& attempt);
+  void follow_gap(const Attempt& attempt);
+
+  const Check& check_;
+  std::vector<report::CheckSpan> spans_;
+  std::optional<When> last_when_;
+  std::optional<Attempt> last_;
+  std::optional<Attempt> failure_;  ///< The first that fails the check, with the whole sentence.
+  std::optional<Attempt> unknown_;
+  std::optional<WallTime> gap_since_;
+  std::optional<Attempt> gap_cause_;  ///< The last failure in the current gap.
+  std::optional<milliseconds> longest_gap_;
+  std::int64_t attempts_during_ = 0;
+  std::int64_t failures_during_ = 0;
+  bool failed_by_gap_ = false;
+};
+
+}  // namespace faultline::cli::application

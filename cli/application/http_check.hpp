@@ -1,0 +1,16 @@
+#pragma once
+
+#include "cli/application/definition.hpp"
+#include "cli/application/history.hpp"
+#include "common/net/http_call.hpp"
+
+namespace faultline::cli::application {
+
+/// The GET of a check. Fails with `invalid`, and repeats nothing of the URL.
+[[nodiscard]] Result<net::HttpRequest> request_of(const Check& check);
+
+/// On a new connection, as a new client would.
+[[nodiscard]] Attempt attempt_http(const Check& check, net::HttpClient& client,
+                                   milliseconds timeout);
+
+}  // namespace faultline::cli::application

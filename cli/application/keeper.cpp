@@ -1,0 +1,172 @@
+#include "cli/application/keeper.hpp"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <string_view>
+
+#include "common/base/descriptor.hpp"
+#include "common/base/number.hpp"
+
+namespace faultline::cli::application {
+
+namespace {
+
+constexpr int kKeeperSocket = STDIN_FILENO;
+
+void send_note(int socket, KeeperNote note) { ::send(socket, &note, sizeof note, MSG_NOSIGNAL); }
+
+/// Our copies of the parent's sockets would hide that it has closed them.
+void keep_only_own_files(const KeeperOrder& order) {
+  const int socket = fcntl(order.socket, F_DUPFD, STDERR_FILENO + 1);
+  const int output = fcntl(order.output, F_DUPFD, STDERR_FILENO + 1);
+  dup2(socket, kKeeperSocket);
+  dup2(output, STDOUT_FILENO);
+  dup2(output, STDERR_FILENO);
+  if (syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, 0) == 0) return;
+  constexpr int kFilesMost = 65'536;  // Before Linux 5.9.
+  for (int file = STDERR_FILENO + 1; file < kFilesMost; ++file) close(file);
+}
+
+[[noreturn]] void become_command(const KeeperOrder& order) {
+  setpgid(0, 0);
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  const int socket = fcntl(kKeeperSocket, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+  for (int number = 1; number < NSIG; ++number) std::signal(number, SIG_DFL);
+  sigset_t none{};
+  sigprocmask(SIG_SETMASK, &none, nullptr);
+  close(kKeeperSocket);
+  if (open("/dev/null", O_RDONLY) == STDIN_FILENO && chdir(order.folder) == 0) {
+    execve(order.program, order.argv, order.envp);
+  }
+  send_note(socket, {KeeperNote::Kind::cannot_start, errno});
+  _exit(127);
+}
+
+/// `name`: of an entry of /proc.
+bool is_own_child(int proc, const char* name) {
+  const Descriptor folder{openat(proc, name, O_RDONLY | O_DIRECTORY)};
+  const Descriptor file{openat(folder.get(), "stat", O_RDONLY)};
+  std::array<char, 256> bytes{};
+  const auto size = read(file.get(), bytes.data(), bytes.size());
+  if (size <= 0) return false;
+  std::string_view line{bytes.data(), static_cast<std::size_t>(size)};  // "7 (name) S 1 ..."
+  const auto parent = line.rfind(") ") + std::string_view{") S "}.size();
+  if (parent >= line.size()) return false;
+  line.remove_prefix(parent);
+  return parse_integer<pid_t>(line.substr(0, line.find(' '))) == getpid();
+}
+
+/// Only we can reap a child of ours, so its id cannot have gone to another process.
+void signal_children(int number, pid_t except_group) {
+  const Descriptor proc{open("/proc", O_RDONLY | O_DIRECTORY)};
+  alignas(dirent64) std::array<char, 8192> entries{};
+  for (ssize_t size = 0; (size = getdents64(proc.get(), entries.data(), entries.size())) > 0;) {
+    for (ssize_t at = 0; at < size;) {
+      const auto* entry = reinterpret_cast<const dirent64*>(entries.data() + at);
+      at += entry->d_reclen;
+      const auto pid = parse_integer<pid_t>(entry->d_name);
+      if (pid && is_own_child(proc.get(), entry->d_name) && getpgid(*pid) != except_group) {
+        kill(*pid, number);
+      }
+    }
+  }
+}
+
+class Family {
+ public:
+  explicit Family(pid_t command) : command_(command) {
+    sigset_t child{};
+    sigaddset(&child, SIGCHLD);
+    deaths_ = Descriptor{signalfd(-1, &child, SFD_NONBLOCK)};
+  }
+
+  /// Until the command ends or its end is asked for. True: with the order's grace.
+  bool await_end() {
+    while (reap() && is_command_running_) {
+      if (!wait(kKeeperSocket)) continue;
+      char byte = 0;
+      return read(kKeeperSocket, &byte, 1) == 1;
+    }
+    return false;
+  }
+
+  void end(milliseconds grace) {
+    if (!reap()) return;
+    kill(-command_, SIGTERM);
+    signal_children(SIGTERM, command_);
+    auto deadline = std::chrono::steady_clock::now() + grace;
+    for (int socket = kKeeperSocket; reap() && std::chrono::steady_clock::now() < deadline;) {
+      if (!wait(socket)) continue;
+      socket = -1;
+      deadline = std::min(deadline, std::chrono::steady_clock::now() + kShortGrace);
+    }
+    if (is_command_running_) kill(-command_, SIGKILL);
+    // The children of each one that dies become ours. One of another user may never die.
+    deadline = std::chrono::steady_clock::now() + std::chrono::seconds{5};
+    while (reap() && std::chrono::steady_clock::now() < deadline) {
+      signal_children(SIGKILL, 0);
+      wait(-1);
+    }
+  }
+
+ private:
+  /// False: no process is left.
+  bool reap() {
+    int status = 0;
+    pid_t pid = 0;
+    while ((pid = waitpid(-1, &status, WNOHANG)) > 0) {
+      if (pid != command_) continue;
+      is_command_running_ = false;
+      send_note(kKeeperSocket, {KeeperNote::Kind::ended, status});
+    }
+    return pid == 0;
+  }
+
+  /// For a moment. True: the socket is readable or closed.
+  bool wait(int socket) {
+    std::array<pollfd, 2> both{{{socket, POLLIN, 0}, {deaths_.get(), POLLIN, 0}}};
+    ::poll(both.data(), both.size(), 200);
+    signalfd_siginfo death{};
+    [[maybe_unused]] const auto taken = read(deaths_.get(), &death, sizeof death);
+    return both[0].revents != 0;
+  }
+
+  const pid_t command_;
+  bool is_command_running_ = true;
+  Descriptor deaths_;
+};
+
+}  // namespace
+
+void become_keeper(const KeeperOrder& order) {
+  // What is sent to our parent's group, or to all of its name, must not reach us.
+  setsid();
+  prctl(PR_SET_NAME, "command-keeper");
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+  std::signal(SIGCHLD, SIG_DFL);
+  keep_only_own_files(order);
+  const pid_t command = fork();
+  if (command == 0) become_command(order);
+  if (command < 0) {
+    send_note(kKeeperSocket, {KeeperNote::Kind::cannot_start, errno});
+    _exit(1);
+  }
+  setpgid(command, command);  // Whoever comes first.
+  send_note(kKeeperSocket, {KeeperNote::Kind::started, command});
+  Family family{command};
+  family.end(family.await_end() ? order.grace : kShortGrace);
+  _exit(0);
+}
+
+}  // namespace faultline::cli::application

@@ -1,0 +1,123 @@
+#include "cli/application/sql_access.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "cli/launch/folders.hpp"
+#include "common/base/percent_encode.hpp"
+#include "common/base/text.hpp"
+#include "common/net/names_file.hpp"
+#include "common/wire/json_at.hpp"
+#include "exporter/cluster_config.hpp"
+#include "exporter/sources/connection_url.hpp"
+
+namespace faultline::cli::application {
+
+namespace {
+
+/// Other programs do not know the names of containers.
+std::string address_for_commands(const std::string& address) {
+  const auto to = net::parse_endpoint(address);
+  const auto numeric = to ? net::address_in_names_file(to->host).value_or("") : "";
+  if (numeric.empty()) return address;
+  return (contains(numeric, ":") ? "[" + numeric + "]" : numeric) + ":" + to->port;
+}
+
+/// With absolute paths: commands run in another folder.
+std::string query_for_commands(const sql::Login& login) {
+  sql::Parameters all = login.tls;
+  all["sslmode"] = login.sslmode();
+  if (login.sslmode() != "disable") {
+    if (!login.certs_dir.empty()) all.try_emplace("sslrootcert", login.certs_dir + "/ca.crt");
+    if (const auto client = sql::client_certificate(login)) {
+      all["sslcert"] = client->certificate;
+      all["sslkey"] = client->key;
+    }
+  }
+  if (!login.key_password.empty()) all["sslpassword"] = login.key_password.reveal();
+  if (!login.options.empty()) all["options"] = login.options;
+  std::string query;
+  for (auto& [name, value] : all) {
+    std::error_code ignored;
+    const bool is_file = name == "sslrootcert" || name == "sslcert" || name == "sslkey";
+    if (is_file && value != "system") value = std::filesystem::absolute(value, ignored);
+    query += (query.empty() ? "?" : "&") + name + "=" + percent_encoded(value);
+  }
+  return query;
+}
+
+}  // namespace
+
+Result<SqlAccess> SqlAccess::create(const std::vector<std::string>& arguments,
+                                    bool reads_variables) {
+  exporter::ClusterConfig cluster;
+  config::Options options{"faultline", ""};
+  exporter::add_cluster_flags(options, cluster);
+  const auto read = options.read(arguments, [&](const std::string& name) {
+    const bool counts = reads_variables && !name.starts_with("FAULTLINE_CHAOSD_");
+    return counts ? launch::own_variable(name.c_str()) : std::nullopt;
+  });
+  if (read.exit_code) {  // "faultline: " and a line end around the sentence.
+    const auto begin = read.text.find(' ') + 1;
+    return Error{ErrorCode::invalid, read.text.substr(begin, read.text.find('\n') - begin)};
+  }
+  const bool by_url =
+      options.given_as_flag("url") || (options.given("url") && !options.given("cockroach.sql"));
+  const auto texts = by_url ? std::vector{cluster.given.url} : cluster.sql;
+  if (auto complete = exporter::complete(cluster, options); !complete) return complete.error();
+  SqlAccess access;
+  access.login = cluster.login;
+  access.settings = cluster.session_settings;
+  if (by_url || options.given("cockroach.sql")) access.given = cluster.sql;
+  for (const auto& text : texts) {
+    const auto url = sql::parse_connection_url(text);
+    if (url && !url->database.empty()) access.database = url->database;
+  }
+  return access;
+}
+
+void SqlAccess::find_nodes(const nlohmann::json& state) {
+  found.clear();
+  for (const bool up : {true, false}) {
+    for (const auto& node : wire::list_at(state, "nodes")) {
+      if (wire::is_true_at(node, "up") != up) continue;
+      if (wire::text_at(node, "liveness/state") == "decommissioned") continue;
+      auto address = wire::text_at(node, "sql_dial_address");
+      if (address.empty()) address = wire::text_at(node, "sql_address");
+      if (net::parse_endpoint(address)) found.push_back(address);
+    }
+  }
+}
+
+std::vector<std::string> SqlAccess::addresses() const {
+  auto all = given;
+  for (const auto& address : found) {
+    if (std::ranges::count(all, address) == 0) all.push_back(address);
+  }
+  return all;
+}
+
+std::map<std::string, std::string> SqlAccess::variables() const {
+  const auto password = login.password.current().reveal();
+  const std::string front = "postgresql://" + percent_encoded(login.user) +
+                            (password.empty() ? "" : ":" + percent_encoded(password)) + "@";
+  const std::string back = "/" + percent_encoded(database) + query_for_commands(login);
+  std::string hosts;
+  std::string urls;
+  for (const auto& one : given.empty() ? found : given) {
+    const auto address = address_for_commands(one);
+    hosts += (hosts.empty() ? "" : ",") + address;
+    urls.append(urls.empty() ? "" : " ").append(front).append(address).append(back);
+  }
+  return {{"FAULTLINE_SQL_ADDRESSES", hosts},
+          {"FAULTLINE_SQL_URL", front + hosts + back},
+          {"FAULTLINE_SQL_URLS", urls}};
+}
+
+std::vector<std::string> SqlAccess::secrets() const {
+  const auto password = login.password.current().reveal();
+  const auto& of_key = login.key_password.reveal();
+  return {password, percent_encoded(password), of_key, percent_encoded(of_key)};
+}
+
+}  // namespace faultline::cli::application

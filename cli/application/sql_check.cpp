@@ -1,0 +1,158 @@
+#include "cli/application/sql_check.hpp"
+
+#include <poll.h>
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+
+#include "cli/application/output.hpp"
+#include "common/base/number.hpp"
+#include "common/base/text.hpp"
+#include "common/report/sentences.hpp"
+
+namespace faultline::cli::application {
+
+namespace {
+
+/// "-15e-1" for -1.50: the same text for the same number. Empty if it is none.
+std::optional<std::string> exact_number(std::string_view written) {
+  std::string text = lower(written);
+  const bool is_negative = text.starts_with('-');
+  if (is_negative || text.starts_with('+')) text.erase(0, 1);
+  std::int64_t exponent = 0;
+  if (const auto e = text.find('e'); e != std::string::npos) {
+    const std::size_t digits = e + (text.compare(e, 2, "e+") == 0 ? 2 : 1);
+    const auto given = parse_integer<std::int32_t>(std::string_view{text}.substr(digits));
+    if (!given) return std::nullopt;
+    exponent = *given;
+    text.erase(e);
+  }
+  if (const auto point = text.find('.'); point != std::string::npos) {
+    text.erase(point, 1);
+    exponent -= static_cast<std::int64_t>(text.size() - point);
+  }
+  if (text.empty() || text.find_first_not_of("0123456789") != std::string::npos) {
+    return std::nullopt;
+  }
+  text.erase(0, text.find_first_not_of('0'));
+  if (text.empty()) return "0";
+  for (; text.back() == '0'; text.pop_back()) ++exponent;
+  return (is_negative ? "-" : "") + text + "e" + std::to_string(exponent);
+}
+
+std::string shown_value(const sql::Cell& cell) {
+  constexpr std::size_t kBytesMost = 200;
+  if (!cell) return "NULL";
+  if (cell->empty()) return "an empty text";
+  return cell->size() > kBytesMost ? "a text of " + std::to_string(cell->size()) + " bytes" : *cell;
+}
+
+/// Whether every node would say the same: the statement or the login is wrong.
+bool is_same_everywhere(const Error& error) {
+  const auto state = std::string_view{error.message}.substr(0, 2);
+  constexpr std::array<std::string_view, 5> kClasses{"0A", "22", "25", "3D", "42"};
+  return error.code == ErrorCode::too_large || sql::is_login_refused(error) ||
+         (error.code == ErrorCode::upstream && std::ranges::count(kClasses, state) > 0);
+}
+
+}  // namespace
+
+bool is_expected(const std::string& value, const Expected& expected) {
+  if (value == expected.text) return true;
+  if (expected.is_quoted) return false;
+  if (lower(expected.text) == "true") return value == "t";
+  if (lower(expected.text) == "false") return value == "f";
+  std::string digits = expected.text;
+  std::erase(digits, '_');
+  const auto number = exact_number(digits);
+  return number && number == exact_number(value);
+}
+
+Attempt judge_rows(const sql::Rows& rows, const std::optional<Expected>& expected) {
+  Attempt attempt{Attempt::End::passed, "returned " + counted(std::ssize(rows), "row")};
+  for (const auto& row : rows) {
+    std::string line;
+    for (const auto& cell : row) line += (line.empty() ? "" : " | ") + cell.value_or("NULL");
+    keep_end(attempt.output, line + "\n");
+  }
+  if (rows.size() != 1 || rows.front().size() != 1) {
+    if (!expected) return attempt;
+    if (rows.size() == 1) attempt.sentence += " of " + counted(std::ssize(rows.front()), "column");
+    return {Attempt::End::wrong, attempt.sentence + ", not one value", attempt.output};
+  }
+  const sql::Cell& value = rows.front().front();
+  attempt.sentence = "returned " + shown_value(value);
+  if (expected ? value && is_expected(*value, *expected) : value != "f") return attempt;
+  attempt.end = Attempt::End::wrong;
+  attempt.sentence =
+      expected ? attempt.sentence + ", not " + shown_value(expected->text) : "returned false";
+  return attempt;
+}
+
+SqlCheck::SqlCheck(const Check& check, const SqlAccess& access, net::AddressBook& book,
+                   const poll::Wakeup& cancel)
+    : check_(check), addresses_(access.addresses()), book_(book), cancel_(cancel) {
+  options_.login = access.login;
+  options_.settings = access.settings;
+  options_.users_database = access.database;
+}
+
+Attempt SqlCheck::attempt(milliseconds timeout) {
+  options_.statement_timeout = timeout;
+  const auto rows = ask_nodes(std::chrono::steady_clock::now() + timeout);
+  if (rows) return judge_rows(*rows, check_.equals);
+  const Error& error = rows.error();
+  return {Attempt::End::failed, error.code == ErrorCode::timeout
+                                    ? "got no answer within " + report::duration(timeout)
+                                    : "got an error: " + error.message};
+}
+
+Result<sql::Rows> SqlCheck::ask_nodes(Deadline deadline) {
+  constexpr std::size_t kAtOnceMost = 3;
+  constexpr std::chrono::seconds kHeadStart{2};
+  std::vector<Asked> asked;
+  std::optional<Error> error;
+  std::size_t begun = 0;
+  SteadyTime next_at{};
+  const std::size_t first = first_;
+  do {
+    const auto now = std::chrono::steady_clock::now();
+    if (begun < addresses_.size() && now >= next_at && now < deadline &&
+        asked.size() < kAtOnceMost) {
+      const std::size_t node = (first + begun++) % addresses_.size();
+      first_ = node + 1;  // If none answers, the next attempt asks others.
+      asked.push_back(
+          {node, std::make_unique<sql::PqxxSession>(addresses_[node], options_, book_, cancel_)});
+      asked.back().session->start(check_.sql, deadline);
+      next_at = now + kHeadStart;
+    }
+    for (auto& one : asked) {
+      auto answer = one.session->poll();
+      if (!answer) continue;
+      if (*answer || is_same_everywhere(answer->error())) {
+        first_ = one.node;
+        return std::move(*answer);
+      }
+      // What a server said tells more than that another is away.
+      if (!error || error->code == ErrorCode::unavailable) error = answer->error();
+      one.session.reset();
+      next_at = now;
+    }
+    std::erase_if(asked, [](const Asked& one) { return !one.session; });
+    if (asked.empty() && (begun == addresses_.size() || now >= deadline)) break;
+  } while (wait(asked));
+  return error.value_or(Error{ErrorCode::unavailable, "no node's address is known; give --url"});
+}
+
+bool SqlCheck::wait(const std::vector<Asked>& asked) const {
+  std::vector<pollfd> waits{{cancel_.descriptor(), POLLIN, 0}};
+  for (const auto& one : asked) {
+    const auto [socket, events] = one.session->waits_for();
+    waits.push_back({socket, events, 0});
+  }
+  ::poll(waits.data(), waits.size(), asked.empty() ? 0 : 50);
+  return waits.front().revents == 0;
+}
+
+}  // namespace faultline::cli::application

@@ -1,0 +1,93 @@
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "cli/application/command.hpp"
+#include "cli/application/history.hpp"
+#include "cli/application/sql_check.hpp"
+#include "cli/client/interrupt.hpp"
+#include "common/net/http_call.hpp"
+#include "common/poll/wakeup.hpp"
+
+namespace faultline::cli::application {
+
+/// The user's workload and checks in one run of a scenario. One thread calls it, in this order:
+/// `prepare`, `watch`, `finish`, `results`; it may go to `results` from anywhere. The workload and
+/// each running check have a thread of their own, so that Ctrl-C is noticed meanwhile.
+class Trial {
+ public:
+  /// Gets lines of progress, from any thread.
+  using Say = std::function<void(const std::string&)>;
+
+  /// `definition`, `book` and `interrupt` outlive this.
+  Trial(const Definition& definition, SqlAccess access, net::AddressBook& book,
+        const Interrupt& interrupt, Say say);
+  ~Trial() { cancel(); }
+  Trial(const Trial&) = delete;
+  Trial& operator=(const Trial&) = delete;
+
+  /// Makes the checks of `before`, starts the workload, and waits until those of `during` pass.
+  /// Fails with the reason for breaking nothing.
+  [[nodiscard]] Status prepare();
+  /// Fails once the workload has ended, and after Ctrl-C.
+  [[nodiscard]] Status may_go_on() const;
+  /// Begins to repeat the checks of `during`.
+  void watch();
+  /// Ends that and the workload, and makes the checks of `after`. Ctrl-C cuts it short.
+  void finish(std::optional<WallTime> healed_at);
+  /// Ends whatever still runs.
+  [[nodiscard]] std::vector<report::Check> results();
+  /// Tells all to end, without waiting.
+  void interrupt() { cancel_.ring(); }
+
+ private:
+  struct Lane {
+    const Check& check;
+    History history;
+    SqlCheck sql;
+    std::atomic<bool> is_busy{false};  ///< Meanwhile the others are its thread's.
+    std::jthread thread = {};
+  };
+
+  [[nodiscard]] Attempt attempt(Lane& lane, When when);
+  [[nodiscard]] Attempt attempt_command(const Check& check, When when) const;
+  /// With the timeout of `when`, and again until it passes or `until` is past.
+  [[nodiscard]] Status make(Lane& lane, When when, Deadline until);
+  void repeat(Lane& lane);
+  void start_workload(const Workload& workload);
+  [[nodiscard]] report::Check workload_result() const;
+  /// After Ctrl-C it cancels, and waits for that.
+  void await(const std::atomic<bool>& is_busy);
+  void cancel();
+  [[nodiscard]] Command command_of(const std::vector<std::string>& argv, When when) const;
+  [[nodiscard]] WallTime wall_time(SteadyTime time) const;
+  [[nodiscard]] std::string shown(std::string sentence) const;
+
+  const Definition& definition_;
+  const SqlAccess access_;
+  std::vector<std::string> secrets_;
+  const Interrupt& interrupt_;
+  const Say say_;
+  const WallTime wall_zero_ = SystemClock{}.wall();
+  const SteadyTime steady_zero_ = std::chrono::steady_clock::now();
+  // Nobody takes a ring off these, so each stays readable.
+  poll::Wakeup cancel_;
+  poll::Wakeup stop_watching_;
+  poll::Wakeup stop_workload_;
+  net::HttpClient http_;
+  std::vector<std::unique_ptr<Lane>> lanes_;
+  bool is_whole_ = false;
+  std::optional<WallTime> healed_at_;
+  std::optional<SteadyTime> workload_since_;
+  std::optional<Result<CommandEnd>> workload_end_;  ///< Its thread's, while it runs.
+  std::atomic<bool> is_workload_running_{false};
+  std::jthread workload_thread_;
+};
+
+}  // namespace faultline::cli::application

@@ -1,0 +1,83 @@
+#include "cli/commands/run_files.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "cli/view/report_text.hpp"
+#include "common/base/printable.hpp"
+#include "common/base/url_secrets.hpp"
+#include "common/report/checks.hpp"
+#include "common/report/formats.hpp"
+#include "common/wire/json_write.hpp"
+
+namespace faultline::cli {
+
+namespace {
+
+using nlohmann::json;
+
+report::Unreported unreported(const RunEnd& run) {
+  const RunResult result = run.is_skipped    ? RunResult::nothing_checked
+                           : run.code == kNo ? RunResult::failed
+                                             : RunResult::cannot_tell;
+  return {printable(run.scenario), printable(without_secrets(run.trouble)), result, run.checks};
+}
+
+/// The exporter's own file would lack the checks.
+std::string html_with_checks(const report::Report& report, Api& exporter) {
+  const auto window = report::replay_window(report);
+  const auto lines =
+      exporter.get_text("/api/v1/recording?from=" + std::to_string(to_ms(window.from)) +
+                            "&to=" + std::to_string(to_ms(window.to)) +
+                            "&step=" + std::to_string(window.step.count()),
+                        kReportPatience);
+  const auto replay = report::replay_with(report::page_folder(), lines ? *lines : "");
+  return report::to_html(report, replay ? &*replay : nullptr);
+}
+
+}  // namespace
+
+const RunEnd& worst_of(const std::vector<RunEnd>& runs) {
+  return *std::ranges::max_element(runs, {}, [](const RunEnd& one) {
+    return std::tuple{one.code != kOk, one.report.has_value(), one.code,
+                      one.report ? one.report->times.clients_back : std::nullopt};
+  });
+}
+
+std::string runs_junit(const std::vector<RunEnd>& runs) {
+  std::vector<std::string> suites;
+  suites.reserve(runs.size());
+  for (const auto& one : runs) {
+    suites.push_back(one.report ? report::to_junit(*one.report)
+                                : report::to_junit(unreported(one)));
+  }
+  return merged_junit(suites);
+}
+
+json runs_json(const std::vector<RunEnd>& runs) {
+  json list = json::array();
+  for (const auto& one : runs) {
+    const bool is_told = one.report && (one.code == kOk || one.code == kNo);
+    const RunResult result = is_told ? report::result_of(*one.report) : unreported(one).result;
+    list.push_back({{"scenario", one.scenario},
+                    {"exit_code", static_cast<int>(one.code)},
+                    {"result", one.is_skipped ? "skipped" : to_string(result)},
+                    {"trouble", without_secrets(one.trouble)},
+                    {"unseen", wire::to_json(one.unseen)},
+                    {"report", wire::to_json(one.report)}});
+    if (!one.checks.empty()) list.back()["checks"] = wire::to_json(one.checks);
+    if (one.plan) list.back()["plan"] = *one.plan;
+  }
+  return {{"runs", list}};
+}
+
+std::string run_html(const RunEnd& run, Session* session) {
+  if (!run.report) return report::to_html(unreported(run));
+  if (session == nullptr) return report::to_html(*run.report);
+  if (run.report->checks) return html_with_checks(*run.report, session->exporter());
+  auto page = session->exporter().get_text("/api/v1/reports/" + run.report->id + "?format=html",
+                                           kReportPatience);
+  return page && !page->empty() ? std::move(page).value() : report::to_html(*run.report);
+}
+
+}  // namespace faultline::cli

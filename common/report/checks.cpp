@@ -1,0 +1,87 @@
+#include "common/report/checks.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "common/report/sentences.hpp"
+
+namespace faultline::report {
+
+namespace {
+
+RunResult result_with_checks(const Report& report) {
+  const auto has = [&](CheckState state) {
+    return std::ranges::count(checks_of(report), state, &Check::state) > 0;
+  };
+  const RunResult own = result_of(report);
+  if (has(CheckState::failed)) return RunResult::failed;
+  if (own != RunResult::passed && own != RunResult::nothing_checked) return own;
+  const bool is_whole = !has(CheckState::cannot_tell) && cut_short(report).empty();
+  return is_whole ? RunResult::passed : RunResult::cannot_tell;
+}
+
+/// "1 of 3 checks failed", "the workload failed": of those in that state.
+std::vector<std::string> check_counts(const std::vector<Check>& all, CheckState state) {
+  const char* const what = state == CheckState::passed   ? " passed"
+                           : state == CheckState::failed ? " failed"
+                                                         : " not finished";
+  const auto workload = std::ranges::find(all, CheckKind::workload, &Check::kind);
+  const bool workload_is_so = workload != all.end() && workload->state == state;
+  const auto number = std::ranges::count(all, state, &Check::state) - (workload_is_so ? 1 : 0);
+  const auto total = std::ssize(all) - (workload == all.end() ? 0 : 1);
+  std::vector<std::string> parts;
+  if (number > 0) parts.push_back(std::to_string(number) + " of " + counted(total, "check") + what);
+  if (!workload_is_so) return parts;
+  parts.emplace_back(state == CheckState::passed   ? "the workload ran to the end"
+                     : state == CheckState::failed ? "the workload ended early"
+                                                   : "the workload did not run to the end");
+  return parts;
+}
+
+}  // namespace
+
+void add_checks(Report& report, std::vector<Check> checks) {
+  if (checks.empty()) return;
+  report.checks = std::move(checks);
+  report.result = result_with_checks(report);
+  report.outcome = report.result == RunResult::passed   ? Outcome::met
+                   : report.result == RunResult::failed ? Outcome::not_met
+                   : report.outcome == Outcome::met     ? Outcome::none
+                                                        : report.outcome;
+}
+
+const std::vector<Check>& checks_of(const Report& report) {
+  static const std::vector<Check> kNoChecks;
+  return report.checks ? *report.checks : kNoChecks;
+}
+
+std::string result_text(const Report& report) {
+  const RunResult result = result_of(report);
+  const CheckState deciding = result == RunResult::passed   ? CheckState::passed
+                              : result == RunResult::failed ? CheckState::failed
+                                                            : CheckState::cannot_tell;
+  std::string text = result_text(result, report.expectations);
+  text.pop_back();  // The full stop.
+  for (const auto& part : check_counts(checks_of(report), deciding)) {
+    text += (contains(text, ":") ? ", " : ": ") + part;
+  }
+  return text + ".";
+}
+
+std::string result_text(const Unreported& run) {
+  return run.result == RunResult::nothing_checked ? "Skipped." : result_text(run.result, {});
+}
+
+std::string state_text(const Check& check) {
+  return check.state == CheckState::cannot_tell ? "cannot tell"
+                                                : std::string{to_string(check.state)};
+}
+
+Table check_table(const std::vector<Check>& checks) {
+  Table table{"Your workload and checks", {"Check", "Result", "What happened"}, {}};
+  for (const auto& one : checks) table.rows.push_back({one.name, state_text(one), one.sentence});
+  return table;
+}
+
+}  // namespace faultline::report
