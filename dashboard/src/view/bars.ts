@@ -32,7 +32,9 @@ function allBars({ snapshot, history, now, past, run }: Scene): Omit<Bar, 'row'>
     };
   });
   // A replay has the faults of the later steps.
-  const planned = past ? [] : (run?.steps.filter((step) => step.state === 'planned' && !step.onlyWaits) ?? []);
+  const planned = past
+    ? []
+    : (run?.steps.filter((step) => step.state === 'planned' && !step.onlyWaits) ?? []);
   return [...begun, ...planned.map((step) => ({ ...step, key: `step-${step.number}` }))];
 }
 
