@@ -490,7 +490,8 @@ paths:
       summary: List the steps of an experiment with their plans, without running it
       description: |
         Takes the body of POST /api/chaos/v1/experiments, expands `for_each`, and plans every step as POST /plans does, on the cluster
-        as it is now. The steady state is not checked. 503 if planning takes more than 20 s.
+        as it is now. Only the first plan waits for signs of life; the others go by the forecast, and wait for them at their turn. The
+        steady state is not checked. 503 if planning takes more than 20 s.
       x-faultline-role: viewer
       parameters:
         - {$ref: "#/components/parameters/IdempotencyKey"}

@@ -174,10 +174,12 @@ std::string ExperimentRunner::why_not_begin(Experiment& experiment) {
     }
   }
   const SteadyTime until = clock_.now().steady + kPlanAheadMost;
+  std::optional<Plan> before;
   for (std::size_t i = 0; i < experiment.steps.size() && clock_.now().steady <= until; ++i) {
     if (experiment.steps[i].faults.empty()) continue;
-    const auto plan = guard_.plan(order_of(experiment.steps[i]));
+    const auto plan = guard_.plan(order_of(experiment.steps[i]), before ? &*before : nullptr);
     if (!plan) return at_step(experiment, i) + plan.error().message;
+    before = *plan;
     const std::string& accepted = experiment.accepted[i];
     if (plan->verdict == GuardVerdict::refuse) {
       return at_step(experiment, i) + joined(plan->reasons);

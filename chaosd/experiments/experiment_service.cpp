@@ -171,7 +171,7 @@ Result<std::vector<Plan>> ExperimentService::plans_of(
                                         std::to_string(steps.size()) + " steps in " +
                                         std::to_string(kPlanMost.count()) + " s; try again"});
     }
-    auto plan = guard_.plan(order_of(step));
+    auto plan = guard_.plan(order_of(step), plans.empty() ? nullptr : &plans.back());
     if (plan) {
       targets += plan->targets.size();
       plans.push_back(std::move(plan).value());

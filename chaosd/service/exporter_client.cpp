@@ -225,7 +225,7 @@ Result<Impact> ExporterClient::impact(const ImpactQuestion& question, bool patie
                       "&chaosd=ignore&wait_ms=";
   // Briefly at first, so that an exporter that hangs costs little.
   const Deadline deadline = now + kImpactLimit;
-  const auto body = get(target + "300", deadline);
+  const auto body = get(target + (question.at_once ? "0" : "300"), deadline);
   if (body) {
     auto impact = read_impact(*body);
     if (!patient || !impact || !impact->pending) return impact;

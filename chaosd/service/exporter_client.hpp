@@ -46,6 +46,7 @@ struct ImpactQuestion {
   std::set<NodeId> nodes;
   ImpactFault fault = ImpactFault::kill;
   std::set<NodeId> from;  ///< Of a partition; empty: from all others.
+  bool at_once = false;   ///< By what the exporter knows already, without new evidence.
   bool operator==(const ImpactQuestion&) const = default;
 };
 

@@ -1,5 +1,6 @@
 #include "chaosd/service/guard.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace faultline::chaos {
@@ -23,7 +24,23 @@ PlanNote note_of(const Plan& plan, bool accepted) {
 
 }  // namespace
 
-Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultId>& itself) const {
+/// Signs of life take up to seconds for each question, and those of now say nothing about a later
+/// step. So its counts are enough; the plan at its turn waits for evidence.
+Result<Impact> Guard::later_impact(ImpactQuestion question) const {
+  question.at_once = true;
+  auto known = exporter_->impact(question, false);
+  if (!known || !known->pending || known->quorum_lost > 0) return known;
+  if (known->valid && known->answer != ImpactAnswer::no && known->quorum_lost_already == 0) {
+    Impact kept = std::move(known).value();
+    kept.answer = ImpactAnswer::yes;
+    return kept;
+  }
+  question.at_once = false;
+  return exporter_->impact(question, true);
+}
+
+Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultId>& itself,
+                    bool is_later) const {
   PlanInput input;
   input.mode = mode_;
   input.nodes_known = board_.nodes_known();
@@ -56,7 +73,8 @@ Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultI
     return make_plan(
         input, Error{ErrorCode::unavailable, "no exporter is configured (--exporter.address)"});
   }
-  return make_plan(input, exporter_->impact(question_of(input), true));
+  const auto question = question_of(input);
+  return make_plan(input, is_later ? later_impact(question) : exporter_->impact(question, true));
 }
 
 Status Guard::confirm_over(std::optional<NodeId> node, bool late) const {
@@ -95,12 +113,15 @@ Result<InjectOrder> Guard::with_leaseholders(InjectOrder order) const {
   return order;
 }
 
-Result<Plan> Guard::plan(const InjectOrder& asked) const {
+Result<Plan> Guard::plan(const InjectOrder& asked, const Plan* before) const {
   const auto order = with_leaseholders(asked);
   if (!order) return order.error();
   const auto drafts = service_.resolve(*order);
   if (!drafts) return drafts.error();
-  return plan_of(*drafts, std::nullopt);
+  // If evidence is missing now, it may be at this step's turn too, and that must be accepted.
+  const bool is_later = before != nullptr && std::ranges::count(before->risks, Risk::unknown_impact,
+                                                                &PlannedRisk::kind) == 0;
+  return plan_of(*drafts, std::nullopt, is_later);
 }
 
 Result<Injection> Guard::inject(const InjectOrder& asked) {

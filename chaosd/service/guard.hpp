@@ -41,8 +41,9 @@ class Guard {
   /// Whether a call may wait for the exporter.
   [[nodiscard]] bool may_block() const { return exporter_ != nullptr; }
 
-  /// What the order would do. Changes nothing.
-  [[nodiscard]] Result<Plan> plan(const InjectOrder& order) const;
+  /// What the order would do. Changes nothing. `before`: the plan, made just now, of a step that
+  /// comes before this one; null if there is none.
+  [[nodiscard]] Result<Plan> plan(const InjectOrder& order, const Plan* before = nullptr) const;
   /// Opens the faults, unless the plan needs acceptance and `accept_plan` is not its hash. With
   /// the guard off there is no plan.
   Result<Injection> inject(const InjectOrder& order);
@@ -61,8 +62,9 @@ class Guard {
   /// Looks up the leaseholders for selections that need them.
   [[nodiscard]] Result<InjectOrder> with_leaseholders(InjectOrder order) const;
   /// `itself`: the fault, if it is open already and only its plan is made again.
-  [[nodiscard]] Plan plan_of(const std::vector<Draft>& drafts,
-                             const std::optional<FaultId>& itself) const;
+  [[nodiscard]] Plan plan_of(const std::vector<Draft>& drafts, const std::optional<FaultId>& itself,
+                             bool is_later = false) const;
+  [[nodiscard]] Result<Impact> later_impact(ImpactQuestion question) const;
 
   std::atomic<std::int64_t> asked_to_accept_ = 0;
   /// One order at a time, so that each plan counts the faults of those before it. Held while the

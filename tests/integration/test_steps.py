@@ -1,5 +1,6 @@
 """Steps that wait and repeat, expectations on the probe's writes, and `faultline heal ID`."""
 
+import itertools
 import subprocess
 
 import pytest
@@ -66,7 +67,7 @@ def test_each_zone_has_its_turn_when_the_cluster_has_healed(stand, tmp_path):
     assert record["state"] == "done" and [step["turn"] for step in record["steps"]] == ["", *ZONES]
     faults = record["runs"][0]["records"]
     assert [fault["target"] for fault in faults] == ["crdb-1", "crdb-2", "crdb-3"]
-    for before, after in zip(faults, faults[1:]):
+    for before, after in itertools.pairwise(faults):
         assert after["created_at_ms"] - before["ended_at_ms"] >= 10_000
     report = wire.call(f"{stand.exporter.url}/api/v1/reports/{listed['id']}.1").json
     p99, failed = report["expectations"]

@@ -134,6 +134,22 @@ TEST_F(ExperimentSteps, TheLimitOfSixteenStepsIsForThoseThatAreWritten) {
   EXPECT_THAT(get(create(body(kEachNode))).steps, SizeIs(30));
 }
 
+TEST_F(ExperimentSteps, ALaterStepWaitsForEvidenceAtItsTurnAndNotBefore) {
+  Impact unproven = FakeExporter::harmless();
+  unproven.answer = ImpactAnswer::cannot_tell;
+  unproven.pending = true;
+  exporter.answer_at_once = unproven;
+  const auto id = create(body(kEachNode));
+  EXPECT_EQ(std::ranges::count(exporter.impact_questions, false, &ImpactQuestion::at_once), 1);
+  pass(1s);
+  exporter.impact_answer = unproven;
+  pass(3s);
+  EXPECT_EQ(state(id), ExperimentState::aborted);
+  EXPECT_THAT(targets(id), ElementsAre("n1"));
+  const auto again = ask(body(kEachNode)).value();
+  EXPECT_EQ(std::ranges::count(again.plans, GuardVerdict::needs_acceptance, &Plan::verdict), 3);
+}
+
 TEST_F(ExperimentSteps, ZonesOfTheSameNameInTwoRegionsAreTwo) {
   grow_to(5);
   set_nodes({"region=us,zone=a", "region=eu,zone=a,rack=1", "region=eu,zone=a,rack=2",

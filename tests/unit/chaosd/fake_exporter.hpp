@@ -19,7 +19,7 @@ class FakeExporter final : public Exporter {
   [[nodiscard]] Result<Impact> impact(const ImpactQuestion& question, bool /*patient*/) override {
     impact_questions.push_back(question);
     if (while_asked) std::exchange(while_asked, {})();
-    return impact_answer;
+    return question.at_once && answer_at_once ? *answer_at_once : impact_answer;
   }
   [[nodiscard]] Result<FaultFigures> figures(const FaultId& /*fault*/) override {
     return figures_answer;
@@ -62,6 +62,7 @@ class FakeExporter final : public Exporter {
   Result<ClusterState> state_answer = calm();
   Result<FaultFigures> figures_answer = FaultFigures{0, 39, milliseconds{0}, false};
   Result<Impact> impact_answer = harmless();
+  std::optional<Result<Impact>> answer_at_once;  ///< Empty: the same.
   Result<TableLeases> leases_answer = TableLeases{.table = "app.public.kv",
                                                   .state = TableLeases::State::known,
                                                   .ranges = 9,
