@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <set>
+#include <utility>
 
 #include <nlohmann/json.hpp>
 
@@ -105,17 +106,41 @@ const StoreLoad* Allocator::lightest(const Descriptor& range, NodeNumber leaves,
     const StoreNumber taken = range.store_on(load.node);
     if (!can_take(load) || !host_.in_zone(load.node, zone)) continue;
     if (taken == id || (taken != 0 && load.node != leaves)) continue;
-    if (best == nullptr || load.ranges < best->ranges) best = &load;
+    if (best != nullptr && load.ranges >= best->ranges) continue;
+    if (serves_shares(range, zone, leaves, load)) best = &load;
   }
   return best;
 }
 
-const StoreLoad* Allocator::heaviest(const Descriptor& range) const {
+std::int64_t Allocator::lacking(const Descriptor& range, const Zone& zone, NodeNumber leaves,
+                                const StoreLoad* joins) const {
+  std::int64_t sum = 0;
+  for (const auto& [tier, wanted] : zone.shares) {
+    std::int64_t there = joins != nullptr && has_tier(joins->locality, tier) ? 1 : 0;
+    for (const NodeNumber node : range.replicas) {
+      const StoreLoad* load = store_on(range, node);
+      if (node != leaves && load != nullptr && has_tier(load->locality, tier)) ++there;
+    }
+    sum += std::max<std::int64_t>(wanted - there, 0);
+  }
+  return sum;
+}
+
+bool Allocator::serves_shares(const Descriptor& range, const Zone& zone, NodeNumber leaves,
+                              const StoreLoad& joins) const {
+  const auto before = lacking(range, zone, leaves);
+  return before == 0 || lacking(range, zone, leaves, &joins) < before;
+}
+
+const StoreLoad* Allocator::heaviest(const Descriptor& range, const Zone& zone) const {
+  const auto rank = [&](const StoreLoad& load) {
+    return std::pair{-lacking(range, zone, load.node), load.ranges};
+  };
   const StoreLoad* best = nullptr;
   for (const NodeNumber node : range.replicas) {
     const StoreLoad* load = store_on(range, node);
     if (node == host_.self() || load == nullptr) continue;
-    if (best == nullptr || load->ranges > best->ranges) best = load;
+    if (best == nullptr || rank(*load) > rank(*best)) best = load;
   }
   return best;
 }
@@ -159,12 +184,13 @@ std::optional<Allocator::Choice> Allocator::choose(const Replica& replica) {
     choice.reason = why;
     if (choice.added == nullptr) return std::nullopt;
   }
-  if (choice.added == nullptr && stray != 0 && size <= needed) {
+  const bool is_uneven = size > 1 && lacking(range, zone) > 0;
+  if (choice.added == nullptr && (stray != 0 || is_uneven) && size <= needed) {
     choice.added = lightest(range, 0, zone);
     choice.reason = "rebalance";
   }
   if (size > needed) {
-    const StoreLoad* spare = stray != 0 ? store_on(range, stray) : heaviest(range);
+    const StoreLoad* spare = stray != 0 ? store_on(range, stray) : heaviest(range, zone);
     choice.removed = gone != nullptr ? gone : spare;
     const bool leaves = choice.removed == leaving && leaving != nullptr && dead == nullptr;
     choice.reason = leaves ? kDecommissioning : "range over-replicated";

@@ -22,6 +22,7 @@ struct StoreLoad {
   bool dead = false;  ///< Down for longer than server.time_until_store_dead.
   bool draining = false;
   bool leaving = false;  ///< Its node is being decommissioned.
+  std::string locality;
 };
 
 /// The number of nodes with a store that `counts` accepts.
@@ -91,8 +92,14 @@ class Allocator {
   [[nodiscard]] NodeNumber misplaced(const std::vector<NodeNumber>& replicas,
                                      const Zone& zone) const;
   [[nodiscard]] std::int64_t needed(const Replica& replica, const Zone& zone) const;
-  /// Of the range's stores on other nodes, the one with the most ranges.
-  [[nodiscard]] const StoreLoad* heaviest(const Descriptor& range) const;
+  /// How many replicas the zone's shares lack without the one on `leaves`, and with one on `joins`.
+  [[nodiscard]] std::int64_t lacking(const Descriptor& range, const Zone& zone,
+                                     NodeNumber leaves = 0, const StoreLoad* joins = nullptr) const;
+  /// While a share lacks a replica, a new one must go there.
+  [[nodiscard]] bool serves_shares(const Descriptor& range, const Zone& zone, NodeNumber leaves,
+                                   const StoreLoad& joins) const;
+  /// Of the range's stores on other nodes that the shares need least, the one with the most ranges.
+  [[nodiscard]] const StoreLoad* heaviest(const Descriptor& range, const Zone& zone) const;
   /// Nodes that are neither dead nor leaving. They determine the number of replicas.
   [[nodiscard]] std::int64_t staying() const;
   /// The store with the fewest leases among those that may take this one; null: none.

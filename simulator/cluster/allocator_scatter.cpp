@@ -48,8 +48,9 @@ std::optional<Allocator::Choice> Allocator::random_move(const Descriptor& range)
   }
   const StoreLoad* from = store_on(range, *any_of(range.replicas));
   const StoreLoad& to = any_of(stores_)->second;
+  const Zone zone = host_.zone(range.range);
   const bool may_have = range.store_on(to.node) == 0 && can_take(to) &&
-                        host_.in_zone(to.node, host_.zone(range.range));
+                        host_.in_zone(to.node, zone) && serves_shares(range, zone, from->node, to);
   if (!may_have || from->node == host_.self()) return std::nullopt;
   Choice choice{range, &to, from, "rebalance"};
   choice.next.remove(from->node);

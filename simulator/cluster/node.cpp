@@ -320,7 +320,9 @@ double Node::dead_after_seconds() const {
 }
 
 Zone Node::zone(RangeNumber range) const {
-  return gossip_.value(row_key("zone", range), now_, decode_zone).value_or(Zone{});
+  if (auto own = gossip_.value(row_key("zone", range), now_, decode_zone)) return *std::move(own);
+  const bool inherits = range >= kFirstUserRange || range == kTimeSeriesRange;
+  return inherits ? zone(kDefaultZone) : Zone{};
 }
 
 bool Node::in_zone(NodeNumber node, const Zone& zone) const {

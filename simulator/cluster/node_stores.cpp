@@ -198,7 +198,10 @@ std::vector<StoreLoad> Node::stores() const {
       load.ranges = said->ranges;
       load.leases = said->leases;
     }
-    all.push_back(load);
+    if (auto known = gossip_.value(row_key("node", node), now_, decode_node)) {
+      load.locality = std::move(known->locality);
+    }
+    all.push_back(std::move(load));
   }
   return all;
 }

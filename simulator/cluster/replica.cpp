@@ -367,6 +367,7 @@ void Replica::step() {
   extend_expiration();
   propose_next();
   if (!parked_.empty()) serve_parked();
+  if (parked_.empty() && !wants_lease_) return;  // At rest: checking the lease is most of a step.
   if (serves()) wants_lease_ = false;
   // A read that waits for a write is no reason for an election, unless that write is stuck.
   if (serves() && now - proposed_at_ < 4 * resend) return;

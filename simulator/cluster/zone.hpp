@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,15 +11,22 @@
 namespace faultline::sim::cluster {
 
 /// The zone configuration of one range, stored as "zone/<range>" next to the settings. Without it,
-/// a range has its descriptor's replication factor and no constraints.
+/// users' ranges and the time series have the default zone, and all others their descriptor's
+/// replication factor and no constraints.
 struct Zone {
   std::int64_t replicas = 0;             ///< 0: the descriptor's factor.
   std::vector<std::string> constraints;  ///< Tiers that every replica's locality must have.
+  /// Per-replica constraints: how many replicas must be on nodes with that tier.
+  std::map<std::string, std::int64_t> shares = {};
 };
+
+/// In place of a range's number, for RANGE default.
+constexpr RangeNumber kDefaultZone = 0;
 
 [[nodiscard]] std::string encode_zone(const Zone& zone);
 [[nodiscard]] std::optional<Zone> decode_zone(std::string_view text);
 /// Whether a node with that locality ("region=eu,zone=a") may have a replica.
 [[nodiscard]] bool allows(const Zone& zone, const std::string& locality);
+[[nodiscard]] bool has_tier(std::string_view locality, std::string_view tier);
 
 }  // namespace faultline::sim::cluster

@@ -7,10 +7,24 @@ namespace faultline::sim::tables {
 namespace {
 
 std::optional<cluster::RangeNumber> named_range(const std::string& name) {
+  if (name == "default") return cluster::kDefaultZone;
   if (name == "meta") return cluster::kMetaRange;
   if (name == "liveness") return cluster::kLivenessRange;
   if (name == "timeseries") return cluster::kTimeSeriesRange;
   return std::nullopt;
+}
+
+/// `tiers`: each as "zone=a", or with a count, as "region=eu:2".
+void constrain(cluster::Zone& zone, const std::vector<std::string>& tiers) {
+  zone.constraints.clear();
+  zone.shares.clear();
+  for (const auto& tier : tiers) {
+    if (const auto colon = tier.find(':'); colon != std::string::npos) {
+      zone.shares[tier.substr(0, colon)] = std::stoi(tier.substr(colon + 1));
+    } else {
+      zone.constraints.push_back(tier);
+    }
+  }
 }
 
 }  // namespace
@@ -32,8 +46,8 @@ SqlResult<std::monostate> ClusterCatalog::configure_zone(const Context& context,
     const auto range = named_range(change.range);
     if (!range) {
       return SqlError{"0A000",
-                      "the simulated server supports the zones meta, liveness and timeseries, "
-                      "not \"" +
+                      "the simulated server supports the zones default, meta, liveness and "
+                      "timeseries, not \"" +
                           change.range + "\""};
     }
     ranges = {*range};
@@ -49,7 +63,7 @@ SqlResult<std::monostate> ClusterCatalog::configure_zone(const Context& context,
   }
   cluster::Zone zone = engine_.with([&](cluster::Node& node) { return node.zone(ranges.front()); });
   if (change.replicas) zone.replicas = *change.replicas;
-  if (change.constraints) zone.constraints = *change.constraints;
+  if (change.constraints) constrain(zone, *change.constraints);
   std::vector<cluster::ConditionalPut> puts;
   for (const cluster::RangeNumber range : ranges) {
     puts.push_back({cluster::row_key("zone", range), cluster::encode_zone(zone), "*"});

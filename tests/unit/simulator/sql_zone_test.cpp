@@ -57,6 +57,18 @@ TEST_F(SqlZones, OfANamedRange) {
   EXPECT_EQ(catalog.last.constraints, (std::vector<std::string>{"region=eu", "zone=a"}));
 }
 
+TEST_F(SqlZones, ConstraintsMayHaveACount) {
+  const auto constrain = [&](const std::string& text) {
+    return run("ALTER RANGE default CONFIGURE ZONE USING constraints = '" + text + "'");
+  };
+  EXPECT_EQ(constrain(R"({+region=eu: 2, "+region=us": 1})"), "CONFIGURE ZONE 1");
+  EXPECT_EQ(catalog.last.range, "default");
+  EXPECT_EQ(catalog.last.constraints, (std::vector<std::string>{"region=eu:2", "region=us:1"}));
+  for (const char* text : {"{+region=eu}", "{+region=eu: x}", "{+region=eu: 0}", "[+a=b: 1]"}) {
+    EXPECT_EQ(constrain(text), "22023") << text;
+  }
+}
+
 TEST_F(SqlZones, OfATable) {
   EXPECT_EQ(run("ALTER TABLE kv CONFIGURE ZONE USING num_replicas = 3"), "CONFIGURE ZONE 1");
   EXPECT_EQ(catalog.last.range, "");

@@ -48,6 +48,28 @@ TEST(Zone, ARangeWithOneReplicaIsOnTheNodeThatWasAskedForAndStaysThere) {
   EXPECT_EQ(cluster.sizes()[1], 1) << "the other ranges have theirs";
 }
 
+TEST(Zone, TheSharesOfTheDefaultZoneAreFilledAndKept) {
+  SmallCluster cluster(5);
+  cluster.run(20);
+  const auto has = [&](NodeNumber node) {
+    return std::ranges::count(replicas_of(cluster, static_cast<int>(node), kTimeSeriesRange),
+                              node) == 1;
+  };
+  for (const Nodes& wanted : {Nodes{1, 4, 5}, Nodes{2, 3, 5}}) {
+    Zone zone{3, {}};
+    for (const NodeNumber node : wanted) zone.shares["zone=z" + std::to_string(node)] = 1;
+    set_zone(cluster, kDefaultZone, zone);
+    const auto is_met = [&] {
+      return std::ranges::all_of(wanted, has) &&
+             replicas_of(cluster, 5, kTimeSeriesRange).size() == 3;
+    };
+    ASSERT_GE(cluster.run_until(60, is_met), 0);
+    cluster.run(20);
+    EXPECT_TRUE(is_met()) << "nothing moves them away";
+  }
+  EXPECT_EQ(replicas_of(cluster, 1, kLivenessRange).size(), 5U) << "it has a zone of its own";
+}
+
 TEST(Zone, WithTheOnlyReplicaOfTheLivenessRangeEveryNodeIsLost) {
   SmallCluster cluster(3);
   cluster.run(20);
