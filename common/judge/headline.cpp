@@ -148,6 +148,21 @@ Found leases_move(const Facts& facts) {
                   facts.nodes};
 }
 
+Found one_side_writes(const Facts& facts) {
+  const auto& partition = facts.sample.partition;
+  if (!partition || partition->sides.size() != 2) return std::nullopt;
+  const Side& larger = partition->sides.front();
+  const Side& smaller = partition->sides.back();
+  if (larger.state != SideState::serves || smaller.state != SideState::refuses) return std::nullopt;
+  const auto cut_off = subject_of(smaller.nodes, facts.snapshot.nodes).with("is", "are");
+  return Headline{Code::clients_fail,
+                  Tone::hurt,
+                  false,
+                  capital(cut_off) + " cut off: only " + larger.name + " can write",
+                  partition->sentence,
+                  facts.nodes};
+}
+
 Found clients_have_errors(const Facts& facts) {
   if (!facts.failing) return std::nullopt;
   const auto cause = facts.who.empty() ? open_fault_words(facts, {}) : facts.who;
@@ -239,10 +254,11 @@ Found all_is_well(const Facts& facts) {
 }
 
 /// The first that applies.
-constexpr std::array kRules{
-    writes_are_lost, no_node_answers,     quorum_is_lost, quorum_is_suspected, reads_were_stale,
-    leases_move,     clients_have_errors, node_is_down,   is_not_known,        replicas_are_missing,
-    fault_is_open,   scenario_runs,       all_is_well};
+constexpr std::array kRules{writes_are_lost,     no_node_answers,      quorum_is_lost,
+                            quorum_is_suspected, reads_were_stale,     one_side_writes,
+                            leases_move,         clients_have_errors,  node_is_down,
+                            is_not_known,        replicas_are_missing, fault_is_open,
+                            scenario_runs,       all_is_well};
 
 }  // namespace
 

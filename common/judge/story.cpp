@@ -156,8 +156,12 @@ void Story::add_clients(const Sample& sample, const ClientsNow* clients) {
   }
   // The probe speaks for its own ranges only.
   if (const auto at = clients_.has_mended(failed == 0 && sample.without_quorum == 0, sample.at)) {
-    append({*at, LineCode::clients_back, Tone::none,
-            capital(client_words(clients->source)) + " succeed again"});
+    std::string text = capital(client_words(clients->source)) + " succeed again";
+    // Nodes that are cut off are not in the sum.
+    if (sample.partition && sample.partition->sides.front().majority) {
+      text += " through " + sample.partition->sides.front().name;
+    }
+    append({*at, LineCode::clients_back, Tone::none, std::move(text)});
   }
 }
 

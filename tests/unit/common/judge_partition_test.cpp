@@ -79,6 +79,7 @@ TEST_F(FiveNodes, TheMajorityGoesOnAndTheMinorityRefuses) {
   EXPECT_EQ(partition.sentence,
             "Region eu is the majority and goes on. Region us is cut off and refuses instead of "
             "answering with old data.");
+  EXPECT_EQ(at(11).judgement.headline.title, "Region us is cut off: only region eu can write");
   EXPECT_EQ(partition.evidence, "0 of 30 reads were stale");
   ASSERT_EQ(partition.sides.size(), 2U);
   EXPECT_EQ(partition.sides[0].writes_succeeded, 300);
@@ -89,6 +90,17 @@ TEST_F(FiveNodes, TheMajorityGoesOnAndTheMinorityRefuses) {
   EXPECT_EQ(at(11).nodes[0].status.code, NodeCode::live);
   heal(11);
   EXPECT_EQ(at(12).judgement.partition, std::nullopt);
+}
+
+TEST_F(FiveNodes, TheStorySaysThroughWhichSideWritesSucceedAgain) {
+  cut_off_us();
+  script.nodes[0].errors = 5;
+  run(3);
+  for (auto& node : script.nodes) node.errors = 0;
+  const auto story = at(15).judgement.incident.value().story;
+  EXPECT_TRUE(std::ranges::any_of(story, [](const auto& line) {
+    return line.sentence == "The probe's writes succeed again through region eu";
+  }));
 }
 
 TEST_F(FiveNodes, ASideThatAnswersReadsIsNotSaidToRefuse) {
