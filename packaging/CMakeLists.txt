@@ -70,6 +70,7 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples DESTINATION ${data} COMPONENT c
 install(PROGRAMS ${PROJECT_SOURCE_DIR}/examples/bank/transfers.sh DESTINATION ${data}/examples/bank COMPONENT cli)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/schema DESTINATION ${data} COMPONENT cli
   FILES_MATCHING PATTERN *.json PATTERN *.yaml PATTERN fixtures EXCLUDE)
+install(FILES ${PROJECT_SOURCE_DIR}/compose/tutorial.yml DESTINATION ${data}/compose COMPONENT cli)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT cli)
 
 _package(exporter NAME faultline-exporter TARGET exporter DEPENDS "adduser, ca-certificates"

@@ -35,6 +35,7 @@ def test_only_our_files_are_written_and_in_the_usual_folders(tmp_path):
         "bash-completion/completions/faultline",
         "faultline/page/index.html",
         "faultline/scenarios/lose-one-node.yaml",
+        "faultline/compose/tutorial.yml",
         "faultline/schema/scenario.schema.json",
         "doc/faultline/INSTALL.md",
         "../libexec/faultline/faultline-nethold",
