@@ -5,7 +5,7 @@ configure_file(scenario_schema.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/scenario_schem
 
 faultline_library(faultline_cli
   SOURCES
-    installation.cpp
+    installation.cpp node_ids.cpp
     fault_order.cpp from_here.cpp grants.cpp guide.cpp program.cpp scenario_file.cpp scenario_values.cpp session.cpp settings.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/scenario_schema.cpp
     client/api.cpp client/direct_source.cpp client/event_poll.cpp client/exporter_source.cpp client/fault_watch.cpp

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
 # Nodes 4 and 5 of five lose the connection to nodes 1, 2 and 3 for 30 s.
 #
-# Watch: both sides run. Ranges with two replicas on the small side stop for the clients of the large one. No read returns old data.
+# Watch: both sides run. Ranges with two replicas on the small side (the demo has none) stop for the clients of the large one. No read returns old data.
 # Learn: after a split only the side with the majority of the nodes goes on. Clients must be able to reach that side.
 title: Cut off a minority of the nodes
 accept: [quorum_loss]

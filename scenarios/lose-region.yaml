@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
 # Every node in region us dies for 30 s. Write the locality of a region of yours.
 #
-# Watch: with two regions, some ranges have most of their replicas in the lost one, and stop.
-# Learn: a database survives the loss of a region only with three regions and SURVIVE REGION FAILURE. With less, this fails.
+# Watch: ranges with most of their replicas in the lost region stop. The demo has none in us; try region=eu there.
+# Learn: a database survives the loss of any region only with three regions and SURVIVE REGION FAILURE.
 title: Lose a region
 accept: [quorum_loss]
 

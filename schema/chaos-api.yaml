@@ -494,6 +494,10 @@ paths:
         steady state is not checked. 503 if planning takes more than 20 s.
       x-faultline-role: viewer
       parameters:
+        - name: forecast
+          in: query
+          description: With 0 the exporter is not asked for the effect, and each risk is `unknown_impact`. That tells at once whether the steps are possible.
+          schema: {type: integer, minimum: 0, maximum: 1, default: 1}
         - {$ref: "#/components/parameters/IdempotencyKey"}
       requestBody:
         required: true

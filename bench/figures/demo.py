@@ -33,7 +33,7 @@ def measure(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
         loops = []
         try:
             began = time.monotonic()
-            demo.start().await_line("The cluster is healthy")
+            demo.start().await_line("All is well: any")
             yield Figure("demo: start → all is well", time.monotonic() - began, "s", 10)
 
             time.sleep(SETTLING_S)

@@ -154,8 +154,8 @@ Result<Turns> ExperimentService::turns_now(const ExperimentSpec& spec) const {
 }
 
 /// A mistake in any step comes before what is only not possible now.
-Result<std::vector<Plan>> ExperimentService::plans_of(
-    const std::vector<ExperimentStep>& steps) const {
+Result<std::vector<Plan>> ExperimentService::plans_of(const std::vector<ExperimentStep>& steps,
+                                                      bool with_forecast) const {
   std::size_t faults = 0;
   for (const auto& step : steps) faults += step.faults.size();
   if (auto few = check_count(faults); !few) return few.error();
@@ -171,7 +171,8 @@ Result<std::vector<Plan>> ExperimentService::plans_of(
                                         std::to_string(steps.size()) + " steps in " +
                                         std::to_string(kPlanMost.count()) + " s; try again"});
     }
-    auto plan = guard_.plan(order_of(step), plans.empty() ? nullptr : &plans.back());
+    auto plan = with_forecast ? guard_.plan(order_of(step), plans.empty() ? nullptr : &plans.back())
+                              : guard_.plan_without_forecast(order_of(step));
     if (plan) {
       targets += plan->targets.size();
       plans.push_back(std::move(plan).value());
@@ -186,11 +187,12 @@ Result<std::vector<Plan>> ExperimentService::plans_of(
   return plans;
 }
 
-Result<ExperimentAdmission> ExperimentService::plan(const ExperimentSpec& spec) const {
+Result<ExperimentAdmission> ExperimentService::plan(const ExperimentSpec& spec,
+                                                    bool with_forecast) const {
   auto turns = turns_now(spec);
   if (!turns) return turns.error();
   auto steps = expand(spec.steps, *turns);
-  auto plans = plans_of(steps);
+  auto plans = plans_of(steps, with_forecast);
   if (!plans) return plans.error();
   if (auto times = check_times(spec.schedule, steps); !times) return times.error();
   std::string hash = hash_of(*plans);

@@ -39,7 +39,8 @@ class ExperimentService {
                                      const std::optional<OnceKey>& once = {});
   /// Expands and plans the steps on the cluster as it is now, also those that the guard refuses.
   /// Changes nothing.
-  [[nodiscard]] Result<ExperimentAdmission> plan(const ExperimentSpec& spec) const;
+  [[nodiscard]] Result<ExperimentAdmission> plan(const ExperimentSpec& spec,
+                                                 bool with_forecast = true) const;
   /// The experiment that a call with this key created within the last day, perhaps before a restart
   /// of chaosd; `invalid` if that call had another content.
   [[nodiscard]] Result<std::optional<Experiment>> asked_before(const OnceKey& once) const;
@@ -67,7 +68,8 @@ class ExperimentService {
   [[nodiscard]] Status check_times(const std::optional<Schedule>& schedule,
                                    const std::vector<ExperimentStep>& steps) const;
   [[nodiscard]] Result<Turns> turns_now(const ExperimentSpec& spec) const;
-  [[nodiscard]] Result<std::vector<Plan>> plans_of(const std::vector<ExperimentStep>& steps) const;
+  [[nodiscard]] Result<std::vector<Plan>> plans_of(const std::vector<ExperimentStep>& steps,
+                                                   bool with_forecast) const;
   void add_records(Experiment& experiment) const;
 
   ExperimentBook& book_;

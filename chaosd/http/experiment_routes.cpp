@@ -43,8 +43,12 @@ void create(const Call& call, const Responder& respond) {
 void plan_experiment(const Call& call, const Responder& respond) {
   const auto spec = read_experiment(call.request.body);
   if (!spec) return respond(error_reply(spec.error()));
-  answer_later(call, respond, [&parts = call.parts, spec = *spec, body = call.request.body] {
-    const auto planned = parts.experiments.plan(spec);
+  const auto forecast = call.number("forecast", 0, 1);
+  if (!forecast) return respond(error_reply(forecast.error()));
+  const bool with_forecast = forecast->value_or(1) == 1;
+  const auto& body = call.request.body;
+  answer_later(call, respond, [&parts = call.parts, spec = *spec, body, with_forecast] {
+    const auto planned = parts.experiments.plan(spec, with_forecast);
     if (!planned) return error_reply(planned.error());
     return json_reply(200, to_json(*planned, body, parts.guard.mode()), "plans " + planned->hash);
   });

@@ -265,6 +265,9 @@ void keep_nodes_known(const std::stop_token& stop, Exporter& exporter, TargetBoa
                       const ChaosClock& clock) {
   constexpr milliseconds kWhileUnresolved{1000};
   constexpr milliseconds kAtRest{10'000};
+  // An exporter that starts with us knows the nodes before it knows their leases.
+  const auto young_until = std::chrono::steady_clock::now() + std::chrono::seconds{30};
+  const auto lacks_leases = [](const NodeAddress& node) { return node.up && !node.leases; };
   poll::Wakeup pause;  // Never rung.
   const Logger log = make_logger("chaosd.exporter");
   while (!stop.stop_requested()) {
@@ -274,7 +277,9 @@ void keep_nodes_known(const std::stop_token& stop, Exporter& exporter, TargetBoa
     if (!state && state.error().message != failed_before) {
       log->warn("cannot read the nodes from the exporter error={}", state.error().message);
     }
-    const auto rest = board.has_unresolved() ? kWhileUnresolved : kAtRest;
+    const bool is_learning = state && std::chrono::steady_clock::now() < young_until &&
+                             std::ranges::any_of(state->nodes, lacks_leases);
+    const auto rest = board.has_unresolved() || is_learning ? kWhileUnresolved : kAtRest;
     (void)pause.wait(stop, std::chrono::steady_clock::now() + rest);
   }
 }

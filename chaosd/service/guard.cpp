@@ -40,7 +40,7 @@ Result<Impact> Guard::later_impact(ImpactQuestion question) const {
 }
 
 Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultId>& itself,
-                    bool is_later) const {
+                    Forecast forecast) const {
   PlanInput input;
   input.mode = mode_;
   input.nodes_known = board_.nodes_known();
@@ -66,6 +66,9 @@ Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultI
     target.manifests = draft.manifests;
     input.targets.push_back(std::move(target));
   }
+  if (forecast == Forecast::none) {
+    return make_plan(input, Error{ErrorCode::unavailable, "no forecast was asked for"});
+  }
   if (exporter_ != nullptr && nodes_of(input).empty()) {
     return make_plan(input, Error{ErrorCode::unavailable, board_.nodes_failure()});
   }
@@ -74,6 +77,7 @@ Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultI
         input, Error{ErrorCode::unavailable, "no exporter is configured (--exporter.address)"});
   }
   const auto question = question_of(input);
+  const bool is_later = forecast == Forecast::for_later;
   return make_plan(input, is_later ? later_impact(question) : exporter_->impact(question, true));
 }
 
@@ -113,15 +117,23 @@ Result<InjectOrder> Guard::with_leaseholders(InjectOrder order) const {
   return order;
 }
 
-Result<Plan> Guard::plan(const InjectOrder& asked, const Plan* before) const {
+Result<Plan> Guard::plan_order(const InjectOrder& asked, Forecast forecast) const {
   const auto order = with_leaseholders(asked);
   if (!order) return order.error();
   const auto drafts = service_.resolve(*order);
   if (!drafts) return drafts.error();
+  return plan_of(*drafts, std::nullopt, forecast);
+}
+
+Result<Plan> Guard::plan_without_forecast(const InjectOrder& order) const {
+  return plan_order(order, Forecast::none);
+}
+
+Result<Plan> Guard::plan(const InjectOrder& order, const Plan* before) const {
   // If evidence is missing now, it may be at this step's turn too, and that must be accepted.
   const bool is_later = before != nullptr && std::ranges::count(before->risks, Risk::unknown_impact,
                                                                 &PlannedRisk::kind) == 0;
-  return plan_of(*drafts, std::nullopt, is_later);
+  return plan_order(order, is_later ? Forecast::for_later : Forecast::with_evidence);
 }
 
 Result<Injection> Guard::inject(const InjectOrder& asked) {

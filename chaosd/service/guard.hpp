@@ -44,6 +44,8 @@ class Guard {
   /// What the order would do. Changes nothing. `before`: the plan, made just now, of a step that
   /// comes before this one; null if there is none.
   [[nodiscard]] Result<Plan> plan(const InjectOrder& order, const Plan* before = nullptr) const;
+  /// Only whether it is possible: the exporter is not asked, so the impact is unknown.
+  [[nodiscard]] Result<Plan> plan_without_forecast(const InjectOrder& order) const;
   /// Opens the faults, unless the plan needs acceptance and `accept_plan` is not its hash. With
   /// the guard off there is no plan.
   Result<Injection> inject(const InjectOrder& order);
@@ -61,9 +63,11 @@ class Guard {
  private:
   /// Looks up the leaseholders for selections that need them.
   [[nodiscard]] Result<InjectOrder> with_leaseholders(InjectOrder order) const;
+  enum class Forecast { with_evidence, for_later, none };
+  [[nodiscard]] Result<Plan> plan_order(const InjectOrder& order, Forecast forecast) const;
   /// `itself`: the fault, if it is open already and only its plan is made again.
   [[nodiscard]] Plan plan_of(const std::vector<Draft>& drafts, const std::optional<FaultId>& itself,
-                             bool is_later = false) const;
+                             Forecast forecast = Forecast::with_evidence) const;
   [[nodiscard]] Result<Impact> later_impact(ImpactQuestion question) const;
 
   std::atomic<std::int64_t> asked_to_accept_ = 0;

@@ -36,10 +36,6 @@ struct DemoFlags {
   }
 };
 
-double seconds_since(SteadyTime began) {
-  return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
-}
-
 Status start_demo(launch::Supervisor& supervisor, const launch::DemoCluster& cluster,
                   const launch::Wiring& wiring) {
   auto chaosd = wiring.chaosd();
@@ -91,26 +87,6 @@ std::string demo_tour(const launch::DemoCluster& cluster, const launch::Wiring& 
          "/metrics\n  Logs:     " + wiring.folder + "/*.log\n";
 }
 
-/// The exporter reads where the ranges are only every ten seconds, unless somebody asks what a
-/// fault would do. Whoever injects one meanwhile does not wait for this line.
-void say_when_healthy(launch::Supervisor& supervisor, int exporter_port, SteadyTime began) {
-  launch::LocalClient client;
-  bool is_healthy = false;
-  const auto has_settled = [&] {
-    const auto state = client.ask(exporter_port, "/api/v1/state");
-    is_healthy = text_at(state, "judgement/headline/code") == "all_well" &&
-                 number_at(state, "verdict/can_lose_nodes").value_or(0) > 0;
-    if (is_healthy || !list_at(state, "faults").empty()) return true;
-    (void)client.ask(exporter_port, "/api/v1/impact?nodes=1&wait_ms=250");
-    return false;
-  };
-  supervisor.supervise(has_settled, began + std::chrono::minutes{2});
-  if (!is_healthy) return;
-  std::printf("The cluster is healthy after %.1f s: any one node can fail.\n",
-              seconds_since(began));
-  std::fflush(stdout);
-}
-
 Status run_demo(DemoFlags& flags) {
   const auto began = std::chrono::steady_clock::now();
   const auto installation = Installation::of_this_program();
@@ -140,11 +116,11 @@ Status run_demo(DemoFlags& flags) {
 
   supervisor.announce();
   std::printf("\nFaultline is up after %.1f s:   %s\n\n%s\n%sCtrl-C stops everything.\n",
-              seconds_since(began), run.page_url().c_str(),
+              launch::seconds_since(began), run.page_url().c_str(),
               demo_tour(cluster, *wiring, launch::command_for(run, installation)).c_str(),
               flags.shared.warning().c_str());
   std::fflush(stdout);
-  say_when_healthy(supervisor, wiring->exporter_port, began);
+  launch::say_when_well(supervisor, wiring->exporter_port, began, launch::Haste::asks_for_ranges);
   supervisor.supervise([] { return false; });
   // Its faults end with its nodes.
   supervisor.tell("cleaning up");

@@ -1,5 +1,6 @@
 #include "cli/commands/flags.hpp"
 
+#include "cli/node_ids.hpp"
 #include "cli/view/json_at.hpp"
 #include "common/config/options.hpp"
 
@@ -55,6 +56,7 @@ Result<PlannedFault> plan_fault(Session& session, const FaultWish& wish) {
   const auto& known = list_at(*targets, "targets");
   auto order = fault_order(wish, *capabilities, known);
   if (!order) return order.error();
+  if (auto ids = await_node_ids(session, list_at(*order, "faults")); !ids) return ids.error();
   auto plan = session.chaosd().post("/api/chaos/v1/plans", *order, kPlanPatience);
   for (std::size_t i = 0; !plan && i < wish.targets.size(); ++i) {
     const bool is_it = plan.error().field == "/faults/" + std::to_string(i) + "/target";

@@ -7,6 +7,7 @@
 #include "cli/commands/consent.hpp"
 #include "cli/commands/flags.hpp"
 #include "cli/commands/run_preview.hpp"
+#include "cli/node_ids.hpp"
 #include "cli/view/json_at.hpp"
 #include "cli/view/plan_text.hpp"
 #include "cli/view/words.hpp"
@@ -52,17 +53,29 @@ Status check_node_counts(const Scenario& scenario, const json& state) {
                                         "; see `faultline status`"};
 }
 
-}  // namespace
+/// For who asks only whether it is possible: a forecast waits for signs of life, for seconds.
+constexpr const char* kNoForecast = "?forecast=0";
 
-Result<json> ScenarioRunner::plan(const Scenario& scenario) {
-  auto plans =
-      session_.chaosd().post("/api/chaos/v1/experiment-plans", scenario.order, kPlanPatience);
+Result<json> plans_from(Session& session, const Scenario& scenario, const std::string& query) {
+  auto plans = session.chaosd().post("/api/chaos/v1/experiment-plans" + query, scenario.order,
+                                     kPlanPatience);
   if (plans) return plans;
   return in_terms_of_file(scenario, plans.error());
 }
 
+}  // namespace
+
+Result<json> ScenarioRunner::plan(const Scenario& scenario) {
+  return plans_from(session_, scenario, "");
+}
+
 Status ScenarioRunner::check(const Scenario& scenario) {
-  const auto plans = plan(scenario);
+  json faults = json::array();
+  for (const auto& step : list_at(scenario.order, "steps")) {
+    for (const auto& fault : list_at(step, "faults")) faults.push_back(fault);
+  }
+  if (auto ids = await_node_ids(session_, faults, &interrupt_); !ids) return ids;
+  const auto plans = plans_from(session_, scenario, kNoForecast);
   // A target that is down now may be up at its turn.
   if (!plans && plans.error().code != ErrorCode::conflict) return plans.error();
   return check_expectations(scenario);
@@ -72,7 +85,7 @@ Status ScenarioRunner::check_now(const Scenario& scenario) {
   const auto state = session_.exporter().get("/api/v1/state");
   if (!state) return state.error();
   if (auto enough = check_node_counts(scenario, *state); !enough) return enough;
-  const auto plans = plan(scenario);
+  const auto plans = plans_from(session_, scenario, kNoForecast);
   if (!plans) return plans.error();
   for (const auto& step : list_at(*plans, "steps")) {
     const auto why = refusal_of(at(step, "plan"));

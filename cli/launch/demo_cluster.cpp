@@ -21,6 +21,7 @@ constexpr std::array kBankTables{"accounts", "transfers", "customers",       "br
                                  "ledgers",  "loans",     "payments",        "statements", "audit",
                                  "rates",    "sessions",  "standing_orders", "currencies", "holds"};
 constexpr const char* kProcessFile = "/processes.yaml";
+constexpr int kTwoRegionsNodesMax = 5;
 
 std::string sql_address_of(const DemoCluster& cluster, int number) {
   return on_loopback(cluster.sql_port + number - 1);
@@ -52,6 +53,19 @@ Child bank_maker(const DemoCluster& cluster) {
         {"-e", "CREATE TABLE bank." + table + " (id INT8 PRIMARY KEY, note STRING)", "-e",
          "INSERT INTO bank." + table + " VALUES (1, 'first'), (2, 'second'), (3, 'third')"});
   }
+  return command;
+}
+
+/// So that every table keeps its quorum without region us, or without any one of three regions.
+Child placer_of(const DemoCluster& cluster) {
+  const std::string shares = cluster.nodes_count <= kTwoRegionsNodesMax
+                                 ? "+region=eu: 2, +region=us: 1"
+                                 : "+region=eu: 1, +region=us: 1, +region=ap: 1";
+  auto command = client_of(cluster, "sql");
+  command.argv.insert(
+      command.argv.end(),
+      {"-e", "ALTER RANGE default CONFIGURE ZONE USING num_replicas = 3, constraints = '{" +
+                 shares + "}'"});
   return command;
 }
 
@@ -154,6 +168,7 @@ Status DemoCluster::start(Supervisor& supervisor, const std::function<Status()>&
   if (status) status = await(1, "/health?ready=1");
   // Before other nodes join this takes no time, because no range needs a second replica yet.
   if (status) status = supervisor.run(bank_maker(*this));
+  if (status) status = supervisor.run(placer_of(*this));
   if (status) status = beside();
   // One after another: node ids are given in the order of joining.
   for (int number = 2; status && number <= nodes_count; ++number) {
@@ -168,8 +183,9 @@ std::string demo_locality(int number, int nodes_count) {
   constexpr std::array kRegions{"eu", "us", "ap"};
   const int majority = nodes_count / 2 + 1;
   const auto sizes =
-      nodes_count <= 5 ? std::array{majority, nodes_count - majority, 0}
-                       : std::array{(nodes_count + 2) / 3, (nodes_count + 1) / 3, nodes_count / 3};
+      nodes_count <= kTwoRegionsNodesMax
+          ? std::array{majority, nodes_count - majority, 0}
+          : std::array{(nodes_count + 2) / 3, (nodes_count + 1) / 3, nodes_count / 3};
   std::size_t region = 0;
   int place = number - 1;
   while (place >= sizes.at(region)) place -= sizes.at(region++);

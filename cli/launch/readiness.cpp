@@ -1,5 +1,6 @@
 #include "cli/launch/readiness.hpp"
 
+#include <cstdio>
 #include <filesystem>
 #include <utility>
 
@@ -7,6 +8,8 @@
 
 #include "cli/launch/folders.hpp"
 #include "cli/settings.hpp"
+#include "cli/view/json_at.hpp"
+#include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/wire/json_read.hpp"
 
@@ -58,6 +61,32 @@ Status await_daemons(Supervisor& supervisor, const Wiring& wiring) {
   }
   if (status) status = await("caddy", wiring.page_port, "/");
   return status;
+}
+
+void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, Haste haste) {
+  LocalClient client;
+  std::string title;
+  const auto has_settled = [&] {
+    const auto state = client.ask(exporter_port, "/api/v1/state");
+    const bool is_broken = !list_at(state, "faults").empty();
+    title = is_broken ? "" : text_at(state, "judgement/headline/title");
+    if (is_broken || (text_at(state, "judgement/headline/code") == "all_well" &&
+                      number_at(state, "verdict/can_lose_nodes") > 0)) {
+      return true;
+    }
+    if (haste == Haste::asks_for_ranges) {
+      (void)client.ask(exporter_port, "/api/v1/impact?nodes=1&wait_ms=250");
+    }
+    return false;
+  };
+  supervisor.supervise(has_settled, std::chrono::steady_clock::now() + std::chrono::minutes{2});
+  if (title.empty() || supervisor.interrupt().seen()) return;
+  std::printf("%s (after %.1f s)\n", printable(title).c_str(), seconds_since(began));
+  std::fflush(stdout);
+}
+
+double seconds_since(SteadyTime began) {
+  return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
 }
 
 std::string command_for(const RunRecord& run, const Installation& installation) {

@@ -28,6 +28,16 @@ class LocalClient {
 /// Waits until chaosd, if there is one, the exporter and the page answer.
 [[nodiscard]] Status await_daemons(Supervisor& supervisor, const Wiring& wiring);
 
+/// The exporter reads where the ranges are only every ten seconds, unless somebody asks what a
+/// fault would do. That is load, which only a simulated cluster gets for the sake of a line.
+enum class Haste { none, asks_for_ranges };
+
+/// Prints the judge's headline once all is well and a node can fail, or whatever it is after two
+/// minutes. Whoever injects a fault meanwhile does not wait for this line, and gets none.
+void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, Haste haste);
+
+[[nodiscard]] double seconds_since(SteadyTime began);
+
 /// What to type so that a command reaches this run: "faultline", with its folder if PATH does not
 /// lead there, and behind two variables if it would not find this run by itself.
 [[nodiscard]] std::string command_for(const RunRecord& run, const Installation& installation);

@@ -48,7 +48,7 @@ class Stage:
         self.own = []
 
     def start(self):
-        self.demo.start().await_line("The cluster is healthy")
+        self.demo.start().await_line("All is well: any")
         self.pids = self.demo.pids()
         self.argv = {name: command_line(self.pids[name])[:-1] for name in ("exporter", "chaosd")}
         self.demo_argv = self.argv["exporter"]

@@ -65,6 +65,20 @@ def test_what_loses_quorum_is_done_only_once_its_plan_is_accepted(scene):
     assert kept["accepted"] is True and kept["quorum_lost"] == 14
 
 
+def test_a_plan_without_a_forecast_allows_nothing_and_still_names_mistakes(scene):
+    _, api, _ = scene
+
+    def ask(query, fault=KILL):
+        return api.post(f"experiment-plans{query}", {"name": "x", "steps": [{"faults": [fault]}]})
+
+    assert ask("").json["steps"][0]["plan"]["guard"]["verdict"] == "allow"
+    plan = ask("?forecast=0").json["steps"][0]["plan"]
+    assert plan["guard"]["verdict"] == "needs_acceptance" and plan["forecast"] is None
+    assert [risk["kind"] for risk in plan["risks"]] == ["unknown_impact"]
+    wire.problem(ask("?forecast=0", {**KILL, "target": "nobody"}), 404)
+    assert "forecast" in wire.problem(ask("?forecast=no"), 422)["detail"]
+
+
 def test_a_harmless_one_is_done_at_once_and_the_next_one_is_judged_with_it(scene):
     exporter, api, _ = scene
     assert api.post("faults", KILL).status == 202

@@ -55,8 +55,15 @@ def test_the_tour_works_without_flags_and_ctrl_c_leaves_nothing(launch):
     assert [one["container_state"] for one in state["nodes"]] == ["running"] * 5
     assert [node(demo, number)["node_id"] for number in range(1, 6)] == [1, 2, 3, 4, 5]
     assert [one["locality"][:9] for one in state["nodes"]] == ["region=eu"] * 3 + ["region=us"] * 2
-    demo.await_line("The cluster is healthy")
+    demo.await_line("All is well: any")
     assert demo.state()["cluster"]["simulated"] is True
+
+    def has_one_replica_in_us():
+        ranges = wire.call(demo.url + "/api/v1/ranges").json["ranges"]
+        bank = [one["replicas"] for one in ranges if one["table"].startswith("bank.")]
+        return {(len(nodes), len({4, 5} & set(nodes))) for nodes in bank} == {(3, 1)}
+
+    until(has_one_replica_in_us, 120, "every table has two replicas in eu and one in us")
     status = demo.run(BIN / "faultline", "status")
     assert "crdb-5" in status.stdout, status
 

@@ -10,7 +10,7 @@ import xml.etree.ElementTree
 
 import pytest
 
-from cluster import BIN, ROOT, until
+from cluster import BIN, ROOT
 from launched import Launched
 from manual_pages import commands
 
@@ -27,7 +27,10 @@ PROMISED = {
     "faultline can-i stop n3": (0, "Yes"),
     "faultline can-i stop n2 n3": (1, "No"),
     "faultline scenarios": (0, "isolate-one-node"),
+    "faultline plan kill n3 --for 2m": (0, "Nothing speaks against it"),
 }
+# How soon clients are back and the cluster has healed depends on the machine.
+BY_SPEED = {"clients_back_within_s", "healed_within_s"}
 
 
 class Reader:
@@ -60,7 +63,7 @@ class Reader:
 
     def start_demo(self, nodes):
         self.started.append(Launched(self.folder / "demo", "demo", nodes=nodes))
-        self.demo.start()
+        self.demo.start().await_line("All is well: any one node can fail")
         self.ask("faultline status", 0, "All is well")
 
     def watch_the_demo(self, flags):
@@ -68,43 +71,36 @@ class Reader:
         assert any(f"localhost:{self.demo.ports['sql-port']}" in flag for flag in flags), flags
         up = Launched(self.folder / "up", "up", *flags, HOME=self.folder)
         self.started.append(up)
-        up.start()
-        until(lambda: up.state().get("nodes"), 60, "it sees the demo's nodes")
+        up.start().await_line("It sees 5 nodes")
         assert up.stop() == 0
 
-    def shell(self, line, is_final):
-        """A reader repeats a command that comes too early: the cluster is still healing, or the
-        guard cannot tell yet. Then nothing has been broken."""
-        script = f'PATH={shlex.quote(str(BIN))}:"$PATH"; {line}'
-        done = None
-
-        def has_answered():
-            nonlocal done
-            done = subprocess.run(
-                self.demo.with_variables("sh", "-c", script),
-                cwd=self.folder,
-                stdin=subprocess.DEVNULL,
-                stdout=subprocess.PIPE,
-                stderr=subprocess.STDOUT,
-                text=True,
-                timeout=1200,
-            )
-            print(f"$ {line}\n{done.stdout}exit code {done.returncode}")
-            assert done.returncode != 2, "the command is not valid"
-            return is_final(done)
-
-        until(has_answered, 180, line, every=1)
+    def shell(self, line):
+        """Once: a command that comes early has to wait by itself."""
+        done = subprocess.run(
+            self.demo.with_variables("sh", "-c", f'PATH={shlex.quote(str(BIN))}:"$PATH"; {line}'),
+            cwd=self.folder,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=1200,
+        )
+        print(f"$ {line}\n{done.stdout}exit code {done.returncode}")
         return done
 
     def ask(self, line, code, words):
-        self.shell(line, lambda done: done.returncode == code and words in done.stdout)
+        done = self.shell(line)
+        assert done.returncode == code and words in done.stdout
 
     def run_scenario(self, line, files):
-        """How soon clients are back depends on the machine, so every verdict will do."""
-        done = self.shell(line, lambda done: " is active" in done.stdout)
+        done = self.shell(line)
         suite = xml.etree.ElementTree.parse(self.folder / files["--junit"]).find("testsuite")
         result = suite.find("properties/property[@name='result']").get("value")
         assert (result, done.returncode) in {("passed", 0), ("failed", 1), ("cannot_tell", 3)}
+        cases = {case.get("name"): {part.tag for part in case} for case in suite.iter("testcase")}
+        assert {name for name, problems in cases.items() if "failure" in problems} <= BY_SPEED
+        assert " is active" in done.stdout and "ranges_without_quorum" in cases
+        assert cases["writes_lost"] == set()
         assert suite.get("name") in (self.folder / files["--report"]).read_text()
 
 

@@ -4,7 +4,9 @@ import json
 import re
 import subprocess
 
-from cluster import BIN, ROOT
+from cluster import BIN, OPERATOR, ROOT
+from local import parts
+from watched import Watched
 
 NOWHERE = ["--exporter=http://127.0.0.1:1", "--chaosd=http://127.0.0.1:1"]
 
@@ -49,3 +51,21 @@ def test_no_message_names_a_file_that_only_a_clone_has():
         for line in in_a_text.findall(path.read_text())
     ]
     assert found == []
+
+
+def test_a_node_id_that_chaosd_does_not_know_yet_is_waited_for(tmp_path):
+    with Watched(tmp_path) as stand:
+        stand.exporter.stop()
+        stand.chaosd.kill()
+        stand.chaosd.start(ready="/-/ready")
+        token = parts.secret_file(tmp_path / "token", OPERATOR + "\n")
+        plan = [BIN / "faultline", "plan", "kill", "n3", "--for=1m", f"--token-file={token}"]
+        plan += [f"--exporter={stand.exporter.url}", f"--chaosd={stand.chaosd.url}"]
+        pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
+        with subprocess.Popen(plan, env={"HOME": str(tmp_path)}, **pipes) as early:
+            assert early.stdout.readline().startswith("Waiting: chaosd does not know the node id")
+            stand.exporter.start(ready="/-/ready", seconds=30)
+            said, _ = early.communicate(timeout=120)
+    # On a machine that needs more than 20 s for that, it cannot tell. It is never a mistake.
+    wanted = {0: "kill n3", 1: "kill n3", 3: "cannot tell which target is meant"}
+    assert wanted[early.returncode] in said

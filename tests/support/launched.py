@@ -59,11 +59,10 @@ class Launched:
     def said(self):
         return self.process.log.read_text()
 
-    def run(self, *argv):
+    def run(self, *argv, seconds=120):
         """Another command beside it, to its end."""
-        return subprocess.run(
-            self.with_variables(*argv), capture_output=True, text=True, timeout=120, check=False
-        )
+        command = self.with_variables(*argv)
+        return subprocess.run(command, capture_output=True, text=True, timeout=seconds, check=False)
 
     def state(self):
         return wire.call(self.url + "/api/v1/state").json
@@ -105,12 +104,12 @@ def still_running(family):
     return [" ".join(command_line(pid)) for pid, started in family if start_ticks(pid) == started]
 
 
-def launcher(folder, command):
+def launcher(folder, command, **always):
     """For a fixture: yields a function that makes a Launched, and closes each one afterwards."""
     made = []
 
     def make(*flags, **options):
-        made.append(Launched(folder, command, *flags, **options))
+        made.append(Launched(folder, command, *flags, **always | options))
         return made[-1]
 
     yield make

@@ -12,19 +12,13 @@ from bench import docker, engine_api, inspect, look
 from compose_stack import compose_command, remove_project
 from support import wire
 from support.cluster import BIN, ROOT, free_ports, until
-from support.launched import Launched, still_running
+from support.launched import launcher, still_running
 
 PROJECT = "faultline-tutorial"
 FAULTLINE = BIN / "faultline"
 PATTERN = f"--containers={PROJECT}-roach*"
 NODES = ONE, TWO, THREE = [f"{PROJECT}-roach{number}" for number in (1, 2, 3)]
 LATECOMER = f"{PROJECT}-roach4"
-PARTITION = """title: Cut one node off
-steady-state: {can_lose_nodes: 1}
-method:
-  - faults:
-      - {kind: net.partition, target: roach3, peers: [roach1, roach2], duration_s: 20}
-"""
 
 
 @pytest.fixture(scope="module")
@@ -65,15 +59,7 @@ def cluster(image, tmp_path_factory):
 
 @pytest.fixture
 def launch(cluster, engine, tmp_path):
-    made = []
-
-    def make(*flags):
-        made.append(Launched(tmp_path, "up", *flags, HOME=tmp_path, DOCKER_HOST=engine))
-        return made[-1]
-
-    yield make
-    for one in made:
-        one.close()
+    yield from launcher(tmp_path, "up", HOME=tmp_path, DOCKER_HOST=engine)
 
 
 def await_healthy(up, targets=NODES):
@@ -98,8 +84,8 @@ def chaos(up, path, body=None):
     return wire.call(f"{up.url}/api/chaos/{path if '?' in path else 'v1/' + path}", **how)
 
 
-def command(up, *words):
-    done = up.run(FAULTLINE, *words)
+def command(up, *words, **how):
+    done = up.run(FAULTLINE, *words, **how)
     assert done.returncode == 0, (done, up.said())
     return done.stdout
 
@@ -159,20 +145,20 @@ def test_one_command_to_the_page_with_the_daemons_wired_and_the_helper_built(lau
 
 @pytest.mark.soak
 def test_a_second_command_to_a_partition_with_a_report_that_survives_a_restart(launch, tmp_path):
+    """The command that `up` suggests, as soon as it is printed."""
     up = launch(PATTERN, "--yes").start()
+    report = tmp_path / "r.html"
+    words = ("run", "isolate-one-node", f"--report={report}", "--output=json")
+    [run] = json.loads(command(up, *words, seconds=1200))["runs"]
+    [fault] = run["report"]["faults"]
+    assert fault["kind"] == "net.isolate" and fault["target"] in NODES
+    assert fault["state"] == "reverted", "it has failed unless packets were dropped"
+    assert "Isolate one node" in report.read_text()
+
     await_healthy(up)
     listed = json.loads(command(up, "scenarios", "--output=json"))["scenarios"]
     can_run = {one["name"]: one["can_run"] for one in listed}
     assert can_run["isolate-one-node"] and not can_run["cut-off-minority"], listed
-
-    scenario, report = tmp_path / "partition.yaml", tmp_path / "r.html"
-    scenario.write_text(PARTITION)
-    ran = command(up, "run", scenario, "--yes", f"--report={report}", "--output=json")
-    [run] = json.loads(ran)["runs"]
-    [fault] = run["report"]["faults"]
-    assert (fault["kind"], fault["target"]) == ("net.partition", THREE)
-    assert fault["state"] == "reverted", "it has failed unless packets were dropped"
-    assert "Cut one node off" in report.read_text()
 
     assert up.stop() == 0
     again = launch(PATTERN, "--yes").start()
