@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { History } from '../src/stream/history';
 import type { ClientLoad, Ranges, Snapshot } from '../src/stream/types';
 import { lanesOf } from '../src/view/lanes';
-import { clientsAt, cracksOf, pointOf, regionsOf } from '../src/view/map';
+import { butOf, clientsAt, cracksOf, pointOf, regionsOf } from '../src/view/map';
+import { figuresOf } from '../src/view/numbers';
 import { briefOf, type Line } from '../src/view/story';
 import { looksOf, worstRange } from '../src/view/tables';
 import { wiresOf } from '../src/view/wires';
@@ -26,6 +27,15 @@ const path = (snapshot: Snapshot, ranges: Ranges, beyond: number[] = []) =>
       .join(', '),
   );
 const without = (...ids: number[]) => five((it) => ids.forEach((id) => down(it, id)));
+
+test('the share of writes that fail names a side that is worse off than the sum', () => {
+  const snapshot = five(split);
+  Object.assign(snapshot.judgement?.clients ?? {}, { failed_share: 0.1 });
+  const note = () => figuresOf(sceneOf([snapshot]))[0]?.note;
+  expect(note()).not.toMatch(/region/);
+  Object.assign(snapshot.judgement?.partition?.sides[1]?.clients ?? {}, { failed_share: 1 });
+  expect(note()).toBe('region us: 100 %');
+});
 
 describe('a write', () => {
   test('goes from a node without a copy to the leaseholder, and on to the others', () => {
@@ -85,6 +95,15 @@ describe('a write', () => {
     expect(outcomes(accounts({ state: 'underreplicated' }))).toEqual(['commits', 'waits']);
     const theirs = accounts({ replicas: [3, 4, 5], state: 'unavailable' });
     expect(outcomes(theirs)).toEqual(['waits', 'unsure']);
+  });
+
+  test('says why the clients of a side that can write fail all the same', () => {
+    const ranges = accounts({ state: 'underreplicated' });
+    const [large, small] = writes(five(split), ranges) as [Write, Write];
+    expect([butOf(large, ranges), butOf(small, ranges)]).toEqual(['', '']);
+    const hurt = { ...large, side: large.side && { ...large.side, state: 'partly' as const } };
+    expect(butOf(hurt, ranges)).toMatch(/some of those writes fail/);
+    expect(butOf(hurt, accounts({ state: 'unavailable' }))).toMatch(/most copies across the cut/);
   });
 
   test('with two replicas on the small side waits on both', () => {

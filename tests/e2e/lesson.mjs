@@ -99,12 +99,16 @@ async function twoDown(page, stage, clients) {
 
 async function cutOff(page, clients) {
   const pattern = /Region eu has 2 of the 3 copies of \w+ and goes on\. Region us .* refuses/;
-  const shown = await agreed(page, pattern, ({ point }) => /of [\d,]+ checked/.test(point));
+  const isSettled = ({ point, sides }) => /of [\d,]+ checked/.test(point) && !/fail/.test(sides[0]);
+  const shown = await agreed(page, pattern, isSettled);
+  await page.untilHeadline(/^Region us is cut off: only region eu can write/, kStepMs);
   assert.match(shown.counts[0], /2 of 3 replicas answer/);
   assert.match(shown.counts[1], /1 of 3: the write waits/);
   assert.match(shown.sides.join(), /Region eu can write to .*Region us cannot write/);
   assert.match(shown.point, /\b0 stale reads/);
   for (const node of [1, 2, 3]) await clients.commits(node, shown.table);
+  await page.untilText(page.number('clients'), /region us: 100/, kStepMs);
+  for (const [table] of shown.states) await clients.commits(1, table);
   const refusals = [4, 5].flatMap((node) => [
     clients.writeWaits(node, shown.table),
     clients.readWaits(node, shown.table),

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
   import { count } from '../view/format';
-  import { captionOf, cracksOf, pointOf } from '../view/map';
+  import { butOf, captionOf, cracksOf, pointOf } from '../view/map';
   import type { Place } from '../view/places';
   import { capital, stop } from '../view/words';
   import { hopsOf } from '../view/write';
@@ -84,10 +84,12 @@
   <div class="stage" bind:this={stage} bind:clientWidth={width} bind:clientHeight={height}>
     <div class="captions">
       {#each sides as side (side.name)}
-        {@const outcome = writes.find((write) => write.side === side)?.outcome}
-        {@const { text, tone } = captionOf(side, table?.short ?? '', outcome)}
+        {@const write = writes.find((one) => one.side === side)}
+        {@const { text, tone } = captionOf(side, table?.short ?? '', write?.outcome)}
+        {@const but = write && butOf(write, ranges)}
         <h2 class={tone} style:flex={side.nodes.length} title={side.sentence} data-testid="side">
           {text}
+          {#if but}<span class="but">{but}</span>{/if}
         </h2>
       {:else}
         {#if range && table}
@@ -208,6 +210,12 @@
     overflow: hidden;
     text-overflow: ellipsis;
     white-space: nowrap;
+  }
+  .but {
+    display: block;
+    contain: inline-size;
+    font-size: var(--small);
+    white-space: normal;
   }
   .note {
     flex-shrink: 99;

@@ -20,6 +20,7 @@
     Replica: 'one copy of a range',
     Leaseholder: 'the replica that leads',
     Quorum: 'a majority of the replicas, 2 of 3',
+    Probe: 'a test client that writes through every node',
   };
 
   const kScenariosMax = 4;

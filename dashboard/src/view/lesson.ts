@@ -54,7 +54,7 @@ function follow({ table, isWhole }: Seen, { voters, leaseholder, outcome }: Writ
   if (leaseholder === null || outcome !== 'commits')
     return waiting(text, 'for the star ★, which marks the copy that leads.');
   return {
-    text: `${text} The one on n${leaseholder} leads: it is the leaseholder ★. A write counts once two of the three have stored it.`,
+    text: `${text} The one on n${leaseholder} leads: it is the leaseholder ★. A write counts once a majority, 2 of 3, has it.`,
     watch: 'the arrows 1, 2 and 3, and the count under them.',
     button: `Next: kill n${leaseholder}`,
     action: { does: 'kill', node: leaseholder },
@@ -112,7 +112,7 @@ function cutOff({ table, tables, writes, hit }: Seen): Page {
     text: `Every node runs, but the network is cut. ${goes} has ${share} and goes on. ${stops} misses those writes, so it refuses rather than answer with old data.`,
     watch:
       tallyOf(tables).stopped > 0
-        ? `the two counts. Data with most copies in ${small.side.name} (✕) fails in ${large.side.name}, so clients there see errors too.`
+        ? `the two counts. Tables with most copies in ${small.side.name} (✕) fail in ${large.side.name} too.`
         : 'the clients on each side, and the stale reads: answers with old data.',
     ...next,
   };

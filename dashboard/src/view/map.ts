@@ -1,6 +1,6 @@
 import { nodeColumn, type History } from '../stream/history';
 import { failingOf, loadOf } from '../stream/load';
-import type { Node, Range, Side, Snapshot } from '../stream/types';
+import type { Node, Range, Ranges, Side, Snapshot } from '../stream/types';
 import { count, percent, plural } from './format';
 import { tiersOf } from './grid';
 import { stateOf } from './node_state';
@@ -127,6 +127,14 @@ export function captionOf(
   if (outcome === 'waits') return { text: `✕ ${capital(name)} cannot write to it`, tone: 'hurt' };
   const [sign, words, tone] = kCaptions[state];
   return { text: `${sign} ${capital(name)}: ${words}`, tone };
+}
+
+/** Why the clients of a side fail although it can write to the followed table; else empty. */
+export function butOf({ side, outcome }: Write, ranges: Ranges | null): string {
+  if (outcome !== 'commits' || side?.state !== 'partly') return '';
+  return ranges?.tables.some((table) => table.unavailable > 0)
+    ? 'Its clients fail on other data, with most copies across the cut'
+    : 'Its clients also use other data, and some of those writes fail';
 }
 
 /** What the picture teaches, and what was measured. */

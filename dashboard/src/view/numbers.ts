@@ -37,8 +37,13 @@ function clients(scene: Scene): Figure {
       unit: rate === null ? '' : 'per second',
       tone: 'none',
     };
+  // The sum leaves out the nodes that the cluster has given up.
+  const worse = snapshot.judgement?.partition?.sides
+    .map((side) => ({ name: side.name, failing: 100 * (side.clients.failed_share ?? 0) }))
+    .findLast((side) => side.failing > (failing ?? 0));
   return {
     ...base,
+    ...(worse && { note: `${worse.name}: ${percent(worse.failing)}` }),
     label: `${name} that fail`,
     value: percent(failing, ''),
     unit: failing === null ? '' : '%',
