@@ -96,11 +96,15 @@ TEST_F(FiveNodes, TheStorySaysThroughWhichSideWritesSucceedAgain) {
   cut_off_us();
   script.nodes[0].errors = 5;
   run(3);
-  for (auto& node : script.nodes) node.errors = 0;
-  const auto story = at(15).judgement.incident.value().story;
-  EXPECT_TRUE(std::ranges::any_of(story, [](const auto& line) {
-    return line.sentence == "The probe's writes succeed again through region eu";
-  }));
+  script.nodes[0].errors = 0;
+  for (const std::size_t node : {4U, 5U}) {
+    set_down(script, node, true);  // In the cluster's view; the process runs.
+    script.nodes[node - 1].more["process"] = {{"state", "reachable"}, {"ready", false}};
+  }
+  std::vector<std::string> said;
+  const auto snapshot = at(20);
+  for (const auto& line : snapshot.judgement.incident.value().story) said.push_back(line.sentence);
+  EXPECT_THAT(said, ::testing::Contains("The probe's writes succeed again through region eu"));
 }
 
 TEST_F(FiveNodes, ASideThatAnswersReadsIsNotSaidToRefuse) {
