@@ -38,6 +38,19 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
     const bool told = told_.contains({fault.id.value, LineCode::fault_ended});
     if (!told && fault.state != FaultState::failed) ending.push_back(&fault);
   }
+  // The faults of one order may arrive in two snapshots. They are one line all the same.
+  if (!begun.empty() && !lines_.empty() && lines_.back().code == LineCode::fault_began) {
+    FaultGroup all;
+    for (const auto& fault : incident.faults) {
+      if (std::ranges::count(lines_.back().faults, fault.id) > 0) all.push_back(&fault);
+    }
+    const auto told = all.size();
+    all.insert(all.end(), begun.begin(), begun.end());
+    if (told > 0 && groups_of(all).front().size() > told) {
+      lines_.pop_back();
+      begun = std::move(all);
+    }
+  }
   for (const auto& group : groups_of(begun)) {
     auto line = line_of(group, LineCode::fault_began, group.front()->created_at, nodes);
     if (group.size() == 1 && !group.front()->detail.empty()) {

@@ -107,6 +107,15 @@ TEST_F(FiveNodes, TheStorySaysThroughWhichSideWritesSucceedAgain) {
   EXPECT_THAT(said, ::testing::Contains("The probe's writes succeed again through region eu"));
 }
 
+TEST_F(FiveNodes, FaultsOfOneOrderAreOneLineEvenIfTheyArriveApart) {
+  cut(4, {"crdb-1", "crdb-2", "crdb-3"});
+  run(1);
+  cut(5, {"crdb-1", "crdb-2", "crdb-3"});
+  const auto story = at(2).judgement.incident.value().story;
+  EXPECT_EQ(story.at(0).sentence, "Partition region us");
+  EXPECT_EQ(std::ranges::count(story, LineCode::fault_began, &StoryLine::code), 1);
+}
+
 TEST_F(FiveNodes, ASideThatAnswersReadsIsNotSaidToRefuse) {
   cut_off_us();
   answers[4] = true;
