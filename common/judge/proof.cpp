@@ -21,13 +21,15 @@ void Proof::add(const Sample* before, const Sample& sample, WallTime started, bo
   const LedgerCounts now = *sample.ledger;
   const LedgerCounts base = counted_before(before, sample);
   ledger_ = now;
-  if (!writes_) writes_.emplace().read_back = false;
+  const bool is_first = !writes_;
+  if (is_first) writes_.emplace().read_back = false;
   if (begun) writes_->lost += std::max<std::int64_t>(0, now.lost - base.lost);
   if (!in_window) return;
+  if (!sample.calm) acknowledged_while_wrong_ = now.acknowledged;
+  if (is_first) return;  // What it has counted since the sample before is older than the report.
   writes_->acknowledged += now.acknowledged - base.acknowledged;
   writes_->phantom += now.phantom - base.phantom;
   writes_->ambiguous += now.ambiguous - base.ambiguous;
-  if (!sample.calm) acknowledged_while_wrong_ = now.acknowledged;
 }
 
 bool Proof::is_done(WallTime to, WallTime now) const {
