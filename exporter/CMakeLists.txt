@@ -11,11 +11,12 @@ faultline_library(faultline_exporter_observe
     sources/gossip.cpp sources/kv_status.cpp sources/kv_tier.cpp sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp
     sources/node_metrics.cpp sources/placement.cpp sources/pqxx_session.cpp sources/probe.cpp sources/probe_ledger.cpp
     sources/probe_reading.cpp sources/probe_table.cpp sources/process.cpp sources/roster.cpp sources/session_pool.cpp sources/statement_counts.cpp
-    sources/node_pages.cpp sources/roll_call.cpp sources/vars_text.cpp
+    sources/node_pages.cpp sources/roll_call.cpp sources/vars_text.cpp sources/voter_groups.cpp
     observe/assemble.cpp observe/client_load.cpp observe/connectivity.cpp observe/descriptors.cpp observe/diff.cpp observe/healing.cpp
     observe/healing_words.cpp observe/impact.cpp observe/impact_answer.cpp observe/impact_basis.cpp
     observe/impact_words.cpp observe/inventory.cpp observe/liveness.cpp observe/log_events.cpp
     observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp observe/opinions.cpp observe/outage.cpp observe/quorum.cpp observe/ranges.cpp
+    observe/batches.cpp observe/decommission.cpp observe/evidence.cpp observe/restart_plan.cpp observe/survival.cpp observe/survival_answer.cpp
     observe/snapshot_board.cpp observe/standing.cpp observe/verdict.cpp
   LINKS faultline_common PkgConfig::PQXX)
 
@@ -27,7 +28,7 @@ faultline_library(faultline_exporter
     reports/reports.cpp reports/shelf.cpp
     stream/gate.cpp stream/http_session.cpp stream/hub.cpp stream/outbox.cpp stream/pages.cpp stream/publication.cpp stream/query.cpp
     stream/ranges_news.cpp stream/routes.cpp stream/stream_server.cpp stream/tls_pump.cpp stream/web.cpp stream/web_config.cpp stream/ws_client.cpp
-    stream/ws_frame.cpp stream/ws_upgrade.cpp
+    stream/question_pages.cpp stream/ws_frame.cpp stream/ws_upgrade.cpp
   LINKS faultline_exporter_observe prometheus-cpp::core faultline_yaml crypt)
 
 faultline_program(exporter OUTPUT faultline-exporter SOURCES main.cpp LINKS faultline_exporter)

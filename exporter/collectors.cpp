@@ -89,7 +89,9 @@ struct Collectors::Impl {
 
   sources::GatewaySession placement_session =
       session("placement", kPatientStatement, kPlacement.budget);
-  sources::PlacementSource placement_source{placement_session};
+  sources::GatewaySession many_ranges_session =
+      session("many_ranges", sources::PlacementSource::kLongRead, kPlacement.budget);
+  sources::PlacementSource placement_source{placement_session, many_ranges_session};
   sources::KvTier<sources::PlacementPart> placement_tier{placement_source, placement_session,
                                                          kv_gate, links.clock};
   Collector<sources::PlacementPart> placement{shared, "placement", placement_tier, kPlacement};

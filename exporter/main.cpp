@@ -117,9 +117,7 @@ int main(int argc, char** argv) {
                                   static_cast<std::uint64_t>(recorded.damaged_segments_total)};
     const auto page = metrics::render_exporter(self);
     if (!config.watch_main) return page;
-    return metrics::render_cluster(main_cluster.board().latest().get(), main_cluster.event_counts(),
-                                   clock.wall(), collect) +
-           page;
+    return main_cluster.render_metrics(collect) + page;
   };
   const stream::Clusters clusters{.main = main_cluster,
                                   .has_main = config.watch_main,

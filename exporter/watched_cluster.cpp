@@ -37,7 +37,9 @@ WatchedCluster::WatchedCluster(const std::string& name, ClusterConfig config, co
 WatchedCluster::~WatchedCluster() { stop(); }
 
 std::string WatchedCluster::render_metrics(const stream::Collect& collect) const {
-  return metrics::render_cluster(board_.latest().get(), event_counts(), clock_.wall(), collect);
+  const auto now = clock_.wall();
+  return metrics::render_cluster(board_.latest().get(), event_counts(), now, collect,
+                                 survival_.now(board_.basis().get(), now));
 }
 
 Result<TableLeases> WatchedCluster::leaseholders(const std::string& table) {

@@ -5,6 +5,7 @@
 #include "common/cluster/table_leases.hpp"
 #include "exporter/collectors.hpp"
 #include "exporter/observe/observer.hpp"
+#include "exporter/observe/survival.hpp"
 #include "exporter/stream/clusters.hpp"
 
 namespace faultline::exporter {
@@ -60,6 +61,7 @@ class WatchedCluster final : public stream::Cluster {
   Collectors collectors_;
   observe::SnapshotBoard board_;
   observe::Observer observer_;
+  mutable observe::SurvivalGauges survival_;
 };
 
 }  // namespace faultline::exporter

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "common/base/text.hpp"
+#include "common/cluster/locality.hpp"
 
 namespace faultline::chaos {
 
@@ -12,20 +12,10 @@ namespace {
 
 bool asks_exporter(const ExperimentStep& step) { return step.for_each || step.heal_timeout; }
 
-/// Empty: the locality has none.
-std::string zone_in(const std::string& locality) {
-  std::string zone;
-  for (const auto tier : faultline::split(locality, ',')) {
-    zone.append(zone.empty() ? "" : ",").append(tier);
-    if (tier.starts_with("zone=") || tier.starts_with("az=")) return zone;
-  }
-  return "";
-}
-
 Result<std::vector<Zone>> zones_of(const std::map<NodeId, std::string>& localities) {
   std::map<std::string, std::vector<NodeId>> nodes;
   for (const auto& [id, locality] : localities) {
-    const std::string zone = zone_in(locality);
+    const std::string zone = zone_of(locality);
     if (zone.empty()) {
       return Error{ErrorCode::unsupported,
                    "for_each: zone needs a tier zone or az in the locality of every node, and n" +

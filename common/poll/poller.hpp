@@ -91,6 +91,11 @@ class Poller final : public Pace {
         // A peer that closes every connection must not make us read without a pause.
         const auto sockets = early < kEarlyMax ? source_.idle_sockets() : std::vector<int>{};
         early = wakeup_.wait(stop, due, sockets) == Wakeup::By::socket ? early + 1 : 0;
+        // That something happens is no reason to repeat a read that costs the peer much.
+        const auto earliest = started_ + source_.pause_least();
+        while (!stop.stop_requested() && !insists_ && clock_.steady() < earliest) {
+          wakeup_.wait(stop, earliest);
+        }
       }
     });
   }
@@ -101,6 +106,7 @@ class Poller final : public Pace {
   SteadyTime step() {
     const auto now = clock_.steady();
     const bool hurried = hurried_.exchange(false);
+    insists_ = false;
     const bool resumes = !hurried && source_.is_unfinished() && now < due_;
     if (!resumes) started_ = now;
     const auto deadline = now + cadence_.budget;
@@ -133,16 +139,21 @@ class Poller final : public Pace {
   }
 
   void set_fast(bool fast) override {
-    if (fast_.exchange(fast) != fast && fast) hurry();
+    if (fast_.exchange(fast) != fast && fast) wake();
   }
   void hurry() override {
-    hurried_ = true;
-    wakeup_.ring();
+    insists_ = true;
+    wake();
   }
 
  private:
   static constexpr milliseconds kPauseMin{10};
   static constexpr int kEarlyMax = 5;
+
+  void wake() {
+    hurried_ = true;
+    wakeup_.ring();
+  }
 
   /// Whether there is something new in it.
   bool remember(Result<Part> result, double took_ms) {
@@ -194,6 +205,7 @@ class Poller final : public Pace {
   unsigned reasons_logged_ = 0;  // A bit for each error code since the last good read.
   std::atomic<bool> fast_{false};
   std::atomic<bool> hurried_{false};
+  std::atomic<bool> insists_{false};  // Even within the least pause of the source.
   Wakeup wakeup_;
   mutable std::mutex mutex_;  // Guards reading_.
   Reading<Part> reading_;

@@ -45,6 +45,12 @@ inline constexpr Metric kCatalogue[] = {
     {"faultline_verdict_can_lose_nodes", Kind::gauge, "",
      "How many more nodes can be lost, whichever they are, without a range losing quorum; absent "
      "when unknown."},
+    {"faultline_survives", Kind::gauge, "level",
+     "Whether every database survives the loss of any one node, zone or region, as the replicas "
+     "lie now; absent when unknown, as where localities lack that tier.",
+     "placement"},
+    {"faultline_database_survives", Kind::gauge, "database,level",
+     "The same for one database; the first 200 by name.", "placement"},
     {"faultline_ranges", Kind::gauge, "",
      "Ranges in the cluster; absent when not read lately, except during an outage.", "placement"},
     {"faultline_ranges_unavailable", Kind::gauge, "opinion",

@@ -43,9 +43,10 @@ std::vector<prometheus::MetricFamily> only_of(std::vector<prometheus::MetricFami
 }  // namespace
 
 std::string render_cluster(const ClusterSnapshot* snapshot, const observe::EventCounts& events,
-                           WallTime now, const std::vector<std::string>& collect) {
+                           WallTime now, const std::vector<std::string>& collect,
+                           const std::vector<DatabaseSurvival>& survival) {
   return prometheus::TextSerializer{}.Serialize(
-      only_of(cluster_families(snapshot, events, now), collect));
+      only_of(cluster_families(snapshot, events, now, survival), collect));
 }
 
 std::string render_exporter(const SelfStats& self) {

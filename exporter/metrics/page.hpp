@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "common/cluster/advice.hpp"
 #include "common/cluster/snapshot.hpp"
 #include "exporter/metrics/self_stats.hpp"
 #include "exporter/observe/observer.hpp"
@@ -16,7 +17,8 @@ namespace faultline::metrics {
 /// Ages are as of `now`. `collect` names the collectors whose metrics are wanted; none: all.
 [[nodiscard]] std::string render_cluster(const ClusterSnapshot* snapshot,
                                          const observe::EventCounts& events, WallTime now,
-                                         const std::vector<std::string>& collect = {});
+                                         const std::vector<std::string>& collect = {},
+                                         const std::vector<DatabaseSurvival>& survival = {});
 
 /// The exporter itself.
 [[nodiscard]] std::string render_exporter(const SelfStats& self);

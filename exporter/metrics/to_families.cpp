@@ -9,6 +9,7 @@
 #include "common/base/utf8.hpp"
 #include "exporter/metrics/catalogue.hpp"
 #include "exporter/observe/standing.hpp"
+#include "exporter/observe/survival.hpp"
 
 namespace faultline::metrics {
 
@@ -142,6 +143,22 @@ void add_cluster(Page& page, const ClusterSnapshot& snapshot) {
   }
 }
 
+void add_survival(Page& page, const std::vector<DatabaseSurvival>& databases) {
+  constexpr std::size_t kDatabasesMax = 200;
+  const auto gauge = [](AdviceAnswer answer) {
+    return answer == AdviceAnswer::unknown ? std::nullopt
+                                           : std::optional{answer == AdviceAnswer::yes};
+  };
+  for (const auto level : observe::kSurvivalLevels) {
+    const ClientMetric::Label label{"level", std::string{to_string(level)}};
+    page.add("faultline_survives", {label}, gauge(observe::all_survive(databases, level)));
+    for (std::size_t i = 0; i < std::min(databases.size(), kDatabasesMax); ++i) {
+      page.add("faultline_database_survives", {{"database", databases[i].name}, label},
+               gauge(databases[i].at(level).survives));
+    }
+  }
+}
+
 void add_node(Page& page, const NodeView& node, WallTime now) {
   const auto labels = node_label(node.id);
   Labels info = labels;
@@ -224,7 +241,8 @@ void add_faults(Page& page, const ClusterSnapshot& snapshot) {
 }  // namespace
 
 std::vector<MetricFamily> cluster_families(const ClusterSnapshot* snapshot,
-                                           const observe::EventCounts& events, WallTime now) {
+                                           const observe::EventCounts& events, WallTime now,
+                                           const std::vector<DatabaseSurvival>& survival) {
   Page page;
   page.add("faultline_up", {}, snapshot != nullptr && observe::any_answers(*snapshot));
   for (std::size_t i = 0; i < events.size(); ++i) {
@@ -234,6 +252,7 @@ std::vector<MetricFamily> cluster_families(const ClusterSnapshot* snapshot,
   page.add("faultline_snapshot_timestamp_seconds", {}, seconds(snapshot->at));
   add_sources(page, *snapshot, now);
   add_cluster(page, *snapshot);
+  add_survival(page, survival);
   for (const auto& node : snapshot->nodes) {
     add_node(page, node, now);
     add_probe(page, node);

@@ -119,7 +119,7 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Op
   snapshot.cluster.nodes_up = opinions.up;
   snapshot.verdict = std::move(verdict);
   if (readings.placement && readings.placement->part && !opinions.kept.descriptors.expired) {
-    snapshot.ranges_total = readings.placement->part->ranges;
+    snapshot.ranges_total = readings.placement->part->groups.ranges();
   }
   snapshot.ranges_unavailable = worst_valid(opinions);
   snapshot.ranges_underreplicated = opinions.underreplicated;

@@ -25,18 +25,6 @@ bool sure(const LostStores::value_type& lost, WallTime now) {
   return now - lost.second >= kStoreHold;
 }
 
-/// Those that hold a replica: one that has been emptied may be removed for good.
-std::set<StoreId> in_use(const sources::PlacementPart& placement, const std::set<StoreId>& among) {
-  std::set<StoreId> used;
-  if (among.empty()) return used;
-  for (const auto& group : placement.groups) {
-    for (const auto store : group.voters) {
-      if (among.contains(store)) used.insert(store);
-    }
-  }
-  return used;
-}
-
 /// The nodes that are up and report their stores.
 std::map<NodeId, const std::vector<StoreId>*> reported_stores(const std::vector<NodeView>& nodes,
                                                               const Readings& readings,
@@ -124,15 +112,12 @@ LostStores find_lost_stores(const std::vector<NodeView>& nodes, const Readings& 
                             WallTime now) {
   if (!readings.placement || !readings.placement->part) return {};
   const auto reported = reported_stores(nodes, readings, now);
-  std::set<StoreId> absent;
+  LostStores lost;
   for (const auto& [store, node] : owners) {
     const auto has = reported.find(node);
-    if (has == reported.end()) continue;
-    const auto& stores = *has->second;
-    if (std::find(stores.begin(), stores.end(), store) == stores.end()) absent.insert(store);
-  }
-  LostStores lost;
-  for (const auto store : in_use(*readings.placement->part, absent)) {
+    if (has == reported.end() || std::ranges::count(*has->second, store) > 0) continue;
+    // One that has been emptied may be removed for good.
+    if (readings.placement->part->groups.replicas_on(store).voters == 0) continue;
     const auto known = before.find(store);
     lost.emplace(store, known == before.end() ? now : known->second);
   }

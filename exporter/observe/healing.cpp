@@ -63,6 +63,41 @@ std::pair<Remedy, std::optional<WallTime>> remedy_of(const std::vector<Vacancy>&
   return {dead_at ? Remedy::copy : Remedy::unknown, dead_at};
 }
 
+void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, Vacancy>& absent) {
+  const auto& groups = basis.placement->groups;
+  const Seating seating{groups, basis.stores};
+  const auto up = seating.attendance(up_nodes(basis));
+  const auto takes = seating.attendance(std::set<NodeId>{plan.takers.begin(), plan.takers.end()});
+  std::vector<Remedied*> remedied_in(groups.size());
+  std::vector<Vacancy> absences;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto group = groups[i];
+    absences.clear();
+    for (const auto slot : group.voters) {
+      const auto& node = seating.node(slot);
+      if (up[slot] == 0) absences.push_back(node ? absent[*node] : Vacancy{});
+    }
+    if (absences.empty()) continue;
+    const bool is_room = std::ssize(plan.takers) - voters_up(group, takes) >= std::ssize(absences);
+    const auto [remedy, at] = remedy_of(absences, has_quorum(group, up), is_room);
+    auto& remedied = *(remedied_in[i] = &plan.remedies[remedy]);
+    remedied.ranges += group.ranges;
+    remedied.at = std::max(remedied.at, at);
+    for (const auto slot : group.voters) {
+      if (const auto& node = seating.node(slot); node && up[slot] == 0)
+        remedied.nodes.insert(*node);
+    }
+  }
+  for (const auto& range : groups.named()) {
+    auto* remedied = remedied_in[range.group];
+    if (remedied == nullptr || remedied->range) continue;
+    remedied->range = range.id;
+    for (const auto slot : groups[range.group].voters) {
+      if (const auto& node = seating.node(slot)) remedied->replicas.insert(*node);
+    }
+  }
+}
+
 const Remedied* copied_now(const HealingPlan& plan, WallTime now) {
   const auto copied = plan.remedies.find(Remedy::copy);
   const bool any = copied != plan.remedies.end() && has_begun(copied->second, now);
@@ -92,32 +127,7 @@ HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& bas
       absence.dead_at = *node.liveness.expires_at + time_until_store_dead;
     }
   }
-  const IsUp is_up = [&](NodeId id) { return up.contains(id); };
-  for (const auto& group : basis.placement->groups) {
-    const auto seats = seats_of(group, basis.stores);
-    std::vector<Vacancy> absences;
-    std::set<NodeId> nodes;
-    for (const auto& node : seats.voters) {
-      if (node && up.contains(*node)) continue;
-      absences.push_back(node ? absent[*node] : Vacancy{});
-      if (node) nodes.insert(*node);
-    }
-    if (absences.empty()) continue;
-    const auto free = std::count_if(plan.takers.begin(), plan.takers.end(), [&](NodeId id) {
-      return std::find(seats.voters.begin(), seats.voters.end(), id) == seats.voters.end();
-    });
-    const bool is_room = free >= static_cast<std::int64_t>(absences.size());
-    const auto [remedy, at] = remedy_of(absences, has_quorum(seats, is_up), is_room);
-    auto& remedied = plan.remedies[remedy];
-    remedied.ranges += group.ranges;
-    remedied.nodes.insert(nodes.begin(), nodes.end());
-    remedied.at = std::max(remedied.at, at);
-    if (remedied.range || group.named.empty()) continue;
-    remedied.range = group.named.front().id;
-    for (const auto& node : seats.voters) {
-      if (node) remedied.replicas.insert(*node);
-    }
-  }
+  add_remedies(plan, basis, absent);
   return plan;
 }
 
@@ -127,7 +137,7 @@ CopyPace follow_pace(CopyPace pace, const HealingPlan& plan, const ImpactBasis& 
   const auto left = copied == nullptr ? 0 : copied->ranges;
   if (left > pace.left) {
     pace = {basis.placement, left, left, now, now, pace.per_range};
-  } else if (left < pace.left && basis.placement != pace.placement) {
+  } else if (left < pace.left && basis.placement != pace.placement.lock()) {
     const auto read_at = basis.placement_read_at.value_or(now);
     pace.left = left;
     pace.moved_at = read_at;

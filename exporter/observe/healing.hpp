@@ -47,7 +47,7 @@ struct HealingPlan {
 
 /// The pace at which new replicas are made, seen from one read of the descriptors to the next.
 struct CopyPace {
-  std::shared_ptr<const sources::PlacementPart> placement;  ///< The last one that was counted.
+  std::weak_ptr<const sources::PlacementPart> placement;  ///< The last one that was counted.
   std::int64_t began_with = 0;  ///< Ranges to copy when it began; 0: none is copied.
   std::int64_t left = 0;        ///< Of these, by `placement`.
   WallTime began_at;

@@ -1,22 +1,16 @@
 #include "exporter/observe/impact.hpp"
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <tuple>
 
 #include "common/base/text.hpp"
-#include "exporter/sources/dialect.hpp"
 
 namespace faultline::observe {
 
 namespace {
 
 using NodeSet = std::set<NodeId>;
-
-IsUp among(const NodeSet& nodes) {
-  return [&nodes](NodeId id) { return nodes.contains(id); };
-}
 
 NodeSet minus(const NodeSet& nodes, const NodeSet& without) {
   NodeSet left;
@@ -25,118 +19,139 @@ NodeSet minus(const NodeSet& nodes, const NodeSet& without) {
   return left;
 }
 
-/// Whether those nodes hold the majority of every known range of liveness records; false
-/// if none is known.
-bool hold_liveness(const ImpactBasis& basis, const NodeSet& nodes) {
-  bool found = false;
-  for (const auto& group : basis.placement->groups) {
-    const bool liveness =
-        std::any_of(group.named.begin(), group.named.end(),
-                    [](const auto& range) { return system_range(range.name) == "liveness"; });
-    if (!liveness) continue;
-    if (!has_quorum(seats_of(group, basis.stores), among(nodes))) return false;
-    found = true;
-  }
-  return found;
-}
-
 /// Which nodes still serve afterwards, and which of them see each other.
 class Aftermath {
  public:
   Aftermath(const ImpactBasis& basis, const ImpactQuestion& question, NodeSet up)
-      : before_(std::move(up)), left_(before_) {
+      : groups_(basis.placement->groups),
+        seating_(groups_, basis.stores),
+        before_(seating_.attendance(up)),
+        left_(std::move(up)) {
     std::erase_if(left_, [&](NodeId id) { return absence_of(basis, question, id) != nullptr; });
     const NodeSet rest = minus(left_, {question.nodes.begin(), question.nodes.end()});
-    if (question.fault != ImpactFault::partition) {
-      left_ = rest;
-      return;
-    }
     const NodeSet here = minus(left_, rest);
     const NodeSet from{question.from.begin(), question.from.end()};
     const NodeSet there = from.empty() ? rest : minus(rest, minus(rest, from));
-    if (there.size() < rest.size()) {
-      here_ = here;
-      there_ = there;
-      return;
+    if (question.fault != ImpactFault::partition) {
+      left_ = rest;
+    } else if (there.size() == rest.size()) {
+      left_ = surviving_side(here, there);
+    } else if (!here.empty() && !there.empty()) {
+      sides_ = {seating_.attendance(minus(left_, there)), seating_.attendance(minus(left_, here))};
     }
-    left_ = surviving_side(basis, here, there);
+    after_ = seating_.attendance(left_);
   }
 
-  [[nodiscard]] const NodeSet& before() const { return before_; }
+  [[nodiscard]] bool stores_known() const { return seating_.is_known(); }
+  [[nodiscard]] const Attendance& before() const { return before_; }
   [[nodiscard]] const NodeSet& left() const { return left_; }
   /// Some are cut from each other, and others see both.
-  [[nodiscard]] bool is_partial() const { return !here_.empty() && !there_.empty(); }
+  [[nodiscard]] bool is_partial() const { return !sides_.empty(); }
 
-  /// The most voters that one node can reach, and whether they are a quorum.
-  [[nodiscard]] std::pair<std::int64_t, bool> best(const Seats& seats) const {
-    if (!is_partial()) return {voters_up(seats, among(left_)), has_quorum(seats, among(left_))};
+  /// The most voters that one of them can reach, and whether they are a quorum.
+  [[nodiscard]] std::pair<std::int64_t, bool> best(const sources::VoterGroup& group) const {
+    if (!is_partial()) return {voters_up(group, after_), has_quorum(group, after_)};
     std::pair<std::int64_t, bool> best{0, false};
-    for (const auto leader : voters_left(seats)) {
-      const auto sees = seen_by(leader);
-      const std::pair<std::int64_t, bool> one{voters_up(seats, sees), has_quorum(seats, sees)};
-      best = std::max(best, one, [](const auto& a, const auto& b) {
-        return std::tie(a.second, a.first) < std::tie(b.second, b.first);
-      });
+    for (const auto leader : group.voters) {
+      if (after_[leader] == 0) continue;
+      best =
+          std::max(best, {voters_up(group, seen_by(leader)), has_quorum(group, seen_by(leader))});
     }
     return best;
   }
 
   /// Every voter that may hold the lease of such a range still sees a quorum.
-  [[nodiscard]] bool any_keeps(const Seats& seats) const {
-    const auto leaders = voters_left(seats);
-    return std::all_of(leaders.begin(), leaders.end(),
-                       [&](NodeId leader) { return has_quorum(seats, seen_by(leader)); });
+  [[nodiscard]] bool any_keeps(const sources::VoterGroup& group) const {
+    return std::ranges::all_of(group.voters, [&](sources::Slot leader) {
+      return after_[leader] == 0 || has_quorum(group, seen_by(leader));
+    });
+  }
+
+  /// The worst that happens to a group that has its quorum now; empty: nothing.
+  [[nodiscard]] std::optional<RangeLoss> loss_of(const sources::VoterGroup& group) const {
+    if (!has_quorum(group, before_)) return std::nullopt;
+    const auto [left, keeps] = best(group);
+    if (!keeps) return RangeLoss::quorum;
+    return left < voters_up(group, before_) ? std::optional{RangeLoss::replica} : std::nullopt;
   }
 
  private:
-  static NodeSet surviving_side(const ImpactBasis& basis, const NodeSet& here,
-                                const NodeSet& there) {
-    if (hold_liveness(basis, here)) return here;
-    if (hold_liveness(basis, there)) return there;
+  /// Whether those nodes hold the majority of every known range of liveness records; false
+  /// if none is known.
+  [[nodiscard]] bool hold_liveness(const NodeSet& nodes) const {
+    const auto up = seating_.attendance(nodes);
+    bool found = false;
+    for (const auto& range : groups_.named()) {
+      if (system_range(range.name) != "liveness") continue;
+      if (!has_quorum(groups_[range.group], up)) return false;
+      found = true;
+    }
+    return found;
+  }
+
+  [[nodiscard]] NodeSet surviving_side(const NodeSet& here, const NodeSet& there) const {
+    if (hold_liveness(here)) return here;
+    if (hold_liveness(there)) return there;
     return here.size() > there.size() ? here : there;
   }
 
-  [[nodiscard]] IsUp seen_by(NodeId leader) const {
-    const NodeSet* hidden = here_.contains(leader) ? &there_ : nullptr;
-    if (there_.contains(leader)) hidden = &here_;
-    return [this, hidden](NodeId id) {
-      return left_.contains(id) && (hidden == nullptr || !hidden->contains(id));
-    };
+  [[nodiscard]] const Attendance& seen_by(sources::Slot leader) const {
+    if (sides_[0][leader] == sides_[1][leader]) return after_;
+    return sides_[0][leader] != 0 ? sides_[0] : sides_[1];
   }
 
-  [[nodiscard]] NodeSet voters_left(const Seats& seats) const {
-    NodeSet nodes;
-    for (const auto& node : seats.voters) {
-      if (node && left_.contains(*node)) nodes.insert(*node);
-    }
-    return nodes;
-  }
-
-  NodeSet before_;
+  const sources::VoterGroups& groups_;
+  Seating seating_;
+  Attendance before_;
   NodeSet left_;
-  NodeSet here_;  // Of a partial partition, as is there_; both see the others.
-  NodeSet there_;
+  Attendance after_;
+  std::vector<Attendance> sides_;  // Of a partial partition: whom each of its two sides sees.
 };
 
-/// Adds what becomes of one group.
-void weigh(Impact& answer, const sources::VoterGroup& group, const Seats& seats,
-           const Aftermath& after, bool& leases_stay, std::set<std::int64_t>& tables_lost) {
-  if (!has_quorum(seats, among(after.before()))) {
-    *answer.quorum_lost_already += group.ranges;
-    return;
+/// Sets the counts. False: some lease may be held by a node that sees no quorum.
+bool count_losses(Impact& answer, const sources::VoterGroups& groups, const Aftermath& after) {
+  answer.quorum_lost = answer.quorum_lost_already = answer.under_replicated = 0;
+  bool leases_stay = true;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto group = groups[i];
+    if (!has_quorum(group, after.before())) {
+      *answer.quorum_lost_already += group.ranges;
+      continue;
+    }
+    if (after.is_partial() && !after.any_keeps(group)) leases_stay = false;
+    if (const auto loss = after.loss_of(group)) {
+      *(loss == RangeLoss::quorum ? answer.quorum_lost : answer.under_replicated) += group.ranges;
+    }
   }
-  if (after.is_partial() && !after.any_keeps(seats)) leases_stay = false;
-  const auto had = voters_up(seats, among(after.before()));
-  const auto [left, keeps] = after.best(seats);
-  if (keeps && left >= had) return;
-  *(keeps ? answer.under_replicated : answer.quorum_lost) += group.ranges;
-  for (const auto& share : group.tables) {
-    if (!keeps) tables_lost.insert(share.table);
+  return leases_stay;
+}
+
+/// Names the ranges that are hit, and the tables that lose a quorum.
+void name_losses(Impact& answer, const sources::PlacementPart& placement, const Aftermath& after) {
+  const auto& groups = placement.groups;
+  const auto list = [&](const sources::KnownRange& range) {
+    const auto group = groups[range.group];
+    const auto loss = after.loss_of(group);
+    if (!loss) return;
+    answer.ranges.push_back(
+        {range.id, range.name, *loss, std::ssize(group.voters), after.best(group).first,
+         range.table == sources::kSystemRanges ? "" : placement.table_name(range.table)});
+  };
+  std::ranges::for_each(groups.named(), list);
+  if (answer.quorum_lost == 0) return;
+  const auto is_lost = [&](std::int64_t /*table*/, std::size_t group) {
+    return after.loss_of(groups[group]) == RangeLoss::quorum;
+  };
+  std::ranges::for_each(groups.examples(is_lost, kImpactRangesMax), list);
+  for (const auto& [id, table] : groups.tables()) {
+    const auto loses = [&](const sources::TableShare& share) { return is_lost(0, share.group); };
+    if (id != sources::kSystemRanges && !placement.is_of_probe(id) &&
+        std::ranges::any_of(table.shares, loses)) {
+      answer.tables.push_back(placement.table_name(id));
+    }
   }
-  for (const auto& range : group.named) {
-    answer.ranges.push_back({range.id, range.name, keeps ? RangeLoss::replica : RangeLoss::quorum,
-                             static_cast<std::int64_t>(group.voters.size()), left});
-  }
+  std::ranges::sort(answer.tables);
+  answer.tables.resize(std::min(answer.tables.size(), sources::PlacementPart::kTablesMax));
 }
 
 /// The worst first, the system's own ranges before others, and no more than the limit.
@@ -158,21 +173,6 @@ void tidy(Impact& answer) {
   answer.truncated = hit > static_cast<std::int64_t>(answer.ranges.size());
 }
 
-void name_tables(Impact& answer, const std::map<std::int64_t, std::string>& tables,
-                 const std::set<std::int64_t>& lost) {
-  for (const auto id : lost) {
-    auto name = tables.contains(id) ? tables.at(id) : "table " + std::to_string(id);
-    const bool is_probe = name.starts_with(std::string{sql::kProbeDatabase} + ".");
-    if (!is_probe) answer.tables.push_back(std::move(name));
-  }
-  std::ranges::sort(answer.tables);
-  answer.tables.resize(std::min(answer.tables.size(), sources::PlacementPart::kTablesMax));
-  for (auto& range : answer.ranges) {
-    const auto table = tables.find(sources::table_id(range.name).value_or(0));
-    if (table != tables.end()) range.table = table->second;
-  }
-}
-
 /// The leases of nodes that are up now and do not serve afterwards; empty when it is not known how
 /// many one of them holds.
 std::optional<std::int64_t> leases_of_lost(const ImpactBasis& basis, const Aftermath& after) {
@@ -186,16 +186,7 @@ std::optional<std::int64_t> leases_of_lost(const ImpactBasis& basis, const After
 }
 
 Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
-  if (!basis.anything_read || basis.nodes.empty()) {
-    return Error{ErrorCode::unavailable, "no node of the cluster is known yet"};
-  }
-  for (const auto* list : {&question.nodes, &question.from}) {
-    for (const auto id : *list) {
-      if (auto wrong = unknown_node(basis, id); !wrong.empty()) {
-        return Error{ErrorCode::invalid, wrong, list == &question.nodes ? "nodes" : "from"};
-      }
-    }
-  }
+  if (auto known = check_nodes(basis, question); !known) return known;
   const auto named = [](const std::vector<NodeId>& list, NodeId id) {
     return std::find(list.begin(), list.end(), id) != list.end();
   };
@@ -221,6 +212,20 @@ Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
 }
 
 }  // namespace
+
+Status check_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
+  if (!basis.anything_read || basis.nodes.empty()) {
+    return Error{ErrorCode::unavailable, "no node of the cluster is known yet"};
+  }
+  for (const auto* list : {&question.nodes, &question.from}) {
+    for (const auto id : *list) {
+      if (auto wrong = unknown_node(basis, id); !wrong.empty()) {
+        return Error{ErrorCode::invalid, wrong, list == &question.nodes ? "nodes" : "from"};
+      }
+    }
+  }
+  return kDone;
+}
 
 std::string doubt(const ImpactBasis& basis, bool stores_known, WallTime now) {
   if (!basis.placement_on) return "the placement collector is off";
@@ -249,8 +254,9 @@ std::int64_t ranges_lost(const ImpactBasis& basis, const ImpactQuestion& questio
                          const std::set<NodeId>& up) {
   const Aftermath after{basis, question, up};
   std::int64_t lost = 0;
-  for (const auto& group : basis.placement->groups) {
-    if (!after.best(seats_of(group, basis.stores)).second) lost += group.ranges;
+  const auto& groups = basis.placement->groups;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    if (!after.best(groups[i]).second) lost += groups[i].ranges;
   }
   return lost;
 }
@@ -271,25 +277,19 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   if (basis.placement_read_at) {
     answer.placement_age = std::max(milliseconds{0}, now - *basis.placement_read_at);
   }
-  answer.ranges_total = basis.placement->ranges;
-  answer.quorum_lost = answer.quorum_lost_already = answer.under_replicated = 0;
+  answer.ranges_total = basis.placement->groups.ranges();
   const Aftermath after{basis, question, up_nodes(basis)};
-  bool stores_known = true;
-  bool leases_stay = true;
-  std::set<std::int64_t> tables_lost;
-  for (const auto& group : basis.placement->groups) {
-    const auto seats = seats_of(group, basis.stores);
-    stores_known &= seats.known;
-    weigh(answer, group, seats, after, leases_stay, tables_lost);
-  }
+  const bool stores_known = after.stores_known();
+  const bool leases_stay = count_losses(answer, basis.placement->groups, after);
+  name_losses(answer, *basis.placement, after);
   tidy(answer);
-  name_tables(answer, basis.placement->tables, tables_lost);
   answer.reason = doubt(basis, stores_known, now);
   answer.valid = answer.reason.empty();
   if (leases_stay) answer.lease_lost = leases_of_lost(basis, after);
   if (basis.liveness_known && stores_known && !after.is_partial()) {
-    answer.can_lose_nodes_after =
-        count_quorum(*basis.placement, basis.stores, among(after.left())).can_lose_nodes;
+    answer.can_lose_nodes_after = count_quorum(*basis.placement, basis.stores, [&](NodeId id) {
+                                    return after.left().contains(id);
+                                  }).can_lose_nodes;
   }
   answer.sentence = sentence_of(answer);
   return with_answer(std::move(answer), basis, question);

@@ -29,6 +29,8 @@ struct Footing {
   bool is_mute = false;  ///< It accepts connections, does not answer, and is not known to be up.
   /// It reached its peers then or later: it renewed its liveness record, or answered the roll call.
   SteadyTime in_touch_at = {};
+  std::string address = {};
+  std::string locality = {};
 };
 
 /// A node that counts as gone, even if it still serves.
@@ -92,6 +94,9 @@ struct ImpactQuestion {
   milliseconds waited = {};     ///< Since then.
   bool ignores_chaosd = false;  ///< Its faults and scenarios make no node count as gone.
 };
+
+/// Fails with `unavailable` when no node is known, and with `invalid` for one that is not.
+[[nodiscard]] Status check_nodes(const ImpactBasis& basis, const ImpactQuestion& question);
 
 /// How many ranges an answer lists; the counts are of all.
 inline constexpr std::size_t kImpactRangesMax = 200;

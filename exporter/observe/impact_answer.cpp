@@ -1,7 +1,7 @@
 #include <algorithm>
-#include <map>
 
 #include "common/base/text.hpp"
+#include "exporter/observe/evidence.hpp"
 #include "exporter/observe/impact.hpp"
 
 namespace faultline::observe {
@@ -10,43 +10,6 @@ namespace {
 
 /// How long any answer waits for readings that are newer than the question.
 constexpr milliseconds kFirstLook{300};
-/// How long a yes waits for the nodes' pages, which alone show a missing store, a cut, or the first
-/// phase of a drain.
-constexpr milliseconds kPagesTake{1000};
-
-/// The nodes that do not count as gone, by how much is known of them. Each set is part of the next.
-struct Witnessed {
-  std::set<NodeId> proven;    ///< Up, and alive since the question.
-  std::set<NodeId> awaited;   ///< Or they may still turn out to be.
-  std::set<NodeId> possible;  ///< Or they hang, and the cluster has not noticed yet.
-  std::map<ReasonCode, std::vector<NodeId>> gone;  ///< The others, without those asked about.
-  std::vector<NodeId> unheard;                     ///< Possible and not proven; the same.
-  std::vector<NodeId> hanging;                     ///< Gone or not.
-};
-
-Witnessed witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
-  Witnessed nodes;
-  const auto shown = needs_roll_call(basis, question) ? &Footing::in_touch_at : &Footing::alive_at;
-  for (const auto& node : basis.nodes) {
-    const bool is_asked = std::ranges::count(question.nodes, node.id) > 0;
-    const bool hangs = node.is_mute && basis.looks.hangs >= question.asked;
-    if (hangs) nodes.hanging.push_back(node.id);
-    const auto* absence = absence_of(basis, question, node.id);
-    if (absence != nullptr || (!node.up && !node.in_doubt)) {
-      const auto why = absence != nullptr ? absence->code : ReasonCode::down;
-      if (node.expected && !is_asked) nodes.gone[why].push_back(node.id);
-      continue;
-    }
-    nodes.possible.insert(node.id);
-    if (!hangs) nodes.awaited.insert(node.id);
-    if (!node.in_doubt && node.*shown >= question.asked) {
-      nodes.proven.insert(node.id);
-    } else if (!is_asked || question.fault == ImpactFault::partition) {
-      nodes.unheard.push_back(node.id);
-    }
-  }
-  return nodes;
-}
 
 /// Nodes hang, and at most half of all would be left: where the ranges are hardly matters then.
 bool are_too_few(const Witnessed& nodes, const ImpactBasis& basis, const Impact& impact) {
@@ -56,21 +19,6 @@ bool are_too_few(const Witnessed& nodes, const ImpactBasis& basis, const Impact&
   }
   return !nodes.hanging.empty() &&
          2 * std::ssize(left) <= std::ranges::count(basis.nodes, true, &Footing::expected);
-}
-
-/// "n2 is", "n2 and n3 are".
-std::string nodes_with_verb(const std::vector<NodeId>& nodes, const char* one, const char* many) {
-  return node_names(nodes) + " " + (nodes.size() == 1 ? one : many);
-}
-
-std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes) {
-  const auto are = nodes_with_verb(nodes, "is", "are");
-  if (code == ReasonCode::down) return are + " down";
-  const std::string gone = nodes.size() == 1 ? " and counts as gone" : " and count as gone";
-  if (code == ReasonCode::draining) return are + " draining" + gone;
-  if (code == ReasonCode::decommissioning) return are + " being decommissioned" + gone;
-  if (code == ReasonCode::next_in_scenario) return are + " next in a running scenario" + gone;
-  return nodes_with_verb(nodes, "has an open fault", "have open faults") + gone;
 }
 
 std::string advice_after_no(const Witnessed& nodes, const ImpactBasis& basis,
@@ -137,18 +85,15 @@ void weigh_evidence(Impact& impact, const ImpactBasis& basis, const ImpactQuesti
   const auto cannot_tell = [&](ImpactReason reason, bool pending) {
     impact.reasons = {std::move(reason)};
     impact.pending = pending;
-    impact.wait_for = "Ask again in some seconds; if that does not help, run `faultline doctor`";
+    impact.wait_for = kAskAgainSoon;
   };
   const auto lost_with = [&](const auto& up) { return ranges_lost(basis, question, up); };
-  const auto& looks = basis.looks;
-  const auto state = basis.verdict.state;
   const auto hang = nodes_with_verb(nodes.hanging, "does", "do") + " not answer, and ";
   if (!impact.valid) {
     if (are_too_few(nodes, basis, impact)) {
       return cannot_tell({ReasonCode::not_heard, hang + impact.reason, nodes.hanging}, false);
     }
-    const bool is_outage = state == VerdictState::unavailable || state == VerdictState::unreachable;
-    return cannot_tell({ReasonCode::not_known, impact.reason}, !is_outage && !looks.ranges_refused);
+    return cannot_tell({ReasonCode::not_known, impact.reason}, awaits_descriptors(basis));
   }
   if (*impact.quorum_lost + *impact.quorum_lost_already > 0 && lost_with(nodes.possible) > 0) {
     impact.answer = ImpactAnswer::no;
@@ -157,26 +102,19 @@ void weigh_evidence(Impact& impact, const ImpactBasis& basis, const ImpactQuesti
   } else if (const auto at_stake = lost_with(nodes.proven); at_stake > 0) {
     const bool may_be_yes = lost_with(nodes.awaited) == 0;
     const auto& named = may_be_yes ? nodes.unheard : nodes.hanging;
-    const auto why = may_be_yes ? "it is not certain that " + nodes_with_verb(named, "is", "are") +
-                                      " alive and well, and "
-                                : hang;
+    const auto why = may_be_yes ? unheard_sentence(named) + ", and " : hang;
     cannot_tell({ReasonCode::not_heard,
                  why + counted(at_stake, "range") + " may lose quorum" + without_asked(impact),
                  named, at_stake},
                 may_be_yes);
-  } else if (state != VerdictState::available && state != VerdictState::degraded) {
-    const auto why = "the cluster's state is not certain (" + basis.verdict.sentence + ")";
-    cannot_tell({ReasonCode::unsettled, why}, true);
-  } else if (std::min(looks.gossip, looks.ranges) < question.asked) {
-    const std::string what =
-        looks.ranges < question.asked ? "range descriptors" : "liveness records";
-    cannot_tell({ReasonCode::not_known, "the " + what + " could not be read in time"}, true);
+  } else if (auto missing = unsettled_or_old(basis, question)) {
+    cannot_tell(std::move(*missing), true);
   } else {
     impact.answer = ImpactAnswer::yes;
     const auto all = "all " + counted(*impact.ranges_total, "range") + " keep their quorum";
     impact.reasons = {
         {ReasonCode::quorum_kept, all + without_asked(impact), impact.nodes, impact.ranges_total}};
-    impact.pending = looks.pages_missing && question.waited < kPagesTake;
+    impact.pending = awaits_pages(basis, question);
     if (impact.can_lose_nodes_after != 0) return;
     impact.note =
         "Stop no other node until " + nodes_with_verb(impact.nodes, "is", "are") + " back";

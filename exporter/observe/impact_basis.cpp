@@ -38,9 +38,7 @@ bool lacks_store(NodeId node, const sources::PlacementPart* placement, const Sto
   if (placement == nullptr || std::ranges::none_of(placement->stores, is_its)) return false;
   return std::ranges::any_of(owners, [&](const auto& store) {
     return is_its(store) && !placement->stores.contains(store.first) &&
-           std::ranges::any_of(placement->groups, [&](const sources::VoterGroup& group) {
-             return std::ranges::count(group.voters, store.first) > 0;
-           });
+           placement->groups.replicas_on(store.first).voters > 0;
   });
 }
 
@@ -119,7 +117,7 @@ Looks looks_of(const Readings& readings, bool is_whole) {
   const auto& placement = readings.placement;
   looks.ranges_refused = !placement || is_final_refusal(placement->health);
   if (placement && placement->health.ok && placement->health.off.empty() &&
-      placement->part->ranges < sources::PlacementSource::kManyRanges) {
+      placement->part->groups.ranges() < sources::PlacementSource::kManyRanges) {
     // Questions cost the cluster a twentieth of one session at most.
     const auto took = time_taken(placement->health);
     looks.ranges = placement->health.began + took + std::max(ranges_stay, 20 * took);
@@ -150,6 +148,8 @@ ImpactBasis basis_of(const Nodes& nodes, const Opinions& opinions, const Reading
     auto& footing = basis.nodes.emplace_back(footing_of(node, nodes, opinions, readings));
     footing.is_mute = node.process.state == ProcessState::unresponsive && !is_up(node);
     footing.in_touch_at = in_touch_at(node.id, nodes.kept.contacts.at(node.id), readings);
+    footing.address = node.address;
+    footing.locality = node.locality;
     add_absences(basis.absences, node, chaos);
     const bool answers = node.process.state == ProcessState::reachable;
     const bool is_unread = !node.replication.read_at || (node.http_address && !node.process.ready);

@@ -2,6 +2,7 @@
 
 #include "common/base/ensure.hpp"
 #include "common/base/text.hpp"
+#include "common/judge/words.hpp"
 #include "exporter/observe/impact.hpp"
 
 namespace faultline::observe {
@@ -26,13 +27,6 @@ std::string doing(ImpactFault fault) {
 std::string act(const Impact& impact) {
   return doing(impact.fault) + " " + node_names(impact.nodes) +
          (impact.from.empty() ? "" : " from " + node_names(impact.from));
-}
-
-std::string capital(std::string text) {
-  if (!text.empty() && text[0] >= 'a' && text[0] <= 'z') {
-    text[0] = static_cast<char>(text[0] - 'a' + 'A');
-  }
-  return text;
 }
 
 }  // namespace
@@ -70,7 +64,7 @@ std::string sentence_of(const Impact& impact) {
   if (*impact.quorum_lost_already > 0) {
     text += "; " + counted(*impact.quorum_lost_already, "range") + " already without quorum";
   }
-  return impact.valid ? capital(text) : "Not certain (" + impact.reason + "): " + text;
+  return impact.valid ? judge::capital(text) : "Not certain (" + impact.reason + "): " + text;
 }
 
 }  // namespace faultline::observe

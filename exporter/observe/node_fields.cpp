@@ -27,19 +27,11 @@ std::optional<std::int64_t> replicas_placed(NodeId id, const Readings& readings,
                                             const Directory& directory, WallTime now) {
   const auto* part = fresh(readings.placement, now, placement_age_max(readings));
   if (part == nullptr) return std::nullopt;
-  const auto is_on = [&](StoreId store) {
-    const auto owner = directory.stores.find(store);
-    return owner != directory.stores.end() && owner->second == id;
-  };
-  if (std::none_of(directory.stores.begin(), directory.stores.end(),
-                   [&](const auto& store) { return store.second == id; })) {
-    return std::nullopt;
-  }
-  std::int64_t replicas = 0;
-  for (const auto& group : part->groups) {
-    const auto here = std::count_if(group.voters.begin(), group.voters.end(), is_on) +
-                      std::count_if(group.others.begin(), group.others.end(), is_on);
-    replicas += here * group.ranges;
+  std::optional<std::int64_t> replicas;
+  for (const auto& [store, owner] : directory.stores) {
+    if (owner != id) continue;
+    const auto here = part->groups.replicas_on(store);
+    replicas = replicas.value_or(0) + here.voters + here.others;
   }
   return replicas;
 }

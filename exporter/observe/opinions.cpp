@@ -15,17 +15,16 @@ namespace {
 constexpr milliseconds kOneNodeIsBelievedAfter{600'000};
 
 /// Counts by the descriptors, with some nodes as up beside those that are; empty when never read.
-auto counter(const Readings& readings, const StoreOwners& owners,
-             const std::vector<NodeView>& nodes) {
-  return
-      [&](bool (*counts)(const NodeView&), const std::set<NodeId>& also) -> std::optional<Quorum> {
-        if (!readings.placement || !readings.placement->part) return std::nullopt;
-        if (nodes.empty()) return std::nullopt;  // Not listed yet is not gone.
-        return count_quorum(*readings.placement->part, owners, [&](NodeId id) {
-          const auto* node = find_node(nodes, id);
-          return node != nullptr && (counts(*node) || also.contains(id));
-        });
-      };
+auto counter(const Readings& readings, Opinions& opinions, const std::vector<NodeView>& nodes) {
+  return [&](bool (*counts)(const NodeView&),
+             const std::set<NodeId>& also) -> std::optional<Quorum> {
+    if (!readings.placement || !readings.placement->part) return std::nullopt;
+    if (nodes.empty()) return std::nullopt;  // Not listed yet is not gone.
+    return opinions.kept.counts.count(readings.placement->part, opinions.owners, [&](NodeId id) {
+      const auto* node = find_node(nodes, id);
+      return node != nullptr && (counts(*node) || also.contains(id));
+    });
+  };
 }
 
 /// No process answers, no node reports itself live, or ranges are lost: descriptors that cannot be
@@ -43,11 +42,12 @@ std::optional<Quorum> locate_replicas(Opinions& opinions, const Inventory& inven
                                       const OpinionMemory& before, WallTime now) {
   const auto& stores = inventory.directory.stores;
   auto& kept = opinions.kept;
+  kept.counts = before.counts;
   kept.lost_stores = find_lost_stores(nodes.views, readings, stores, before.lost_stores, now);
   kept.departures = follow_departures(before.departures, readings, nodes.views, now);
   opinions.descriptors_wanted = any_left(before.departures, kept.departures);
   opinions.owners = owners_left(stores, kept.lost_stores, now);
-  const auto count = counter(readings, opinions.owners, nodes.views);
+  const auto count = counter(readings, opinions, nodes.views);
   auto descriptors = take_descriptors(before.descriptors, readings);
   const auto moved = moved_since(kept.departures, descriptors.began, now);
   auto quorum = count(is_up, {});
@@ -265,7 +265,7 @@ Opinions weigh_opinions(const Inventory& inventory, const Nodes& nodes, const Re
   Opinions opinions;
   const auto& counts = nodes.counts;
   const auto surely = locate_replicas(opinions, inventory, nodes, readings, before, now);
-  const auto count = counter(readings, opinions.owners, nodes.views);
+  const auto count = counter(readings, opinions, nodes.views);
   const auto at_best = surely ? count(may_be_up, opinions.moved) : std::nullopt;
   const bool usable = surely && surely->stores_known;
   const bool worse = usable ? surely->without_quorum > at_best->without_quorum

@@ -11,6 +11,7 @@ struct OpinionMemory {
   Departures departures;
   LostStores lost_stores;
   EarlyLoss early_loss;
+  QuorumCounts counts;
   std::optional<WallTime> doubted_since;      ///< Since when the quorum is in doubt.
   std::optional<WallTime> native_more_since;  ///< Since when the gauges count more than `computed`.
 };

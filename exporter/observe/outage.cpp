@@ -1,11 +1,9 @@
 #include "exporter/observe/outage.hpp"
 
 #include <algorithm>
-#include <map>
 #include <set>
 
 #include "common/judge/node_status.hpp"
-#include "exporter/sources/dialect.hpp"
 
 namespace faultline::observe {
 
@@ -26,33 +24,27 @@ Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis) {
   constexpr std::size_t kNamedMax = 20;
   const auto& computed = snapshot.verdict.computed;
   if (!basis.placement || !computed.valid || computed.ranges_unavailable == 0) return {};
-  const auto up = up_nodes(basis);
-  const IsUp is_up = [&](NodeId id) { return up.contains(id); };
-  std::map<std::int64_t, bool> tables;  // True: unavailable.
+  const auto& placement = *basis.placement;
+  const auto& groups = placement.groups;
+  const auto up = Seating{groups, basis.stores}.attendance(up_nodes(basis));
+  const auto is_lost = [&](const auto& some) { return !has_quorum(groups[some.group], up); };
   std::set<std::string> system;
-  for (const auto& group : basis.placement->groups) {
-    const bool lost = !has_quorum(seats_of(group, basis.stores), is_up);
-    for (const auto& share : group.tables) tables[share.table] |= lost;
-    if (!lost) continue;
-    for (const auto& range : group.named) {
-      if (const auto kind = system_range(range.name); !kind.empty())
-        system.insert(stopped_by(kind));
-    }
+  for (const auto& range : groups.named()) {
+    const auto kind = is_lost(range) ? system_range(range.name) : "";
+    if (!kind.empty()) system.insert(stopped_by(kind));
   }
   // Beside that, the others do not matter.
   if (system.contains(stopped_by("liveness"))) system = {stopped_by("liveness")};
   Outage outage{0, 0, {}, {system.begin(), system.end()}};
-  const std::string of_probe = std::string{sql::kProbeDatabase} + ".";
-  for (const auto& [id, lost] : tables) {
-    const auto known = basis.placement->tables.find(id);
-    const auto name =
-        known == basis.placement->tables.end() ? "table " + std::to_string(id) : known->second;
-    if (name.starts_with(of_probe)) {
+  for (const auto& [id, table] : groups.tables()) {
+    if (id == sources::kSystemRanges) continue;
+    const bool lost = std::ranges::any_of(table.shares, is_lost);
+    if (placement.is_of_probe(id)) {
       outage.probe_table |= lost;
       continue;
     }
     ++*outage.tables_total;
-    if (lost) outage.tables.push_back(name);
+    if (lost) outage.tables.push_back(placement.table_name(id));
   }
   outage.tables_unavailable = std::ssize(outage.tables);
   std::sort(outage.tables.begin(), outage.tables.end());

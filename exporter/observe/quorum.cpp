@@ -7,40 +7,56 @@ namespace faultline::observe {
 
 namespace {
 
-using Places = std::vector<std::optional<NodeId>>;
-
 /// The least that CockroachDB gives every range soon after it was created.
 constexpr std::int64_t kSettledVoters = 3;
 
-std::int64_t size(const Places& places) { return static_cast<std::int64_t>(places.size()); }
-
-std::int64_t up_among(const Places& places, const IsUp& is_up) {
-  return std::count_if(places.begin(), places.end(),
-                       [&](const auto& node) { return node && is_up(*node); });
-}
-
-bool majority(std::int64_t up, std::int64_t all) { return up * 2 > all; }
-
 /// How many more nodes can be lost, whichever they are, without the voters losing the quorum that
 /// they have: take the fullest nodes until too few are left.
-std::int64_t losses_survived(const Places& voters, const IsUp& is_up) {
+std::int64_t losses_survived(const sources::VoterGroup& group, const Seating& seating,
+                             const Attendance& up) {
+  auto spare = voters_to_spare(group, up);
+  // CockroachDB puts two voters on one node only while it moves one between its stores.
+  const auto shares_node = [&](sources::Slot slot) {
+    return voters_beside(group, up, seating.nodes(), slot) > 1;
+  };
+  if (std::ranges::none_of(group.voters, shares_node)) return spare;
   std::map<NodeId, std::int64_t> voters_of_node;
-  std::int64_t left = 0;
-  for (const auto& node : voters) {
-    if (!node || !is_up(*node)) continue;
-    ++voters_of_node[*node];
-    ++left;
+  for (const auto slot : group.voters) {
+    if (up[slot] != 0) ++voters_of_node[*seating.node(slot)];
   }
   std::vector<std::int64_t> counts;
   for (const auto& [node, count] : voters_of_node) counts.push_back(count);
   std::sort(counts.rbegin(), counts.rend());
   std::int64_t survived = 0;
   for (const auto count : counts) {
-    left -= count;
-    if (!majority(left, size(voters))) break;
+    spare -= count;
+    if (spare < 0) break;
     ++survived;
   }
   return survived;
+}
+
+Quorum count_seated(const sources::VoterGroups& groups, const Seating& seating,
+                    const Attendance& up) {
+  Quorum quorum;
+  quorum.ranges = groups.ranges();
+  quorum.stores_known = seating.is_known();
+  auto can_lose = std::numeric_limits<std::int64_t>::max();
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto group = groups[i];
+    if (voters_up(group, up) < std::ssize(group.voters)) quorum.underreplicated += group.ranges;
+    if (!has_quorum(group, up)) {
+      quorum.without_quorum += group.ranges;
+      if (std::ssize(group.voters) < kSettledVoters) quorum.lost_when_small += group.ranges;
+      can_lose = 0;
+      continue;
+    }
+    const auto survived = losses_survived(group, seating, up);
+    if (survived == 0) quorum.at_risk += group.ranges;
+    can_lose = std::min(can_lose, survived);
+  }
+  quorum.can_lose_nodes = groups.size() == 0 ? 0 : can_lose;
+  return quorum;
 }
 
 }  // namespace
@@ -50,44 +66,48 @@ std::optional<NodeId> node_of(StoreId store, const StoreOwners& stores) {
   return node == stores.end() ? std::nullopt : node->second;
 }
 
-Seats seats_of(const sources::VoterGroup& group, const StoreOwners& stores) {
-  Seats seats;
-  for (const auto store : group.voters) {
-    seats.voters.push_back(node_of(store, stores));
-    seats.known = seats.known && stores.contains(store);
+Seating::Seating(const sources::VoterGroups& groups, const StoreOwners& stores) {
+  for (const auto& store : groups.stores()) {
+    if (store.voters > 0 && !stores.contains(store.id)) {
+      unknown_.insert(static_cast<sources::Slot>(nodes_.size()));
+    }
+    nodes_.push_back(node_of(store.id, stores));
   }
-  return seats;
 }
 
-bool has_quorum(const Seats& seats, const IsUp& is_up) {
-  return majority(voters_up(seats, is_up), size(seats.voters));
+bool Seating::is_known(const sources::VoterGroup& group) const {
+  return std::ranges::none_of(group.voters, [&](auto slot) { return unknown_.contains(slot); });
 }
 
-std::int64_t voters_up(const Seats& seats, const IsUp& is_up) {
-  return up_among(seats.voters, is_up);
+Attendance Seating::attendance(const IsUp& is_up) const {
+  Attendance up;
+  up.reserve(nodes_.size());
+  for (const auto& node : nodes_) up.push_back(node && is_up(*node) ? 1 : 0);
+  return up;
+}
+
+Attendance Seating::attendance(const std::set<NodeId>& up) const {
+  return attendance([&](NodeId id) { return up.contains(id); });
 }
 
 Quorum count_quorum(const sources::PlacementPart& placement, const StoreOwners& stores,
                     const IsUp& is_up) {
-  Quorum quorum;
-  quorum.ranges = placement.ranges;
-  auto can_lose = std::numeric_limits<std::int64_t>::max();
-  for (const auto& group : placement.groups) {
-    const auto seats = seats_of(group, stores);
-    quorum.stores_known &= seats.known;
-    if (voters_up(seats, is_up) < size(seats.voters)) quorum.underreplicated += group.ranges;
-    if (!has_quorum(seats, is_up)) {
-      quorum.without_quorum += group.ranges;
-      if (size(seats.voters) < kSettledVoters) quorum.lost_when_small += group.ranges;
-      can_lose = 0;
-      continue;
-    }
-    const auto survived = losses_survived(seats.voters, is_up);
-    if (survived == 0) quorum.at_risk += group.ranges;
-    can_lose = std::min(can_lose, survived);
+  const Seating seating{placement.groups, stores};
+  return count_seated(placement.groups, seating, seating.attendance(is_up));
+}
+
+Quorum QuorumCounts::count(const std::shared_ptr<const sources::PlacementPart>& placement,
+                           const StoreOwners& stores, const IsUp& is_up) {
+  constexpr std::size_t kKeptMax = 8;
+  const Seating seating{placement->groups, stores};
+  if (placement_.lock() != placement || seating_ != seating || counted_.size() == kKeptMax) {
+    counted_.clear();
+    placement_ = placement;
+    seating_ = seating;
   }
-  quorum.can_lose_nodes = placement.groups.empty() ? 0 : can_lose;
-  return quorum;
+  const auto [counted, is_new] = counted_.try_emplace(seating.attendance(is_up));
+  if (is_new) counted->second = count_seated(placement->groups, seating, counted->first);
+  return counted->second;
 }
 
 }  // namespace faultline::observe

@@ -2,7 +2,9 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "exporter/sources/placement.hpp"
@@ -16,20 +18,55 @@ using StoreOwners = std::map<StoreId, std::optional<NodeId>>;
 /// Empty also if the store is unknown.
 [[nodiscard]] std::optional<NodeId> node_of(StoreId store, const StoreOwners& stores);
 
-/// The voters of a group of ranges as the nodes that they are on. Empty, which counts as lost: on a
-/// lost store, or on a store of an unknown node.
-struct Seats {
-  std::vector<std::optional<NodeId>> voters;
-  bool known = true;  ///< False: some voter's store belongs to no known node.
+/// By slot, whether the store is on a node that is up.
+using Attendance = std::vector<std::uint8_t>;
+
+/// The nodes that the stores with replicas are on.
+class Seating {
+ public:
+  Seating(const sources::VoterGroups& groups, const StoreOwners& stores);
+
+  /// Empty, which counts as lost: the store is lost, or belongs to no known node.
+  [[nodiscard]] const std::optional<NodeId>& node(sources::Slot slot) const { return nodes_[slot]; }
+  [[nodiscard]] const std::vector<std::optional<NodeId>>& nodes() const { return nodes_; }
+  /// Whether the store of each voter belongs to a known node, in the group or in all.
+  [[nodiscard]] bool is_known(const sources::VoterGroup& group) const;
+  [[nodiscard]] bool is_known() const { return unknown_.empty(); }
+  [[nodiscard]] Attendance attendance(const IsUp& is_up) const;
+  [[nodiscard]] Attendance attendance(const std::set<NodeId>& up) const;
+  bool operator==(const Seating&) const = default;
+
+ private:
+  std::vector<std::optional<NodeId>> nodes_;
+  std::set<sources::Slot> unknown_;
 };
 
-[[nodiscard]] Seats seats_of(const sources::VoterGroup& group, const StoreOwners& stores);
+[[nodiscard]] inline std::int64_t voters_up(const sources::VoterGroup& group,
+                                            const Attendance& up) {
+  std::int64_t count = 0;
+  for (const auto slot : group.voters) count += up[slot];
+  return count;
+}
 
-/// Whether more than half of the voters are on nodes that are up.
-[[nodiscard]] bool has_quorum(const Seats& seats, const IsUp& is_up);
+/// How many more of its voters the group can lose and keep a majority; negative: it has none.
+[[nodiscard]] inline std::int64_t voters_to_spare(const sources::VoterGroup& group,
+                                                  const Attendance& up) {
+  return voters_up(group, up) - (std::ssize(group.voters) / 2 + 1);
+}
 
-/// How many of the voters are on nodes that are up.
-[[nodiscard]] std::int64_t voters_up(const Seats& seats, const IsUp& is_up);
+[[nodiscard]] inline bool has_quorum(const sources::VoterGroup& group, const Attendance& up) {
+  return voters_to_spare(group, up) >= 0;
+}
+
+/// Of a group's voters that are up, how many are in the same place as the one at `slot`. `places`
+/// has the place of each slot, such as its node.
+template <class Places>
+[[nodiscard]] std::int64_t voters_beside(const sources::VoterGroup& group, const Attendance& up,
+                                         const Places& places, sources::Slot slot) {
+  std::int64_t count = 0;
+  for (const auto other : group.voters) count += places[other] == places[slot] ? up[other] : 0;
+  return count;
+}
 
 /// What the range descriptors say, given which nodes are up.
 struct Quorum {
@@ -48,5 +85,17 @@ struct Quorum {
 /// Pure. Voters are stores; learners and non-voters do not count.
 [[nodiscard]] Quorum count_quorum(const sources::PlacementPart& placement,
                                   const StoreOwners& stores, const IsUp& is_up);
+
+/// The last results of `count_quorum`, which the observer asks for many times a second.
+class QuorumCounts {
+ public:
+  [[nodiscard]] Quorum count(const std::shared_ptr<const sources::PlacementPart>& placement,
+                             const StoreOwners& stores, const IsUp& is_up);
+
+ private:
+  std::weak_ptr<const sources::PlacementPart> placement_;
+  std::optional<Seating> seating_;
+  std::map<Attendance, Quorum> counted_;
+};
 
 }  // namespace faultline::observe

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 #include <set>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -10,7 +11,6 @@ namespace faultline::observe {
 
 namespace {
 
-constexpr std::int64_t kSystem = 0;  // In place of a table's id.
 constexpr std::int64_t kOthers = std::numeric_limits<std::int64_t>::max();
 
 /// Collects the groups into tables, and into ranges if there are few.
@@ -18,86 +18,75 @@ class Listing {
  public:
   Listing(const ImpactBasis& basis, const sources::RangeLeases* leases)
       : basis_(basis),
-        placement_(*basis.placement),
-        leases_(placement_.ranges <= kRangesListed ? leases : nullptr),
-        up_(up_nodes(basis)) {
-    for (const auto& [id, name] : placement_.tables) tables_[id].name = name;
-    for (const auto& group : placement_.groups) add(group);
+        groups_(basis.placement->groups),
+        leases_(groups_.ranges() <= kRangesListed ? leases : nullptr),
+        up_(up_nodes(basis)),
+        seating_(groups_, basis.stores),
+        attendance_(seating_.attendance(up_)) {
+    for (const auto id : basis.placement->largest_tables()) {
+      tables_[id].name = basis.placement->table_name(id);
+    }
   }
 
-  [[nodiscard]] bool stores_known() const { return stores_known_; }
+  [[nodiscard]] bool stores_known() const { return seating_.is_known(); }
 
   void write(Ranges& into) {
-    for (auto& [id, table] : tables_) {
-      if (id == kSystem) table.name = "system";
-      if (id == kOthers) table.name = "other tables";
-      into.tables.push_back(std::move(table));
+    for (const auto& [id, table] : groups_.tables()) count(table, entry_of(id));
+    if (groups_.ranges() <= kRangesListed) {
+      for (const auto& range : groups_.named()) into.ranges.push_back(view_of(range));
     }
-    std::sort(listed_.begin(), listed_.end(),
-              [](const auto& a, const auto& b) { return a.first < b.first; });
-    for (auto& each : listed_) into.ranges.push_back(std::move(each.second));
+    for (auto& [id, table] : tables_) into.tables.push_back(std::move(table));
   }
 
  private:
-  void add(const sources::VoterGroup& group) {
-    const auto seats = seats_of(group, basis_.stores);
-    stores_known_ &= seats.known;
-    const IsUp is_up = [&](NodeId id) { return up_.contains(id); };
-    const auto voters = static_cast<std::int64_t>(seats.voters.size());
-    // Whether the nodes of unknown stores are up is not known: no reason for an alarm.
-    const bool misses_voter = seats.known && voters_up(seats, is_up) < voters;
-    // As count_quorum: the sums are the headline's.
-    const bool unavailable = seats.known && !basis_.lost_early && !has_quorum(seats, is_up);
-    const auto state = unavailable    ? RangeState::unavailable
-                       : misses_voter ? RangeState::underreplicated
-                       : group.moving ? RangeState::moving
-                                      : RangeState::healthy;
-    std::vector<NodeId> nodes;
-    for (const auto* stores : {&group.voters, &group.others}) {
-      for (const auto store : *stores) {
-        if (const auto node = node_of(store, basis_.stores)) nodes.push_back(*node);
+  /// Whether the nodes of unknown stores are up is not known: no reason for an alarm. Otherwise as
+  /// count_quorum: the sums are the headline's.
+  [[nodiscard]] RangeState state_of(const sources::VoterGroup& group) const {
+    if (voters_up(group, attendance_) == std::ssize(group.voters) || !seating_.is_known(group)) {
+      return group.moving ? RangeState::moving : RangeState::healthy;
+    }
+    return basis_.lost_early || has_quorum(group, attendance_) ? RangeState::underreplicated
+                                                               : RangeState::unavailable;
+  }
+
+  void count(const sources::TableGroups& table, TableRanges& into) const {
+    std::vector<std::int64_t> replicas(groups_.stores().size());
+    for (const auto& share : table.shares) {
+      const auto group = groups_[share.group];
+      const auto state = state_of(group);
+      if (state == RangeState::unavailable) into.unavailable += share.ranges;
+      if (state == RangeState::unavailable || state == RangeState::underreplicated) {
+        into.underreplicated += share.ranges;
       }
+      for (const auto slot : group.voters) replicas[slot] += share.ranges;
+      for (const auto slot : group.others) replicas[slot] += share.ranges;
+    }
+    into.ranges += table.ranges;
+    for (std::size_t slot = 0; slot < replicas.size(); ++slot) {
+      const auto& node = seating_.nodes()[slot];
+      if (node && replicas[slot] > 0) into.replicas[*node] += replicas[slot];
+    }
+    if (leases_ != nullptr && !into.leases) into.leases.emplace();
+  }
+
+  /// Sorted.
+  [[nodiscard]] std::vector<NodeId> with_nodes_of(std::span<const sources::Slot> slots,
+                                                  std::vector<NodeId> nodes = {}) const {
+    for (const auto slot : slots) {
+      if (const auto& node = seating_.node(slot)) nodes.push_back(*node);
     }
     std::sort(nodes.begin(), nodes.end());
-    auto of_system = group.ranges;
-    for (const auto& share : group.tables) {
-      count(key_of(share.table), {share.ranges, unavailable, misses_voter}, nodes);
-      of_system -= share.ranges;
-    }
-    if (of_system > 0) count(kSystem, {of_system, unavailable, misses_voter}, nodes);
-    if (placement_.ranges > kRangesListed) return;
-    for (const auto& range : group.named) list(range, state, nodes, seats);
+    return nodes;
   }
 
-  struct Some {
-    std::int64_t ranges;
-    bool unavailable;
-    bool underreplicated;
-  };
-  void count(std::int64_t key, const Some& some, const std::vector<NodeId>& nodes) {
-    auto& table = tables_[key];
-    table.ranges += some.ranges;
-    if (some.unavailable) table.unavailable += some.ranges;
-    if (some.underreplicated) table.underreplicated += some.ranges;
-    for (const auto node : nodes) table.replicas[node] += some.ranges;
-    if (leases_ != nullptr && !table.leases) table.leases.emplace();
-  }
-
-  void list(const sources::NamedRange& range, RangeState state, const std::vector<NodeId>& nodes,
-            const Seats& seats) {
-    std::vector<NodeId> voters;
-    for (const auto& voter : seats.voters) {
-      if (voter) voters.push_back(*voter);
-    }
-    std::sort(voters.begin(), voters.end());
-    const auto table = sources::table_id(range.name).value_or(kSystem);
-    const auto key = table > sources::kSystemTableMax ? key_of(table) : kSystem;
+  RangeView view_of(const sources::KnownRange& range) {
+    const auto group = groups_[range.group];
+    auto& table = entry_of(range.table);
     const auto holder = leaseholder_of(range.id);
-    if (holder) ++(*tables_[key].leases)[*holder];
-    const auto name = key == kSystem   ? "system"
-                      : key == kOthers ? "other tables"
-                                       : tables_[key].name;
-    listed_.emplace_back(range.place, RangeView{range.id, name, nodes, holder, state, voters});
+    if (holder) ++(*table.leases)[*holder];
+    const auto voters = with_nodes_of(group.voters);
+    return {range.id, table.name,      with_nodes_of(group.others, voters),
+            holder,   state_of(group), voters};
   }
 
   /// A lease of a node that is not up is worth nothing: another node has it, or soon will.
@@ -109,17 +98,21 @@ class Listing {
     return node && up_.contains(*node) ? node : std::nullopt;
   }
 
-  [[nodiscard]] std::int64_t key_of(std::int64_t table) const {
-    return placement_.tables.contains(table) ? table : kOthers;
+  TableRanges& entry_of(std::int64_t table) {
+    if (const auto listed = tables_.find(table); listed != tables_.end()) return listed->second;
+    const bool is_system = table == sources::kSystemRanges;
+    auto& entry = tables_[is_system ? table : kOthers];
+    entry.name = is_system ? "system" : "other tables";
+    return entry;
   }
 
   const ImpactBasis& basis_;
-  const sources::PlacementPart& placement_;
+  const sources::VoterGroups& groups_;
   const sources::RangeLeases* leases_;
   const std::set<NodeId> up_;
-  bool stores_known_ = true;
+  const Seating seating_;
+  const Attendance attendance_;
   std::map<std::int64_t, TableRanges> tables_;  ///< By id, which is key order.
-  std::vector<std::pair<std::int64_t, RangeView>> listed_;
 };
 
 }  // namespace
@@ -132,7 +125,7 @@ Ranges list_ranges(const ImpactBasis* basis, const sources::RangeLeases* leases,
     return ranges;
   }
   Listing listing{*basis, leases};
-  ranges.total = basis->placement->ranges;
+  ranges.total = basis->placement->groups.ranges();
   ranges.read_at = basis->placement_read_at;
   if (leases != nullptr && *ranges.total <= kRangesListed) ranges.leases_read_at = leases->read_at;
   ranges.reason = doubt(*basis, listing.stores_known(), now);

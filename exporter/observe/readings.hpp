@@ -42,8 +42,9 @@ inline constexpr milliseconds kPlacementAgeMax{300'000};
 
 /// The same for a cluster so big that its descriptors are read every ten minutes only.
 [[nodiscard]] inline milliseconds placement_age_max(const Readings& readings) {
-  const bool many = readings.placement && readings.placement->part &&
-                    readings.placement->part->ranges >= sources::PlacementSource::kManyRanges;
+  const bool many =
+      readings.placement && readings.placement->part &&
+      readings.placement->part->groups.ranges() >= sources::PlacementSource::kManyRanges;
   return many ? 2 * sources::PlacementSource::kPauseOfMany : kPlacementAgeMax;
 }
 

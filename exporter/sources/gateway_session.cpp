@@ -124,6 +124,14 @@ Result<sql::Rows> GatewaySession::query_here(const std::string& statement, Deadl
   return rows;
 }
 
+Status GatewaySession::scan(const std::string& statement, Deadline deadline, Deadline end,
+                            const sql::OnRow& on_row) {
+  if (const auto found = query("SELECT 1", deadline); !found) return found.error();
+  auto scanned = session_->scan(statement, end, on_row);
+  if (!scanned) leave();
+  return scanned;
+}
+
 std::optional<std::string> GatewaySession::gateway() const {
   return asked_.empty() ? std::nullopt : std::optional<std::string>{asked_};
 }

@@ -41,6 +41,9 @@ class GatewaySession {
   /// On the gateway that answered last, without trying another: for what belongs to
   /// the same session.
   [[nodiscard]] Result<sql::Rows> query_here(const std::string& statement, Deadline deadline);
+  /// Finds a gateway by `deadline`, and takes the rows from that one alone until `end`.
+  [[nodiscard]] Status scan(const std::string& statement, Deadline deadline, Deadline end,
+                            const sql::OnRow& on_row);
 
   [[nodiscard]] std::optional<std::string> gateway() const;
   /// Changes with each new connection.

@@ -176,6 +176,13 @@ Result<Rows> PqxxSession::query(const std::string& statement, Deadline deadline)
   }
 }
 
+Status PqxxSession::scan(const std::string& statement, Deadline deadline, const OnRow& on_row) {
+  on_row_ = &on_row;
+  const auto rows = query(statement, deadline);
+  on_row_ = nullptr;
+  return rows ? Status{kDone} : rows.error();
+}
+
 Status PqxxSession::open(Deadline deadline) {
   const auto rows = query("", deadline);
   return rows ? Status{kDone} : rows.error();
@@ -286,7 +293,10 @@ PqxxSession::Ended PqxxSession::receive() {
     if (!result && error_) return *error_;
     if (!result) return std::move(rows_);
     const auto status = ::PQresultStatus(result.get());
-    if (status == PGRES_SINGLE_TUPLE) {
+    if (status == PGRES_SINGLE_TUPLE && on_row_ != nullptr) {
+      connection_->received_before = connection_->received;
+      if (const auto taken = (*on_row_)(copy_cells(result.get())); !taken) return taken.error();
+    } else if (status == PGRES_SINGLE_TUPLE) {
       if (rows_.size() == options_.limits.rows) {
         return Error{ErrorCode::too_large, "the answer of " + address_ + " is over the limit of " +
                                                std::to_string(options_.limits.rows) + " rows"};

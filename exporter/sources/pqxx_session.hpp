@@ -11,7 +11,7 @@
 
 namespace faultline::sql {
 
-/// Of one answer. The largest that is expected has a row for each of 100,000 ranges.
+/// Of one answer. Of a scan only the bytes count, for each row.
 struct AnswerLimits {
   std::size_t rows = 200'000;
   std::size_t bytes = 32U << 20U;  ///< As received from the network.
@@ -47,6 +47,8 @@ class PqxxSession final : public Session, public AsyncSession {
   ~PqxxSession() override;
 
   [[nodiscard]] Result<Rows> query(const std::string& statement, Deadline deadline) override;
+  [[nodiscard]] Status scan(const std::string& statement, Deadline deadline,
+                            const OnRow& on_row) override;
   [[nodiscard]] Status open(Deadline deadline) override;
   [[nodiscard]] bool was_heard() const override;
   [[nodiscard]] std::int64_t generation() const override { return generation_; }
@@ -92,6 +94,7 @@ class PqxxSession final : public Session, public AsyncSession {
   short events_ = 0;        ///< That the socket must be ready for.
   bool was_woken_ = false;  ///< By the socket, in the last `wait`: it is ready.
   Rows rows_;
+  const OnRow* on_row_ = nullptr;  ///< Takes them instead.
   std::optional<Error> error_;
 };
 

@@ -14,6 +14,8 @@ namespace faultline::sql {
 using Cell = std::optional<std::string>;  ///< Text form; empty is NULL.
 using Row = std::vector<Cell>;
 using Rows = std::vector<Row>;
+/// Takes a row as it arrives. An error ends the statement.
+using OnRow = std::function<Status(const Row&)>;
 
 /// What the sources know of a database. One thread uses a session.
 class Session {
@@ -24,6 +26,16 @@ class Session {
   /// `forbidden` (a privilege is missing), `upstream` (the server said no for another
   /// reason; "SQLSTATE: message").
   [[nodiscard]] virtual Result<Rows> query(const std::string& statement, Deadline deadline) = 0;
+  /// The same for an answer that is too large to keep.
+  [[nodiscard]] virtual Status scan(const std::string& statement, Deadline deadline,
+                                    const OnRow& on_row) {
+    const auto rows = query(statement, deadline);
+    if (!rows) return rows.error();
+    for (const auto& row : *rows) {
+      if (auto taken = on_row(row); !taken) return taken;
+    }
+    return kDone;
+  }
   /// Logs in, which `query` does as well. After a `timeout` the next call goes on with that login.
   [[nodiscard]] virtual Status open(Deadline /*deadline*/) { return kDone; }
   /// Whether the peer has said anything in the current login: then it is slow, and not silent.

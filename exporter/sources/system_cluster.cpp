@@ -60,6 +60,14 @@ class SystemCluster::Following final : public Session {
     return said_in_system_cluster(rows.error(), system_->generation() > 0);
   }
 
+  /// An earlier query has shown which cluster this is.
+  [[nodiscard]] Status scan(const std::string& statement, Deadline deadline,
+                            const OnRow& on_row) override {
+    if (!needed_) return as_given_->scan(statement, deadline, on_row);
+    const auto scanned = system_->scan(statement, deadline, on_row);
+    return scanned ? scanned : said_in_system_cluster(scanned.error(), system_->generation() > 0);
+  }
+
   [[nodiscard]] Status open(Deadline deadline) override {
     if (needed_) as_given_.reset();
     if (as_given_) return as_given_->open(deadline);

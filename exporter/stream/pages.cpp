@@ -1,14 +1,12 @@
 #include "exporter/stream/pages.hpp"
 
 #include <algorithm>
-#include <iterator>
 
 #include <boost/beast/http/status.hpp>
 #include <nlohmann/json.hpp>
 
 #include "common/base/number.hpp"
 #include "common/base/text.hpp"
-#include "common/cluster/node_names.hpp"
 #include "common/judge/recorded.hpp"
 #include "common/recording/gzip.hpp"
 #include "common/recording/line_reader.hpp"
@@ -32,54 +30,11 @@ int status_of(ErrorCode code) {
   }
 }
 
+}  // namespace
+
 Reply json_page(const json& body) {
   return {.content_type = "application/json", .body = wire::dump(body)};
 }
-
-std::vector<NamedNode> named_nodes_of(const ClusterSnapshot* snapshot) {
-  std::vector<NamedNode> named;
-  if (snapshot == nullptr) return named;
-  for (const auto& node : snapshot->nodes) {
-    named.push_back({node.id,
-                     node.container.name.value_or(""),
-                     node.container.id.value_or(""),
-                     {node.address, node.sql_address, node.sql_dial_address.value_or(""),
-                      node.http_address.value_or("")},
-                     node.liveness.state == Liveness::decommissioned,
-                     node.up.value_or(false),
-                     node.started_at});
-    for (const auto& target : snapshot->targets) {
-      if (target.name != node.container.name) continue;
-      std::ranges::copy(target.addresses, std::back_inserter(named.back().addresses));
-    }
-  }
-  return named;
-}
-
-/// Sorted, each once. An empty item is no node.
-std::vector<NodeId> nodes_in(Query& query, const std::string& name,
-                             const ClusterSnapshot* snapshot) {
-  std::vector<NodeId> nodes;
-  const auto text = query.one(name);
-  if (!text) return nodes;
-  for (const auto item : split(*text, ',')) {
-    if (const auto id = parse_integer(item); id >= 1) {
-      nodes.push_back(NodeId{*id});
-    } else if (const auto found = find_named(named_nodes_of(snapshot), item)) {
-      nodes.push_back(snapshot->nodes[*found].id);
-    } else if (found.error().code == ErrorCode::conflict) {
-      query.fail(name, "is ambiguous: " + found.error().message);
-    } else {
-      query.fail(name, "has \"" + std::string{item} +
-                           "\"; use node ids, as 1 or 1,2, or the nodes' containers or addresses");
-    }
-  }
-  std::sort(nodes.begin(), nodes.end());
-  nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
-  return nodes;
-}
-
-}  // namespace
 
 Reply problem(int status, std::string_view code, std::string_view detail) {
   namespace http = boost::beast::http;
@@ -137,55 +92,10 @@ Reply ranges_page(const Subject& subject, Query& /*query*/) {
   const auto basis = subject.cluster->board().basis();
   // They are only read while someone asks: the next answer has them.
   const bool read = basis && basis->placement &&
-                    basis->placement->ranges <= sources::LeaseholdersSource::kRangesMax;
+                    basis->placement->groups.ranges() <= sources::LeaseholdersSource::kRangesMax;
   const auto leases = subject.name.empty() ? subject.cluster->range_leases(read) : nullptr;
   return json_page(
       wire::to_json(observe::list_ranges(basis.get(), leases.get(), SystemClock{}.wall())));
-}
-
-Result<observe::ImpactQuestion> read_impact_question(Query& query,
-                                                     const ClusterSnapshot* snapshot) {
-  observe::ImpactQuestion question{nodes_in(query, "nodes", snapshot), ImpactFault::kill,
-                                   nodes_in(query, "from", snapshot)};
-  if (question.nodes.empty()) query.fail("nodes", "is missing; say which nodes, as nodes=1,2");
-  if (!question.from.empty()) question.fault = ImpactFault::partition;
-  if (const auto name = query.one("fault")) {
-    const auto fault = parse_enum<ImpactFault>(*name);
-    if (!fault) {
-      query.fail("fault", "is \"" + *name + "\"; use " + names_in_words<ImpactFault>());
-    }
-    question.fault = fault.value_or(question.fault);
-  }
-  if (!question.from.empty() && question.fault != ImpactFault::partition) {
-    query.fail("from", "can only be used with fault=partition");
-  }
-  const auto chaosd = query.one("chaosd");
-  if (chaosd && chaosd != "ignore") query.fail("chaosd", "is \"" + *chaosd + "\"; use ignore");
-  question.ignores_chaosd = chaosd.has_value();
-  if (query.error()) return *query.error();
-  return question;
-}
-
-Reply impact_page(const Subject& subject, Query& query) {
-  const milliseconds most{query.number("wait_ms", subject.waiting.most.count(), 0, 30'000)};
-  // A question that makes no sense is refused even before anything has been read.
-  auto question = read_impact_question(query, subject.cluster->board().latest().get());
-  if (!question) return problem(question.error());
-  const auto basis = subject.cluster->board().basis();
-  if (!basis) {
-    return problem({ErrorCode::unavailable, "nothing has been read from the cluster yet"});
-  }
-  question->asked = subject.waiting.since;
-  question->waited = std::chrono::floor<milliseconds>(SystemClock{}.steady() - question->asked);
-  auto known = *basis;
-  for (const auto id : subject.cluster->next_nodes())
-    known.absences.push_back({id, ReasonCode::next_in_scenario});
-  const auto answer = observe::impact(known, *question, SystemClock{}.wall());
-  if (answer && answer->pending && question->waited < most) {
-    subject.cluster->read_again(*question);
-    return {.is_pending = true};
-  }
-  return answer ? json_page(wire::to_json(*answer)) : problem(answer.error());
 }
 
 Reply timeline_page(const Subject& subject, Query& query) {

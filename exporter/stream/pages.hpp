@@ -6,7 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "exporter/observe/impact.hpp"
+#include <nlohmann/json_fwd.hpp>
+
 #include "exporter/recorder/recorder.hpp"
 #include "exporter/reports/reports.hpp"
 #include "exporter/stream/clusters.hpp"
@@ -17,7 +18,6 @@ namespace faultline::stream {
 inline constexpr std::string_view kStreamPath = "/ws";
 inline constexpr std::string_view kStatePath = "/api/v1/state";
 inline constexpr std::string_view kRangesPath = "/api/v1/ranges";
-inline constexpr std::string_view kImpactPath = "/api/v1/impact";
 inline constexpr std::string_view kLeaseholdersPath = "/api/v1/leaseholders";
 inline constexpr std::string_view kTimelinePath = "/api/v1/timeline";
 inline constexpr std::string_view kRecordingPath = "/api/v1/recording";
@@ -38,6 +38,7 @@ struct Reply {
   bool is_pending = false;  ///< This is no reply yet: ask again in a moment.
 };
 
+[[nodiscard]] Reply json_page(const nlohmann::json& body);
 /// RFC 9457. `detail` is a sentence that says what to do.
 [[nodiscard]] Reply problem(int status, std::string_view code, std::string_view detail);
 /// With the status that suits the error.
@@ -63,15 +64,11 @@ struct Subject {
   Waiting waiting = {};
 };
 
+/// A page about one cluster.
+using ClusterPage = Reply (*)(const Subject& subject, Query& query);
+
 /// Where all ranges are; of the main cluster with their leaseholders, which are then read.
 [[nodiscard]] Reply ranges_page(const Subject& subject, Query& query);
-
-/// ?nodes=1,2[&fault=kill|stop|pause|partition|isolate][&from=3,4][&wait_ms=][&chaosd=ignore]:
-/// what that would do to the ranges, and whether it is safe.
-[[nodiscard]] Reply impact_page(const Subject& subject, Query& query);
-/// The question alone. `from` without `fault` makes it a partition.
-[[nodiscard]] Result<observe::ImpactQuestion> read_impact_question(
-    Query& query, const ClusterSnapshot* snapshot = nullptr);
 
 /// ?since=&limit=: what happened, from the event `since` on.
 [[nodiscard]] Reply timeline_page(const Subject& subject, Query& query);

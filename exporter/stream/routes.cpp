@@ -8,29 +8,28 @@
 #include "common/net/allowed_host.hpp"
 #include "common/report/tables.hpp"
 #include "common/wire/json_write.hpp"
+#include "exporter/stream/question_pages.hpp"
 
 namespace faultline::stream {
 
 namespace {
 
-/// A page about one cluster.
-struct ClusterPage {
-  std::string_view path;
-  Reply (*answer)(const Subject& subject, Query& query);
-};
-constexpr std::array kClusterPages{
-    ClusterPage{kRangesPath, ranges_page}, ClusterPage{kImpactPath, impact_page},
-    ClusterPage{kTimelinePath, timeline_page}, ClusterPage{kNodesPath, nodes_page}};
+/// Null: the path is of no such page.
+ClusterPage cluster_page(std::string_view path) {
+  if (path == kRangesPath) return ranges_page;
+  if (path == kTimelinePath) return timeline_page;
+  return path == kNodesPath ? nodes_page : question_page(path);
+}
 
 constexpr const char* kText = "text/plain; charset=utf-8";
 constexpr const char* kMetrics = "text/plain; version=0.0.4; charset=utf-8";
 
 /// All but "/" and the metrics, whose path is an option.
 bool is_page(std::string_view path) {
-  constexpr std::array pages{kStreamPath,   kStatePath,        kRangesPath, kImpactPath,
-                             kTimelinePath, kLeaseholdersPath, kNodesPath,  kTargetsPath,
-                             kProbePath,    kHealthyPath,      kReadyPath};
-  return Routes::is_history(path) || std::find(pages.begin(), pages.end(), path) != pages.end();
+  constexpr std::array pages{kStreamPath, kStatePath,   kLeaseholdersPath, kTargetsPath,
+                             kProbePath,  kHealthyPath, kReadyPath};
+  return Routes::is_history(path) || cluster_page(path) != nullptr ||
+         std::find(pages.begin(), pages.end(), path) != pages.end();
 }
 
 /// Fails with the collectors that exist. They are unknown before the first snapshot.
@@ -159,9 +158,7 @@ Reply Routes::page(const Request& request) {
     if (!known) return problem(known.error());
     return {.content_type = kMetrics, .body = subject->cluster->render_metrics(collect)};
   }
-  const auto found = std::find_if(kClusterPages.begin(), kClusterPages.end(),
-                                  [&](const ClusterPage& one) { return one.path == path; });
-  return found->answer({subject->cluster, subject->name, request.waiting}, query);
+  return cluster_page(path)({subject->cluster, subject->name, request.waiting}, query);
 }
 
 std::shared_ptr<const Targets> Routes::targets() const {
@@ -279,6 +276,9 @@ Reply Routes::landing() const {
     body += link_to(kStatePath, "the newest snapshot as JSON");
     body += link_to(kRangesPath, "where the ranges are");
     body += link_to("/api/v1/impact?nodes=1", "what the loss of node 1 would do to the ranges");
+    body += link_to("/api/v1/decommission?nodes=1", "whether the others can hold its replicas");
+    body += link_to(kRestartPlanPath, "batches of nodes that can be down together");
+    body += link_to(kSurvivalPath, "which losses each database survives");
     body += link_to("/api/v1/leaseholders?table=system.public.users",
                     "which nodes hold the leases of a table");
     body += link_to(kNodesPath, "the nodes' own metrics pages, for Prometheus' http_sd_configs");

@@ -7,7 +7,7 @@ import sys
 import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
-RULES = [ROOT / "prometheus/rules" / name for name in ("faultline.rules.yml", "cockroachdb.rules.yml")]
+RULES = [ROOT / "prometheus/rules" / name for name in ("faultline.rules.yml", "cockroachdb.rules.yml", "survival.rules.yml")]
 DEPRECATED = ROOT / "prometheus/rules/deprecated.rules.yml"
 ALL_ALERTS = re.compile(r'ALERTS\{alertstate="firing"[,}]')
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "common/base/text.hpp"
 #include "tests/oracle/truth.hpp"
 
 namespace faultline::oracle {
@@ -41,6 +42,7 @@ void Asking::listen(Findings& findings) {
   if (impact && impact->pending && sent_->waited < kAnswerWithin) return;
   over_ = true;
   check(impact, findings);
+  check_plan(findings);
 }
 
 void Asking::check(const Result<Impact>& impact, Findings& findings) const {
@@ -54,6 +56,26 @@ void Asking::check(const Result<Impact>& impact, Findings& findings) const {
     findings.broken.push_back("false yes: stopping loses a quorum; " + said);
   } else if (calm && answer != (ever_safe_ ? "yes" : "no")) {
     findings.broken.push_back("no clear answer in a calm cluster; " + said);
+  }
+}
+
+void Asking::check_plan(Findings& findings) const {
+  const auto is_later = [&](const Happening& each) {
+    return each.at >= question_.at && each.at <= stage_.now();
+  };
+  // Its evidence may be older than such a mishap.
+  if (!sent_ || std::ranges::any_of(history_.happenings, is_later)) return;
+  auto question = *sent_;
+  question.nodes.clear();
+  const auto plan = stage_.exporter()->restart_plan(question);
+  ++findings.counts["plan " + std::string{to_string(plan.answer)}];
+  for (const auto& batch : plan.batches) {
+    std::set<model::NodeNumber> nodes;
+    for (const auto node : batch.nodes) nodes.insert(node.value);
+    ++findings.counts[nodes.size() == 1 ? "batch of one node" : "batch of several nodes"];
+    if (!stopping_loses_quorum(stage_.world(), nodes)) continue;
+    findings.broken.push_back("false plan at " + time_text(stage_.now()) + ": stopping " +
+                              node_names(batch.nodes) + " loses a quorum");
   }
 }
 

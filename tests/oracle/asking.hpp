@@ -24,6 +24,8 @@ class Asking {
 
  private:
   void check(const Result<Impact>& impact, Findings& findings) const;
+  /// Stops each batch of a restart plan from the same evidence.
+  void check_plan(Findings& findings) const;
   [[nodiscard]] bool is_calm() const;
 
   const History& history_;

@@ -6,6 +6,7 @@
 
 #include "exporter/cadences.hpp"
 #include "exporter/observe/observer.hpp"
+#include "exporter/observe/restart_plan.hpp"
 #include "exporter/sources/containers.hpp"
 #include "exporter/sources/kv_tier.hpp"
 #include "tests/oracle/answers.hpp"
@@ -214,6 +215,12 @@ void Exporter::read_again(SteadyTime asked) {
   parts.roll_call.hurry();
   const auto basis = parts.board.basis();
   if (basis && basis->looks.ranges < asked) parts.placement.hurry();
+}
+
+RestartPlan Exporter::restart_plan(const observe::ImpactQuestion& question) const {
+  const auto basis = parts_->board.basis();
+  if (!basis) return {};
+  return observe::restart_plan(*basis, question, SIZE_MAX, parts_->around.clock.wall());
 }
 
 judge::Judge& Exporter::judge() { return parts_->observer.judge(); }

@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 
+#include "common/cluster/advice.hpp"
 #include "common/cluster/fault.hpp"
 #include "common/cluster/impact.hpp"
 #include "common/judge/judge.hpp"
@@ -35,6 +36,7 @@ class Exporter {
   /// What GET /api/v1/impact does while a question that was asked at that time waits.
   void read_again(SteadyTime asked);
   [[nodiscard]] Result<Impact> answer(const observe::ImpactQuestion& question) const;
+  [[nodiscard]] RestartPlan restart_plan(const observe::ImpactQuestion& question) const;
   [[nodiscard]] judge::Judge& judge();
 
  private:

@@ -85,11 +85,12 @@ Findings play(const History& history) {
 
 /// A test in which one of these never happens proves less than it seems to.
 std::vector<std::string> must_occur() {
-  std::vector<std::string> all{"non-voters",        "behind one address", "can-i yes",
-                               "can-i no",          "can-i cannot_tell",  "can-i yes, in a calm",
-                               "run passed",        "run failed",         "run cannot_tell",
-                               "harmless run",      "story grew",         "stream compared",
-                               "recording compared"};
+  std::vector<std::string> all{"non-voters",         "behind one address", "can-i yes",
+                               "can-i no",           "can-i cannot_tell",  "can-i yes, in a calm",
+                               "run passed",         "run failed",         "run cannot_tell",
+                               "harmless run",       "story grew",         "stream compared",
+                               "recording compared", "plan yes",           "plan no",
+                               "plan unknown",       "batch of one node"};
   all.insert(all.end(), kNames<Mishap>.begin(), kNames<Mishap>.end());
   for (const std::string name :
        {"ranges_without_quorum", "writes_lost", "clients_back_within_s", "healed_within_s"}) {

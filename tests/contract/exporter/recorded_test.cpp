@@ -11,6 +11,8 @@
 
 // The parsers on what a real server said: data/ was recorded from one.
 
+#include "tests/unit/exporter/placed.hpp"
+
 namespace faultline::sources {
 namespace {
 
@@ -104,9 +106,10 @@ TEST(Recorded, Placement) {
   }
   const auto part = parse_placement(rows);
   ASSERT_TRUE(part) << part.error().message;
-  EXPECT_EQ(part->ranges, 24);
+  EXPECT_EQ(part->groups.ranges(), 24);
   ASSERT_EQ(part->groups.size(), 1U);
-  EXPECT_THAT(part->groups[0].voters, ElementsAre(StoreId{1}, StoreId{2}, StoreId{3}));
+  EXPECT_THAT(test::stores_at(part->groups, part->groups[0].voters),
+              ElementsAre(StoreId{1}, StoreId{2}, StoreId{3}));
 }
 
 TEST(Recorded, VarsOfAHealthyNode) {

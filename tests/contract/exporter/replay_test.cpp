@@ -19,6 +19,8 @@
 // samples of gossip_liveness. "... seeds <nodes>" are the addresses of an exporter that has just
 // started, and "... ready <status>" is the answer of a node that reports nothing else.
 
+#include "tests/unit/exporter/placed.hpp"
+
 namespace faultline::observe {
 namespace {
 
@@ -148,7 +150,7 @@ class Player {
   void place(const std::vector<std::string>& words) {
     sources::PlacementPart part;
     for (const auto& word : words) {
-      sources::VoterGroup group;
+      test::Placed group;
       const auto times = word.find('x');
       group.ranges = std::stoll(word.substr(0, times));
       std::istringstream voters{word.substr(times + 1)};
@@ -157,8 +159,7 @@ class Player {
         part.stores[group.voters.back()] = NodeId{std::stoll(voter)};
         nodes_[std::stoll(voter)];
       }
-      part.ranges += group.ranges;
-      part.groups.push_back(std::move(group));
+      part = test::with_ranges(std::move(part), {group});
     }
     placement_ = good(std::move(part), now_);
   }

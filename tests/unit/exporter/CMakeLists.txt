@@ -15,7 +15,7 @@ faultline_test(unit_exporter LABEL unit ONE_THREAD
     doubt_test.cpp impact_answer_test.cpp impact_test.cpp kv_status_test.cpp kv_tier_test.cpp leaseholders_test.cpp liveness_test.cpp
     departures_test.cpp directory_test.cpp healing_test.cpp lost_stores_test.cpp metrics_test.cpp observer_test.cpp old_descriptors_test.cpp
     options_test.cpp probe_ledger_test.cpp quorum_test.cpp range_events_test.cpp ranges_test.cpp standing_test.cpp timeline_test.cpp verdict_test.cpp witness_test.cpp
-    vars_text_test.cpp
+    vars_text_test.cpp decommission_test.cpp restart_plan_test.cpp survival_test.cpp
   LINKS faultline_toy_cluster faultline_exporter)
 
 # What waits for peers, with threads and deadlines.

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "tests/unit/exporter/placed.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::observe {
@@ -356,8 +357,8 @@ TEST(Assemble, AnUnknownStoreMakesTheComputedOpinionInvalid) {
   ToyCluster cluster{3, 65};
   cluster.watch(seconds{1});
   cluster.poll();
-  auto placement = *cluster.readings.placement->part;
-  placement.groups.push_back({{StoreId{99}, StoreId{11}, StoreId{12}}, 1});
+  const auto placement = test::with_ranges(*cluster.readings.placement->part,
+                                           {{{StoreId{99}, StoreId{11}, StoreId{12}}, 1}});
   cluster.readings.placement->part = std::make_shared<const sources::PlacementPart>(placement);
   const auto& snapshot = cluster.assemble();
   EXPECT_FALSE(snapshot.verdict.computed.valid);

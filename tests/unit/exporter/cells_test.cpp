@@ -6,6 +6,7 @@
 #include "exporter/sources/node_metrics.hpp"
 #include "exporter/sources/placement.hpp"
 #include "exporter/sources/vars_text.hpp"
+#include "tests/unit/exporter/placed.hpp"
 
 namespace faultline::sources {
 namespace {
@@ -106,7 +107,7 @@ TEST(Gossip, IdentityNeedsANodeId) {
 TEST(Placement, RangesWithTheSameVotersAreOneGroupWhateverTheirOrder) {
   const auto part = parse_placement({{"1", "1,3,2"}, {"2", "1,2,3"}, {"3", "2,3,4"}});
   ASSERT_TRUE(part);
-  EXPECT_EQ(part->ranges, 3);
+  EXPECT_EQ(part->groups.ranges(), 3);
   ASSERT_EQ(part->groups.size(), 2U);
   EXPECT_EQ(part->groups[0].ranges, 2);
 }
@@ -116,11 +117,13 @@ TEST(Placement, OnlyVotersVoteAndALearnerShowsThatARangeMoves) {
       parse_placement({{"7", "2,1", "/Min", "5", "4"}, {"8", "1,2", "/Table/9", "5", ""}});
   ASSERT_TRUE(part);
   ASSERT_EQ(part->groups.size(), 2U);
-  EXPECT_EQ(part->groups[0].named[0].name, "/Min");
-  EXPECT_EQ(part->groups[0].voters, (std::vector{StoreId{1}, StoreId{2}}));
-  EXPECT_EQ(part->groups[0].others, (std::vector{StoreId{4}, StoreId{5}}));
+  EXPECT_EQ(part->groups.named()[0].name, "/Min");
+  EXPECT_EQ(test::stores_at(part->groups, part->groups[0].voters),
+            (std::vector{StoreId{1}, StoreId{2}}));
+  EXPECT_EQ(test::stores_at(part->groups, part->groups[0].others),
+            (std::vector{StoreId{4}, StoreId{5}}));
   EXPECT_TRUE(part->groups[0].moving);
-  EXPECT_EQ(part->groups[1].others, std::vector{StoreId{5}});
+  EXPECT_EQ(test::stores_at(part->groups, part->groups[1].others), std::vector{StoreId{5}});
   EXPECT_FALSE(part->groups[1].moving);
   EXPECT_THAT(parse_placement({{"7", "1", "/Min", "x"}}).error().message, HasSubstr("replicas"));
 }
@@ -132,10 +135,9 @@ TEST(Placement, TheLargestTablesAreKnownAndNamedByTheirDatabase) {
   }
   const auto part = parse_placement(rows);
   ASSERT_TRUE(part);
-  EXPECT_EQ(part->tables,
-            (std::map<std::int64_t, std::string>{{106, "table 106"}, {107, "table 107"}}));
-  ASSERT_EQ(part->groups[0].tables.size(), 2U);
-  EXPECT_EQ(part->groups[0].tables[0].ranges, 2);
+  EXPECT_EQ(part->largest_tables(), (std::vector<std::int64_t>{106, 107}));
+  EXPECT_EQ(part->table_name(106), "table 106");
+  EXPECT_EQ(part->groups.tables().at(106).shares.at(0).ranges, 2U);
 
   // id, parentID, parentSchemaID, name. In 22.1 and older, public is 29 and has no entry.
   const auto names = parse_table_names({{"104", "0", "0", "app"},
@@ -145,8 +147,9 @@ TEST(Placement, TheLargestTablesAreKnownAndNamedByTheirDatabase) {
                                         {"107", "104", "109", "kv"},
                                         {"108", "104", "29", "old"}});
   ASSERT_TRUE(names);
-  EXPECT_EQ(*names, (std::map<std::int64_t, std::string>{
-                        {106, "app.kv"}, {107, "app.s.kv"}, {108, "app.old"}}));
+  EXPECT_EQ(*names,
+            (TableNames{
+                {106, {"app", "app.kv"}}, {107, {"app", "app.s.kv"}}, {108, {"app", "app.old"}}}));
   EXPECT_FALSE(parse_table_names({{"x", "0", "0", "app"}}));
 }
 
@@ -154,7 +157,8 @@ TEST(Placement, NoRangesIsAnErrorAndNotZero) {
   EXPECT_FALSE(parse_placement({}));
   EXPECT_FALSE(parse_placement({{"1", ""}}));
   EXPECT_THAT(parse_placement({{"1", "a"}}).error().message, HasSubstr("voting_replicas"));
-  EXPECT_FALSE(parse_stores({{"1", std::nullopt}}));
+  PlacementPart part;
+  EXPECT_FALSE(parse_stores({{"1", std::nullopt}}, part));
 }
 
 TEST(RuntimeInfo, AWildcardHostIsTheHostThatWasDialled) {

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "tests/unit/exporter/placed.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::observe {
@@ -120,9 +121,8 @@ TEST(Healing, ARangeWithoutQuorumWaitsForANode) {
 /// A basis of five nodes with `ranges` ranges on the first three, of which the second is dead.
 struct Copying : testing::Test {
   ImpactBasis basis(std::int64_t ranges, WallTime read_at) {
-    sources::PlacementPart part;
-    part.groups = {{{StoreId{1}, StoreId{2}, StoreId{3}}, ranges, {{26, "/Table/106"}}}};
-    part.ranges = ranges;
+    const auto part = test::with_ranges(
+        {}, {{{StoreId{1}, StoreId{2}, StoreId{3}}, ranges, {{26, "/Table/106"}}}});
     ImpactBasis made;
     made.placement = std::make_shared<const sources::PlacementPart>(part);
     made.placement_read_at = read_at;

@@ -4,9 +4,10 @@
 #include <functional>
 
 #include "exporter/observe/impact.hpp"
-#include "exporter/stream/pages.hpp"
+#include "exporter/stream/question_pages.hpp"
 #include "tests/unit/exporter/fake_cluster.hpp"
 #include "tests/unit/exporter/good_reading.hpp"
+#include "tests/unit/exporter/placed.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::observe {
@@ -227,7 +228,7 @@ stream::Reply reply_of_route(ImpactBasis basis, std::string_view text, SteadyTim
   basis.placement_read_at = SystemClock{}.wall();
   cluster->board().set_basis(std::make_shared<const ImpactBasis>(std::move(basis)));
   stream::Query query{text};
-  return stream::impact_page({cluster, "", {asked, 1h}}, query);
+  return stream::question_page(stream::kImpactPath)({cluster, "", {asked, 1h}}, query);
 }
 
 TEST(ImpactAnswer, TheRouteCountsNoNonVotersAndNamesTheTables) {
@@ -237,7 +238,7 @@ TEST(ImpactAnswer, TheRouteCountsNoNonVotersAndNamesTheTables) {
     rows.push_back({id, "11,12,13", "/Table/" + id, "14,15", ""});
   }
   auto part = sources::parse_placement(rows).value();
-  part.tables = {{106, "bank.accounts"}, {108, "faultline_probe.ledger"}};
+  test::name_tables(part, {{106, "bank.accounts"}, {108, "faultline_probe.ledger"}});
   cluster.bend = [&](Readings& all) {
     all.placement->part = std::make_shared<const sources::PlacementPart>(part);
   };

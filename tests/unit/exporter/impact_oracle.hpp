@@ -45,15 +45,7 @@ struct Oracle {
     observe::ImpactBasis basis;
     basis.anything_read = basis.liveness_known = basis.placement_on = true;
     auto part = std::make_shared<sources::PlacementPart>();
-    std::map<std::vector<std::int64_t>, sources::VoterGroup> groups;
-    for (const auto& range : ranges) {
-      auto& group = groups[range.voters];
-      group.voters = ids(range.voters);
-      group.named.push_back({range.id, range.name});
-      ++group.ranges;
-    }
-    for (const auto& [key, group] : groups) part->groups.push_back(group);
-    part->ranges = static_cast<std::int64_t>(ranges.size());
+    for (const auto& range : ranges) part->groups.add({range.id, range.name, ids(range.voters)});
     basis.placement = part;
     basis.placement_read_at = from_ms(1'000);
     for (const auto& [store, node] : node_of) basis.stores[StoreId{store}] = NodeId{node};

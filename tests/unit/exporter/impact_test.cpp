@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "tests/unit/exporter/impact_oracle.hpp"
+#include "tests/unit/exporter/placed.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::observe {
@@ -99,16 +100,14 @@ TEST(Impact, ANodeThatIsNotLiveIsLostAlready) {
 }
 
 /// Three nodes, each with the store of its number times ten.
-ImpactBasis three(std::vector<sources::VoterGroup> groups) {
+ImpactBasis three(const std::vector<test::Placed>& groups) {
   ImpactBasis basis;
   basis.anything_read = basis.liveness_known = basis.placement_on = true;
   for (std::int64_t node = 1; node <= 3; ++node) {
     basis.stores[StoreId{node * 10}] = NodeId{node};
     basis.nodes.push_back({NodeId{node}, true, true, 7});
   }
-  sources::PlacementPart part;
-  part.groups = std::move(groups);
-  for (const auto& group : part.groups) part.ranges += group.ranges;
+  const auto part = test::with_ranges({}, groups);
   basis.placement = std::make_shared<const sources::PlacementPart>(part);
   basis.placement_read_at = from_ms(1'000'000);
   return basis;
@@ -131,16 +130,16 @@ TEST(Impact, NamesTheSystemsRangesThatAreLostAndListsThemFirst) {
 TEST(Impact, NamesTheTablesOfUsers) {
   auto basis = three({{{StoreId{10}}, 2, {{90, "/Table/106/1/5"}, {91, "/Table/107"}}}});
   auto part = *basis.placement;
-  part.tables[106] = "bank.accounts";
+  test::name_tables(part, {{106, "bank.accounts"}});
   basis.placement = std::make_shared<const sources::PlacementPart>(part);
   const auto answer = *impact(basis, kill({1}), from_ms(1'000'500));
   ASSERT_EQ(answer.ranges.size(), 2U);
   EXPECT_EQ(answer.ranges[0].table, "bank.accounts");
-  EXPECT_EQ(answer.ranges[1].table, "") << "its name was not read";
+  EXPECT_EQ(answer.ranges[1].table, "table 107") << "its name was not read";
 }
 
 TEST(Impact, TheListIsBoundedAndTheCountsAreNot) {
-  sources::VoterGroup group{{StoreId{10}}, 5'000};
+  test::Placed group{{StoreId{10}}, 5'000};
   for (std::int64_t id = 1; id <= 1'000; ++id) group.named.push_back({id, "/Table/106"});
   const auto answer = *impact(three({group}), kill({1}), from_ms(1'000'000));
   EXPECT_EQ(answer.quorum_lost, 5'000);
@@ -173,9 +172,9 @@ TEST(Impact, WhatIsNotKnownIsSaidSo) {
 TEST(Impact, DescriptorsOfABigClusterMayBeAsOldAsItsSourceSays) {
   ToyCluster cluster{3, 3};
   cluster.look();
-  auto part = *cluster.readings.placement->part;
-  part.groups.front().ranges += sources::PlacementSource::kManyRanges;
-  part.ranges += sources::PlacementSource::kManyRanges;
+  const auto part = test::with_ranges(
+      *cluster.readings.placement->part,
+      {{{StoreId{11}, StoreId{12}, StoreId{13}}, sources::PlacementSource::kManyRanges}});
   cluster.readings.placement->part = std::make_shared<const sources::PlacementPart>(part);
   cluster.assemble();
   const auto at = [&](int seconds) {

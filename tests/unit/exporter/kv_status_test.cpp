@@ -112,6 +112,7 @@ TEST_F(KvStatus, ManyNodesAreAskedSeldomAndTooManyNotAtAll) {
 
 TEST_F(KvStatus, TheDescriptorsAreReadAsOftenAsTheirNumberAllows) {
   PlacementSource source{session};
+  tables["SELECT 1"] = {{"1"}};
   const auto read = [&](std::int64_t replicas, std::size_t ranges) {
     tables[PlacementSource::kReplicasStatement] = {
         {std::to_string(replicas)}, {"0"}, {"-3"}, {std::nullopt}};
@@ -122,11 +123,11 @@ TEST_F(KvStatus, TheDescriptorsAreReadAsOftenAsTheirNumberAllows) {
   EXPECT_EQ(source.pause_least(), milliseconds{0});
   EXPECT_TRUE(read(30'000, 10'000));
   EXPECT_EQ(source.pause_least(), PlacementSource::kPauseOfMany);
-  EXPECT_TRUE(read(300'000, 1));
+  EXPECT_TRUE(read(3'000'000, 1));
   EXPECT_EQ(source.off(), "");
   ++generation;
-  EXPECT_FALSE(read(3'000'000, 1)) << "too many are not read even once";
-  EXPECT_THAT(source.off(), HasSubstr("1000000"));
+  EXPECT_FALSE(read(33'000'000, 1)) << "too many are not read even once";
+  EXPECT_THAT(source.off(), HasSubstr("5000000"));
   EXPECT_EQ(source.pause_least(), PlacementSource::kPauseOfMany);
   tables.erase(PlacementSource::kReplicasStatement);
   EXPECT_TRUE(source.read(soon())) << "who may not see gossip is not kept from the ranges";

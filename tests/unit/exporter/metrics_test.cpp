@@ -161,7 +161,7 @@ TEST(Metrics, OneSeriesPerFaultEvenWhenItsTargetHadTwo) {
   fault.overdue = true;
   snapshot.faults = {fault, fault};
   std::set<std::string> series;
-  for (const auto& family : cluster_families(&snapshot, {}, cluster.now)) {
+  for (const auto& family : cluster_families(&snapshot, {}, cluster.now, {})) {
     for (const auto& metric : family.metric) {
       std::string name = family.name;
       for (const auto& label : metric.label) name += "," + label.name + "=" + label.value;

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "tests/unit/exporter/placed.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::observe {
@@ -86,9 +87,9 @@ TEST(OldDescriptors, OfACompleteOutageAreKeptToo) {
 TEST(OldDescriptors, OfManyRangesAreReadEveryTenMinutesAndMayBeTwiceAsOld) {
   ToyCluster cluster{3, 3};
   cluster.poll();
-  auto part = *cluster.readings.placement->part;
-  part.groups.front().ranges += sources::PlacementSource::kManyRanges;
-  part.ranges += sources::PlacementSource::kManyRanges;
+  const auto part = test::with_ranges(
+      *cluster.readings.placement->part,
+      {{{StoreId{11}, StoreId{12}, StoreId{13}}, sources::PlacementSource::kManyRanges}});
   cluster.readings.placement->part = std::make_shared<const sources::PlacementPart>(part);
   EXPECT_EQ(without_reading(cluster, seconds{1'199}).verdict.can_lose_nodes, 1);
   EXPECT_EQ(without_reading(cluster, seconds{2}).verdict.can_lose_nodes, std::nullopt);

@@ -4,14 +4,13 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/unit/exporter/placed.hpp"
+
 namespace faultline::observe {
 namespace {
 
-sources::PlacementPart placement(std::vector<sources::VoterGroup> groups) {
-  sources::PlacementPart part;
-  part.groups = std::move(groups);
-  for (const auto& group : part.groups) part.ranges += group.ranges;
-  return part;
+sources::PlacementPart placement(const std::vector<test::Placed>& groups) {
+  return test::with_ranges({}, groups);
 }
 
 std::vector<StoreId> stores(std::initializer_list<std::int64_t> ids) {

@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "tests/unit/exporter/placed.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::observe {
@@ -18,8 +19,9 @@ TEST(ReplicaCounts, OfALostNodeAreThoseOfTheDescriptorsNotOfItsLastGossip) {
   outdated.rows.at(2).ranges = 64;
   cluster.readings.gossip->part = std::make_shared<const sources::GossipView>(outdated);
   EXPECT_EQ(cluster.assemble().nodes.at(2).ranges, 65);
-  auto placed = *cluster.readings.placement->part;
-  placed.groups.push_back({.voters = {StoreId{11}}, .ranges = 2, .others = {StoreId{13}}});
+  const auto placed =
+      test::with_ranges(*cluster.readings.placement->part,
+                        {{.voters = {StoreId{11}}, .ranges = 2, .others = {StoreId{13}}}});
   cluster.readings.placement->part = std::make_shared<const sources::PlacementPart>(placed);
   EXPECT_EQ(cluster.assemble().nodes.at(2).ranges, 67) << "non-voting replicas count, too";
 }
@@ -57,8 +59,8 @@ TEST(ReplicaCounts, OfADeadNodeWhoseStoresGossipHasForgottenAreCountedInTheDescr
   EXPECT_EQ(dead.leader_ranges, 0);
   const auto as_read = *cluster.readings.placement;
   cluster.poll();
-  auto healed = *as_read.part;
-  for (auto& group : healed.groups) std::erase(group.voters, StoreId{13});
+  const auto healed =
+      test::with_ranges({{}, as_read.part->stores}, {{{StoreId{11}, StoreId{12}}, 65}});
   cluster.readings.placement->part = std::make_shared<const sources::PlacementPart>(healed);
   EXPECT_EQ(cluster.assemble().nodes.at(2).ranges, 0) << "moved elsewhere";
   cluster.advance(seconds{301});

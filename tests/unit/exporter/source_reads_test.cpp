@@ -89,8 +89,8 @@ TEST_F(SqlSources, PlacementDoesWithoutStoresAndSetting) {
 TEST_F(SqlSources, NamesOfTablesAreReadOnceForTenReadsOfThePlacementAndNotNeeded) {
   database.tables = {{PlacementSource::kStatement, {{"7", "1,2,3", "/Table/106"}}}};
   PlacementSource source{session};
-  const auto name = [&] { return source.read(soon())->tables.at(106); };
-  const auto statement = PlacementSource::names_statement({{106, ""}});
+  const auto name = [&] { return source.read(soon())->table_name(106); };
+  const auto statement = PlacementSource::kNamesStatement;
   const auto asked = [&] {
     return std::count(database.asked.begin(), database.asked.end(), statement);
   };
@@ -107,9 +107,9 @@ TEST_F(SqlSources, NamesOfTablesAreReadOnceForTenReadsOfThePlacementAndNotNeeded
 TEST_F(SqlSources, ANameThatWasMissedIsAskedForByTheNextRead) {
   database.tables = {{PlacementSource::kStatement, {{"7", "1,2,3", "/Table/106"}}}};
   PlacementSource source{session};
-  const auto name = [&] { return source.read(soon())->tables.at(106); };
+  const auto name = [&] { return source.read(soon())->table_name(106); };
   EXPECT_EQ(name(), "table 106") << "the statement failed";
-  auto& names = database.tables[PlacementSource::names_statement({{106, ""}})];
+  auto& names = database.tables[PlacementSource::kNamesStatement];
   names = {{"104", "0", "0", "app"}};
   EXPECT_EQ(name(), "table 106") << "the range is there before the name";
   names.push_back({"106", "104", "105", "kv"});
@@ -142,7 +142,7 @@ TEST(Placement, WhereCrdbInternalIsClosedTheSupportedStatementIsAsked) {
   PlacementSource source{session};
   const auto part = source.read(soon());
   ASSERT_TRUE(part) << part.error().message;
-  EXPECT_EQ(part->ranges, 1);
+  EXPECT_EQ(part->groups.ranges(), 1);
   version = "CockroachDB CCL v22.2.9 (linux)";
   GatewaySession old{"placement", roster,
                      [&](const std::string&) {

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/recording/gzip.hpp"
+#include "exporter/stream/question_pages.hpp"
 #include "exporter/stream/routes.hpp"
 #include "exporter/stream/ws_upgrade.hpp"
 #include "tests/unit/exporter/fake_cluster.hpp"

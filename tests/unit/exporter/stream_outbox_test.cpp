@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "tests/unit/exporter/placed.hpp"
 #include "tests/unit/exporter/stream_samples.hpp"
 
 namespace faultline::stream {
@@ -61,9 +62,7 @@ TEST(Outbox, WhoSkippedADeltaIsSentTheSnapshotWhole) {
 TEST(Outbox, WhoSkippedAChangeOfTheRangesIsSentAllOfThem) {
   RangesNews ranges{milliseconds{0}};
   const auto update = [&](std::int64_t total) {
-    sources::PlacementPart part;
-    part.groups = {{{StoreId{1}}, total}};
-    part.ranges = total;
+    const auto part = test::with_ranges({}, {{{StoreId{1}}, total}});
     observe::ImpactBasis basis;
     basis.placement = std::make_shared<const sources::PlacementPart>(part);
     return ranges.update({std::make_shared<const observe::ImpactBasis>(basis), nullptr}, {"b", 1},

@@ -251,18 +251,13 @@ void ToyCluster::poll() {
   const bool quorum = majority_connected();
   if (quorum) {
     sources::PlacementPart placement;
-    std::map<std::vector<StoreId>, sources::VoterGroup> groups;
     std::int64_t id = 0;
     for (const auto& voters : voters_) {
-      auto& group = groups[voters];
-      group.voters = voters;
-      ++group.ranges;
       ++id;
       const auto name = id == 1 ? "/Min" : id == 2 ? "/System/NodeLiveness" : "";
-      group.named.push_back({id, *name != '\0' ? name : "/Table/" + std::to_string(id + 80)});
+      placement.groups.add(
+          {id, *name != '\0' ? name : "/Table/" + std::to_string(id + 80), voters});
     }
-    for (const auto& [voters, group] : groups) placement.groups.push_back(group);
-    placement.ranges = static_cast<std::int64_t>(voters_.size());
     // Pages name the stores of their nodes; the other nodes' stores come with the descriptors.
     for (const auto& node : nodes_) {
       if (reachable) placement.stores[StoreId{node.id.value + 10}] = node.id;

@@ -1,0 +1,101 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/base/clock.hpp"
+#include "common/base/ids.hpp"
+#include "common/cluster/names.hpp"
+
+namespace faultline {
+
+// The answers of /api/v1/restart-plan, /survival and /decommission. schema/advice.schema.json
+// documents each field.
+
+FAULTLINE_ENUM(AdviceAnswer, yes, no, unknown);
+
+/// What all of them have.
+struct Advice {
+  AdviceAnswer answer = AdviceAnswer::unknown;
+  std::string reason;
+  std::string wait_for;
+  std::string note;
+  std::optional<std::int64_t> ranges_total;
+  std::optional<milliseconds> placement_age;
+  bool pending = false;  ///< Evidence is on its way that may change the answer.
+  static constexpr int kVersion = 1;
+};
+
+struct RestartBatch {
+  std::vector<NodeId> nodes;
+  std::vector<std::string> addresses;  ///< Of `nodes`, in their order, as is `hosts`.
+  std::vector<std::string> hosts;
+  std::optional<std::string> zone;  ///< If all are in one.
+  FAULTLINE_FIELDS(nodes, addresses, hosts, zone);
+};
+
+struct RestartPlan : Advice {
+  std::vector<RestartBatch> batches;
+  std::vector<NodeId> blocked;   ///< Even alone, each of them would cost a range its quorum.
+  std::vector<NodeId> left_out;  ///< They count as gone.
+  FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, batches,
+                   blocked, left_out);
+};
+
+/// What may be lost. Each lies within one of the next.
+FAULTLINE_ENUM(SurvivalLevel, node, zone, region);
+
+struct WeakRange {
+  std::int64_t range_id = 0;
+  std::string name;   ///< start_pretty.
+  std::string table;  ///< Empty for the system's.
+  std::vector<NodeId> voters;
+  std::string lost_with;  ///< A node, zone or region; empty: it has no quorum now.
+  FAULTLINE_FIELDS(range_id, name, table, voters, lost_with);
+};
+
+struct LevelSurvival {
+  AdviceAnswer survives = AdviceAnswer::unknown;
+  std::int64_t ranges_at_risk = 0;
+  std::vector<std::string> lost_with;  ///< The nodes, zones or regions that it does not survive.
+  std::vector<WeakRange> ranges;       ///< Some of those at risk.
+  FAULTLINE_FIELDS(survives, ranges_at_risk, lost_with, ranges);
+};
+
+struct DatabaseSurvival {
+  std::string name;  ///< Empty: the tables whose names are not known.
+  std::int64_t ranges = 0;
+  LevelSurvival node;
+  LevelSurvival zone;
+  LevelSurvival region;
+  FAULTLINE_FIELDS(name, ranges, node, zone, region);
+
+  [[nodiscard]] const LevelSurvival& at(SurvivalLevel level) const {
+    if (level == SurvivalLevel::node) return node;
+    return level == SurvivalLevel::zone ? zone : region;
+  }
+};
+
+struct Survival : Advice {
+  std::optional<SurvivalLevel> require;
+  std::vector<DatabaseSurvival> databases;
+  FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, require,
+                   databases);
+};
+
+struct Decommission : Advice {
+  std::vector<NodeId> nodes;
+  std::vector<NodeId> takers;  ///< The nodes that can take replicas.
+  std::optional<std::int64_t> replicas_to_move;
+  std::optional<std::int64_t> ranges_without_place;
+  std::optional<std::int64_t> bytes_to_move;
+  std::optional<std::int64_t> bytes_free;
+  std::vector<std::string> cannot_know;
+  FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, nodes,
+                   takers, replicas_to_move, ranges_without_place, bytes_to_move, bytes_free,
+                   cannot_know);
+};
+
+}  // namespace faultline

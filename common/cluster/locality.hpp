@@ -1,0 +1,37 @@
+#pragma once
+
+#include <algorithm>
+#include <initializer_list>
+#include <string>
+#include <string_view>
+
+#include "common/base/text.hpp"
+
+namespace faultline {
+
+/// A locality such as "cloud=gce,region=eu,zone=a,rack=7" up to its first tier with one of these
+/// keys, so that zone a of two regions are two zones. Empty: it has no such tier.
+[[nodiscard]] inline std::string locality_up_to(std::string_view locality,
+                                                std::initializer_list<std::string_view> keys) {
+  std::string tiers;
+  for (const auto tier : split(locality, ',')) {
+    tiers.append(tiers.empty() ? "" : ",").append(trimmed(tier));
+    // Kubernetes' labels are used as keys, too: topology.kubernetes.io/zone.
+    const auto key = trimmed(tier.substr(0, tier.find('=')));
+    if (std::ranges::count(keys, lower(key.substr(key.rfind('/') + 1))) > 0) return tiers;
+  }
+  return "";
+}
+
+[[nodiscard]] inline std::string zone_of(std::string_view locality) {
+  auto zone = locality_up_to(locality, {"zone", "az", "availability-zone", "availability_zone"});
+  return zone.empty() ? locality_up_to(locality, {"datacenter", "dc"}) : zone;
+}
+
+/// Its tier alone, as "region=eu": CockroachDB knows a region by that name, wherever it stands.
+[[nodiscard]] inline std::string region_of(std::string_view locality) {
+  const auto tiers = locality_up_to(locality, {"region"});
+  return tiers.substr(tiers.rfind(',') + 1);
+}
+
+}  // namespace faultline

@@ -1,0 +1,114 @@
+#include "exporter/observe/evidence.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/text.hpp"
+
+namespace faultline::observe {
+
+Witnessed witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
+  Witnessed nodes;
+  const auto shown = needs_roll_call(basis, question) ? &Footing::in_touch_at : &Footing::alive_at;
+  for (const auto& node : basis.nodes) {
+    const bool is_asked = std::ranges::count(question.nodes, node.id) > 0;
+    const bool hangs = node.is_mute && basis.looks.hangs >= question.asked;
+    if (hangs) nodes.hanging.push_back(node.id);
+    const auto* absence = absence_of(basis, question, node.id);
+    if (absence != nullptr || (!node.up && !node.in_doubt)) {
+      const auto why = absence != nullptr ? absence->code : ReasonCode::down;
+      if (node.expected && !is_asked) nodes.gone[why].push_back(node.id);
+      continue;
+    }
+    nodes.possible.insert(node.id);
+    if (!hangs) nodes.awaited.insert(node.id);
+    if (!node.in_doubt && node.*shown >= question.asked) {
+      nodes.proven.insert(node.id);
+    } else if (!is_asked || question.fault == ImpactFault::partition) {
+      nodes.unheard.push_back(node.id);
+    }
+  }
+  return nodes;
+}
+
+std::string nodes_with_verb(const std::vector<NodeId>& nodes, const char* one, const char* many) {
+  return node_names(nodes) + " " + (nodes.size() == 1 ? one : many);
+}
+
+std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes) {
+  const auto are = nodes_with_verb(nodes, "is", "are");
+  if (code == ReasonCode::down) return are + " down";
+  const std::string gone = nodes.size() == 1 ? " and counts as gone" : " and count as gone";
+  if (code == ReasonCode::draining) return are + " draining" + gone;
+  if (code == ReasonCode::decommissioning) return are + " being decommissioned" + gone;
+  if (code == ReasonCode::next_in_scenario) return are + " next in a running scenario" + gone;
+  return nodes_with_verb(nodes, "has an open fault", "have open faults") + gone;
+}
+
+std::string unheard_sentence(const std::vector<NodeId>& nodes) {
+  return "it is not certain that " + nodes_with_verb(nodes, "is", "are") + " alive and well";
+}
+
+bool awaits_descriptors(const ImpactBasis& basis) {
+  const auto state = basis.verdict.state;
+  return state != VerdictState::unavailable && state != VerdictState::unreachable &&
+         !basis.looks.ranges_refused;
+}
+
+std::optional<ImpactReason> unsettled_or_old(const ImpactBasis& basis,
+                                             const ImpactQuestion& question) {
+  const auto state = basis.verdict.state;
+  if (state != VerdictState::available && state != VerdictState::degraded) {
+    return ImpactReason{ReasonCode::unsettled,
+                        "the cluster's state is not certain (" + basis.verdict.sentence + ")"};
+  }
+  const auto& looks = basis.looks;
+  if (std::min(looks.gossip, looks.ranges) >= question.asked) return std::nullopt;
+  const std::string what = looks.ranges < question.asked ? "range descriptors" : "liveness records";
+  return ImpactReason{ReasonCode::not_known, "the " + what + " could not be read in time"};
+}
+
+bool awaits_pages(const ImpactBasis& basis, const ImpactQuestion& question) {
+  constexpr milliseconds kPagesTake{1000};
+  return basis.looks.pages_missing && question.waited < kPagesTake;
+}
+
+std::optional<Witnessed> begin_advice(Advice& advice, const ImpactBasis& basis,
+                                      const ImpactQuestion& question, WallTime now) {
+  const auto cannot_tell = [&](std::string why, bool pending) {
+    advice.reason = std::move(why);
+    advice.wait_for = kAskAgainSoon;
+    advice.pending = pending;
+    return std::nullopt;
+  };
+  const auto* placement = basis.placement.get();
+  if (placement != nullptr) {
+    advice.ranges_total = placement->groups.ranges();
+    advice.placement_age = std::max(milliseconds{0}, now - basis.placement_read_at.value_or(now));
+  }
+  const bool is_seated =
+      placement == nullptr || Seating{placement->groups, basis.stores}.is_known();
+  if (auto why = doubt(basis, is_seated, now); !why.empty()) {
+    return cannot_tell(std::move(why), awaits_descriptors(basis));
+  }
+  auto nodes = witness_nodes(basis, question);
+  if (!nodes.unheard.empty()) {
+    const auto is_awaited = [&](NodeId id) { return nodes.awaited.contains(id); };
+    return cannot_tell(unheard_sentence(nodes.unheard),
+                       std::ranges::all_of(nodes.unheard, is_awaited));
+  }
+  // An outage that the descriptors explain is no doubt: the advice will be no.
+  const auto is_up = [&, up = up_nodes(basis)](NodeId id) { return up.contains(id); };
+  const bool is_outage = basis.verdict.state == VerdictState::unavailable &&
+                         count_quorum(*basis.placement, basis.stores, is_up).without_quorum > 0;
+  if (auto missing = unsettled_or_old(basis, question); missing && !is_outage) {
+    return cannot_tell(std::move(missing->sentence), true);
+  }
+  advice.pending = awaits_pages(basis, question);
+  for (const auto& [code, gone] : nodes.gone) {
+    advice.note += (advice.note.empty() ? "" : "; ") + gone_sentence(code, gone);
+  }
+  return nodes;
+}
+
+}  // namespace faultline::observe

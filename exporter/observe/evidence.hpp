@@ -1,0 +1,53 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/cluster/advice.hpp"
+#include "exporter/observe/impact.hpp"
+
+namespace faultline::observe {
+
+// What an answer may rely on. Pure.
+
+/// The nodes that do not count as gone, by how much is known of them. Each set is part of the next.
+struct Witnessed {
+  std::set<NodeId> proven;    ///< Up, and alive since the question.
+  std::set<NodeId> awaited;   ///< Or they may still turn out to be.
+  std::set<NodeId> possible;  ///< Or they hang, and the cluster has not noticed yet.
+  std::map<ReasonCode, std::vector<NodeId>> gone;  ///< The others, without those asked about.
+  std::vector<NodeId> unheard;                     ///< Possible and not proven; the same.
+  std::vector<NodeId> hanging;                     ///< Gone or not.
+};
+[[nodiscard]] Witnessed witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question);
+
+/// "n2 is", "n2 and n3 are".
+[[nodiscard]] std::string nodes_with_verb(const std::vector<NodeId>& nodes, const char* one,
+                                          const char* many);
+/// "n2 is draining and counts as gone".
+[[nodiscard]] std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes);
+/// "it is not certain that n2 is alive and well".
+[[nodiscard]] std::string unheard_sentence(const std::vector<NodeId>& nodes);
+
+inline constexpr auto kAskAgainSoon =
+    "Ask again in some seconds; if that does not help, run `faultline doctor`";
+
+/// Whether descriptors that cannot be trusted now may soon be.
+[[nodiscard]] bool awaits_descriptors(const ImpactBasis& basis);
+/// What is missing for a yes, beside signs of life; empty: nothing.
+[[nodiscard]] std::optional<ImpactReason> unsettled_or_old(const ImpactBasis& basis,
+                                                           const ImpactQuestion& question);
+/// A yes waits a moment for the nodes' pages, which alone show a missing store, a cut, or the first
+/// phase of a drain.
+[[nodiscard]] bool awaits_pages(const ImpactBasis& basis, const ImpactQuestion& question);
+
+/// For advice that relies on all nodes. Sets what is known of the descriptors, and a note on the
+/// nodes that count as gone. Empty: nothing can be told, and `advice` says why. Otherwise each node
+/// is proven, gone or asked about.
+[[nodiscard]] std::optional<Witnessed> begin_advice(Advice& advice, const ImpactBasis& basis,
+                                                    const ImpactQuestion& question, WallTime now);
+
+}  // namespace faultline::observe

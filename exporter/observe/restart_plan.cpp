@@ -1,0 +1,99 @@
+#include "exporter/observe/restart_plan.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+
+#include "common/base/text.hpp"
+#include "common/cluster/locality.hpp"
+#include "common/net/allowed_host.hpp"
+#include "exporter/observe/batches.hpp"
+#include "exporter/observe/evidence.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+/// By their zone, or by their whole locality where that names none.
+using NodesByZone = std::map<std::string, std::vector<NodeId>>;
+
+std::vector<Batch> fewest_batches(BatchPacker& packer, const NodesByZone& zones) {
+  std::vector<Batch> by_zone;
+  std::vector<NodeId> all;
+  for (const auto& [zone, nodes] : zones) {
+    std::ranges::move(packer.first_fit(nodes), std::back_inserter(by_zone));
+    all.insert(all.end(), nodes.begin(), nodes.end());
+  }
+  auto mixed = packer.search(std::move(all));
+  if (by_zone.size() <= mixed.size()) return by_zone;
+  std::ranges::sort(mixed);
+  return mixed;
+}
+
+RestartBatch described(const Batch& batch, const ImpactBasis& basis) {
+  RestartBatch found;
+  std::set<std::string> zones;
+  for (const auto& node : basis.nodes) {
+    if (!std::ranges::binary_search(batch, node.id)) continue;
+    found.nodes.push_back(node.id);
+    found.addresses.push_back(node.address);
+    auto& host = found.hosts.emplace_back(net::without_port(node.address));
+    std::erase_if(host, [](char c) { return c == '[' || c == ']'; });
+    zones.insert(zone_of(node.locality));
+  }
+  if (zones.size() == 1 && !zones.begin()->empty()) found.zone = *zones.begin();
+  return found;
+}
+
+void conclude_plan(RestartPlan& plan, std::int64_t without_quorum) {
+  plan.answer = plan.blocked.empty() && without_quorum == 0 ? AdviceAnswer::yes : AdviceAnswer::no;
+  if (plan.answer == AdviceAnswer::yes) {
+    const auto batches = plan.batches.size();
+    plan.reason = "all " + counted(plan.ranges_total.value_or(0), "range") +
+                  " keep their quorum in " + std::to_string(batches) +
+                  (batches == 1 ? " batch" : " batches");
+    return;
+  }
+  plan.reason = without_quorum > 0
+                    ? counted(without_quorum, "range") + (without_quorum == 1 ? " has" : " have") +
+                          " no quorum without the nodes that are gone"
+                    : nodes_with_verb(plan.blocked, "is", "are") +
+                          " in no batch: even alone, a stop would cost ranges their quorum";
+  plan.wait_for = plan.left_out.empty()
+                      ? "`faultline survival` lists the ranges that need more replicas"
+                      : "Ask again when " + nodes_with_verb(plan.left_out, "is", "are") +
+                            " back, or replicas have been made elsewhere";
+}
+
+}  // namespace
+
+RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& question,
+                         std::size_t max_parallel, WallTime now) {
+  RestartPlan plan;
+  const auto nodes = begin_advice(plan, basis, question, now);
+  if (!nodes) return plan;
+  const auto is_proven = [&](NodeId id) { return nodes->proven.contains(id); };
+  const auto lost = count_quorum(*basis.placement, basis.stores, is_proven).without_quorum;
+  const auto& groups = basis.placement->groups;
+  BatchPacker packer{groups, Seating{groups, basis.stores}, nodes->proven, max_parallel};
+  NodesByZone zones;
+  for (const auto& node : basis.nodes) {
+    if (!node.expected) continue;
+    if (!is_proven(node.id)) {
+      plan.left_out.push_back(node.id);
+    } else if (lost > 0 || !packer.can_stop_alone(node.id)) {
+      plan.blocked.push_back(node.id);
+    } else {
+      const auto zone = zone_of(node.locality);
+      zones[zone.empty() ? node.locality : zone].push_back(node.id);
+    }
+  }
+  for (const auto& batch : fewest_batches(packer, zones)) {
+    plan.batches.push_back(described(batch, basis));
+  }
+  conclude_plan(plan, lost);
+  if (!plan.left_out.empty()) plan.note = "Left out: " + plan.note;
+  return plan;
+}
+
+}  // namespace faultline::observe

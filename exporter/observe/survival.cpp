@@ -1,0 +1,207 @@
+#include "exporter/observe/survival.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "common/cluster/locality.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+constexpr std::size_t kWeakRangesMax = 10;
+constexpr auto kSystemDatabase = "system";
+
+/// What a database needs.
+struct Holdings {
+  std::set<std::int64_t> tables;  ///< Those in which ranges begin.
+  /// Without any: the ranges of other tables in which its own lie.
+  std::map<std::int64_t, sources::KnownRange> borrowed;
+};
+
+std::string database_of(std::int64_t table, const sources::TableNames& names) {
+  if (table == sources::kSystemRanges) return kSystemDatabase;
+  const auto named = names.find(table);
+  return named == names.end() ? "" : named->second.database;
+}
+
+std::map<std::string, Holdings> holdings_of(const sources::PlacementPart& placement) {
+  std::map<std::string, Holdings> databases;
+  const auto& tables = placement.groups.tables();
+  for (const auto& [id, table] : tables) {
+    if (!placement.is_of_probe(id)) databases[database_of(id, *placement.names)].tables.insert(id);
+  }
+  // CockroachDB merges neighbouring ranges with the same zone configuration, also across tables.
+  for (const auto& [id, table] : *placement.names) {
+    const auto next = tables.upper_bound(id);
+    if (placement.is_of_probe(id) || next == tables.begin()) continue;
+    auto& holdings = databases[table.database];
+    const auto& range = std::prev(next)->second.last;
+    if (holdings.tables.empty()) holdings.borrowed.try_emplace(range.id, range);
+  }
+  return databases;
+}
+
+/// The node, zone or region of a node, and whether its locality names that. If it does not, the
+/// smaller place stands in: what does not survive the loss of that does not survive more.
+std::pair<std::string, bool> place_of(const Footing& node, SurvivalLevel level) {
+  const auto region = level == SurvivalLevel::region ? region_of(node.locality) : "";
+  if (!region.empty()) return {region, true};
+  const auto zone = level != SurvivalLevel::node ? zone_of(node.locality) : "";
+  if (!zone.empty()) return {zone, level == SurvivalLevel::zone};
+  return {node_name(node.id), level == SurvivalLevel::node};
+}
+
+/// What the loss of any one place of a level does to the ranges.
+class Losses {
+ public:
+  Losses(const ImpactBasis& basis, const Seating& seating, const Attendance& up,
+         SurvivalLevel level)
+      : placement_(*basis.placement),
+        groups_(placement_.groups),
+        seating_(seating),
+        up_(up),
+        places_(up.size()),
+        is_vague_(up.size()) {
+    for (std::size_t slot = 0; slot < up.size(); ++slot) {
+      const auto node =
+          std::ranges::find(basis.nodes, seating.nodes()[slot].value_or(NodeId{}), &Footing::id);
+      const auto [name, is_named] =
+          node == basis.nodes.end() ? std::pair{std::string{}, true} : place_of(*node, level);
+      const auto place = std::ranges::find(names_, name);
+      places_[slot] = static_cast<std::size_t>(place - names_.begin());
+      if (place == names_.end()) names_.push_back(name);
+      is_vague_[slot] = !is_named && up[slot] != 0;
+    }
+    for (const auto& range : groups_.named()) {
+      if (is_weak(range.group)) weak_[range.table].push_back(&range);
+    }
+  }
+
+  [[nodiscard]] LevelSurvival of(const Holdings& holdings) const {
+    Tally tally{{}, std::vector<std::uint8_t>(names_.size())};
+    for (const auto* range : weak_named(sources::kSystemRanges)) {
+      const auto kind = system_range(range->name);
+      const bool is_own = holdings.tables.contains(sources::kSystemRanges);
+      if (!is_own && (kind == "meta" || kind == "liveness")) add_range(tally, *range);
+    }
+    for (const auto& [id, range] : holdings.borrowed) add_range(tally, range);
+    for (const auto table : holdings.tables) add_table(tally, table);
+    auto& found = tally.found;
+    for (std::size_t place = 0; place < names_.size(); ++place) {
+      if (tally.is_fatal[place] != 0) found.lost_with.push_back(names_[place]);
+    }
+    // So that n9 comes before n10.
+    std::ranges::sort(found.lost_with, {}, [](const auto& name) {
+      return std::pair{name.size(), name};
+    });
+    found.survives = found.ranges_at_risk > 0 ? AdviceAnswer::no
+                     : tally.is_vague         ? AdviceAnswer::unknown
+                                              : AdviceAnswer::yes;
+    return std::move(found);
+  }
+
+ private:
+  struct Tally {
+    LevelSurvival found;
+    std::vector<std::uint8_t> is_fatal;  ///< By place.
+    bool is_vague = false;               ///< Some voter's locality does not name its place.
+  };
+
+  /// Whether the group has no quorum without the place of that voter, which is up.
+  [[nodiscard]] bool needs(const sources::VoterGroup& group, sources::Slot slot) const {
+    return up_[slot] != 0 && voters_beside(group, up_, places_, slot) > voters_to_spare(group, up_);
+  }
+
+  [[nodiscard]] bool is_weak(std::size_t index) const {
+    const auto group = groups_[index];
+    return !has_quorum(group, up_) ||
+           std::ranges::any_of(group.voters, [&](auto slot) { return needs(group, slot); });
+  }
+
+  [[nodiscard]] const std::vector<const sources::KnownRange*>& weak_named(
+      std::int64_t table) const {
+    static const std::vector<const sources::KnownRange*> kNone;
+    const auto found = weak_.find(table);
+    return found == weak_.end() ? kNone : found->second;
+  }
+
+  /// Whether they are weak.
+  bool count(Tally& tally, std::size_t index, std::int64_t ranges) const {
+    const auto group = groups_[index];
+    const bool is_lost = !has_quorum(group, up_);
+    bool weak = is_lost;
+    for (const auto slot : group.voters) {
+      tally.is_vague = tally.is_vague || is_vague_[slot];
+      if (is_lost || !needs(group, slot)) continue;
+      tally.is_fatal[places_[slot]] = 1;
+      weak = true;
+    }
+    if (weak) tally.found.ranges_at_risk += ranges;
+    return weak;
+  }
+
+  void list(Tally& tally, const sources::KnownRange& range) const {
+    if (tally.found.ranges.size() == kWeakRangesMax) return;
+    const auto group = groups_[range.group];
+    const bool is_system = range.table == sources::kSystemRanges;
+    WeakRange weak{
+        range.id, range.name, is_system ? "" : placement_.table_name(range.table), {}, {}};
+    for (const auto slot : group.voters) {
+      if (const auto& node = seating_.node(slot)) weak.voters.push_back(*node);
+      if (weak.lost_with.empty() && has_quorum(group, up_) && needs(group, slot)) {
+        weak.lost_with = names_[places_[slot]];
+      }
+    }
+    tally.found.ranges.push_back(std::move(weak));
+  }
+
+  void add_range(Tally& tally, const sources::KnownRange& range) const {
+    if (count(tally, range.group, 1)) list(tally, range);
+  }
+
+  void add_table(Tally& tally, std::int64_t table) const {
+    for (const auto* range : weak_named(table)) list(tally, *range);
+    for (const auto& share : groups_.tables().at(table).shares) {
+      const bool weak = count(tally, share.group, share.ranges);
+      if (weak && share.example != 0 && tally.found.ranges.size() < kWeakRangesMax) {
+        list(tally, sources::example_of(table, share));
+      }
+    }
+  }
+
+  const sources::PlacementPart& placement_;
+  const sources::VoterGroups& groups_;
+  const Seating& seating_;
+  const Attendance& up_;
+  std::vector<std::string> names_;   ///< Of the places.
+  std::vector<std::size_t> places_;  ///< By slot, as is `is_vague_`.
+  std::vector<bool> is_vague_;
+  std::map<std::int64_t, std::vector<const sources::KnownRange*>> weak_;  ///< By table.
+};
+
+}  // namespace
+
+std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis, const std::set<NodeId>& up) {
+  const auto& groups = basis.placement->groups;
+  const Seating seating{groups, basis.stores};
+  const auto present = seating.attendance(up);
+  const Losses nodes{basis, seating, present, SurvivalLevel::node};
+  const Losses zones{basis, seating, present, SurvivalLevel::zone};
+  const Losses regions{basis, seating, present, SurvivalLevel::region};
+  std::vector<DatabaseSurvival> databases;
+  for (const auto& [name, holdings] : holdings_of(*basis.placement)) {
+    DatabaseSurvival one{name, std::ssize(holdings.borrowed), nodes.of(holdings),
+                         zones.of(holdings), regions.of(holdings)};
+    for (const auto table : holdings.tables) one.ranges += groups.tables().at(table).ranges;
+    // Whatever its zones are, each lies within a region.
+    if (one.region.survives == AdviceAnswer::yes) one.zone.survives = AdviceAnswer::yes;
+    databases.push_back(std::move(one));
+  }
+  return databases;
+}
+
+}  // namespace faultline::observe

@@ -1,0 +1,117 @@
+#include <algorithm>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "exporter/observe/evidence.hpp"
+#include "exporter/observe/survival.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+/// "bank and shop", or how many they are.
+std::string database_words(std::vector<std::string> names) {
+  constexpr std::size_t kNamedMax = 10;
+  std::ranges::replace(names, std::string{}, std::string{"tables of unknown name"});
+  return names.size() > kNamedMax ? counted(std::ssize(names), "database") : listed(names);
+}
+
+/// Leaves only the databases that are asked for.
+Status choose_databases(Survival& found, const std::vector<std::string>& wanted) {
+  std::vector<std::string> known;
+  known.reserve(found.databases.size());
+  for (const auto& database : found.databases) known.push_back(database.name);
+  for (const auto& name : wanted) {
+    if (!name.empty() && std::ranges::count(known, name) > 0) continue;
+    return Error{
+        ErrorCode::invalid,
+        "is \"" + name + "\", of which no table is known; the cluster has " + database_words(known),
+        "database"};
+  }
+  std::erase_if(found.databases, [&](const DatabaseSurvival& database) {
+    return !wanted.empty() && std::ranges::count(wanted, database.name) == 0;
+  });
+  return kDone;
+}
+
+void weigh_goal(Survival& found, SurvivalLevel level) {
+  const std::string place{to_string(level)};
+  found.answer = all_survive(found.databases, level);
+  if (found.answer == AdviceAnswer::unknown) {
+    found.reason = "the locality of some nodes names no " + place;
+    found.wait_for = "Start each node with --locality=region=NAME,zone=NAME";
+    return;
+  }
+  std::vector<std::string> names;
+  for (const auto& database : found.databases) {
+    if (database.at(level).survives == found.answer) names.push_back(database.name);
+  }
+  found.reason = database_words(std::move(names)) +
+                 (found.answer == AdviceAnswer::yes ? " would survive the loss of any one "
+                                                    : " would not survive the loss of some ") +
+                 place;
+}
+
+}  // namespace
+
+AdviceAnswer all_survive(const std::vector<DatabaseSurvival>& databases, SurvivalLevel level) {
+  const auto any = [&](AdviceAnswer answer) {
+    return std::ranges::any_of(databases,
+                               [&](const auto& one) { return one.at(level).survives == answer; });
+  };
+  if (any(AdviceAnswer::no)) return AdviceAnswer::no;
+  return databases.empty() || any(AdviceAnswer::unknown) ? AdviceAnswer::unknown
+                                                         : AdviceAnswer::yes;
+}
+
+Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& question,
+                          const SurvivalGoal& goal, WallTime now) {
+  Survival found;
+  found.require = goal.require;
+  const auto nodes = begin_advice(found, basis, question, now);
+  if (!nodes) return found;
+  found.databases = survival_of(basis, nodes->proven);
+  const bool lacks_names = basis.placement->names->empty() &&
+                           std::ranges::count(found.databases, "", &DatabaseSurvival::name) > 0;
+  if (lacks_names && !goal.databases.empty()) {
+    found.databases.clear();
+    found.reason = "the names of the databases could not be read from system.namespace";
+    found.wait_for = "`faultline doctor` names the privilege that is missing";
+    return found;
+  }
+  if (auto chosen = choose_databases(found, goal.databases); !chosen) return chosen.error();
+  if (goal.require) {
+    weigh_goal(found, *goal.require);
+  } else {
+    found.answer = AdviceAnswer::yes;
+    found.reason = "it is known where all " + counted(found.ranges_total.value_or(0), "range") +
+                   " have their replicas";
+  }
+  return found;
+}
+
+std::vector<DatabaseSurvival> SurvivalGauges::now(const ImpactBasis* basis, WallTime now) {
+  if (basis == nullptr || basis->placement == nullptr) return {};
+  const bool is_seated = Seating{basis->placement->groups, basis->stores}.is_known();
+  if (!doubt(*basis, is_seated, now).empty()) return {};
+  // A scrape does not wait for signs of life: what has been seen until now is all there is.
+  ImpactQuestion question;
+  question.asked = SteadyTime::min();
+  const auto nodes = witness_nodes(*basis, question);
+  if (!nodes.unheard.empty() || basis->verdict.state == VerdictState::settling) return {};
+  std::map<NodeId, std::string> localities;
+  for (const auto& node : basis->nodes) {
+    if (nodes.proven.contains(node.id)) localities[node.id] = node.locality;
+  }
+  const std::scoped_lock lock{mutex_};
+  if (placement_.lock() != basis->placement || stores_ != basis->stores ||
+      localities_ != localities) {
+    placement_ = basis->placement;
+    stores_ = basis->stores;
+    localities_ = std::move(localities);
+    databases_ = survival_of(*basis, nodes.proven);
+  }
+  return databases_;
+}
+
+}  // namespace faultline::observe

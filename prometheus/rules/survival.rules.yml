@@ -1,0 +1,18 @@
+# Optional: see docs/SURVIVAL.md. Set `level` to your goal: node, zone or region. For goals by
+# database, copy the rule and add database="NAME".
+groups:
+  - name: faultline-survival
+    rules:
+      - alert: FaultlineSurvivalGoalMissed
+        expr: >-
+          max by (cluster, database, level) (faultline_database_survives{level="zone"}) == 0
+          and on (cluster)
+          max by (cluster) (faultline_cluster_nodes_up) >= max by (cluster) (faultline_cluster_nodes_expected)
+        for: 1h
+        keep_firing_for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Database {{ $labels.database }} of {{ $labels.cluster }} would not survive the loss of some {{ $labels.level }}."
+          description: All nodes are up, and some ranges have had too many of their voters in one place for an hour. `faultline survival` lists them.
+          runbook_url: "{{ $externalLabels.runbooks }}/FaultlineSurvivalGoalMissed.md"

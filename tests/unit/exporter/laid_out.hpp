@@ -1,0 +1,94 @@
+#pragma once
+
+#include <memory>
+#include <numeric>
+#include <random>
+#include <string>
+#include <vector>
+
+#include "exporter/observe/impact.hpp"
+#include "tests/unit/exporter/placed.hpp"
+
+namespace faultline::test {
+
+inline std::vector<NodeId> node_ids(const std::vector<int>& numbers) {
+  std::vector<NodeId> ids;
+  ids.reserve(numbers.size());
+  for (const int number : numbers) ids.push_back(NodeId{number});
+  return ids;
+}
+
+/// A calm cluster whose nodes have all shown life. Node n has store n, of 100 GiB with 10 in use.
+struct LaidOut {
+  static constexpr std::int64_t kGiB = std::int64_t{1} << 30U;
+  static constexpr WallTime kNow{milliseconds{1'000'000}};
+
+  explicit LaidOut(const std::vector<std::string>& localities) {
+    known.anything_read = known.liveness_known = known.placement_on = true;
+    known.placement_read_at = kNow;
+    known.verdict.state = VerdictState::available;
+    for (const auto& locality : localities) {
+      const NodeId id{std::ssize(known.nodes) + 1};
+      auto& node = known.nodes.emplace_back(observe::Footing{id, true, true, 0});
+      node.in_touch_at = SteadyTime::max();
+      node.address = "db" + std::to_string(id.value) + ":26257";
+      node.locality = locality;
+      known.stores[StoreId{id.value}] = part.stores[StoreId{id.value}] = id;
+      use(static_cast<int>(id.value), 10);
+    }
+  }
+  /// Node 1 is in zone z0, node 2 in z1, and so on in turn.
+  static LaidOut in_zones(int nodes, int zones) {
+    std::vector<std::string> localities;
+    localities.reserve(static_cast<std::size_t>(nodes));
+    for (int i = 0; i < nodes; ++i) {
+      localities.push_back("region=r,zone=z" + std::to_string(i % zones));
+    }
+    return LaidOut{localities};
+  }
+
+  void use(int node, std::int64_t gib) {
+    part.space[StoreId{node}] = {100 * kGiB, (100 - gib) * kGiB, gib * kGiB};
+  }
+  void add(const std::string& key, const std::vector<int>& on,
+           const std::vector<int>& others = {}) {
+    sources::RangeRow range{part.groups.ranges() + 1, key, {}};
+    for (const int node : on) range.voters.push_back(StoreId{node});
+    for (const int node : others) range.others.push_back(StoreId{node});
+    part.groups.add(range);
+    voters.push_back(on);
+  }
+  /// On 1, 3 or 5 nodes, mostly 3.
+  void add_random(const std::string& key, std::mt19937& dice) {
+    std::vector<int> all(known.nodes.size());
+    std::iota(all.begin(), all.end(), 1);
+    std::ranges::shuffle(all, dice);
+    const auto lot = dice() % 60;
+    const std::size_t wanted = lot < 15 ? 5 : 3;
+    all.resize(std::min(all.size(), lot == 0 ? 1 : wanted));
+    add(key, all);
+  }
+  observe::Footing& node(int number) {
+    return known.nodes.at(static_cast<std::size_t>(number) - 1);
+  }
+  const observe::ImpactBasis& basis() {
+    known.placement = std::make_shared<const sources::PlacementPart>(part);
+    return known;
+  }
+
+  /// The truth, by no code of the exporter: the ranges without a majority if these stop, too.
+  std::int64_t lost_without(const std::vector<NodeId>& stopped) {
+    return std::ranges::count_if(voters, [&](const std::vector<int>& on) {
+      const auto is_left = [&](int one) {
+        return node(one).up && std::ranges::count(stopped, NodeId{one}) == 0;
+      };
+      return 2 * std::ranges::count_if(on, is_left) <= std::ssize(on);
+    });
+  }
+
+  observe::ImpactBasis known;
+  sources::PlacementPart part;
+  std::vector<std::vector<int>> voters;
+};
+
+}  // namespace faultline::test
