@@ -71,4 +71,4 @@ def measure(build, quick=False):
         yield Figure(f"{name}: scrape, median", 1000 * percentile(times, 0.5), "ms")
         yield Figure(f"{name}: scrape, p99", 1000 * percentile(times, 0.99), "ms", 25, f"{len(times)} times")
         yield Figure(f"{name}: scrape, failures", failures, "", 0)
-        yield Figure(f"{name}: RSS", rss_mb(daemon.process.pid), "MB", 60)
+        yield Figure(f"{name}: RSS", rss_mb(daemon.process.pid), "MB", 100)

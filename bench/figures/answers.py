@@ -1,0 +1,76 @@
+"""Time and memory of can-i, restart-plan and survival in a cluster of 200 nodes."""
+
+import os
+import pathlib
+import re
+import subprocess
+import tempfile
+import time
+import types
+from collections.abc import Iterator
+
+from cluster import exporter
+from local.parts import HOST
+from local.processes import wait_until
+from server import BIN
+from wire import state
+
+from .figure import Figure
+from .fleet import all_counted, fleet
+
+QUESTIONS = {
+    "can-i": ["can-i", "stop", "n3"],
+    "restart-plan": ["restart-plan"],
+    "survival": ["survival", "--require=zone"],
+}
+
+
+def asked(arguments: list[str]) -> tuple[float, float]:
+    """The seconds until yes or no, and the command's most memory in MB."""
+    began = time.perf_counter()
+    with subprocess.Popen([BIN / "faultline", *arguments], stdout=subprocess.PIPE) as command:
+        said = command.stdout.read() if command.stdout else b""
+        _, status, usage = os.wait4(command.pid, 0)
+    assert os.waitstatus_to_exitcode(status) in (0, 1), said
+    return time.perf_counter() - began, usage.ru_maxrss / 1024
+
+
+def most_memory_mb(pid: int) -> float:
+    [size] = re.findall(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())
+    return int(size) / 1024
+
+
+def of_exporter(name: str, sql: range, http: range, times: int) -> Iterator[Figure]:
+    nodes = [
+        types.SimpleNamespace(address=f"{HOST}:{one}", http_address=f"{HOST}:{other}")
+        for one, other in zip(sql, http, strict=True)
+    ]
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory:
+        daemon = exporter(directory, nodes[:3]).start(ready="/-/ready", seconds=60)
+        try:
+            assert wait_until(
+                lambda: state(daemon)["ranges_total"] and all_counted(daemon, len(nodes)),
+                240,
+                every=0.5,
+            ), "the descriptors are not read"
+            [read] = [one for one in state(daemon)["sources"] if one["name"] == "placement"]
+            yield Figure(f"{name}: reading the descriptors", read["took_ms"] / 1000, "s")
+            for what, words in QUESTIONS.items():
+                longest = max(asked([*words, f"--exporter={daemon.url}"])[0] for _ in range(times))
+                yield Figure(f"{name}: {what}, longest", longest, "s", 2, f"{times} times")
+            peak = most_memory_mb(daemon.process.pid)
+            yield Figure(f"{name}: the exporter's most memory", peak, "MB", 100)
+        finally:
+            daemon.stop()
+
+
+def measure(_build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
+    for ranges in (100_000,) if quick else (100_000, 1_000_000):
+        name = f"{ranges:,} ranges"
+        with fleet(20 if quick else 200, ranges) as (sql, http):
+            yield from of_exporter(name, sql, http, 2 if quick else 10)
+            for what, words in QUESTIONS.items():
+                seconds, memory = asked([*words, f"--cockroach.sql={HOST}:{sql[0]}"])
+                alone = f"{name}: {what} without an exporter"
+                yield Figure(alone, seconds, "s", note="with reading the descriptors")
+                yield Figure(f"{alone}, most memory", memory, "MB", 100)
