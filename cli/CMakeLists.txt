@@ -9,6 +9,7 @@ faultline_library(faultline_cli
     fault_order.cpp from_here.cpp grants.cpp guide.cpp program.cpp scenario_file.cpp scenario_values.cpp session.cpp settings.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/scenario_schema.cpp
     client/api.cpp client/direct_source.cpp client/event_poll.cpp client/exporter_source.cpp client/fault_watch.cpp
+    commands/advice.cpp steady_yes.cpp view/advice_text.cpp
     client/interrupt.cpp client/run_watch.cpp
     commands/can_i.cpp commands/completion.cpp commands/consent.cpp commands/direct_flags.cpp commands/doctor.cpp
     commands/fault.cpp commands/flags.cpp commands/heal.cpp commands/manual.cpp commands/plan.cpp commands/reports.cpp

@@ -11,6 +11,8 @@ int main(int argc, char** argv) {
   add_demo(program);
   add_up(program);
   add_can_i(program);
+  add_restart_plan(program);
+  add_survival(program);
   add_status(program);
   add_fault(program);
   add_plan(program);

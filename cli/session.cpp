@@ -13,6 +13,7 @@
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/input/text.hpp"
+#include "common/wire/json_at.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::cli {
@@ -130,6 +131,12 @@ ExitCode exit_code_of(const Error& error) {
   const bool is_input = error.code == ErrorCode::invalid || error.code == ErrorCode::malformed ||
                         error.code == ErrorCode::not_found;
   return is_input ? kUsage : kCouldNotRun;
+}
+
+ExitCode exit_code_of_answer(const nlohmann::json& document) {
+  const auto word = wire::text_at(document, "answer");
+  if (word == "yes") return kOk;
+  return word == "no" ? kNo : kCouldNotRun;
 }
 
 int fail(const Error& error) { return fail(exit_code_of(error), error.message); }

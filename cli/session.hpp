@@ -56,6 +56,8 @@ class Session {
 
 /// kUsage for invalid input, else kCouldNotRun.
 [[nodiscard]] ExitCode exit_code_of(const Error& error);
+/// By the field `answer`: yes, no, or anything else.
+[[nodiscard]] ExitCode exit_code_of_answer(const nlohmann::json& document);
 /// Writes the error to stderr and returns its exit code.
 int fail(const Error& error);
 int fail(ExitCode code, const std::string& sentence);

@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "cli/view/json_at.hpp"
 #include "cli/view/words.hpp"
 #include "common/wire/json_write.hpp"
 #include "exporter/observe/standing.hpp"
 #include "exporter/sources/dialect.hpp"
 #include "exporter/sources/gateway_session.hpp"
 #include "exporter/sources/system_cluster.hpp"
+#include "exporter/stream/question_pages.hpp"
 
 namespace faultline::cli {
 
@@ -43,11 +45,8 @@ DirectSource::DirectSource(exporter::ClusterConfig cluster, Patience patience)
 }
 
 Result<nlohmann::json> DirectSource::state() {
-  if (!started_) {
-    started_ = clock_.steady();
-    cluster_.start();
-  }
-  const SteadyTime deadline = *started_ + patience_.longest;
+  if (!std::exchange(is_started_, true)) cluster_.start();
+  const SteadyTime deadline = asked_ + longest_;
   const auto is_listed = [&] { return snapshot_ && health_of(*snapshot_, "gossip").read_at; };
   observe::Looks looks;
   for (;; published_.wait({}, std::min(deadline, clock_.steady() + kLookEvery))) {
@@ -89,22 +88,40 @@ Result<std::vector<std::string>> DirectSource::refusals() {
   return found;
 }
 
-Result<nlohmann::json> DirectSource::impact_of_stop(const std::vector<std::int64_t>& nodes) {
-  if (!snapshot_) return Error{ErrorCode::unavailable, "nothing was read from the cluster"};
-  observe::ImpactQuestion question{{}, ImpactFault::stop, {}, *started_};
-  for (const auto id : nodes) question.nodes.push_back(NodeId{id});
+void DirectSource::begin_question(milliseconds at_most) {
+  asked_ = clock_.steady();
+  longest_ = std::min(at_most, patience_.longest);
+}
+
+milliseconds DirectSource::patience_now() {
+  // With few ranges that read ends within seconds, one way or the other.
+  const bool is_reading = patience_.awaits_many_ranges && longest_ == patience_.longest &&
+                          cluster_.board().basis()->placement_on &&
+                          !health_of(*cluster_.board().latest(), "placement").took_ms;
+  if (is_reading) read_until_ = clock_.steady();
+  const auto reading = std::chrono::ceil<milliseconds>(std::max(read_until_, asked_) - asked_);
+  return longest_ + std::min(reading, sources::PlacementSource::kLongRead);
+}
+
+Result<nlohmann::json> DirectSource::ask(const std::string& path, const std::string& query) {
+  if (!snapshot_) {
+    if (auto read = state(); !read) return read;
+  }
+  const std::shared_ptr<stream::Cluster> cluster{std::shared_ptr<void>{}, &cluster_};
   for (;; published_.wait({}, clock_.steady() + kLookEvery)) {
-    question.waited = std::chrono::floor<milliseconds>(clock_.steady() - question.asked);
-    auto impact = observe::impact(*cluster_.board().basis(), question, clock_.wall());
-    if (!impact) return impact.error();
-    if (impact->pending && question.waited < patience_.longest) {
-      cluster_.read_again(question);
-      continue;
+    stream::Query parsed{query};
+    const auto reply = stream::question_page(path)({cluster, "", {asked_, patience_now()}}, parsed);
+    if (reply.is_pending) continue;
+    auto answer = nlohmann::json::parse(reply.body);
+    if (reply.status != 200) {
+      return Error{reply.status == 400 ? ErrorCode::invalid : ErrorCode::unavailable,
+                   text_at(answer, "detail")};
     }
-    if (impact->pending && impact->answer == ImpactAnswer::cannot_tell) {
-      impact->wait_for = "Ask again with a longer --timeout, or run `faultline doctor`";
+    const auto word = text_at(answer, "answer");
+    if (is_true_at(answer, "pending") && word != "yes" && word != "no") {
+      answer["wait_for"] = "Ask again with a longer --timeout, or run `faultline doctor`";
     }
-    return wire::to_json(*impact);
+    return answer;
   }
 }
 

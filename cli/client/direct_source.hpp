@@ -2,7 +2,7 @@
 
 #include <functional>
 #include <memory>
-#include <optional>
+#include <string>
 #include <vector>
 
 #include "cli/client/cluster_source.hpp"
@@ -16,30 +16,38 @@ namespace faultline::cli {
 class DirectSource final : public ClusterSource {
  public:
   using Enough = std::function<bool(const ClusterSnapshot&, const observe::ImpactBasis&)>;
-  /// How long all calls together may take, and what `state` waits for.
+  /// How long all calls of a question together may take, and what `state` waits for.
   struct Patience {
     milliseconds longest;
     Enough enough;
+    bool awaits_many_ranges = false;  ///< Longer while the descriptors are first read.
   };
 
   DirectSource(exporter::ClusterConfig cluster, Patience patience);
 
   /// Reads the cluster at the first call. Fails with the cause unless gossip has listed the nodes.
   [[nodiscard]] Result<nlohmann::json> state() override;
-  [[nodiscard]] Result<nlohmann::json> impact_of_stop(
-      const std::vector<std::int64_t>& nodes) override;
+  [[nodiscard]] Result<nlohmann::json> ask(const std::string& path,
+                                           const std::string& query) override;
+  void begin_question(milliseconds at_most) override;
   /// As sql::refusals, from the first address that answers.
   [[nodiscard]] Result<std::vector<std::string>> refusals();
   [[nodiscard]] const sql::Login& login() const { return cluster_.config().login; }
 
  private:
+  /// How long the question may wait for evidence, as far as is known now.
+  [[nodiscard]] milliseconds patience_now();
+
   const Patience patience_;
   const SystemClock clock_;
   net::AddressBook book_;
   const exporter::CollectorConfig collect_;
   poll::Wakeup published_;
   exporter::WatchedCluster cluster_;
-  std::optional<SteadyTime> started_;
+  bool is_started_ = false;
+  SteadyTime asked_ = clock_.steady();
+  milliseconds longest_ = patience_.longest;
+  SteadyTime read_until_ = {};  ///< When the first read of the descriptors was last seen to run.
   SnapshotPtr snapshot_;
 };
 

@@ -1,5 +1,6 @@
 #include "cli/client/exporter_source.hpp"
 
+#include <algorithm>
 #include <string>
 
 namespace faultline::cli {
@@ -11,11 +12,18 @@ Result<nlohmann::json> ExporterSource::state() {
   return state;
 }
 
-Result<nlohmann::json> ExporterSource::impact_of_stop(const std::vector<std::int64_t>& nodes) {
-  std::string ids;
-  for (const auto id : nodes) ids += (ids.empty() ? "" : ",") + std::to_string(id);
-  return api_.get("/api/v1/impact?fault=stop&wait_ms=8000&nodes=" + ids,
-                  milliseconds{8000} + Api::kPatience);
+Result<nlohmann::json> ExporterSource::ask(const std::string& path, const std::string& query) {
+  auto answer = api_.get(path + "?" + query + (query.empty() ? "" : "&") +
+                             "wait_ms=" + std::to_string(patience_.count()),
+                         patience_ + Api::kPatience);
+  if (answer || answer.error().code != ErrorCode::not_found) return answer;
+  if (auto other = state(); !other) return other;
+  return Error{ErrorCode::unavailable, "this exporter is too old for " + path +
+                                           "; update it, or ask the cluster itself with --url"};
+}
+
+void ExporterSource::begin_question(milliseconds at_most) {
+  patience_ = std::min(at_most, kEvidenceTakes);
 }
 
 }  // namespace faultline::cli

@@ -1,6 +1,6 @@
 #pragma once
 
-#include <vector>
+#include <string>
 
 #include "cli/client/api.hpp"
 #include "cli/client/cluster_source.hpp"
@@ -14,11 +14,15 @@ class ExporterSource final : public ClusterSource {
   explicit ExporterSource(Api& api) : api_(api) {}
 
   [[nodiscard]] Result<nlohmann::json> state() override;
-  [[nodiscard]] Result<nlohmann::json> impact_of_stop(
-      const std::vector<std::int64_t>& nodes) override;
+  [[nodiscard]] Result<nlohmann::json> ask(const std::string& path,
+                                           const std::string& query) override;
+  void begin_question(milliseconds at_most) override;
 
  private:
+  static constexpr milliseconds kEvidenceTakes{8000};
+
   Api& api_;
+  milliseconds patience_ = kEvidenceTakes;
 };
 
 }  // namespace faultline::cli

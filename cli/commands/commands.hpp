@@ -4,11 +4,13 @@ namespace faultline::cli {
 
 class Program;
 
-// Each one adds its command, with its flags, and is a file of its own.
+// Each one adds its command, with its flags.
 
 void add_demo(Program& program);
 void add_up(Program& program);
 void add_can_i(Program& program);
+void add_restart_plan(Program& program);
+void add_survival(Program& program);
 void add_status(Program& program);
 void add_fault(Program& program);
 void add_plan(Program& program);

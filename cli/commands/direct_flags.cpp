@@ -13,6 +13,7 @@ namespace faultline::cli {
 namespace {
 
 constexpr milliseconds kGreetMost{500};
+constexpr auto kUsualTimeout = "10s";
 
 bool is_about_login(const exporter::ClusterFlag& flag) {
   return flag.name.starts_with("cockroach.") || flag.name == "url";
@@ -54,13 +55,14 @@ void DirectFlags::add_to(CLI::App& command) {
           "How long to wait for what the answer needs")
       ->group(heading)
       ->type_name("DURATION")
-      ->default_str(timeout_text_);
+      ->default_str(kUsualTimeout);
 }
 
 Result<milliseconds> DirectFlags::timeout() const {
-  const auto read = config::parse_duration(timeout_text_);
+  const auto text = timeout_text_.value_or(kUsualTimeout);
+  const auto read = config::parse_duration(text);
   if (read && read->count() > 0) return read;
-  return Error{ErrorCode::invalid, "--timeout is \"" + without_secrets(timeout_text_) + "\"; " +
+  return Error{ErrorCode::invalid, "--timeout is \"" + without_secrets(text) + "\"; " +
                                        (read ? "use more than 0s" : read.error().message)};
 }
 
@@ -96,8 +98,16 @@ Result<std::unique_ptr<DirectSource>> DirectFlags::source(const Session& session
   }
   // What a source cannot read is in the answer.
   if (auto quiet = configure_logging({"error", "logfmt"}); !quiet) return quiet.error();
-  return std::make_unique<DirectSource>(std::move(cluster),
-                                        DirectSource::Patience{*longest, std::move(enough)});
+  return std::make_unique<DirectSource>(
+      std::move(cluster), DirectSource::Patience{*longest, std::move(enough), !timeout_text_});
+}
+
+int DirectFlags::ask(Session& session, DirectSource::Enough enough,
+                     const std::function<int(ClusterSource&)>& command) const {
+  const auto direct = source(session, std::move(enough));
+  if (!direct) return fail(direct.error());
+  if (!*direct) return command(session.cluster());
+  std::_Exit(command(**direct));
 }
 
 }  // namespace faultline::cli

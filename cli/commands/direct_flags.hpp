@@ -1,6 +1,8 @@
 #pragma once
 
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,12 +27,16 @@ class DirectFlags {
   /// FAULTLINE_COCKROACH_SQL, --cockroach.sql over FAULTLINE_EXPORTER. Fails with `invalid`.
   [[nodiscard]] Result<std::unique_ptr<DirectSource>> source(const Session& session,
                                                              DirectSource::Enough enough) const;
+  /// Runs `command` on that source or on the exporter, and returns its exit code. With a source of
+  /// its own it ends the program instead: reads of a node that hangs would take seconds to end.
+  [[nodiscard]] int ask(Session& session, DirectSource::Enough enough,
+                        const std::function<int(ClusterSource&)>& command) const;
 
  private:
   [[nodiscard]] Result<milliseconds> timeout() const;
 
   std::vector<std::string> given_;  ///< As --cockroach.sql=n1:26257.
-  std::string timeout_text_ = "10s";
+  std::optional<std::string> timeout_text_;
 };
 
 }  // namespace faultline::cli

@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cli/view/advice_text.hpp"
 #include "cli/view/json_at.hpp"
 #include "cli/view/words.hpp"
 
@@ -56,22 +57,15 @@ json answer_json(const json& impact) {
 }
 
 std::string answer_text(const json& answer, Paint paint) {
-  const auto word = text_at(answer, "answer");
-  std::string text = word == "yes"  ? paint(Tone::good, "Yes")
-                     : word == "no" ? paint(Tone::bad, "No")
-                                    : paint(Tone::warning, "Unknown");
-  text += ": " + text_at(answer, "reason") + ".\n";
-  if (word == "no") {
+  auto text = answer_line(answer, paint);
+  if (text_at(answer, "answer") == "no") {
     std::vector<std::string> tables;
     for (const auto& table : list_at(answer, "impact/tables")) tables.push_back(text_at(table, ""));
     if (!tables.empty()) text += "  Tables that would be unavailable: " + listed(tables) + "\n";
     for (const auto& range : ranges_without_quorum(at(answer, "impact")))
       text += "  " + range + "\n";
   }
-  for (const auto* more : {"wait_for", "note"}) {
-    if (const auto sentence = text_at(answer, more); !sentence.empty()) text += sentence + ".\n";
-  }
-  return text;
+  return text + closing_lines(answer);
 }
 
 }  // namespace faultline::cli

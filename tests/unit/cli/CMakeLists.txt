@@ -1,6 +1,6 @@
 faultline_test(unit_cli LABEL unit
   SOURCES
-    application_test.cpp launch_test.cpp node_ids_test.cpp
+    application_test.cpp launch_test.cpp node_ids_test.cpp steady_yes_test.cpp
     checks_test.cpp direct_source_test.cpp
     fault_order_test.cpp from_here_test.cpp guide_test.cpp live_text_test.cpp manifests_test.cpp plan_text_test.cpp
     discovery_test.cpp helper_image_test.cpp scenario_library_test.cpp

@@ -1,0 +1,74 @@
+#include "cli/steady_yes.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/view/json_at.hpp"
+#include "cli/view/words.hpp"
+
+namespace faultline::cli {
+
+namespace {
+
+constexpr milliseconds kAskEvery{1'000};
+constexpr milliseconds kRepeatAfter{30'000};
+
+}  // namespace
+
+milliseconds SteadyYes::waited(SteadyTime now) const {
+  return std::chrono::floor<milliseconds>(now - began_);
+}
+
+milliseconds SteadyYes::patience(SteadyTime now) const {
+  // A limit that is too short for any evidence still gets one whole question.
+  return answer_.is_null() ? milliseconds::max() : std::max(limit_ - waited(now), kAskEvery);
+}
+
+milliseconds SteadyYes::pause(SteadyTime now) const {
+  auto pause = std::min(kAskEvery, limit_ - waited(now));
+  if (yes_since_) {
+    pause = std::min(pause, stable_ - std::chrono::floor<milliseconds>(now - *yes_since_));
+  }
+  return std::max(pause, milliseconds{0});
+}
+
+void SteadyYes::end_at_limit(SteadyTime asked) {
+  is_over_ = true;
+  const auto limit = "Waited " + duration_text(limit_);
+  if (!yes_since_) {
+    const auto note = wire::text_at(answer_, "note");
+    answer_["note"] = limit + " for a yes" + (note.empty() ? "" : "; " + note);
+    return;
+  }
+  const auto held = std::chrono::floor<milliseconds>(std::max(asked, *yes_since_) - *yes_since_);
+  answer_["answer"] = "unknown";
+  answer_["reason"] =
+      "the answer has been yes for only " + duration_text(held) + " of " + duration_text(stable_);
+  answer_["wait_for"] = "Ask again with a longer --wait";
+  answer_["note"] = limit;
+}
+
+std::string SteadyYes::hear(nlohmann::json answer, SteadyTime asked, SteadyTime now) {
+  const bool is_late = waited(now) >= limit_;
+  const auto word = text_at(answer, "answer");
+  // The limit has cut this question short, so the one before it says more.
+  const bool is_cut = is_late && word == "unknown" && !answer_.is_null() &&
+                      (is_true_at(answer, "pending") || is_true_at(answer, "impact/pending"));
+  if (!is_cut) {
+    answer_ = std::move(answer);
+    yes_since_ = word == "yes" ? std::optional{yes_since_.value_or(now)} : std::nullopt;
+    // The evidence of an answer is newer than its question, and older than itself.
+    is_over_ = yes_since_ && (stable_.count() == 0 || asked - *yes_since_ >= stable_);
+  }
+  if (is_late && !is_over_) end_at_limit(asked);
+  if (is_over_) return "";
+
+  const auto line = yes_since_
+                        ? "Yes for now; waiting until it has held for " + duration_text(stable_)
+                        : "Waiting: " + text_at(answer_, "reason");
+  if (std::exchange(said_, line) == line && now - said_at_ < kRepeatAfter) return "";
+  said_at_ = now;
+  return "[" + duration_text(waited(now)) + "] " + line + ".";
+}
+
+}  // namespace faultline::cli

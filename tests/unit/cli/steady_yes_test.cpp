@@ -1,0 +1,62 @@
+#include "cli/steady_yes.hpp"
+
+#include <chrono>
+
+#include <gmock/gmock.h>
+
+namespace faultline::cli {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+/// One answer a second: y, n, u, or p for an unknown that still waited for evidence.
+struct Waited {
+  Waited(int limit_s, int stable_s, std::string_view answers)
+      : wait{std::chrono::seconds{limit_s}, std::chrono::seconds{stable_s}, SteadyTime{}} {
+    const std::map<char, std::string> words{
+        {'y', "yes"}, {'n', "no"}, {'u', "unknown"}, {'p', "unknown"}};
+    for (const char one : answers) {
+      if (wait.is_over()) break;
+      const SteadyTime now{std::chrono::seconds{asked++}};
+      const nlohmann::json answer{
+          {"answer", words.at(one)}, {"reason", "it is " + words.at(one)}, {"pending", one == 'p'}};
+      if (auto line = wait.hear(answer, now, now); !line.empty()) lines.push_back(std::move(line));
+    }
+  }
+  [[nodiscard]] std::string end() const {
+    return wait.is_over() ? wait.answer().at("answer").get<std::string>() : "goes on";
+  }
+
+  SteadyYes wait;
+  int asked = 0;
+  std::vector<std::string> lines;
+};
+
+TEST(SteadyYes, AnythingButYesBeginsTheWaitAgain) {
+  EXPECT_EQ(Waited(60, 3, "yyy").end(), "goes on");
+  EXPECT_EQ(Waited(60, 3, "yyyy").end(), "yes");
+  EXPECT_EQ(Waited(60, 3, "yyynyyyuyyypyyy").end(), "goes on");
+  EXPECT_EQ(Waited(60, 3, "yyynyyyyyy").asked, 8);
+  EXPECT_EQ(Waited(60, 0, "ny").end(), "yes");
+}
+
+TEST(SteadyYes, AtTheLimitTheLastAnswerCountsAndAYoungYesIsUnknown) {
+  EXPECT_EQ(Waited(2, 10, "unn").end(), "no");
+  EXPECT_EQ(Waited(2, 10, "nnu").end(), "unknown");
+  EXPECT_EQ(Waited(2, 10, "nnp").end(), "no") << "the limit has cut the last question short";
+  EXPECT_EQ(Waited(2, 2, "yyp").end(), "unknown");
+  EXPECT_EQ(Waited(2, 2, "yyy").end(), "yes");
+  const Waited young{3, 10, "nyyy"};
+  EXPECT_EQ(young.end(), "unknown");
+  EXPECT_THAT(young.wait.answer().dump(), HasSubstr("yes for only 2 s of 10 s"));
+}
+
+TEST(SteadyYes, SaysWhatItWaitsForWhenThatChanges) {
+  EXPECT_THAT(Waited(60, 2, "nnnuyyy").lines,
+              ElementsAre("[0 s] Waiting: it is no.", "[3 s] Waiting: it is unknown.",
+                          "[4 s] Yes for now; waiting until it has held for 2 s."));
+}
+
+}  // namespace
+}  // namespace faultline::cli
