@@ -26,11 +26,6 @@ Some of the libraries are under the GNU GPL or LGPL. Only libexec/faultline/faul
 helper for network and disk faults in containers, loads libraries that are under the GPL version 2
 without an exception: those of nftables, libnftnl and iptables. The other programs run without it.
 
-Offer of source: for at least three years after you got this archive, whoever published it will
-give anybody the complete source of its GPL and LGPL parts, in the versions below, and that of
-faultline-nethold with its build scripts, for no more than the cost of sending it. Ask where you
-got the archive. Faultline's source is also beside it in each release, as faultline-VERSION.tar.gz.
-
 """
 
 # The name of a source package -> its version, and the file with its licence.
