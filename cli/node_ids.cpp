@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cstdio>
 #include <string>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -15,6 +14,7 @@
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
+#include "common/poll/wakeup.hpp"
 
 namespace faultline::cli {
 
@@ -73,6 +73,7 @@ MissingIds missing_ids(const json& faults, const json& targets) {
 
 Status await_node_ids(Session& session, const json& faults, const Interrupt* interrupt) {
   const auto deadline = std::chrono::steady_clock::now() + kNodeIdsPatience;
+  poll::Wakeup never;
   for (bool is_said = false; interrupt == nullptr || !interrupt->seen();) {
     const auto answer = session.chaosd().get("/api/chaos/v1/targets");
     if (!answer) return answer.error();
@@ -95,7 +96,7 @@ Status await_node_ids(Session& session, const json& faults, const Interrupt* int
     if (!std::exchange(is_said, true)) {
       std::fprintf(stderr, "Waiting: %s yet\n", printable(unknown).c_str());
     }
-    std::this_thread::sleep_for(kBetweenLooksForIds);
+    never.wait({}, std::chrono::steady_clock::now() + kBetweenLooksForIds);
   }
   return Error{ErrorCode::unavailable, "interrupted; nothing was broken"};
 }

@@ -67,9 +67,9 @@ std::optional<std::int64_t> integer_of_key(std::string_view key, std::string_vie
 std::optional<double> percent_in(std::string_view text) {
   if (text.ends_with('%')) text = input::without_blanks_after(text.substr(0, text.size() - 1));
   double number = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, number);
-  const bool is_number = error == std::errc{} && stopped == end && std::isfinite(number);
+  const auto [stopped, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  const bool is_number =
+      error == std::errc{} && stopped == text.data() + text.size() && std::isfinite(number);
   return is_number ? std::optional{number} : std::nullopt;
 }
 

@@ -59,11 +59,12 @@ std::optional<WallTime> Incident::ended_at() const {
 }
 
 std::optional<WallTime> Incident::faults_ended_at() const {
-  constexpr milliseconds kAtOnce{2'000};  // A run that does not wait ends with its last fault.
+  constexpr milliseconds kEndsWithFault{
+      2'000};  // A run that does not wait ends with its last fault.
   const auto end = ended_at();
   if (!end || faults.empty()) return end;
   const auto last = std::ranges::max(changes());
-  return *end - last > kAtOnce ? last : end;
+  return *end - last > kEndsWithFault ? last : end;
 }
 
 std::vector<WallTime> Incident::changes() const {
