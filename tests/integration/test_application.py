@@ -34,7 +34,7 @@ def demo(tmp_path_factory):
     # The user's own cluster must not get the demo's workload.
     launched = Launched(folder, "demo", nodes=3, COCKROACH_URL="not a URL")
     try:
-        yield launched.start().await_line("The cluster is healthy")
+        yield launched.start().await_line("All is well: any")
     finally:
         launched.close()
 

@@ -27,7 +27,7 @@ def document(done, kind, code):
 def demo(tmp_path_factory):
     launched = Launched(tmp_path_factory.mktemp("demo"), "demo", PATH=f"{BIN}:/usr/bin:/bin")
     try:
-        yield launched.start().await_line("The cluster is healthy")
+        yield launched.start().await_line("All is well: any")
     finally:
         launched.close()
 
