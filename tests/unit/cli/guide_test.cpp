@@ -34,7 +34,7 @@ class Guide : public testing::Test {
 TEST_F(Guide, CompletesCommandsAndTheirCommands) {
   EXPECT_THAT(words({""}), ElementsAre("can-i", "status", "fault", "heal"));
   EXPECT_THAT(words({"st"}), ElementsAre("status"));
-  EXPECT_THAT(words({"can-i", ""}), ElementsAre("stop"));
+  EXPECT_THAT(words({"can-i", ""}), ElementsAre("stop", "restart", "drain", "decommission"));
 }
 
 TEST_F(Guide, CompletesFlagsAndTheirValues) {

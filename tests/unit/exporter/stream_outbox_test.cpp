@@ -62,7 +62,8 @@ TEST(Outbox, WhoSkippedADeltaIsSentTheSnapshotWhole) {
 TEST(Outbox, WhoSkippedAChangeOfTheRangesIsSentAllOfThem) {
   RangesNews ranges{milliseconds{0}};
   const auto update = [&](std::int64_t total) {
-    const auto part = test::with_ranges({}, {{{StoreId{1}}, total}});
+    // So many that only their sums are sent.
+    const auto part = test::with_ranges({}, {{{StoreId{1}}, 3'000 + total}});
     observe::ImpactBasis basis;
     basis.placement = std::make_shared<const sources::PlacementPart>(part);
     return ranges.update({std::make_shared<const observe::ImpactBasis>(basis), nullptr}, {"b", 1},
