@@ -73,6 +73,38 @@ bool awaits_pages(const ImpactBasis& basis, const ImpactQuestion& question) {
   return basis.looks.pages_missing && question.waited < kPagesTake;
 }
 
+std::optional<ImpactReason> may_get_voters(const ImpactBasis& basis, const std::set<NodeId>& up,
+                                           const std::vector<NodeId>& stopped) {
+  std::set<NodeId> replaced;
+  for (const auto& absence : basis.absences) {
+    if (absence.code == ReasonCode::decommissioning) replaced.insert(absence.node);
+  }
+  for (const auto& node : basis.nodes) {
+    if (node.up && !node.in_doubt) replaced.erase(node.id);
+  }
+  if (replaced.empty()) return std::nullopt;
+  const auto is_stopped = [&](NodeId id) { return std::ranges::count(stopped, id) > 0; };
+  const auto& groups = basis.placement->groups;
+  const Seating seating{groups, basis.stores};
+  const auto leaves = seating.attendance(replaced);
+  const auto stops = seating.attendance([&](auto id) { return up.contains(id) && is_stopped(id); });
+  const auto left = seating.attendance([&](auto id) { return up.contains(id) && !is_stopped(id); });
+  const auto takers = std::ranges::count_if(up, is_stopped);
+  std::int64_t ranges = 0;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto group = groups[i];
+    if (voters_up(group, leaves) > 0 && voters_up(group, stops) < takers &&
+        voters_to_spare(group, left) == 0) {
+      ranges += group.ranges;
+    }
+  }
+  if (ranges == 0) return std::nullopt;
+  return ImpactReason{ReasonCode::unsettled,
+                      counted(ranges, "range") + " may get a voter on " + node_names(stopped) +
+                          " at any moment, and need it",
+                      stopped, ranges};
+}
+
 std::optional<Witnessed> begin_advice(Advice& advice, const ImpactBasis& basis,
                                       const ImpactQuestion& question, WallTime now) {
   const auto cannot_tell = [&](std::string why, bool pending) {

@@ -34,6 +34,7 @@ struct Witnessed {
 
 inline constexpr auto kAskAgainSoon =
     "Ask again in some seconds; if that does not help, run `faultline doctor`";
+inline constexpr auto kAskWhenMoved = "Ask again when the decommissioning has ended";
 
 /// Whether descriptors that cannot be trusted now may soon be.
 [[nodiscard]] bool awaits_descriptors(const ImpactBasis& basis);
@@ -43,6 +44,14 @@ inline constexpr auto kAskAgainSoon =
 /// A yes waits a moment for the nodes' pages, which alone show a missing store, a cut, or the first
 /// phase of a drain.
 [[nodiscard]] bool awaits_pages(const ImpactBasis& basis, const ImpactQuestion& question);
+
+/// Ranges get a new voter in place of one on a node that is being decommissioned and may be down,
+/// at any moment. For a while they have both, and need the new one. Empty unless that may be on one
+/// of `stopped`, and cost a quorum that they would otherwise keep on the rest of `up`. Needs
+/// descriptors.
+[[nodiscard]] std::optional<ImpactReason> may_get_voters(const ImpactBasis& basis,
+                                                         const std::set<NodeId>& up,
+                                                         const std::vector<NodeId>& stopped);
 
 /// For advice that relies on all nodes. Sets what is known of the descriptors, and a note on the
 /// nodes that count as gone. Empty: nothing can be told, and `advice` says why. Otherwise each node

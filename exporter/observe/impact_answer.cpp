@@ -109,6 +109,9 @@ void weigh_evidence(Impact& impact, const ImpactBasis& basis, const ImpactQuesti
                 may_be_yes);
   } else if (auto missing = unsettled_or_old(basis, question)) {
     cannot_tell(std::move(*missing), true);
+  } else if (auto moving = may_get_voters(basis, nodes.possible, question.nodes)) {
+    cannot_tell(std::move(*moving), false);
+    impact.wait_for = kAskWhenMoved;
   } else {
     impact.answer = ImpactAnswer::yes;
     const auto all = "all " + counted(*impact.ranges_total, "range") + " keep their quorum";

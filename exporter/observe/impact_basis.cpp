@@ -82,10 +82,22 @@ Footing footing_of(const NodeView& node, const Nodes& nodes, const Opinions& opi
           in_doubt, nodes.kept.contacts.at(node.id).alive_at};
 }
 
-void add_absences(std::vector<Absence>& all, const NodeView& node, const ChaosView* chaos) {
+/// While it is down, its state is suspect whatever its membership.
+bool is_being_decommissioned(const NodeView& node, const Readings& readings) {
+  const auto* gossip = readings.gossip ? readings.gossip->part.get() : nullptr;
+  if (node.liveness.state != Liveness::suspect || gossip == nullptr) {
+    return node.liveness.state == Liveness::decommissioning;
+  }
+  const auto* row = row_of(*gossip, node.id);
+  return row != nullptr && row->membership == sources::Membership::decommissioning;
+}
+
+void add_absences(std::vector<Absence>& all, const NodeView& node, const Readings& readings) {
+  const auto* chaos = readings.containers ? readings.containers->part.get() : nullptr;
   const auto state = node.liveness.state;
   if (state == Liveness::draining) all.push_back({node.id, ReasonCode::draining});
-  if (state == Liveness::decommissioning) all.push_back({node.id, ReasonCode::decommissioning});
+  if (is_being_decommissioned(node, readings))
+    all.push_back({node.id, ReasonCode::decommissioning});
   if (chaos == nullptr || !is_expected(node)) return;
   for (const auto& fault : chaos->faults) {
     if (!is_open(fault.state) || !judge::is_on(fault, node)) continue;
@@ -143,14 +155,13 @@ ImpactBasis basis_of(const Nodes& nodes, const Opinions& opinions, const Reading
   basis.verdict = judge(nodes.counts, opinions, "", "", nullptr, {});
   basis.underreplicated = opinions.underreplicated.value_or(0);
   basis.looks = looks_of(readings, basis.underreplicated == 0);
-  const auto* chaos = readings.containers ? readings.containers->part.get() : nullptr;
   for (const auto& node : nodes.views) {
     auto& footing = basis.nodes.emplace_back(footing_of(node, nodes, opinions, readings));
     footing.is_mute = node.process.state == ProcessState::unresponsive && !is_up(node);
     footing.in_touch_at = in_touch_at(node.id, nodes.kept.contacts.at(node.id), readings);
     footing.address = node.address;
     footing.locality = node.locality;
-    add_absences(basis.absences, node, chaos);
+    add_absences(basis.absences, node, readings);
     const bool answers = node.process.state == ProcessState::reachable;
     const bool is_unread = !node.replication.read_at || (node.http_address && !node.process.ready);
     if (readings.metrics && answers && is_unread) basis.looks.pages_missing = true;

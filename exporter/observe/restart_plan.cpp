@@ -88,7 +88,16 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
       zones[zone.empty() ? node.locality : zone].push_back(node.id);
     }
   }
+  // Ranges have lost the voter that they could spare. Their others may move to any node, such as a
+  // new one, which is then needed too.
+  if (!plan.blocked.empty() && !plan.left_out.empty()) zones.clear();
   for (const auto& batch : fewest_batches(packer, zones)) {
+    if (auto moving = may_get_voters(basis, nodes->proven, batch)) {
+      plan.batches.clear();
+      plan.reason = std::move(moving->sentence);
+      plan.wait_for = kAskWhenMoved;
+      return plan;
+    }
     plan.batches.push_back(described(batch, basis));
   }
   conclude_plan(plan, lost);

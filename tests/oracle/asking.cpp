@@ -75,7 +75,8 @@ void Asking::check_plan(Findings& findings) const {
     ++findings.counts[nodes.size() == 1 ? "batch of one node" : "batch of several nodes"];
     if (!stopping_loses_quorum(stage_.world(), nodes)) continue;
     findings.broken.push_back("false plan at " + time_text(stage_.now()) + ": stopping " +
-                              node_names(batch.nodes) + " loses a quorum");
+                              node_names(batch.nodes) + " loses a quorum; " + plan.reason + "; " +
+                              plan.note);
   }
 }
 

@@ -121,6 +121,10 @@ TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
   for (const auto& what : must_occur()) EXPECT_GT(counts[what], 0) << "never occurred: " << what;
 }
 
+TEST(Oracle, NoYesForANewNodeInTheInstantInWhichItGetsVoters) {
+  EXPECT_EQ(play(make_history(2123)).broken, std::vector<std::string>{});
+}
+
 TEST(Oracle, NoYesWhenTheRecordOfANodeWithoutItsStoreArrivesBeforeItsNewStart) {
   EXPECT_EQ(play(make_history(745)).broken, std::vector<std::string>{});
 }

@@ -76,9 +76,13 @@ TEST(RestartPlan, NoBatchOfARandomClusterCostsAQuorumAndNoNodeIsForgotten) {
       EXPECT_GT(cluster.lost_without({node}), 0);
       all.push_back(node);
     }
+    EXPECT_EQ(plan.answer, plan.blocked.empty() ? AdviceAnswer::yes : AdviceAnswer::no);
+    if (!plan.blocked.empty() && !plan.left_out.empty()) {
+      EXPECT_TRUE(plan.batches.empty());
+      continue;
+    }
     EXPECT_EQ(std::ssize(all), nodes);
     EXPECT_EQ(std::ssize(std::set<NodeId>{all.begin(), all.end()}), nodes);
-    EXPECT_EQ(plan.answer, plan.blocked.empty() ? AdviceAnswer::yes : AdviceAnswer::no);
   }
   EXPECT_GT(answers[AdviceAnswer::yes], 30);
   EXPECT_GT(answers[AdviceAnswer::no], 10);
