@@ -12,7 +12,9 @@ Witnessed witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question
   const auto shown = needs_roll_call(basis, question) ? &Footing::in_touch_at : &Footing::alive_at;
   for (const auto& node : basis.nodes) {
     const bool is_asked = std::ranges::count(question.nodes, node.id) > 0;
-    const bool hangs = node.is_mute && basis.looks.hangs >= question.asked;
+    // Behind a proxy that is slow to connect, a session that is open still gets its answers.
+    const bool hangs = node.is_mute && basis.looks.hangs >= question.asked &&
+                       node.alive_at <= basis.looks.processes;
     if (hangs) nodes.hanging.push_back(node.id);
     const auto* absence = absence_of(basis, question, node.id);
     if (absence != nullptr || (!node.up && !node.in_doubt)) {

@@ -107,6 +107,16 @@ TEST(RestartPlan, ANodeThatDrainsCountsAsGone) {
   EXPECT_THAT(plan.note, HasSubstr("n2 is draining"));
 }
 
+TEST(RestartPlan, WaitsForANodeThatSeemsToHangAndHasAnsweredSince) {
+  auto cluster = LaidOut::in_zones(3, 3);
+  cluster.add("/Table/106", {1, 2, 3});
+  cluster.node(2).is_mute = cluster.node(2).in_doubt = true;
+  cluster.known.looks.hangs = cluster.known.looks.processes = SteadyTime{milliseconds{5}};
+  EXPECT_FALSE(plan_for(cluster).pending);
+  cluster.node(2).alive_at = SteadyTime{milliseconds{6}};
+  EXPECT_TRUE(plan_for(cluster).pending);
+}
+
 TEST(RestartPlan, WithoutEvidenceThereIsNone) {
   const auto reason_if = [](const auto& change) {
     auto cluster = LaidOut::in_zones(3, 3);
