@@ -65,7 +65,7 @@ def broken_image(machine):
         "tar -C /usr/lib/faultline-chaosd --owner=999 --mode=700 -c faultline-nethold | "
         f"docker import -c 'ENTRYPOINT [\"/faultline-nethold\"]' - {tag}"
     )
-    yield
+    yield tag
     subprocess.run(["docker", "tag", before, tag] if before else ["docker", "rmi", "-f", tag])
 
 
@@ -92,7 +92,7 @@ def test_a_partition_is_injected_and_reverted(bench, machine, broken_image):
     assert netns.fingerprint(one) == before
 
     # A good image stays.
-    images = "docker images -q faultline-nethold"
+    images = f"docker images -q {broken_image}"  # Other tests build other tags meanwhile.
     good = machine.run(images)
     machine.run("systemctl restart faultline-chaosd && systemctl stop faultline-chaosd")
     assert machine.run(images) == good
