@@ -112,6 +112,17 @@ struct Partition {
   bool operator==(const Partition&) const = default;
 };
 
+FAULTLINE_ENUM(WriteOutcome, commits, waits, unsure);
+
+/// What becomes of a write through the nodes of a side, or of the whole cluster, by the state of
+/// its range in `Ranges`.
+struct WriteOutcomes {
+  WriteOutcome with_quorum = WriteOutcome::unsure;
+  WriteOutcome without_quorum = WriteOutcome::unsure;
+  FAULTLINE_FIELDS(with_quorum, without_quorum);
+  bool operator==(const WriteOutcomes&) const = default;
+};
+
 FAULTLINE_ENUM(UnseenPart, everything, quorum, clients, writes);
 
 /// Seconds of an incident of which something is not known.
@@ -187,9 +198,11 @@ struct Judgement {
   std::optional<Partition> partition = {};  ///< Empty: there is none, or its sides are not known.
   std::optional<bool> healed = {};          ///< By the last readings. Empty: not judged.
   std::string not_healed = {};              ///< What is missing, or not known.
-  static constexpr std::array kLeftOutIfEmpty{"healed", "not_healed"};
+  /// One for each side of `partition`, or else one.
+  std::optional<std::vector<WriteOutcomes>> writes = {};
+  static constexpr std::array kLeftOutIfEmpty{"healed", "not_healed", "writes"};
   FAULTLINE_FIELDS(headline, clients, ranges_without_quorum, at_least, partitioned, next, incident,
-                   partition, healed, not_healed);
+                   partition, healed, not_healed, writes);
   bool operator==(const Judgement&) const = default;
 };
 

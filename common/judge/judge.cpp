@@ -234,6 +234,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   judgement.at_least = suspected || sample.at_least;
   judgement.partitioned = is_partitioned(sample);
   judgement.partition = sample.partition;
+  judgement.writes = write_outcomes(snapshot);
   judgement.not_healed = why_not_healed(sample, snapshot);
   judgement.healed = judgement.not_healed.empty();
   judgement.next = expected_next(snapshot);

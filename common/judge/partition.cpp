@@ -96,6 +96,21 @@ std::string sentence_of_side(const Side& side, const Subject& subject, bool answ
   return sentence(text);
 }
 
+/// Whether a range that is listed with quorum can be relied on. A node in doubt is still counted
+/// there, and so are nodes that do not reach each other without forming sides.
+bool quorum_is_certain(const ClusterSnapshot& snapshot) {
+  const bool in_doubt = std::ranges::any_of(snapshot.nodes, [](const NodeView& node) {
+    return node.status.unsure && node.status.code != NodeCode::decommissioned;
+  });
+  const bool is_cut = !snapshot.connectivity.cuts.empty() ||
+                      std::ranges::any_of(snapshot.faults, [](const FaultView& fault) {
+                        return is_open(fault.state) && cuts_connections(fault);
+                      });
+  const auto& judgement = snapshot.judgement;
+  return judgement.ranges_without_quorum.has_value() && !in_doubt &&
+         (!is_cut || judgement.partition.has_value());
+}
+
 }  // namespace
 
 Sides sides_of(const ClusterSnapshot& snapshot) {
@@ -129,6 +144,24 @@ void mark_cut_off(ClusterSnapshot& snapshot, const Sides& sides) {
       node.status.unsure = !node.status.gone;
     }
   }
+}
+
+/// Quorum is counted among the majority. A range that has it there has none on another side; one
+/// that has lost it there may have it on a side that still serves something.
+std::vector<WriteOutcomes> write_outcomes(const ClusterSnapshot& snapshot) {
+  const bool certain = quorum_is_certain(snapshot);
+  const WriteOutcomes of_majority{certain ? WriteOutcome::commits : WriteOutcome::unsure,
+                                  WriteOutcome::waits};
+  const auto& partition = snapshot.judgement.partition;
+  if (!partition) return {of_majority};
+  const bool majority_commits = certain && std::ranges::any_of(partition->sides, &Side::majority);
+  std::vector<WriteOutcomes> all;
+  for (const auto& side : partition->sides) {
+    const auto own = side.state == SideState::refuses ? WriteOutcome::waits : WriteOutcome::unsure;
+    const WriteOutcomes of_minority{majority_commits ? WriteOutcome::waits : own, own};
+    all.push_back(side.majority ? of_majority : of_minority);
+  }
+  return all;
 }
 
 std::string stale_words(std::int64_t stale, std::int64_t checked) {

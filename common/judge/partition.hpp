@@ -20,6 +20,10 @@ using Sides = std::vector<std::vector<NodeId>>;
 /// Sets the status of the nodes on a side without a majority.
 void mark_cut_off(ClusterSnapshot& snapshot, const Sides& sides);
 
+/// One for each side, or else one. Needs the status of the nodes, and of the judgement its
+/// partition and its count of ranges without quorum. Pure.
+[[nodiscard]] std::vector<WriteOutcomes> write_outcomes(const ClusterSnapshot& snapshot);
+
 /// "0 of 1,204 reads were stale".
 [[nodiscard]] std::string stale_words(std::int64_t stale, std::int64_t checked);
 

@@ -32,6 +32,22 @@ KindWords words_of(FaultKind kind) {
 
 namespace {
 
+std::string_view noun_of(FaultKind kind) {
+  switch (kind) {
+    case FaultKind::net_partition: return "partition";
+    case FaultKind::net_isolate: return "isolation";
+    case FaultKind::net_loss: return "packet loss";
+    case FaultKind::net_latency: return "latency";
+    case FaultKind::net_bandwidth: return "bandwidth limit";
+    case FaultKind::cpu_throttle: return "CPU limit";
+    case FaultKind::memory_pressure: return "memory pressure";
+    case FaultKind::disk_fill: return "full disk";
+    case FaultKind::disk_slow: return "slow disk";
+    case FaultKind::disk_stall: return "disk stall";
+    default: return to_string(kind);
+  }
+}
+
 std::string formatted(const char* format, double value, const char* unit) {
   std::array<char, 48> text{};
   std::snprintf(text.data(), text.size(), format, value);
@@ -117,7 +133,7 @@ std::string label(const Fault& fault) {
 }
 
 std::string describe(const FaultView& fault) {
-  return std::string{to_string(fault.kind)} + " of " + node_name(fault);
+  return std::string{noun_of(fault.kind)} + " of " + node_name(fault);
 }
 
 std::string_view statements(ClientSource source) {

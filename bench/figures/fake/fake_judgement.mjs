@@ -56,6 +56,7 @@ export function judgementOf(down, lost, load) {
     ranges_without_quorum: lost,
     at_least: false,
     partitioned: false,
+    writes: [{ with_quorum: 'commits', without_quorum: 'waits' }],
     next: down.map(({ nodeId, to }) =>
       line(to, 'fault_ended', 'did', `n${nodeId} starts again`, nodeId),
     ),

@@ -878,6 +878,10 @@ export interface Judgement {
    * What is missing for that, or not known. Omitted if it has healed.
    */
   not_healed?: string;
+  /**
+   * One for each side of partition, in their order; without sides, one for the whole cluster.
+   */
+  writes?: WriteOutcomes[];
 }
 /**
  * The worst that was true in the last 3 seconds. It has no number that moves with the clock.
@@ -1120,6 +1124,19 @@ export interface Side {
   reads_checked: number | null;
   stale_reads: number | null;
   sentence: string;
+}
+/**
+ * What becomes of a write through these nodes, by the state of its range in Ranges.
+ */
+export interface WriteOutcomes {
+  /**
+   * To a range that is not listed as unavailable.
+   */
+  with_quorum: 'commits' | 'waits' | 'unsure';
+  /**
+   * To a range that is listed as unavailable.
+   */
+  without_quorum: 'commits' | 'waits' | 'unsure';
 }
 /**
  * Turns the snapshot with seq == base_seq into the one with seq: `set` and each entry of `nodes` are merge patches (as RFC 7396, except that null is a value, unknown, and never removes a member) of the top level and of the node with that id; nodes in `removed_nodes` are removed. A client whose snapshot is not base_seq sends {"type":"resync"} and gets a snapshot.

@@ -4,6 +4,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/judge/partition.hpp"
 #include "tests/unit/common/judged.hpp"
 
 namespace faultline::judge {
@@ -90,6 +91,50 @@ TEST_F(FiveNodes, TheMajorityGoesOnAndTheMinorityRefuses) {
   EXPECT_EQ(at(11).nodes[0].status.code, NodeCode::live);
   heal(11);
   EXPECT_EQ(at(12).judgement.partition, std::nullopt);
+}
+
+TEST_F(FiveNodes, AWriteCommitsOnlyThroughTheMajorityAndOnlyOnceTheOthersAreGivenUp) {
+  using enum WriteOutcome;
+  const auto writes_at = [&](int until) { return at(until).judgement.writes.value(); };
+  EXPECT_THAT(writes_at(0), ElementsAre(WriteOutcomes{commits, waits}));
+  cut_off_us();
+  script.nodes[4].errors = 5;  // With leader leases it serves some ranges.
+  EXPECT_THAT(writes_at(3),
+              ElementsAre(WriteOutcomes{unsure, waits}, WriteOutcomes{unsure, unsure}));
+  for (const std::size_t node : {4U, 5U}) {
+    set_down(script, node, true);  // In the cluster's view; the process runs.
+    script.nodes[node - 1].more["process"] = {{"state", "reachable"}, {"ready", false}};
+  }
+  script.nodes[4].errors = 5;
+  EXPECT_THAT(writes_at(8),
+              ElementsAre(WriteOutcomes{commits, waits}, WriteOutcomes{waits, unsure}));
+  script.nodes[3].errors = script.nodes[4].errors = 10;
+  EXPECT_THAT(writes_at(14),
+              ElementsAre(WriteOutcomes{commits, waits}, WriteOutcomes{waits, waits}));
+}
+
+TEST_F(FiveNodes, ANoteNamesASimulatedFaultInPlainWords) {
+  cut_off_us();
+  script.faults[0]["simulated"] = true;
+  EXPECT_THAT(report_of_run().notes, ::testing::Contains("The partition of n4 was simulated."));
+}
+
+TEST_F(FiveNodes, NoWriteIsSureToCommitWhileACutFormsNoSides) {
+  cut(2, {"crdb-3"});
+  EXPECT_THAT(at(3).judgement.writes.value(),
+              ElementsAre(WriteOutcomes{WriteOutcome::unsure, WriteOutcome::waits}));
+}
+
+TEST(WhereWritesCommit, NoneIsSureToCommitWhileQuorumIsNotJudgedOrANodeIsInDoubt) {
+  ClusterSnapshot snapshot;
+  snapshot.nodes.resize(1);
+  const auto outcome = [&] { return write_outcomes(snapshot).at(0).with_quorum; };
+  snapshot.nodes[0].status = {NodeCode::live, false, false, false};
+  EXPECT_EQ(outcome(), WriteOutcome::unsure);
+  snapshot.judgement.ranges_without_quorum = 0;
+  EXPECT_EQ(outcome(), WriteOutcome::commits);
+  snapshot.nodes[0].status = {NodeCode::silent, false, true, false};
+  EXPECT_EQ(outcome(), WriteOutcome::unsure);
 }
 
 TEST_F(FiveNodes, TheStorySaysThroughWhichSideWritesSucceedAgain) {
