@@ -47,6 +47,7 @@ function calmJudgement(): Judgement {
     ranges_without_quorum: 0,
     at_least: false,
     partitioned: false,
+    writes: [{ with_quorum: 'commits', without_quorum: 'waits' }],
     next: [],
     incident: null,
   };

@@ -10,7 +10,7 @@ import { wiresOf } from '../src/view/wires';
 import { countOf, hopsOf, writesOf, type Write } from '../src/view/write';
 import { node } from './fixtures';
 import { accounts, five, side, split } from './map_scenes';
-import { at, down, kZero, line, rangesOn, sceneOf } from './scenes';
+import { at, down, incident, kZero, line, rangesOn, sceneOf } from './scenes';
 
 const kOrder = [1, 2, 3, 4, 5];
 
@@ -26,15 +26,34 @@ const path = (snapshot: Snapshot, ranges: Ranges, beyond: number[] = []) =>
       .map(({ from, mark, to }) => `${from} ${mark} ${to ?? 'cut'}`)
       .join(', '),
   );
+const unsure = () =>
+  five((it) => Object.assign(it.judgement?.writes?.[0] ?? {}, { with_quorum: 'unsure' }));
 const without = (...ids: number[]) => five((it) => ids.forEach((id) => down(it, id)));
 
-test('the share of writes that fail names a side that is worse off than the sum', () => {
-  const snapshot = five(split);
-  Object.assign(snapshot.judgement?.clients ?? {}, { failed_share: 0.1 });
-  const note = () => figuresOf(sceneOf([snapshot]))[0]?.note;
-  expect(note()).not.toMatch(/region/);
-  Object.assign(snapshot.judgement?.partition?.sides[1]?.clients ?? {}, { failed_share: 1 });
-  expect(note()).toBe('region us: 100 %');
+describe('the large number of writes that fail', () => {
+  const shown = (snapshot: Snapshot) => {
+    Object.assign(snapshot.judgement ?? {}, { incident: incident() });
+    const [clients, , , duration] = figuresOf(sceneOf([snapshot]));
+    return [`${clients?.value} ${clients?.unit}`, clients?.note, duration?.note];
+  };
+
+  test('is that of a side which is worse off than the sum', () => {
+    const snapshot = five(split);
+    const [, small] = snapshot.judgement?.partition?.sides ?? [];
+    Object.assign(snapshot.judgement?.clients ?? {}, { failed_share: 0.1 });
+    expect(shown(snapshot)[0]).toBe('10 %');
+    Object.assign(small?.clients ?? {}, { failed_share: 1 });
+    expect(shown(snapshot).slice(0, 2)).toEqual(['100 %', 'in region us']);
+  });
+
+  test('says that it leaves out the waiting clients of a paused node', () => {
+    const status = { code: 'paused', gone: true, unsure: false, ours: true };
+    const snapshot = five((it) => {
+      for (const one of it.nodes) one.serving = one.node_id !== 2;
+      Object.assign(node(it, 2), { status });
+    });
+    expect(shown(snapshot)).toEqual(['0 %', 'except n2', 'except n2']);
+  });
 });
 
 describe('a write', () => {
@@ -58,23 +77,8 @@ describe('a write', () => {
   test.each<[string, Snapshot, Ranges]>([
     ['the ranges are behind the snapshot', without(3), accounts()],
     ['the exporter doubts the ranges', five(), { ...accounts(), reason: 'they are old' }],
-    [
-      'quorum is not judged',
-      five((it) => Object.assign(it.judgement ?? {}, { ranges_without_quorum: null })),
-      accounts(),
-    ],
-    [
-      'a voter is in doubt',
-      five((it) => Object.assign(node(it, 3).status ?? {}, { unsure: true })),
-      accounts(),
-    ],
-    [
-      'a cut forms no sides',
-      five((it) =>
-        node(it, 2).connectivity.peers.push({ node_id: 3, state: 'cut', latency_ms: 0 }),
-      ),
-      accounts(),
-    ],
+    ['the judge is not sure', unsure(), accounts()],
+    ['the judge says nothing', five((it) => delete it.judgement?.writes), accounts()],
   ])('is no good news while %s', (_, snapshot, ranges) => {
     expect(writes(snapshot, ranges)[0]?.outcome).toBe('unsure');
   });
@@ -126,10 +130,10 @@ describe('the map', () => {
     });
     const zones = regionsOf(nodes).flatMap((region) => region.zones);
     expect(zones.map((zone) => `${zone.name} ${zone.nodes}`)).toEqual([
-      ' 3',
-      'eu-b 2',
       'us-a 4',
       'us-b 1,5',
+      'eu-b 2',
+      ' 3',
     ]);
   });
 
@@ -164,6 +168,8 @@ describe('the map', () => {
     const states = (all: Ranges) => looksOf(five(), all).map((one) => `${one.short} ${one.state}`);
     expect(states(ranges)).toEqual(['accounts available']);
     expect(states({ ...ranges, reason: 'old' })).toEqual(['accounts unknown']);
+    expect(looksOf(unsure(), ranges)[0]?.state).toBe('unknown');
+    expect(looksOf(five(split), ranges)[0]?.state).toBe('one_side');
   });
 
   test('does not call clients well in a lucky second', () => {

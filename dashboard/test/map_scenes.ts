@@ -38,8 +38,13 @@ export function side(name: string, nodes: number[], state: Side['state']): Side 
 export function split(snapshot: Snapshot, state: Side['state'] = 'refuses'): void {
   const sides = [side('region eu', [1, 2, 3], 'serves'), side('region us', [4, 5], state)];
   const counts = { reads_checked: 1_204, stale_reads: 0, sentence: 'One goes on', evidence: '' };
-  if (snapshot.judgement)
+  if (snapshot.judgement) {
     snapshot.judgement.partition = { since_ms: 0, until_ms: null, sides, ...counts };
+    snapshot.judgement.writes = [
+      { with_quorum: 'commits', without_quorum: 'waits' },
+      { with_quorum: 'waits', without_quorum: state === 'refuses' ? 'waits' : 'unsure' },
+    ];
+  }
   for (const id of [4, 5])
     node(snapshot, id).status = { code: 'cut_off', gone: true, unsure: false, ours: true };
 }

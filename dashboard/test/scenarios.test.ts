@@ -38,7 +38,7 @@ test('a scenario of `faultline run` becomes an experiment with what it teaches',
 test('a scenario with a workload or checks is left to the command line', () => {
   expect(whyNotHere(readScenario(text), null)).toBeNull();
   for (const more of ['workload: {command: [./load.sh]}', 'checks: [{name: x, sql: SELECT 1}]']) {
-    expect(whyNotHere(readScenario(text + more), null)).toContain('only `faultline run`');
+    expect(whyNotHere(readScenario(text + more), null)).toContain('only on the command line');
   }
 });
 

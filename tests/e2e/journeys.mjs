@@ -4,7 +4,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pauseByKeys } from "./keyboard.mjs";
 import { lesson } from "./lesson.mjs";
-import { figuresApart, fitsSmallScreens, standsStill } from "./looks.mjs";
+import { beginsWithVerdict, figuresApart, fitsSmallScreens, standsStill } from "./looks.mjs";
 import { until } from "./lib/stage.mjs";
 import { sameNumbers } from "./same_numbers.mjs";
 
@@ -140,6 +140,7 @@ journey(
     );
     await page.untilWord(5, "Down");
     assert.match(await page.text(page.headline), /^At \+/);
+    await page.untilText(page.tab.getByTestId("count"), /\d of \d/);
     await noFindings(page, "replay");
     const moment = page.tab.url();
     await page.button("Step forward").click();
@@ -195,9 +196,8 @@ journey(
     const verdict = page.tab.getByRole("region", { name: "Verdict" });
     const link = verdict.getByRole("link", { name: /^Read the report/ });
     await link.waitFor({ timeout: 2 * kSettleMs });
-    const report = await fetch(await link.evaluate((element) => element.href));
     const word = await page.text(verdict.getByTestId("result"));
-    assert.match(await report.text(), new RegExp(`class="result \\w+">${word}`));
+    await beginsWithVerdict(page, await link.evaluate((one) => one.href), word);
     await page.button("Reports").click();
     const reports = page.tab.getByTestId("reports");
     await until(

@@ -53,7 +53,7 @@ async function pictures(page, state, { open, close } = {}) {
 function withMenu(page, state, button) {
   const open = async () => {
     await button.click();
-    await page.untilText(page.tab.getByTestId("plan"), /Reverted/);
+    await page.untilText(page.tab.getByTestId("plan"), /would/);
     await pause(800);
   };
   return pictures(page, state, { open, close: () => page.tab.keyboard.press("Escape") });
@@ -86,6 +86,7 @@ async function lesson(page, stage) {
   const webp = await movingPicture(page.tab, inOrder, { width: 1200 });
   await writeFile(join(root, "docs/outage.webp"), webp);
   console.log(`docs/outage.webp: ${frames.length} pictures, ${(webp.length / 1e6).toFixed(2)} MB`);
+  await stage.closedIncident(kSettleMs);
   await report(page, stage.url);
   await page.tab.goto(`${stage.url}/?at=${began + 40_000}`);
   await page.untilText(page.tab.getByTestId("mode"), /Replay/, kSettleMs);
@@ -132,6 +133,7 @@ async function verdicts(page, stage) {
     if (state === "verdict-unsure") await page.button("Stop and revert").click();
     await stage.closedIncident(kSettleMs);
     await page.untilText(page.tab.getByTestId("result"), word, kSettleMs);
+    await pause(2_000); // The time axis follows later.
     await pictures(page, state);
   }
 }

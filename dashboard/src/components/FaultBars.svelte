@@ -16,7 +16,8 @@
     return boxes.map(({ bar, row, left, end, name }, index) => {
       const until = { over: end, open: Math.min(end, x(now)), planned: left }[bar.state];
       const done = bar.state === 'planned' ? 0 : Math.max(2, until - left);
-      const box = { bar, top: rowTop(row, em), left, done, rest: Math.max(0, end - left - done) };
+      const rest = Math.max(0, end - left - done);
+      const box = { bar, name: bar.name, top: rowTop(row, em), left, done, rest };
       if (bar.state !== 'open') return { ...box, place: places[index], planned: '' };
       // Right of now, there is room in what is planned.
       const place = name <= until - left ? 'inside' : 'none';
@@ -25,8 +26,13 @@
       const texts =
         place === 'inside' ? ends : [...ends.map((text) => `${bar.name}, ${text}`), bar.name];
       const next = boxes.slice(index + 1).find((one) => one.row === row)?.left ?? width;
-      const planned = texts.find((text) => textWidth(text, em) <= next - until) ?? '';
-      return { ...box, place, planned };
+      const fitting = (all: string[]) => all.find((text) => textWidth(text, em) <= next - until);
+      const planned = fitting(texts) ?? '';
+      const hasRoom =
+        place === 'inside' || planned !== '' || textWidth(bar.word, em) > until - left;
+      return hasRoom
+        ? { ...box, place, planned }
+        : { ...box, name: bar.word, place: 'inside', planned: fitting(ends) ?? '' };
     });
   });
 </script>
@@ -38,13 +44,13 @@
   {/if}
 {/each}
 <ul aria-label="Faults" data-testid="bars">
-  {#each shown as { bar, top, left, done, rest, place, planned } (bar.key)}
+  {#each shown as { bar, name, top, left, done, rest, place, planned } (bar.key)}
     <li class={bar.state} style:top="{top}px" style:left="{left}px">
       {#if done > 0}<i class="done" style:width="{done}px"></i>{/if}
       {#if rest > 1}<i class="rest" style:left="{done}px" style:width="{rest}px"></i>{/if}
       <b
         class={place === 'none' ? 'sr-only' : place}
-        style:left={place === 'after' ? `${done + rest}px` : '0'}>{bar.name}</b
+        style:left={place === 'after' ? `${done + rest}px` : '0'}>{name}</b
       >
       {#if planned}<span style:left="{done}px">{planned}</span>{/if}
     </li>

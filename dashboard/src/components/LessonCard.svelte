@@ -55,7 +55,7 @@
     display: flex;
     flex-direction: column;
     gap: 0.35rem;
-    min-height: 18rem;
+    min-height: 19rem;
     padding: 0.4rem var(--pad) 0.7rem;
     border-color: var(--lead);
   }
@@ -100,5 +100,11 @@
   .go {
     margin-top: auto;
     white-space: normal;
+  }
+  /* There it is as wide as the page, and its text takes fewer lines. */
+  @media (min-width: 600px) and (max-width: 900px) {
+    .lesson {
+      min-height: 15rem;
+    }
   }
 </style>

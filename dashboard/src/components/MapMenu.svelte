@@ -124,7 +124,7 @@
     </div>
     <p role="status" data-testid="plan">
       {#if faults.planned.state === 'none'}Planning…{:else}<b class={words.tone}>{words.title}.</b>
-        {words.text}{/if}
+        {words.brief ?? words.text}{/if}
     </p>
     <button class="go" type="button" aria-disabled={!words.ready || faults.busy} onclick={inject}
       >{title} for {duration(draft.durationS * 1_000)}</button
@@ -190,7 +190,7 @@
   }
   /* The buttons keep their place when the plan arrives. */
   [role='status'] {
-    min-height: 6.3em;
+    min-height: 3.9em;
   }
   button {
     padding: 0.5em;

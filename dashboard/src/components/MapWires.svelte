@@ -111,9 +111,11 @@
     background: var(--did);
     font-weight: 700;
   }
-  /* There the captions need its room. */
-  :global(.wall) .name {
-    display: none;
+  /* There the captions need its room, so it stands on the line. */
+  :global(.wall .map:not(.turned)) .name {
+    margin-top: 6.5em;
+    padding: 0.5em 0.05em;
+    writing-mode: vertical-rl;
   }
   .hurt b {
     background: var(--hurt);

@@ -62,6 +62,10 @@
 {@render cards(kScenarios.filter((one) => !impossible.includes(one)))}
 {#if saved.length > 0}
   <h2>Run before</h2>
+  <p class="quiet small">
+    The page repeats their faults and expectations. A workload or checks run only with “faultline
+    run”.
+  </p>
   {@render cards(saved)}
 {/if}
 {#if impossible.length > 0}

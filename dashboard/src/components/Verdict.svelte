@@ -10,7 +10,13 @@
   const { offline } = useDesk();
   const { expectations, result } = $derived(incident);
   const look = $derived(kResultLooks[result]);
-  const met = $derived(expectations.filter((one) => one.state === 'met').length);
+  const tally = $derived.by(() => {
+    const having = (state: string) => expectations.filter((one) => one.state === state).length;
+    const unknown = result === 'cannot_tell' ? having(result) : 0;
+    return `${unknown || having('met')} of ${expectations.length} ${unknown ? 'not known' : 'met'}`;
+  });
+  /** Those that cannot be told mostly have one reason, so only the first says it unasked. */
+  const explained = $derived(expectations.find((one) => one.state === 'cannot_tell')?.name);
 </script>
 
 <section class={['verdict', result]} aria-label="Verdict">
@@ -19,7 +25,7 @@
   </h2>
   <p class="small">
     Scenario “{name}”
-    {#if result !== 'open' && expectations.length > 0}<b>{met} of {expectations.length} met</b>{/if}
+    {#if result !== 'open' && expectations.length > 0}<b>{tally}</b>{/if}
   </p>
   <ul data-testid="checks">
     {#each expectations as { name, expected, expected_exact: exact, state, sentence } (name)}
@@ -27,7 +33,13 @@
       <li class={tone}>
         <b role="img" aria-label={word}>{sign}</b>
         <span>{capital(kShortNames[name](exact ?? expected))}</span>
-        {#if state !== 'open'}<span class="quiet small">{capital(sentence)}</span>{/if}
+        {#if state === 'cannot_tell' && name !== explained}
+          <details class="quiet small">
+            <summary>Cannot tell either</summary>{capital(sentence)}
+          </details>
+        {:else if state !== 'open'}
+          <span class="quiet small">{capital(sentence)}</span>
+        {/if}
       </li>
     {/each}
   </ul>
@@ -73,8 +85,12 @@
   li {
     grid-template-columns: 1.3em minmax(0, 1fr);
   }
-  li > span {
+  li > :is(span, details) {
     grid-column: 2;
+  }
+  summary {
+    min-height: 24px;
+    cursor: pointer;
   }
   a {
     font-weight: 600;

@@ -1,3 +1,4 @@
+import { entryOf } from './catalogue';
 import { faultNameIn } from './places';
 import type { Scene } from './scene';
 import type { Span } from './span';
@@ -7,6 +8,8 @@ import { groupsOf, isOpen, startOf } from './words';
 export interface Bar {
   key: string;
   name: string;
+  /** Where there is no room for the name. */
+  word: string;
   state: 'over' | 'open' | 'planned';
   from: number;
   to: number;
@@ -26,6 +29,7 @@ function allBars({ snapshot, history, now, past, run }: Scene): Omit<Bar, 'row'>
     return {
       key: first.id,
       name: faultNameIn(snapshot.nodes, faults),
+      word: entryOf(first.kind).name,
       state: !past && isOpen(first) ? ('open' as const) : ('over' as const),
       from: startOf(first),
       to: first.ended_at_ms ?? Math.max(first.expires_at_ms, past ? 0 : now),
@@ -35,7 +39,7 @@ function allBars({ snapshot, history, now, past, run }: Scene): Omit<Bar, 'row'>
   const planned = past
     ? []
     : (run?.steps.filter((step) => step.state === 'planned' && !step.onlyWaits) ?? []);
-  return [...begun, ...planned.map((step) => ({ ...step, key: `step-${step.number}` }))];
+  return [...begun, ...planned.map((step) => ({ ...step, word: '', key: `step-${step.number}` }))];
 }
 
 /** Each bar is in the first row that has room for it and its name. `room`: the time that a name covers. */

@@ -54,7 +54,7 @@ function follow({ table, isWhole }: Seen, { voters, leaseholder, outcome }: Writ
   if (leaseholder === null || outcome !== 'commits')
     return waiting(text, 'for the star ★, which marks the copy that leads.');
   return {
-    text: `${text} The one on n${leaseholder} leads: it is the leaseholder ★. A write counts once a majority, 2 of 3, has it.`,
+    text: `${text} The one on n${leaseholder} leads: it is the leaseholder ★, and reads and writes go through it. A write counts once a majority, 2 of 3, has it.`,
     watch: 'the arrows 1, 2 and 3, and the count under them.',
     button: `Next: kill n${leaseholder}`,
     action: { does: 'kill', node: leaseholder },
@@ -68,7 +68,7 @@ function oneDown({ table, hit }: Seen, { leaseholder, outcome, answering, voters
     return waiting(text, 'for the star ★ to appear on another node.');
   }
   return {
-    text: `${dead} is down, but the other two copies are still a majority. n${leaseholder} has taken over, and writes to ${table.short} succeed.`,
+    text: `${dead} is down, but each write is on another copy too, and the two that are left are still a majority. After a short wait n${leaseholder} has taken over, and writes to ${table.short} succeed.`,
     watch: `the star has moved to n${leaseholder}, and the count is 2 of 3.`,
     button: `Next: kill n${leaseholder} too`,
     action: { does: 'kill', node: leaseholder },
@@ -84,7 +84,7 @@ function twoDown({ table, tables, hit, canCut }: Seen, { outcome, answering }: W
   if (outcome !== 'waits') return waiting(`${nodeNames(hit)} are killed.`, 'the count.');
   const left =
     answering.length === 1
-      ? `The last copy, on ${nodeNames(answering)}, is no majority. It cannot know if the other two went on without it, so writes to ${table.short} wait.`
+      ? `The last copy, on ${nodeNames(answering)}, is no majority. It cannot know if the other two are dead or went on without it. So writes to ${table.short} wait, or there could be two versions of the table.`
       : `No majority of the copies answers, so writes to ${table.short} wait.`;
   const others = working > 0 ? ` ${count(working)} still have a majority, and work.` : '';
   const watch = `${count(stopped)} of ${plural(tables.length, 'table')} stopped (✕).${others}`;
@@ -109,7 +109,7 @@ function cutOff({ table, tables, writes, hit }: Seen): Page {
     };
   // It does not wait for the star: while ranges are unavailable, leases may not be readable.
   return {
-    text: `Every node runs, but the network is cut. ${goes} has ${share} and goes on. ${stops} misses those writes, so it refuses rather than answer with old data.`,
+    text: `Every node runs, but the network is cut. ${goes} has ${share} and goes on. ${stops} has no majority and misses those writes, so it refuses rather than answer with old data.`,
     watch:
       tallyOf(tables).stopped > 0
         ? `the two counts. Tables with most copies in ${small.side.name} (✕) fail in ${large.side.name} too.`
@@ -128,7 +128,8 @@ function healed({ table, isWhole, snapshot }: Seen, { outcome, leaseholder }: Wr
       : ` Of ${count(checked)} test writes that were read back, ${count(lost)} were lost.`;
   return {
     text: `The copies that fell behind catch up by themselves, and writes to ${table.short} succeed through every node.${proof}`,
-    watch: 'all copies answer again. Click any node to break it yourself.',
+    watch:
+      'all copies answer again. A table works only where most of its copies reach each other. Click a node to try it yourself.',
     button: 'Finish the lesson',
     action: { does: 'finish' },
   };

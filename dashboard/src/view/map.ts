@@ -26,7 +26,10 @@ function zoneName([region = '', zone = '']: string[]): string {
   return zone === '' || zone.startsWith(region) ? zone : `${region}-${zone}`;
 }
 
-/** By locality alone, so that a fault moves no node. Without a locality the names are empty. */
+/**
+ * By locality, so that a fault moves no node; the region of the lowest node id comes first. Without
+ * a locality the names are empty.
+ */
 export function regionsOf(nodes: Node[]): Region[] {
   const byName = (members: Node[], nameOf: (tiers: string[]) => string) => {
     const name = (node: Node) => nameOf(tiersOf(node.locality));
@@ -34,12 +37,13 @@ export function regionsOf(nodes: Node[]): Region[] {
       .sort()
       .map((one) => [one, members.filter((node) => name(node) === one)] as const);
   };
-  return byName(nodes, ([region = '']) => region).map(([name, members]) => {
+  const regions = byName(nodes, ([region = '']) => region).map(([name, members]) => {
     const zones = byName(members, zoneName).map(([zone, own]) => {
       return { name: zone, nodes: own.map((node) => node.node_id) };
     });
     return { name, zones, nodes: zones.flatMap((zone) => zone.nodes) };
   });
+  return regions.sort((a, b) => Math.min(...a.nodes) - Math.min(...b.nodes));
 }
 
 /** The neighbours between which a fault line runs. Nodes that are on no side are passed over. */

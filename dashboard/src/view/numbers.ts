@@ -1,6 +1,8 @@
 import { failingNow } from '../stream/load';
-import type { Outage } from '../stream/types';
+import type { Outage, Snapshot } from '../stream/types';
 import { ago, count, kUnknown, percent, plural } from './format';
+import { clientsAt } from './map';
+import { placeNames } from './places';
 import { isActive, type Scene } from './scene';
 import { clientsOf, type Term, type Tone } from './words';
 
@@ -37,18 +39,28 @@ function clients(scene: Scene): Figure {
       unit: rate === null ? '' : 'per second',
       tone: 'none',
     };
-  // The sum leaves out the nodes that the cluster has given up.
   const worse = snapshot.judgement?.partition?.sides
     .map((side) => ({ name: side.name, failing: 100 * (side.clients.failed_share ?? 0) }))
     .findLast((side) => side.failing > (failing ?? 0));
+  const shown = worse?.failing ?? failing;
   return {
     ...base,
-    ...(worse && { note: `${worse.name}: ${percent(worse.failing)}` }),
+    note: worse ? `in ${worse.name}` : leftOut(snapshot) || base.note,
     label: `${name} that fail`,
-    value: percent(failing, ''),
-    unit: failing === null ? '' : '%',
-    tone: failing ? 'hurt' : 'none',
+    value: percent(shown, ''),
+    unit: shown === null ? '' : '%',
+    tone: shown ? 'hurt' : 'none',
   };
+}
+
+/** The judge counts no probe writes through nodes that a load balancer would avoid, if others serve. */
+function leftOut(snapshot: Snapshot): string {
+  const { nodes, judgement } = snapshot;
+  if (judgement?.clients.source !== 'probe' || !nodes.some((node) => node.serving)) return '';
+  const ids = nodes
+    .filter((node) => node.serving === false && clientsAt(node, snapshot).state === 'hurt')
+    .map((node) => node.node_id);
+  return ids.length > 0 ? `except ${placeNames(nodes, ids)}` : '';
 }
 
 function speed(scene: Scene): Figure {
@@ -121,7 +133,7 @@ function affected(scene: Scene): Figure {
     least: ms !== null && incident?.at_least === true,
     unit,
     tone: ms && isActive(scene) && failingNow(snapshot) ? 'hurt' : 'none',
-    note: isActive(scene) || !snapshot.judgement ? '' : when,
+    note: isActive(scene) || !snapshot.judgement ? leftOut(snapshot) : when,
   };
 }
 

@@ -12,6 +12,8 @@ export type Planned =
 export interface PlanWords {
   title: string;
   text: string;
+  /** For a menu: without the counts and the duration. */
+  brief?: string;
   tone: Tone;
   /** It can be ordered. */
   ready: boolean;
@@ -47,6 +49,7 @@ export function planWords(
     return {
       title: 'Its effect is not known',
       text: `${reasons} ${reverted}`,
+      brief: reasons,
       tone: 'risk',
       ready: true,
     };
@@ -57,8 +60,10 @@ export function planWords(
   // chaosd plans a slow node as a lost one.
   const worst = entryOf(kind).takesDown || kind === 'net.partition' ? '' : 'At worst: ';
   return {
-    title: worst + (loses ? lost : 'No range would lose quorum'),
+    title: worst + (loses ? lost : 'No table would lose its majority'),
     text: `${worst && 'If the node fails because of it: '}${stop(forecast.sentence)} ${reverted}`,
+    brief:
+      kind === 'net.partition' ? 'Every node runs, but the network is cut.' : entryOf(kind).does,
     tone: loses ? 'hurt' : 'none',
     ready: true,
   };

@@ -15,7 +15,7 @@ export const kScenarios: Scenario[] = scenarios;
 /** Why it cannot run here; null if it can. */
 export function whyNotHere({ order }: Scenario, capabilities: Capabilities | null): string | null {
   if (order['workload'] ?? order['checks']) {
-    return 'it has a workload or checks, which only `faultline run` runs';
+    return 'it has a workload or checks, which run only on the command line, with “faultline run”';
   }
   const kinds = new Set(order.steps.flatMap((step) => step.faults ?? []).map(({ kind }) => kind));
   const missing = capabilities?.faults.find(

@@ -31,18 +31,12 @@ function tablesOf(ranges: Ranges | null): TableRanges[] {
   return [own, named].find((some) => some.length > 0) ?? all;
 }
 
-/** The exporter stands by what it says of the ranges now. */
-export function isJudged(snapshot: Snapshot, ranges: Ranges): boolean {
-  return ranges.reason === '' && (snapshot.judgement?.ranges_without_quorum ?? null) !== null;
-}
-
+/** The worst that the exporter says of it, in the ranges or in the snapshot. */
 function stateOf(table: TableRanges, snapshot: Snapshot, ranges: Ranges): TableLook['state'] {
   if (table.unavailable > 0 || snapshot.outage?.tables.includes(table.name)) return 'unavailable';
-  const isInDoubt = snapshot.nodes.some(
-    ({ node_id: id, status }) => status?.unsure && table.replicas[id],
-  );
-  if (!isJudged(snapshot, ranges) || isInDoubt) return 'unknown';
-  if (snapshot.judgement?.partition) return 'one_side';
+  const commits = snapshot.judgement?.writes?.map((side) => side.with_quorum === 'commits') ?? [];
+  if (ranges.reason !== '' || !commits.includes(true)) return 'unknown';
+  if (commits.includes(false)) return 'one_side';
   return table.underreplicated > 0 ? 'degraded' : 'available';
 }
 

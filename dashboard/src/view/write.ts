@@ -1,11 +1,11 @@
-import type { Range, Ranges, Side, Snapshot } from '../stream/types';
-import { hasCut } from './node_state';
-import { isJudged, votersOf } from './tables';
-import { isOpen, type Tone } from './words';
+import type { Range, Ranges, Side, Snapshot, WriteOutcomes } from '../stream/types';
+import { goneNodes } from './node_state';
+import { votersOf } from './tables';
+import type { Tone } from './words';
 
 /**
  * One write to a range, from one side of a partition or else from the whole cluster. It is an
- * explanation, not a trace. Whether it commits is the exporter's word; the page only counts who
+ * explanation, not a trace. Whether it commits is the judge's word; the page only counts who
  * answers.
  */
 export interface Write {
@@ -17,28 +17,14 @@ export interface Write {
   /** null: there is none, or it is not known. */
   leaseholder: number | null;
   gateway: number | null;
-  outcome: 'commits' | 'waits' | 'unsure';
+  outcome: WriteOutcomes['with_quorum'];
 }
 
-function outcomeOf(
-  { side, voters, answering }: Pick<Write, 'side' | 'voters' | 'answering'>,
-  snapshot: Snapshot,
-  ranges: Ranges,
-  range: Range,
-): Write['outcome'] {
-  if (side && !side.majority) return side.state === 'refuses' ? 'waits' : 'unsure';
-  if (range.state === 'unavailable') return 'waits';
-  const { nodes, outage, faults } = snapshot;
-  const isTangled =
-    !side &&
-    (nodes.some(hasCut) ||
-      faults.some((one) => isOpen(one) && ['net.partition', 'net.isolate'].includes(one.kind)));
-  // The ranges arrive apart from the snapshot, and can be a moment behind it.
-  const isBehind =
-    outage?.tables.includes(range.table) ||
-    (answering.length < voters.length && range.state !== 'underreplicated');
-  const isInDoubt = nodes.some((node) => answering.includes(node.node_id) && node.status?.unsure);
-  return isTangled || isBehind || isInDoubt || !isJudged(snapshot, ranges) ? 'unsure' : 'commits';
+/** The ranges arrive apart from the snapshot, and can be a moment behind it. */
+function isCurrent(range: Range, ranges: Ranges, snapshot: Snapshot, isWhole: boolean): boolean {
+  if (range.state === 'unavailable') return true;
+  const agrees = isWhole || range.state === 'underreplicated';
+  return agrees && ranges.reason === '' && !snapshot.outage?.tables.includes(range.table);
 }
 
 /** `order`: the nodes as the map shows them. */
@@ -48,12 +34,22 @@ export function writesOf(
   range: Range,
   order: number[],
 ): Write[] {
-  const gone = new Set(snapshot.nodes.filter((one) => one.status?.gone).map((one) => one.node_id));
+  const gone = goneNodes(snapshot);
   const voters = order.filter((id) => votersOf(range).includes(id));
-  const writes = (snapshot.judgement?.partition?.sides ?? [null]).map((side): Write => {
-    const reach = order.filter((id) => (side ? side.nodes.includes(id) : !gone.has(id)));
+  const sides = snapshot.judgement?.partition?.sides ?? [null];
+  const reaches = sides.map((side) =>
+    order.filter((id) => (side ? side.nodes.includes(id) : !gone.has(id))),
+  );
+  const isWhole = voters.every((id) => reaches[0]?.includes(id));
+  const column = range.state === 'unavailable' ? 'without_quorum' : 'with_quorum';
+  const writes = sides.map((side, index): Write => {
+    const reach = reaches[index] ?? [];
     const answering = voters.filter((id) => reach.includes(id));
-    const outcome = outcomeOf({ side, voters, answering }, snapshot, ranges, range);
+    const judged = snapshot.judgement?.writes?.[index];
+    // What waits in either case does not depend on the age of the ranges.
+    const holds =
+      judged?.with_quorum === judged?.without_quorum || isCurrent(range, ranges, snapshot, isWhole);
+    const outcome = judged && holds ? judged[column] : 'unsure';
     const leaseholder =
       outcome === 'waits' ? null : (answering.find((id) => id === range.leaseholder) ?? null);
     const gateway =
@@ -62,10 +58,6 @@ export function writesOf(
       leaseholder;
     return { side, reach, voters, answering, leaseholder, gateway, outcome };
   });
-  // The other side may still serve other ranges, but this one has its quorum in one place only.
-  if (writes.some((write) => write.outcome === 'commits'))
-    for (const write of writes)
-      if (write.outcome === 'unsure') Object.assign(write, { outcome: 'waits', leaseholder: null });
   const place = ({ reach: [first = 0] }: Write) => order.indexOf(first);
   return writes.sort((a, b) => place(a) - place(b));
 }
