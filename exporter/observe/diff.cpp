@@ -97,8 +97,10 @@ Severity severity_of(VerdictState state) {
   FAULTLINE_ENSURE(false, "the switch covers every verdict");
 }
 
-void add_node(EventList& list, const NodeView& before, const NodeView& after) {
+void add_node(EventList& list, const NodeView& before, const NodeView& after, LastKnown& known) {
   const auto name = node_name(after.id);
+  if (before.process.state != ProcessState::unknown) known.process = before.process.state;
+  if (before.liveness.state != Liveness::unknown) known.liveness = before.liveness.state;
   // A change to or from unknown is about the source, which has an event of its own.
   const auto is_change = [](auto old, auto now) {
     using State = decltype(now);
@@ -109,7 +111,7 @@ void add_node(EventList& list, const NodeView& before, const NodeView& after) {
                      to_string(after.container.state),
                      name + " container " + std::string{to_string(after.container.state)});
   }
-  if (is_change(before.process.state, after.process.state)) {
+  if (is_change(known.process, after.process.state)) {
     const bool answers = after.process.state == ProcessState::reachable;
     list.add_of_node(EventKind::process_state, answers ? Severity::info : Severity::warning,
                      after.id, to_string(after.process.state),
@@ -117,7 +119,7 @@ void add_node(EventList& list, const NodeView& before, const NodeView& after) {
                                  after.process.reason));
   }
   const bool comes_back = is_back(after.liveness) && !is_back(before.liveness);
-  if (comes_back || is_change(before.liveness.state, after.liveness.state)) {
+  if (comes_back || is_change(known.liveness, after.liveness.state)) {
     list.add_of_node(EventKind::liveness_state,
                      comes_back ? Severity::info : severity_of(after.liveness.state), after.id,
                      comes_back ? "back" : to_string(after.liveness.state),
@@ -271,13 +273,15 @@ void link_causes(std::vector<ClusterEvent>& events, ContainerEvents& containers)
   }
 }
 
-std::vector<ClusterEvent> diff(const ClusterSnapshot* before, const ClusterSnapshot& after) {
+std::vector<ClusterEvent> diff(const ClusterSnapshot* before, const ClusterSnapshot& after,
+                               LastKnownStates& known) {
   if (before == nullptr) return {};
   EventList list{after};
   add_faults(list, *before, after);
   add_membership(list, *before, after);
-  compare_nodes(*before, after,
-                [&](const auto& old, const auto& node) { add_node(list, old, node); });
+  compare_nodes(*before, after, [&](const auto& old, const auto& node) {
+    add_node(list, old, node, known[node.id]);
+  });
   add_disagreement(list, *before, after);
   compare_nodes(*before, after,
                 [&](const auto& old, const auto& node) { add_leases(list, old, node); });

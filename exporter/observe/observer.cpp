@@ -47,7 +47,7 @@ SteadyTime Observer::step() {
   if (descriptors_wanted) {
     for (auto* poller : wiring_.of_replicas) poller->hurry();
   }
-  auto events = diff(previous.get(), snapshot);
+  auto events = diff(previous.get(), snapshot, last_known_);
   const auto ranges = range_events(range_counts_, snapshot);
   // The headline comes last: it follows from them.
   const auto headline = std::find_if(events.begin(), events.end(), [](const ClusterEvent& event) {

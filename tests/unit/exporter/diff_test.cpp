@@ -19,9 +19,9 @@ TEST(Diff, NothingChangedIsNoEvent) {
   auto after = before;
   after.at += milliseconds{900};
   after.nodes[0].liveness.expires_at = after.at;
-  EXPECT_TRUE(diff(&before, after).empty());
+  EXPECT_TRUE(test::events_between(&before, after).empty());
   EXPECT_FALSE(differs(before, after)) << "ages alone are no news";
-  EXPECT_TRUE(diff(nullptr, after).empty());
+  EXPECT_TRUE(test::events_between(nullptr, after).empty());
 }
 
 TEST(Diff, StoppingOneContainerIsOneEventAboutThatNodeWithItsCause) {
@@ -37,7 +37,7 @@ TEST(Diff, StoppingOneContainerIsOneEventAboutThatNodeWithItsCause) {
   auto with_fault = before;
   with_fault.faults = {fault};
   after.nodes[1].container.state = ContainerState::exited;
-  const auto events = diff(&with_fault, after);
+  const auto events = test::events_between(&with_fault, after);
   ASSERT_EQ(events.size(), 1U);
   EXPECT_EQ(events[0].kind, EventKind::container_state);
   EXPECT_EQ(events[0].node_id, NodeId{2});
@@ -59,7 +59,7 @@ TEST(Diff, AFaultThatEndedLongAgoExplainsNothing) {
   auto with_fault = after;
   after.nodes[1].process.state = ProcessState::unreachable;
   after.nodes[1].process.reason = "connection refused";
-  const auto events = diff(&with_fault, after);
+  const auto events = test::events_between(&with_fault, after);
   ASSERT_EQ(events.size(), 1U);
   EXPECT_EQ(events[0].fault_id, std::nullopt);
   EXPECT_EQ(events[0].sentence, "n2 process unreachable: connection refused");
@@ -71,8 +71,27 @@ TEST(Diff, ToAndFromUnknownIsTheSourcesStoryNotTheNodes) {
   after.nodes[1].liveness.state = Liveness::unknown;
   after.nodes[1].process.state = ProcessState::unknown;
   after.nodes[1].container.state = ContainerState::unknown;
-  EXPECT_TRUE(diff(&before, after).empty());
+  EXPECT_TRUE(test::events_between(&before, after).empty());
   EXPECT_TRUE(differs(before, after));
+}
+
+TEST(Diff, AChangeWhileNothingWasKnownIsToldAfterwards) {
+  const auto before = healthy();
+  auto unsure = before;
+  for (auto& node : unsure.nodes) {
+    node.liveness.state = Liveness::unknown;
+    node.process.state = ProcessState::unknown;
+  }
+  auto after = before;
+  after.nodes[2].liveness.state = Liveness::suspect;
+  after.nodes[2].process.state = ProcessState::unreachable;
+  LastKnownStates known;
+  EXPECT_TRUE(diff(&before, unsure, known).empty());
+  EXPECT_TRUE(diff(&unsure, unsure, known).empty());
+  std::vector<std::string> told;
+  for (const auto& event : diff(&unsure, after, known)) told.push_back(event.sentence);
+  EXPECT_THAT(told, ::testing::ElementsAre("n3 process unreachable", "n3 is suspect"));
+  EXPECT_TRUE(diff(&after, after, known).empty());
 }
 
 TEST(Diff, AFaultIsToldWithItsTargetAndItsNode) {
@@ -84,9 +103,10 @@ TEST(Diff, AFaultIsToldWithItsTargetAndItsNode) {
   fault.state = FaultState::active;
   fault.target = "crdb-4";
   after.faults = {fault};
-  EXPECT_EQ(diff(&before, after).at(0).sentence, "Fault kill of crdb-4 is active");
+  EXPECT_EQ(test::events_between(&before, after).at(0).sentence, "Fault kill of crdb-4 is active");
   after.faults[0].node_id = NodeId{2};
-  EXPECT_EQ(diff(&before, after).at(0).sentence, "Fault kill of crdb-4 (n2) is active");
+  EXPECT_EQ(test::events_between(&before, after).at(0).sentence,
+            "Fault kill of crdb-4 (n2) is active");
 }
 
 TEST(Diff, ANodeJoinsWithItsAddressOrWithoutOne) {
@@ -95,9 +115,9 @@ TEST(Diff, ANodeJoinsWithItsAddressOrWithoutOne) {
   NodeView joined;
   joined.id = NodeId{4};
   after.nodes.push_back(joined);
-  EXPECT_EQ(diff(&before, after).at(0).sentence, "n4 joined");
+  EXPECT_EQ(test::events_between(&before, after).at(0).sentence, "n4 joined");
   after.nodes.back().address = "h:4";
-  EXPECT_EQ(diff(&before, after).at(0).sentence, "n4 joined at h:4");
+  EXPECT_EQ(test::events_between(&before, after).at(0).sentence, "n4 joined at h:4");
 }
 
 TEST(Diff, ANodeThatHasJustComeBackLosesNoLeases) {
@@ -106,7 +126,7 @@ TEST(Diff, ANodeThatHasJustComeBackLosesNoLeases) {
   after.nodes[1].leader_ranges = 0;
   after.nodes[1].ready_since = after.at;
   after.nodes[1].serving = false;
-  EXPECT_TRUE(diff(&before, after).empty());
+  EXPECT_TRUE(test::events_between(&before, after).empty());
 }
 
 TEST(Diff, EveryKindOfChangeHasItsEvent) {
@@ -128,7 +148,7 @@ TEST(Diff, EveryKindOfChangeHasItsEvent) {
   fault.overdue = true;
   after.faults = {fault};
   std::vector<EventKind> kinds;
-  for (const auto& event : diff(&before, after)) kinds.push_back(event.kind);
+  for (const auto& event : test::events_between(&before, after)) kinds.push_back(event.kind);
   EXPECT_THAT(kinds, testing::UnorderedElementsAre(
                          EventKind::liveness_state, EventKind::leases_moved, EventKind::verdict,
                          EventKind::source, EventKind::node_joined, EventKind::node_removed,

@@ -138,15 +138,15 @@ TEST(Return, IsOneEventWhenItBeginsAndOneWhenItIsOver) {
   auto back = away;
   back.nodes[2].liveness.next_state = Liveness::live;
   back.nodes[2].liveness.reason = "it is back";
-  const auto begins = diff(&away, back);
+  const auto begins = test::events_between(&away, back);
   ASSERT_EQ(begins.size(), 1U);
   EXPECT_EQ(begins[0].sentence, "n3 is suspect: it is back");
   EXPECT_EQ(begins[0].severity, Severity::info);
-  EXPECT_TRUE(diff(&back, back).empty());
+  EXPECT_TRUE(test::events_between(&back, back).empty());
   auto live = back;
   live.nodes[2].liveness = live_now();
-  ASSERT_EQ(diff(&back, live).size(), 1U);
-  EXPECT_EQ(diff(&back, live)[0].sentence, "n3 is live");
+  ASSERT_EQ(test::events_between(&back, live).size(), 1U);
+  EXPECT_EQ(test::events_between(&back, live)[0].sentence, "n3 is live");
 }
 
 TEST(LivenessReason, OfARecordThatHasJustExpiredOrIsAboutToSaysSo) {

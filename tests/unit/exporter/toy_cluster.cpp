@@ -289,7 +289,7 @@ const ClusterSnapshot& ToyCluster::assemble() {
   auto [snapshot, next, next_basis, wanted] = observe::assemble(readings, memory, seeds, now);
   basis = std::move(next_basis);
   descriptors_wanted = wanted;
-  events_ = observe::diff(previous.get(), snapshot);
+  events_ = observe::diff(previous.get(), snapshot, last_known_);
   memory = std::move(next);
   memory.previous = std::make_shared<const ClusterSnapshot>(std::move(snapshot));
   return *memory.previous;
@@ -298,6 +298,12 @@ const ClusterSnapshot& ToyCluster::assemble() {
 const ClusterSnapshot& ToyCluster::look() {
   poll();
   return assemble();
+}
+
+std::vector<ClusterEvent> events_between(const ClusterSnapshot* before,
+                                         const ClusterSnapshot& after) {
+  observe::LastKnownStates known;
+  return observe::diff(before, after, known);
 }
 
 }  // namespace faultline::test

@@ -105,7 +105,12 @@ class ToyCluster {
   std::set<StoreId> lost_stores_;
   std::set<std::pair<int, int>> cuts_;
   std::vector<ClusterEvent> events_;
+  observe::LastKnownStates last_known_;
   std::int64_t steps_ = 0;
 };
+
+/// `observe::diff` of an exporter that has seen nothing else.
+std::vector<ClusterEvent> events_between(const ClusterSnapshot* before,
+                                         const ClusterSnapshot& after);
 
 }  // namespace faultline::test
