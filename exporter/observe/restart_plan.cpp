@@ -37,8 +37,7 @@ RestartBatch described(const Batch& batch, const ImpactBasis& basis) {
     if (!std::ranges::binary_search(batch, node.id)) continue;
     found.nodes.push_back(node.id);
     found.addresses.push_back(node.address);
-    auto& host = found.hosts.emplace_back(net::without_port(node.address));
-    std::erase_if(host, [](char c) { return c == '[' || c == ']'; });
+    found.hosts.emplace_back(net::bare_host(node.address));
     zones.insert(zone_of(node.locality));
   }
   if (zones.size() == 1 && !zones.begin()->empty()) found.zone = *zones.begin();

@@ -152,7 +152,6 @@ Result<observe::ImpactQuestion> read_impact_question(Query& query,
   if (!question.from.empty() && question.fault != ImpactFault::partition) {
     query.fail("from", "can only be used with fault=partition");
   }
-  question.ignores_chaosd = ignores_chaosd(query);
   if (query.error()) return *query.error();
   return question;
 }

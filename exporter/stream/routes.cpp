@@ -99,8 +99,7 @@ Routes::Routes(const StreamOptions& options, Clusters clusters, RenderMetrics re
 bool Routes::is_host_allowed(std::string_view path, std::string_view host) const {
   if (path != kStreamPath && !path.starts_with("/api/")) return true;
   // An attacker cannot rebind an IP address; programs that speak HTTP/1.0 may send no Host.
-  std::string name{net::without_port(host)};
-  std::erase_if(name, [](char c) { return c == '[' || c == ']'; });
+  const std::string name{net::bare_host(host)};
   return host.empty() || net::is_numeric(name) || net::host_is_allowed(host, hosts_) ||
          net::host_is_allowed(host, options_.allowed_hosts);
 }

@@ -29,9 +29,8 @@ constexpr milliseconds kAcceptPause{100};
 
 /// Not net::parse_endpoint: port 0 is valid here.
 Result<tcp::endpoint> listen_endpoint(asio::io_context& io, const std::string& address) {
-  std::string host{net::without_port(address)};
-  const bool everywhere = host.empty();
-  const auto port_text = address.substr(std::min(host.size() + 1, address.size()));
+  const auto host_size = net::without_port(address).size();
+  const auto port_text = address.substr(std::min(host_size + 1, address.size()));
   const auto port = parse_integer<std::uint16_t>(port_text);
   if (!port) {
     return Error{ErrorCode::invalid,
@@ -39,8 +38,8 @@ Result<tcp::endpoint> listen_endpoint(asio::io_context& io, const std::string& a
                      "\"; use host:port, as 127.0.0.1:8095, or :8095 for every address",
                  "--web.listen-address"};
   }
-  if (everywhere) return tcp::endpoint{tcp::v6(), *port};
-  std::erase_if(host, [](char c) { return c == '[' || c == ']'; });
+  if (host_size == 0) return tcp::endpoint{tcp::v6(), *port};
+  const std::string host{net::bare_host(address)};
   error_code error;
   tcp::resolver resolver{io};
   const auto found = resolver.resolve(host, port_text, tcp::resolver::passive, error);
