@@ -273,6 +273,7 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
   found.answer = conclusion.answer;
   found.reason = std::move(conclusion.reason);
   found.wait_for = std::move(conclusion.wait_for);
+  doubt_yes_in_outage(found, basis, question);
   if (found.answer == AdviceAnswer::yes && moves.reduced > 0) {
     found.note += (found.note.empty() ? "" : "; ") + counted(moves.reduced, "system range") +
                   " would go on with fewer replicas";

@@ -51,6 +51,12 @@ std::string unheard_sentence(const std::vector<NodeId>& nodes) {
   return "it is not certain that " + nodes_with_verb(nodes, "is", "are") + " alive and well";
 }
 
+std::string doubt_of_all(const ImpactBasis& basis, WallTime now) {
+  const auto* placement = basis.placement.get();
+  return doubt(basis, placement == nullptr || Seating{placement->groups, basis.stores}.is_known(),
+               now);
+}
+
 bool awaits_descriptors(const ImpactBasis& basis) {
   const auto state = basis.verdict.state;
   return state != VerdictState::unavailable && state != VerdictState::unreachable &&
@@ -120,9 +126,7 @@ std::optional<Witnessed> begin_advice(Advice& advice, const ImpactBasis& basis,
     advice.ranges_total = placement->groups.ranges();
     advice.placement_age = std::max(milliseconds{0}, now - basis.placement_read_at.value_or(now));
   }
-  const bool is_seated =
-      placement == nullptr || Seating{placement->groups, basis.stores}.is_known();
-  if (auto why = doubt(basis, is_seated, now); !why.empty()) {
+  if (auto why = doubt_of_all(basis, now); !why.empty()) {
     return cannot_tell(std::move(why), awaits_descriptors(basis));
   }
   auto nodes = witness_nodes(basis, question);
@@ -131,7 +135,7 @@ std::optional<Witnessed> begin_advice(Advice& advice, const ImpactBasis& basis,
     return cannot_tell(unheard_sentence(nodes.unheard),
                        std::ranges::all_of(nodes.unheard, is_awaited));
   }
-  // An outage that the descriptors explain is no doubt: the advice will be no.
+  // An outage that the descriptors explain is no doubt about a no.
   const auto is_up = [&, up = up_nodes(basis)](NodeId id) { return up.contains(id); };
   const bool is_outage = basis.verdict.state == VerdictState::unavailable &&
                          count_quorum(*basis.placement, basis.stores, is_up).without_quorum > 0;
@@ -143,6 +147,14 @@ std::optional<Witnessed> begin_advice(Advice& advice, const ImpactBasis& basis,
     advice.note += (advice.note.empty() ? "" : "; ") + gone_sentence(code, gone);
   }
   return nodes;
+}
+
+void doubt_yes_in_outage(Advice& advice, const ImpactBasis& basis, const ImpactQuestion& question) {
+  auto missing = unsettled_or_old(basis, question);
+  if (advice.answer != AdviceAnswer::yes || !missing) return;
+  advice.answer = AdviceAnswer::unknown;
+  advice.reason = std::move(missing->sentence);
+  advice.wait_for = "Ask again when all ranges have quorum";
 }
 
 }  // namespace faultline::observe

@@ -36,6 +36,8 @@ inline constexpr auto kAskAgainSoon =
     "Ask again in some seconds; if that does not help, run `faultline doctor`";
 inline constexpr auto kAskWhenMoved = "Ask again when the decommissioning has ended";
 
+/// `doubt` of all descriptors.
+[[nodiscard]] std::string doubt_of_all(const ImpactBasis& basis, WallTime now);
 /// Whether descriptors that cannot be trusted now may soon be.
 [[nodiscard]] bool awaits_descriptors(const ImpactBasis& basis);
 /// What is missing for a yes, beside signs of life; empty: nothing.
@@ -58,5 +60,7 @@ inline constexpr auto kAskWhenMoved = "Ask again when the decommissioning has en
 /// is proven, gone or asked about.
 [[nodiscard]] std::optional<Witnessed> begin_advice(Advice& advice, const ImpactBasis& basis,
                                                     const ImpactQuestion& question, WallTime now);
+/// During an outage, what `begin_advice` asks for is enough for a no, not for a yes.
+void doubt_yes_in_outage(Advice& advice, const ImpactBasis& basis, const ImpactQuestion& question);
 
 }  // namespace faultline::observe

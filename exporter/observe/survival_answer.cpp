@@ -82,6 +82,7 @@ Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& questi
   if (auto chosen = choose_databases(found, goal.databases); !chosen) return chosen.error();
   if (goal.require) {
     weigh_goal(found, *goal.require);
+    doubt_yes_in_outage(found, basis, question);
   } else {
     found.answer = AdviceAnswer::yes;
     found.reason = "it is known where all " + counted(found.ranges_total.value_or(0), "range") +
@@ -91,9 +92,7 @@ Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& questi
 }
 
 std::vector<DatabaseSurvival> SurvivalGauges::now(const ImpactBasis* basis, WallTime now) {
-  if (basis == nullptr || basis->placement == nullptr) return {};
-  const bool is_seated = Seating{basis->placement->groups, basis->stores}.is_known();
-  if (!doubt(*basis, is_seated, now).empty()) return {};
+  if (basis == nullptr || !doubt_of_all(*basis, now).empty()) return {};
   // A scrape does not wait for signs of life: what has been seen until now is all there is.
   ImpactQuestion question;
   question.asked = SteadyTime::min();

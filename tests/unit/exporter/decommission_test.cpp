@@ -56,6 +56,8 @@ TEST(Decommission, NodesThatAreDownOrLeavingTakeNothingAndADeadOneCanGo) {
   auto lost = with_one_table(6);
   lost.node(2).up = lost.node(3).up = false;
   EXPECT_THAT(said_of(lost, {3}), StartsWith("no: there is no quorum"));
+  lost.known.verdict.state = VerdictState::unavailable;
+  EXPECT_THAT(said_of(lost, {6}), StartsWith("unknown")) << "its replicas may not be known";
 }
 
 TEST(Decommission, OnlyTheSystemsRangesGoOnWithFewerReplicas) {

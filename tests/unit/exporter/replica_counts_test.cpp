@@ -44,6 +44,18 @@ TEST(RangesWithoutLease, AreThoseThatNoNodeThatIsUpHolds) {
   EXPECT_EQ(when_the_others_hold_40(seconds{18}), 0) << "idle ranges take a lease when used";
 }
 
+TEST(RangesWithoutLease, AreThoseWithoutQuorumOnceTheLeasesOfTwoDeadNodesHaveExpired) {
+  ToyCluster cluster{5, 65};
+  cluster.watch(seconds{1});
+  cluster.set(4, State::killed);
+  cluster.set(5, State::killed);
+  cluster.watch(seconds{20});
+  const auto& snapshot = cluster.look();
+  EXPECT_EQ(snapshot.nodes.at(3).leader_ranges, 0);
+  EXPECT_GT(snapshot.ranges_unavailable, 0);
+  EXPECT_EQ(snapshot.ranges_without_lease, snapshot.ranges_unavailable);
+}
+
 TEST(ReplicaCounts, OfADeadNodeWhoseStoresGossipHasForgottenAreCountedInTheDescriptors) {
   ToyCluster cluster{3, 65};
   cluster.watch(seconds{1});

@@ -65,6 +65,19 @@ TEST(Survival, EachDatabaseHasItsOwnAndNamesTheRangesThatFail) {
               HasSubstr("bank, logs, shop and system"));
 }
 
+TEST(Survival, DuringAnOutageAGoalIsMissedOrNotKnownButNeverMet) {
+  auto cluster = LaidOut::in_zones(5, 5);
+  test::name_tables(cluster.part, {{106, "bank.accounts"}, {107, "logs.lines"}});
+  cluster.add("/Min", {1, 2, 3});
+  cluster.add("/Table/106", {1, 2, 3});
+  cluster.add("/Table/107", {3, 4, 5});
+  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"bank"}}).answer, AdviceAnswer::yes);
+  cluster.node(4).up = cluster.node(5).up = false;
+  cluster.known.verdict.state = VerdictState::unavailable;
+  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"bank"}}).answer, AdviceAnswer::unknown);
+  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"logs"}}).answer, AdviceAnswer::no);
+}
+
 TEST(Survival, NoDatabaseOutlivesTheLivenessRange) {
   auto cluster = three_regions();
   cluster.node(3).up = false;
