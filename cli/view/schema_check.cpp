@@ -67,7 +67,7 @@ std::vector<std::string> keys_of(const json& object) {
 
 std::string instead(const std::string& word, const std::vector<std::string>& known) {
   const auto close = suggestion(word, known);
-  return close.empty() ? "; use " + listed(known) : close;
+  return close.empty() ? "; use one of " + listed(known) : close;
 }
 
 class Checker {
