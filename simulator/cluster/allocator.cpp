@@ -155,7 +155,11 @@ NodeNumber Allocator::misplaced(const std::vector<NodeNumber>& replicas, const Z
 }
 
 std::int64_t Allocator::needed(const Replica& replica, const Zone& zone) const {
-  return needed_voters(zone.replicas > 0 ? zone.replicas : replica.descriptor().factor, staying());
+  const auto& range = replica.descriptor();
+  const auto factor = zone.replicas > 0 ? zone.replicas : range.factor;
+  // Too few nodes are no reason to go below three voters (GetNeededVoters in CockroachDB).
+  const auto kept = std::min<std::int64_t>({factor, 3, std::ssize(range.replicas)});
+  return std::max(needed_voters(factor, staying()), kept);
 }
 
 std::optional<Allocator::Choice> Allocator::choose(const Replica& replica) {

@@ -65,6 +65,17 @@ TEST(Decommission, ANodeThatIsRecommissionedTakesReplicasAgain) {
   EXPECT_GE(cluster.run_until(60, [&] { return cluster.node(4).replicas().size() > fewer; }), 0);
 }
 
+TEST(Decommission, OfOneOfThreeNodesMovesNothing) {
+  SmallCluster cluster(3);
+  cluster.run(30);
+  const auto before = cluster.sizes();
+  cluster.node(1).change_membership(3, "decommissioning");
+  ASSERT_GE(cluster.run_until(5, [&] { return membership(cluster, 3, 3) == "decommissioning"; }),
+            0);
+  cluster.run(30);
+  EXPECT_EQ(cluster.sizes(), before);
+}
+
 TEST(Decommission, AnUnknownNodeIsNotAMember) {
   SmallCluster cluster(3);
   cluster.node(1).change_membership(9, "decommissioning");
