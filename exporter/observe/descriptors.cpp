@@ -11,16 +11,6 @@ namespace faultline::observe {
 
 namespace {
 
-/// The furthest that any gossip has it: there is no way back from decommissioned.
-sources::Membership membership_of(NodeId id, const Readings& readings) {
-  auto membership = sources::Membership::active;
-  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
-    const auto* row = *reading && (*reading)->part ? row_of(*(*reading)->part, id) : nullptr;
-    if (row != nullptr) membership = std::max(membership, row->membership);
-  }
-  return membership;
-}
-
 bool sure(const LostStores::value_type& lost, WallTime now) {
   return now - lost.second >= kStoreHold;
 }

@@ -71,8 +71,10 @@ std::optional<ImpactReason> unsettled_or_old(const ImpactBasis& basis,
                         "the cluster's state is not certain (" + basis.verdict.sentence + ")"};
   }
   const auto& looks = basis.looks;
-  if (std::min(looks.gossip, looks.ranges) >= question.asked) return std::nullopt;
-  const std::string what = looks.ranges < question.asked ? "range descriptors" : "liveness records";
+  const bool ranges_are_old =
+      looks.ranges < question.asked || (looks.ranges_stale && needs_roll_call(basis, question));
+  if (!ranges_are_old && looks.gossip >= question.asked) return std::nullopt;
+  const std::string what = ranges_are_old ? "range descriptors" : "liveness records";
   return ImpactReason{ReasonCode::not_known, "the " + what + " could not be read in time"};
 }
 

@@ -49,9 +49,13 @@ struct Looks {
   SteadyTime ranges = SteadyTime::max();
   SteadyTime hangs = SteadyTime::min();  ///< That mute nodes hang, and are not just far away.
   bool pages_missing = false;            ///< Metrics or readiness are yet to be read.
-  bool is_refused = false;       ///< Gossip cannot be read until the user changes something.
-  bool ranges_refused = false;   ///< The same for the descriptors.
+  bool is_refused = false;      ///< Gossip cannot be read until the user changes something.
+  bool ranges_refused = false;  ///< The same for the descriptors.
+  /// They cannot be read now, and replicas are missing, which may be made anew at any moment.
+  bool ranges_stale = false;
   bool nothing_listens = false;  ///< At the only address that is known.
+
+  [[nodiscard]] bool lacks_ranges(SteadyTime asked) const { return ranges < asked || ranges_stale; }
 };
 
 /// What a forecast is computed from: the observer's latest, immutable, shared between

@@ -84,12 +84,10 @@ Footing footing_of(const NodeView& node, const Nodes& nodes, const Opinions& opi
 
 /// While it is down, its state is suspect whatever its membership.
 bool is_being_decommissioned(const NodeView& node, const Readings& readings) {
-  const auto* gossip = readings.gossip ? readings.gossip->part.get() : nullptr;
-  if (node.liveness.state != Liveness::suspect || gossip == nullptr) {
-    return node.liveness.state == Liveness::decommissioning;
-  }
-  const auto* row = row_of(*gossip, node.id);
-  return row != nullptr && row->membership == sources::Membership::decommissioning;
+  const auto state = node.liveness.state;
+  return state == Liveness::decommissioning ||
+         (state == Liveness::suspect &&
+          membership_of(node.id, readings) == sources::Membership::decommissioning);
 }
 
 void add_absences(std::vector<Absence>& all, const NodeView& node, const Readings& readings) {
@@ -106,8 +104,6 @@ void add_absences(std::vector<Absence>& all, const NodeView& node, const Reading
 }
 
 Looks looks_of(const Readings& readings, bool is_whole) {
-  // While replicas are missing, they may be moved at any moment.
-  const milliseconds ranges_stay{is_whole ? 1000 : 0};
   // Where the way is short, a node that accepts connections and does not answer hangs.
   constexpr milliseconds kShortWay{400};
   Looks looks;
@@ -128,11 +124,15 @@ Looks looks_of(const Readings& readings, bool is_whole) {
   looks.pages_missing = metrics && metrics->health.ok && metrics->part->in_turns;
   const auto& placement = readings.placement;
   looks.ranges_refused = !placement || is_final_refusal(placement->health);
-  if (placement && placement->health.ok && placement->health.off.empty() &&
-      placement->part->groups.ranges() < sources::PlacementSource::kManyRanges) {
+  if (!placement || !placement->part ||
+      placement->part->groups.ranges() >= sources::PlacementSource::kManyRanges) {
+    return looks;
+  }
+  if (placement->health.ok && placement->health.off.empty()) {
     // Questions cost the cluster a twentieth of one session at most.
-    const auto took = time_taken(placement->health);
-    looks.ranges = placement->health.began + took + std::max(ranges_stay, 20 * took);
+    looks.ranges = placement->health.began + 21 * time_taken(placement->health);
+  } else {
+    looks.ranges_stale = !is_whole;
   }
   return looks;
 }

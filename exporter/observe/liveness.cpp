@@ -69,6 +69,15 @@ const sources::GossipRow* row_of(const sources::GossipView& view, NodeId id) {
   return found == view.rows.end() ? nullptr : &*found;
 }
 
+sources::Membership membership_of(NodeId id, const Readings& readings) {
+  auto membership = sources::Membership::active;
+  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
+    const auto* row = *reading && (*reading)->part ? row_of(*(*reading)->part, id) : nullptr;
+    if (row != nullptr) membership = std::max(membership, row->membership);
+  }
+  return membership;
+}
+
 std::vector<Witness> judge_witnesses(const Readings& readings,
                                      const std::map<NodeId, SelfReport>& reports, WallTime now) {
   std::vector<Witness> witnesses;

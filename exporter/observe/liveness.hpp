@@ -33,6 +33,9 @@ struct Witness {
 /// The row of a node, if the view has one.
 [[nodiscard]] const sources::GossipRow* row_of(const sources::GossipView& view, NodeId id);
 
+/// The furthest that any gossip has it: there is no way back from decommissioned.
+[[nodiscard]] sources::Membership membership_of(NodeId id, const Readings& readings);
+
 /// The views that are recent enough, the first gateway's first. A node that is not live itself is
 /// no valid witness: cut off from the others, it takes them all for dead.
 [[nodiscard]] std::vector<Witness> judge_witnesses(const Readings& readings,

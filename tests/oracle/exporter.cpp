@@ -214,7 +214,7 @@ void Exporter::read_again(SteadyTime asked) {
   parts.roll_source.want(asked);
   parts.roll_call.hurry();
   const auto basis = parts.board.basis();
-  if (basis && basis->looks.ranges < asked) parts.placement.hurry();
+  if (basis && basis->looks.lacks_ranges(asked)) parts.placement.hurry();
 }
 
 RestartPlan Exporter::restart_plan(const observe::ImpactQuestion& question) const {
