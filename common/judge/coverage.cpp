@@ -12,6 +12,9 @@ namespace {
 constexpr milliseconds kGapWhileBusy{5'000};
 /// Figures come once a second, so nothing is promised of a time as short as this.
 constexpr milliseconds kBetweenLooks{2'000};
+/// No node is live for 3 to 5 s while the lease of the liveness range moves (recorded). For longer,
+/// that range may have lost its quorum, in a cut that nobody has told us of.
+constexpr milliseconds kLapseMax{6'000};
 constexpr std::size_t kUnseenMax = 50;
 
 /// Why the time between two samples is a gap; empty: it is none.
@@ -55,9 +58,15 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
   }
   // A doubt that ends in a count of lost ranges was the beginning of that loss.
   if (sample.without_quorum > 0) doubt_since_.reset();
+  const bool lapses = sample.quorum == Quorum::settling && sample.none_live;
+  lapse_since_ = lapses ? std::optional{lapse_since_.value_or(sample.at)} : std::nullopt;
+  const bool is_long_lapse = lapses && sample.at - *lapse_since_ >= kLapseMax;
   if (sample.quorum == Quorum::unseen || sample.quorum == Quorum::suspected) {
     suspected_ = (doubt_since_ && suspected_) || sample.quorum == Quorum::suspected;
     if (!doubt_since_) doubt_since_ = sample.at;
+  } else if (is_long_lapse) {
+    suspected_ = doubt_since_ && suspected_;
+    if (!doubt_since_) doubt_since_ = lapse_since_;
   } else {
     end_doubt(sample.at);
   }

@@ -45,6 +45,7 @@ class Coverage {
   WallTime clients_until_;
   std::optional<WallTime> doubt_since_;  ///< About quorum.
   bool suspected_ = false;               ///< During that doubt.
+  std::optional<WallTime> lapse_since_;  ///< The verdict settles, and no node is live.
   std::optional<Stray> stray_;
   std::vector<Unseen> unseen_;
 };

@@ -92,7 +92,7 @@ void Inquiry::measure(const Sample& sample, const std::vector<NodeView>& nodes) 
   damaged_ |= sample.damaged;
   if (sample.cluster.nodes > 0) cluster_ = sample.cluster;
   if (sample.ranges) ranges_ = sample.ranges;
-  if (after_gap) clients_.reset();
+  if (after_gap || (clients_ && sample.at - clients_->at > kGap)) clients_.reset();
   if (sample.load) clients_ = compare(*sample.load, baseline_);
   // The probe is a client; of the nodes' own counts it shows only that there are any.
   const bool has_clients = sample.load && (sample.load->source == ClientSource::probe ||

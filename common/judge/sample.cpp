@@ -50,7 +50,7 @@ bool cuts_may_cost_quorum(const ClusterSnapshot& snapshot) {
   bool all_planned = true;
   for (const auto& node : snapshot.nodes) {
     const bool is_cut = node.status.code == NodeCode::cut_off && node.status.ours;
-    cut += is_cut && node.up == true ? 1 : 0;
+    cut += is_cut && node.up != false ? 1 : 0;
     if (!is_cut && (!node.status.gone || node.status.code == NodeCode::decommissioned)) continue;
     all_planned = all_planned && std::ranges::any_of(snapshot.faults, [&](const FaultView& fault) {
                     return is_open(fault.state) && is_on(fault, node) && fault.forecast &&
@@ -117,6 +117,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
     if (status.gone && status.code != NodeCode::decommissioned) sample.gone[node.id] = status.code;
     if (!status.gone && !status.unsure) sample.up.push_back(node.id);
   }
+  sample.none_live = std::ranges::none_of(snapshot.nodes, is_live);
   sample.outage = snapshot.outage;
   const auto& links = snapshot.connectivity;
   if (!links.sentence.empty() || (links.valid && links.cuts.empty())) sample.cuts = links.sentence;

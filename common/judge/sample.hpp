@@ -57,6 +57,7 @@ struct Sample {
   std::map<NodeId, NodeCode> gone;  ///< Without those that are decommissioned.
   std::vector<NodeId> up;           ///< Beyond doubt.
   bool has_stray = false;           ///< A node answers and is not live, and no fault explains that.
+  bool none_live = false;
   Outage outage;
   std::optional<std::string> cuts;  ///< Who cannot connect to whom; empty optional: unknown.
   std::optional<LedgerCounts> ledger;

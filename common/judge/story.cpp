@@ -46,7 +46,9 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
     }
     const auto told = all.size();
     all.insert(all.end(), begun.begin(), begun.end());
-    if (told > 0 && groups_of(all).front().size() > told) {
+    const bool is_one_order = all.front()->experiment == begun.front()->experiment &&
+                              begun.front()->created_at - all.front()->created_at < kTogether;
+    if (told > 0 && is_one_order && groups_of(all).front().size() > told) {
       lines_.pop_back();
       begun = std::move(all);
     }

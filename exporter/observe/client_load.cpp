@@ -178,6 +178,14 @@ ClusterSnapshot with_load(ClusterSnapshot snapshot, const LoadMemory& load,
     node.ready_since = ready_since(node, before, snapshot.at);
     node.serving = node.ready_since && snapshot.at - *node.ready_since >= kServingAfter;
   }
+  const auto is_out_of_reach = [](const NodeView& node) {
+    return is_up(node) && is_silent(node.process);
+  };
+  // Behind one address the probe's failures are its own, not the clients'.
+  if (snapshot.clients.valid && std::ranges::all_of(snapshot.nodes, is_out_of_reach)) {
+    snapshot.clients = unknown("the probe cannot connect to any node from here");
+    for (auto& node : snapshot.nodes) node.clients = snapshot.clients;
+  }
   snapshot.clients_balanced = balanced(snapshot.clients, snapshot.nodes);
   return snapshot;
 }

@@ -113,7 +113,10 @@ class NodeSession final : public sql::Session {
  private:
   Result<sql::Rows> answer(model::Node& node, const std::string& statement) {
     const auto& world = way_.world();
-    if (statement == GossipSource::kStatement) return gossip_rows(node, world.now());
+    if (statement == GossipSource::kStatement) {
+      way_.gossip_host = connection_.host;
+      return gossip_rows(node, world.now());
+    }
     if (statement == GossipSource::kIdentityStatement) {
       const auto id = std::to_string(node.self());
       return sql::Rows{{id, "ClusterID", node.cluster_id()}, {id, "Build", version_}};

@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <initializer_list>
 #include <map>
 #include <optional>
 #include <string>
@@ -138,11 +139,20 @@ TEST(Oracle, BehindOneAddressARunCannotTellWhileNoNodeCanRenewItsRecord) {
   EXPECT_TRUE(play(history).counts.contains("run passed"));
 }
 
-TEST(Oracle, NoPassWhileANodeThatSomebodyElseHasCutOffStillAnswers) {
-  for (const auto seed : {1100U, 1212U}) {
+/// Each was found among 10,000.
+void expect_sound(std::initializer_list<std::uint64_t> seeds) {
+  for (const auto seed : seeds) {
     EXPECT_EQ(play(make_history(seed)).broken, std::vector<std::string>{}) << seed;
   }
 }
+
+TEST(Oracle, NoPassWhileANodeThatSomebodyElseHasCutOffStillAnswers) { expect_sound({1100, 1212}); }
+TEST(Oracle, NoPassWhenANodeDiesBesideOneThatIsCutOff) { expect_sound({1778, 3542}); }
+TEST(Oracle, NoPassWhenNoNodeIsLiveForLong) { expect_sound({4667, 8297, 9539}); }
+TEST(Oracle, NoPlanFromDescriptorsOlderThanTheQuestion) { expect_sound({4958, 5553}); }
+TEST(Oracle, NoYesForANewNodeBehindOneAddress) { expect_sound({4277, 7791}); }
+TEST(Oracle, FaultsThatOnlyEndTogetherKeepTheirOwnLines) { expect_sound({3712, 6370}); }
+TEST(Oracle, ARunEndsAlthoughTheProbeCannotConnectToAnyNode) { expect_sound({4960}); }
 
 }  // namespace
 }  // namespace faultline::oracle

@@ -34,9 +34,10 @@ void Stage::advance() {
   }
   list_targets();
   const auto lost = truly_without_quorum(world_);
-  moments_.push_back(
-      {now_, std::ssize(lost), std::distance(lost.lower_bound(kFirstProbeRange), lost.end()),
-       is_truly_whole(world_), exporter() == nullptr || way_.cut_off, has_liveness_lapsed(world_)});
+  moments_.push_back({now_, std::ssize(lost),
+                      std::distance(lost.lower_bound(kFirstProbeRange), lost.end()),
+                      is_truly_whole(world_), exporter() == nullptr || way_.cut_off,
+                      has_liveness_lapsed(world_, way_.gossip_host)});
 }
 
 void Stage::observe() {
@@ -126,7 +127,7 @@ void Stage::open_fault(const Happening& happening) {
   const auto lost = std::ssize(truly_without_quorum(world_)) - moments_.back().without_quorum;
   fault.forecast = FaultForecast{lost, {}, {}};
   if (!history_.expect) return;
-  fault.experiment = {"e-1", 1, 1};
+  fault.experiment = {"e-1", 1, std::ssize(chaosd_.faults)};
   if (!chaosd_.experiments.empty()) return;
   chaosd_.experiments.push_back(
       {"e-1", "oracle", "running", "", 1, 1, 1, now, {}, *history_.expect});

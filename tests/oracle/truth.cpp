@@ -59,10 +59,11 @@ bool is_truly_whole(const World& world) {
   });
 }
 
-bool has_liveness_lapsed(const World& world) {
-  return std::ranges::any_of(world.hosts(), [](const auto& each) {
-    const auto& host = each.second;
-    return host.node && !host.paused && !host.isolated && !host.node->live_now();
+bool has_liveness_lapsed(const World& world, int gateway) {
+  return std::ranges::any_of(world.hosts(), [&](const auto& each) {
+    const auto& [number, host] = each;
+    const bool is_heard = !host.isolated || number == gateway;
+    return host.node && !host.paused && is_heard && !host.node->live_now();
   });
 }
 

@@ -20,7 +20,8 @@ namespace faultline::oracle {
 /// Whether every voter of every range runs with its store and can talk to the others.
 [[nodiscard]] bool is_truly_whole(const World& world);
 
-/// Whether the liveness record of a node has expired, although it runs and is not isolated.
-[[nodiscard]] bool has_liveness_lapsed(const World& world);
+/// Whether the liveness record of a node has expired, although it runs and is not isolated, or is
+/// the host through which the exporter looks.
+[[nodiscard]] bool has_liveness_lapsed(const World& world, int gateway);
 
 }  // namespace faultline::oracle

@@ -55,6 +55,7 @@ class Way {
   [[nodiscard]] World& world() const { return world_; }
 
   bool cut_off = false;
+  int gossip_host = 0;  ///< The last one that the exporter read gossip from.
 
  private:
   [[nodiscard]] int next_behind_balancer();
