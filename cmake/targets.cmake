@@ -62,9 +62,13 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
 endif()
 
 # STEPS_MUCH: its tests simulate hours, which takes minutes with -O0.
+# A build without tests is the demo's, where the simulator does nearly all the work.
 function(_faultline_speed target steps_much)
   set(precompiled faultline_precompiled)
-  if(steps_much AND FAULTLINE_TESTS AND CMAKE_BUILD_TYPE STREQUAL "Debug")
+  if(NOT FAULTLINE_TESTS)
+    string(REGEX MATCH "^faultline_sim" steps_much ${target})
+  endif()
+  if(steps_much AND CMAKE_BUILD_TYPE STREQUAL "Debug")
     target_compile_options(${target} PRIVATE -O1)
     set(precompiled faultline_precompiled_O1)
   endif()
