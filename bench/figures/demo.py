@@ -36,7 +36,12 @@ def measure(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
             demo.start().await_line("All is well: any")
             yield Figure("demo: start → all is well", time.monotonic() - began, "s", 10)
 
-            time.sleep(SETTLING_S)
+            time.sleep(max(SETTLING_S, began + 60 - time.monotonic()))
+            ledger = demo.state()["ledger"]
+            failed = ledger["refused"] + ledger["ambiguous"]
+            note = f"beside {ledger['acknowledged']} acknowledged"
+            yield Figure("demo: failed writes in its first minute", failed, "", 0, note)
+
             pids = [demo.process.pid, *(pid for pid, _ in demo.family())]
             before = sum(map(cpu_s, pids))
             time.sleep(seconds)

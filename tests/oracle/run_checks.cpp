@@ -57,14 +57,25 @@ std::string against_quorum(const Stage& stage, Span faults) {
   return unless_seen(stage, faults);
 }
 
-std::string against_writes(const Stage& stage, Span faults) {
+/// Until the end of the report, where a steady clock allows to place it.
+Span span_of_report(const History& history, const Stage& stage, const report::Report& run) {
+  auto span = span_of_faults(history);
+  const auto jumps = [](const Happening& each) {
+    return each.what == Mishap::clock_back || each.what == Mishap::clock_forward;
+  };
+  if (std::ranges::any_of(history.happenings, jumps)) return span;
+  span.to = std::max(span.to, stage.now() - (stage.clock().wall() - run.to) - history.step);
+  return span;
+}
+
+std::string against_writes(const Stage& stage, Span window) {
   const auto& writes = stage.table().writes();
   const auto lost = std::ranges::count_if(
       writes, [](const auto& write) { return write.deleted && write.acknowledged_at != 0; });
   if (lost > 0) return "broken: " + std::to_string(lost) + " acknowledged writes are gone";
   const auto unread = std::ranges::count_if(writes, [&](const auto& write) {
     const auto at = stage.since_start(write.acknowledged_at);
-    return at >= faults.from && at <= faults.to && write.looked_for_at == 0;
+    return at >= window.from && at <= window.to && write.looked_for_at == 0;
   });
   return unread > 0 ? "unseen: " + std::to_string(unread) + " writes were never read back" : "";
 }
@@ -95,10 +106,11 @@ std::string against_healing(const History& history, const Stage& stage, Span fau
   return unsure == all ? "unseen: the exporter cannot have seen it heal in time" : "";
 }
 
-std::string objection(const std::string& name, const History& history, const Stage& stage) {
+std::string objection(const std::string& name, const History& history, const Stage& stage,
+                      const report::Report& run) {
   const auto faults = span_of_faults(history);
   if (name == "ranges_without_quorum") return against_quorum(stage, faults);
-  if (name == "writes_lost") return against_writes(stage, faults);
+  if (name == "writes_lost") return against_writes(stage, span_of_report(history, stage, run));
   if (name == "clients_back_within_s") return against_clients(history, stage, faults);
   if (name == "healed_within_s") return against_healing(history, stage, faults);
   return "unknown to the oracle";
@@ -149,7 +161,7 @@ void check_result(const History& history, const Stage& stage, const report::Repo
   std::string said;
   for (const auto& each : run.expectations) {
     said += "\n    " + each.name + ": " + each.sentence;
-    const auto why_not = objection(each.name, history, stage);
+    const auto why_not = objection(each.name, history, stage, run);
     if (!why_not.empty()) ++findings.counts[each.name + " " + why_not.substr(0, why_not.find(':'))];
     if (why_not.empty() || (each.met != true && result != "passed")) continue;
     if (each.name == "ranges_without_quorum" && why_not.starts_with("broken") &&
