@@ -1,6 +1,5 @@
 #include "cli/commands/run_preview.hpp"
 
-#include <array>
 #include <filesystem>
 
 #include "cli/launch/folders.hpp"
@@ -8,6 +7,7 @@
 #include "cli/view/json_at.hpp"
 #include "cli/view/plan_text.hpp"
 #include "cli/view/words.hpp"
+#include "common/cluster/steady_state.hpp"
 #include "common/net/names_file.hpp"
 
 namespace faultline::cli {
@@ -95,24 +95,12 @@ RunEnd dry_run(Session& session, ScenarioRunner& runner, const Scenario& scenari
 }
 
 std::string why_not_steady(const Scenario& scenario, const json& state) {
-  struct Limit {
-    std::string key;
-    const char* in_state;
-    bool at_least;
-  };
-  const std::array limits{Limit{"nodes_up", "cluster/nodes_up", true},
-                          Limit{"can_lose_nodes", "verdict/can_lose_nodes", true},
-                          Limit{"ranges_without_quorum", "ranges_unavailable", false},
-                          Limit{"ranges_underreplicated", "ranges_underreplicated", false}};
-  for (const auto& [key, in_state, at_least] : limits) {
-    const auto limit = number_at(scenario.order, "steady_state/" + key);
-    const auto now = number_at(state, in_state);
-    if (!limit || (now && (at_least ? *now >= *limit : *now <= *limit))) continue;
-    return "the steady state does not hold: " + key + " is " +
-           (now ? std::to_string(*now) : "unknown") + " and must be at " +
-           (at_least ? "least " : "most ") + std::to_string(*limit);
-  }
-  return "";
+  const json& wanted = at(scenario.order, "steady_state");
+  return faultline::why_not_steady(
+      {number_at(wanted, "nodes_up"), number_at(wanted, "can_lose_nodes"),
+       number_at(wanted, "ranges_without_quorum"), number_at(wanted, "ranges_underreplicated")},
+      {number_at(state, "cluster/nodes_up"), number_at(state, "verdict/can_lose_nodes"),
+       number_at(state, "ranges_unavailable"), number_at(state, "ranges_underreplicated")});
 }
 
 Result<application::SqlAccess> find_sql_access(const std::vector<std::string>& arguments) {
