@@ -6,6 +6,7 @@
 
 #include "chaosd/service_flags.hpp"
 #include "chaosd/store/digest.hpp"
+#include "common/base/printable.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/config/options.hpp"
 #include "common/net/address_book.hpp"
@@ -188,7 +189,7 @@ std::variant<ChaosdConfig, int> read_config(int argc, const char* const* argv) {
   if (wrong.empty()) wrong = read_closed_list(config, raw, options);
   if (wrong.empty()) wrong = read_access(config, raw.token_file);
   if (wrong.empty()) return config;
-  std::fprintf(stderr, "faultline-chaosd: %s\n", without_secrets(wrong).c_str());
+  std::fprintf(stderr, "faultline-chaosd: %s\n", printable(without_secrets(wrong)).c_str());
   return 2;
 }
 

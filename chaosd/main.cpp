@@ -18,6 +18,7 @@
 #include "chaosd/service/plan_desk.hpp"
 #include "chaosd/service/vigil.hpp"
 #include "common/base/descriptor.hpp"
+#include "common/base/printable.hpp"
 #include "common/base/process_title.hpp"
 #include "common/base/url_secrets.hpp"
 
@@ -89,7 +90,7 @@ int complain(const Error& error, std::string flag = {}) {
   if (error.field.starts_with("--")) flag = error.field;
   const bool named = flag.empty() || error.message.find(flag) != std::string::npos;
   const std::string sentence = named ? error.message : flag + ": " + error.message;
-  std::fprintf(stderr, "faultline-chaosd: %s\n", without_secrets(sentence).c_str());
+  std::fprintf(stderr, "faultline-chaosd: %s\n", printable(without_secrets(sentence)).c_str());
   return 2;
 }
 

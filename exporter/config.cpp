@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "common/base/ensure.hpp"
+#include "common/base/printable.hpp"
 #include "common/config/options.hpp"
 #include "common/net/address_book.hpp"
 
@@ -12,7 +13,7 @@ namespace faultline::exporter {
 namespace {
 
 int complain(const Error& error) {
-  std::fprintf(stderr, "faultline-exporter: %s\n", error.message.c_str());
+  std::fprintf(stderr, "faultline-exporter: %s\n", printable(error.message).c_str());
   return 2;
 }
 

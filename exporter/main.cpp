@@ -6,6 +6,7 @@
 #include <malloc.h>
 
 #include "common/base/descriptor.hpp"
+#include "common/base/printable.hpp"
 #include "common/base/process_title.hpp"
 #include "common/base/startup_pages.hpp"
 #include "common/config/options.hpp"
@@ -63,7 +64,7 @@ int await_end(const sigset_t& signals, stream::StreamServer& server, spdlog::log
 }
 
 int complain(const Error& error) {
-  std::fprintf(stderr, "faultline-exporter: %s\n", error.message.c_str());
+  std::fprintf(stderr, "faultline-exporter: %s\n", printable(error.message).c_str());
   return error.code == ErrorCode::invalid ? 2 : 1;
 }
 

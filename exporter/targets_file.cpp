@@ -96,9 +96,12 @@ Result<ClusterConfig> read_target(const input::Yaml& map, const std::filesystem:
 
 Result<TargetConfigs> read_targets(const input::Yaml& root, const std::filesystem::path& folder) {
   const auto invalid = [](const std::string& what) { return Error{ErrorCode::invalid, what}; };
-  if (!root.is_map() || root.entries().size() != 1 || !root["targets"]) {
-    return invalid("must be a map with the single key targets");
+  const std::string single = "must be a map with the single key targets";
+  for (const auto& [key, value] : root.entries()) {
+    if (key.text() == "targets") continue;
+    return refuse(key, "the file " + single + "; indent or remove " + input::shown_key(key.text()));
   }
+  if (!root["targets"]) return invalid(single);
   const auto map = root["targets"];
   if (!map.is_map() || map.entries().empty()) {
     return invalid(

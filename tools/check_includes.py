@@ -18,7 +18,7 @@ MAY_INCLUDE = {
     "common/recording": ["common/base", "common/input", "common/wire"],
     "common/report": ["common/base", "common/cluster", "common/wire", "common/recording"],
     "common/judge": ["common/base", "common/cluster", "common/wire", "common/recording", "common/report"],
-    "common/net": ["common/base"],
+    "common/net": ["common/base", "common/input"],
     "common/poll": ["common/base"],
     "common/config": ["common/base", "common/input", "common/net"],
     "exporter/sources": ["common"],

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <memory>
 
-#include "common/base/code_points.hpp"
 #include "common/base/text.hpp"
 #include "common/input/text.hpp"
 #include "common/net/allowed_host.hpp"
@@ -30,16 +29,6 @@ std::optional<Role> role_named(std::string_view name) {
     if (to_string(role) == name) return role;
   }
   return std::nullopt;
-}
-
-/// Up to the first space of any kind.
-std::string_view first_word(std::string_view line) {
-  for (auto rest = line; !rest.empty();) {
-    const auto size = line.size() - rest.size();
-    const char32_t code = take_code_point(rest);
-    if (code <= ' ' || input::is_typographic_space(code)) return line.substr(0, size);
-  }
-  return line;
 }
 
 }  // namespace
@@ -83,18 +72,20 @@ Result<TokenBook::Tokens> TokenBook::read_lines(std::string_view text, bool may_
     text.remove_prefix(std::min(end + 1, text.size()));
     if (line.empty() || line.starts_with('#')) continue;
     const std::string where = "line " + std::to_string(number) + " of the token file ";
-    const auto gap = first_word(line).size();
-    const auto role = role_named(line.substr(0, gap));
-    const std::string_view token = input::without_blanks_around(line.substr(gap));
+    if (input::has_other_encoding(line)) {
+      return Error{ErrorCode::invalid, where + std::string{input::kOtherEncoding}};
+    }
+    const auto words = input::words_in(line);
+    const auto role = role_named(words.empty() ? "" : words.front());
     if (!role) {
       return Error{ErrorCode::invalid, where + "does not begin with viewer, operator or admin"};
     }
-    if (token.size() < kTokenSizeMin || first_word(token) != token) {
+    if (words.size() != 2 || words[1].size() < kTokenSizeMin) {
       return Error{ErrorCode::invalid, where + "needs one token of at least " +
                                            std::to_string(kTokenSizeMin) +
                                            " characters after the role, without blanks"};
     }
-    tokens.emplace_back(*role, token);
+    tokens.emplace_back(*role, words[1]);
   }
   if (tokens.empty() && !may_be_none) {
     return Error{ErrorCode::invalid,

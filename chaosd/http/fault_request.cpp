@@ -61,15 +61,14 @@ std::map<std::string, std::string> labels_in(BodyReader& reader) {
   return {};
 }
 
-/// "region=eu,zone=a", "region=eu, zone=a", or a list of tiers.
+/// "region=eu,zone=a", "region=eu, zone=a", or a list of such texts.
 std::vector<std::string> tiers_in(BodyReader& reader) {
   const json* const locality = reader.member("locality");
+  const bool is_text = locality != nullptr && locality->is_string();
   std::vector<std::string> tiers;
-  if (locality == nullptr || !locality->is_string()) {
-    tiers = texts_in(reader, "locality");
-  } else {
-    const auto parts = split(locality->get_ref<const std::string&>(), ',');
-    tiers.assign(parts.begin(), parts.end());
+  for (const auto& text :
+       is_text ? std::vector{locality->get<std::string>()} : texts_in(reader, "locality")) {
+    for (const auto part : split(text, ',')) tiers.emplace_back(part);
   }
   for (auto& tier : tiers) {
     std::string tight;

@@ -61,7 +61,8 @@ ProcessSpec read_process(const input::Yaml& node, const std::string& at,
     const std::string& key = entry.first.text();
     if (std::find(kFields.begin(), kFields.end(), key) == kFields.end()) {
       throw Wrong{below(at, key),
-                  "is not a field; use name, argv, pid_file, log_file, cwd, addresses, env"};
+                  "in line " + std::to_string(entry.first.line()) +
+                      " is not a field; use name, argv, pid_file, log_file, cwd, addresses, env"};
     }
   }
   ProcessSpec spec;

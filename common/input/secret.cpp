@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/base/log.hpp"
 #include "common/base/renewed.hpp"
 #include "common/base/text.hpp"
 #include "common/input/text.hpp"
@@ -14,20 +15,30 @@ Result<Secret> input::read_secret(const std::string& path, SecretKind kind) {
   const auto text = read_text_file(path);
   if (!text) return text.error();
   const auto lines = split(*text, '\n');
-  const auto first = std::ranges::find_if(
-      lines, [](std::string_view line) { return !without_blanks_after(line).empty(); });
+  const auto has_text = [](std::string_view line) { return !without_blanks_after(line).empty(); };
+  const auto first = std::ranges::find_if(lines, has_text);
   if (first == lines.end()) {
     return Error{ErrorCode::invalid, "is empty; use a file that holds the secret"};
   }
   if (first->find('\0') != std::string_view::npos) {
     return Error{ErrorCode::invalid, "is not text; save the secret as UTF-8"};
   }
-  if (kind == SecretKind::password) return Secret{std::string{without_blanks_after(*first)}};
-  const auto token = without_blanks_around(*first);
-  if (std::ranges::any_of(token, [](unsigned char byte) { return byte <= ' '; })) {
+  if (kind == SecretKind::token && has_other_encoding(*first)) {
+    return Error{ErrorCode::invalid, std::string{kOtherEncoding}};
+  }
+  if (kind == SecretKind::token && words_in(*first).size() != 1) {
     return Error{ErrorCode::invalid, "must have the token and nothing else in its first line"};
   }
-  return Secret{std::string{token}};
+  if (has_other_encoding(*first)) {
+    make_logger("files")->warn("a password is sent as it is, but {} path={}", kOtherEncoding, path);
+  }
+  if (const auto more = std::find_if(std::next(first), lines.end(), has_text);
+      more != lines.end()) {
+    make_logger("files")->warn("the secret is the first line; another is not used path={} line={}",
+                               path, more - lines.begin() + 1);
+  }
+  return Secret{std::string{kind == SecretKind::token ? words_in(*first).front()
+                                                      : without_blanks_after(*first)}};
 }
 
 Result<RenewedSecret> RenewedSecret::from_file(const std::string& flag, const std::string& path) {

@@ -155,6 +155,25 @@ std::string_view without_blanks_around(std::string_view text) {
   return without_blanks_after(text);
 }
 
+std::vector<std::string_view> words_in(std::string_view line) {
+  std::vector<std::string_view> words;
+  for (auto rest = line; !line.empty();) {
+    const auto word = line.substr(0, line.size() - rest.size());
+    const char32_t code = rest.empty() ? ' ' : take_code_point(rest);
+    if (code > ' ' && !is_any_blank(code)) continue;
+    if (!word.empty()) words.push_back(word);
+    line = rest;
+  }
+  return words;
+}
+
+bool has_other_encoding(std::string_view text) {
+  while (!text.empty()) {
+    if (take_code_point(text) >= kStrayByte) return true;
+  }
+  return false;
+}
+
 std::string path_from(const std::filesystem::path& folder, const std::string& written) {
   const char* const home = std::getenv("HOME");
   if (written.starts_with("~/") && home != nullptr) return home + written.substr(1);

@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/result.hpp"
 
@@ -53,6 +54,13 @@ class Decoder {
 /// Without spaces of any kind and width, tabs and line ends.
 [[nodiscard]] std::string_view without_blanks_after(std::string_view text);
 [[nodiscard]] std::string_view without_blanks_around(std::string_view text);
+/// The parts of a line between spaces of any kind and control characters.
+[[nodiscard]] std::vector<std::string_view> words_in(std::string_view line);
+
+/// Whether decoded text has bytes that are no UTF-8, and the rest of a sentence that says so.
+[[nodiscard]] bool has_other_encoding(std::string_view text);
+inline constexpr std::string_view kOtherEncoding =
+    "is not UTF-8, but in an encoding such as Windows-1252 (Latin-1); save the file as UTF-8";
 
 /// A path that no shell has read: "~/" is the home folder, and a relative one starts at `folder`.
 [[nodiscard]] std::string path_from(const std::filesystem::path& folder,

@@ -23,6 +23,7 @@ struct MeasuredYaml {
   Yaml yaml;
   std::size_t bytes = 0;  ///< Those of its texts, and one for each value.
   int depth = 0;
+  bool has_anchor = false;  ///< It, or a value within it.
 };
 
 /// What a value is to the list or map around it.
@@ -45,8 +46,8 @@ class YamlBuilder {
       advance();
       if (!root.is_null() && !is_null_event()) {
         throw mistake_in_line(begins,
-                              "the file has more than one document; remove the --- before "
-                              "line " +
+                              "the file has more than one document; remove the --- or ... "
+                              "before line " +
                                   std::to_string(line()) + ", or use a file for each");
       }
       if (auto value = read_value(0, 0).yaml; !value.is_null()) root = std::move(value);
@@ -112,12 +113,15 @@ class YamlBuilder {
     }
     if (!is_text) check_depth(depth + 1);
     const auto before = bytes_;
+    const auto anchors_before = anchors_seen_;
     count(1);
     auto [read, levels] = is_text   ? read_text(column, role)
                           : is_list ? read_list(depth)
                                     : read_map(depth, role);
     read.has_anchor = !anchor.empty();
-    MeasuredYaml value{Yaml{std::move(read)}, bytes_ - before, levels};
+    anchors_seen_ += anchor.empty() ? 0U : 1U;
+    MeasuredYaml value{Yaml{std::move(read)}, bytes_ - before, levels,
+                       anchors_seen_ > anchors_before};
     if (!anchor.empty()) anchors_.insert_or_assign(anchor, value);
     return value;
   }
@@ -139,10 +143,10 @@ class YamlBuilder {
       return {Yaml::Value{.kind = Yaml::Kind::null, .line = line()}, 0};
     const auto& scalar = event_.data.scalar;
     auto text = without_stand_ins({reinterpret_cast<const char*>(scalar.value), scalar.length});
-    if (!text) {
-      refuse(
-          "the text is not UTF-8, but in an encoding such as Windows-1252 (Latin-1); "
-          "save the file as UTF-8");
+    if (!text) refuse("the text " + std::string{kOtherEncoding});
+    // Characters without width come with text that was copied from a page.
+    if (role == YamlRole::key && scalar.style == YAML_PLAIN_SCALAR_STYLE) {
+      text = std::string{without_blanks_around(*text)};
     }
     count(text->size());
     const bool is_plain =
@@ -180,6 +184,8 @@ class YamlBuilder {
       advance();
       auto value = read_value(depth + 1, at.column);
       deepest = std::max(deepest, value.depth);
+      // As in a compose file, such a key only holds what is merged elsewhere.
+      if (depth == 0 && key.text().starts_with("x-") && value.has_anchor) continue;
       if (key.text() != "<<" || !key.is_plain()) {
         map.entries.emplace_back(std::move(key), std::move(value.yaml));
         continue;
@@ -211,6 +217,7 @@ class YamlBuilder {
   YamlMistakes mistakes_;
   yaml_event_t event_{};
   std::map<std::string, MeasuredYaml, std::less<>> anchors_;
+  std::size_t anchors_seen_ = 0;
   std::size_t bytes_ = 0;
   bool has_aliases_ = false;
 };

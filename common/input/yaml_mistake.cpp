@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/input/text.hpp"
 
 namespace faultline::input {
 
@@ -30,11 +31,12 @@ std::size_t indentation_of(std::string_view line) {
   return std::min(line.find_first_not_of(" \t"), line.size());
 }
 
-/// "name: …" or "- …".
+/// "name: …", "name : …" or "- …".
 bool looks_like_an_entry(std::string_view line) {
-  line = trimmed(line);
-  const auto word = line.substr(0, line.find_first_of(" \t"));
-  return word == "-" || (word.size() > 1 && word.ends_with(':'));
+  const auto words = words_in(line);
+  if (words.empty()) return false;
+  return words[0] == "-" || (words[0].size() > 1 && words[0].ends_with(':')) ||
+         (words.size() > 1 && words[1] == ":");
 }
 
 }  // namespace

@@ -84,6 +84,15 @@ std::u32string with_stand_ins(std::string_view text) {
   return out;
 }
 
+/// After the "..." that ends a document, libyaml wants a "---" before the next.
+void turn_document_ends_into_starts(std::u32string& codes) {
+  for (auto at = codes.find(U"..."); at != codes.npos; at = codes.find(U"...", at + 3)) {
+    const char32_t next = at + 3 < codes.size() ? codes[at + 3] : U'\n';
+    const bool is_end = (at == 0 || codes[at - 1] == '\n') && (next == '\n' || is_gap(next));
+    if (is_end) std::fill_n(codes.begin() + static_cast<std::ptrdiff_t>(at), 3, U'-');
+  }
+}
+
 /// The number of "\uXXXX" at the start; 0 if there is none.
 char32_t escaped_unit(std::u32string_view codes) {
   if (codes.size() < 6 || !codes.starts_with(U"\\u")) return 0;
@@ -217,7 +226,8 @@ LibyamlParser::LibyamlParser(const std::string& text) {
 }
 
 std::string for_libyaml(std::string_view text) {
-  const auto codes = with_stand_ins(text);
+  auto codes = with_stand_ins(text);
+  turn_document_ends_into_starts(codes);
   return repaired(codes, places_in(harmless(codes)));
 }
 

@@ -1,11 +1,10 @@
 #include "common/net/names_file.hpp"
 
 #include <cstdlib>
-#include <sstream>
 
-#include "common/base/read_file.hpp"
 #include "common/base/renewed.hpp"
 #include "common/base/text.hpp"
+#include "common/input/text.hpp"
 #include "common/net/address_book.hpp"
 
 namespace faultline::net {
@@ -19,7 +18,7 @@ Result<Renewed<NamedAddresses>> open_names_file() {
   const std::string path = variable == nullptr ? "" : variable;
   if (path.empty()) return Renewed<NamedAddresses>{};
   return Renewed<NamedAddresses>::create({path}, [path]() -> Result<NamedAddresses> {
-    const auto text = read_file(path);
+    const auto text = input::read_text_file(path);
     auto names = text ? parse_names(*text) : text.error();
     if (names) return names;
     return Error{ErrorCode::invalid, "--names.file " + path + ": " + names.error().message};
@@ -38,17 +37,21 @@ Result<NamedAddresses> parse_names(std::string_view text) {
   int number = 0;
   for (const auto line : split(text, '\n')) {
     number += 1;
-    std::istringstream words{std::string{line.substr(0, line.find('#'))}};
-    std::string name;
-    std::string address;
-    std::string more;
-    words >> name >> address >> more;
-    if (name.empty()) continue;
-    if (is_numeric(name) || !more.empty() || !(address.empty() || is_numeric(address))) {
-      return Error{ErrorCode::invalid, "line " + std::to_string(number) +
-                                           " must be a name, or a name and then its IP address"};
+    const auto text_of_line = line.substr(0, line.find('#'));
+    const auto words = input::words_in(text_of_line);
+    if (words.empty()) continue;
+    const auto wrong = [&](std::string_view what) {
+      return Error{ErrorCode::invalid, "line " + std::to_string(number) + " " + std::string{what}};
+    };
+    if (input::has_other_encoding(text_of_line)) return wrong(input::kOtherEncoding);
+    const std::string name{words[0]};
+    const std::string address{words.size() > 1 ? words[1] : ""};
+    if (is_numeric(name) || words.size() > 2 || !(address.empty() || is_numeric(address))) {
+      return wrong("must be a name, or a name and then its IP address");
     }
-    names[lower(name)] = address;
+    if (names.emplace(lower(name), address).first->second != address) {
+      return wrong("has a name that is given twice; give it once");
+    }
   }
   return names;
 }

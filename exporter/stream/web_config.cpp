@@ -45,7 +45,8 @@ std::string unknown_key(const input::Yaml& map, const std::string& where,
   for (const auto& item : map.entries()) {
     const auto& key = item.first.text();
     if (std::find(known.begin(), known.end(), key) != known.end()) continue;
-    std::string text = where + input::shown_key(key) + " is unknown; use";
+    std::string text = "line " + std::to_string(item.first.line()) + ": " + where;
+    text.append(input::shown_key(key)).append(" is unknown; use");
     for (const auto name : known) text.append(" ").append(name);
     return text;
   }

@@ -47,6 +47,10 @@ TEST_F(SavedSecret, ATokenIsOneWord) {
               testing::AllOf(HasSubstr("token and nothing else"), Not(HasSubstr("hunter2"))));
 }
 
+TEST_F(SavedSecret, ATokenInAnotherEncodingIsNamedSo) {
+  EXPECT_THAT(secret_of("token-file", "hunter2\xA0\n"), HasSubstr("such as Windows-1252"));
+}
+
 TEST_F(SavedSecret, WhatHasNoneIsRefused) {
   EXPECT_THAT(secret_of("password-file", "\uFEFF \r\n"), HasSubstr("is empty"));
   EXPECT_THAT(secret_of("password-file", {"abc\0def", 7}), HasSubstr("is not text"));

@@ -29,6 +29,7 @@ TEST(Yaml, EmptyDocumentsAreSkipped) {
   expect_read_as({{"", "null"},
                   {"---\n# nothing\n---\n...\n", "null"},
                   {"---\n# managed by a tool\n---\na: 1\n---\n", R"({"a":"1"})"},
+                  {"---\n# managed\n...\na: ...\n... # end", R"({"a":"..."})"},
                   {"%YAML 1.2\n--- ~\n---\na: 1\n...\n--- null\n", R"({"a":"1"})"}});
 }
 
@@ -36,7 +37,7 @@ TEST(Yaml, NothingThatWasWrittenIsDropped) {
   expect_refused_as({
       {"a: 1\n---\nb: 2\n---\n", "line 2: the file has more than one document"},
       {"a: 1\n---\n---\nb: [", "line 3: the file has more than one document"},
-      {"a: 1\n...\nb: 2\n", "line 3: the file has more than one document"},
+      {"a: 1\n...\nb: 2\n", "line 2: the file has more than one document"},
       {"{\"a\": 1}\n{\"b\": 2}\n", "line 2: the file has more than one document"},
       {"  a: 1\nb: 2\n", "line 2: the file has more than one document, or its first line"},
       {"a: 1\nb: 2\n\"a\": 3\n", "line 3: a is given twice, first in line 1"},
@@ -55,6 +56,8 @@ TEST(Yaml, AnOpenQuoteIsNamedWhereItOpens) {
                      {"a: \"x\nb: y\"\n", "line 1: the quote is not closed"},
                      {"a: 'x\nb: 2  # the clients'\n", "line 1: the quote is not closed"},
                      {"a: \"x\n  # say \"y\"\n", "line 1: the quote is not closed"},
+                     {"a: \"x\nb : 2  # 5\"\n", "line 1: the quote is not closed"},
+                     {"a: \"x\nb:\u00A02  # 5\"\n", "line 1: the quote is not closed"},
                      {"a:\n  - \"x\n  - y\"\n", "line 2: the quote is not closed"}});
   expect_read_as({{"a: \"x\n  y: z\"\nb: \"x\ny\"", R"({"a":"x y: z","b":"x y"})"}});
 }
@@ -93,6 +96,11 @@ TEST(Yaml, WhatIsWrittenWinsOverWhatIsMergedAndEarlierOverLater) {
                   {"'<<': 4", R"({"<<":"4"})"}});
 }
 
+TEST(Yaml, AKeyAtTheTopThatBeginsWithXMayHoldAnchors) {
+  expect_read_as({{"x-a: &a {b: 1}\nx-c: {d: &d 2}\ne: {<<: *a, f: *d}\nx-g: 3",
+                   R"({"e":{"f":"2","b":"1"},"x-g":"3"})"}});
+}
+
 TEST(Yaml, SpacesOfAnyKindSeparateAndStayWithinTexts) {
   expect_read_as({
       {"a:\u00A0\n\u00A0\u00A0-\u00A0b\u00A0\u00A0# c\n", R"({"a":["b"]})"},
@@ -114,6 +122,7 @@ TEST(Yaml, TakesWhatOtherProgramsWrite) {
       {"a: &x.ü 1\nb: &x_ü 2\nc: [*x.ü, a&b.c]", R"({"a":"1","b":"2","c":["1","a&b.c"]})"},
       {"a:\u00A0day:\u00A0one\nb:\n\tc\nd:\n\t{e: 1, f:\u00A02}",
        R"({"a":"day:\u00A0one","b":"c","d":{"e":"1","f":"2"}})"},
+      {"\u200Ba\u2060: 1", R"({"a":"1"})"},
       {"null: null\na: 'null'\nb: !!str ~", R"({"null":null,"a":"null","b":"~"})"},
   });
 }
