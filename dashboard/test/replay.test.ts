@@ -1,3 +1,4 @@
+import { constants, gzipSync } from 'node:zlib';
 import { expect, test, vi } from 'vitest';
 import { ChaosApi } from '../src/api/chaos_api';
 import { ExporterApi } from '../src/api/exporter_api';
@@ -102,6 +103,15 @@ test('a file may have a byte order mark, UTF-16, CRLF and blank lines', async ()
   for (const bytes of [Buffer.from(text), Buffer.from(text, 'utf16le')]) {
     const { desk } = deskWith(null);
     await desk.replay.openFile(new File([bytes], 'saved.ndjson'));
+    expect(desk.scene?.incident?.id).toBe('f-2');
+  }
+});
+
+test('a file of the recorder opens, also if the exporter has not closed it', async () => {
+  const text = `${lineOf(outage(1))}\n`;
+  for (const finishFlush of [constants.Z_FINISH, constants.Z_SYNC_FLUSH]) {
+    const { desk } = deskWith(null);
+    await desk.replay.openFile(new File([gzipSync(text, { finishFlush })], 'any name'));
     expect(desk.scene?.incident?.id).toBe('f-2');
   }
 });

@@ -1,6 +1,7 @@
 import type { ExporterApi } from '../api/exporter_api';
 import type { History } from '../stream/history';
 import { Tape, type Moment } from '../stream/tape';
+import { textOf } from './saved_text';
 
 /** About so many moments are read for a replay. */
 const kMoments = 900;
@@ -199,15 +200,4 @@ export class Replay {
     this.#tape = tape;
     this.seek(at);
   }
-}
-
-/** The files of --recorder.dir are compressed. PowerShell's `>` writes UTF-16. */
-async function textOf(file: Blob & { name: string }): Promise<string> {
-  const isPacked = file.name.endsWith('.gz');
-  const plain = isPacked
-    ? new Response(file.stream().pipeThrough(new DecompressionStream('gzip')))
-    : file;
-  const bytes = new Uint8Array(await plain.arrayBuffer());
-  const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8';
-  return new TextDecoder(encoding).decode(bytes);
 }

@@ -1,0 +1,29 @@
+// The text of a recording, however it was saved.
+
+const kGzipStart = [0x1f, 0x8b];
+/** As the recorder writes it, without a file name. */
+const kGzipHeaderBytes = 10;
+/** What a file ends with that the recorder has flushed and not closed. */
+const kFlushMark = [0, 0, 0xff, 0xff];
+const kLastBlock = new Uint8Array([3, 0]);
+
+const has = (bytes: Uint8Array, mark: number[], from: number): boolean =>
+  mark.every((byte, index) => bytes.at(from + index) === byte);
+
+async function unpacked(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
+  if (!has(bytes, kGzipStart, 0)) return bytes;
+  // Browsers refuse a stream without an end, so it gets one.
+  const isOpen = has(bytes, kFlushMark, -kFlushMark.length);
+  const whole = new Blob(isOpen ? [bytes.subarray(kGzipHeaderBytes), kLastBlock] : [bytes]);
+  const plain = whole
+    .stream()
+    .pipeThrough(new DecompressionStream(isOpen ? 'deflate-raw' : 'gzip'));
+  return new Uint8Array(await new Response(plain).arrayBuffer());
+}
+
+/** The files of --recorder.dir are compressed. PowerShell's `>` writes UTF-16. */
+export async function textOf(file: Blob): Promise<string> {
+  const bytes = await unpacked(new Uint8Array(await file.arrayBuffer()));
+  const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8';
+  return new TextDecoder(encoding).decode(bytes);
+}
