@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { readRecording } from '../src/stream/recording';
+import { RecordingReader } from '../src/stream/recording';
 import type { Ranges, Snapshot } from '../src/stream/types';
 
 // vitest runs in dashboard/.
@@ -10,11 +10,12 @@ const fixture = (name: string) => readFileSync(resolve('../schema/fixtures', nam
 function read(text: string) {
   const snapshots: Snapshot[] = [];
   const ranges: (Ranges | null)[] = [];
-  const unreadable = readRecording(text, {
+  const reader = new RecordingReader({
     snapshot: (snapshot) => snapshots.push(snapshot),
     ranges: (one) => ranges.push(one),
   });
-  return { snapshots, ranges, unreadable };
+  for (const line of text.split('\n')) reader.read(line);
+  return { snapshots, ranges, unreadable: reader.unreadable };
 }
 
 test('the fixture ends in the snapshot that the exporter reads too', () => {

@@ -54,10 +54,3 @@ export class RecordingReader {
     this.#listener.ranges?.(next);
   }
 }
-
-/** Reads a whole recording. Answers how many lines could not be used. */
-export function readRecording(text: string, listener: RecordingListener): number {
-  const reader = new RecordingReader(listener);
-  for (const line of text.split('\n')) reader.read(line);
-  return reader.unreadable;
-}
