@@ -121,9 +121,8 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
   };
   const bool partly = incident.at_least;
   const auto lost = [&](std::int64_t number) {
-    const bool proven =
-        std::ranges::count(incident.story, LineCode::writes_proven, &StoryLine::code) > 0;
-    return number > 0 || proven ? report::with_commas(number) : "0 found; not all are read back";
+    return number > 0 || incident.writes_checked ? report::with_commas(number)
+                                                 : "0 found; not all are read back";
   };
   row("clients affected for", incident.clients_affected, report::duration, partly);
   row("ranges without quorum, at worst", incident.without_quorum_max, report::with_commas, partly);

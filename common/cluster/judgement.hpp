@@ -32,9 +32,9 @@ struct NodeStatus {
 FAULTLINE_ENUM(Tone, none, did, risk, hurt);
 
 /// From the best to the worst.
-FAULTLINE_ENUM(HeadlineCode, all_well, running, fault_open, not_known, replicas_missing, node_down,
-               leases_moving, clients_fail, stale_reads, quorum_suspected, quorum_lost, unreachable,
-               writes_lost);
+FAULTLINE_ENUM(HeadlineCode, all_well, node_leaving, running, fault_open, not_known,
+               replicas_missing, node_down, leases_moving, clients_fail, stale_reads,
+               quorum_suspected, quorum_lost, unreachable, writes_lost);
 
 /// The worst that was true in the last seconds. It has no number that moves with the clock.
 struct Headline {

@@ -34,9 +34,9 @@ std::string why_gap(const Sample& before, const Sample& sample, const Incident& 
     busy = std::min(busy, fault.created_at);
     missed |= fault.active_at && fault.ended_at && *fault.ended_at <= sample.at;
   }
-  const bool gap = pause > kGap ||
-                   sample.at - std::max(busy, incident.started_at) > kGapWhileBusy ||
-                   (missed && pause > kBetweenLooks);
+  const auto blind = sample.at - std::max(busy, incident.started_at);
+  const bool gap = pause > kGap || blind > kGapWhileBusy ||
+                   (before.ledger && blind >= kStoodStill) || (missed && pause > kBetweenLooks);
   return gap ? "the exporter recorded nothing" : "";
 }
 
@@ -124,9 +124,10 @@ void Coverage::add(WallTime from, WallTime to, UnseenPart what, const std::strin
   constexpr std::array kSubjects{"nothing was seen", "quorum was not seen",
                                  "clients were not measured", "writes were not read back"};
   const auto after = [&](WallTime at) { return "+" + report::duration(at - started_); };
-  unseen_.push_back({from, to, what,
-                     std::string{kSubjects.at(static_cast<std::size_t>(what))} + " from " +
-                         after(from) + " to " + after(to) + ": " + why});
+  const auto when =
+      after(from) == after(to) ? " at " + after(to) : " from " + after(from) + " to " + after(to);
+  unseen_.push_back(
+      {from, to, what, kSubjects.at(static_cast<std::size_t>(what)) + when + ": " + why});
 }
 
 const Unseen* Coverage::first(UnseenPart what) const {

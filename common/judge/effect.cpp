@@ -31,7 +31,11 @@ void Effect::add_loss(const Sample& sample) {
   if (!lost_since_) lost_since_ = sample.at;
   quorum_since.reset();
   count_varied |= without_quorum_max > 0 && without_quorum_max != sample.without_quorum;
-  if (sample.without_quorum > without_quorum_max) at_least = sample.at_least;
+  if (sample.without_quorum > without_quorum_max) {
+    at_least = sample.at_least;
+    ranges_at_peak = sample.ranges;
+  }
+  tables_max = std::max(tables_max, sample.outage.tables_unavailable);
   uncounted |= sample.at_least;
   for (const auto& table : sample.outage.tables) {
     if (tables.size() < kTablesMax) tables.insert(table);

@@ -29,6 +29,7 @@ class Effect {
   std::int64_t failed = 0;
   milliseconds without_p99{0};  ///< How long none succeeded, so that there is no latency.
   Count without_quorum_max;
+  Count ranges_at_peak;       ///< Of so many in all.
   bool count_varied = false;  ///< So that peak did not last all that time.
   bool at_least = false;      ///< The peak is a lower bound.
   bool uncounted = false;     ///< Some count was a lower bound, so the peak may have been then.
@@ -36,7 +37,8 @@ class Effect {
   /// Since when all ranges have had quorum, and all replicas. Empty: they do not, or it is unknown.
   std::optional<WallTime> quorum_since;
   std::optional<WallTime> replicated_since;
-  std::set<std::string> tables;  ///< That were unavailable.
+  std::set<std::string> tables;  ///< That were unavailable, up to `kTablesMax`.
+  std::int64_t tables_max = 0;   ///< At the same time.
   std::set<std::string> system;
 
  private:

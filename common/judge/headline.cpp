@@ -62,21 +62,6 @@ std::string open_fault_words(const Facts& facts, milliseconds least) {
   return listed(names);
 }
 
-Found writes_are_lost(const Facts& facts) {
-  const auto lost = facts.sample.ledger ? facts.sample.ledger->lost : 0;
-  if (lost == 0) return std::nullopt;
-  const auto& sample = facts.sample;
-  const std::string now =
-      sample.without_quorum > 0 ? " " + sentence(ranges_have(sample) + " no quorum now") : "";
-  return Headline{
-      Code::writes_lost,
-      Tone::hurt,
-      false,
-      report::count(lost, "acknowledged write was", "acknowledged writes were") + " lost",
-      "The database confirmed them to the probe, and a later read did not find them." + now,
-      {}};
-}
-
 Found no_node_answers(const Facts& facts) {
   if (facts.snapshot.verdict.state != VerdictState::unreachable) return std::nullopt;
   return Headline{Code::unreachable, Tone::hurt, false, "No node answers", facts.verdict(), {}};
@@ -235,6 +220,25 @@ Found scenario_runs(const Facts& facts) {
   return std::nullopt;
 }
 
+/// Such a node still votes, so the verdict counts on it.
+Found node_is_leaving(const Facts& facts) {
+  std::map<NodeId, NodeCode> leaving;
+  std::vector<NodeId> ids;
+  for (const auto& node : facts.snapshot.nodes) {
+    const auto code = node.status.code;
+    if (code != NodeCode::draining && code != NodeCode::leaving) continue;
+    leaving[node.id] = code;
+    ids.push_back(node.id);
+  }
+  if (leaving.empty()) return std::nullopt;
+  return Headline{Code::node_leaving,
+                  Tone::risk,
+                  false,
+                  capital(gone_words(leaving, facts.snapshot.nodes)) + "; every table is available",
+                  "Another node may not be safe to stop now.",
+                  ids};
+}
+
 Found all_is_well(const Facts& facts) {
   const auto& margin = facts.snapshot.verdict.can_lose_nodes;
   if (!margin) {
@@ -243,22 +247,44 @@ Found all_is_well(const Facts& facts) {
   }
   const std::string any = margin == 1 ? "one node" : report::with_commas(*margin) + " nodes";
   const auto& ledger = facts.sample.ledger;
-  const bool proven = ledger && ledger->read_back > 0;
+  std::string text = facts.verdict();
+  if (ledger && ledger->read_back > 0) {
+    // It knows nothing of what was lost before the exporter started.
+    const auto& since = ledger->checked_from;
+    text += " The probe has found every write that it read back" +
+            (since ? " since " + report::date_and_time(*since) : "") + ".";
+  }
   return Headline{
       Code::all_well,
       Tone::none,
       false,
       margin == 0 ? "All is well, but no node can fail" : "All is well: any " + any + " can fail",
-      facts.verdict() + (proven ? " The probe has found every write that it read back." : ""),
+      std::move(text),
       {}};
 }
 
 /// The first that applies.
-constexpr std::array kRules{writes_are_lost,     no_node_answers,      quorum_is_lost,
-                            quorum_is_suspected, reads_were_stale,     one_side_writes,
-                            leases_move,         clients_have_errors,  node_is_down,
-                            is_not_known,        replicas_are_missing, fault_is_open,
-                            scenario_runs,       all_is_well};
+constexpr std::array kRules{no_node_answers,      quorum_is_lost,  quorum_is_suspected,
+                            reads_were_stale,     one_side_writes, leases_move,
+                            clients_have_errors,  node_is_down,    is_not_known,
+                            replicas_are_missing, fault_is_open,   scenario_runs,
+                            node_is_leaving,      all_is_well};
+
+/// A loss does not heal, so it comes first for good, and must not hide what happens `now`.
+Headline with_loss(Headline now, const Sample& sample) {
+  const auto lost = sample.ledger ? sample.ledger->lost : 0;
+  if (lost == 0) return now;
+  std::string text =
+      "The database confirmed them to the probe, and a later read did not find them.";
+  if (now.code != Code::all_well) text += " Now: " + now.title + ".";
+  if (now.code == Code::quorum_lost) text += " " + now.text;
+  return {Code::writes_lost,
+          Tone::hurt,
+          false,
+          report::count(lost, "acknowledged write was", "acknowledged writes were") + " lost",
+          std::move(text),
+          std::move(now.nodes)};
+}
 
 }  // namespace
 
@@ -282,7 +308,7 @@ Headline Headlines::next(const ClusterSnapshot& snapshot, const Sample& sample,
   shown_ = std::max_element(recent_.rbegin(), recent_.rend(), [](const auto& a, const auto& b) {
              return std::tie(a.headline.code, a.weight) < std::tie(b.headline.code, b.weight);
            })->headline;
-  return shown_;
+  return with_loss(shown_, sample);
 }
 
 }  // namespace faultline::judge

@@ -122,7 +122,8 @@ void Inquiry::measure(const Sample& sample, const std::vector<NodeView>& nodes) 
   story_.add_faults(incident_, sample.at, nodes);
   story_.add_unseen(coverage_.unseen());
   if (!incident_.faults.empty() || incident_.runs.empty()) {
-    story_.add(sample, clients_ && clients_->at > started ? &clients_->figures : nullptr, nodes);
+    story_.add(sample, effect_, clients_ && clients_->at > started ? &clients_->figures : nullptr,
+               nodes);
   }
   window_.add(sample, incident_, clients_ && clients_->is_below(), after_gap);
 }
@@ -221,7 +222,7 @@ report::Report Inquiry::figures(const ExperimentView* run) const {
                  {},      baseline_.p99_ms,       effect_.p99_max_ms,       {}};
   if (effect_.failed_share()) all.clients.affected = effect_.affected;
   if (baseline_.total) all.clients.rate_before = round_to(*baseline_.total, 1);
-  all.ranges = {ranges_,
+  all.ranges = {effect_.ranges_at_peak ? effect_.ranges_at_peak : ranges_,
                 effect_.without_quorum_max,
                 effect_.underreplicated_max,
                 {},

@@ -24,6 +24,7 @@ class Reader {
   std::optional<ClusterSnapshot> feed(std::string_view line) {
     if (!replay_.feed(line)) {
       judge_.miss();
+      ends_damaged_ = true;
     } else if (const json& event = replay_.event(); !event.is_null()) {
       const auto kind = parse_enum<EventKind>(wire::text_at(event, "kind"));
       const auto node = wire::number_at(event, "node_id");
@@ -37,6 +38,7 @@ class Reader {
                    wire::text_at(event, "sentence"),
                    wire::text_at(event, "cause")});
     } else if (replay_.has_new_snapshot()) {
+      ends_damaged_ = false;
       auto snapshot = wire::read_snapshot(replay_.snapshot());
       // A segment may begin with the snapshot that ended the one before.
       const std::pair id{snapshot.boot, snapshot.seq};
@@ -48,11 +50,15 @@ class Reader {
   }
 
   [[nodiscard]] const recording::Replay& replay() const { return replay_; }
+  [[nodiscard]] bool has_snapshot() const { return last_.has_value(); }
+  /// The judge learns of damage with the next snapshot, and none has come.
+  [[nodiscard]] bool ends_damaged() const { return ends_damaged_; }
 
  private:
   Judge& judge_;
   recording::Replay replay_;
   std::optional<std::pair<std::string, std::int64_t>> last_;
+  bool ends_damaged_ = false;
 };
 
 /// What is not known to this release stays as it was recorded.
@@ -71,24 +77,30 @@ Lines lines_of(std::string_view recording) {
   return [recording](const auto& on_line) { recording::each_line(recording, on_line); };
 }
 
-bool read_into(Judge& judge, const Lines& lines) {
+void read_into(Judge& judge, const Lines& lines) {
   Reader reader{judge};
-  bool any = false;
-  lines([&](std::string_view line) { any = reader.feed(line).has_value() || any; });
-  return any;
+  lines([&](std::string_view line) { reader.feed(line); });
 }
 
 Result<report::Report> make_report(const Lines& lines, std::string_view id) {
   Judge judge;
-  if (!read_into(judge, lines)) {
+  Reader reader{judge};
+  lines([&](std::string_view line) { reader.feed(line); });
+  if (!reader.has_snapshot()) {
     return Error{ErrorCode::malformed, "this is no recording of Faultline, or an empty one"};
   }
   const auto all = judge.entries();
   if (auto found = judge.report(id.empty() && !all.empty() ? all.back().id : id)) {
+    if (reader.ends_damaged()) {
+      found->notes.emplace_back("The end of the recording is damaged and was left out.");
+    }
     return std::move(*found);
   }
   const std::string what = id.empty() ? "any fault" : "the fault or run " + std::string{id};
-  return Error{ErrorCode::not_found, "the recording does not have " + what, "id"};
+  return Error{ErrorCode::not_found,
+               "the recording does not have " + what +
+                   (reader.ends_damaged() ? "; its end is damaged, or not UTF-8" : ""),
+               "id"};
 }
 
 Result<report::Report> make_report(std::string_view recording, std::string_view id) {

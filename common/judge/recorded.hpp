@@ -14,8 +14,8 @@ namespace faultline::judge {
 /// Calls its argument with each line of a recording.
 using Lines = std::function<void(const std::function<void(std::string_view)>&)>;
 
-/// Lets `judge` see what was recorded. False if there was no snapshot.
-bool read_into(Judge& judge, const Lines& lines);
+/// Lets `judge` see what was recorded.
+void read_into(Judge& judge, const Lines& lines);
 [[nodiscard]] Lines lines_of(std::string_view recording);
 
 /// The report of the fault or run with this id: "f-17", or "e-3.1" for the first run of e-3. The

@@ -14,14 +14,11 @@ std::optional<Load> load_of(const ClientLoad& load) {
 }
 
 std::optional<LoadRow> row_of(const ClusterSnapshot& snapshot, milliseconds shift) {
-  // The probe writes all the time. A long period of it means that the exporter itself stood still:
-  // that says nothing about the cluster.
-  constexpr milliseconds kProbeStoodStill{5'000};
   const bool probe = snapshot.ledger || snapshot.clients.valid;
   const auto& all = probe ? snapshot.clients : snapshot.traffic;
   const auto total = load_of(all);
   const auto period = all.period.value_or(std::chrono::seconds{1});
-  if (!total || !all.at || (probe && period > kProbeStoodStill)) return std::nullopt;
+  if (!total || !all.at || (probe && period >= kStoodStill)) return std::nullopt;
   const WallTime at = *all.at + shift;
   LoadRow row{probe ? ClientSource::probe : ClientSource::cluster, at - period, at, *total, {}};
   for (const auto& node : snapshot.nodes) {

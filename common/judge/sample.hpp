@@ -11,6 +11,9 @@
 
 namespace faultline::judge {
 
+/// The probe has figures every second. If they take so long, the exporter itself stood still.
+inline constexpr milliseconds kStoodStill{3'000};
+
 /// Empty: unknown.
 using Count = std::optional<std::int64_t>;
 

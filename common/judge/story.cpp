@@ -84,7 +84,7 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
   }
 }
 
-void Story::add(const Sample& sample, const ClientsNow* clients,
+void Story::add(const Sample& sample, const Effect& effect, const ClientsNow* clients,
                 const std::vector<NodeView>& nodes) {
   add_nodes(sample, nodes);
   if (!sample.cuts.value_or("").empty() && std::exchange(cuts_.told, 1) == 0) {
@@ -93,8 +93,8 @@ void Story::add(const Sample& sample, const ClientsNow* clients,
   if (const auto at = cuts_.has_mended(sample.cuts == "", sample.at)) {
     append({*at, LineCode::cut_mended, Tone::none, "All nodes can connect to each other again"});
   }
-  add_ranges(sample);
-  add_clients(sample, clients);
+  add_ranges(sample, effect);
+  add_clients(sample, effect, clients);
 }
 
 void Story::add_nodes(const Sample& sample, const std::vector<NodeView>& nodes) {
@@ -120,7 +120,7 @@ void Story::add_nodes(const Sample& sample, const std::vector<NodeView>& nodes) 
   append(std::move(back));
 }
 
-void Story::add_ranges(const Sample& sample) {
+void Story::add_ranges(const Sample& sample, const Effect& effect) {
   const auto missing = sample.underreplicated.value_or(0);
   if (missing > 0 && replicas_.told == 0) {
     replicas_.told = missing;
@@ -148,14 +148,16 @@ void Story::add_ranges(const Sample& sample) {
   }
   const bool has_quorum = sample.without_quorum == 0;
   if (const auto at = quorum_.has_mended(has_quorum, sample.at)) {
-    append({*at, LineCode::quorum_back, Tone::none, "Every range has quorum again"});
+    append({effect.quorum_since.value_or(*at), LineCode::quorum_back, Tone::none,
+            "Every range has quorum again"});
   }
   if (const auto at = replicas_.has_mended(has_quorum && sample.underreplicated == 0, sample.at)) {
-    append({*at, LineCode::replicas_back, Tone::none, "All ranges have all their replicas again"});
+    append({effect.replicated_since.value_or(*at), LineCode::replicas_back, Tone::none,
+            "All ranges have all their replicas again"});
   }
 }
 
-void Story::add_clients(const Sample& sample, const ClientsNow* clients) {
+void Story::add_clients(const Sample& sample, const Effect& effect, const ClientsNow* clients) {
   constexpr std::int64_t kWorseBy = 25;  // Percent, for a line of its own.
   const auto failed = clients != nullptr ? clients->failed_share : std::nullopt;
   const std::int64_t percent = std::llround(std::ceil(failed.value_or(0) * 100));
@@ -169,6 +171,8 @@ void Story::add_clients(const Sample& sample, const ClientsNow* clients) {
             {},
             std::llround(*failed * 100)});
   }
+  none_fail_since_ =
+      failed == 0 ? std::optional{none_fail_since_.value_or(sample.at)} : std::nullopt;
   // The probe speaks for its own ranges only.
   if (const auto at = clients_.has_mended(failed == 0 && sample.without_quorum == 0, sample.at)) {
     std::string text = capital(client_words(clients->source)) + " succeed again";
@@ -176,22 +180,23 @@ void Story::add_clients(const Sample& sample, const ClientsNow* clients) {
     if (sample.partition && sample.partition->sides.front().majority) {
       text += " through " + sample.partition->sides.front().name;
     }
-    append({*at, LineCode::clients_back, Tone::none, std::move(text)});
+    const auto since = std::max(none_fail_since_.value_or(*at), effect.quorum_since.value_or(*at));
+    append({since, LineCode::clients_back, Tone::none, std::move(text)});
   }
 }
 
 void Story::add_losses(WallTime at, std::int64_t lost) {
   if (lost <= lost_) return;
-  const auto more = lost - std::exchange(lost_, lost);
+  const std::string in_all = std::exchange(lost_, lost) > 0 ? " in all" : "";
   append({at,
           LineCode::writes_lost,
           Tone::hurt,
-          report::count(more, "acknowledged write of the probe is",
+          report::count(lost, "acknowledged write of the probe is",
                         "acknowledged writes of the probe are") +
-              " lost",
+              " lost" + in_all,
           {},
           {},
-          more});
+          lost});
 }
 
 void Story::add_unseen(const std::vector<Unseen>& unseen) {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/judge/effect.hpp"
 #include "common/judge/incident.hpp"
 #include "common/judge/sample.hpp"
 
@@ -19,8 +20,10 @@ class Story {
   /// What was wrong already is not told as if it began.
   void begin_after(const Sample& before);
   void add_faults(const Incident& incident, WallTime now, const std::vector<NodeView>& nodes);
-  /// `clients`: of the last period; null if there are no figures.
-  void add(const Sample& sample, const ClientsNow* clients, const std::vector<NodeView>& nodes);
+  /// `clients`: of the last period; null if there are no figures. Good news is dated as the figures
+  /// of `effect` are.
+  void add(const Sample& sample, const Effect& effect, const ClientsNow* clients,
+           const std::vector<NodeView>& nodes);
   void add_losses(WallTime at, std::int64_t lost);
   void add_unseen(const std::vector<Unseen>& unseen);
   void append(StoryLine line);
@@ -38,8 +41,8 @@ class Story {
   };
 
   void add_nodes(const Sample& sample, const std::vector<NodeView>& nodes);
-  void add_ranges(const Sample& sample);
-  void add_clients(const Sample& sample, const ClientsNow* clients);
+  void add_ranges(const Sample& sample, const Effect& effect);
+  void add_clients(const Sample& sample, const Effect& effect, const ClientsNow* clients);
   /// True the first time.
   bool tells(const FaultView& fault, LineCode code) {
     return told_.emplace(fault.id.value, code).second;
@@ -52,6 +55,7 @@ class Story {
   Topic quorum_;
   Topic replicas_;
   Topic clients_;
+  std::optional<WallTime> none_fail_since_;
   std::int64_t lost_ = 0;
   std::size_t unseen_ = 0;
 };

@@ -80,9 +80,10 @@ std::string quorum_words(const Effect& effect, bool partly) {
 std::string did(const Report& report, const Effect& effect, bool partly) {
   const auto& clients = report.clients;
   if (const auto& tables = report.ranges.tables; !tables.empty()) {
-    const std::string least = tables.size() == Effect::kTablesMax ? "at least " : "";
-    return "made " + least + table_words(tables, std::ssize(tables)) + " unavailable, with " +
-           quorum_words(effect, partly);
+    const bool may_be_more = tables.size() == Effect::kTablesMax && effect.count_varied;
+    const auto number = std::max(effect.tables_max, std::ssize(tables));
+    return (may_be_more ? "made at least " : "made ") + table_words(tables, number) +
+           " unavailable, with " + quorum_words(effect, partly);
   }
   if (effect.without_quorum_max > 0) return "left " + quorum_words(effect, partly);
   if (effect.affected.count() > 0) {
@@ -93,8 +94,8 @@ std::string did(const Report& report, const Effect& effect, bool partly) {
   constexpr double kLeastMs = 10;  // Below that a ratio is noise.
   if (clients.p99_before_ms &&
       clients.p99_max_ms >= std::max(kLeastMs, kSlower * *clients.p99_before_ms)) {
-    return "raised the p99 latency from " + report::latency(*clients.p99_before_ms) + " to " +
-           report::latency(*clients.p99_max_ms);
+    return "raised the p99 latency of " + client_words(clients.source) + " from " +
+           report::latency(*clients.p99_before_ms) + " to " + report::latency(*clients.p99_max_ms);
   }
   if (clients.failed_share && effect.without_quorum_max) return "did not affect clients";
   if (effect.without_quorum_max) return "cost no range its quorum";

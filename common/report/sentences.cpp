@@ -121,8 +121,6 @@ std::string date_and_time(WallTime at) {
   return date.front() == '0' ? date.substr(1) : date;
 }
 
-std::string time_of_day(WallTime at) { return utc(at, "%H:%M:%S"); }
-
 std::string iso_time(WallTime at) { return utc(at, "%Y-%m-%dT%H:%M:%SZ"); }
 
 std::string node_name(const FaultView& fault) { return name_in(fault); }

@@ -27,9 +27,8 @@ namespace faultline::report {
 [[nodiscard]] std::string decimal(double number);
 /// "3.4 ms", "220 ms".
 [[nodiscard]] std::string latency(double ms);
-/// "17 December 2026, 06:41:07 UTC", or only "06:41:07".
+/// "17 December 2026, 06:41:07 UTC".
 [[nodiscard]] std::string date_and_time(WallTime at);
-[[nodiscard]] std::string time_of_day(WallTime at);
 /// "2026-12-17T06:41:07Z".
 [[nodiscard]] std::string iso_time(WallTime at);
 

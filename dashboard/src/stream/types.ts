@@ -892,6 +892,7 @@ export interface Headline {
    */
   code:
     | 'all_well'
+    | 'node_leaving'
     | 'running'
     | 'fault_open'
     | 'not_known'

@@ -67,7 +67,7 @@ TEST(StatusText, TheIncidentHasTheJudgesNumbers) {
   EXPECT_THAT(text, ContainsRegex("the probe's writes lost +unknown\n"));
   incident.writes_lost = 0;
   EXPECT_THAT(status_text(state, Paint{}), HasSubstr("0 found; not all are read back"));
-  incident.story = {{state.at, LineCode::writes_proven, {}, ""}};
+  incident.writes_checked = 420;
   EXPECT_THAT(status_text(state, Paint{}), ContainsRegex("writes lost +0\n"));
   incident.at_least = true;
   EXPECT_THAT(status_text(state, Paint{}), ContainsRegex("affected for +at least 21 s\n"));

@@ -147,6 +147,60 @@ TEST(Headline, LostWritesComeBeforeAllElse) {
   EXPECT_EQ(last_of(script.run(1)).headline.title, "222 acknowledged writes were lost");
 }
 
+TEST(Headline, ALossDoesNotHideTheNextOutage) {
+  auto script = two_killed({{"tables_unavailable", 1}, {"tables", {"bank.accounts"}}});
+  script.lost = 222;
+  EXPECT_THAT(last_of(script.run(10)).headline.text,
+              HasSubstr("Now: bank.accounts is unavailable. n2 and n3 are down"));
+}
+
+TEST(Headline, AllIsNotWellWhileANodeDrainsOrIsDecommissioned) {
+  for (const auto& [state, word] :
+       {std::pair{"draining", "draining"}, std::pair{"decommissioning", "leaving"}}) {
+    Script script;
+    script.run(0).nodes[1].more["liveness"]["state"] = state;
+    EXPECT_EQ(last_of(script.run(1)).headline.title,
+              std::string{"n2 is "} + word + "; every table is available");
+  }
+}
+
+TEST(Story, LostWritesAreToldAsTheirTotal) {
+  Script script;
+  script.run(0).fault("f-1", "pause", 2, 0, 20);
+  script.run(1).lost = 5;
+  script.run(2).lost = 8;
+  EXPECT_THAT(sentences_of(script.run(3)), Contains(HasSubstr("8 acknowledged writes")));
+}
+
+TEST(Story, GoodNewsIsDatedAsInTheFiguresAlthoughTheGaugesLagBehind) {
+  Script script;
+  script.run(0).fault("f-1", "pause", 2, 0, 60);
+  set_lost(script, 9);
+  script.nodes[0].errors = 10;
+  script.run(9).nodes[0].errors = 0;
+  set_lost(script, 0);
+  script.verdict = "settling";
+  script.run(19).verdict = "available";
+  const auto report = make_report(script.run(30).text).value();
+  EXPECT_EQ(report.times.quorum, std::chrono::seconds{10});
+  for (const auto code : {LineCode::quorum_back, LineCode::clients_back}) {
+    const auto line = std::ranges::find(report.story, code, &StoryLine::code);
+    ASSERT_NE(line, report.story.end());
+    EXPECT_EQ(line->at - report.started_at, report.times.quorum);
+  }
+}
+
+TEST(Story, TheTitleCountsMoreTablesThanAreListed) {
+  nlohmann::json names;
+  for (char name = 'a'; name < 'a' + 20; ++name) names.push_back(std::string{"db."} + name);
+  auto script = two_killed({{"tables_unavailable", 39}, {"tables", names}});
+  script.run(5).end_fault(0, 5);
+  script.end_fault(1, 5);
+  set_lost(script, 0);
+  for (const std::size_t node : {2U, 3U}) set_down(script, node, false);
+  EXPECT_THAT(make_report(script.run(30).text)->title, HasSubstr("made 39 tables unavailable"));
+}
+
 TEST(Story, LinesAreOnlyAppended) {
   auto script = two_killed(json::object());
   script.run(3).fault("f-3", "kill", 1, 3.5, 60);

@@ -84,6 +84,22 @@ TEST_F(RunOfOnePause, AnExporterThatStoodStillDoesNotPass) {
   EXPECT_EQ(until(40).result, RunResult::cannot_tell);
 }
 
+TEST_F(RunOfOnePause, ThreeSecondsWithoutFiguresOfTheProbeAreMissing) {
+  script.run(3).skip(6).run(20);
+  end();
+  const auto report = until(40);
+  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_THAT(report.unseen.at(0).sentence, HasSubstr("from +3 s to +6 s"));
+}
+
+TEST_F(RunOfOnePause, WritesThatAStandingExporterDidNotSendHaveNotFailed) {
+  script.run(3).more["clients"] = {{"period_ms", 4'000}, {"rate", 7}};
+  for (auto& node : script.nodes) node.rate = 2;
+  script.run(4).more.clear();
+  for (auto& node : script.nodes) node.rate = 10;
+  EXPECT_EQ(until(10).clients.failed_share_max, 0);
+}
+
 TEST_F(RunOfOnePause, WhatWasSeenBrokenFailsAlthoughTimeIsMissing) {
   set_lost(script, 3);
   script.run(3).skip(15);
