@@ -87,12 +87,12 @@ class LineSplitter {
 }  // namespace
 
 Status check_version(const nlohmann::json& frame) {
-  const auto version = wire::number_at(frame, "v").value_or(1);
-  if (version <= 1) return kDone;
-  return Error{ErrorCode::invalid,
-               "this recording has version " + std::to_string(version) +
-                   ", and this program reads version 1; update faultline",
-               "/v"};
+  const auto& version = wire::at(frame, "v");
+  if (version.is_null() || version == 1) return kDone;
+  const auto name = version.is_number() ? "version " + version.dump() : "an unknown version";
+  return Error{
+      ErrorCode::invalid,
+      "this recording has " + name + ", and this program reads version 1; update faultline", "/v"};
 }
 
 Result<LineReader> LineReader::open(const std::string& path) {

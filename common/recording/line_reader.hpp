@@ -17,7 +17,7 @@ namespace faultline::recording {
 /// As much as the exporter answers at once. docs/LIMITS.md names it.
 inline constexpr std::size_t kLineBytesMax = 64U << 20U;
 
-/// Fails with `invalid` for a frame of a newer version. One without `v` is of version 1.
+/// Fails with `invalid` for a frame of another version. One without `v` is of version 1.
 [[nodiscard]] Status check_version(const nlohmann::json& frame);
 
 struct Ending {

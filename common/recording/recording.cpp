@@ -6,6 +6,7 @@
 
 #include "common/recording/line_reader.hpp"
 #include "common/wire/frame_json.hpp"
+#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 #include "common/wire/snapshot_diff.hpp"
@@ -107,7 +108,10 @@ void Cutter::feed(std::string_view line) {
   at_ = at;
   const bool inside = at > window_.from;
   if (inside && !written_) begin();
-  if (written_ && window_.step == milliseconds{0}) return write_line(line);
+  if (written_ && window_.step == milliseconds{0}) {
+    if (!follows(*frame)) ++unreadable_;
+    return write_line(line);
+  }
   if (written_ && has_type(*frame, "event")) return write_line(line);
   if (written_) return thin(std::move(frame).value());
   if (!replay_.apply(std::move(frame).value())) ++unreadable_;
@@ -118,6 +122,17 @@ std::string Cutter::finish() {
   if (!written_) begin();
   if (!change_.is_null()) write_change();
   return std::move(out_);
+}
+
+bool Cutter::follows(const json& frame) {
+  if (!check_version(frame)) return false;
+  const bool is_delta = has_type(frame, "delta");
+  if (!is_delta && !has_type(frame, "snapshot")) return true;
+  const wire::FrameHead head{wire::text_at(frame, "boot"),
+                             wire::number_at(frame, "seq").value_or(0)};
+  const auto before = std::exchange(last_, head);
+  return !is_delta ||
+         (before && before->boot == head.boot && before->seq == wire::number_at(frame, "base_seq"));
 }
 
 void Cutter::write_line(std::string_view line) { out_.append(line).push_back('\n'); }

@@ -69,6 +69,8 @@ class Cutter {
   [[nodiscard]] std::int64_t unreadable() const { return unreadable_; }
 
  private:
+  /// Whether no line is missing before this one.
+  [[nodiscard]] bool follows(const nlohmann::json& frame);
   void write_line(std::string_view line);
   void begin();
   void thin(nlohmann::json frame);

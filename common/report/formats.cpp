@@ -20,7 +20,7 @@ namespace {
 std::string cell(std::string_view text) {
   std::string out;
   for (const char c : printable(text)) {
-    if (std::string_view{"|\\<>*_`[]"}.find(c) != std::string_view::npos) out += '\\';
+    if (std::string_view{"|\\<>*_`[]&~$"}.find(c) != std::string_view::npos) out += '\\';
     out += c;
   }
   return out;
@@ -134,7 +134,19 @@ std::string junit_of(const std::string& suite, const std::string& more, std::str
 
 }  // namespace
 
-std::string to_json_text(const Report& report) { return wire::dump(wire::to_json(report)); }
+std::string to_json_text(const Report& report) {
+  auto document = wire::to_json(report);
+  if (report.result) return wire::dump(document);
+  // One that an earlier release has stored is served as it was, without the lists that it lacks.
+  const auto leave_out = [](nlohmann::json& object, const auto& names) {
+    for (const char* name : names) {
+      if (object[name].empty()) object.erase(name);
+    }
+  };
+  leave_out(document, Report::kLeftOutIfEmpty);
+  leave_out(document["ranges"], Ranges::kLeftOutIfEmpty);
+  return wire::dump(document);
+}
 
 std::string to_json_text(const std::vector<Entry>& entries) {
   return wire::dump({{"reports", wire::to_json(entries)}});
@@ -143,7 +155,8 @@ std::string to_json_text(const std::vector<Entry>& entries) {
 Result<Report> read_report(std::string_view text) {
   const auto object = wire::parse_json(text);
   if (!object) return object.error();
-  if (wire::ObjectReader{*object, ""}.maybe_integer("v") != Report::kVersion) {
+  if (wire::ObjectReader{*object, ""}.maybe_integer("v") != Report::kVersion &&
+      object->contains("v")) {
     return Error{ErrorCode::invalid, "this report has another version; update faultline", "/v"};
   }
   return wire::read<Report>(*object);
@@ -195,10 +208,6 @@ std::string to_junit(const Report& report) {
                   " time=\"" + seconds(report.to - report.started_at) + "\" timestamp=\"" +
                       iso_time(report.started_at) + "\"",
                   to_string(result), cases_of(report), output);
-}
-
-std::string junit_without_report(const std::string& scenario, const std::string& why) {
-  return to_junit(Unreported{scenario, why});
 }
 
 std::string to_junit(const Unreported& run) {

@@ -22,8 +22,6 @@ namespace faultline::report {
 /// One test case per expectation, and one for "every fault is reverted". What is not met is a
 /// failure, what cannot be told an error.
 [[nodiscard]] std::string to_junit(const Report& report);
-/// In place of that document, for a run that has no report.
-[[nodiscard]] std::string junit_without_report(const std::string& scenario, const std::string& why);
 
 /// What an HTML report needs to replay the run: the built page (dashboard/) and the recording.
 struct Replay {

@@ -229,7 +229,7 @@ std::vector<Figure> figures_of(const Report& report) {
       figure(ranges.without_quorum, duration, "of lost quorum", quorum_unseen),
       figure(report.times.replicated, duration, "to all replicas", quorum_unseen),
       figure(report.writes ? std::optional{report.writes->lost} : std::nullopt, with_commas,
-             "of the probe's writes lost", !report.writes || report.writes->read_back != true)};
+             "of the probe's writes lost", !report.writes || report.writes->read_back == false)};
   if (report.reads) {
     all.push_back({with_commas(report.reads->stale),
                    "of " + with_commas(report.reads->checked) + " checked reads were stale"});

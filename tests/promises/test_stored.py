@@ -3,6 +3,7 @@
 import gzip
 import json
 import pathlib
+import re
 import time
 import zlib
 
@@ -132,12 +133,15 @@ def test_chaosd_keeps_what_a_newer_version_wrote(stored, start_chaosd):
 @sets_with("recorder")
 def test_the_exporter_serves_the_stored_reports(stored, start_exporter):
     files = {path: path.read_bytes() for path in stored.glob("recorder/reports/*.json.gz")}
-    reports = [json.loads(gzip.decompress(content)) for content in files.values()]
+    texts = [gzip.decompress(content).decode() for content in files.values()]
+    reports = [json.loads(text) for text in texts]
     url = start_exporter(f"--recorder.dir={stored}/recorder").url + "/api/v1/reports"
     listed = wire.call(url).json["reports"]
     assert reports and {one["id"] for one in listed} == {one["id"] for one in reports}
-    for old in reports:
-        assert like(old, wire.call(f"{url}/{old['id']}").json) == old
+    for text, old in zip(texts, reports, strict=True):
+        served = wire.call(f"{url}/{old['id']}")
+        assert like(old, served.json) == old
+        assert served.text == text or "result" in old  # One of 6232c3d has none.
         for kind in ("md", "junit", "html"):
             assert wire.call(f"{url}/{old['id']}?format={kind}").status == 200
     assert {path: path.read_bytes() for path in files} == files
@@ -157,6 +161,22 @@ def test_a_recording_gives_its_report(stored):
     measured["writes"] = old["writes"]
     assert like(measured, new) == measured
     assert old["title"] in faultline("compare", stored / "report.json", stored / "report.json")
+
+
+@pytest.mark.parametrize("stored", ["6232c3d"], indirect=True)
+def test_a_stored_report_still_says_that_no_write_was_lost(stored):
+    assert re.search(
+        r"\b0 +of the probe's writes lost", faultline("report", stored / "report.json")
+    )
+
+
+@pytest.mark.parametrize("stored", ["6232c3d"], indirect=True)
+def test_damage_that_no_whole_snapshot_follows_is_named(stored):
+    lines = (stored / "recording.ndjson").read_text().splitlines(True)
+    deltas = [line for line in lines if '"type":"delta"' in line]
+    lines.remove(deltas[len(deltas) // 2])
+    (stored / "damaged.ndjson").write_text("".join(lines))
+    assert "recording is damaged" in faultline("report", stored / "damaged.ndjson")
 
 
 @pytest.mark.parametrize("stored", ["6232c3d"], indirect=True)

@@ -52,7 +52,7 @@ TEST(Junit, OfSeveralRunsIsOneDocument) {
   const std::string one =
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites tests=\"1\">\n"
       "<testsuite name=\"a\"><testcase name=\"b\"/></testsuite>\n</testsuites>\n";
-  EXPECT_EQ(merged_junit({one, report::junit_without_report("c.yaml", "n9 < n1")}),
+  EXPECT_EQ(merged_junit({one, report::to_junit(report::Unreported{"c.yaml", "n9 < n1"})}),
             "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
             "<testsuite name=\"a\"><testcase name=\"b\"/></testsuite>\n"
             "<testsuite name=\"c.yaml\" tests=\"1\" failures=\"0\" errors=\"1\" skipped=\"0\">\n"

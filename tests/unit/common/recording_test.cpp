@@ -196,6 +196,16 @@ TEST(Recording, ADamagedLineCostsWhatFollowsUntilTheNextSnapshot) {
   EXPECT_EQ(read(cutter.finish()).times, (std::vector<std::int64_t>{1, 2, 7, 8}));
 }
 
+TEST(Recording, ALineThatIsMissingInAWholeWindowIsCounted) {
+  for (const bool is_whole : {true, false}) {
+    auto lines = recorded(9);
+    if (!is_whole) lines.erase(lines.begin() + 3);
+    Cutter cutter{{from_ms(0), from_ms(9000)}};
+    for (const auto& line : lines) cutter.feed(line);
+    EXPECT_EQ(cutter.unreadable(), is_whole ? 0 : 1);
+  }
+}
+
 TEST(Recording, ADeltaThatLacksAFieldLeavesNoSnapshotBehind) {
   Replay replay;
   ASSERT_TRUE(replay.feed(snapshot(1, 1000, 1)));

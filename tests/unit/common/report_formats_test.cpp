@@ -173,7 +173,7 @@ TEST(ReportFormats, TextFromTheClusterStaysText) {
   EXPECT_FALSE(has(html, "<img")) << html;
   EXPECT_FALSE(has(html, "<script"));
   EXPECT_TRUE(has(html, "<h1>a &lt;b&gt; &amp; &quot;c&quot; | d\xEF\xBF\xBD</h1>"));
-  EXPECT_TRUE(has(to_markdown(report), "# a \\<b\\> & \"c\" \\| d"));
+  EXPECT_TRUE(has(to_markdown(report), "# a \\<b\\> \\& \"c\" \\| d"));
 }
 
 }  // namespace
