@@ -59,6 +59,10 @@ std::vector<NodeId> nodes_in(Query& query, const std::string& name,
 }
 
 std::vector<NodeId> asked_nodes(Query& query, const ClusterSnapshot* snapshot) {
+  // Left aside, these would turn the answer into one about fewer nodes than were meant.
+  for (const char* name : {"node", "node_id", "node_ids", "locality", "zone", "region"}) {
+    if (!query.all(name).empty()) query.fail(name, "is not known here; list all nodes in nodes");
+  }
   auto nodes = nodes_in(query, "nodes", snapshot);
   if (nodes.empty()) query.fail("nodes", "is missing; say which nodes, as nodes=1,2");
   return nodes;

@@ -258,6 +258,8 @@ TEST(ImpactQuestion, EachThingThatIsWrongIsNamed) {
   }
   EXPECT_EQ(field("nodes=1&fault=explode"), "fault");
   EXPECT_EQ(field("nodes=1&fault="), "fault");
+  EXPECT_EQ(field("nodes=1&locality=zone=b"), "locality");
+  EXPECT_EQ(field("nodes=1&node=2"), "node");
   EXPECT_EQ(field("nodes=1&from=x"), "from");
   EXPECT_EQ(field("nodes=1&from=2&fault=kill"), "from");
   EXPECT_EQ(field("nodes=%zz"), "the query");
