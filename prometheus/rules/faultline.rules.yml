@@ -298,7 +298,7 @@ groups:
       # Alertmanager mutes what a fault explains while this fires. A node needs some time after its fault to start,
       # so this fires longer than keep_firing_for of what it mutes.
       - alert: FaultlineFaultActive
-        expr: max by (cluster, node_id) (faultline_fault_active) == 1
+        expr: max by (cluster, node_id) (faultline_fault_active unless on (cluster, job, instance) instance:faultline_snapshot_timestamp_seconds:stale) == 1
         keep_firing_for: 10m
         labels:
           severity: info

@@ -27,7 +27,21 @@ tests:
         exp_samples:
           - { labels: '{alertname="FaultlineClusterUnavailable",severity="critical"}', value: 1 }
 
-  - name: also if its clock is an hour ahead
+  - name: nor does its fault mute alerts for ever
+    interval: 15s
+    input_series:
+      - *b_is_stuck
+      - series: 'faultline_fault_active{cluster="prod",node_id="2",instance="b",job="j"}'
+        values: "1x130"
+    promql_expr_test:
+      - expr: &muting count(ALERTS{alertname="FaultlineFaultActive"})
+        eval_time: 5m
+        exp_samples: [{ labels: "{}", value: 1 }]
+      - expr: *muting
+        eval_time: 20m
+        exp_samples: []
+
+  - name: the page also comes if its clock is an hour ahead
     interval: 15s
     input_series:
       - *a_sees_an_outage
