@@ -44,7 +44,8 @@ void SteadyYes::end_at_limit(SteadyTime asked) {
   answer_["answer"] = "unknown";
   answer_["reason"] =
       "the answer has been yes for only " + duration_text(held) + " of " + duration_text(stable_);
-  answer_["wait_for"] = "Ask again with a longer --wait";
+  answer_["wait_for"] = limit_ > stable_ ? "Ask again with a longer --wait"
+                                         : "Ask again with a --wait that is longer than --stable";
   answer_["note"] = limit;
 }
 

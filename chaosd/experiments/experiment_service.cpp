@@ -189,6 +189,16 @@ Result<std::vector<Plan>> ExperimentService::plans_of(const std::vector<Experime
 
 Result<ExperimentAdmission> ExperimentService::plan(const ExperimentSpec& spec,
                                                     bool with_forecast) const {
+  const auto conditions = check_conditions(spec);
+  if (conditions) return plan_steps(spec, with_forecast);
+  Error error = conditions.error();
+  // Without Prometheus no query was looked at, so no single condition is to blame.
+  if (sources_.prometheus == nullptr) error.field = "/abort";
+  return error;
+}
+
+Result<ExperimentAdmission> ExperimentService::plan_steps(const ExperimentSpec& spec,
+                                                          bool with_forecast) const {
   auto turns = turns_now(spec);
   if (!turns) return turns.error();
   auto steps = expand(spec.steps, *turns);
@@ -206,7 +216,7 @@ Result<ExperimentAdmission> ExperimentService::create(const ExperimentSpec& spec
   if (auto begin = service_.may_begin(); !begin) return begin.error();
   if (auto conditions = check_conditions(spec); !conditions) return conditions.error();
   if (auto steady = check_cluster(spec); !steady) return steady.error();
-  auto planned = plan(spec);
+  auto planned = plan_steps(spec, true);
   if (!planned) return planned;
   ExperimentAdmission admission = std::move(planned).value();
   Experiment experiment;

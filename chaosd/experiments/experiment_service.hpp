@@ -67,6 +67,8 @@ class ExperimentService {
   [[nodiscard]] Status check_cluster(const ExperimentSpec& spec) const;
   [[nodiscard]] Status check_times(const std::optional<Schedule>& schedule,
                                    const std::vector<ExperimentStep>& steps) const;
+  [[nodiscard]] Result<ExperimentAdmission> plan_steps(const ExperimentSpec& spec,
+                                                       bool with_forecast) const;
   [[nodiscard]] Result<Turns> turns_now(const ExperimentSpec& spec) const;
   [[nodiscard]] Result<std::vector<Plan>> plans_of(const std::vector<ExperimentStep>& steps,
                                                    bool with_forecast) const;

@@ -16,6 +16,7 @@
 
 #include "cli/application/keeper.hpp"
 #include "cli/application/output.hpp"
+#include "cli/installation.hpp"
 #include "cli/launch/child.hpp"
 #include "cli/launch/folders.hpp"
 #include "common/base/descriptor.hpp"
@@ -158,6 +159,11 @@ class Kept {
 
 }  // namespace
 
+std::string search_path() {
+  return launch::own_variable("PATH").value_or("/usr/bin:/bin") + ":" +
+         (Installation::of_this_program().prefix() / "bin").string();
+}
+
 Result<std::string> find_program(const std::string& name, const std::string& folder) {
   namespace fs = std::filesystem;
   std::error_code ignored;
@@ -175,8 +181,8 @@ Result<std::string> find_program(const std::string& name, const std::string& fol
                                  "; a relative path begins at the scenario's folder, and each "
                                  "argument is an entry of the list"};
   }
-  const std::string search_path = launch::own_variable("PATH").value_or("/usr/bin:/bin");
-  for (const auto place : split(search_path, ':')) {
+  const std::string places = search_path();
+  for (const auto place : split(places, ':')) {
     const auto file = fs::absolute(fs::path{place} / name, ignored);
     if (!place.empty() && can_run(file)) return file.string();
   }

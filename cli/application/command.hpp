@@ -10,8 +10,11 @@
 
 namespace faultline::cli::application {
 
-/// The absolute path of a program: a name with a slash is in `folder`, any other in PATH. Fails
-/// with `invalid`.
+/// PATH, and then our other programs, such as `crdbsim sql` for a machine without psql.
+[[nodiscard]] std::string search_path();
+
+/// The absolute path of a program: a name with a slash is in `folder`, any other in `search_path`.
+/// Fails with `invalid`.
 [[nodiscard]] Result<std::string> find_program(const std::string& name, const std::string& folder);
 
 struct Command {

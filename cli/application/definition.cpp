@@ -75,6 +75,10 @@ Status read_times(Check& check, const json& values, const std::string& pointer) 
   check.max_gap = seconds_at(values, "max_gap_s");
   check.every = seconds_at(values, "every_s").value_or(check.every);
   check.timeout = seconds_at(values, "timeout_s");
+  if (check.max_gap && check.every > *check.max_gap) {
+    return wrong_key(pointer + "/every_s",
+                     "every_s is more than max_gap_s, so a longer gap could go unseen");
+  }
   return kDone;
 }
 
@@ -127,11 +131,14 @@ std::string command_text(const std::vector<std::string>& command) {
 
 }  // namespace
 
-milliseconds Check::timeout_in(When now) const {
+milliseconds Check::timeout_in(When now, milliseconds gap) const {
   constexpr milliseconds kDefault{30'000};
+  constexpr milliseconds kLeast{1'000};
   if (timeout) return *timeout;
+  if (now != When::during || !max_gap) return kDefault;
   // An attempt that hangs must leave time for another.
-  return now == When::during && max_gap ? std::min(kDefault, *max_gap / 2) : kDefault;
+  const auto left = gap < *max_gap ? *max_gap - gap : *max_gap;
+  return std::clamp(left / 2, std::min(kLeast, *max_gap / 2), kDefault);
 }
 
 std::string Definition::first_command() const {

@@ -46,7 +46,8 @@ struct Check {
   std::optional<milliseconds> timeout = {};
 
   [[nodiscard]] bool runs(When now) const { return std::ranges::count(when, now) > 0; }
-  [[nodiscard]] milliseconds timeout_in(When now) const;
+  /// `gap`: for so long no attempt has succeeded.
+  [[nodiscard]] milliseconds timeout_in(When now, milliseconds gap) const;
 };
 
 struct Definition {

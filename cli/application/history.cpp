@@ -1,6 +1,7 @@
 #include "cli/application/history.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
@@ -20,6 +21,7 @@ std::string time_in_words(When when) {
 }  // namespace
 
 void History::add(When when, const Attempt& attempt) {
+  if (when == When::during) notice_delay(attempt);
   add_span(when, attempt);
   const auto placed = [&] {
     Attempt copy = attempt;
@@ -36,6 +38,19 @@ void History::add(When when, const Attempt& attempt) {
       attempt.end == Attempt::End::wrong || (attempt.end == Attempt::End::failed && !may_fail);
   if (fails && !failure_) failure_ = placed();
   if (when == When::during) follow_gap(attempt);
+}
+
+void History::notice_delay(const Attempt& attempt) {
+  constexpr milliseconds kLateMost{5'000};
+  const auto due = std::exchange(due_, std::max(attempt.from + check_.every, attempt.to));
+  if (!due || attempt.from - *due <= kLateMost) return;
+  const Attempt missed{Attempt::End::unknown,
+                       "during the run it was not made for " +
+                           report::duration(attempt.from - *due) +
+                           ", because faultline run was suspended or its machine too busy",
+                       "", *due, attempt.from};
+  add_span(When::during, missed);
+  if (!unknown_) unknown_ = missed;
 }
 
 void History::follow_gap(const Attempt& attempt) {

@@ -25,7 +25,8 @@ struct Attempt {
 ///
 /// Every attempt must pass. With `max_gap`, those during the run may fail if they give no wrong
 /// value, and no gap is longer. A gap lasts from the start of the first attempt after a success to
-/// the end of the next success, so a slow success is a gap too.
+/// the end of the next success, so a slow success is a gap too. An attempt that comes seconds late
+/// leaves a time that nobody has seen.
 class History {
  public:
   /// `check` outlives this.
@@ -34,6 +35,9 @@ class History {
   void add(When when, const Attempt& attempt);
   /// Whether the last attempts failed, and it is still open whether the next is soon enough.
   [[nodiscard]] bool is_in_gap() const { return gap_since_ && !failure_; }
+  [[nodiscard]] milliseconds gap_until(WallTime now) const {
+    return now - gap_since_.value_or(now);
+  }
 
   /// `is_whole`: it was made at all its times. Sentence and output are as the attempts had them.
   [[nodiscard]] report::Check result(bool is_whole) const;
@@ -41,6 +45,7 @@ class History {
  private:
   void add_span(When when, const Attempt& attempt);
   void follow_gap(const Attempt& attempt);
+  void notice_delay(const Attempt& attempt);
 
   const Check& check_;
   std::vector<report::CheckSpan> spans_;
@@ -48,6 +53,7 @@ class History {
   std::optional<Attempt> last_;
   std::optional<Attempt> failure_;  ///< The first that fails the check, with the whole sentence.
   std::optional<Attempt> unknown_;
+  std::optional<WallTime> due_;  ///< The next attempt during the run.
   std::optional<WallTime> gap_since_;
   std::optional<Attempt> gap_cause_;  ///< The last failure in the current gap.
   std::optional<milliseconds> longest_gap_;

@@ -48,6 +48,19 @@ std::string shown_value(const sql::Cell& cell) {
   return cell->size() > kBytesMost ? "a text of " + std::to_string(cell->size()) + " bytes" : *cell;
 }
 
+/// "false" or "NULL", if the rows have nothing but truth values, and one is not true. A comparison
+/// with the sum of no rows is NULL.
+std::string denial_in(const sql::Rows& rows) {
+  std::string denial;
+  for (const auto& row : rows) {
+    for (const auto& cell : row) {
+      if (cell && cell != "t" && cell != "f") return "";
+      if (cell != "t" && denial.empty()) denial = cell ? "false" : "NULL";
+    }
+  }
+  return denial;
+}
+
 /// Whether every node would say the same: the statement or the login is wrong.
 bool is_same_everywhere(const Error& error) {
   const auto state = std::string_view{error.message}.substr(0, 2);
@@ -76,18 +89,21 @@ Attempt judge_rows(const sql::Rows& rows, const std::optional<Expected>& expecte
     for (const auto& cell : row) line += (line.empty() ? "" : " | ") + cell.value_or("NULL");
     keep_end(attempt.output, line + "\n");
   }
-  if (rows.size() != 1 || rows.front().size() != 1) {
-    if (!expected) return attempt;
+  const bool is_one = rows.size() == 1 && rows.front().size() == 1;
+  if (is_one) attempt.sentence = "returned " + shown_value(rows.front().front());
+  if (!expected) {
+    const auto denial = denial_in(rows);
+    if (denial.empty()) return attempt;
+    return {Attempt::End::wrong, "returned " + denial, attempt.output};
+  }
+  if (!is_one) {
     if (rows.size() == 1) attempt.sentence += " of " + counted(std::ssize(rows.front()), "column");
     return {Attempt::End::wrong, attempt.sentence + ", not one value", attempt.output};
   }
   const sql::Cell& value = rows.front().front();
-  attempt.sentence = "returned " + shown_value(value);
-  if (expected ? value && is_expected(*value, *expected) : value != "f") return attempt;
-  attempt.end = Attempt::End::wrong;
-  attempt.sentence =
-      expected ? attempt.sentence + ", not " + shown_value(expected->text) : "returned false";
-  return attempt;
+  if (value && is_expected(*value, *expected)) return attempt;
+  return {Attempt::End::wrong, attempt.sentence + ", not " + shown_value(expected->text),
+          attempt.output};
 }
 
 SqlCheck::SqlCheck(const Check& check, const SqlAccess& access, net::AddressBook& book,

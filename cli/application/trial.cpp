@@ -2,14 +2,13 @@
 
 #include <poll.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
 #include "cli/application/http_check.hpp"
 #include "cli/application/output.hpp"
-#include "cli/installation.hpp"
 #include "cli/launch/child.hpp"
-#include "cli/launch/folders.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/net/http_service.hpp"
@@ -99,6 +98,7 @@ void Trial::finish(std::optional<WallTime> healed_at) {
   stop_watching_.ring();
   for (auto& lane : lanes_) await(lane->is_busy);
   if (is_workload_running_) say_("Stopping the workload");
+  has_workload_lasted_ = !interrupt_.seen();
   stop_workload_.ring();
   await(is_workload_running_);
   for (auto& lane : lanes_) {
@@ -169,25 +169,24 @@ void Trial::repeat(Lane& lane) {
 Attempt Trial::attempt(Lane& lane, When when) {
   const Check& check = lane.check;
   const WallTime from = wall_time(steady_now());
-  Attempt made = check.kind == CheckKind::sql ? lane.sql.attempt(check.timeout_in(when))
-                 : check.kind == CheckKind::http
-                     ? attempt_http(check, http_, check.timeout_in(when))
-                     : attempt_command(check, when);
+  const auto timeout = check.timeout_in(when, lane.history.gap_until(from));
+  Attempt made = check.kind == CheckKind::sql    ? lane.sql.attempt(timeout)
+                 : check.kind == CheckKind::http ? attempt_http(check, http_, timeout)
+                                                 : attempt_command(check, when, timeout);
   if (is_rung(cancel_, cancel_)) made = {Attempt::End::unknown, "was interrupted", made.output};
   made.from = from;
   made.to = wall_time(steady_now());
   return made;
 }
 
-Attempt Trial::attempt_command(const Check& check, When when) const {
+Attempt Trial::attempt_command(const Check& check, When when, milliseconds timeout) const {
   Command command = command_of(check.command, when);
-  command.deadline = steady_now() + check.timeout_in(when);
+  command.deadline = steady_now() + timeout;
   const auto end = run_command(command);
   if (!end) return {Attempt::End::unknown, "could not be made: " + end.error().message};
   if (end->by != CommandEnd::By::itself) {
     return {Attempt::End::failed,
-            "did not end within " + report::duration(check.timeout_in(when)) + " (timeout_s)",
-            end->output};
+            "did not end within " + report::duration(timeout) + " (timeout_s)", end->output};
   }
   return {end->status == 0 ? Attempt::End::passed : Attempt::End::failed,
           launch::end_in_words(end->status), end->output};
@@ -196,6 +195,7 @@ Attempt Trial::attempt_command(const Check& check, When when) const {
 void Trial::start_workload(const Workload& workload) {
   say_("Starting the workload");
   Command command = command_of(workload.command, When::during);
+  command.cancel = kill_workload_.descriptor();
   command.finish = stop_workload_.descriptor();
   command.grace = workload.grace;
   workload_since_ = steady_now();
@@ -223,17 +223,18 @@ report::Check Trial::workload_result() const {
   const std::string ran = report::duration(to - from);
   made.output = end.output;
   made.spans = {{from, to, CheckState::passed}};
-  if (end.by == CommandEnd::By::cancel) {
+  if (end.by != CommandEnd::By::itself && !has_workload_lasted_) {
     made.sentence = "it was stopped after " + ran + ", because the run ended early";
-  } else if (end.by == CommandEnd::By::finish) {
+  } else if (end.by != CommandEnd::By::itself) {
     made.state = CheckState::passed;
     made.sentence = "it ran for " + ran + ", got SIGTERM, and " + launch::end_in_words(end.status);
   } else {
-    const bool is_early = !healed_at_ || to < *healed_at_;
+    const bool is_early = end.status != 0 || !healed_at_ || to < *healed_at_;
     made.state = is_early ? CheckState::failed : CheckState::passed;
     made.sentence = "it " + launch::end_in_words(end.status) + " after " + ran +
                     (is_early ? "; it must run until it gets SIGTERM" : ", when all had healed");
-    if (is_early) made.spans.push_back({to, healed_at_.value_or(to), CheckState::failed});
+    if (is_early)
+      made.spans.push_back({to, std::max(to, healed_at_.value_or(to)), CheckState::failed});
   }
   return made;
 }
@@ -241,12 +242,19 @@ report::Check Trial::workload_result() const {
 void Trial::await(const std::atomic<bool>& is_busy) {
   while (is_busy) {
     if (interrupt_.seen()) cancel_.ring();
+    if (interrupt_.is_repeated()) kill_workload_.ring();
     ::poll(nullptr, 0, static_cast<int>(kLookAgain.count()));
   }
 }
 
-void Trial::cancel() {
+void Trial::interrupt() {
   cancel_.ring();
+  stop_workload_.ring();
+}
+
+void Trial::cancel() {
+  interrupt();
+  await(is_workload_running_);
   for (auto& lane : lanes_) lane->thread = {};
   workload_thread_ = {};
 }
@@ -254,9 +262,7 @@ void Trial::cancel() {
 Command Trial::command_of(const std::vector<std::string>& argv, When when) const {
   Command command{argv, definition_.folder, access_.variables()};
   command.variables["FAULTLINE_WHEN"] = to_string(when);
-  // Our other programs, such as `crdbsim sql`, for a machine without psql.
-  command.variables["PATH"] = launch::own_variable("PATH").value_or("/usr/bin:/bin") + ":" +
-                              (Installation::of_this_program().prefix() / "bin").string();
+  command.variables["PATH"] = search_path();
   command.variables["PWD"] = definition_.folder;
   command.cancel = cancel_.descriptor();
   return command;

@@ -41,10 +41,10 @@ class Trial {
   void watch();
   /// Ends that and the workload, and makes the checks of `after`. Ctrl-C cuts it short.
   void finish(std::optional<WallTime> healed_at);
-  /// Ends whatever still runs.
+  /// Ends whatever still runs. The workload has its grace, until a second Ctrl-C.
   [[nodiscard]] std::vector<report::Check> results();
   /// Tells all to end, without waiting.
-  void interrupt() { cancel_.ring(); }
+  void interrupt();
 
  private:
   struct Lane {
@@ -56,7 +56,7 @@ class Trial {
   };
 
   [[nodiscard]] Attempt attempt(Lane& lane, When when);
-  [[nodiscard]] Attempt attempt_command(const Check& check, When when) const;
+  [[nodiscard]] Attempt attempt_command(const Check& check, When when, milliseconds timeout) const;
   /// With the timeout of `when`, and again until it passes or `until` is past.
   [[nodiscard]] Status make(Lane& lane, When when, Deadline until);
   void repeat(Lane& lane);
@@ -80,9 +80,11 @@ class Trial {
   poll::Wakeup cancel_;
   poll::Wakeup stop_watching_;
   poll::Wakeup stop_workload_;
+  poll::Wakeup kill_workload_;
   net::HttpClient http_;
   std::vector<std::unique_ptr<Lane>> lanes_;
   bool is_whole_ = false;
+  bool has_workload_lasted_ = false;  ///< It was stopped because the run was over.
   std::optional<WallTime> healed_at_;
   std::optional<SteadyTime> workload_since_;
   std::optional<Result<CommandEnd>> workload_end_;  ///< Its thread's, while it runs.

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <atomic>
 #include <cerrno>
 #include <cstdint>
 
@@ -14,8 +15,10 @@ namespace {
 
 /// A signal handler can reach nothing else. Readable once a signal has come.
 int signalled = -1;
+std::atomic<int> requests{0};
 
-void remember(int) {
+void remember(int number) {
+  if (number != SIGPIPE) ++requests;
   const std::uint64_t one = 1;
   [[maybe_unused]] const auto written = write(signalled, &one, sizeof one);
 }
@@ -28,6 +31,7 @@ bool is_readable(int descriptor, int timeout_ms) {
 }  // namespace
 
 Interrupt::Interrupt() {
+  requests = 0;
   signalled = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
   struct sigaction remembering {};
   remembering.sa_handler = remember;
@@ -45,6 +49,8 @@ Interrupt::~Interrupt() {
 }
 
 bool Interrupt::seen() const { return is_readable(signalled, 0); }
+
+bool Interrupt::is_repeated() const { return requests > 1; }
 
 void Interrupt::reset() {
   std::signal(SIGPIPE, SIG_IGN);

@@ -18,6 +18,8 @@ class Interrupt {
   Interrupt& operator=(const Interrupt&) = delete;
 
   [[nodiscard]] bool seen() const;
+  /// Whether the user has asked a second time, also across `reset`.
+  [[nodiscard]] bool is_repeated() const;
   /// Forgets what was seen: the next Ctrl-C counts again. That no one reads the output does not.
   void reset();
   /// Waits so long, or until a signal comes.

@@ -23,8 +23,8 @@ report::Unreported unreported(const RunEnd& run) {
   return {printable(run.scenario), printable(without_secrets(run.trouble)), result, run.checks};
 }
 
-/// The exporter's own file would lack the checks.
-std::string html_with_checks(const report::Report& report, Api& exporter) {
+/// The exporter's own file would lack the checks, and that the run was interrupted.
+std::string html_with_additions(const report::Report& report, Api& exporter) {
   const auto window = report::replay_window(report);
   const auto lines =
       exporter.get_text("/api/v1/recording?from=" + std::to_string(to_ms(window.from)) +
@@ -57,7 +57,8 @@ std::string runs_junit(const std::vector<RunEnd>& runs) {
 json runs_json(const std::vector<RunEnd>& runs) {
   json list = json::array();
   for (const auto& one : runs) {
-    const bool is_told = one.report && (one.code == kOk || one.code == kNo);
+    const bool is_told =
+        one.report && (one.code == kOk || report::result_of(*one.report) == RunResult::failed);
     const RunResult result = is_told ? report::result_of(*one.report) : unreported(one).result;
     list.push_back({{"scenario", one.scenario},
                     {"exit_code", static_cast<int>(one.code)},
@@ -74,7 +75,9 @@ json runs_json(const std::vector<RunEnd>& runs) {
 std::string run_html(const RunEnd& run, Session* session) {
   if (!run.report) return report::to_html(unreported(run));
   if (session == nullptr) return report::to_html(*run.report);
-  if (run.report->checks) return html_with_checks(*run.report, session->exporter());
+  if (run.report->checks || run.code == kInterrupted) {
+    return html_with_additions(*run.report, session->exporter());
+  }
   auto page = session->exporter().get_text("/api/v1/reports/" + run.report->id + "?format=html",
                                            kReportPatience);
   return page && !page->empty() ? std::move(page).value() : report::to_html(*run.report);

@@ -22,8 +22,8 @@ bool is_lacking_here(const Error& error) {
   if (error.code == ErrorCode::not_found) {
     return contains(field, "/node_id") || contains(field, "/peers");
   }
-  return error.code == ErrorCode::invalid &&
-         (field.starts_with("/expect/") || field.ends_with("/select/locality"));
+  return error.code == ErrorCode::invalid && (field.starts_with("/expect/") || field == "/abort" ||
+                                              field.ends_with("/select/locality"));
 }
 
 std::string planned_step_text(const json& step, std::size_t number, Paint paint) {

@@ -256,7 +256,8 @@ RunEnd ScenarioRunner::run_faults(const Scenario& scenario, application::Trial& 
   switch (outcome.end) {
     case RunWatch::End::interrupted:
       trial.interrupt();
-      return revert(result, text_at(*created, "id"), watch);
+      result = revert(result, text_at(*created, "id"), watch);
+      return with_report_so_far(result, text_at(*created, "id") + ".1", trial);
     case RunWatch::End::late:
       return failed(result, kNotReverted,
                     "a fault may not be reverted" +
@@ -298,9 +299,12 @@ RunEnd ScenarioRunner::conclude(RunEnd result, const json& experiment, milliseco
   if (state == "refused") return failed(result, kCouldNotRun, "the run was refused: " + reason);
   const auto number = number_at(experiment, "last_run/number").value_or(1);
   session_.say("Waiting until the cluster has healed");
-  auto report = await_report(text_at(experiment, "id") + "." + std::to_string(number));
+  const auto id = text_at(experiment, "id") + "." + std::to_string(number);
+  auto report = await_report(id);
   if (!report && interrupt_.seen()) {
-    return failed(result, kInterrupted, "interrupted; every fault is reverted");
+    trial.interrupt();
+    return with_report_so_far(failed(result, kInterrupted, "interrupted; every fault is reverted"),
+                              id, trial);
   }
   if (!report) {
     const auto from = from_ms(number_at(experiment, "last_run/started_at_ms").value_or(0));
@@ -320,6 +324,29 @@ RunEnd ScenarioRunner::conclude(RunEnd result, const json& experiment, milliseco
   if (said == RunResult::failed) return failed(result, kNo, "");
   if (state != "done") return failed(result, kCouldNotRun, "the run was " + state + ": " + reason);
   if (said != RunResult::passed && said != RunResult::nothing_checked) result.code = kCouldNotRun;
+  return result;
+}
+
+RunEnd ScenarioRunner::with_report_so_far(RunEnd result, const std::string& id,
+                                          application::Trial& trial) {
+  // The exporter hears within moments that the faults have ended. Before, its report is wrong.
+  const SteadyTime deadline = from_now(3s);
+  interrupt_.reset();
+  while (!interrupt_.is_repeated() && !is_past(deadline)) {
+    const auto text = session_.exporter().get_text("/api/v1/reports/" + id, 3s);
+    auto report = text ? report::read_report(*text) : text.error();
+    const auto has_ended = [](const auto& fault) { return !is_open(fault.state); };
+    if (!report || report->faults.empty() || !std::ranges::all_of(report->faults, has_ended)) {
+      interrupt_.wait(200ms);
+      continue;
+    }
+    if (report::result_of(*report) != RunResult::failed) report->result = RunResult::cannot_tell;
+    report->notes.emplace_back("The run was interrupted, so this report ends early.");
+    report::add_checks(*report, trial.results());
+    result.unseen = report->unseen;
+    result.report = std::move(report).value();
+    break;
+  }
   return result;
 }
 

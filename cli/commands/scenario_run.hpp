@@ -72,6 +72,9 @@ class ScenarioRunner {
   [[nodiscard]] RunEnd revert(RunEnd result, const std::string& id, RunWatch& watch);
   [[nodiscard]] RunEnd conclude(RunEnd result, const nlohmann::json& experiment, milliseconds took,
                                 application::Trial& trial);
+  /// After Ctrl-C: adds the open report, if the exporter has one in time.
+  [[nodiscard]] RunEnd with_report_so_far(RunEnd result, const std::string& id,
+                                          application::Trial& trial);
   /// Waits until it is closed.
   [[nodiscard]] Result<report::Report> await_report(const std::string& id);
 

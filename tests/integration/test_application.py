@@ -143,6 +143,9 @@ def test_what_cannot_run_here_is_skipped_and_a_mistake_is_not(run):
     assert [one["result"] for one in runs] == ["skipped"] * 3
     assert "it needs 5 nodes, and the cluster has 3" in runs[1]["trouble"]
     assert (run.folder / "out.xml").read_text().count("<skipped ") == 3
+    query = PAUSE + "abort: [{promql: up == 0}]\n"
+    assert "promql needs Prometheus" in run.start(query, "--dry-run").ends_with(2)
+    assert "Skipped" in run.start(query, "--skip-unsupported").ends_with(0)
     run.start(PAUSE.replace("node_id: 3", "target: crbd-3"), *others).ends_with(2)
 
 
@@ -213,7 +216,7 @@ def test_the_example_survives_a_partition_and_wrong_or_hanging_checks_fail(run):
 def test_ctrl_c_ends_a_flood_and_a_hanging_check_and_reverts_the_fault(run):
     run.script("flood.sh", STUBBORN + r"""yes "$(printf '\033[31m\377\001<flood>')" """ + "\n")
     run.script("hang.sh", "test -e seen || exec touch seen\n" + STUBBORN + "touch hangs; wait\n")
-    own = """workload: {command: [./flood.sh]}
+    own = """workload: {command: [./flood.sh], grace_s: 2}
 checks: [{name: hangs, command: [./hang.sh], when: [during], timeout_s: 600}]
 """
     run.start(PAUSE + own, "--allow-commands").await_fault()
@@ -225,6 +228,18 @@ checks: [{name: hangs, command: [./hang.sh], when: [during], timeout_s: 600}]
     assert run.cases()["hangs"].find("error") is not None
     assert "&lt;flood&gt;" in run.html()
     assert (run.folder / "out.xml").stat().st_size < 20_000
+
+
+def test_after_ctrl_c_the_workload_has_its_grace_until_the_second(run):
+    run.script("load.sh", "trap 'sleep 3; touch cleaned' TERM\nwhile :; do sleep 1; done\n")
+    run.start(PAUSE + "workload: {command: [./load.sh], grace_s: 600}\n", "--allow-commands")
+    run.await_fault()
+    run.process.send_signal(signal.SIGINT)
+    until(lambda: (run.folder / "cleaned").exists() and not run.faults(), 60, "it has cleaned up")
+    assert run.process.poll() is None
+    run.process.send_signal(signal.SIGINT)
+    run.ends_with(130)
+    assert "the run ended early" in run.cases()["workload"].find("error").get("message")
 
 
 def test_nothing_outlives_kill_9(run):

@@ -8,6 +8,7 @@
 #include "cli/application/http_check.hpp"
 #include "cli/application/output.hpp"
 #include "cli/application/sql_check.hpp"
+#include "cli/application/trial.hpp"
 #include "cli/scenario_file.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
@@ -55,6 +56,7 @@ TEST(Application, AMistakeIsNamedWithItsLine) {
            {"checks: [{name: a, http: y, equals: 1}]", "equals is only for checks with sql"},
            {"checks: [{name: a, sql: x, equals: [1]}]", "equals must be one value"},
            {"checks: [{name: a, sql: x, when: [after], max_gap_s: 1}]", "max_gap_s is only for"},
+           {"checks: [{name: a, sql: x, max_gap_s: 3, every_s: 4}]", "every_s is more than"},
            {"checks: [{name: a, sql: x, when: [later]}]", "entry 1 of when is later"},
            {"checks: [{name: a, sql: x}, {name: a, sql: y}]", "the name \"a\" is taken"}}) {
     const auto scenario = scenario_with(keys);
@@ -79,8 +81,31 @@ TEST(Application, NumbersAreComparedByTheirExactValue) {
 TEST(Application, OnlyOneValueCanBeEqual) {
   EXPECT_EQ(judge_rows({}, Expected{"0"}).sentence, "returned 0 rows, not one value");
   EXPECT_EQ(judge_rows({sql::Row{sql::Cell{}}}, Expected{"0"}).sentence, "returned NULL, not 0");
-  EXPECT_EQ(judge_rows({sql::Row{sql::Cell{"f"}}}, {}).end, Attempt::End::wrong);
-  EXPECT_EQ(judge_rows({}, {}).end, Attempt::End::passed);
+}
+
+TEST(Application, TruthValuesMustAllBeTrue) {
+  const sql::Cell null;
+  const sql::Cell yes{"t"};
+  const sql::Cell no{"f"};
+  for (const auto& rows :
+       {sql::Rows{sql::Row{no}}, sql::Rows{sql::Row{null}}, sql::Rows{sql::Row{yes}, sql::Row{no}},
+        sql::Rows{sql::Row{yes, null}}}) {
+    EXPECT_EQ(judge_rows(rows, {}).end, Attempt::End::wrong);
+  }
+  for (const auto& rows : {sql::Rows{}, sql::Rows{sql::Row{yes, yes}},
+                           sql::Rows{sql::Row{sql::Cell{"7"}, no, null}}}) {
+    EXPECT_EQ(judge_rows(rows, {}).end, Attempt::End::passed);
+  }
+}
+
+TEST(Application, AttemptsThatHangGetShorterTowardsTheEndOfTheGap) {
+  Check check{"a"};
+  check.max_gap = 16s;
+  EXPECT_EQ(check.timeout_in(When::during, 0s), 8s);
+  EXPECT_EQ(check.timeout_in(When::during, 8s), 4s);
+  EXPECT_EQ(check.timeout_in(When::during, 15s), 1s);
+  EXPECT_EQ(check.timeout_in(When::during, 17s), 8s);
+  EXPECT_EQ(check.timeout_in(When::after, 8s), 30s);
 }
 
 TEST(Application, AUrlKeepsItsQueryAndItsLastSlash) {
@@ -111,7 +136,7 @@ TEST(Application, OutputBecomesShortPlainText) {
   EXPECT_THAT(shown_output(kept, {}), testing::StartsWith("line 9960\n"));
 }
 
-/// One attempt each second: + passes, - fails, ! gives a wrong value.
+/// One attempt each second: + passes, - fails, ! gives a wrong value, a space is left out.
 report::Check result_of_attempts(std::string_view ends, std::optional<milliseconds> max_gap) {
   Check check{"a"};
   check.max_gap = max_gap;
@@ -121,7 +146,7 @@ report::Check result_of_attempts(std::string_view ends, std::optional<millisecon
     const auto kind = end == '+'   ? Attempt::End::passed
                       : end == '-' ? Attempt::End::failed
                                    : Attempt::End::wrong;
-    history.add(When::during, {kind, std::string{end}, "", at, at + 100ms});
+    if (end != ' ') history.add(When::during, {kind, std::string{end}, "", at, at + 100ms});
     at += 1s;
   }
   return history.result(true);
@@ -138,6 +163,13 @@ TEST(Application, AGapMayBeAsLongAsAllowedAndAValueIsNeverWrong) {
   EXPECT_EQ(result_of_attempts("+!+", 3s).state, CheckState::failed);
   EXPECT_EQ(result_of_attempts("++-", 3s).state, CheckState::cannot_tell);
   EXPECT_EQ(result_of_attempts("", 3s).state, CheckState::cannot_tell);
+}
+
+TEST(Application, SecondsWithoutAnAttemptAreNotSeen) {
+  EXPECT_EQ(result_of_attempts("+     +", 3s).state, CheckState::passed);
+  const auto missed = result_of_attempts("+      +", 3s);
+  EXPECT_EQ(missed.state, CheckState::cannot_tell);
+  EXPECT_THAT(missed.sentence, HasSubstr("was not made for 6 s"));
 }
 
 report::Report report_with(RunResult own, CheckState state) {
@@ -173,6 +205,20 @@ TEST(Application, EveryFormatHasTheCheckAndItsOutputAsText) {
   EXPECT_THAT(report::to_html(made), HasSubstr("<th scope=\"row\">a &lt;b&gt;<small>failed"));
   EXPECT_THAT(report::to_html(made), HasSubstr("<pre>```\n&lt;/pre&gt;"));
   EXPECT_EQ(report::read_report(report::to_json_text(made))->checks.value().at(0).name, "a <b>");
+}
+
+TEST(Application, AWorkloadThatFailsAfterAllHasHealedStillFailsTheRun) {
+  for (const auto& [program, state] :
+       {std::pair{"true", CheckState::passed}, std::pair{"false", CheckState::failed}}) {
+    Definition definition{"/"};
+    definition.workload = Workload{{program}, 1h};
+    net::AddressBook book;
+    const Interrupt interrupt;
+    Trial trial{definition, {}, book, interrupt, [](const std::string&) {}};
+    EXPECT_FALSE(trial.prepare());  // It returns when the workload has ended.
+    trial.finish(WallTime{});
+    EXPECT_EQ(trial.results().at(0).state, state);
+  }
 }
 
 TEST(Application, WhatACommandLeavesInAnotherSessionIsEnded) {
