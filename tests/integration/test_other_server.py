@@ -69,7 +69,7 @@ def test_jobs_run_one_after_another_with_real_nodes(tmp_path, monkeypatch, real)
     jobs = [["sh", "-c", f"touch {tmp_path}/{mine}; for n in 1 2 3 4 5 6 7 8 9 10; do [ -e {tmp_path}/{other} ] && break; sleep {wait}; "
                          f"done; [ -e {tmp_path}/{other} ] && echo met || echo alone"]
             for mine, other, wait in (("one", "two", "0.02" if real else "1"), ("two", "one", "1"))]
-    step = tools_test.Step("jobs", "jobs", jobs=jobs, at_once=min(at_once, 2))
+    step = tools_test.Step("jobs", "jobs", jobs=jobs, at_once=min(at_once, 2), ports=range(15000, 15002))
     with open(tmp_path / "out", "w") as output:
         assert step.run_jobs(output)
     said = [(tmp_path / f"jobs-{number}.log").read_text().split()[-3] for number in (1, 2)]
