@@ -38,7 +38,9 @@ bool was_killed_by_it(const TargetInfo& target, const std::string& run) {
 
 Result<LimitsControl*> control_of(Runtime& runtime) {
   if (LimitsControl* const control = runtime.limits()) return control;
-  return Error{ErrorCode::unsupported, "limits need containers; use --runtime docker"};
+  return Error{
+      ErrorCode::unsupported,
+      "limits need containers; use --runtime docker for chaosd, or `faultline up --containers`"};
 }
 
 /// The limits before and ours are written to the journal first, with the run. Undoing compares: a

@@ -258,15 +258,21 @@ Status ProcessRuntime::start(const std::string& id, Deadline deadline) {
 }
 
 MissingAbilities ProcessRuntime::probe(Deadline) {
-  const std::string disk = "local processes share this machine's disk; use --runtime docker";
-  const std::string limits = "local processes have no limits of their own; use --runtime docker";
+  const std::string disk =
+      "local processes share this machine's disk; use --runtime docker for chaosd, or `faultline "
+      "up --containers`";
+  const std::string limits =
+      "local processes have no limits of their own; use --runtime docker for chaosd, or `faultline "
+      "up --containers`";
   MissingAbilities missing{
       {Ability::relay, "simulated nodes only delay their messages to each other"},
       {Ability::fill, disk},
       {Ability::cpu_quota, limits},
       {Ability::memory_limit, limits}};
   if (!holds_.empty()) return missing;
-  missing[Ability::nft] = "local processes share this machine's network; use --runtime docker";
+  missing[Ability::nft] =
+      "local processes share this machine's network; use --runtime docker for chaosd, or "
+      "`faultline up --containers`";
   missing[Ability::throttle] = disk;
   return missing;
 }

@@ -238,7 +238,9 @@ Status ChaosService::check_obstacle(const Draft& draft) const {
     const std::string why = target.reason.empty() ? "" : " (" + target.reason + ")";
     return Error{ErrorCode::conflict,
                  target.name + " is " + std::string{to_string(target.state)} + why +
-                     "; a fault needs a running target",
+                     "; a fault needs a running target: start it on the page, or with POST "
+                     "/api/chaos/node/start?name=" +
+                     target.name,
                  draft.field};
   }
   return kDone;

@@ -131,9 +131,14 @@ Status stop_demo(const DemoFlags& flags) {
   auto wanted = flags.run();
   const bool is_temporary = flags.shared.dir.empty();
   auto run = launch::run_in(wanted.folder);
-  if (!run && is_temporary && wanted.port == launch::kDefaultPagePort) {
+  if (!run && is_temporary) {
     auto runs = launch::announced_runs(launch::temporary_prefix(launch::own_variable));
-    std::erase_if(runs, [](const auto& one) { return one.command != "demo"; });
+    std::erase_if(runs, [&](const auto& one) {
+      const bool is_meant = one.port == wanted.port || wanted.port == launch::kDefaultPagePort;
+      return one.command != "demo" || !is_meant;
+    });
+    const auto same_port = std::ranges::find(runs, wanted.port, &launch::RunRecord::port);
+    if (same_port != runs.end()) runs = {*same_port};
     if (runs.size() > 1)
       return Error{ErrorCode::invalid, "several demos run; say which with --port"};
     if (!runs.empty()) run = runs.front();

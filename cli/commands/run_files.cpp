@@ -37,6 +37,18 @@ std::string html_with_additions(const report::Report& report, Api& exporter) {
 
 }  // namespace
 
+void mark_interrupted(report::Report& report) {
+  report.title = "The run was interrupted";
+  for (auto& one : report.expectations) {
+    if (one.state != ExpectationState::open) continue;
+    one.state = ExpectationState::cannot_tell;
+    one.sentence = "cannot tell: the run was interrupted";
+  }
+  if (report::result_of(report) == RunResult::failed) return;
+  report.result = RunResult::cannot_tell;
+  report.summary = "This report ends before the cluster was seen to heal.";
+}
+
 const RunEnd& worst_of(const std::vector<RunEnd>& runs) {
   return *std::ranges::max_element(runs, {}, [](const RunEnd& one) {
     return std::tuple{one.code != kOk, one.report.has_value(), one.code,

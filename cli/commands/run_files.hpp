@@ -20,4 +20,7 @@ namespace faultline::cli {
 /// With `session` it has the replay, if the exporter still answers.
 [[nodiscard]] std::string run_html(const RunEnd& run, Session* session);
 
+/// For a report that is open, and is written as it is after Ctrl-C.
+void mark_interrupted(report::Report& report);
+
 }  // namespace faultline::cli

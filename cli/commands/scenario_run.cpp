@@ -6,6 +6,7 @@
 #include "cli/application/trial.hpp"
 #include "cli/commands/consent.hpp"
 #include "cli/commands/flags.hpp"
+#include "cli/commands/run_files.hpp"
 #include "cli/commands/run_preview.hpp"
 #include "cli/node_ids.hpp"
 #include "cli/view/json_at.hpp"
@@ -42,9 +43,11 @@ Status check_node_counts(const Scenario& scenario, const json& state) {
   const auto needed = number_at(scenario.order, "steady_state/nodes_up").value_or(0);
   const auto up = number_at(state, "cluster/nodes_up").value_or(0);
   if (up < needed) {
+    const auto advice = std::ssize(list_at(state, "nodes")) < needed
+                            ? "try `faultline demo --nodes " + std::to_string(needed) + "`"
+                            : "see `faultline status`";
     return Error{ErrorCode::conflict, "it needs " + counted(needed, "node") + " up, not " +
-                                          std::to_string(up) + "; try `faultline demo --nodes " +
-                                          std::to_string(needed) + "`"};
+                                          std::to_string(up) + "; " + advice};
   }
   const auto spare = number_at(scenario.order, "steady_state/can_lose_nodes");
   if (number_at(state, "verdict/can_lose_nodes") >= spare) return kDone;
@@ -110,6 +113,12 @@ Status ScenarioRunner::check_expectations(const Scenario& scenario) {
   }
   const json& expect = at(scenario.order, "expect");
   const auto refuse = [&](const std::string& name, const std::string& what) {
+    if (has_source("probe")) {
+      return Error{ErrorCode::unavailable,
+                   name +
+                       " cannot be checked yet: the probe has not begun to write; try again, "
+                       "or see `faultline doctor`"};
+    }
     return in_terms_of_file(scenario,
                             {ErrorCode::invalid,
                              name + " cannot be checked: there " + what +
@@ -340,8 +349,7 @@ RunEnd ScenarioRunner::with_report_so_far(RunEnd result, const std::string& id,
       interrupt_.wait(200ms);
       continue;
     }
-    if (report::result_of(*report) != RunResult::failed) report->result = RunResult::cannot_tell;
-    report->notes.emplace_back("The run was interrupted, so this report ends early.");
+    mark_interrupted(*report);
     report::add_checks(*report, trial.results());
     result.unseen = report->unseen;
     result.report = std::move(report).value();

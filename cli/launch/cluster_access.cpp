@@ -63,7 +63,9 @@ std::string first_sight(const nlohmann::json& state) {
     const auto nodes = std::ssize(list_at(state, "nodes"));
     if (is_true_at(source, "ok") && nodes > 0) return "It sees " + counted(nodes, "node") + ".";
     const auto error = text_at(source, "error");
-    if (!error.empty()) return "It cannot read the cluster, and keeps trying: " + error;
+    const bool was_tried = !at(source, "took_ms").is_null();
+    if (was_tried && !error.empty())
+      return "It cannot read the cluster, and keeps trying: " + error;
   }
   return "";
 }

@@ -80,17 +80,31 @@ Child hurry_of(const DemoCluster& cluster) {
   return command;
 }
 
-/// Only what an earlier demo made: the folder may be the user's.
-void forget_earlier_cluster(const DemoCluster& cluster) {
-  std::error_code ignored;
-  for (int number = 1; number <= cluster.nodes_count; ++number) {
-    std::filesystem::remove_all(cluster.folder + "/store-" + std::to_string(number), ignored);
-    std::filesystem::remove(node_file(cluster, number, ".log"), ignored);
-    std::filesystem::remove(node_file(cluster, number, ".pid"), ignored);
-  }
+/// The folder may be the user's: nothing is removed unless a demo has run in it.
+Status forget_earlier_cluster(const DemoCluster& cluster) {
+  std::vector<std::string> paths;
   for (const char* name : {"/chaosd", "/chaosd.log", "/exporter.log", "/caddy.log"}) {
-    std::filesystem::remove_all(cluster.folder + name, ignored);
+    paths.push_back(cluster.folder + name);
   }
+  for (int number = 1; number <= cluster.nodes_count; ++number) {
+    paths.push_back(cluster.folder + "/store-" + std::to_string(number));
+    paths.push_back(node_file(cluster, number, ".log"));
+  }
+  std::error_code ignored;
+  const auto exists = [&](const std::string& path) {
+    return std::filesystem::exists(path, ignored);
+  };
+  const bool is_ours =
+      exists(cluster.folder + kProcessFile) && exists(node_file(cluster, 1, ".log"));
+  if (const auto found = std::ranges::find_if(paths, exists); found != paths.end() && !is_ours) {
+    return Error{ErrorCode::conflict, "the demo would replace " + *found +
+                                          ", which no demo made; choose an empty --dir"};
+  }
+  for (int number = 1; number <= cluster.nodes_count; ++number) {
+    paths.push_back(node_file(cluster, number, ".pid"));
+  }
+  for (const auto& path : paths) std::filesystem::remove_all(path, ignored);
+  return kDone;
 }
 
 }  // namespace
@@ -155,7 +169,7 @@ bool DemoCluster::is_shown_in(const nlohmann::json& state) const {
 }
 
 Status DemoCluster::start(Supervisor& supervisor, const std::function<Status()>& beside) const {
-  forget_earlier_cluster(*this);
+  if (auto empty = forget_earlier_cluster(*this); !empty) return empty;
   LocalClient client;
   const auto await = [&](int number, const char* path) {
     return supervisor.await(demo_node_name(number),

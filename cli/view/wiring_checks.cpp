@@ -17,6 +17,11 @@ using nlohmann::json;
 /// An exporter that only watches needs no probe.
 Check check_probe(const json& state, bool has_chaosd) {
   if (is_true_at(state, "ledger/on")) return {Finding::ok, "the probe is on", ""};
+  for (const auto& source : list_at(state, "sources")) {
+    if (text_at(source, "name") != "probe") continue;
+    return {Finding::warning, "the probe is on, and has not begun to write",
+            "it needs a node that answers, a login and its grants"};
+  }
   return {has_chaosd ? Finding::warning : Finding::ok,
           "the probe is off: lost writes are not counted, and scenarios that ask for them are "
           "refused",

@@ -55,9 +55,9 @@ bool is_among(std::string_view word, const std::array<std::string_view, kCount>&
 Error bad_url(const std::string& advice) { return {ErrorCode::invalid, advice}; }
 
 Error not_a_url() {
-  return bad_url(
-      std::string{"use postgresql://user:password@host:26257/defaultdb?sslmode=..., and "} +
-      kEscapeAdvice);
+  // Messages are cleared of what looks like a password, so the example has none, and comes last.
+  return bad_url(std::string{kEscapeAdvice} +
+                 ", and use postgresql://user@host:26257/defaultdb?sslmode=...");
 }
 
 /// "a,b:26258" with the port of those that have none.

@@ -121,11 +121,21 @@ def test_tools_demo_keeps_its_folder_refuses_a_second_and_stops(front, tmp_path)
     assert http_status(front.url + "/") == 200
 
     family = front.family()
-    assert front.run(*front.argv, "stop").returncode == 0
+    by_port = [BIN / "faultline", "demo", "stop", f"--port={front.ports['port']}"]
+    assert front.run(*by_port).returncode == 0
     assert front.process.wait(30) and front.process.exit_code == 0
     assert still_running(family) == []
     assert (tmp_path / "the demo/crdb-1.log").exists()
     assert "nothing runs" in front.run(*front.argv, "stop").stdout
+
+
+def test_a_folder_with_files_of_the_user_is_refused_and_left_alone(front, tmp_path):
+    own = tmp_path / "the demo/chaosd/main.cpp"
+    own.parent.mkdir(parents=True)
+    own.write_text("mine")
+    done = front.run(*front.argv)
+    assert done.returncode == 1 and "choose an empty --dir" in done.stderr, done
+    assert own.read_text() == "mine"
 
 
 def test_the_next_start_ends_what_a_killed_demo_left_and_nothing_else(front, tmp_path):
