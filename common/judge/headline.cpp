@@ -181,11 +181,17 @@ Found is_not_known(const Facts& facts) {
   const std::string title = verdict.state == VerdictState::settling  ? "Checking quorum"
                             : verdict.state == VerdictState::unknown ? "Not known yet"
                                                                      : "Quorum is not known";
+  std::string text = facts.verdict();
+  for (const auto& source : facts.snapshot.sources) {
+    // As with a wrong password.
+    const bool never_read = source.name == "gossip" && source.took_ms && !source.read_at;
+    if (never_read) text += " The cluster cannot be read: " + source.error + ".";
+  }
   return Headline{Code::not_known,
                   facts.nodes.empty() ? Tone::none : Tone::risk,
                   true,
                   facts.who.empty() ? title : capital(facts.who) + "; " + lower(title),
-                  facts.verdict(),
+                  std::move(text),
                   facts.nodes};
 }
 

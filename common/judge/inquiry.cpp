@@ -38,7 +38,9 @@ std::string grade(const FaultView& fault, const report::Forecast& score, const I
 
 Inquiry::Inquiry(Incident incident, const std::deque<Moment>& recent,
                  const std::vector<NodeView>& nodes)
-    : incident_(std::move(incident)), coverage_(incident_.started_at) {
+    : incident_(std::move(incident)),
+      coverage_(incident_.started_at),
+      proof_(incident_.has_report()) {
   const WallTime started = incident_.started_at;
   window_.from = window_.to = std::max(started - kBefore, recent.front().sample.at);
   // The first is the one as of the window's start: its figures and events are older.

@@ -12,7 +12,7 @@ void Proof::add(const Sample* before, const Sample& sample, WallTime started, bo
   restarted_ |= restarted && begun;
   if (const auto& id = sample.cluster.cluster_id) {
     const bool is_other = begun && cluster_id_ && cluster_id_ != id;
-    if (is_other && writes_) left_behind_ = writes_->acknowledged;
+    if (is_other && writes_ && has_faults_) left_behind_ = writes_->acknowledged;
     cluster_id_ = id;
   }
   // A probe that still knows its writes counts those that it misses.

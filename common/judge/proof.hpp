@@ -10,6 +10,9 @@ namespace faultline::judge {
 /// What became of the probe's writes. "None was lost" needs a read that looked for all of them.
 class Proof {
  public:
+  /// Without a fault, another cluster after a restart is the user's choice, and no loss.
+  explicit Proof(bool has_faults) : has_faults_(has_faults) {}
+
   /// `before`: the sample before, or null. Losses count from `started` on, and also after the
   /// window has ended: they are found later than they happen.
   void add(const Sample* before, const Sample& sample, WallTime started, bool in_window);
@@ -21,6 +24,7 @@ class Proof {
   [[nodiscard]] const std::optional<report::Writes>& writes() const { return writes_; }
 
  private:
+  bool has_faults_;
   std::optional<report::Writes> writes_;
   std::optional<LedgerCounts> ledger_;  ///< The last.
   /// For exporters of earlier releases, which only count what they have read back.

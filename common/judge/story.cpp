@@ -39,17 +39,21 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
     if (!told && fault.state != FaultState::failed) ending.push_back(&fault);
   }
   // The faults of one order may arrive in two snapshots. They are one line all the same.
-  if (!begun.empty() && !lines_.empty() && lines_.back().code == LineCode::fault_began) {
+  const auto last =
+      std::ranges::find(lines_.rbegin(), lines_.rend(), LineCode::fault_began, &StoryLine::code);
+  std::vector<StoryLine> after_it;
+  if (!begun.empty() && last != lines_.rend()) {
     FaultGroup all;
     for (const auto& fault : incident.faults) {
-      if (std::ranges::count(lines_.back().faults, fault.id) > 0) all.push_back(&fault);
+      if (std::ranges::count(last->faults, fault.id) > 0) all.push_back(&fault);
     }
     const auto told = all.size();
     all.insert(all.end(), begun.begin(), begun.end());
     const bool is_one_order = all.front()->experiment == begun.front()->experiment &&
                               begun.front()->created_at - all.front()->created_at < kTogether;
     if (told > 0 && is_one_order && groups_of(all).front().size() > told) {
-      lines_.pop_back();
+      after_it.assign(last.base(), lines_.end());
+      lines_.erase(std::prev(last.base()), lines_.end());
       begun = std::move(all);
     }
   }
@@ -60,6 +64,7 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
     }
     append(std::move(line));
   }
+  for (auto& line : after_it) append(std::move(line));
   for (auto group : groups_of(ending)) {
     const auto waiting = std::erase_if(group, [&](const FaultView* fault) {
       return fault->state != FaultState::reverted || fault->ended_at > now;

@@ -110,6 +110,17 @@ std::string now_sentence(const Report& report) {
          "Every range has quorum and all its replicas again.";
 }
 
+/// The other figures leave out a node that is not ready, as a load balancer would.
+std::string cut_off_sentence(const Report& report) {
+  if (report.partitions.empty() || report.state == report::State::running) return "";
+  const Side& side = report.partitions.front().sides.back();
+  const auto failed = side.writes_failed.value_or(0);
+  if (side.majority || failed == 0) return "";
+  return " During the cut, " + with_commas(failed) + " of " +
+         count(failed + side.writes_succeeded.value_or(0), "write", "writes") +
+         " of the probe through " + side.name + " failed.";
+}
+
 std::string loss_sentence(const Report& report) {
   const auto& writes = report.writes;
   if (!writes) return " Whether writes were lost is unknown: the probe was off.";
@@ -146,7 +157,7 @@ std::string effect_text(const Effect& effect, ClientSource source, bool partly) 
 }
 
 void write_title(Report& report, const Incident& incident, const Effect& effect) {
-  report.summary = now_sentence(report) + loss_sentence(report);
+  report.summary = now_sentence(report) + cut_off_sentence(report) + loss_sentence(report);
   if (report.state == report::State::running) {
     report.title = cause_of(incident) + ": in progress";
   } else if (incident.faults.empty() && incident.has_report()) {

@@ -164,6 +164,21 @@ TEST(Headline, AllIsNotWellWhileANodeDrainsOrIsDecommissioned) {
   }
 }
 
+TEST(Story, AnotherClusterAfterARestartIsNoLossIfNothingWasBrokenOnPurpose) {
+  Script script;
+  set_down(script.run(0), 2, true);
+  script.run(9).skip(20).boot = "b2";
+  script.more["cluster"]["cluster_id"] = "another";
+  EXPECT_EQ(incident_of(script.run(22)).writes_lost, 0);
+}
+
+TEST(Headline, AClusterThatWasNeverReadSaysWhy) {
+  Script script;
+  script.verdict = "unknown";
+  script.more["sources"] = {{{"name", "gossip"}, {"error", "wrong password"}, {"took_ms", 3}}};
+  EXPECT_THAT(last_of(script.run(0)).headline.text, HasSubstr("be read: wrong password."));
+}
+
 TEST(Story, LostWritesAreToldAsTheirTotal) {
   Script script;
   script.run(0).fault("f-1", "pause", 2, 0, 20);

@@ -91,6 +91,8 @@ TEST_F(FiveNodes, TheMajorityGoesOnAndTheMinorityRefuses) {
   EXPECT_EQ(at(11).nodes[0].status.code, NodeCode::live);
   heal(11);
   EXPECT_EQ(at(12).judgement.partition, std::nullopt);
+  EXPECT_THAT(at(40).judgement.incident.value().summary,
+              ::testing::HasSubstr("200 of 200 writes of the probe through region us failed"));
 }
 
 TEST_F(FiveNodes, AWriteCommitsOnlyThroughTheMajorityAndOnlyOnceTheOthersAreGivenUp) {
@@ -154,6 +156,7 @@ TEST_F(FiveNodes, TheStorySaysThroughWhichSideWritesSucceedAgain) {
 
 TEST_F(FiveNodes, FaultsOfOneOrderAreOneLineEvenIfTheyArriveApart) {
   cut(4, {"crdb-1", "crdb-2", "crdb-3"});
+  script.underreplicated = 5;  // A line of its own comes between.
   run(1);
   cut(5, {"crdb-1", "crdb-2", "crdb-3"});
   const auto story = at(2).judgement.incident.value().story;
