@@ -91,7 +91,7 @@ test('a partition is explained, and can be healed, while the leaseholder is not 
   const { table, tables, writes } = desk.followed;
   const facts = { hit: [4, 5], isOver: false, isWhole: false, canCut: true, subject: null };
   const page = pageOf(3, table && { snapshot, table, tables, writes, ...facts });
-  expect(page.text).toContain('Region eu has 2 of the 3 copies of accounts and goes on');
+  expect(page.text).toContain('(region eu) has 2 of the 3 copies of accounts and goes on');
   expect(page.action).toEqual({ does: 'heal' });
 });
 

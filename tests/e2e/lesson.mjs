@@ -98,7 +98,7 @@ async function twoDown(page, stage, clients) {
 }
 
 async function cutOff(page, clients) {
-  const pattern = /Region eu has 2 of the 3 copies of \w+ and goes on\. Region us .* refuses/;
+  const pattern = /\(region eu\) has 2 of the 3 copies of \w+ and goes on\. .*region us.* refuses/;
   const isSettled = ({ point, sides }) => /of [\d,]+ checked/.test(point) && !/fail/.test(sides[0]);
   const shown = await agreed(page, pattern, isSettled);
   await page.untilHeadline(/^Region us is cut off: only region eu can write/, kStepMs);

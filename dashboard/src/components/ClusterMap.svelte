@@ -27,7 +27,7 @@
 
   const { snapshot, ranges, regions, order, table, range, writes } = $derived(followed);
   const em = $derived.by(() => {
-    void [width, desk.view.wall];
+    void [width, desk.view.wall, order.length];
     return (stage && parseFloat(getComputedStyle(stage).fontSize)) || 13;
   });
   const each = $derived((width / em - 2 - 2.4 * regions.length) / order.length);
@@ -47,6 +47,14 @@
     );
     return { cracks, entries, hops: writes.flatMap((write) => hopsOf(write, beyond)) };
   });
+  const captions = $derived(
+    sides.map((side, index) => {
+      const write = writes.find((one) => one.side === side);
+      const caption = captionOf(side, table?.short ?? '', write?.outcome, index === 0);
+      return { side, but: write && butOf(write, ranges), ...caption };
+    }),
+  );
+  const layout = $derived([width, height, em, order, captions.map(({ text }) => text)].join());
   const point = $derived(snapshot && pointOf(snapshot, writes));
   const size = $derived(ranges?.tables.find(({ name }) => name === table?.name)?.ranges ?? 0);
   const whyNoPath = $derived(
@@ -76,17 +84,19 @@
 </script>
 
 <section
-  class={['map', 'card', shape, { split: sides.length > 0, old: desk.isOld }]}
+  class={[
+    'map',
+    'card',
+    shape,
+    { split: sides.length > 0, old: desk.isOld, many: order.length > 9 },
+  ]}
   aria-label="Map of the cluster"
   data-testid="map"
 >
   <TableStrip width={width / em} />
   <div class="stage" bind:this={stage} bind:clientWidth={width} bind:clientHeight={height}>
     <div class="captions">
-      {#each sides as side (side.name)}
-        {@const write = writes.find((one) => one.side === side)}
-        {@const { text, tone } = captionOf(side, table?.short ?? '', write?.outcome)}
-        {@const but = write && butOf(write, ranges)}
+      {#each captions as { side, but, text, tone } (side.name)}
         <h2 class={tone} style:flex={side.nodes.length} title={side.sentence} data-testid="side">
           {text}
           {#if but}<span class="but">{but}</span>{/if}
@@ -149,7 +159,7 @@
       {/each}
     </div>
     {#if stage}
-      <MapWires {plot} {stage} turned={shape === 'turned'} layout="{width} {height} {em} {order}" />
+      <MapWires {plot} {stage} turned={shape === 'turned'} {layout} />
     {/if}
   </div>
   <div class="point" data-testid="point">
@@ -308,6 +318,11 @@
   }
   :global(.wall) .point > p {
     font-size: var(--small);
+  }
+  :global(.wall) .many .stage {
+    --small: 1em;
+    --text: 1.15em;
+    font-size: 0.7em;
   }
   :global(.wall) .regions {
     margin-bottom: 4.1em;

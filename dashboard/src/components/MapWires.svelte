@@ -26,7 +26,7 @@
       return turned ? { u0: y0, u1: y1, v0: x0, v1: x1 } : { u0: x0, u1: x1, v0: y0, v1: y1 };
     };
     const em = parseFloat(getComputedStyle(stage).fontSize) || 13;
-    return wiresOf(wanted, {
+    const { shapes, tags } = wiresOf(wanted, {
       node: (id) => boxOf(nodeAt(id)),
       gap: (a, b) => [boxOf(apart(nodeAt(a), nodeAt(b))).u1, boxOf(apart(nodeAt(b), nodeAt(a))).u0],
       clients: (id) => boxOf(find(`[data-clients="${id}"]`)),
@@ -35,6 +35,18 @@
       em,
       turned,
     });
+    // The fault line's name gives way to what a side can do. On a wall it stands below.
+    const captions = stage.closest('.wall') ? [] : [...stage.querySelectorAll('h2')].map(wordsIn);
+    const covers = (x: number, y: number) => (box: DOMRect) =>
+      Math.abs(origin.left + x - box.left - box.width / 2) < box.width / 2 + 4 * em &&
+      Math.abs(origin.top + y - box.top - box.height / 2) < box.height / 2 + 0.7 * em;
+    return { shapes, tags: tags.filter(({ mark, x, y }) => mark || !captions.some(covers(x, y))) };
+  }
+
+  function wordsIn(caption: Element): DOMRect {
+    const range = document.createRange();
+    range.selectNodeContents(caption.firstChild ?? caption);
+    return range.getBoundingClientRect();
   }
 
   // As text, so that an equal plot is not measured again.

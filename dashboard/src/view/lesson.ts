@@ -1,7 +1,7 @@
 import type { Snapshot } from '../stream/types';
 import { count, nodeNames, plural } from './format';
 import { tallyOf, type TableLook } from './tables';
-import { capital } from './words';
+import { isOpen } from './words';
 import type { Write } from './write';
 
 export const kSteps = [
@@ -44,8 +44,11 @@ const waiting = (text: string, watch: string): Page => {
   return { text, watch, button: 'Wait a moment…', action: null };
 };
 
-function follow({ table, isWhole }: Seen, { voters, leaseholder, outcome }: Write): Page {
-  if (!isWhole) return waiting('The lesson begins when all is well.', 'the headline.');
+function follow({ table, isWhole, snapshot }: Seen, { voters, leaseholder, outcome }: Write): Page {
+  if (!isWhole) {
+    const advice = snapshot.faults.some(isOpen) ? ' “Heal everything” ends the open faults.' : '';
+    return waiting(`The lesson begins when all is well.${advice}`, 'the headline.');
+  }
   if (voters.length !== 3) {
     const text = `The lesson needs a table with three replicas, and ${table.short} has ${voters.length}.`;
     return waiting(text, 'the tables above the map: you can follow another one.');
@@ -99,7 +102,7 @@ function cutOff({ table, tables, writes, hit }: Seen): Page {
     const text = `The network to ${nodeNames(hit)} is cut. The cluster needs some seconds to notice.`;
     return waiting(text, 'the clients on each side of the fault line.');
   }
-  const [goes, stops] = [capital(large.side.name), capital(small.side.name)];
+  const [goes, stops] = [`The larger side (${large.side.name})`, `The other (${small.side.name})`];
   const share = `${large.answering.length} of the ${large.voters.length} copies of ${table.short}`;
   if (large.outcome === 'waits')
     return {

@@ -125,10 +125,12 @@ export function captionOf(
   { state, name }: Side,
   table: string,
   outcome?: Write['outcome'],
+  isFirst = false,
 ): { text: string; tone: Tone } {
   if (outcome === 'commits')
     return { text: `✓ ${capital(name)} can write to ${table}`, tone: 'none' };
-  if (outcome === 'waits') return { text: `✕ ${capital(name)} cannot write to it`, tone: 'hurt' };
+  if (outcome === 'waits')
+    return { text: `✕ ${capital(name)} cannot write to ${isFirst ? table : 'it'}`, tone: 'hurt' };
   const [sign, words, tone] = kCaptions[state];
   return { text: `${sign} ${capital(name)}: ${words}`, tone };
 }

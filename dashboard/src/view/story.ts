@@ -86,5 +86,8 @@ export function briefOf(lines: Line[], causesMax = 3): Line[] {
   const expected = lines.filter((line) => line.next).slice(0, 1);
   const inOrder = lines.filter((line) => wanted.includes(line) || expected.includes(line));
   const kept = heaviest(inOrder).slice(0, kBriefLinesMax);
-  return lines.filter((line) => kept.includes(line));
+  const named = kept.flatMap((line) => (line.code === 'node_back' ? [] : line.nodes));
+  const puzzles = (line: Line) =>
+    line.code === 'node_back' && !line.nodes.some((id) => named.includes(id));
+  return lines.filter((line) => kept.includes(line) && !puzzles(line));
 }

@@ -100,6 +100,7 @@ export function hopsOf(write: Write, beyond: number[]): Hop[] {
     return { from: target, to, mark, text, hurt: hurt && mark !== '✕' };
   };
   const copy = outcome === 'commits' ? 'copy ✓' : 'copy';
+  const mark = outcome === 'unsure' ? '?' : '3';
   // Where sides are interleaved, the lines of the large side say it all.
   const isTold = write.side?.majority === false && beyond.length === 0;
   const silent = isTold ? [] : voters.filter((id) => !answering.includes(id));
@@ -107,7 +108,7 @@ export function hopsOf(write: Write, beyond: number[]): Hop[] {
     ...(gateway === target ? [] : [{ ...hop(target, '2', 'pass on'), from: gateway }]),
     ...answering
       .filter((id) => id !== target)
-      .map((id) => (leaseholder !== null || hurt ? hop(id, '3', copy) : hop(id, '?', 'leads?'))),
+      .map((id) => (leaseholder !== null || hurt ? hop(id, mark, copy) : hop(id, '?', 'leads?'))),
     ...silent.filter((id) => !beyond.includes(id)).map((id) => hop(id, '✕', 'no answer')),
     ...(silent.some((id) => beyond.includes(id)) ? [hop(null, '✕', '')] : []),
   ];
