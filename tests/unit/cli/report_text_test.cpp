@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
 
 namespace faultline::cli {
