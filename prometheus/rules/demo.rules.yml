@@ -276,7 +276,7 @@ groups:
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineChaosdSilent.md'
 
       - alert: FaultlineFaultActive
-        expr: max by (cluster, node_id) (faultline_fault_active) == 1
+        expr: max by (cluster, node_id) (faultline_fault_active unless on (cluster, job, instance) instance:faultline_snapshot_timestamp_seconds:stale) == 1
         keep_firing_for: 10s
         labels:
           severity: info
