@@ -112,7 +112,8 @@ def test_daemons_are_started_again_and_nothing_outlives_kill_9(launch):
     assert list(demo.temporary.iterdir()) == []
 
 
-def test_tools_demo_keeps_its_folder_refuses_a_second_and_stops(front, tmp_path):
+@pytest.mark.parametrize("by", ["folder", "port"])
+def test_tools_demo_keeps_its_folder_refuses_a_second_and_stops(front, tmp_path, by):
     front.start()
     second = front.run(*front.argv)
     assert second.returncode == 1
@@ -122,7 +123,8 @@ def test_tools_demo_keeps_its_folder_refuses_a_second_and_stops(front, tmp_path)
 
     family = front.family()
     by_port = [BIN / "faultline", "demo", "stop", f"--port={front.ports['port']}"]
-    assert front.run(*by_port).returncode == 0
+    stop = by_port if by == "port" else [*front.argv, "stop"]
+    assert front.run(*stop).returncode == 0
     assert front.process.wait(30) and front.process.exit_code == 0
     assert still_running(family) == []
     assert (tmp_path / "the demo/crdb-1.log").exists()
