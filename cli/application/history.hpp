@@ -25,8 +25,8 @@ struct Attempt {
 ///
 /// Every attempt must pass. With `max_gap`, those during the run may fail if they give no wrong
 /// value, and no gap is longer. A gap lasts from the start of the first attempt after a success to
-/// the end of the next success, so a slow success is a gap too. An attempt that comes seconds late
-/// leaves a time that nobody has seen.
+/// the end of the next success, so a slow success is a gap too. If an attempt starts over 5 s late,
+/// the result is "cannot tell".
 class History {
  public:
   /// `check` outlives this.
