@@ -1,24 +1,22 @@
 #include "chaosd/faults/held_fault.hpp"
 
+#include "chaosd/runtime/text.hpp"
+
 namespace faultline::chaos {
 
 Status HeldFault::check_has_own(const TargetInfo& target, const std::string& what) const {
   if (target.simulated != false) return kDone;
-  return Error{
-      ErrorCode::unsupported,
-      target.name + " shares this machine's " + what +
-          " and is no simulated node (crdbsim start, with its address), so " +
-          std::string{to_string(kind())} +
-          " is not possible on it; use --runtime docker for chaosd, or `faultline up --containers`",
-      "/kind"};
+  return Error{ErrorCode::unsupported,
+               needs_containers(target.name + " shares this machine's " + what +
+                                " and is no simulated node (crdbsim start, with its address), so " +
+                                std::string{to_string(kind())} + " is not possible on it"),
+               "/kind"};
 }
 
 Result<Holds*> HeldFault::holds_of(Runtime& runtime) const {
   if (Holds* const holds = runtime.holds()) return holds;
-  return Error{
-      ErrorCode::unsupported,
-      std::string{to_string(kind())} +
-          " needs containers; use --runtime docker for chaosd, or `faultline up --containers`"};
+  return Error{ErrorCode::unsupported,
+               needs_containers(std::string{to_string(kind())} + " needs containers")};
 }
 
 Result<HoldReport> HeldFault::renew(Runtime& runtime, const FaultOrder& order,

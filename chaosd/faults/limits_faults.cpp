@@ -3,6 +3,7 @@
 #include <sstream>
 
 #include "chaosd/faults/fault.hpp"
+#include "chaosd/runtime/text.hpp"
 
 namespace faultline::chaos {
 
@@ -38,9 +39,7 @@ bool was_killed_by_it(const TargetInfo& target, const std::string& run) {
 
 Result<LimitsControl*> control_of(Runtime& runtime) {
   if (LimitsControl* const control = runtime.limits()) return control;
-  return Error{
-      ErrorCode::unsupported,
-      "limits need containers; use --runtime docker for chaosd, or `faultline up --containers`"};
+  return Error{ErrorCode::unsupported, needs_containers("limits need containers")};
 }
 
 /// The limits before and ours are written to the journal first, with the run. Undoing compares: a

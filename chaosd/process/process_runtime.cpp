@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "chaosd/process/launch.hpp"
+#include "chaosd/runtime/text.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/read_file.hpp"
 
@@ -258,21 +259,15 @@ Status ProcessRuntime::start(const std::string& id, Deadline deadline) {
 }
 
 MissingAbilities ProcessRuntime::probe(Deadline) {
-  const std::string disk =
-      "local processes share this machine's disk; use --runtime docker for chaosd, or `faultline "
-      "up --containers`";
-  const std::string limits =
-      "local processes have no limits of their own; use --runtime docker for chaosd, or `faultline "
-      "up --containers`";
+  const auto disk = needs_containers("local processes share this machine's disk");
+  const auto limits = needs_containers("local processes have no limits of their own");
   MissingAbilities missing{
       {Ability::relay, "simulated nodes only delay their messages to each other"},
       {Ability::fill, disk},
       {Ability::cpu_quota, limits},
       {Ability::memory_limit, limits}};
   if (!holds_.empty()) return missing;
-  missing[Ability::nft] =
-      "local processes share this machine's network; use --runtime docker for chaosd, or "
-      "`faultline up --containers`";
+  missing[Ability::nft] = needs_containers("local processes share this machine's network");
   missing[Ability::throttle] = disk;
   return missing;
 }

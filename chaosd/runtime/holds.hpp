@@ -8,6 +8,7 @@
 #include "chaosd/runtime/disk_limits.hpp"
 #include "chaosd/runtime/net_rules.hpp"
 #include "chaosd/runtime/pod.hpp"
+#include "chaosd/runtime/text.hpp"
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
@@ -95,7 +96,7 @@ class Holds {
 
  private:
   static Error no_helper() {
-    return {ErrorCode::unsupported, "this runtime has no helper; use --runtime docker"};
+    return {ErrorCode::unsupported, needs_containers("this runtime has no helper")};
   }
 };
 

@@ -17,6 +17,11 @@ inline std::optional<std::int64_t> whole_number(std::string_view text) {
   return value && *value >= 0 ? value : std::nullopt;
 }
 
+/// Why a fault is not possible, with what makes it so.
+inline std::string needs_containers(const std::string& why) {
+  return why + "; use --runtime docker for chaosd, or `faultline up --containers`";
+}
+
 /// Numbers as one word: "0/9437184/-1".
 template <std::size_t N>
 std::string joined(const std::array<std::int64_t, N>& numbers) {
