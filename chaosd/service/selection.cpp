@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "chaosd/runtime/text.hpp"
+#include "common/cluster/locality.hpp"
 
 namespace faultline::chaos {
 
@@ -50,11 +51,6 @@ Status check(const Selector& selector) {
   return kDone;
 }
 
-bool has_tier(const std::string& locality, const std::string& tier) {
-  const auto tiers = split(locality, ',');
-  return std::ranges::find(tiers, tier) != tiers.end();
-}
-
 bool has_labels(const TargetInfo& target, const std::map<std::string, std::string>& labels) {
   return std::ranges::all_of(labels, [&](const auto& wanted) {
     const auto found = target.labels.find(wanted.first);
@@ -66,7 +62,7 @@ bool has_labels(const TargetInfo& target, const std::map<std::string, std::strin
 Status check_tier(const std::string& tier, const std::vector<Candidate>& candidates) {
   std::set<std::string_view> known;
   for (const auto& one : candidates) {
-    for (const auto& its : split(one.locality, ',')) known.insert(its);
+    for (const auto& its : split(one.locality, ',')) known.insert(trimmed(its));
   }
   if (known.contains(tier)) return kDone;
   std::string all;
@@ -108,9 +104,7 @@ bool matches(const Selector& selector, const Candidate& one) {
       (!one.node_id || !empty_or_has(selector.node_ids, *one.node_id))) {
     return false;
   }
-  return has_labels(one.target, selector.labels) &&
-         std::ranges::all_of(selector.locality,
-                             [&](const auto& tier) { return has_tier(one.locality, tier); });
+  return has_labels(one.target, selector.labels) && has_tiers(one.locality, selector.locality);
 }
 
 /// Keeps the leaseholders of the table; for mode `one` the node with most of its leases.

@@ -7,6 +7,7 @@
 
 #include "cli/view/json_at.hpp"
 #include "cli/view/words.hpp"
+#include "common/cluster/locality.hpp"
 #include "common/net/allowed_host.hpp"
 
 namespace faultline::cli {
@@ -82,13 +83,6 @@ Status check_no_urls(const std::vector<std::string>& names) {
   }
   return Error{ErrorCode::invalid,
                "a URL is not the name of a node; use its id, container, pod, host or host:port"};
-}
-
-bool has_tiers(std::string_view locality, const std::vector<std::string>& tiers) {
-  const auto own = split_commas(locality);
-  return std::all_of(tiers.begin(), tiers.end(), [&](const std::string& tier) {
-    return std::find(own.begin(), own.end(), tier) != own.end();
-  });
 }
 
 Result<std::vector<std::int64_t>> choose_nodes(const json& state,

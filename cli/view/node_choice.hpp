@@ -19,9 +19,6 @@ namespace faultline::cli {
 /// may have cut it into parts that are no longer known as secret.
 [[nodiscard]] Status check_no_urls(const std::vector<std::string>& names);
 
-/// Whether `locality`, as "region=eu,zone=b", has all of the `tiers`.
-[[nodiscard]] bool has_tiers(std::string_view locality, const std::vector<std::string>& tiers);
-
 /// The nodes of a Snapshot that are named (see find_named), and those in a locality (zone=b). Fails
 /// with `invalid` for a name or a locality that no node has, an ambiguous name, and an empty
 /// choice.

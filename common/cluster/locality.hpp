@@ -4,10 +4,19 @@
 #include <initializer_list>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/text.hpp"
 
 namespace faultline {
+
+/// Whether each of `tiers`, such as "zone=b", is one of the locality's.
+[[nodiscard]] inline bool has_tiers(std::string_view locality,
+                                    const std::vector<std::string>& tiers) {
+  const auto own = split(locality, ',');
+  return std::ranges::all_of(
+      tiers, [&](std::string_view tier) { return std::ranges::count(own, tier, trimmed) > 0; });
+}
 
 /// A locality such as "cloud=gce,region=eu,zone=a,rack=7" up to its first tier with one of these
 /// keys, so that zone a of two regions are two zones. Empty: it has no such tier.
