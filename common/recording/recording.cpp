@@ -42,6 +42,18 @@ void check_snapshot(const json& snapshot) {
   }
 }
 
+/// Of a frame or a snapshot.
+wire::FrameHead head_in(const json& one) {
+  return {wire::text_at(one, "boot"), wire::number_at(one, "seq").value_or(0)};
+}
+
+constexpr const char* kDoesNotContinue = "a delta does not continue the snapshot before it";
+
+bool continues(const json& delta, const std::optional<wire::FrameHead>& before) {
+  return before && before->boot == wire::text_at(delta, "boot") &&
+         before->seq == wire::number_at(delta, "base_seq");
+}
+
 Error malformed(const std::string& message) { return Error{ErrorCode::malformed, message}; }
 
 }  // namespace
@@ -68,9 +80,8 @@ Status Replay::apply(json frame) {
       snapshot_ = std::move(frame.at("snapshot"));
       is_new_ = true;
     } else if (has_type(frame, "delta")) {
-      const bool continues = !snapshot_.is_null() && frame.at("boot") == snapshot_.at("boot") &&
-                             frame.at("base_seq") == snapshot_.at("seq");
-      if (!continues) return malformed("a delta does not continue the snapshot before it");
+      if (snapshot_.is_null() || !continues(frame, head_in(snapshot_)))
+        return malformed(kDoesNotContinue);
       json before = std::exchange(snapshot_, nullptr);  // A damaged delta leaves nothing behind.
       json after = wire::apply_delta(std::move(before), frame);
       check_snapshot(after);
@@ -128,11 +139,8 @@ bool Cutter::follows(const json& frame) {
   if (!check_version(frame)) return false;
   const bool is_delta = has_type(frame, "delta");
   if (!is_delta && !has_type(frame, "snapshot")) return true;
-  const wire::FrameHead head{wire::text_at(frame, "boot"),
-                             wire::number_at(frame, "seq").value_or(0)};
-  const auto before = std::exchange(last_, head);
-  return !is_delta ||
-         (before && before->boot == head.boot && before->seq == wire::number_at(frame, "base_seq"));
+  const auto before = std::exchange(last_, head_in(frame));
+  return !is_delta || continues(frame, before);
 }
 
 void Cutter::write_line(std::string_view line) { out_.append(line).push_back('\n'); }
@@ -169,8 +177,8 @@ void Cutter::add_change(json frame) {
     check_snapshot(frame.at("snapshot"));
     if (head.boot != written_->boot) replay_.miss();
     change_ = std::move(frame);
-  } else if (!last_ || last_->boot != head.boot || frame.at("base_seq") != last_->seq) {
-    throw std::invalid_argument("a delta does not continue the snapshot before it");
+  } else if (!continues(frame, last_)) {
+    throw std::invalid_argument(kDoesNotContinue);
   } else if (change_.is_null()) {
     change_ = std::move(frame);
   } else {
