@@ -108,7 +108,8 @@ void FaultWorker::inject(Job& job) {
     job.progress.not_before = clock_.now().steady + kSweepWaitEvery;
     return;
   }
-  auto saved = fault.save(*runtime_, order(job), clock_.now().steady + kInspectLimit);
+  // Like applying, this may start a helper.
+  auto saved = fault.save(*runtime_, order(job), clock_.now().steady + kActLimit);
   if (!saved) return end(job, FaultState::failed, "nothing was done: " + saved.error().message);
   job.record.saved = std::move(saved).value();
   job.record.instance = target->instance;

@@ -244,6 +244,8 @@ void Ledger::mark_overdue(const Now& now) {
     if (view.overdue || !is_open(view.state)) continue;
     if (time_left(entry.record, now) > -kOverdueAfter) continue;
     if (now.steady < entry.progress.confirm_until.value_or(now.steady)) continue;
+    // It has been removed, and is only watched for a late effect.
+    if (entry.progress.undone && now.steady < entry.progress.settle_until + kOverdueAfter) continue;
     view.overdue = true;
     log_->error("fault is overdue fault={} target={} state={}", view.id.value, view.target,
                 to_string(view.state));

@@ -84,6 +84,7 @@ struct FakeWorld {
   MissingAbilities missing;                   ///< What the probe answers.
   std::map<std::string, TargetInfo> targets;  ///< By id.
   std::vector<std::string> calls;             ///< Acting ones: "stop id-n1", in order.
+  SteadyTime helper_starts_at;                ///< The one that looks at a disk.
   std::map<std::string, Error> errors;        ///< By verb: it fails so and does nothing.
   std::map<std::string, Error> late_errors;   ///< By verb: it is done, and then reported so.
   std::set<std::string> ignored;              ///< Verbs that say "done" and do nothing.
@@ -246,9 +247,11 @@ class FakeRuntime final : public Runtime,
     }
     return held;
   }
-  Result<DiskThrottle> look_at_disk(const FaultId&, const std::string& id, Deadline) override {
+  Result<DiskThrottle> look_at_disk(const FaultId&, const std::string& id,
+                                    Deadline deadline) override {
     count_down();
     if (const auto error = error_of("look_at_disk")) return *error;
+    if (deadline < world_.helper_starts_at) return Error{ErrorCode::timeout, "no answer"};
     if (!world_.targets.contains(id)) return gone(id);
     const auto found = world_.io.find(id);
     const IoLimits now = found == world_.io.end() ? IoLimits{} : found->second;

@@ -169,6 +169,11 @@ TEST_F(MarkedLife, ADiskThatCannotBeThrottledIsNamedBeforeAnythingIsDone) {
   EXPECT_THAT(world.calls, IsEmpty());
 }
 
+TEST_F(MarkedLife, ADiskIsThrottledAlsoIfABusyEngineTakesSecondsToStartAHelper) {
+  world.helper_starts_at = clock.now().steady + 8s;
+  EXPECT_EQ(inject(FaultKind::disk_stall).state, FaultState::active);
+}
+
 TEST_F(MarkedLife, LimitsOfADiskGoBackEvenWhenWhatHeldThemWasRemovedByForce) {
   const auto before = world.fingerprint();
   const auto id = inject(FaultKind::disk_stall, OnRestart::end, 600).id;
@@ -200,6 +205,15 @@ TEST_F(MarkedLife, ANodeThatCouldEndOnlyOnceItsDiskAnsweredIsStartedAsWell) {
   life->pass(3s);
   EXPECT_EQ(life->fault(id).state, FaultState::reverted);
   EXPECT_EQ(world.at("n1").state, ContainerState::running);
+}
+
+TEST_F(MarkedLife, AStallThatEndsInTimeIsNotOverdueWhileItsNodeIsWatched) {
+  const auto id = inject(FaultKind::disk_stall, OnRestart::end, 10).id;
+  life->pass(10s);
+  ASSERT_EQ(life->fault(id).state, FaultState::reverting);
+  clock.advance(2500ms);
+  ASSERT_TRUE(life->ledger().claim(Lane::undo_only));  // Which notices what is overdue.
+  EXPECT_FALSE(life->fault(id).overdue);
 }
 
 TEST_F(MarkedLife, AStallIsReappliedOverTheLimitsOfTheNewRun) {
