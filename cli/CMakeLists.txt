@@ -16,7 +16,7 @@ faultline_library(faultline_cli
     commands/reverting.cpp commands/run.cpp commands/scenario_run.cpp commands/status.cpp
     commands/run_files.cpp commands/run_preview.cpp
     application/command.cpp application/definition.cpp application/history.cpp application/http_check.cpp application/keeper.cpp
-    application/output.cpp application/sql_access.cpp application/sql_check.cpp application/trial.cpp
+    application/output.cpp application/pulse.cpp application/sql_access.cpp application/sql_check.cpp application/trial.cpp
     commands/demo.cpp commands/launch_flags.cpp commands/up.cpp
     launch/child.cpp launch/cluster_access.cpp launch/demo_cluster.cpp launch/folders.cpp launch/left_faults.cpp launch/ports.cpp
     launch/process_id.cpp launch/readiness.cpp launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp launch/wiring.cpp

@@ -22,6 +22,10 @@ std::string time_in_words(When when) {
 
 void History::add(When when, const Attempt& attempt) {
   if (when == When::during) notice_delay(attempt);
+  // Its deadline may have passed meanwhile. Only an answer is still worth something.
+  const bool was_missed = attempt.stood_still.count() > 0 && attempt.end != Attempt::End::wrong &&
+                          (when == When::during || attempt.end != Attempt::End::passed);
+  if (was_missed) return miss(when, attempt.from, attempt.to, attempt.stood_still);
   add_span(when, attempt);
   const auto placed = [&] {
     Attempt copy = attempt;
@@ -41,16 +45,22 @@ void History::add(When when, const Attempt& attempt) {
 }
 
 void History::notice_delay(const Attempt& attempt) {
-  constexpr milliseconds kLateMost{5'000};
   const auto due = std::exchange(due_, std::max(attempt.from + check_.every, attempt.to));
-  if (!due || attempt.from - *due <= kLateMost) return;
+  if (due && attempt.from - *due > kLateMost) {
+    miss(When::during, *due, attempt.from, attempt.from - *due);
+  }
+}
+
+void History::miss(When when, WallTime from, WallTime to, milliseconds time) {
   const Attempt missed{Attempt::End::unknown,
-                       "during the run it was not made for " +
-                           report::duration(attempt.from - *due) +
+                       time_in_words(when) + " it was not made for " + report::duration(time) +
                            ", because faultline run was suspended or its machine too busy",
-                       "", *due, attempt.from};
-  add_span(When::during, missed);
+                       "", from, to};
+  add_span(when, missed);
   if (!unknown_) unknown_ = missed;
+  // An attempt might have succeeded meanwhile.
+  gap_since_.reset();
+  gap_cause_.reset();
 }
 
 void History::follow_gap(const Attempt& attempt) {

@@ -9,6 +9,9 @@
 
 namespace faultline::cli::application {
 
+/// If `faultline run` is later than this, it has missed something.
+inline constexpr milliseconds kLateMost{5'000};
+
 /// A check, made once.
 struct Attempt {
   /// `wrong`: the database answered with another value. `unknown`: it was cancelled, or its program
@@ -19,6 +22,7 @@ struct Attempt {
   std::string output = {};
   WallTime from = {};
   WallTime to = {};
+  milliseconds stood_still{0};  ///< For so long of that time, `faultline run` did not run.
 };
 
 /// The attempts of one check, and what they come to. Pure; its size is bounded.
@@ -26,7 +30,7 @@ struct Attempt {
 /// Every attempt must pass. With `max_gap`, those during the run may fail if they give no wrong
 /// value, and no gap is longer. A gap lasts from the start of the first attempt after a success to
 /// the end of the next success, so a slow success is a gap too. If an attempt starts over 5 s late,
-/// the result is "cannot tell".
+/// or this process stands still so long within one, the result is "cannot tell".
 class History {
  public:
   /// `check` outlives this.
@@ -46,6 +50,7 @@ class History {
   void add_span(When when, const Attempt& attempt);
   void follow_gap(const Attempt& attempt);
   void notice_delay(const Attempt& attempt);
+  void miss(When when, WallTime from, WallTime to, milliseconds time);
 
   const Check& check_;
   std::vector<report::CheckSpan> spans_;

@@ -169,6 +169,7 @@ void Trial::repeat(Lane& lane) {
 Attempt Trial::attempt(Lane& lane, When when) {
   const Check& check = lane.check;
   const WallTime from = wall_time(steady_now());
+  const auto stood_still = pulse_.stood_still();
   const auto timeout = check.timeout_in(when, lane.history.gap_until(from));
   Attempt made = check.kind == CheckKind::sql    ? lane.sql.attempt(timeout)
                  : check.kind == CheckKind::http ? attempt_http(check, http_, timeout)
@@ -176,6 +177,7 @@ Attempt Trial::attempt(Lane& lane, When when) {
   if (is_rung(cancel_, cancel_)) made = {Attempt::End::unknown, "was interrupted", made.output};
   made.from = from;
   made.to = wall_time(steady_now());
+  made.stood_still = pulse_.stood_still() - stood_still;
   return made;
 }
 

@@ -10,6 +10,7 @@
 
 #include "cli/application/command.hpp"
 #include "cli/application/history.hpp"
+#include "cli/application/pulse.hpp"
 #include "cli/application/sql_check.hpp"
 #include "cli/client/interrupt.hpp"
 #include "common/net/http_call.hpp"
@@ -82,6 +83,7 @@ class Trial {
   poll::Wakeup stop_workload_;
   poll::Wakeup kill_workload_;
   net::HttpClient http_;
+  Pulse pulse_;
   std::vector<std::unique_ptr<Lane>> lanes_;
   bool is_whole_ = false;
   bool has_workload_lasted_ = false;  ///< It was stopped because the run was over.

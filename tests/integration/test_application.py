@@ -7,6 +7,7 @@ import shutil
 import signal
 import subprocess
 import threading
+import time
 import xml.etree.ElementTree
 
 import jsonschema
@@ -240,6 +241,23 @@ def test_after_ctrl_c_the_workload_has_its_grace_until_the_second(run):
     run.process.send_signal(signal.SIGINT)
     run.ends_with(130)
     assert "the run ended early" in run.cases()["workload"].find("error").get("message")
+
+
+def test_a_run_that_is_suspended_within_an_attempt_cannot_tell(run):
+    run.script("held.sh", "touch began\nwhile test -e hold; do touch held; sleep 0.1; done\n")
+    own = "checks: [{name: held, command: [./held.sh], when: [during], timeout_s: 600}]\n"
+    run.start(PAUSE + own, "--allow-commands").await_fault()
+    (run.folder / "hold").touch()
+    until((run.folder / "held").exists, 60, "an attempt waits")
+    run.process.send_signal(signal.SIGSTOP)
+    time.sleep(6)
+    (run.folder / "began").unlink()
+    (run.folder / "hold").unlink()
+    run.process.send_signal(signal.SIGCONT)
+    until((run.folder / "began").exists, 60, "the next attempt begins")
+    run.process.send_signal(signal.SIGINT)
+    run.ends_with(130)
+    assert "faultline run was suspended" in run.cases()["held"].find("error").get("message")
 
 
 def test_nothing_outlives_kill_9(run):

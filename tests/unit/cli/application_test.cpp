@@ -172,6 +172,23 @@ TEST(Application, SecondsWithoutAnAttemptAreNotSeen) {
   EXPECT_THAT(missed.sentence, HasSubstr("was not made for 6 s"));
 }
 
+TEST(Application, SecondsInWhichTheRunStoodStillAreNeitherPassedNorAGap) {
+  const auto state_after = [](Attempt::End end, std::optional<milliseconds> max_gap, When when) {
+    Check check{"a"};
+    check.max_gap = max_gap;
+    History history{check};
+    history.add(when, {end, "", "", WallTime{}, WallTime{} + 20s, 19s});
+    history.add(when, {Attempt::End::passed, "", "", WallTime{} + 20s, WallTime{} + 21s});
+    return history.result(true).state;
+  };
+  EXPECT_EQ(state_after(Attempt::End::passed, {}, When::during), CheckState::cannot_tell);
+  EXPECT_EQ(state_after(Attempt::End::passed, 3s, When::during), CheckState::cannot_tell);
+  EXPECT_EQ(state_after(Attempt::End::failed, {}, When::during), CheckState::cannot_tell);
+  EXPECT_EQ(state_after(Attempt::End::wrong, {}, When::during), CheckState::failed);
+  EXPECT_EQ(state_after(Attempt::End::passed, {}, When::after), CheckState::passed);
+  EXPECT_EQ(result_of_attempts("+-      +", 3s).state, CheckState::cannot_tell);
+}
+
 report::Report report_with(RunResult own, CheckState state) {
   report::Report made;
   made.result = own;
