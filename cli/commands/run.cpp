@@ -77,6 +77,10 @@ Result<std::vector<Scenario>> read_all(const RunRequest& request) {
   }
   // The files of an earlier run must not stay, even if this program is killed.
   write_not_run(earlier, kCouldNotRun, "faultline run has begun, and has not ended");
+  if (!request.junit.empty() && request.junit == request.report &&
+      !request.junit.starts_with("/dev/")) {
+    return Error{ErrorCode::invalid, "--junit and --report name the same file; give each its own"};
+  }
   std::vector<Scenario> scenarios;
   for (const auto& file : request.files) {
     const auto path = scenario_path(file, Installation::of_this_program());
@@ -147,11 +151,17 @@ int run_all(Session& session, const RunRequest& request) {
   const auto skipped = check_all(session, runner, request, *scenarios);
   if (!skipped) return give_up(skipped.error());
   std::vector<RunEnd> runs;
+  std::vector<RunEnd> left_out;
   const auto goes_on = [&] {
     return runs.empty() || (runs.back().code != kInterrupted && runs.back().code != kNotReverted);
   };
   for (std::size_t i = 0; i < scenarios->size(); ++i) {
     const Scenario& scenario = (*scenarios)[i];
+    if (!goes_on()) {
+      left_out.push_back({kCouldNotRun, scenario.path,
+                          "it was not run, because of how " + runs.back().scenario + " ended"});
+      continue;
+    }
     RunEnd skip{kOk, scenario.path, (*skipped)[i]};
     skip.is_skipped = !skip.trouble.empty();
     const int times = skip.is_skipped || request.dry_run ? 1 : request.repeat;
@@ -162,6 +172,7 @@ int run_all(Session& session, const RunRequest& request) {
       say_how_it_ended(session, runs.back());
     }
   }
+  runs.insert(runs.end(), left_out.begin(), left_out.end());
   return finish_runs(session, request, runs);
 }
 

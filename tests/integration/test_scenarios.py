@@ -125,13 +125,17 @@ def test_what_cannot_run_is_3(cli, stand):
 
 def test_ctrl_c_reverts_everything_and_a_second_run_is_refused(cli, stand, tmp_path):
     said = tmp_path / "said"
-    running = cli.start(cli.scenario(ONE), stdout=said.open("w"), stderr=subprocess.STDOUT)
+    both, junit = [cli.scenario(ONE)] * 2, tmp_path / "out.xml"
+    running = cli.start(*both, f"--junit={junit}", stdout=said.open("w"), stderr=subprocess.STDOUT)
     until(lambda: "is active" in said.read_text(), 60, "the fault is in effect")
     _, errors = cli.run(cli.scenario(ONE.replace("crdb-2", "crdb-3")), code=3)
     assert "is running; wait until it ends" in errors
     running.send_signal(signal.SIGINT)
     assert running.wait(60) == 130, said.read_text()
     assert stand.api.faults() == [] and "every fault is reverted" in said.read_text()
+    assert "it was not run" in junit.read_text()
+    _, errors = cli.run(both[0], f"--junit={junit}", f"--report={junit}", code=2)
+    assert "name the same file" in errors
 
 
 def test_each_question_waits_for_its_answer_or_for_ctrl_c(cli, stand):
