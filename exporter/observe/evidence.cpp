@@ -51,6 +51,10 @@ std::string unheard_sentence(const std::vector<NodeId>& nodes) {
   return "it is not certain that " + nodes_with_verb(nodes, "is", "are") + " alive and well";
 }
 
+std::string chaosd_unknown(const Looks& looks) {
+  return "chaosd's faults and scenarios are not known (" + looks.chaosd_error + ")";
+}
+
 std::string doubt_of_all(const ImpactBasis& basis, WallTime now) {
   const auto* placement = basis.placement.get();
   return doubt(basis, placement == nullptr || Seating{placement->groups, basis.stores}.is_known(),
@@ -71,6 +75,9 @@ std::optional<ImpactReason> unsettled_or_old(const ImpactBasis& basis,
                         "the cluster's state is not certain (" + basis.verdict.sentence + ")"};
   }
   const auto& looks = basis.looks;
+  if (looks.chaosd_answers && !question.ignores_chaosd) {
+    return ImpactReason{ReasonCode::not_known, chaosd_unknown(looks)};
+  }
   const bool ranges_are_old =
       looks.ranges < question.asked || (looks.ranges_stale && needs_roll_call(basis, question));
   if (!ranges_are_old && looks.gossip >= question.asked) return std::nullopt;
@@ -147,6 +154,9 @@ std::optional<Witnessed> begin_advice(Advice& advice, const ImpactBasis& basis,
   advice.pending = awaits_pages(basis, question);
   for (const auto& [code, gone] : nodes.gone) {
     advice.note += (advice.note.empty() ? "" : "; ") + gone_sentence(code, gone);
+  }
+  if (!basis.looks.chaosd_error.empty()) {
+    advice.note += (advice.note.empty() ? "" : "; ") + chaosd_unknown(basis.looks);
   }
   return nodes;
 }

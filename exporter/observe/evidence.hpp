@@ -32,6 +32,9 @@ struct Witnessed {
 /// "it is not certain that n2 is alive and well".
 [[nodiscard]] std::string unheard_sentence(const std::vector<NodeId>& nodes);
 
+/// Needs `chaosd_error`.
+[[nodiscard]] std::string chaosd_unknown(const Looks& looks);
+
 inline constexpr auto kAskAgainSoon =
     "Ask again in some seconds; if that does not help, run `faultline doctor`";
 inline constexpr auto kAskWhenMoved = "Ask again when the decommissioning has ended";

@@ -53,7 +53,9 @@ struct Looks {
   bool ranges_refused = false;  ///< The same for the descriptors.
   /// They cannot be read now, and replicas are missing, which may be made anew at any moment.
   bool ranges_stale = false;
-  bool nothing_listens = false;  ///< At the only address that is known.
+  std::string chaosd_error = {};  ///< Why its faults and scenarios cannot be read now.
+  bool chaosd_answers = false;    ///< With that error. So it runs, and may begin a fault.
+  bool nothing_listens = false;   ///< At the only address that is known.
 
   [[nodiscard]] bool lacks_ranges(SteadyTime asked) const { return ranges < asked || ranges_stale; }
 };

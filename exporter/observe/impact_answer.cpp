@@ -153,6 +153,10 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
     impact.reasons.push_back({code, gone_sentence(code, gone), gone});
     impact.answer_sentence += "; " + impact.reasons.back().sentence;
   }
+  if (impact.answer == ImpactAnswer::yes && !looks.chaosd_error.empty() &&
+      !question.ignores_chaosd) {
+    impact.answer_sentence += "; " + chaosd_unknown(looks);
+  }
   return impact;
 }
 

@@ -120,6 +120,10 @@ Looks looks_of(const Readings& readings, bool is_whole) {
   if (const auto* part = readings.process ? readings.process->part.get() : nullptr) {
     looks.nothing_listens = part->probes.size() == 1 && part->probes.front().refused;
   }
+  if (const auto& chaosd = readings.containers; chaosd && chaosd->reads > 0 && !chaosd->health.ok) {
+    looks.chaosd_error = chaosd->health.error;
+    looks.chaosd_answers = chaosd->health.code == ErrorCode::upstream;
+  }
   const auto& metrics = readings.metrics;
   looks.pages_missing = metrics && metrics->health.ok && metrics->part->in_turns;
   const auto& placement = readings.placement;

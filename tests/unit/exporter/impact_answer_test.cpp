@@ -211,6 +211,25 @@ TEST(ImpactAnswer, ANodeWithAnOpenFaultCountsAsGoneThoughItServes) {
   EXPECT_EQ(cluster.ask(kThirdNode).answer, ImpactAnswer::yes);
 }
 
+TEST(ImpactAnswer, IsNoYesWhileChaosdRunsAndDoesNotTellItsFaults) {
+  AskedCluster cluster;
+  poll::Reading<ChaosView> chaosd;
+  chaosd.reads = 1;
+  chaosd.health.code = ErrorCode::upstream;
+  chaosd.health.error = "chaosd answers 401";
+  cluster.bend = [&](Readings& all) { all.containers = chaosd; };
+  cluster.watch(2s);
+  const auto refused = cluster.ask(kThirdNode);
+  EXPECT_EQ(refused.answer, ImpactAnswer::cannot_tell);
+  EXPECT_THAT(refused.answer_sentence, HasSubstr("not known (chaosd answers 401)"));
+  chaosd.health.code = ErrorCode::unavailable;
+  chaosd.health.error = "connection refused";
+  cluster.watch(200ms);
+  const auto away = cluster.ask(kThirdNode);
+  EXPECT_EQ(away.answer, ImpactAnswer::yes);
+  EXPECT_THAT(away.answer_sentence, HasSubstr("not known (connection refused)"));
+}
+
 TEST(ImpactAnswer, NothingReliesOnNodesThatCannotConnectOrMayMissAStore) {
   AskedCluster cut;
   cut.toy.cut(1, 2);
