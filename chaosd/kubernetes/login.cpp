@@ -89,9 +89,13 @@ class Reader {
   [[nodiscard]] input::Yaml named(const char* list, const std::string& name,
                                   const char* what) const {
     const input::Yaml all = document_[list];
+    input::Yaml found;
     for (const auto& one : all.items()) {
-      if (text(one, "name") == name && one[what].is_map()) return one[what];
+      if (text(one, "name") != name || !one[what].is_map()) continue;
+      if (found) throw BadLogin{"it has the " + std::string{what} + " \"" + name + "\" twice"};
+      found = one[what];
     }
+    if (found) return found;
     throw BadLogin{"it has no " + std::string{what} + " \"" + name + "\" in " + list};
   }
 

@@ -102,6 +102,10 @@ void check_other_keys(const input::Yaml& document) {
                             " belongs to no process; indent it as the process's other fields"};
     }
     if (value.has_anchor()) continue;
+    if (std::ranges::any_of(value.items(), [](const auto& one) { return bool{one["argv"]}; })) {
+      throw Wrong{name, "in line " + std::to_string(key.line()) +
+                            " lists a process; move it below processes"};
+    }
     make_logger("files")->warn("a key of the process file is not used key={} line={}", name,
                                key.line());
   }

@@ -7,6 +7,7 @@
 #include "cli/program.hpp"
 #include "cli/view/report_text.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/text.hpp"
 #include "common/judge/recorded.hpp"
 #include "common/recording/line_reader.hpp"
 #include "common/recording/recording.hpp"
@@ -56,7 +57,10 @@ Result<Made> read_any(const std::string& path, const std::string& id) {
   const auto reader = recording::LineReader::open(path);
   if (!reader) return wrong(reader.error());
   const auto text = reader->document().value_or("");
-  if (const auto document = wire::parse_json(text); document && document->contains("outcome")) {
+  // A report that is no valid JSON gets the error of a report, which names the place.
+  const auto document = wire::parse_json(text);
+  if (document ? document->contains("outcome")
+               : contains(text, "\"outcome\"") && !contains(text, "\"boot\"")) {
     auto saved = report::read_report(text);
     if (!saved) return wrong(saved.error());
     if (id.empty() || id == saved->id) return Made{std::move(saved).value(), {}};

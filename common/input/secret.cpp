@@ -37,8 +37,10 @@ Result<Secret> input::read_secret(const std::string& path, SecretKind kind) {
     make_logger("files")->warn("the secret is the first line; another is not used path={} line={}",
                                path, more - lines.begin() + 1);
   }
-  return Secret{std::string{kind == SecretKind::token ? words_in(*first).front()
-                                                      : without_blanks_after(*first)}};
+  auto secret = kind == SecretKind::token ? words_in(*first).front() : without_blanks_after(*first);
+  // It has no width, and comes with text that was copied from a page.
+  if (secret.starts_with("\u200B")) secret.remove_prefix(std::string_view{"\u200B"}.size());
+  return Secret{std::string{secret}};
 }
 
 Result<RenewedSecret> RenewedSecret::from_file(const std::string& flag, const std::string& path) {

@@ -11,6 +11,8 @@
 
 #include "common/base/code_points.hpp"
 #include "common/base/descriptor.hpp"
+#include "common/base/text.hpp"
+#include "common/base/utf8.hpp"
 
 namespace faultline::input {
 
@@ -24,6 +26,26 @@ bool is_any_blank(char32_t code) {
          is_typographic_space(code);
 }
 
+/// As YAML 1.2 decides it (section 5.2): by the mark, or by the zeros of a first character of
+/// ASCII.
+bool is_wide(std::string_view bytes) {
+  return bytes.starts_with("\xFE\xFF") || bytes.starts_with("\xFF\xFE") ||
+         bytes.substr(0, 2).find('\0') != std::string_view::npos;
+}
+
+/// Whether the bytes spell a key in ASCII, as "expect: ". In UTF-16 they would be a run of Chinese
+/// characters, and within a comment nobody would miss them.
+bool has_narrow_key(std::string_view bytes) {
+  constexpr std::size_t kLettersLeast = 4;
+  std::size_t letters = 0;
+  for (std::size_t at = 0; at + 1 < bytes.size(); ++at) {
+    const bool ends_key = bytes[at] == ':' && contains(" \r\n", bytes.substr(at + 1, 1));
+    if (ends_key && letters >= kLettersLeast) return true;
+    letters = (bytes[at] >= 'a' && bytes[at] <= 'z') || bytes[at] == '_' ? letters + 1 : 0;
+  }
+  return false;
+}
+
 }  // namespace
 
 std::string Decoder::add(std::string_view bytes) {
@@ -34,13 +56,11 @@ std::string Decoder::add(std::string_view bytes) {
 
 std::string Decoder::finish() { return take_lines(true); }
 
-/// As YAML 1.2 does (section 5.2): by the mark, or by the zeros of a first character of ASCII.
 void Decoder::choose_encoding() {
   const auto is_zero = [&](std::size_t at) { return at < bytes_.size() && bytes_[at] == '\0'; };
   is_big_endian_ = is_zero(0) || bytes_.starts_with("\xFE\xFF");
-  const bool is_wide = is_big_endian_ || is_zero(1) || bytes_.starts_with("\xFF\xFE");
   const bool is_widest = is_big_endian_ ? is_zero(0) && is_zero(1) : is_zero(2) && is_zero(3);
-  unit_bytes_ = !is_wide ? 1 : is_widest ? 4 : 2;
+  unit_bytes_ = !is_wide(bytes_) ? 1 : is_widest ? 4 : 2;
 }
 
 std::string Decoder::take_utf8(bool is_last) {
@@ -134,6 +154,11 @@ Result<std::string> read_text_file(const std::string& path) {
   if (bytes.size() > kFileBytesMax) {
     return Error{ErrorCode::too_large, "is larger than the limit on a file's size, 1 MiB"};
   }
+  if (is_wide(bytes) && has_narrow_key(bytes)) {
+    return Error{
+        ErrorCode::invalid,
+        "begins in UTF-16 and goes on in UTF-8, as after >> in a shell; write it anew in UTF-8"};
+  }
   return decoded(bytes);
 }
 
@@ -167,12 +192,7 @@ std::vector<std::string_view> words_in(std::string_view line) {
   return words;
 }
 
-bool has_other_encoding(std::string_view text) {
-  while (!text.empty()) {
-    if (take_code_point(text) >= kStrayByte) return true;
-  }
-  return false;
-}
+bool has_other_encoding(std::string_view text) { return valid_utf8(text) != text; }
 
 std::string path_from(const std::filesystem::path& folder, const std::string& written) {
   const char* const home = std::getenv("HOME");

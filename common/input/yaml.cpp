@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
@@ -23,7 +24,7 @@ struct MeasuredYaml {
   Yaml yaml;
   std::size_t bytes = 0;  ///< Those of its texts, and one for each value.
   int depth = 0;
-  bool has_anchor = false;  ///< It, or a value within it.
+  int top_key = 0;  ///< The number of the key at the top below which it is written.
 };
 
 /// What a value is to the list or map around it.
@@ -111,17 +112,16 @@ class YamlBuilder {
     if (tag.size() > 1 && !tag.starts_with("tag:yaml.org,2002:")) {
       refuse("tags are not supported; a value that begins with ! needs quotes");
     }
+    if (tag == "tag:yaml.org,2002:binary")
+      refuse("!!binary is not supported; write the text itself");
     if (!is_text) check_depth(depth + 1);
     const auto before = bytes_;
-    const auto anchors_before = anchors_seen_;
     count(1);
     auto [read, levels] = is_text   ? read_text(column, role)
                           : is_list ? read_list(depth)
                                     : read_map(depth, role);
     read.has_anchor = !anchor.empty();
-    anchors_seen_ += anchor.empty() ? 0U : 1U;
-    MeasuredYaml value{Yaml{std::move(read)}, bytes_ - before, levels,
-                       anchors_seen_ > anchors_before};
+    MeasuredYaml value{Yaml{std::move(read)}, bytes_ - before, levels, top_key_};
     if (!anchor.empty()) anchors_.insert_or_assign(anchor, value);
     return value;
   }
@@ -132,6 +132,7 @@ class YamlBuilder {
       refuse("the alias has no whole anchor before it; a value that begins with * needs quotes");
     }
     has_aliases_ = true;
+    if (found->second.top_key != top_key_) aliased_keys_.insert(found->second.top_key);
     check_depth(depth + found->second.depth);
     count(found->second.bytes);
     return found->second;
@@ -168,7 +169,8 @@ class YamlBuilder {
 
   ValueAndDepth read_map(int depth, YamlRole role) {
     Yaml::Value map{.kind = Yaml::Kind::map, .line = line()};
-    std::map<std::string, int> lines;  // Of the keys.
+    std::map<std::string, int> lines;       // Of the keys.
+    std::map<std::string, int> extensions;  // The numbers of the keys x-… at the top.
     std::vector<Yaml> merged;
     int deepest = 0;
     while (advance() != YAML_MAPPING_END_EVENT) {
@@ -181,11 +183,11 @@ class YamlBuilder {
       if (const auto [first, is_new] = lines.emplace(key.text(), key_line); !is_new) {
         throw mistake_in_line(at.line, twice(key.text(), first->second, role));
       }
+      if (depth == 0) ++top_key_;
+      if (depth == 0 && key.text().starts_with("x-")) extensions.emplace(key.text(), top_key_);
       advance();
       auto value = read_value(depth + 1, at.column);
       deepest = std::max(deepest, value.depth);
-      // As in a compose file, such a key only holds what is merged elsewhere.
-      if (depth == 0 && key.text().starts_with("x-") && value.has_anchor) continue;
       if (key.text() != "<<" || !key.is_plain()) {
         map.entries.emplace_back(std::move(key), std::move(value.yaml));
         continue;
@@ -195,6 +197,11 @@ class YamlBuilder {
         throw mistake_in_line(at.line, "<< merges a map or a list of maps, as <<: *name");
       }
     }
+    // As in a compose file, such a key only holds what is used elsewhere.
+    std::erase_if(map.entries, [&](const auto& entry) {
+      const auto found = extensions.find(entry.first.text());
+      return found != extensions.end() && aliased_keys_.contains(found->second);
+    });
     // What is written wins over what is merged, and an earlier map over a later one.
     for (const auto& other : merged) {
       for (const auto& entry : other.entries()) {
@@ -217,7 +224,8 @@ class YamlBuilder {
   YamlMistakes mistakes_;
   yaml_event_t event_{};
   std::map<std::string, MeasuredYaml, std::less<>> anchors_;
-  std::size_t anchors_seen_ = 0;
+  int top_key_ = 0;
+  std::set<int> aliased_keys_;  ///< Keys at the top with an anchor that is used below another.
   std::size_t bytes_ = 0;
   bool has_aliases_ = false;
 };
@@ -244,11 +252,18 @@ std::optional<bool> Yaml::truth() const {
 }
 
 Result<Yaml> parse_yaml(std::string_view text) {
+  const auto line_at = [](std::string_view all, std::size_t at) {
+    return static_cast<std::size_t>(std::ranges::count(all.substr(0, at), '\n'));
+  };
   if (const auto zero = text.find('\0'); zero != std::string_view::npos) {
-    const auto line = static_cast<std::size_t>(std::ranges::count(text.substr(0, zero), '\n'));
-    return mistake_in_line(line, "the file has a NUL byte and is not text; save it as UTF-8");
+    return mistake_in_line(line_at(text, zero),
+                           "the file has a NUL byte and is not text; save it as UTF-8");
   }
   const std::string source = for_libyaml(text);
+  // libyaml compares each of these with all before it.
+  if (const auto tag = ("\n" + source).find("\n%TAG"); tag != std::string::npos) {
+    return mistake_in_line(line_at(source, tag), "tags are not supported; remove %TAG");
+  }
   try {
     return YamlBuilder{source}.read_stream();
   } catch (const Error& error) {

@@ -56,6 +56,19 @@ class ValueColons {
   bool may_have_more_keys_ = false;
 };
 
+/// Characters without width, a form feed, and the Ctrl-Z with which DOS ends a file.
+void drop_unseen_end(std::u32string& codes) {
+  const std::u32string unseen{0x200B, 0x2060, kLatinStandIns + '\f', kLatinStandIns + 0x1A};
+  codes.erase(codes.find_last_not_of(unseen) + 1);
+}
+
+/// The stand-in of a character that ends a line to some editors, and to readers of YAML 1.1.
+bool is_other_line_end(char32_t code) {
+  return code == kLatinStandIns + 0x85 ||
+         code == kOtherStandIns + kOthersWithStandIn.find(U'\u2028') ||
+         code == kOtherStandIns + kOthersWithStandIn.find(U'\u2029');
+}
+
 std::u32string with_stand_ins(std::string_view text) {
   std::u32string out;
   out.reserve(text.size());
@@ -72,6 +85,7 @@ std::u32string with_stand_ins(std::string_view text) {
     const bool is_kept = colons.is_kept_apart(out.empty() ? U'\n' : out.back(), code);
     const auto other =
         is_kept || code >= 0x2028 ? kOthersWithStandIn.find(code) : kOthersWithStandIn.npos;
+    if (code == '\n') drop_unseen_end(out);
     if (code >= kStrayByte) {
       out += kStrayStandIn;
     } else if (other != kOthersWithStandIn.npos) {
@@ -81,6 +95,7 @@ std::u32string with_stand_ins(std::string_view text) {
     }
     if (!is_gap(code) && code != '\n') before = code;
   }
+  drop_unseen_end(out);
   return out;
 }
 
@@ -199,6 +214,8 @@ std::string repaired(std::u32string_view codes, const std::vector<Place>& places
       } else if (codes.substr(at).starts_with(U"\\\\")) {
         append_utf8(out, codes[at++]);
       }
+    } else if (places[at] < Place::plain && is_other_line_end(code)) {
+      code = '\n';  // Or a comment would swallow the lines after it.
     } else if (places[at] == Place::anchor && is_odd_in_anchor(code)) {
       out.append("-_").append(std::to_string(static_cast<unsigned>(code)));
       code = '_';

@@ -28,6 +28,7 @@ class LibyamlParser {
 /// - No-break spaces and tabs between values become spaces. Tabs that indent a key or a dash do
 /// not.
 /// - "\ud83d\udca5", as JSON writes an emoji, and "\'" become the character.
+/// - U+0085, U+2028 and U+2029 end a comment; only that makes more lines.
 /// - An anchor such as &crdb.base gets a name that libyaml takes.
 /// - Control characters, bytes that are no UTF-8, and the colon of [:8080] get a stand-in.
 [[nodiscard]] std::string for_libyaml(std::string_view text);

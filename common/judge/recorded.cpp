@@ -87,7 +87,9 @@ Result<report::Report> make_report(const Lines& lines, std::string_view id) {
   Reader reader{judge};
   lines([&](std::string_view line) { reader.feed(line); });
   if (!reader.has_snapshot()) {
-    return Error{ErrorCode::malformed, "this is no recording of Faultline, or an empty one"};
+    return Error{ErrorCode::malformed,
+                 "this is no recording of Faultline, or an empty one (each line of a recording is "
+                 "a JSON object)"};
   }
   const auto all = judge.entries();
   if (auto found = judge.report(id.empty() && !all.empty() ? all.back().id : id)) {

@@ -6,6 +6,7 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include "common/input/pem.hpp"
 #include "common/net/http_service.hpp"
 #include "common/net/system_ca.hpp"
 
@@ -14,8 +15,9 @@ namespace faultline::net {
 namespace {
 
 Error unusable(const std::string& file, const std::string& instead) {
-  return {ErrorCode::invalid,
-          "cannot use " + file + ": " + take_tls_error("not a PEM file") + "; use " + instead};
+  return {ErrorCode::invalid, "cannot use " + file + ": " +
+                                  input::pem_problem(file, take_tls_error("not a PEM file")) +
+                                  "; use " + instead};
 }
 
 Status load_identity(SSL_CTX* context, const TlsFiles& files) {

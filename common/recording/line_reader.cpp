@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include <nlohmann/json.hpp>
 
+#include "common/base/text.hpp"
 #include "common/input/text.hpp"
 #include "common/recording/gzip.hpp"
 #include "common/wire/json_at.hpp"
@@ -64,19 +65,26 @@ class LineSplitter {
   }
 
   bool end_line() {
-    const bool goes_on = is_blank() || on_line_(line_);
+    const auto line = trimmed_line();
+    const bool goes_on = line.empty() || on_line_(line);
     line_.clear();
     ++number_;
     return goes_on;
   }
 
   /// An editor may leave out the last line end, and nothing else.
-  [[nodiscard]] bool is_cut_off() const { return !is_blank() && !wire::parse_json(line_); }
+  [[nodiscard]] bool is_cut_off() const {
+    const auto line = trimmed_line();
+    return !line.empty() && !wire::parse_json(line);
+  }
   [[nodiscard]] bool is_too_long() const { return is_too_long_; }
   [[nodiscard]] std::size_t number() const { return number_; }
 
  private:
-  [[nodiscard]] bool is_blank() const { return line_.find_first_not_of(" \t") == line_.npos; }
+  [[nodiscard]] std::string_view trimmed_line() const {
+    const bool is_clean = line_.starts_with('{') && line_.ends_with('}');  // That saves a pass.
+    return is_clean ? std::string_view{line_} : input::without_blanks_around(line_);
+  }
 
   const std::function<bool(std::string_view)>& on_line_;
   std::string line_;
@@ -167,10 +175,13 @@ Result<Ending> LineReader::each(const std::function<void(std::string_view)>& on_
 std::optional<std::string> LineReader::document() const {
   std::string text;
   bool is_one = true;
+  bool has_ended = false;
   const auto ending = each_while([&](std::string_view line) {
-    // Within a document that has several lines, none begins as a frame does.
+    // A document that has several lines does not end in its first, and none looks like a frame.
+    const bool is_frame = line.starts_with("{\"") && contains(line, "\"type\"");
     is_one =
-        (text.empty() || !line.starts_with("{\"")) && text.size() + line.size() <= kLineBytesMax;
+        !has_ended && (text.empty() || !is_frame) && text.size() + line.size() <= kLineBytesMax;
+    has_ended = text.empty() && line.ends_with('}') && wire::parse_json(line);
     if (is_one) text.append(line).push_back('\n');
     return is_one;
   });

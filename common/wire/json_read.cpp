@@ -1,7 +1,10 @@
 #include "common/wire/json_read.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <limits>
+
+#include "common/base/utf8.hpp"
 
 namespace faultline::wire {
 
@@ -25,6 +28,26 @@ bool is_too_deep(std::string_view text) {
   return depth > kDepthMax;
 }
 
+/// Also 30.0, as a program writes the result of a division.
+bool is_whole_number(const json& item) {
+  constexpr double kExactMost = 0x1p53;
+  if (item.is_number_float()) {
+    double whole = 0;
+    return std::modf(item.get<double>(), &whole) == 0 && std::abs(whole) <= kExactMost;
+  }
+  return item.is_number_integer() &&
+         (!item.is_number_unsigned() ||
+          item.get<std::uint64_t>() <= std::numeric_limits<std::int64_t>::max());
+}
+
+/// `byte` counts from 1.
+std::string where_and_why(std::string_view text, std::size_t byte) {
+  const auto line = 1 + std::ranges::count(text.substr(0, byte - 1), '\n');
+  const bool is_utf8 = text.find('\0') == std::string_view::npos && valid_utf8(text) == text;
+  return (line > 1 ? ", in line " + std::to_string(line) : "") +
+         (is_utf8 ? "" : ": it is not in UTF-8");
+}
+
 }  // namespace
 
 Result<json> parse_json(std::string_view text) {
@@ -32,8 +55,9 @@ Result<json> parse_json(std::string_view text) {
   try {
     return json::parse(text.begin(), text.end());
   } catch (const json::parse_error& error) {
-    return Error{ErrorCode::malformed,
-                 "the JSON cannot be read at byte " + std::to_string(error.byte)};
+    return Error{ErrorCode::malformed, "the JSON cannot be read at byte " +
+                                           std::to_string(error.byte) +
+                                           where_and_why(text, error.byte)};
   } catch (const json::exception&) {
     return Error{ErrorCode::malformed, "the JSON holds a number that is out of range"};
   }
@@ -70,10 +94,8 @@ void ObjectReader::read(const json* item, const char* name, std::string& to) {
 }
 
 void ObjectReader::read(const json* item, const char* name, std::int64_t& to) {
-  const bool fits = item != nullptr && item->is_number_integer() &&
-                    (!item->is_number_unsigned() ||
-                     item->get<std::uint64_t>() <= std::numeric_limits<std::int64_t>::max());
-  if (check(item, name, fits, "a whole number")) to = item->get<std::int64_t>();
+  if (check(item, name, item != nullptr && is_whole_number(*item), "a whole number"))
+    to = item->get<std::int64_t>();
 }
 
 void ObjectReader::read(const json* item, const char* name, double& to) {

@@ -14,6 +14,7 @@
 
 #include "common/base/read_file.hpp"
 #include "common/base/text.hpp"
+#include "common/input/pem.hpp"
 #include "exporter/sources/access.hpp"
 
 #include <sys/mman.h>
@@ -74,6 +75,9 @@ std::string certificate_advice(const Login& login) {
   if (files.empty() && !login.certs_dir.empty()) files.push_back(login.certs_dir + "/ca.crt");
   if (const auto client = client_certificate(login)) {
     files.insert(files.end(), {client->certificate, client->key});
+  }
+  for (auto& file : files) {
+    if (const auto why = input::pem_problem(file, ""); !why.empty()) file += " (" + why + ")";
   }
   const std::string given = login.certs_dir.empty() ? "the URL" : "--cockroach.certs-dir";
   return files.empty() ? given : listed(files) + " of " + given;

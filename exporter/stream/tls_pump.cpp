@@ -11,6 +11,8 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 
+#include "common/input/pem.hpp"
+
 namespace faultline::stream {
 
 namespace asio = boost::asio;
@@ -129,7 +131,7 @@ constexpr std::string_view kSessions = "faultline-exporter";  // Whose sessions 
 Error unusable(const std::string& field, const std::string& file, const error_code& error) {
   return {ErrorCode::invalid,
           "--web.config.file: tls_server_config." + field + " " + file +
-              " cannot be used: " + error.message(),
+              " cannot be used: " + input::pem_problem(file, error.message()),
           "--web.config.file"};
 }
 

@@ -182,7 +182,7 @@ std::string read_users(const input::Yaml& map, WebConfig& to) {
     if (name.empty() || name.find(':') != std::string::npos) {
       return "basic_auth_users has a name that is empty or holds a colon";
     }
-    const auto& hash = item.second.text();
+    const std::string hash{input::without_blanks_around(item.second.text())};
     if (!is_bcrypt(hash)) {
       const auto shown = input::shown_key(name);
       return "line " + std::to_string(item.first.line()) + ": basic_auth_users." + shown +

@@ -92,6 +92,11 @@ TEST_F(Kubeconfig, WhatWouldMakeUsSomeoneElseIsRefused) {
   EXPECT_THAT(complaint(https_, "    {token: \"secret\\r\\nHost: x\"}"), HasSubstr("a line break"));
 }
 
+TEST_F(Kubeconfig, TwoUsersOfOneNameAreRefused) {
+  EXPECT_THAT(complaint(https_, "    token: one\n- name: u\n  user: {token: two}"),
+              HasSubstr("twice"));
+}
+
 TEST_F(Kubeconfig, APodHasAnAccount) {
   write("token", "secret");
   write("namespace", "crdb");

@@ -62,6 +62,8 @@ TEST(ProcessFile, AMistakeIsRefusedWithItsField) {
       {"processes: [{name: a, argv: [x], pid_file: p, log_file: l, env: {K: [x]}}]",
        "processes[0].env.K"},
       {"processes: [{name: a, argv: [x], pid_file: p, log_file: l}]\nenv: {A: b}", "env"},
+      {"processes: [{name: a, argv: [x], pid_file: p, log_file: l}]\nproceses: [{argv: [y]}]",
+       "proceses"},
       {"processes: [{name: a, args: [x], pid_file: p, log_file: l}]", "processes[0].args"},
       {"processes: [{name: a, argv: [x], pid_file: p, log_file: l}, {name: a, argv: [x], "
        "pid_file: q, log_file: l}]",

@@ -1,9 +1,12 @@
+#include <algorithm>
 #include <cstdlib>
 #include <fstream>
 
 #include <gmock/gmock.h>
 
+#include "common/base/read_file.hpp"
 #include "common/net/http_call.hpp"
+#include "tests/unit/common/saved_as.hpp"
 #include "tests/unit/common/tls_peer.hpp"
 
 namespace faultline::net {
@@ -160,6 +163,23 @@ TEST_F(HttpsCall, AKeyThatWillNotDoIsNamedAndWhatItSaysIsNot) {
   EXPECT_THAT(complaint(), HasSubstr("the key of " + files.certificate));
   std::ofstream{files.key} << "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----\n";
   EXPECT_THAT(complaint(), testing::Not(HasSubstr("c2VjcmV0")));
+}
+
+TEST_F(HttpsCall, HowACertificateWasSavedIsNamedIfThatIsTheCause) {
+  const auto clean = read_file(trust_->file()).value();
+  const auto complaint = [&](const std::string& bytes) {
+    const auto path = (folder_ / "saved.crt").string();
+    std::ofstream{path} << bytes;
+    const auto trust = TlsTrust::from_file(path);
+    return trust ? "" : trust.error().message;
+  };
+  auto with_cr = clean;
+  std::ranges::replace(with_cr, '\n', '\r');
+  EXPECT_EQ(complaint("\uFEFF" + clean), "");
+  EXPECT_THAT(complaint(testing_files::saved_wide("\uFEFF" + clean, 2, false)),
+              HasSubstr("UTF-16"));
+  EXPECT_THAT(complaint(with_cr), HasSubstr("its lines end in CR"));
+  EXPECT_THAT(complaint("\u00A0" + clean), HasSubstr("no-break spaces"));
 }
 
 TEST_F(HttpsCall, AFileWithoutACertificateIsNamed) {

@@ -30,8 +30,9 @@ TEST_F(SavedSecret, IsTheSameHoweverItWasSaved) {
   for (const std::string& bytes :
        {std::string{"sésame"}, std::string{"\uFEFFsésame\r\n"}, std::string{"sésame \t\r\n\r\n"},
         std::string{"sésame\u00A0\u200B\n"}, std::string{"\n \nsésame\rnotes"},
-        saved_wide("\uFEFFsésame\r\n", 2, false), saved_wide("sésame", 2, true),
-        saved_wide("\uFEFFsésame", 2, false) + "\n", saved_wide("\uFEFFsésame\n", 4, false)}) {
+        std::string{"\u200Bsésame"}, saved_wide("\uFEFFsésame\r\n", 2, false),
+        saved_wide("sésame", 2, true), saved_wide("\uFEFFsésame", 2, false) + "\n",
+        saved_wide("\uFEFFsésame\n", 4, false)}) {
     EXPECT_EQ(secret_of("token-file", bytes), "sésame");
     EXPECT_EQ(secret_of("password-file", bytes), "sésame");
   }
@@ -62,6 +63,15 @@ TEST(TextFile, IsReadUpToTheLimitAndNoFurther) {
   EXPECT_FALSE(read_text_file(folder.write("over", std::string(kFileBytesMax + 1, 'a'))));
   EXPECT_THAT(read_text_file("/dev/zero").error().message, HasSubstr("a file's size, 1 MiB"));
   EXPECT_THAT(read_text_file(folder.path("")).error().message, HasSubstr("is a folder"));
+}
+
+TEST(TextFile, InUtf16WithUtf8AppendedIsRefused) {
+  testing_files::RenewedFolder folder;
+  const auto wide = saved_wide("\uFEFFtitle: 简体中文为上›\n# logins", 2, false);
+  EXPECT_TRUE(read_text_file(folder.write("wide", wide)));
+  const auto mixed = read_text_file(folder.write("mixed", wide + "\nbasic_auth_users:\n  a: b\n"));
+  ASSERT_FALSE(mixed);
+  EXPECT_THAT(mixed.error().message, HasSubstr("begins in UTF-16 and goes on in UTF-8"));
 }
 
 TEST(WrittenPath, StartsAtTheFolderOrAtHome) {

@@ -45,8 +45,20 @@ TEST(Yaml, NothingThatWasWrittenIsDropped) {
       {"- a: 1\n  a: 2\n", "line 2: a is given twice, first in line 1; give it once, or begin"},
       {"a: &a {}\nb: {<<: *a, <<: *a}", "line 2: << is given twice"},
       {"a: !important thing\n", "line 1: tags are not supported"},
+      {"a: !!binary VMO8\n", "line 1: !!binary is not supported"},
+      {"# a\n%TAG !a! b\n---\na: 1\n", "line 2: tags are not supported"},
       {"a: \"x\" y\n", "line 1: the indentation differs from the keys above, or text follows"},
   });
+}
+
+TEST(Yaml, ACommentEndsWithAnyKindOfLineEnd) {
+  expect_read_as({{"# note\u2028a:\u2029  b: 1\n", R"({"a":{"b":"1"}})"},
+                  {"a: 1  # note\xC2\x85z: 2\n", R"({"a":"1","z":"2"})"}});
+}
+
+TEST(Yaml, WhatNobodySeesAtTheEndOfALineIsNoText) {
+  expect_read_as(
+      {{"a:\u200B\n  b: 1\u2060\n\u200B\n\f\nc: 2\n\x1A", R"({"a":{"b":"1"},"c":"2"})"}});
 }
 
 TEST(Yaml, AnOpenQuoteIsNamedWhereItOpens) {
@@ -98,7 +110,11 @@ TEST(Yaml, WhatIsWrittenWinsOverWhatIsMergedAndEarlierOverLater) {
 
 TEST(Yaml, AKeyAtTheTopThatBeginsWithXMayHoldAnchors) {
   expect_read_as({{"x-a: &a {b: 1}\nx-c: {d: &d 2}\ne: {<<: *a, f: *d}\nx-g: 3",
-                   R"({"e":{"f":"2","b":"1"},"x-g":"3"})"}});
+                   R"({"e":{"f":"2","b":"1"},"x-g":"3"})"},
+                  // Nothing uses them, so what they hold would be lost.
+                  {"x-a: &a\n  b: 1\nc: 2", R"({"x-a":{"b":"1"},"c":"2"})"},
+                  {"x-a: {b: &b 1, c: *b}", R"({"x-a":{"b":"1","c":"1"}})"},
+                  {"x-a: &a 1\nx-b: &a 2\nc: *a", R"({"x-a":"1","c":"2"})"}});
 }
 
 TEST(Yaml, SpacesOfAnyKindSeparateAndStayWithinTexts) {

@@ -38,6 +38,15 @@ TEST(ObjectReader, RefusesNumbersThatDoNotFit) {
   }
 }
 
+TEST(ObjectReader, TakesAWholeNumberThatIsWrittenWithAPoint) {
+  const auto document = *parse_json(R"({"a": 30.0, "b": 1e300})");
+  ObjectReader reader{document, ""};
+  EXPECT_EQ(reader.integer("a"), 30);
+  EXPECT_FALSE(reader.error());
+  (void)reader.integer("b");
+  EXPECT_TRUE(reader.error());
+}
+
 TEST(ChaosJson, AFaultIsReadBackAsItWasWritten) {
   FaultView fault;
   fault.id = FaultId{"f-17"};

@@ -77,7 +77,7 @@ TEST(LineReader, StopsAtANewerVersion) {
 }
 
 TEST(LineReader, TellsADocumentFromARecording) {
-  EXPECT_EQ(LineReader::of("\uFEFF{\r\n  \"a\": 1\r\n}").document(), "{\n  \"a\": 1\n}\n");
+  EXPECT_EQ(LineReader::of("\uFEFF{\r\n  \"a\": 1\r\n}").document(), "{\n\"a\": 1\n}\n");
   EXPECT_EQ(LineReader::of("{\"a\":1}\n{\"a\":2}\n").document(), std::nullopt);
 }
 

@@ -56,6 +56,12 @@ TEST_F(WebConfigFile, FilesAreRelativeToItsFolder) {
   EXPECT_EQ(config->users.at("alice"), kHash);
 }
 
+TEST_F(WebConfigFile, AHashMayHaveBlanksAroundIt) {
+  const auto config = read("basic_auth_users:\n  prometheus: |\n    " + std::string{kHash} + " \n");
+  ASSERT_TRUE(config) << config.error().message;
+  EXPECT_EQ(config->users.at("prometheus"), kHash);
+}
+
 TEST_F(WebConfigFile, ClientCertificatesVersionsAndHeadersAreTaken) {
   const auto config = read(
       "tls_server_config:\n  cert_file: a\n  key_file: b\n  max_version: TLS12\n"
