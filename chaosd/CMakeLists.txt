@@ -27,7 +27,7 @@ faultline_library(chaosd_core
   SOURCES
     faults/catalogue.cpp faults/chaos_mesh.cpp faults/disk_faults.cpp faults/fault_params.cpp faults/held_fault.cpp faults/limits_faults.cpp
     faults/net_change.cpp faults/net_faults.cpp faults/overlap.cpp faults/pod_faults.cpp faults/state_faults.cpp
-    store/audit.cpp store/audit_check.cpp store/durable_file.cpp
+    store/audit.cpp store/audit_check.cpp store/durable_file.cpp store/saved_lines.cpp
     service/chaos_clock.cpp service/chaos_service.cpp service/container_watch.cpp service/event_feed.cpp service/exporter_client.cpp
     service/fault_check.cpp service/fault_marks.cpp service/fault_ownership.cpp service/fault_record.cpp service/fault_worker.cpp
     service/guard.cpp service/journal.cpp service/ledger.cpp service/ledger_jobs.cpp service/lever.cpp service/mark_folder.cpp

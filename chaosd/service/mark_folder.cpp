@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "chaosd/store/durable_file.hpp"
+#include "chaosd/store/saved_lines.hpp"
 #include "common/base/read_file.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
@@ -67,7 +68,7 @@ Result<FoundMarks> MarkFolder::find_marks(Deadline) {
     if (!path.ends_with(kEnding)) continue;
     const auto text = read_file(path);
     if (!text && text.error().code == ErrorCode::not_found) continue;  // Taken since.
-    const auto mark = text ? read_text(*text) : Result<Mark>{text.error()};
+    const auto mark = text ? read_text(as_written(*text)) : Result<Mark>{text.error()};
     if (mark) {
       found.marks.push_back(*mark);
     } else {

@@ -9,6 +9,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "chaosd/store/durable_file.hpp"
+#include "chaosd/store/saved_lines.hpp"
 #include "common/base/read_file.hpp"
 #include "common/wire/json_read.hpp"
 
@@ -27,6 +29,16 @@ std::optional<AuditEntry> from_line(const std::string& line) {
                    reader.integer("seq")};
   if (reader.error()) return std::nullopt;
   return entry;
+}
+
+/// Leaves only whole lines in the file, so that the next one can be read.
+Status mend(const std::string& path, std::string_view saved, std::string_view written) {
+  const auto whole = written.substr(0, written.rfind('\n') + 1);
+  if (!saved.starts_with(whole)) return DurableFile{path}.replace(whole);
+  // Unlike replacing, this works on a full disk.
+  if (saved == whole || ::truncate(path.c_str(), static_cast<off_t>(whole.size())) == 0)
+    return kDone;
+  return file_error("cannot shorten", path);
 }
 
 }  // namespace
@@ -50,15 +62,14 @@ Audit::Audit(const std::string& directory, Logger log, std::int64_t bytes_max)
       log_->error("cannot read the audit log path={} error={}", path_of(age), text.error().message);
       continue;
     }
-    std::istringstream lines{*text};
+    const auto written = as_written(*text);
+    std::istringstream lines{written};
     for (std::string line; std::getline(lines, line);) {
       if (auto entry = from_line(line)) remember(std::move(*entry));
     }
-    // A last line that a crash cut short would make the next one unreadable.
-    const std::size_t whole = text->rfind('\n') + 1;
-    if (age == 0 && whole < text->size() &&
-        ::truncate(path_.c_str(), static_cast<off_t>(whole)) != 0) {
-      log_->error("cannot repair the audit log error={}", std::strerror(errno));
+    if (age != 0) continue;
+    if (const auto mended = mend(path_, *text, written); !mended) {
+      log_->error("cannot repair the audit log error={}", mended.error().message);
     }
   }
 }
@@ -72,7 +83,7 @@ Result<AuditCheck> Audit::check(const std::string& directory) {
     const auto text = read_file(path);
     if (!text && text.error().code == ErrorCode::not_found) continue;
     exists = true;
-    if (text) found.follow(*text, path);
+    if (text) found.follow(as_written(*text), path);
     if (!text) found.fail("cannot read " + path + ": " + text.error().message);
   }
   // The file is created with its first entry.

@@ -12,6 +12,7 @@
 #include <unistd.h>
 #include <zlib.h>
 
+#include "chaosd/store/saved_lines.hpp"
 #include "common/base/read_file.hpp"
 
 namespace faultline::chaos {
@@ -87,7 +88,7 @@ std::optional<std::string_view> body_of_line(std::string_view line) {
 
 Result<std::string> DurableFile::load(FileDamage& damage) const {
   auto text = read_file(path_);
-  if (text) return text;
+  if (text) return as_written(*text);
   if (text.error().code == ErrorCode::not_found) return std::string{};
   if (std::rename(path_.c_str(), (path_ + ".unreadable").c_str()) != 0) return text.error();
   damage.unreadable = true;

@@ -99,6 +99,26 @@ def test_chaosd_answers_as_before_and_ends_the_open_faults(stored, start_chaosd)
 
 
 @pytest.mark.parametrize("stored", ["6232c3d"], indirect=True)
+@pytest.mark.parametrize(
+    "saved",
+    [
+        pytest.param(lambda text: ("\ufeff" + text.replace("\n", " \r\n\r\n")).encode(), id="crlf"),
+        pytest.param(lambda text: text.rstrip("\n").encode("utf-16"), id="utf-16"),
+        pytest.param(lambda text: text.rstrip("\n").encode(), id="no last line end"),
+    ],
+)
+def test_the_state_folder_opens_whole_however_it_was_saved(stored, start_chaosd, saved):
+    def save_and_start():
+        for path in [*stored.glob("chaosd-state/*.jsonl"), *stored.glob("chaosd-state/*/*.mark")]:
+            path.write_bytes(saved(path.read_text()))
+        return start_chaosd()
+
+    test_chaosd_answers_as_before_and_ends_the_open_faults(stored, save_and_start)
+    audit = (stored / "chaosd-state/audit.jsonl").read_text().splitlines()
+    assert [json.loads(line)["seq"] for line in audit] == list(range(1, len(audit) + 1))
+
+
+@pytest.mark.parametrize("stored", ["6232c3d"], indirect=True)
 def test_chaosd_keeps_what_a_newer_version_wrote(stored, start_chaosd):
     journal, experiments = (
         stored / f"chaosd-state/{name}.jsonl" for name in ("journal", "experiments")
@@ -168,6 +188,27 @@ def test_a_stored_report_still_says_that_no_write_was_lost(stored):
     assert re.search(
         r"\b0 +of the probe's writes lost", faultline("report", stored / "report.json")
     )
+
+
+@pytest.mark.parametrize("stored", ["6232c3d"], indirect=True)
+def test_what_was_saved_again_is_read_or_its_mistake_is_named(stored):
+    report, recording, again = stored / "report.json", stored / "recording.ndjson", stored / "again"
+    again.write_text(recording.read_text().replace("\n", "\u00a0\n"))
+    assert faultline("report", again) == faultline("report", recording)
+    document = json.loads(report.read_text())
+    for text in (
+        json.dumps(document, indent="\u00a0") + "\u00a0",
+        json.dumps(document).replace('[{"', '[\n{"'),
+        json.dumps(json.loads(report.read_text(), parse_int=float)),
+    ):
+        again.write_text(text)
+        assert faultline("report", again) == faultline("report", report)
+    again.write_text('{\n"outcome": "x",\n}')
+    assert "in line 3" in faultline("report", again, code=2)
+    again.write_text(
+        json.dumps({**document, "title": "Zürich"}, ensure_ascii=False), "cp1252", "replace"
+    )
+    assert "not in UTF-8" in faultline("report", again, code=2)
 
 
 @pytest.mark.parametrize("stored", ["6232c3d"], indirect=True)
