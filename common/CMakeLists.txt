@@ -12,7 +12,7 @@ faultline_library(faultline_common
     poll/wakeup.cpp
     recording/gzip.cpp recording/line_reader.cpp recording/recording.cpp recording/summary.cpp
     judge/clients.cpp judge/coverage.cpp judge/effect.cpp judge/expectations.cpp judge/headline.cpp judge/incident.cpp
-    judge/consistency.cpp judge/partition.cpp
+    judge/consistency.cpp judge/node_clients.cpp judge/partition.cpp
     judge/inquiry.cpp judge/judge.cpp judge/next.cpp judge/node_status.cpp judge/proof.cpp judge/recorded.cpp
     judge/sample.cpp judge/series.cpp judge/story.cpp judge/titles.cpp judge/window.cpp judge/words.cpp wire/snapshot_read.cpp
     report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/cluster/judgement.hpp"
+
 namespace faultline::chaos {
 
 namespace {
@@ -325,7 +327,7 @@ bool ExperimentRunner::has_healed(Experiment& experiment, Rest& rest, SteadyTime
   const std::string missing = why_not_healed(cluster());
   rest.healed_since =
       missing.empty() ? std::optional{rest.healed_since.value_or(now)} : std::nullopt;
-  if (rest.healed_since && now - *rest.healed_since >= kHealedFor) return true;
+  if (rest.healed_since && now - *rest.healed_since >= kWellFor) return true;
   if (!missing.empty() && now >= deadline) {
     const std::size_t step = experiment.runs.back().step;
     stop(experiment, ExperimentState::aborted,

@@ -48,8 +48,6 @@ class ExperimentRunner {
 
   static constexpr milliseconds kEvery{250};
   static constexpr milliseconds kLookEvery{500};
-  /// The cluster must be called healed for so long: its gauges are refreshed every 10 s.
-  static constexpr milliseconds kHealedFor{10'000};
   /// What a step waits for is recorded and published at most so often.
   static constexpr milliseconds kTellEvery{10'000};
   /// Other runs are not watched meanwhile, so later steps are then planned at their turn only.

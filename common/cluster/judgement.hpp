@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -19,12 +20,26 @@ namespace faultline {
 FAULTLINE_ENUM(NodeCode, live, back, starting, restarting, draining, leaving, silent, paused, down,
                cut_off, suspect, dead, decommissioned, unknown);
 
+/// `wait`: the node does not answer. `idle`: no statement has ended.
+FAULTLINE_ENUM(ClientsCode, succeed, some_fail, all_fail, wait, not_connected, idle, unknown);
+
+/// What the clients of one node went through in the last seconds.
+struct ClientsOfNode {
+  ClientsCode code = ClientsCode::unknown;
+  std::optional<double> failed_share;
+  bool left_out = false;  ///< They suffer, and the figures of the cluster do not count them.
+  FAULTLINE_FIELDS(code, failed_share, left_out);
+  bool operator==(const ClientsOfNode&) const = default;
+};
+
 struct NodeStatus {
   NodeCode code = NodeCode::unknown;
   bool gone = false;   ///< Its replicas do not count.
   bool unsure = true;  ///< It does not answer, and the cluster has not decided that it is down.
   bool ours = false;   ///< A fault is open on it.
-  FAULTLINE_FIELDS(code, gone, unsure, ours);
+  std::optional<ClientsOfNode> clients = {};
+  static constexpr std::array kLeftOutIfEmpty{"clients"};
+  FAULTLINE_FIELDS(code, gone, unsure, ours, clients);
   bool operator==(const NodeStatus&) const = default;
 };
 
@@ -123,6 +138,9 @@ struct WriteOutcomes {
   bool operator==(const WriteOutcomes&) const = default;
 };
 
+/// `one_side`: only through the majority of a partition.
+FAULTLINE_ENUM(Availability, available, one_side, unknown);
+
 FAULTLINE_ENUM(UnseenPart, everything, quorum, clients, writes);
 
 /// Seconds of an incident of which something is not known.
@@ -187,6 +205,10 @@ struct IncidentView {
   bool operator==(const IncidentView&) const = default;
 };
 
+/// All must be well for so long to end an incident, or a step that waits until it has healed. The
+/// nodes refresh their gauges as often.
+inline constexpr std::chrono::seconds kWellFor{10};
+
 struct Judgement {
   Headline headline;
   ClientsNow clients;
@@ -200,9 +222,11 @@ struct Judgement {
   std::string not_healed = {};              ///< What is missing, or not known.
   /// One for each side of `partition`, or else one.
   std::optional<std::vector<WriteOutcomes>> writes = {};
-  static constexpr std::array kLeftOutIfEmpty{"healed", "not_healed", "writes"};
+  std::optional<Availability> tables_with_quorum = {};  ///< The others are unavailable.
+  static constexpr std::array kLeftOutIfEmpty{"healed", "not_healed", "writes",
+                                              "tables_with_quorum"};
   FAULTLINE_FIELDS(headline, clients, ranges_without_quorum, at_least, partitioned, next, incident,
-                   partition, healed, not_healed, writes);
+                   partition, healed, not_healed, writes, tables_with_quorum);
   bool operator==(const Judgement&) const = default;
 };
 

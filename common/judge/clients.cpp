@@ -39,11 +39,9 @@ Balanced balanced(const LoadRow& row, const Baseline& before) {
   // The nodes count what reaches them; clients of a lost one have gone to others already.
   if (row.source == ClientSource::cluster) return {row.total, before.total, kOwnRate};
   if (row.nodes.empty()) return {row.total, before.total};
-  const bool any_serves = std::any_of(row.nodes.begin(), row.nodes.end(),
-                                      [](const NodeLoad& node) { return node.serving; });
   Balanced sum;
   for (const auto& node : row.nodes) {
-    if (any_serves && !node.serving) continue;
+    if (is_avoided(node, row.nodes)) continue;
     sum.load.rate += node.load.rate;
     sum.load.errors += node.load.errors;
     const auto known = before.nodes.find(node.node_id);

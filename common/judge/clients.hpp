@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cmath>
 #include <map>
 #include <optional>
@@ -17,6 +18,12 @@ namespace faultline::judge {
 
 /// Clients are back at this share of their rate before.
 inline constexpr double kBackAt = 0.8;
+
+/// A load balancer sends it no clients, as long as another node serves.
+template <class Node>
+[[nodiscard]] bool is_avoided(const Node& node, const std::vector<Node>& all) {
+  return !node.serving && std::ranges::any_of(all, &Node::serving);
+}
 
 /// What succeeded before the first fault, on average.
 struct Baseline {

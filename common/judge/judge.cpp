@@ -9,6 +9,7 @@
 #include "common/judge/headline.hpp"
 #include "common/judge/inquiry.hpp"
 #include "common/judge/next.hpp"
+#include "common/judge/node_clients.hpp"
 #include "common/judge/node_status.hpp"
 #include "common/judge/partition.hpp"
 #include "common/judge/words.hpp"
@@ -63,6 +64,7 @@ class Judge::State {
   std::optional<IncidentView> incident_;
   Headlines headlines_;
   PartitionMeter partitions_;
+  ClientsOfNodes node_clients_;
 };
 
 Sample Judge::State::take_sample(const ClusterSnapshot& snapshot) {
@@ -232,6 +234,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   const bool suspected = sample.quorum == Quorum::suspected;
   judgement.ranges_without_quorum = suspected ? 1 : sample.without_quorum;
   judgement.at_least = suspected || sample.at_least;
+  node_clients_.judge(snapshot);
   judgement.partitioned = is_partitioned(sample);
   judgement.partition = sample.partition;
   judgement.writes = write_outcomes(snapshot);
@@ -239,6 +242,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   judgement.healed = judgement.not_healed.empty();
   judgement.next = expected_next(snapshot);
   judgement.incident = incident_;
+  judgement.tables_with_quorum = availability_by(*judgement.writes);
 }
 
 void Judge::State::hear(const ClusterEvent& event) {

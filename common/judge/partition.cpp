@@ -164,6 +164,12 @@ std::vector<WriteOutcomes> write_outcomes(const ClusterSnapshot& snapshot) {
   return all;
 }
 
+Availability availability_by(const std::vector<WriteOutcomes>& sides) {
+  const auto commit = std::ranges::count(sides, WriteOutcome::commits, &WriteOutcomes::with_quorum);
+  if (commit == 0) return Availability::unknown;
+  return commit == std::ssize(sides) ? Availability::available : Availability::one_side;
+}
+
 std::string stale_words(std::int64_t stale, std::int64_t checked) {
   return report::with_commas(stale) + " of " + report::count(checked, "read", "reads") +
          (stale == 1 || checked == 1 ? " was stale" : " were stale");

@@ -24,6 +24,9 @@ void mark_cut_off(ClusterSnapshot& snapshot, const Sides& sides);
 /// partition and its count of ranges without quorum. Pure.
 [[nodiscard]] std::vector<WriteOutcomes> write_outcomes(const ClusterSnapshot& snapshot);
 
+/// Of a table whose ranges all have quorum.
+[[nodiscard]] Availability availability_by(const std::vector<WriteOutcomes>& sides);
+
 /// "0 of 1,204 reads were stale".
 [[nodiscard]] std::string stale_words(std::int64_t stale, std::int64_t checked);
 

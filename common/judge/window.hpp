@@ -11,8 +11,6 @@
 namespace faultline::judge {
 
 inline constexpr std::chrono::seconds kBefore{30};  ///< Covered before the first fault.
-/// Everything must be well for so long to count as healed; covered as well.
-inline constexpr std::chrono::seconds kWellFor{10};
 /// After the last fault has ended; what has not healed by then stays so in the report.
 inline constexpr std::chrono::minutes kLimit{10};
 

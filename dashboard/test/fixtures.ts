@@ -48,6 +48,7 @@ function calmJudgement(): Judgement {
     at_least: false,
     partitioned: false,
     writes: [{ with_quorum: 'commits', without_quorum: 'waits' }],
+    tables_with_quorum: 'available',
     next: [],
     incident: null,
   };

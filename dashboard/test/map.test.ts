@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { History } from '../src/stream/history';
 import type { ClientLoad, Ranges, Snapshot } from '../src/stream/types';
 import { lanesOf } from '../src/view/lanes';
 import { butOf, clientsAt, cracksOf, pointOf, regionsOf } from '../src/view/map';
@@ -27,7 +26,10 @@ const path = (snapshot: Snapshot, ranges: Ranges, beyond: number[] = []) =>
       .join(', '),
   );
 const unsure = () =>
-  five((it) => Object.assign(it.judgement?.writes?.[0] ?? {}, { with_quorum: 'unsure' }));
+  five(({ judgement }) => {
+    Object.assign(judgement?.writes?.[0] ?? {}, { with_quorum: 'unsure' });
+    Object.assign(judgement ?? {}, { tables_with_quorum: 'unknown' });
+  });
 const without = (...ids: number[]) => five((it) => ids.forEach((id) => down(it, id)));
 
 describe('the large number of writes that fail', () => {
@@ -47,11 +49,8 @@ describe('the large number of writes that fail', () => {
   });
 
   test('says that it leaves out the waiting clients of a paused node', () => {
-    const status = { code: 'paused', gone: true, unsure: false, ours: true };
-    const snapshot = five((it) => {
-      for (const one of it.nodes) one.serving = one.node_id !== 2;
-      Object.assign(node(it, 2), { status });
-    });
+    const clients = { code: 'wait', failed_share: null, left_out: true };
+    const snapshot = five((it) => Object.assign(node(it, 2).status ?? {}, { clients }));
     expect(shown(snapshot)).toEqual(['0 %', 'except n2', 'except n2']);
   });
 });
@@ -172,18 +171,15 @@ describe('the map', () => {
     expect(looksOf(five(split), ranges)[0]?.state).toBe('one_side');
   });
 
-  test('does not call clients well in a lucky second', () => {
-    const history = new History();
-    const [last] = [4, 4, 0]
-      .map((errors, second) => {
-        const snapshot = five((it) => {
-          node(it, 1).clients = { valid: true, rate: 4, errors, p50_ms: 2 } as ClientLoad;
-        }, second);
-        history.add(snapshot);
-        return snapshot;
-      })
-      .reverse() as [Snapshot];
-    expect(clientsAt(node(last, 1), last, history).text).toBe('✕ 67 % fail');
+  test("shows the judge's word for the clients of a node, whatever the last second was", () => {
+    const snapshot = five((it) => {
+      node(it, 1).clients = { valid: true, rate: 4, errors: 0, p50_ms: 2 } as ClientLoad;
+      const clients = { code: 'some_fail', failed_share: 0.667, left_out: false };
+      Object.assign(node(it, 1).status ?? {}, { clients });
+      delete node(it, 2).status;
+    });
+    expect(clientsAt(node(snapshot, 1), snapshot).text).toBe('✕ 67 % fail');
+    expect(clientsAt(node(snapshot, 2), snapshot).text).toBe('not measured');
   });
 });
 

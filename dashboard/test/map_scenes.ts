@@ -40,6 +40,7 @@ export function split(snapshot: Snapshot, state: Side['state'] = 'refuses'): voi
   const counts = { reads_checked: 1_204, stale_reads: 0, sentence: 'One goes on', evidence: '' };
   if (snapshot.judgement) {
     snapshot.judgement.partition = { since_ms: 0, until_ms: null, sides, ...counts };
+    snapshot.judgement.tables_with_quorum = 'one_side';
     snapshot.judgement.writes = [
       { with_quorum: 'commits', without_quorum: 'waits' },
       { with_quorum: 'waits', without_quorum: state === 'refuses' ? 'waits' : 'unsure' },

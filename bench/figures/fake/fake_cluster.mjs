@@ -247,7 +247,10 @@ export class FakeCluster {
         peers: [],
       },
       stores: null,
-      status: { code: isDown ? "down" : "live", gone: isDown, unsure: false, ours: isDown },
+      status: {
+        code: isDown ? "down" : "live", gone: isDown, unsure: false, ours: isDown,
+        clients: { code: isDown ? "not_connected" : "succeed", failed_share: isDown ? 1 : 0, left_out: false },
+      },
     };
   }
 

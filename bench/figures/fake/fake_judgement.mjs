@@ -57,6 +57,7 @@ export function judgementOf(down, lost, load) {
     at_least: false,
     partitioned: false,
     writes: [{ with_quorum: 'commits', without_quorum: 'waits' }],
+    tables_with_quorum: 'available',
     next: down.map(({ nodeId, to }) =>
       line(to, 'fault_ended', 'did', `n${nodeId} starts again`, nodeId),
     ),

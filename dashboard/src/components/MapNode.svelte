@@ -1,5 +1,4 @@
 <script lang="ts">
-  import { untrack } from 'svelte';
   import { useDesk } from '../state/context';
   import type { Node, Snapshot } from '../stream/types';
   import { clientsAt, roleOf } from '../view/map';
@@ -17,18 +16,11 @@
     onclick: (event: MouseEvent) => void;
   }
   const { node, snapshot, shape, expanded, onclick }: Props = $props();
-  const desk = useDesk();
-  const { followed } = desk;
+  const { followed } = useDesk();
 
   const id = $derived(node.node_id);
   const status = $derived(stateOf(node));
-  const clients = $derived(
-    clientsAt(
-      node,
-      snapshot,
-      untrack(() => desk.scene?.history),
-    ),
-  );
+  const clients = $derived(clientsAt(node, snapshot));
   const role = $derived(roleOf(id, followed.range, followed.writes));
   const isOff = $derived(status.gone && status.code !== 'cut_off');
 </script>

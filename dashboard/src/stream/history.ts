@@ -61,13 +61,6 @@ export class History {
     return most;
   }
 
-  /** The mean of a column's known values in this time; null if there is none. */
-  mean(name: string, from: number, to: number): number | null {
-    const values = this.#columns.get(name)?.slice(this.rowAt(from) + 1, this.rowAt(to) + 1) ?? [];
-    const known = values.filter((value) => value !== null);
-    return known.length > 0 ? known.reduce((sum, value) => sum + value) / known.length : null;
-  }
-
   /** The times in which a column is above zero. */
   spells(name: string): { from: number; to: number }[] {
     const values = this.column(name);

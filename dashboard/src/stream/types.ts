@@ -381,6 +381,24 @@ export interface NodeStatus {
    * A fault is open on it.
    */
   ours: boolean;
+  clients?: ClientsOfNode;
+}
+/**
+ * What the clients of one node went through in the last 4 seconds, from the same source as the judgement's clients.
+ */
+export interface ClientsOfNode {
+  /**
+   * wait: the node does not answer; idle: no statement has ended.
+   */
+  code: 'succeed' | 'some_fail' | 'all_fail' | 'wait' | 'not_connected' | 'idle' | 'unknown';
+  /**
+   * From 0 to 1.
+   */
+  failed_share: number | null;
+  /**
+   * They suffer, and the judgement's clients do not count them, because a load balancer would avoid the node.
+   */
+  left_out: boolean;
 }
 /**
  * The probe's writes through this node, in the last second.
@@ -882,6 +900,10 @@ export interface Judgement {
    * One for each side of partition, in their order; without sides, one for the whole cluster.
    */
   writes?: WriteOutcomes[];
+  /**
+   * The availability of each table that has no range without quorum. one_side: only through the majority of a partition.
+   */
+  tables_with_quorum?: 'available' | 'one_side' | 'unknown';
 }
 /**
  * The worst that was true in the last 3 seconds. It has no number that moves with the clock.

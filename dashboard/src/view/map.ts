@@ -1,9 +1,7 @@
-import { nodeColumn, type History } from '../stream/history';
-import { failingOf, loadOf } from '../stream/load';
-import type { Node, Range, Ranges, Side, Snapshot } from '../stream/types';
+import { loadOf } from '../stream/load';
+import type { ClientsOfNode, Node, Range, Ranges, Side, Snapshot } from '../stream/types';
 import { count, percent, plural } from './format';
 import { tiersOf } from './grid';
-import { stateOf } from './node_state';
 import { capital, type Tone } from './words';
 import type { Write } from './write';
 
@@ -58,9 +56,6 @@ export function cracksOf(order: number[], sides: Side[]): [number, number][] {
   return cracks;
 }
 
-/** One second has too few writes of one node: their share would flicker. */
-const kClientsMs = 4_000;
-
 interface Clients {
   state: 'well' | 'hurt' | 'away';
   text: string;
@@ -68,27 +63,23 @@ interface Clients {
   latency: string;
 }
 
-/** What the clients of a node see: the probe's writes through it, or else its statements. */
-export function clientsAt(node: Node, snapshot: Snapshot, history?: History): Clients {
-  const { code } = stateOf(node);
+/** What the judge says of a node's clients: the probe's writes through it, or else its statements. */
+export function clientsAt(node: Node, snapshot: Snapshot): Clients {
+  const { code = 'unknown', failed_share: failed = null } = node.status?.clients ?? {};
   const what = snapshot.judgement?.clients.source === 'cluster' ? 'queries' : 'writes';
-  const load = loadOf(node, snapshot);
-  const { timestamp: now } = snapshot;
-  const latest = failingOf(load);
-  const lately =
-    history?.mean(nodeColumn(node.node_id, 'failing'), now - kClientsMs, now) ?? latest;
-  const failing = load?.valid ? lately || latest || lately : null;
-  const say = (state: Clients['state'], text: string, short: string, latency = ''): Clients => {
-    return { state, text, short, latency };
+  const share = percent(100 * (failed ?? 0));
+  const words: Record<ClientsOfNode['code'], [Clients['state'], text: string, short: string]> = {
+    succeed: ['well', `✓ ${what} succeed`, '✓ ok'],
+    some_fail: ['hurt', `✕ ${share} fail`, share],
+    all_fail: ['hurt', `✕ ${what} fail`, 'fail'],
+    wait: ['hurt', `${what} wait`, 'wait'],
+    not_connected: ['away', 'not connected', 'none'],
+    idle: ['away', `no ${what}`, '–'],
+    unknown: ['away', 'not measured', '–'],
   };
-  if (code === 'paused' || code === 'silent') return say('hurt', `${what} wait`, 'wait');
-  if (node.process.state === 'unreachable' || code === 'down')
-    return say('away', 'not connected', 'none');
-  if (failing === null) return say('away', load?.valid ? `no ${what}` : 'not measured', '–');
-  if (failing >= 100) return say('hurt', `✕ ${what} fail`, 'fail');
-  if (failing > 0) return say('hurt', `✕ ${percent(failing)} fail`, percent(failing));
-  const ms = load?.p50_ms ?? null;
-  return say('well', `✓ ${what} succeed`, '✓ ok', ms === null ? '' : `${count(Math.ceil(ms))} ms`);
+  const [state, text, short] = words[code];
+  const ms = state === 'well' ? (loadOf(node, snapshot)?.p50_ms ?? null) : null;
+  return { state, text, short, latency: ms === null ? '' : `${count(Math.ceil(ms))} ms` };
 }
 
 export interface Role {

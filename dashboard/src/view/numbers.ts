@@ -1,7 +1,6 @@
 import { failingNow } from '../stream/load';
 import type { Outage, Snapshot } from '../stream/types';
 import { ago, count, kUnknown, percent, plural } from './format';
-import { clientsAt } from './map';
 import { placeNames } from './places';
 import { isActive, type Scene } from './scene';
 import { clientsOf, type Term, type Tone } from './words';
@@ -53,13 +52,8 @@ function clients(scene: Scene): Figure {
   };
 }
 
-/** The judge counts no probe writes through nodes that a load balancer would avoid, if others serve. */
-function leftOut(snapshot: Snapshot): string {
-  const { nodes, judgement } = snapshot;
-  if (judgement?.clients.source !== 'probe' || !nodes.some((node) => node.serving)) return '';
-  const ids = nodes
-    .filter((node) => node.serving === false && clientsAt(node, snapshot).state === 'hurt')
-    .map((node) => node.node_id);
+function leftOut({ nodes }: Snapshot): string {
+  const ids = nodes.filter((node) => node.status?.clients?.left_out).map((node) => node.node_id);
   return ids.length > 0 ? `except ${placeNames(nodes, ids)}` : '';
 }
 

@@ -34,10 +34,8 @@ function tablesOf(ranges: Ranges | null): TableRanges[] {
 /** The worst that the exporter says of it, in the ranges or in the snapshot. */
 function stateOf(table: TableRanges, snapshot: Snapshot, ranges: Ranges): TableLook['state'] {
   if (table.unavailable > 0 || snapshot.outage?.tables.includes(table.name)) return 'unavailable';
-  const commits = snapshot.judgement?.writes?.map((side) => side.with_quorum === 'commits') ?? [];
-  if (ranges.reason !== '' || !commits.includes(true)) return 'unknown';
-  if (commits.includes(false)) return 'one_side';
-  return table.underreplicated > 0 ? 'degraded' : 'available';
+  const judged = (ranges.reason === '' && snapshot.judgement?.tables_with_quorum) || 'unknown';
+  return judged === 'available' && table.underreplicated > 0 ? 'degraded' : judged;
 }
 
 export function looksOf(snapshot: Snapshot, ranges: Ranges | null): TableLook[] {

@@ -284,6 +284,38 @@ TEST(Next, NobodyIsPromisedToEndAFaultWhileChaosdDoesNotAnswer) {
             "Cannot tell when the kill of n2 ends: chaosd does not answer");
 }
 
+ClientsOfNode clients_of(Script& script, std::size_t node) {
+  return judged(script.text).back().nodes.at(node - 1).status.clients.value();
+}
+
+TEST(NodeStatus, ClientsAreNotCalledWellInALuckySecond) {
+  Script script;
+  EXPECT_EQ(clients_of(script.run(0), 1), (ClientsOfNode{ClientsCode::succeed, 0, false}));
+  script.nodes[0].errors = 10;
+  EXPECT_EQ(clients_of(script.run(4), 1), (ClientsOfNode{ClientsCode::all_fail, 1, false}));
+  script.nodes[0].errors = 0;
+  EXPECT_EQ(clients_of(script.run(5), 1), (ClientsOfNode{ClientsCode::some_fail, 0.75, false}));
+  EXPECT_EQ(clients_of(script.run(8), 1).code, ClientsCode::succeed);
+  script.nodes[0].rate = 0;
+  EXPECT_EQ(clients_of(script.run(12), 1).code, ClientsCode::idle);
+  script.probe = false;
+  EXPECT_EQ(clients_of(script.run(13), 1).code, ClientsCode::unknown);
+}
+
+TEST(NodeStatus, ClientsThatWaitAreLeftOutOnlyWhileAnotherNodeServes) {
+  Script script;
+  const json paused{{"up", false},
+                    {"serving", false},
+                    {"container", {{"state", "paused"}}},
+                    {"process", {{"state", "unresponsive"}}}};
+  script.nodes[1].more = paused;
+  set_down(script, 3, true);
+  EXPECT_EQ(clients_of(script.run(1), 2), (ClientsOfNode{ClientsCode::wait, 0, true}));
+  EXPECT_EQ(clients_of(script, 3), (ClientsOfNode{ClientsCode::not_connected, 1, false}));
+  for (auto& node : script.nodes) node.more = paused;
+  EXPECT_FALSE(clients_of(script.run(2), 2).left_out);
+}
+
 TEST(NodeStatus, OneWordForEachState) {
   struct Row {
     const char* node;

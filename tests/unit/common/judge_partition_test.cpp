@@ -99,10 +99,12 @@ TEST_F(FiveNodes, AWriteCommitsOnlyThroughTheMajorityAndOnlyOnceTheOthersAreGive
   using enum WriteOutcome;
   const auto writes_at = [&](int until) { return at(until).judgement.writes.value(); };
   EXPECT_THAT(writes_at(0), ElementsAre(WriteOutcomes{commits, waits}));
+  EXPECT_EQ(at(0).judgement.tables_with_quorum, Availability::available);
   cut_off_us();
   script.nodes[4].errors = 5;  // With leader leases it serves some ranges.
   EXPECT_THAT(writes_at(3),
               ElementsAre(WriteOutcomes{unsure, waits}, WriteOutcomes{unsure, unsure}));
+  EXPECT_EQ(at(3).judgement.tables_with_quorum, Availability::unknown);
   for (const std::size_t node : {4U, 5U}) {
     set_down(script, node, true);  // In the cluster's view; the process runs.
     script.nodes[node - 1].more["process"] = {{"state", "reachable"}, {"ready", false}};
@@ -110,6 +112,7 @@ TEST_F(FiveNodes, AWriteCommitsOnlyThroughTheMajorityAndOnlyOnceTheOthersAreGive
   script.nodes[4].errors = 5;
   EXPECT_THAT(writes_at(8),
               ElementsAre(WriteOutcomes{commits, waits}, WriteOutcomes{waits, unsure}));
+  EXPECT_EQ(at(8).judgement.tables_with_quorum, Availability::one_side);
   script.nodes[3].errors = script.nodes[4].errors = 10;
   EXPECT_THAT(writes_at(14),
               ElementsAre(WriteOutcomes{commits, waits}, WriteOutcomes{waits, waits}));
