@@ -49,7 +49,9 @@ bool is_partly_seen(const std::vector<Unseen>& unseen) {
 
 bool Coverage::add(const Sample* before, const Sample& sample, const Incident& incident) {
   const std::string why = before != nullptr ? why_gap(*before, sample, incident)
-                                            : "the recording begins after the first fault";
+                          : incident.faults.empty()
+                              ? "the recording begins after the start of the run"
+                              : "the recording begins after the first fault";
   if (!why.empty()) {
     const WallTime from = before != nullptr ? std::max(before->at, started_) : started_;
     end_doubt(from);

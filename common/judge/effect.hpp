@@ -37,8 +37,9 @@ class Effect {
   /// Since when all ranges have had quorum, and all replicas. Empty: they do not, or it is unknown.
   std::optional<WallTime> quorum_since;
   std::optional<WallTime> replicated_since;
-  std::set<std::string> tables;  ///< That were unavailable, up to `kTablesMax`.
-  std::int64_t tables_max = 0;   ///< At the same time.
+  std::set<std::string> tables;                ///< That were unavailable, up to `kTablesMax`.
+  std::int64_t tables_max = 0;                 ///< At the same time.
+  milliseconds tables_unavailable_longest{0};  ///< Without a break.
   std::set<std::string> system;
 
  private:
@@ -48,6 +49,7 @@ class Effect {
   WallTime last_;
   milliseconds lost_before_{0};
   std::optional<WallTime> lost_since_;
+  std::optional<WallTime> tables_lost_since_;
   /// After an outage the nodes' gauges lag behind the descriptors. If they come to agree, quorum
   /// has been back since then.
   std::optional<WallTime> seems_back_;

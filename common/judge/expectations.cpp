@@ -102,6 +102,12 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
       within(kName, limit, time, !open_since, "back at 80 % of their rate", " after a fault");
   if (open_since) finding.expectation.due = *open_since + limit;
   if (finding.lacks.empty()) finding.lacks = unseen(evidence, UnseenPart::clients);
+  if (report.clients.source != ClientSource::probe) return finding;
+  finding.expectation.sentence.insert(0, "the probe's writes are ");
+  if (finding.lacks.empty() && evidence.effect.tables_unavailable_longest > limit) {
+    finding.lacks = "tables that the probe does not write to were unavailable for " +
+                    duration(evidence.effect.tables_unavailable_longest);
+  }
   return finding;
 }
 
@@ -112,6 +118,10 @@ Finding healed(std::chrono::seconds limit, const Evidence& evidence) {
   auto finding = within("healed_within_s", limit, std::max(since.value_or(window.to), end) - end,
                         since.has_value(), "healed", " after the last fault ended");
   if (evidence.last_end) finding.expectation.due = end + limit;
+  if (evidence.overlapped && finding.broken) {
+    finding.broken = false;
+    finding.lacks = "a fault that is not of this run ended later";
+  }
   if (const auto gap = unseen(evidence, UnseenPart::everything); !gap.empty()) {
     finding.broken = finding.broken && window.wrong_at > end + limit;
     finding.lacks = gap;
@@ -157,7 +167,7 @@ Finding few_failed(double most, const Report& report, const Evidence& evidence) 
   finding.broken = percent > most && (is_final || most <= 0);
   finding.expectation.actual = round_to(percent, 3);
   finding.expectation.sentence = report::with_commas(effect.failed) + " of " +
-                                 count(effect.tried, "write", "writes") + " failed (" +
+                                 count(effect.tried, "write", "writes") + " of the probe failed (" +
                                  report::decimal(round_to(percent, 3)) + " %); expected at most " +
                                  report::decimal(most) + " %";
   return finding;

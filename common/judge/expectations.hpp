@@ -16,6 +16,7 @@ struct Evidence {
   std::optional<WallTime> last_end;  ///< Of the last fault; empty: it is still to come.
   bool waited = false;               ///< The run went on after that.
   const Effect& effect;
+  bool overlapped = false;  ///< A fault that is not the run's ended later.
 };
 
 /// Sets `expectations`, `result` and `outcome` from the rest of the report. An expectation is

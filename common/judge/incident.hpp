@@ -21,7 +21,7 @@ struct Now {
 struct Incident {
   std::vector<FaultView> faults = {};  ///< By their start.
   std::vector<ExperimentView> runs = {};
-  WallTime started_at = {};  ///< Of the first fault, or of the run while it has none.
+  WallTime started_at = {};  ///< Of the first fault; of the run if something was wrong before that.
 
   [[nodiscard]] bool has_report() const { return !faults.empty() || !runs.empty(); }
   /// Of the first run, "e-3.1"; else of the first fault.

@@ -22,6 +22,16 @@ WallTime next_after(const FaultView& fault, const Incident& incident) {
   return WallTime::max();
 }
 
+/// Of the faults of this run; empty: none has ended.
+std::optional<WallTime> last_end_of(const ExperimentView& run, const Incident& incident) {
+  std::optional<WallTime> last;
+  for (const auto& fault : incident.faults) {
+    const auto& mark = fault.experiment;
+    if (mark && mark->id == run.id && mark->run == run.run) last = std::max(last, fault.ended_at);
+  }
+  return last;
+}
+
 /// Plans count the ranges that lose quorum in addition. Faults that begin together have one effect,
 /// so it cannot be held against one of several different plans.
 std::string grade(const FaultView& fault, const report::Forecast& score, const Incident& incident) {
@@ -85,6 +95,13 @@ void Inquiry::interrupt(WallTime at) {
     window_.end(std::max({at, incident_.started_at, window_.to}),
                 "another fault began before everything had healed");
   }
+}
+
+bool Inquiry::has_findings() const {
+  const auto all = figures(nullptr);
+  const auto is_of_clients = [](const Unseen& one) { return one.what == UnseenPart::clients; };
+  return (all.writes && all.writes->lost > 0) || (all.reads && all.reads->stale > 0) ||
+         all.ranges.without_quorum_max > 0 || !std::ranges::all_of(all.unseen, is_of_clients);
 }
 
 void Inquiry::measure(const Sample& sample, const std::vector<NodeView>& nodes) {
@@ -234,10 +251,13 @@ report::Report Inquiry::figures(const ExperimentView* run) const {
   all.writes = proof_.writes();
   consistency_.write_to(all);
   all.story = story_.lines();
-  const auto last_end = incident_.faults_ended_at();
+  const auto any_end = incident_.faults_ended_at();
+  const auto own_end = run != nullptr ? last_end_of(*run, incident_) : std::nullopt;
+  const bool overlapped = any_end && own_end && own_end < std::ranges::max(incident_.changes());
+  const auto last_end = overlapped ? own_end : any_end;
   check_expectations(
       all, run != nullptr ? run->expect : Expectations{},
-      {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_});
+      {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_, overlapped});
   write_title(all, incident_, effect_);
   return all;
 }

@@ -42,6 +42,9 @@ class Inquiry {
   /// Nothing changes any more.
   [[nodiscard]] bool is_closed() const { return closed_at_.has_value(); }
 
+  /// Writes were lost, reads were stale or ranges had no quorum; or that was not seen.
+  [[nodiscard]] bool has_findings() const;
+
   [[nodiscard]] IncidentView view() const;
   /// One for each of its runs, with the expectations of that run; the incident's own is the first.
   [[nodiscard]] std::vector<report::Report> reports() const;

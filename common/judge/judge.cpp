@@ -130,7 +130,9 @@ std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, Now
     const bool waits = !listed.started_at || (heals && !has_fault && !listed.ended_at);
     if (listed.run == 0 || waits || !is_new(id_of(listed))) continue;
     auto run = as_of(listed, now);
-    news.push_back({{}, {run}, *run.started_at});
+    // While it waited, the incident before it has seen what is no longer recent.
+    const auto oldest = run.started_at >= began_ ? recent_.front().sample.at : WallTime{};
+    news.push_back({{}, {run}, std::max(*run.started_at, oldest)});
   }
   for (const auto& listed : snapshot.faults) {
     if (!is_new(listed.id.value)) continue;
@@ -166,10 +168,12 @@ void Judge::State::take(Incident news, const ClusterSnapshot& snapshot) {
         fault.created_at = news.started_at;
         if (fault.ended_at) fault.ended_at = news.started_at;
       }
-      const bool is_first = incident.faults.empty() && !news.faults.empty();
+      // It counts from the first fault, unless that would hide what happened to the run until then.
+      const bool begins_anew =
+          incident.faults.empty() && !news.faults.empty() && !current->has_findings();
       incident.faults.insert(incident.faults.end(), news.faults.begin(), news.faults.end());
       incident.runs.insert(incident.runs.end(), news.runs.begin(), news.runs.end());
-      if (!is_first) return;
+      if (!begins_anew) return;
       incident.started_at = news.started_at;
       *current = Inquiry{incident, recent_, snapshot.nodes};
       return;
@@ -230,19 +234,19 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
 
   Judgement& judgement = snapshot.judgement;
   judgement.clients = clients_ ? clients_->figures : ClientsNow{};
+  node_clients_.judge(snapshot);
   judgement.headline = headlines_.next(snapshot, sample, judgement.clients);
   const bool suspected = sample.quorum == Quorum::suspected;
   judgement.ranges_without_quorum = suspected ? 1 : sample.without_quorum;
   judgement.at_least = suspected || sample.at_least;
-  node_clients_.judge(snapshot);
   judgement.partitioned = is_partitioned(sample);
   judgement.partition = sample.partition;
   judgement.writes = write_outcomes(snapshot);
+  judgement.tables_with_quorum = availability_by(*judgement.writes);
   judgement.not_healed = why_not_healed(sample, snapshot);
   judgement.healed = judgement.not_healed.empty();
   judgement.next = expected_next(snapshot);
   judgement.incident = incident_;
-  judgement.tables_with_quorum = availability_by(*judgement.writes);
 }
 
 void Judge::State::hear(const ClusterEvent& event) {

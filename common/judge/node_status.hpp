@@ -12,6 +12,10 @@ namespace faultline::judge {
 
 [[nodiscard]] bool is_on(const FaultView& fault, const NodeView& node);
 
+[[nodiscard]] inline bool stops_node(FaultKind kind) {
+  return kind == FaultKind::stop || kind == FaultKind::kill || kind == FaultKind::pause;
+}
+
 [[nodiscard]] inline bool cuts_connections(const FaultView& fault) {
   return fault.kind == FaultKind::net_partition || fault.kind == FaultKind::net_isolate;
 }

@@ -28,6 +28,8 @@ void Proof::add(const Sample* before, const Sample& sample, WallTime started, bo
   if (!sample.calm) acknowledged_while_wrong_ = now.acknowledged;
   if (is_first) return;  // What it has counted since the sample before is older than the report.
   writes_->acknowledged += now.acknowledged - base.acknowledged;
+  // A loss before the start is not this incident's, and no write until then is called safe.
+  if (!begun && now.lost > base.lost) writes_->acknowledged = 0;
   writes_->phantom += now.phantom - base.phantom;
   writes_->ambiguous += now.ambiguous - base.ambiguous;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/judge/node_status.hpp"
+#include "common/judge/partition.hpp"
 
 namespace faultline::judge {
 
@@ -40,26 +41,62 @@ bool may_cost_quorum(const NodeView& node, const ClusterSnapshot& snapshot) {
   });
 }
 
-/// A node that is cut off counts as up until its liveness record expires. Whether more are cut off
-/// than the ranges can lose, unless plans have called all that is broken safe.
-bool cuts_may_cost_quorum(const ClusterSnapshot& snapshot) {
-  std::int64_t cut = 0;
+/// The probe's figures still show it.
+bool has_just_ended(const FaultView& fault, const ClusterSnapshot& snapshot) {
+  constexpr milliseconds kShowsLater{2'000};
+  return fault.ended_at && snapshot.at - *fault.ended_at < kShowsLater;
+}
+
+/// It is on the node, or cuts others off from it.
+bool concerns(const FaultView& fault, const NodeView& node) {
+  return is_on(fault, node) ||
+         (cuts_connections(fault) && fault.peers &&
+          std::ranges::count(*fault.peers, node.container.name.value_or("")) > 0);
+}
+
+/// Whether the fault may keep the node from its ranges while it still counts as up: until its
+/// liveness record expires, or for good if it reaches some of the others. What only slows a node
+/// down does so if the probe's writes through it do not succeed.
+bool may_hinder(const FaultView& fault, const NodeView& node, const ClusterSnapshot& snapshot,
+                bool has_sides) {
+  const bool open = is_open(fault.state);
+  if (node.status.code == NodeCode::cut_off && open && concerns(fault, node)) return true;
+  if (!is_on(fault, node) || stops_node(fault.kind) || fault.kind == FaultKind::restart)
+    return false;
+  if (cuts_connections(fault)) return open && !has_sides;
+  if (fault.kind == FaultKind::disk_stall) return open;
+  if (!snapshot.ledger) return open && fault.kind == FaultKind::net_loss;
+  const auto& writes = node.clients;
+  const bool succeed = writes.valid && writes.rate > 0 && writes.errors.value_or(0) <= 0;
+  return !succeed && (open || has_just_ended(fault, snapshot));
+}
+
+/// Whether more nodes may be hindered than the ranges can lose, unless plans have called all that
+/// is broken safe.
+bool faults_may_cost_quorum(const ClusterSnapshot& snapshot, bool has_sides) {
+  std::int64_t hindered = 0;
   bool all_planned = true;
   for (const auto& node : snapshot.nodes) {
-    const bool is_cut = node.status.code == NodeCode::cut_off && node.status.ours;
-    cut += is_cut && node.up != false ? 1 : 0;
-    if (!is_cut && (!node.status.gone || node.status.code == NodeCode::decommissioned)) continue;
-    all_planned = all_planned && std::ranges::any_of(snapshot.faults, [&](const FaultView& fault) {
-                    return is_open(fault.state) && is_on(fault, node) && fault.forecast &&
-                           fault.forecast->quorum_lost == 0;
-                  });
+    const auto hinders = [&](const FaultView& fault) {
+      return may_hinder(fault, node, snapshot, has_sides);
+    };
+    const auto is_safe = [&](const FaultView& fault) {
+      return (is_open(fault.state) || has_just_ended(fault, snapshot)) && concerns(fault, node) &&
+             fault.forecast && fault.forecast->quorum_lost == 0;
+    };
+    const bool is_hindered = node.up != false && std::ranges::any_of(snapshot.faults, hinders);
+    hindered += is_hindered ? 1 : 0;
+    const bool is_gone = node.status.gone && node.status.code != NodeCode::decommissioned;
+    if (is_hindered || is_gone) all_planned &= std::ranges::any_of(snapshot.faults, is_safe);
   }
-  return !all_planned && cut > snapshot.verdict.can_lose_nodes.value_or(0);
+  return !all_planned && hindered > snapshot.verdict.can_lose_nodes.value_or(0);
 }
 
 Quorum quorum_of(const ClusterSnapshot& snapshot, bool quorum_computed) {
   const auto& verdict = snapshot.verdict;
-  if (snapshot.ranges_unavailable <= 0 && cuts_may_cost_quorum(snapshot)) return Quorum::unseen;
+  if (snapshot.ranges_unavailable <= 0 &&
+      faults_may_cost_quorum(snapshot, !sides_of(snapshot).empty()))
+    return Quorum::unseen;
   if (verdict.state == VerdictState::settling) {
     const bool doubt =
         std::any_of(snapshot.nodes.begin(), snapshot.nodes.end(),

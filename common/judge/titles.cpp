@@ -6,6 +6,7 @@
 
 #include "common/base/text.hpp"
 #include "common/judge/coverage.hpp"
+#include "common/judge/node_status.hpp"
 #include "common/judge/words.hpp"
 #include "common/report/sentences.hpp"
 
@@ -17,10 +18,6 @@ using report::Report;
 using report::with_commas;
 
 namespace {
-
-bool stops_node(FaultKind kind) {
-  return kind == FaultKind::stop || kind == FaultKind::kill || kind == FaultKind::pause;
-}
 
 std::string number_word(std::size_t number) {
   constexpr std::array<std::string_view, 10> kWords{"no",   "one", "two",   "three", "four",

@@ -187,10 +187,12 @@ std::string promise_text(const Expectation& expectation) {
     return most == 0 ? "No read returns old data"
                      : "At most " + count(most, "read returns", "reads return") + " old data";
   }
-  if (name == "p99_ms") return "The p99 of writes stays within " + with_commas(most) + " ms";
+  if (name == "p99_ms")
+    return "The p99 of the probe's writes stays within " + with_commas(most) + " ms";
   if (name == "writes_failed_percent") {
     const auto limit = decimal(expectation.expected_exact.value_or(static_cast<double>(most)));
-    return most == 0 ? "No write fails" : "At most " + limit + " % of writes fail";
+    return most == 0 ? "No write of the probe fails"
+                     : "At most " + limit + " % of the probe's writes fail";
   }
   if (name != "writes_lost") return name;
   return most == 0 ? "No acknowledged write is lost"

@@ -61,7 +61,7 @@ def test_each_zone_has_its_turn_when_the_cluster_has_healed(stand, tmp_path):
     said = faultline(stand, *arguments, code=(0, 3)).stdout
     assert "step 1 of 4: waiting for 1 s" in said
     assert f"step 4 of 4 ({ZONES[2]}): waiting until the cluster has healed" in said
-    assert "At most 99.5 % of writes fail" in said
+    assert "At most 99.5 % of the probe's writes fail" in said
     [listed] = stand.api.get("experiments?state=all").json["experiments"]
     record = stand.api.get(f"experiments/{listed['id']}").json
     assert record["state"] == "done" and [step["turn"] for step in record["steps"]] == ["", *ZONES]

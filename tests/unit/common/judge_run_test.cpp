@@ -309,6 +309,7 @@ TEST(Run, ALossBeforeItDoesNotCountAndWithoutExpectationsNothingIsChecked) {
   const auto report = make_report(script.run(25).text).value();
   EXPECT_EQ(report.writes.value_or(report::Writes{.lost = 1}).lost, 0);
   EXPECT_EQ(report.result, RunResult::nothing_checked);
+  EXPECT_THAT(report.summary, HasSubstr("None of 720 ")) << "only those since the loss";
 }
 
 TEST(Run, ALostWriteFailsItAlsoIfNothingWasExpected) {

@@ -45,7 +45,7 @@ TEST_F(RunWithWrites, P99IsMetOnlyWhenTheRunIsOver) {
   const auto end = in_the_end();
   EXPECT_EQ(end.met, true);
   EXPECT_EQ(end.sentence, "p99 of 50 ms in the worst second; expected at most 50 ms");
-  EXPECT_EQ(report::promise_text(end), "The p99 of writes stays within 50 ms");
+  EXPECT_EQ(report::promise_text(end), "The p99 of the probe's writes stays within 50 ms");
 }
 
 TEST_F(RunWithWrites, OneSlowSecondBreaksP99AtOnce) {
@@ -71,9 +71,10 @@ TEST_F(RunWithWrites, TheShareOfFailedWritesIsThatOfTheWholeRun) {
   EXPECT_EQ(now().state, ExpectationState::open) << "13 % so far";
   const auto end = in_the_end();
   EXPECT_EQ(end.met, true);
-  EXPECT_THAT(end.sentence, HasSubstr("4 of 900 writes failed (0.444 %); expected at most 0.5 %"));
+  EXPECT_THAT(end.sentence,
+              HasSubstr("4 of 900 writes of the probe failed (0.444 %); expected at most 0.5 %"));
   EXPECT_EQ(end.expected, 1);
-  EXPECT_EQ(report::promise_text(end), "At most 0.5 % of writes fail");
+  EXPECT_EQ(report::promise_text(end), "At most 0.5 % of the probe's writes fail");
 }
 
 TEST_F(RunWithWrites, TooManyFailedWritesFailTheRun) {

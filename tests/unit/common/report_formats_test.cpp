@@ -60,8 +60,9 @@ TEST(ReportFormats, ARunKeepsWhatItPromised) {
   EXPECT_EQ(report.id, "e-3.1");
   EXPECT_EQ(report.outcome, Outcome::met);
   ASSERT_EQ(report.expectations.size(), 3);
-  EXPECT_EQ(report.expectations[2].sentence,
-            "back at 80 % of their rate 5 s after a fault; expected within 10 s");
+  EXPECT_EQ(
+      report.expectations[2].sentence,
+      "the probe's writes are back at 80 % of their rate 5 s after a fault; expected within 10 s");
   const auto junit = to_junit(report);
   EXPECT_TRUE(has(junit, "tests=\"4\" failures=\"0\" errors=\"0\"")) << junit;
   EXPECT_TRUE(has(junit, "name=\"every fault is reverted\"/>")) << junit;
@@ -73,7 +74,8 @@ TEST(ReportFormats, ABrokenPromiseIsAFailedTestCaseThatSaysBy) {
   const auto junit = to_junit(report);
   EXPECT_TRUE(has(junit, "tests=\"4\" failures=\"1\" errors=\"0\"")) << junit;
   EXPECT_TRUE(has(junit,
-                  "name=\"clients_back_within_s\"><failure message=\"back at 80 % of their "
+                  "name=\"clients_back_within_s\"><failure message=\"the probe&#39;s writes are "
+                  "back at 80 % of their "
                   "rate 5 s after a fault; expected within 3 s\"/>"))
       << junit;
 }
