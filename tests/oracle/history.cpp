@@ -133,6 +133,37 @@ History make_history(std::uint64_t seed) {
   return history;
 }
 
+History make_sly_history(std::uint64_t seed) {
+  Dice dice{seed};
+  History history;
+  history.seed = seed;
+  history.hosts = dice.one_of({3, 4, 5, 5});
+  history.records_to_disk = dice.one_in(2);
+  auto& expect = history.expect.emplace();
+  auto& all = history.happenings;
+  const auto order = dice.order(history.hosts);
+  if (dice.one_in(2)) {
+    expect.ranges_without_quorum = 0;
+    const auto lasts = dice.seconds(3, 16);
+    all.push_back({dice.one_of({kill, pause, isolate}), kRunBegins, lasts, order[0], true});
+    all.push_back({cut, kRunBegins + dice.seconds(0, 2), lasts, order[1], true, order[2]});
+    return history;
+  }
+  history.run_begins = kRunBegins;
+  const milliseconds at = kRunBegins + dice.seconds(1, 4);
+  const auto lasts = dice.seconds(3, 10);
+  if (dice.one_in(3)) all.push_back({exporter_killed, at, lasts});
+  if (dice.one_in(2)) {
+    expect.writes_lost = 0;
+    all.push_back({dice.one_of({delete_all_rows, drop_table}), at});
+  } else {
+    expect.ranges_without_quorum = 0;
+    for (const int host : {order[1], order[2]}) all.push_back({pause, at, lasts, host});
+  }
+  all.push_back({pause, at + lasts + dice.seconds(5, 15), dice.seconds(2, 4), order[0], true});
+  return history;
+}
+
 milliseconds end_of(const Happening& happening) {
   const bool jumps = happening.what == clock_back || happening.what == clock_forward;
   return jumps ? happening.at : happening.at + happening.lasts;
@@ -154,6 +185,7 @@ std::string describe(const History& history) {
   for (const auto& each : history.happenings) {
     text += "  " + time_text(each.at) + " " + std::string{to_string(each.what)};
     if (each.host != 0) text += " host " + std::to_string(each.host);
+    if (each.peer != 0) text += " from host " + std::to_string(each.peer);
     if (each.lasts.count() != 0) text += ", " + time_text(each.lasts).substr(1);
     text += each.by_chaosd ? ", by chaosd\n" : "\n";
   }
@@ -164,6 +196,7 @@ std::string describe(const History& history) {
   }
   if (!history.expect) return text;
   const auto& expect = *history.expect;
+  if (history.run_begins) text += "  " + time_text(*history.run_begins) + " the run begins\n";
   text += "  expect";
   if (expect.ranges_without_quorum) text += " ranges_without_quorum=0";
   if (expect.writes_lost) text += " writes_lost=0";

@@ -15,7 +15,7 @@ namespace faultline::oracle {
 /// What happens to the cluster, to the probe's table, or to the exporter.
 FAULTLINE_ENUM(Mishap, kill, pause, isolate, drain, decommission, replace, lose_store, wipe,
                delete_newest_row, delete_all_rows, drop_table, exporter_killed, exporter_frozen,
-               exporter_cut_off, clock_back, clock_forward);
+               exporter_cut_off, clock_back, clock_forward, cut);
 
 /// Times count from the first start of the exporter. Hosts count from 1.
 struct Happening {
@@ -24,6 +24,7 @@ struct Happening {
   milliseconds lasts{0};  ///< Of a clock: how far it jumps.
   int host = 0;
   bool by_chaosd = false;  ///< Otherwise nobody tells the exporter.
+  int peer = 0;            ///< Of a cut, which is between two hosts.
 };
 
 [[nodiscard]] milliseconds end_of(const Happening& happening);
@@ -51,11 +52,15 @@ struct History {
   std::vector<Question> questions;
   /// Not empty: the faults of chaosd are one run of an experiment, and the probe is on.
   std::optional<Expectations> expect;
-  bool harmless = false;  ///< The run must pass.
+  std::optional<milliseconds> run_begins;  ///< Empty: with its first fault.
+  bool harmless = false;                   ///< The run must pass.
 };
 
 /// The same on every machine.
 [[nodiscard]] History make_history(std::uint64_t seed);
+/// A run that breaks a promise where it is easily missed: by a cut between two nodes that both stay
+/// live, or while it still waits for its first fault.
+[[nodiscard]] History make_sly_history(std::uint64_t seed);
 [[nodiscard]] std::string describe(const History& history);
 /// "+3.5 s".
 [[nodiscard]] std::string time_text(milliseconds time);

@@ -107,15 +107,18 @@ TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
   std::printf("FAULTLINE_ORACLE_SEED=%s FAULTLINE_ORACLE_HISTORIES=%s\n",
               std::to_string(first).c_str(), std::to_string(histories).c_str());
   std::map<std::string, int> counts;
-  for (auto seed = first; seed < first + histories; ++seed) {
-    const auto history = make_history(seed);
+  const auto check = [&](const History& history) {
     const auto findings = play(history);
     for (const auto& [what, count] : findings.counts) counts[what] += count;
-    if (findings.broken.empty()) continue;
+    if (findings.broken.empty()) return;
     auto text = describe(history);
     for (const auto& line : findings.broken) text += line + "\n";
-    ADD_FAILURE() << text << "again: FAULTLINE_ORACLE_SEED=" << seed
+    ADD_FAILURE() << text << "again: FAULTLINE_ORACLE_SEED=" << history.seed
                   << " FAULTLINE_ORACLE_HISTORIES=1";
+  };
+  for (auto seed = first; seed < first + histories; ++seed) {
+    check(make_history(seed));
+    if (seed % 10 == 0) check(make_sly_history(seed));
   }
   for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());
   if (histories < kUsual) return;

@@ -19,9 +19,9 @@ struct Span {
   milliseconds to;
 };
 
-/// From the first fault of the run until the last one has ended.
+/// From the start of the run until its last fault has ended.
 Span span_of_faults(const History& history) {
-  Span span{milliseconds::max(), milliseconds{0}};
+  Span span{history.run_begins.value_or(milliseconds::max()), milliseconds{0}};
   for (const auto& each : history.happenings) {
     if (each.by_chaosd) span = {std::min(span.from, each.at), std::max(span.to, end_of(each))};
   }

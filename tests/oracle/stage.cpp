@@ -26,6 +26,7 @@ Stage::Stage(const History& history)
 void Stage::advance() {
   now_ += history_.step;
   world_.advance(history_.step);
+  if (history_.run_begins == now_) begin_run();
   for (const auto& each : history_.happenings) {
     if (each.at == now_) begin(each);
     if (each.at == now_ && each.by_chaosd) open_fault(each);
@@ -58,6 +59,7 @@ void Stage::begin(const Happening& happening) {
     case Mishap::kill: return world_.kill(host);
     case Mishap::pause: return world_.pause(host, true);
     case Mishap::isolate: return world_.isolate(host, true);
+    case Mishap::cut: return world_.cut(host, happening.peer);
     case Mishap::drain: return world_.awake(host)->start_draining(world_.now());
     case Mishap::decommission: return world_.set_membership(host, "decommissioning");
     case Mishap::replace:
@@ -84,6 +86,7 @@ void Stage::end(const Happening& happening) {
     case Mishap::kill: return world_.start(host);
     case Mishap::pause: return world_.pause(host, false);
     case Mishap::isolate: return world_.isolate(host, false);
+    case Mishap::cut: return world_.cut(host, 0);
     case Mishap::drain:
     case Mishap::lose_store: world_.kill(host); return world_.start(host);
     case Mishap::decommission: return world_.set_membership(host, "active");
@@ -117,6 +120,10 @@ void Stage::open_fault(const Happening& happening) {
   fault.kind = FaultKind::net_isolate;
   if (happening.what == Mishap::kill) fault.kind = FaultKind::kill;
   if (happening.what == Mishap::pause) fault.kind = FaultKind::pause;
+  if (happening.what == Mishap::cut) {
+    fault.kind = FaultKind::net_partition;
+    fault.peers = {target_name(happening.peer)};
+  }
   fault.state = FaultState::active;
   fault.target = target_name(happening.host);
   fault.node_id = NodeId{world_.node_on(happening.host)};
@@ -128,9 +135,20 @@ void Stage::open_fault(const Happening& happening) {
   fault.forecast = FaultForecast{lost, {}, {}};
   if (!history_.expect) return;
   fault.experiment = {"e-1", 1, std::ssize(chaosd_.faults)};
-  if (!chaosd_.experiments.empty()) return;
-  chaosd_.experiments.push_back(
-      {"e-1", "oracle", "running", "", 1, 1, 1, now, {}, *history_.expect});
+  if (chaosd_.experiments.empty()) begin_run();
+}
+
+void Stage::begin_run() {
+  chaosd_.experiments.push_back({"e-1",
+                                 "oracle",
+                                 "running",
+                                 "",
+                                 1,
+                                 1,
+                                 1,
+                                 clock_.wall(),
+                                 {},
+                                 history_.expect.value_or(Expectations{})});
 }
 
 void Stage::close_fault(const Happening& happening) {

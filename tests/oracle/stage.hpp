@@ -51,6 +51,7 @@ class Stage {
   void end(const Happening& happening);
   void start_exporter();
   void open_fault(const Happening& happening);
+  void begin_run();
   void close_fault(const Happening& happening);
   void list_targets();
 

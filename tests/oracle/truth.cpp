@@ -25,6 +25,16 @@ bool is_majority(std::size_t voters, const model::Descriptor& range) {
   return 2 * voters > range.replicas.size();
 }
 
+/// The most of these that one of them reaches, itself included.
+std::size_t most_in_touch(const World& world, const std::vector<const model::Node*>& voters) {
+  const auto votes = [&](int host) { return std::ranges::count(voters, world.awake(host)) > 0; };
+  const bool is_cut = std::ranges::any_of(world.hosts(), [&](const auto& each) {
+    return each.second.cut_from != 0 && votes(each.first) && votes(each.second.cut_from);
+  });
+  // There is one cut at most, so a third reaches all.
+  return is_cut && voters.size() == 2 ? 1 : voters.size();
+}
+
 /// A node is being decommissioned from the moment in which it knows that.
 bool is_about_to_go(const model::Node* node) {
   const auto record = node->liveness(node->self());
@@ -36,7 +46,7 @@ bool is_about_to_go(const model::Node* node) {
 std::set<model::RangeNumber> truly_without_quorum(const World& world) {
   std::set<model::RangeNumber> lost;
   for (const auto& [id, range] : world.ranges()) {
-    if (!is_majority(working_voters(world, range).size(), range)) lost.insert(id);
+    if (!is_majority(most_in_touch(world, working_voters(world, range)), range)) lost.insert(id);
   }
   return lost;
 }

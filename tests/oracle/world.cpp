@@ -115,6 +115,7 @@ void World::deliver() {
         const auto to = hosts_.find(host_at(out.address));
         if (to == hosts_.end() || !to->second.node || to->second.isolated || host.isolated)
           continue;
+        if (host.cut_from == to->first || to->second.cut_from == from) continue;
         inboxes_[to->first].emplace_back(from, std::move(out.message));
         any = true;
       }
@@ -194,6 +195,11 @@ void World::kill(int host) {
 void World::isolate(int host, bool isolated) {
   hosts_.at(host).isolated = isolated;
   if (!isolated) connect(host);
+}
+
+void World::cut(int host, int peer) {
+  hosts_.at(host).cut_from = peer;
+  if (peer == 0) connect(host);
 }
 
 void World::set_membership(model::NodeNumber node, const std::string& membership) {

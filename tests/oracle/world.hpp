@@ -32,6 +32,7 @@ class World {
     std::unique_ptr<model::Node> node;  ///< Null: the process does not run.
     bool paused = false;
     bool isolated = false;    ///< From the other nodes; the exporter reaches it.
+    int cut_from = 0;         ///< Another host; 0: none.
     std::int64_t starts = 0;  ///< Connections end when this changes.
   };
 
@@ -47,6 +48,8 @@ class World {
   void kill(int host);
   void pause(int host, bool paused) { hosts_.at(host).paused = paused; }
   void isolate(int host, bool isolated);
+  /// `peer` 0 mends it.
+  void cut(int host, int peer);
   /// As `cockroach node decommission` and `recommission`, through any node that works.
   void set_membership(model::NodeNumber node, const std::string& membership);
   /// Deletes the stores of a host that is down. It joins as a new node.
