@@ -78,6 +78,8 @@ def test_one_node_dies_and_then_another(tmp_path):
                 f"{verdict}, with {unavailable} ranges unavailable",
             )
 
+        # The nodes' gauges can call it available before the descriptors are read.
+        picture.state_when(exporter, all_is_read, 60, "every source is read")
         assert becomes("available", [True, True, True], 0)["verdict"]["can_lose_nodes"] == 1
         headline = headline_becomes(exporter, "all_well")
         assert headline["tone"] == "none" and "any one node can fail" in headline["title"]
