@@ -219,6 +219,7 @@ def measure_flip(build, quick=False):
             notices.append(framed - gone)
             chaos.delete(f"faults/{fault['id']}")
             assert wait_until(lambda: seen(json.loads(watch.frames[-1][1]))["is_live"], 60, 0.1), "n2 did not come back"
+            assert wait_until(lambda: not chaos.faults(), 60, 0.1), "the kill was not undone"
     yield from spread("process gone → frame says exited", ends, median_ms=50, p99_ms=150)
     yield from spread("liveness flip answered by a node → frame", flips, p99_ms=250, note="asked every 4 ms")
     yield Figure("process gone → frame says not live: median", percentile(notices, 0.5), "s", None,
