@@ -47,11 +47,6 @@ def checked(document):
 @sets_with("chaosd-state")
 def test_chaosd_answers_as_before_and_ends_the_open_faults(stored, start_chaosd):
     before = json.loads((stored / "chaosd-answers.json").read_text())
-    nightly = next(
-        line["asked"]
-        for line in lines_of(stored / "chaosd-state/experiments.jsonl")
-        if line.get("asked", {}).get("name") == "nightly"
-    )
     _, api = start_chaosd()
     assert like(before["audit"], api.get("audit").json) == before["audit"]
     assert like(before["lever"], api.get("lever").json) == before["lever"]
@@ -73,12 +68,6 @@ def test_chaosd_answers_as_before_and_ends_the_open_faults(stored, start_chaosd)
         else:  # Its next run may be due at this very moment.
             assert new["desired"] == "on" and new["state"] not in ("aborted", "stopped", "done")
             assert all(run in [like(run, one) for one in new["runs"]] for run in old["runs"])
-    again = api.post(
-        "experiments",
-        body=nightly["body"].encode(),
-        headers={"Idempotency-Key": "sample-nightly", "Content-Type": "application/json"},
-    )
-    assert again.json["id"] == nightly["id"]
 
     for name, old in before["faults"].items():
         if old["state"] == "active":
@@ -96,6 +85,22 @@ def test_chaosd_answers_as_before_and_ends_the_open_faults(stored, start_chaosd)
     marks = [stored / f"chaosd-state/marks/{name}.mark" for name in before["faults"]]
     until(lambda: not any(mark.exists() for mark in marks), 30, "their marks are gone")
     assert not [*stored.glob("chaosd-state/*.corrupt"), *stored.glob("chaosd-state/*.unreadable")]
+
+
+@sets_with("chaosd-state")
+def test_a_stored_idempotency_key_is_known(stored, start_chaosd):
+    path = stored / "chaosd-state/experiments.jsonl"
+    lines = lines_of(path)
+    [nightly] = [one["asked"] for one in lines if one.get("asked", {}).get("name") == "nightly"]
+    nightly["created_at_ms"] = int(time.time() * 1000) - 3_600_000  # A key is kept for a day.
+    path.write_text("".join(map(checked, lines)))
+    _, api = start_chaosd()
+    again = api.post(
+        "experiments",
+        body=nightly["body"].encode(),
+        headers={"Idempotency-Key": "sample-nightly", "Content-Type": "application/json"},
+    )
+    assert again.json["id"] == nightly["id"]
 
 
 @pytest.mark.parametrize("stored", ["6232c3d"], indirect=True)
