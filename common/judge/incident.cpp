@@ -21,6 +21,10 @@ bool is_over(const ExperimentView& run) {
 
 }  // namespace
 
+bool belongs_to(const FaultView& fault, const ExperimentView& run) {
+  return fault.experiment && fault.experiment->id == run.id && fault.experiment->run == run.run;
+}
+
 std::string id_of(const ExperimentView& run) { return run.id + "." + std::to_string(run.run); }
 
 FaultView as_of(FaultView fault, Now now) {

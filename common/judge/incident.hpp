@@ -40,6 +40,7 @@ struct Incident {
 };
 
 [[nodiscard]] std::string id_of(const ExperimentView& run);
+[[nodiscard]] bool belongs_to(const FaultView& fault, const ExperimentView& run);
 /// With its times on the judge's axis.
 [[nodiscard]] FaultView as_of(FaultView fault, Now now);
 [[nodiscard]] ExperimentView as_of(ExperimentView run, Now now);

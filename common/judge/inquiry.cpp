@@ -26,8 +26,7 @@ WallTime next_after(const FaultView& fault, const Incident& incident) {
 std::optional<WallTime> last_end_of(const ExperimentView& run, const Incident& incident) {
   std::optional<WallTime> last;
   for (const auto& fault : incident.faults) {
-    const auto& mark = fault.experiment;
-    if (mark && mark->id == run.id && mark->run == run.run) last = std::max(last, fault.ended_at);
+    if (belongs_to(fault, run)) last = std::max(last, fault.ended_at);
   }
   return last;
 }

@@ -41,7 +41,7 @@ class Judge::State {
   std::vector<report::Report> closed;
 
  private:
-  Sample take_sample(const ClusterSnapshot& snapshot);
+  Sample take_sample(const ClusterSnapshot& snapshot, const Sides& sides);
   void hold_blip(Sample& sample, const ClusterSnapshot& snapshot);
   /// Faults and runs that were not listed before, as incidents of their own, by their start.
   std::vector<Incident> news_of(const ClusterSnapshot& snapshot, Now now);
@@ -67,7 +67,7 @@ class Judge::State {
   ClientsOfNodes node_clients_;
 };
 
-Sample Judge::State::take_sample(const ClusterSnapshot& snapshot) {
+Sample Judge::State::take_sample(const ClusterSnapshot& snapshot, const Sides& sides) {
   const bool set_back = !recent_.empty() && snapshot.at + shift_ < recent_.back().sample.at;
   const bool busy = !inquiries.empty();
   if (set_back && busy) {
@@ -79,7 +79,7 @@ Sample Judge::State::take_sample(const ClusterSnapshot& snapshot) {
     trouble_since_.reset();
     began_.reset();
   }
-  Sample sample = sample_of(snapshot, shift_);
+  Sample sample = sample_of(snapshot, shift_, !sides.empty());
   if (!began_) began_ = sample.at;
   sample.set_back = set_back && busy;
   sample.damaged = std::exchange(damaged, false);
@@ -121,11 +121,8 @@ std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, Now
       healing != nullptr && healing->incident().has_report() && healing->incident().ended_at();
   std::vector<Incident> news;
   for (const auto& listed : snapshot.experiments) {
-    const bool has_fault =
-        std::any_of(snapshot.faults.begin(), snapshot.faults.end(), [&](const FaultView& fault) {
-          const auto& mark = fault.experiment;
-          return mark && mark->id == listed.id && mark->run == listed.run;
-        });
+    const bool has_fault = std::ranges::any_of(
+        snapshot.faults, [&](const FaultView& fault) { return belongs_to(fault, listed); });
     // Without a run it only waits for its time; without a fault, for the cluster to heal.
     const bool waits = !listed.started_at || (heals && !has_fault && !listed.ended_at);
     if (listed.run == 0 || waits || !is_new(id_of(listed))) continue;
@@ -169,8 +166,11 @@ void Judge::State::take(Incident news, const ClusterSnapshot& snapshot) {
         if (fault.ended_at) fault.ended_at = news.started_at;
       }
       // It counts from the first fault, unless that would hide what happened to the run until then.
+      const Sample& last = recent_.back().sample;
+      const bool was_blind =
+          last.ledger && news.started_at - std::max(last.at, incident.started_at) >= kStoodStill;
       const bool begins_anew =
-          incident.faults.empty() && !news.faults.empty() && !current->has_findings();
+          incident.faults.empty() && !news.faults.empty() && !was_blind && !current->has_findings();
       incident.faults.insert(incident.faults.end(), news.faults.begin(), news.faults.end());
       incident.runs.insert(incident.runs.end(), news.runs.begin(), news.runs.end());
       if (!begins_anew) return;
@@ -210,7 +210,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   for (auto& node : snapshot.nodes) node.status = status_of(node, snapshot);
   const Sides sides = sides_of(snapshot);
   mark_cut_off(snapshot, sides);
-  Sample sample = take_sample(snapshot);
+  Sample sample = take_sample(snapshot, sides);
   sample.partition = partitions_.next(snapshot, sample, sides);
   const Now now{sample.at, shift_};
   if (auto* current = open()) current->incident().update(snapshot, now);

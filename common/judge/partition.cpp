@@ -39,11 +39,9 @@ void add_cuts_of_faults(const ClusterSnapshot& snapshot, CutPairs& cuts) {
     const auto target = std::ranges::find_if(
         snapshot.nodes, [&](const NodeView& node) { return is_on(fault, node); });
     if (target == snapshot.nodes.end()) continue;
-    const auto peers = fault.peers.value_or(std::vector<std::string>{});
     for (const auto& node : snapshot.nodes) {
-      const bool named = std::ranges::count(peers, node.container.name.value_or("")) > 0;
-      if (node.id == target->id || (!named && fault.kind != FaultKind::net_isolate)) continue;
-      cuts.insert(std::minmax(node.id, target->id));
+      const bool is_cut = fault.kind == FaultKind::net_isolate || names_as_peer(fault, node);
+      if (is_cut && node.id != target->id) cuts.insert(std::minmax(node.id, target->id));
     }
   }
 }
@@ -133,6 +131,10 @@ Sides sides_of(const ClusterSnapshot& snapshot) {
   }
   std::ranges::stable_sort(sides, [](const auto& a, const auto& b) { return a.size() > b.size(); });
   return sides.size() < 2 ? Sides{} : sides;
+}
+
+bool names_as_peer(const FaultView& fault, const NodeView& node) {
+  return fault.peers && std::ranges::count(*fault.peers, node.container.name.value_or("")) > 0;
 }
 
 void mark_cut_off(ClusterSnapshot& snapshot, const Sides& sides) {

@@ -17,6 +17,8 @@ using Sides = std::vector<std::vector<NodeId>>;
 /// or some nodes of one side do not reach each other either. Needs the status of the nodes. Pure.
 [[nodiscard]] Sides sides_of(const ClusterSnapshot& snapshot);
 
+[[nodiscard]] bool names_as_peer(const FaultView& fault, const NodeView& node);
+
 /// Sets the status of the nodes on a side without a majority.
 void mark_cut_off(ClusterSnapshot& snapshot, const Sides& sides);
 

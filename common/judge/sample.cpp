@@ -49,14 +49,13 @@ bool has_just_ended(const FaultView& fault, const ClusterSnapshot& snapshot) {
 
 /// It is on the node, or cuts others off from it.
 bool concerns(const FaultView& fault, const NodeView& node) {
-  return is_on(fault, node) ||
-         (cuts_connections(fault) && fault.peers &&
-          std::ranges::count(*fault.peers, node.container.name.value_or("")) > 0);
+  return is_on(fault, node) || (cuts_connections(fault) && names_as_peer(fault, node));
 }
 
 /// Whether the fault may keep the node from its ranges while it still counts as up: until its
 /// liveness record expires, or for good if it reaches some of the others. What only slows a node
-/// down does so if the probe's writes through it do not succeed.
+/// down does so if the probe's writes through it do not succeed; without the probe, if it ends
+/// before a liveness record that is not renewed would show.
 bool may_hinder(const FaultView& fault, const NodeView& node, const ClusterSnapshot& snapshot,
                 bool has_sides) {
   const bool open = is_open(fault.state);
@@ -65,7 +64,11 @@ bool may_hinder(const FaultView& fault, const NodeView& node, const ClusterSnaps
     return false;
   if (cuts_connections(fault)) return open && !has_sides;
   if (fault.kind == FaultKind::disk_stall) return open;
-  if (!snapshot.ledger) return open && fault.kind == FaultKind::net_loss;
+  if (!snapshot.ledger) {
+    constexpr std::chrono::seconds kLivenessShows{11};
+    const auto end = fault.ended_at.value_or(fault.expires_at);
+    return open && (fault.kind == FaultKind::net_loss || end - fault.created_at < kLivenessShows);
+  }
   const auto& writes = node.clients;
   const bool succeed = writes.valid && writes.rate > 0 && writes.errors.value_or(0) <= 0;
   return !succeed && (open || has_just_ended(fault, snapshot));
@@ -92,10 +95,9 @@ bool faults_may_cost_quorum(const ClusterSnapshot& snapshot, bool has_sides) {
   return !all_planned && hindered > snapshot.verdict.can_lose_nodes.value_or(0);
 }
 
-Quorum quorum_of(const ClusterSnapshot& snapshot, bool quorum_computed) {
+Quorum quorum_of(const ClusterSnapshot& snapshot, bool quorum_computed, bool has_sides) {
   const auto& verdict = snapshot.verdict;
-  if (snapshot.ranges_unavailable <= 0 &&
-      faults_may_cost_quorum(snapshot, !sides_of(snapshot).empty()))
+  if (snapshot.ranges_unavailable <= 0 && faults_may_cost_quorum(snapshot, has_sides))
     return Quorum::unseen;
   if (verdict.state == VerdictState::settling) {
     const bool doubt =
@@ -133,13 +135,13 @@ bool is_not_live(const NodeView& node) {
 
 }  // namespace
 
-Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
+Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_sides) {
   Sample sample;
   sample.at = snapshot.at + shift;
   sample.boot = snapshot.boot;
   const auto& computed = snapshot.verdict.computed;
   sample.quorum_computed = computed.valid && computed.ranges_unavailable == 0;
-  sample.quorum = quorum_of(snapshot, sample.quorum_computed);
+  sample.quorum = quorum_of(snapshot, sample.quorum_computed, has_sides);
   if (sample.quorum == Quorum::counted) sample.without_quorum = snapshot.ranges_unavailable;
   sample.at_least = sample.without_quorum > 0 && snapshot.verdict.native.valid && !computed.valid;
   sample.ranges = snapshot.ranges_total;

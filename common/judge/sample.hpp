@@ -69,8 +69,8 @@ struct Sample {
   std::optional<Partition> partition;  ///< Set by the judge.
 };
 
-/// Needs the status of the nodes. `shift` is added to the times. Pure.
-[[nodiscard]] Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift);
+/// Needs the status of the nodes. `shift` is added to the times. `has_sides`: see `sides_of`. Pure.
+[[nodiscard]] Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_sides);
 
 /// What the ledger of `sample` had counted by the sample before, which may be null. The counts
 /// begin at 0 with each start of the exporter. Needs a ledger. Pure.

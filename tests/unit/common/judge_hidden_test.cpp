@@ -15,10 +15,15 @@ class QuietRun : public ::testing::Test {
  protected:
   QuietRun() { script.run(0).experiment({{"ranges_without_quorum", 0}, {"writes_lost", 0}}); }
 
+  void leave_out_probe() {
+    script = {};
+    script.probe = false;
+    script.run(0).experiment({{"ranges_without_quorum", 0}});
+  }
   /// `lost`: ranges, by its plan.
-  void begin(const std::string& kind, int node, int at, int lost) {
+  void begin(const std::string& kind, int node, int at, int lost, int seconds = 5) {
     script.run(at)
-        .fault("f-" + std::to_string(node), kind, node, at, at + 5)
+        .fault("f-" + std::to_string(node), kind, node, at, at + seconds)
         .update({{"experiment", {{"id", "e-3"}, {"run", 1}, {"step", 1}}},
                  {"forecast", {{"quorum_lost", lost}}}});
   }
@@ -80,6 +85,26 @@ TEST_F(QuietRun, CannotTellOfQuorumIfTheyDoNot) {
   script.nodes[0].rate = 0;
   script.nodes[1].errors = 10;
   EXPECT_EQ(ended_at(5).result, RunResult::cannot_tell);
+}
+
+TEST_F(QuietRun, WithoutTheProbeCannotTellOfTwoNodesThatAreSlowForAMoment) {
+  leave_out_probe();
+  for (const int node : {1, 2}) begin("net.latency", node, 0, 12);
+  EXPECT_EQ(ended_at(5).result, RunResult::cannot_tell);
+}
+
+TEST_F(QuietRun, WithoutTheProbePassesIfTwoSlowNodesStayLiveForLong) {
+  leave_out_probe();
+  for (const int node : {1, 2}) begin("net.latency", node, 0, 12, 30);
+  EXPECT_EQ(ended_at(30).result, RunResult::passed);
+}
+
+TEST_F(QuietRun, CannotTellIfTheExporterStoodStillUntilItsFirstFault) {
+  script.run(10).skip(18);
+  begin("net.latency", 2, 18, 0);
+  const auto report = ended_at(21);
+  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_THAT(report.unseen.at(0).sentence, HasSubstr("the exporter recorded nothing"));
 }
 
 TEST_F(QuietRun, CountsFromItsFirstFaultIfAllWasWellUntilThen) {
