@@ -23,8 +23,7 @@ std::string as_written(std::string_view saved) {
   const auto lines = split(text, '\n');
   std::string out;
   for (const auto& saved_line : lines) {
-    const auto line =
-        saved_line.ends_with('}') ? saved_line : input::without_blanks_after(saved_line);
+    const auto line = input::without_blanks_after(saved_line);
     if (line.empty()) continue;
     out += line;
     if (&saved_line != &lines.back() || is_whole_line(line)) out += '\n';

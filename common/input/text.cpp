@@ -34,7 +34,7 @@ bool is_wide(std::string_view bytes) {
 }
 
 /// Whether the bytes spell a key in ASCII, as "expect: ". In UTF-16 they would be a run of Chinese
-/// characters, and within a comment nobody would miss them.
+/// characters, which a comment would hide.
 bool has_narrow_key(std::string_view bytes) {
   constexpr std::size_t kLettersLeast = 4;
   std::size_t letters = 0;
@@ -168,11 +168,14 @@ bool is_typographic_space(char32_t code) {
 }
 
 std::string_view without_blanks_after(std::string_view text) {
-  std::size_t size = 0;
-  for (auto rest = text; !rest.empty();) {
-    if (!is_any_blank(take_code_point(rest))) size = text.size() - rest.size();
+  while (!text.empty()) {
+    std::size_t start = text.size() - 1;
+    while (start > 0 && (static_cast<unsigned char>(text[start]) & 0xC0U) == 0x80U) --start;
+    auto last = text.substr(start);
+    if (!is_any_blank(take_code_point(last)) || !last.empty()) break;
+    text = text.substr(0, start);
   }
-  return text.substr(0, size);
+  return text;
 }
 
 std::string_view without_blanks_around(std::string_view text) {

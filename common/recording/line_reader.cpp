@@ -82,8 +82,7 @@ class LineSplitter {
 
  private:
   [[nodiscard]] std::string_view trimmed_line() const {
-    const bool is_clean = line_.starts_with('{') && line_.ends_with('}');  // That saves a pass.
-    return is_clean ? std::string_view{line_} : input::without_blanks_around(line_);
+    return input::without_blanks_around(line_);
   }
 
   const std::function<bool(std::string_view)>& on_line_;

@@ -74,6 +74,13 @@ TEST(TextFile, InUtf16WithUtf8AppendedIsRefused) {
   EXPECT_THAT(mixed.error().message, HasSubstr("begins in UTF-16 and goes on in UTF-8"));
 }
 
+TEST(BlanksAfterText, AreRemovedAndBytesOfAnotherEncodingStay) {
+  EXPECT_EQ(without_blanks_after("a b\u00E0 \u00A0\u3000\t"), "a b\u00E0");
+  EXPECT_EQ(without_blanks_after("a \xA0 "), "a \xA0");
+  EXPECT_EQ(without_blanks_after("\x80"), "\x80");
+  EXPECT_EQ(without_blanks_after("\u00A0 "), "");
+}
+
 TEST(WrittenPath, StartsAtTheFolderOrAtHome) {
   EXPECT_EQ(path_from("/etc", "a/b"), "/etc/a/b");
   EXPECT_EQ(path_from("/etc", "/a"), "/a");
