@@ -46,6 +46,17 @@ Status check_output(const RunRequest& request, const std::string& path) {
   return path.empty() ? Status{kDone} : check_writable(path);
 }
 
+/// Whether they are one file, which need not exist yet. A device can take both outputs.
+bool is_one_file(const std::string& one, const std::string& other) {
+  namespace fs = std::filesystem;
+  if (one.empty() || other.empty() || one.starts_with("/dev/")) return false;
+  std::error_code error;
+  const auto whole = [&](const std::string& path) {
+    return fs::weakly_canonical(fs::absolute(path, error), error);
+  };
+  return fs::equivalent(one, other, error) || (whole(one) == whole(other) && !error);
+}
+
 /// With `session` the HTML file can replay the run.
 Status write_outputs(const RunRequest& request, const std::vector<RunEnd>& runs, Session* session) {
   const auto write = [&](const std::string& path, const auto& make_text) {
@@ -77,8 +88,7 @@ Result<std::vector<Scenario>> read_all(const RunRequest& request) {
   }
   // The files of an earlier run must not stay, even if this program is killed.
   write_not_run(earlier, kCouldNotRun, "faultline run has begun, and has not ended");
-  if (!request.junit.empty() && request.junit == request.report &&
-      !request.junit.starts_with("/dev/")) {
+  if (is_one_file(request.junit, request.report)) {
     return Error{ErrorCode::invalid, "--junit and --report name the same file; give each its own"};
   }
   std::vector<Scenario> scenarios;

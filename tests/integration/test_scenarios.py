@@ -134,8 +134,10 @@ def test_ctrl_c_reverts_everything_and_a_second_run_is_refused(cli, stand, tmp_p
     assert running.wait(60) == 130, said.read_text()
     assert stand.api.faults() == [] and "every fault is reverted" in said.read_text()
     assert "it was not run" in junit.read_text()
-    _, errors = cli.run(both[0], f"--junit={junit}", f"--report={junit}", code=2)
-    assert "name the same file" in errors
+    for file in (junit, junit.with_name("new.xml")):
+        again = f"{file.parent}/./{file.name}"
+        _, errors = cli.run(both[0], f"--junit={file}", f"--report={again}", code=2)
+        assert "name the same file" in errors
 
 
 def test_each_question_waits_for_its_answer_or_for_ctrl_c(cli, stand):
