@@ -60,6 +60,16 @@ ImpactFault as_judged(const PlannedTarget& target) {
   return no_peers ? ImpactFault::kill : closest;
 }
 
+/// A fault that only hinders a node is planned as its loss, and the forecast says so.
+std::string condition_of(const PlanInput& input) {
+  const auto hindered = std::ranges::count_if(input.targets, [](const PlannedTarget& one) {
+    return one.kind != FaultKind::kill &&
+           fault_of(one.kind).traits().judged_as == ImpactFault::kill;
+  });
+  if (hindered == 0) return "";
+  return hindered == 1 ? "If the node fails because of it: " : "If the nodes fail because of it: ";
+}
+
 /// What must stay the same for an acceptance to hold, in a fixed order.
 std::string fingerprint(const PlanInput& input, const Plan& plan) {
   std::set<std::string> lines;
@@ -135,6 +145,7 @@ Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
       std::ranges::all_of(input.targets, [](const auto& one) { return one.node_id.has_value(); });
   if (all_nodes_known && impact && impact->valid) {
     plan.forecast = *impact;
+    plan.forecast->sentence.insert(0, condition_of(input));
     add_ranges(plan.risks, *impact);
   }
   const std::size_t broken = nodes_of(input).size();

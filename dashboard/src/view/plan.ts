@@ -61,7 +61,7 @@ export function planWords(
   const worst = entryOf(kind).takesDown || kind === 'net.partition' ? '' : 'At worst: ';
   return {
     title: worst + (loses ? lost : 'No table would lose its majority'),
-    text: `${worst && 'If the node fails because of it: '}${stop(forecast.sentence)} ${reverted}`,
+    text: `${stop(forecast.sentence)} ${reverted}`,
     brief:
       kind === 'net.partition' ? 'Every node runs, but the network is cut.' : entryOf(kind).does,
     tone: loses ? 'hurt' : 'none',

@@ -34,6 +34,16 @@ TEST(Plan, MovingLeasesIsAllowed) {
   EXPECT_EQ(plan.risks[0].ranges, 20);
 }
 
+TEST(Plan, OfAFaultThatOnlyHindersANodeSaysThatItIsTheWorstCase) {
+  auto input = kill_of_n2();
+  auto impact = FakeExporter::harmless();
+  impact.sentence = "Killing n2 takes quorum from no ranges";
+  EXPECT_EQ(make_plan(input, impact).forecast.value_or(Impact{}).sentence, impact.sentence);
+  input.targets.front().kind = FaultKind::net_loss;
+  EXPECT_EQ(make_plan(input, impact).forecast.value_or(Impact{}).sentence,
+            "If the node fails because of it: " + impact.sentence);
+}
+
 TEST(Plan, LosingQuorumNeedsAcceptanceAndSaysHowMuch) {
   const auto plan = make_plan(kill_of_n2(), FakeExporter::losing_quorum(14));
   EXPECT_EQ(plan.verdict, GuardVerdict::needs_acceptance);
