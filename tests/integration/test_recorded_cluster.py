@@ -14,6 +14,7 @@ def can_i_stop(cluster, node):
 
     def answer():
         code, text = faultline(cluster.address(1), "can-i", "stop", node)
+        print(text)  # For the report of a failure.
         return code != UNKNOWN and (code, text)
 
     return until(answer, 60, f"can-i knows whether {node} can be stopped")

@@ -190,10 +190,15 @@ class RecordedCluster:
         self.become(dataclasses.replace(self.state, running=()))
 
     def moved_here(self, text):
-        for recorded, here in ((SQL_PORTS, self.sql_ports), (HTTP_PORTS, self.http_ports)):
-            for node, ports in recorded.items():
-                text = re.sub(rf"(?:(?<=127\.0\.0\.1:)|(?<=Port,))({ports})", str(here[node]), text)
-        return text
+        """In one pass: a port of ours may be one that another node had in the recording."""
+        moved = {
+            port: str(here[node])
+            for recorded, here in ((SQL_PORTS, self.sql_ports), (HTTP_PORTS, self.http_ports))
+            for node, ports in recorded.items()
+            for port in ports.split("|")
+        }
+        pattern = rf"(127\.0\.0\.1:|Port,)({'|'.join(moved)})"
+        return re.sub(pattern, lambda found: found[1] + moved[found[2]], text)
 
     def page(self, node, url):
         if url.path == "/_status/vars":
