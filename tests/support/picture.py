@@ -11,6 +11,7 @@ import wire
 from cluster import until
 
 SCHEMA = pathlib.Path(__file__).resolve().parent.parent.parent / "schema/stream.schema.json"
+LIVENESS_RECORD_MAX_MS = 9000  # 6 s from v23.1 on.
 
 
 @functools.cache
@@ -90,9 +91,13 @@ def await_settled(stand, seconds=60, leases=False):
 
 
 def await_healed(stand):
-    """Settled, after the exporter has heard how every fault ended."""
-    ended = {(fault["id"], fault["state"]) for fault in stand.api.faults("all")}
+    """Settled, after the exporter has heard how every fault ended and each node has renewed its liveness record since:
+    the record of a node that was paused can still expire in the moment after it runs again."""
+    faults = stand.api.faults("all")
+    ended = {(fault["id"], fault["state"]) for fault in faults}
+    renewed = max((fault["ended_at_ms"] or 0 for fault in faults), default=0) + LIVENESS_RECORD_MAX_MS
     state_when(stand.exporter, lambda s: settled(s, len(stand.cluster.nodes)) and all((f["id"], f["state"]) in ended for f in s["faults"])
+               and all((node["liveness"]["expires_at_ms"] or 0) > renewed for node in s["nodes"])
                and all(target["state"] == "running" for target in s["targets"]), 60, "the cluster is whole again")
 
 
