@@ -22,6 +22,13 @@ bool has_address(const TargetInfo& target, const std::string& address) {
   return std::ranges::find(target.addresses, address) != target.addresses.end();
 }
 
+/// A younger node advertises its address. The old one may count as up until its record expires.
+bool is_replaced(const NodeAddress& node, const std::vector<NodeAddress>& nodes) {
+  return std::ranges::any_of(nodes, [&](const NodeAddress& other) {
+    return !other.decommissioned && node.id < other.id && other.address == node.address;
+  });
+}
+
 std::string sentence_of(const TargetView& target) {
   std::string text = target.name + " is " + std::string{to_string(target.state)};
   if (target.node_id) text += " (n" + std::to_string(target.node_id->value) + ")";
@@ -238,6 +245,7 @@ Result<TargetInfo> TargetBoard::find(const std::string& name) const {
   for (const auto& node : known_nodes_) {
     auto its = std::ranges::find(named, std::optional{node.id}, &NamedNode::id);
     if (its == named.end()) {
+      if (is_replaced(node, known_nodes_)) continue;
       its =
           named.insert(its, {.id = node.id, .decommissioned = node.decommissioned, .up = node.up});
     }

@@ -143,6 +143,21 @@ TEST_F(Board, ANodeIdThatBecomesKnownIsNewsOnce) {
   EXPECT_THAT(sentences(seq), ::testing::ElementsAre("n2 is node 5"));
 }
 
+TEST_F(Board, AnAddressMeansTheTargetWhileTheNodeThatItReplacedStillCountsAsUp) {
+  std::vector<NodeAddress> nodes{{.id = NodeId{3}, .address = "n3:26257", .up = true},
+                                 {.id = NodeId{4}, .address = "n3:26257", .up = true}};
+  life->board.put_nodes(nodes, clock.now().wall);
+  const auto found = life->board.find("n3:26257");
+  ASSERT_TRUE(found) << found.error().message;
+  EXPECT_EQ(life->board.node_of_target(found->name), NodeId{4});
+
+  // Another node behind the same address for clients is a rival.
+  nodes[0].address = "elsewhere:26257";
+  nodes[0].others = nodes[1].others = {"proxy:26257"};
+  life->board.put_nodes(nodes, clock.now().wall);
+  EXPECT_FALSE(life->board.find("proxy:26257"));
+}
+
 TEST_F(Board, WithoutAnExporterANodeIdIsRefusedWithTheReason) {
   const auto none = life->board.find_node(NodeId{2});
   EXPECT_EQ(none.error().code, ErrorCode::conflict);
