@@ -177,7 +177,7 @@ int serve(const ChaosdConfig& config, const Signals& signals) {
   };
   for (const Lane lane : kLanes) {
     run_beside(workers.emplace_back(lane, made->make(), ledger, feed, clock,
-                                    make_logger("chaosd.worker"), &guard));
+                                    make_logger("chaosd.worker"), &guard, &board));
   }
   run_beside(feed);
   for (auto& watch : watches) run_beside(watch);

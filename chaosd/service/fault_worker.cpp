@@ -21,6 +21,8 @@ constexpr milliseconds kRetryFirst = 500ms;
 constexpr milliseconds kRetryMost = 5s;
 constexpr milliseconds kSweepEvery = 10s;
 constexpr milliseconds kSweepWaitEvery = 250ms;
+constexpr milliseconds kListedLimit = 5s;  ///< The watch lists the targets twice in this time.
+constexpr milliseconds kListedEvery = 20ms;
 
 /// After these errors the request may still take effect.
 bool effect_is_unclear(ErrorCode code) {
@@ -34,6 +36,7 @@ bool FaultWorker::step() {
   auto job = ledger_.claim(lane_);
   if (!job) return false;
   runtime_ = nullptr;
+  seen_running_.reset();
   switch (job->work) {
     case Job::Work::inject: inject(*job); break;
     case Job::Work::verify: verify(*job); break;
@@ -65,8 +68,11 @@ Status FaultWorker::route(const Job& job) {
 }
 
 Result<TargetInfo> FaultWorker::inspect(const Job& job) {
+  seen_running_.reset();
   if (auto found = route(job); !found) return found.error();
-  return runtime_->inspect(job.record.target_id, clock_.now().steady + kInspectLimit);
+  auto target = runtime_->inspect(job.record.target_id, clock_.now().steady + kInspectLimit);
+  if (target && target->state == ContainerState::running) seen_running_ = target->instance;
+  return target;
 }
 
 FaultOrder FaultWorker::order(const Job& job) const {
@@ -195,6 +201,7 @@ void FaultWorker::give_up_injection(Job& job, const std::string& reason, millise
 }
 
 void FaultWorker::undo(Job& job) {
+  if (job.progress.ending) return end(job, FaultState::reverted, job.progress.ending->reason);
   auto& view = job.record.view;
   if (view.state == FaultState::active || view.state == FaultState::injecting) {
     if (job.progress.undo_requested) {
@@ -271,6 +278,23 @@ void FaultWorker::note_answer(Job& job) {
       std::max(job.progress.settle_until, clock_.now().steady + late_effect_limit(job.record));
 }
 
+/// Requests are checked against the board, which lags behind the runtime. Who learns that a fault
+/// has ended must find its target running there, or the next fault would be refused.
+bool FaultWorker::waits_for_listing(Job& job, const std::string& reason) {
+  const Now now = clock_.now();
+  auto& ending = job.progress.ending;
+  if (!ending) {
+    if (board_ == nullptr || !seen_running_) return false;
+    ending = Ending{reason, now.wall, *seen_running_, now.steady + kListedLimit};
+  }
+  const bool lags = std::ranges::any_of(board_->infos(), [&](const TargetInfo& listed) {
+    return listed.id == job.record.target_id &&
+           (listed.state != ContainerState::running || listed.instance != ending->instance);
+  });
+  job.progress.not_before = now.steady + kListedEvery;
+  return lags && now.steady < ending->until;
+}
+
 void FaultWorker::end(Job& job, FaultState state, const std::string& reason) {
   auto& view = job.record.view;
   // First the mark, so that one which is found later is of a fault that was not undone. One that
@@ -279,6 +303,7 @@ void FaultWorker::end(Job& job, FaultState state, const std::string& reason) {
   if (marks() != nullptr && was_begun && fault_of(view.kind).needs_mark()) {
     take_mark(view.id, job.record.target_id, *marks());
   }
+  if (state == FaultState::reverted && waits_for_listing(job, reason)) return;
   // What was never proven to be active ends as failed, with the reason of the failure.
   const bool was_active = view.active_at.has_value();
   // That undoing it failed at first is over as well; an earlier run's reason is not known any more.
@@ -289,7 +314,7 @@ void FaultWorker::end(Job& job, FaultState state, const std::string& reason) {
   } else if (!reason.empty() && view.reason.find(reason) == std::string::npos) {
     view.reason += "; " + reason;
   }
-  view.ended_at = clock_.now().wall;
+  view.ended_at = job.progress.ending ? job.progress.ending->at : clock_.now().wall;
   (void)ledger_.commit(job.record);  // Logged there; after a crash undoing it again does no harm.
 }
 

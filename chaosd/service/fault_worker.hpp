@@ -7,6 +7,7 @@
 #include "chaosd/service/event_feed.hpp"
 #include "chaosd/service/guard.hpp"
 #include "chaosd/service/ledger.hpp"
+#include "chaosd/service/target_board.hpp"
 
 namespace faultline::chaos {
 
@@ -16,15 +17,17 @@ namespace faultline::chaos {
 class FaultWorker {
  public:
   /// The references outlive this. Without a guard a fault is not checked again before it begins.
+  /// Without a board it ends at once, whatever is listed of its target.
   FaultWorker(Lane lane, Hosts hosts, Ledger& ledger, EventFeed& feed, const ChaosClock& clock,
-              Logger log, const Guard* guard = nullptr)
+              Logger log, const Guard* guard = nullptr, const TargetBoard* board = nullptr)
       : lane_(lane),
         hosts_(std::move(hosts)),
         ledger_(ledger),
         feed_(feed),
         clock_(clock),
         log_(std::move(log)),
-        guard_(guard) {}
+        guard_(guard),
+        board_(board) {}
 
   /// How often a fault's helper is renewed: several times within its lease.
   static constexpr milliseconds kKeepEvery{5000};
@@ -72,6 +75,7 @@ class FaultWorker {
   }
   [[nodiscard]] std::string run_of_ours(const FaultRecord& record, const TargetInfo& target) const;
   void end(Job& job, FaultState state, const std::string& reason);
+  [[nodiscard]] bool waits_for_listing(Job& job, const std::string& reason);
   void give_up_injection(Job& job, const std::string& reason, milliseconds settle);
   void retry_later(Job& job, const std::string& reason);
   void retry_unseen(Job& job, const Error& error);
@@ -80,12 +84,14 @@ class FaultWorker {
   const Lane lane_;
   const Hosts hosts_;
   Runtime* runtime_ = nullptr;  ///< Of the present job; null until route() has found it.
+  std::optional<std::string> seen_running_;  ///< The instance, if the job's last look found one.
   Ledger& ledger_;
   EventFeed& feed_;
   const ChaosClock& clock_;
   const Logger log_;
   std::set<std::string> unreadable_marks_;  ///< Already logged.
   const Guard* const guard_;
+  const TargetBoard* const board_;
 };
 
 }  // namespace faultline::chaos

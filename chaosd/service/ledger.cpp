@@ -241,7 +241,7 @@ Status Ledger::commit(const FaultRecord& record) {
 void Ledger::mark_overdue(const Now& now) {
   for (auto& entry : entries_) {
     auto& view = entry.record.view;
-    if (view.overdue || !is_open(view.state)) continue;
+    if (view.overdue || !is_open(view.state) || entry.progress.ending) continue;
     if (time_left(entry.record, now) > -kOverdueAfter) continue;
     if (now.steady < entry.progress.confirm_until.value_or(now.steady)) continue;
     // It has been removed, and is only watched for a late effect.

@@ -26,6 +26,14 @@ struct GuardTicket {
   std::set<Risk> accepted;
 };
 
+/// An undone fault whose target runs, but is not yet listed so.
+struct Ending {
+  std::string reason;
+  WallTime at;
+  std::string instance;  ///< The run of the target that was seen.
+  SteadyTime until;      ///< Then it ends whatever is listed.
+};
+
 /// How far this run of chaosd has come with one fault. Not journaled: after a crash it follows
 /// from the record and the state of the target.
 struct Progress {
@@ -45,6 +53,7 @@ struct Progress {
   bool unanswered = false;                       ///< The runtime did not answer the last call.
   int attempts = 0;
   std::optional<GuardTicket> ticket = {};  ///< Empty: the guard does not check it again.
+  std::optional<Ending> ending = {};
 };
 
 /// For the metrics.

@@ -13,7 +13,7 @@ faultline_test(unit_chaosd_life LABEL unit ONE_THREAD
     fault_request_test.cpp fault_test.cpp guard_test.cpp idempotency_test.cpp journal_test.cpp
     lever_test.cpp limits_fault_test.cpp lost_journal_test.cpp mark_folder_test.cpp marked_fault_test.cpp net_follow_test.cpp openapi_test.cpp outcome_test.cpp
     overlap_test.cpp plan_test.cpp pod_fault_test.cpp steady_state_test.cpp
-    random_life_test.cpp
+    fault_ending_test.cpp random_life_test.cpp
     selection_test.cpp several_hosts_test.cpp target_board_test.cpp vigil_test.cpp
   LINKS faultline_chaosd)
 
