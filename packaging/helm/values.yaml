@@ -27,6 +27,9 @@ exporter:
   image: faultline-exporter:0.1.0
   # More flags, such as --collector.probe for a small load of writes that shows what clients experience.
   args: []
+  # With chaosd: size of the volume for reports and recordings, of the class chaosd.storageClassName.
+  # If it is "", and without chaosd, they last as long as the pod.
+  storage: 1Gi
   resources:
     requests: {cpu: 20m, memory: 32Mi}
     limits: {memory: 256Mi}
@@ -47,9 +50,14 @@ chaosd:
     requests: {cpu: 10m, memory: 32Mi}
     limits: {memory: 256Mi}
 
-# The web page. Everyone who can open it can break the cluster if chaosd is enabled.
+# The web page. Everyone who can open it can break the cluster if chaosd is enabled. It then
+# listens on the pod's loopback, which only `kubectl port-forward` reaches, unless it has a login.
 page:
   enabled: true
+  # Opens the page's Service, with the user faultline and the password in the Secret RELEASE-login.
+  # With chaosd it is also on if `host` is not localhost, or `service.type` is not ClusterIP.
+  # For a login of your own, set FAULTLINE_USER and FAULTLINE_PASSWORD_HASH in `extraEnv`.
+  login: false
   image: faultline-page:0.1.0
   # host:port under which browsers open it. The default suits `kubectl port-forward`.
   host: localhost:8088
@@ -77,6 +85,8 @@ prometheusRule:
 nameOverride: ""
 fullnameOverride: ""
 commonLabels: {}
+# The DNS domain of the Kubernetes cluster, for callers that use the full name of a Service.
+clusterDomain: cluster.local
 # Of chaosd's.
 serviceAccount:
   annotations: {}

@@ -125,3 +125,37 @@ readinessProbe:
   httpGet: {path: /-/healthy, port: http}
   periodSeconds: 5
 {{- end }}
+
+{{/* The names under which pods call a part's Service, separated by commas. */}}
+{{- define "faultline.hosts" -}}
+{{- $root := index . 0 -}}
+{{- $name := include "faultline.name" . -}}
+{{- $qualified := printf "%s.%s" $name $root.Release.Namespace -}}
+{{ $name }},{{ $qualified }},{{ $qualified }}.svc,{{ $qualified }}.svc.{{ $root.Values.clusterDomain | default "cluster.local" }}
+{{- end }}
+
+{{/*
+Who can open the page. Its Caddy adds the operator's token to requests, so with chaosd it never
+listens on the pod's address without a login.
+  own-login  page.extraEnv sets Caddy's user.
+  login      The chart makes a password: on request, or because other values publish the page.
+  loopback   Only `kubectl port-forward` reaches it, which Kubernetes authorises.
+  open       Without chaosd the page can only read.
+*/}}
+{{- define "faultline.page-access" -}}
+{{- $page := .Values.page -}}
+{{- $env := dict -}}
+{{- range $page.extraEnv }}{{ $_ := set $env .name (or .value .valueFrom) }}{{ end -}}
+{{- $local := regexMatch `^(localhost|127\.0\.0\.1|\[::1\])(:[0-9]+)?$` $page.host -}}
+{{- $published := or (not $local) (ne (($page.service).type | default "ClusterIP") "ClusterIP") (hasKey $env "FAULTLINE_BIND") -}}
+{{- if $env.FAULTLINE_USER -}}
+own-login
+{{- else if or $page.login (and .Values.chaosd.enabled $published) -}}
+{{- if hasKey $env "FAULTLINE_USER" }}{{ fail "the empty FAULTLINE_USER in page.extraEnv would turn the login off; remove it" }}{{ end -}}
+login
+{{- else if .Values.chaosd.enabled -}}
+loopback
+{{- else -}}
+open
+{{- end -}}
+{{- end }}

@@ -25,7 +25,8 @@ spec:
           args:
             - --web.listen-address=0.0.0.0:8096
             - --web.token-file=/run/faultline/tokens
-            - --web.allow-host={{ include "faultline.name" $part }}:8096
+            - --web.allow-host={{ include "faultline.hosts" $part }}
+            - --web.allow-host={{ include "faultline.hosts" (list . "page") }}
             - --web.allow-host={{ .Values.page.host }}
             # By its address it is called by the kubelet's probes and by Prometheus.
             - --web.allow-host=$(POD_IP)

@@ -5,12 +5,20 @@
 {{- if and (eq $sql "cockroachdb-public:26257") (ne (include "faultline.nodes" .) .Release.Namespace) }}
 {{- $sql = printf "cockroachdb-public.%s:26257" $crdb.namespace }}
 {{- end }}
+{{- /* A folder that the user has named stays in use. Only faults have reports to keep. */}}
+{{- $records := list .Values.exporter.args .Values.exporter.extraEnv | toJson | regexMatch `"--recorder\.dir|"FAULTLINE_RECORDER_DIR"` | not }}
+{{- $claims := and $records .Values.chaosd.enabled .Values.exporter.storage }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   {{- include "faultline.metadata" $part | nindent 2 }}
 spec:
   replicas: 1
+  {{- if $claims }}
+  # The old pod must release the volume first. Server-side apply cannot change the type to Recreate.
+  strategy:
+    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "faultline.selector" $part | nindent 6 }}
@@ -25,7 +33,11 @@ spec:
           {{- include "faultline.container" $part | nindent 10 }}
           args:
             - --web.listen-address=0.0.0.0:8095
-            - --web.allow-host={{ include "faultline.name" $part }}
+            - --web.allow-host={{ include "faultline.hosts" $part }}
+            - --web.allow-host={{ include "faultline.hosts" (list . "page") }}
+            {{- if $records }}
+            - --recorder.dir=/var/lib/faultline-recorder
+            {{- end }}
             - --web.allow-origin=http://{{ .Values.page.host }}
             - --web.allow-origin=https://{{ .Values.page.host }}
             {{- if not $crdb.urlSecret }}
@@ -64,6 +76,9 @@ spec:
           {{- include "faultline.probes" . | nindent 10 }}
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
+            {{- if $records }}
+            - {name: faultline-recorder, mountPath: /var/lib/faultline-recorder}
+            {{- end }}
             {{- if $crdb.passwordSecret }}
             - {name: password, mountPath: /run/cockroachdb/password, readOnly: true}
             {{- end }}
@@ -79,6 +94,13 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {}
+        {{- if $claims }}
+        - name: faultline-recorder
+          persistentVolumeClaim: {claimName: {{ include "faultline.name" $part }}}
+        {{- else if $records }}
+        - name: faultline-recorder
+          emptyDir: {}
+        {{- end }}
         {{- if $crdb.passwordSecret }}
         - name: password
           secret: {secretName: {{ $crdb.passwordSecret | quote }}, defaultMode: 0440}
@@ -113,3 +135,18 @@ spec:
         {{- end }}
 ---
 {{ include "faultline.service" (append $part 8095) }}
+{{- if $claims }}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  {{- include "faultline.metadata" $part | nindent 2 }}
+spec:
+  accessModes: [ReadWriteOnce]
+  {{- with .Values.chaosd.storageClassName }}
+  storageClassName: {{ quote . }}
+  {{- end }}
+  resources:
+    requests:
+      storage: {{ .Values.exporter.storage }}
+{{- end }}

@@ -1,5 +1,6 @@
 {{- if .Values.page.enabled }}
 {{- $part := list . "page" }}
+{{- $access := include "faultline.page-access" . }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -20,7 +21,13 @@ spec:
           {{- include "faultline.container" $part | nindent 10 }}
           env:
             - {name: FAULTLINE_SITE_ADDRESS, value: "http://:8088"}
-            - {name: FAULTLINE_BIND, value: 0.0.0.0}
+            - {name: FAULTLINE_BIND, value: {{ eq $access "loopback" | ternary "127.0.0.1" "0.0.0.0" }}}
+            {{- if eq $access "login" }}
+            - {name: FAULTLINE_USER, value: faultline}
+            - name: FAULTLINE_PASSWORD_HASH
+              valueFrom:
+                secretKeyRef: {name: {{ include "faultline.name" (list . "login") }}, key: hash}
+            {{- end }}
             - {name: FAULTLINE_PAGE, value: /srv/page}
             - {name: FAULTLINE_RUNBOOKS, value: /srv/runbooks}
             - {name: FAULTLINE_EXPORTER, value: "{{ include "faultline.name" (list . "exporter") }}:8095"}
@@ -37,8 +44,11 @@ spec:
             {{- end }}
           ports:
             - {name: http, containerPort: 8088}
+          {{- /* The kubelet probes the pod's address, so a page on loopback would never be ready. */}}
+          {{- if ne $access "loopback" }}
           readinessProbe:
             tcpSocket: {port: http}
+          {{- end }}
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
             {{- with .Values.page.extraVolumeMounts }}
