@@ -1,4 +1,4 @@
-"""`faultline up --containers` on compose/tutorial.yml: no labels, and one published port."""
+"""`faultline up --containers` on compose/tutorial.yml, whose containers have no labels."""
 
 import json
 import os
@@ -37,7 +37,9 @@ def cluster(image, tmp_path_factory):
     override = tmp_path_factory.mktemp("tutorial") / "names.yml"
     override.write_text(yaml.safe_dump({"services": names}))
     files = ["-f", str(ROOT / "compose/tutorial.yml"), "-f", str(override)]
-    variables = {**os.environ, "COCKROACH_IMAGE": image, "ROACH_PORT": str(free_ports(1)[0])}
+    published = [f"ROACH{node}{kind}_PORT" for node in ("", 2, 3) for kind in ("", "_HTTP")]
+    ports = dict(zip(published, map(str, free_ports(6)), strict=True))
+    variables = {**os.environ, "COCKROACH_IMAGE": image, **ports}
 
     def compose(*words):
         command = [*compose_command(), "-p", PROJECT, *files, *words]
