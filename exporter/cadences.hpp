@@ -5,7 +5,7 @@
 
 namespace faultline::exporter {
 
-// At rest, while something happens, deadline, least pause after a failure. docs/COST.md says what
+// At rest, while something happens, deadline, least pause after a failure. docs/LIMITS.md says what
 // that costs the cluster. Only what a stop interrupts may take longer than a shutdown.
 inline constexpr poll::Cadence kProcess{.rest = milliseconds{2000},
                                         .fast = milliseconds{200},

@@ -71,12 +71,18 @@ install(PROGRAMS ${PROJECT_SOURCE_DIR}/examples/bank/transfers.sh DESTINATION ${
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/schema DESTINATION ${data} COMPONENT cli
   FILES_MATCHING PATTERN *.json PATTERN *.yaml PATTERN fixtures EXCLUDE)
 install(FILES ${PROJECT_SOURCE_DIR}/compose/tutorial.yml DESTINATION ${data}/compose COMPONENT cli)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT cli)
+# After the files that the manual links to.
+install(CODE "
+  set(source_dir \"${PROJECT_SOURCE_DIR}\")
+  set(work_dir \"${CMAKE_CURRENT_BINARY_DIR}\")
+  set(doc_dir \"${CMAKE_INSTALL_DOCDIR}\")
+  set(data_dir \"${data}\")
+  include(\"${CMAKE_CURRENT_SOURCE_DIR}/install_docs.cmake\")" COMPONENT cli)
 
 _package(exporter NAME faultline-exporter TARGET exporter DEPENDS "adduser, ca-certificates"
   SUMMARY "Prometheus exporter for the health of CockroachDB clusters"
   TEXT "It shows which nodes are up, which ranges have lost their quorum, and which
-    nodes can be stopped. It only reads.")
+    nodes can be stopped. By default it only reads.")
 install(FILES ${PROJECT_SOURCE_DIR}/prometheus/rules/faultline.rules.yml ${PROJECT_SOURCE_DIR}/prometheus/rules/cockroachdb.rules.yml
   ${PROJECT_SOURCE_DIR}/prometheus/rules/deprecated.rules.yml ${PROJECT_SOURCE_DIR}/prometheus/rules/survival.rules.yml
   ${PROJECT_SOURCE_DIR}/prometheus/alertmanager.yml DESTINATION ${data}/prometheus COMPONENT exporter)

@@ -1,4 +1,4 @@
-# Cockroach Labs' essential alerts, on the metrics of the nodes themselves (/_status/vars). docs/ALERTS.md says which of theirs are
+# Cockroach Labs' essential alerts, on the metrics of the nodes themselves (/_status/vars). prometheus/README.md says which of theirs are
 # left out, and why. `instance` is the node's HTTP address. Thresholds are theirs where they give one.
 #
 # With child metrics a series has children by database, application or virtual cluster, and a total unless

@@ -1,5 +1,5 @@
 # Deprecated and optional: the alerts of release 27fda5a with their meaning, labels and texts, for
-# those who route by them. Load it in place of faultline.rules.yml, or beside it: docs/ALERTS.md.
+# those who route by them. Load it in place of faultline.rules.yml, or beside it: prometheus/README.md.
 groups:
   - name: faultline-deprecated
     rules:

@@ -1,4 +1,4 @@
-# Optional: see docs/SURVIVAL.md. Set `level` to your goal: node, zone or region. For goals by
+# Optional: see docs/MAINTENANCE.md. Set `level` to your goal: node, zone or region. For goals by
 # database, copy the rule and add database="NAME".
 groups:
   - name: faultline-survival

@@ -3,7 +3,7 @@
 
 Commands, one a line, answered by one line of JSON each: `pid NAME`, `kill NAME`, `start NAME` (exporter or chaosd), `sql STATEMENT`, and
 `watch WHAT`, which starts the exporter anew: `alone` without chaosd and probe, `fleet` for 60 nodes with 24,000 ranges, `demo` as at first.
-`watch FOLDER` is the demo's exporter with the recording in that folder. `proxy PATH` starts a second Caddy, as in docs/PROXY.md.
+`watch FOLDER` is the demo's exporter with the recording in that folder. `proxy PATH` starts a second Caddy, as in docs/SECURITY.md.
 The end of stdin ends everything. FAULTLINE_E2E_NODES says how many nodes there are (5)."""
 
 import json

@@ -9,6 +9,7 @@ import tempfile
 import pytest
 
 from cluster import BUILD, ROOT
+from manual_pages import broken_links, links
 from other_machine import OtherMachine, needs_root, try_the_demo
 
 
@@ -43,6 +44,19 @@ def test_only_our_files_are_written_and_in_the_usual_folders(tmp_path):
         assert (tmp_path / "share" / path).stat().st_size > 0
     written = {str(path) for path in tmp_path.rglob("*") if path.is_file()} - {str(theirs)}
     assert written == set((BUILD / "install_manifest.txt").read_text().splitlines())
+
+
+def test_the_installed_manual_has_an_index_and_no_dead_link(tmp_path):
+    install = ["cmake", "--install", BUILD, "--prefix", "/my programs", "--component", "cli"]
+    staged = {**os.environ, "DESTDIR": str(tmp_path)}
+    subprocess.run(install, env=staged, check=True, stdout=subprocess.DEVNULL)
+    share = tmp_path / "my programs/share"
+    index = share / "doc/faultline/README.md"
+    pages = {index.with_name(page.name) for page in ROOT.glob("docs/*.md")}
+    assert pages - {target for target, _ in links(index)} == {index}
+    assert [link for page in share.rglob("*.md") for link in broken_links(page)] == []
+    assert (share / "faultline/compose/tutorial.yml", "") in links(index.with_name("TUTORIAL.md"))
+    assert "(`Caddyfile` in the source)" in index.with_name("CONFIGURATION.md").read_text()
 
 
 def test_a_prefix_that_cannot_be_is_refused_before_building(tmp_path):

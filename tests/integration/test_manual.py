@@ -58,6 +58,24 @@ def test_the_readme_links_to_every_page():
     assert pages - {target for target, _ in links(ROOT / "README.md")} == set()
 
 
+def test_runbooks_link_only_to_each_other_because_they_are_served_alone():
+    folders = {target.parent for page in DOCS.glob("runbooks/*.md") for target, _ in links(page)}
+    assert folders == {DOCS / "runbooks"}
+
+
+def test_code_and_configuration_name_only_pages_that_exist():
+    files = tracked(":!*.webp", ":!tests/promises/fixtures")
+    text = "".join(path.read_text(errors="replace") for path in files)
+    named = set(re.findall(r"\bdocs/([A-Z_]+\.md)", text))
+    assert named and {name for name in named if not (DOCS / name).exists()} == set()
+
+
+def test_a_flag_that_commands_share_is_described_once():
+    described = [tuple(filter(None, row)) for row in rows(DOCS / "COMMAND_LINE.md")]
+    assert len(described) == len(set(described))
+    assert sum(row[0] == "`--cockroach.user`" for row in described) == 1
+
+
 def test_every_kind_of_fault_has_its_row():
     schema = json.loads((ROOT / "schema/scenario.schema.json").read_text())
     named = {row[0].strip("`") for row in rows(DOCS / "FAULTS.md")}

@@ -90,9 +90,9 @@ def test_a_wait_for_what_never_comes_says_why_and_ends_with_no(demo):
 
 
 def test_the_manuals_loop_restarts_every_node_without_an_outage(demo, tmp_path):
-    blocks = re.findall(r"```bash\n(.*?)```", (ROOT / "docs/RESTARTS.md").read_text(), re.S)
+    blocks = re.findall(r"```bash\n(.*?)```", (ROOT / "docs/MAINTENANCE.md").read_text(), re.S)
     lines = blocks[0].splitlines(keepends=True)
-    lines[1] = blocks[1]
+    lines[1:3] = [blocks[1]]
     before = {node["node_id"]: node["started_at_ms"] for node in demo.state()["nodes"]}
     plan = document(told(demo.run, "restart-plan", "--output=json"), "RestartPlan", 0)
     assert sorted(node for batch in plan["batches"] for node in batch["nodes"]) == [1, 2, 3, 4, 5]
