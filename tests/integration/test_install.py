@@ -49,13 +49,15 @@ def test_only_our_files_are_written_and_in_the_usual_folders(tmp_path):
 def test_the_installed_manual_has_an_index_and_no_dead_link(tmp_path):
     install = ["cmake", "--install", BUILD, "--prefix", "/my programs", "--component", "cli"]
     staged = {**os.environ, "DESTDIR": str(tmp_path)}
-    subprocess.run(install, env=staged, check=True, stdout=subprocess.DEVNULL)
+    done = subprocess.run(install, env=staged, capture_output=True, text=True)
+    assert (done.returncode, done.stderr) == (0, "")
     share = tmp_path / "my programs/share"
     index = share / "doc/faultline/README.md"
     pages = {index.with_name(page.name) for page in ROOT.glob("docs/*.md")}
     assert pages - {target for target, _ in links(index)} == {index}
     assert [link for page in share.rglob("*.md") for link in broken_links(page)] == []
     assert (share / "faultline/compose/tutorial.yml", "") in links(index.with_name("TUTORIAL.md"))
+    assert (index.parent / "details/common/judge.md").exists()
     assert "(`Caddyfile` in the source)" in index.with_name("CONFIGURATION.md").read_text()
 
 
