@@ -9,7 +9,7 @@ import jsonschema
 import pytest
 
 import wire
-from cluster import BIN, HOST, ROOT, ports_in_a_row, until
+from cluster import BIN, HOST, ROOT, ports_in_a_row, until, until_it_can_tell
 from launched import Launched
 from local.processes import Process
 
@@ -33,10 +33,7 @@ def demo(tmp_path_factory):
 
 
 def told(run, *words):
-    """On a slow machine evidence may be late, and then the right answer is that it cannot tell."""
-    return until(
-        lambda: (done := run("faultline", *words)).returncode != 3 and done, 120, "it can tell"
-    )
+    return until_it_can_tell(lambda: run("faultline", *words))
 
 
 def test_survival_is_the_same_in_words_json_exit_code_and_gauges(demo):

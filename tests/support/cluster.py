@@ -62,6 +62,19 @@ def until(true, seconds, sentence, every=0.1):
     return answer
 
 
+def until_it_can_tell(ask):
+    """The first answer of a command that is not "cannot tell" (exit code 3), which is right while evidence is late."""
+    done = None
+
+    def tells():
+        nonlocal done
+        done = ask()
+        return done.returncode != 3
+
+    assert wait_until(tells, patience(120), 0.5), f"it still cannot tell: {done}"
+    return done
+
+
 def until_quiet(read, quiet, seconds, sentence, every=0.5):
     """Waits until `read()` has answered the same for `quiet` seconds; None is no answer."""
     seen, since = None, time.monotonic()

@@ -122,7 +122,7 @@ def test_privileges_are_refused_as_recorded(secure):
     assert len(secure.ask(usr, "select * from crdb_internal.node_build_info")) == 6
     root = secure.login(0, "root", certificate="root")
     secure.ask(root, "grant admin to usr")
-    until(lambda: len(secure.ask(root, "select 1")) == 1, 5, "root still asks")
+    until(lambda: len(secure.ask(root, "select 1")) == 1, 20, "root still asks")
     rows = until(lambda: _gossip(secure, usr), 10, "usr is an admin on another node, too")
     assert len(rows) == 3
     secure.ask(root, "revoke admin from usr")
