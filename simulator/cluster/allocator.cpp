@@ -1,6 +1,7 @@
 #include "simulator/cluster/allocator.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <iterator>
 #include <set>
 #include <utility>
@@ -212,9 +213,11 @@ std::optional<Allocator::Choice> Allocator::rebalance(const Descriptor& range,
                                                       const Zone& zone) const {
   std::optional<Choice> best;
   std::int64_t most = 4;
+  auto fewest = std::numeric_limits<std::int64_t>::max();
+  for (const auto& [id, load] : stores_) fewest = std::min(fewest, load.ranges);
   for (const NodeNumber node : range.replicas) {
     const StoreLoad* from = store_on(range, node);
-    if (from == nullptr || !from->live) continue;
+    if (from == nullptr || !from->live || from->ranges - fewest <= most) continue;
     const StoreLoad* to = lightest(range, node, zone);
     if (to == nullptr || from->ranges - to->ranges <= most) continue;
     if (node == host_.self() && to->node != node) continue;

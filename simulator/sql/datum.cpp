@@ -236,7 +236,7 @@ std::vector<Value> elements(const Value& array) {
 }
 
 Value json_member(const std::string& document, const std::string& key, bool as_text) {
-  const json parsed = json::parse(document, nullptr, false);
+  const json parsed = json::parse(std::string_view{document}, nullptr, false);
   const auto found = parsed.is_object() ? parsed.find(key) : parsed.end();
   if (found == parsed.end() || (as_text && found->is_null())) return Null{};
   return as_text && found->is_string() ? found->get<std::string>() : found->dump();
