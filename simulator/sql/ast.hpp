@@ -131,6 +131,7 @@ struct SplitTable {
 /// ALTER TABLE ... SCATTER.
 struct ScatterTable {
   std::vector<std::string> path = {};
+  std::vector<std::vector<Expr>> span = {};  ///< FROM and TO; empty: the whole table.
 };
 
 enum class Transaction : std::uint8_t { begin, commit, rollback };

@@ -92,6 +92,8 @@ struct Context {
                                     ///< "\"\".crdb_internal.x").
   /// WHERE allows no other value of the table's first key column.
   std::optional<Value> first_key = {};
+  /// WHERE allows no other range_id; empty: any.
+  std::vector<std::string> range_ids = {};
 };
 
 /// What a transaction did to the row with one key. Empty: there is no such row.
@@ -210,7 +212,8 @@ class Catalog {
   }
   [[nodiscard]] virtual SqlResult<std::monostate> scatter_table(const Context& /*context*/,
                                                                 const std::string& /*database*/,
-                                                                const std::string& /*table*/) {
+                                                                const std::string& /*table*/,
+                                                                const std::vector<Row>& /*span*/) {
     return SqlError{"0A000", "the simulated server has no ranges here"};
   }
   [[nodiscard]] virtual SqlResult<std::monostate> change_roles(const Context& /*context*/,

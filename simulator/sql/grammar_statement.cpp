@@ -161,6 +161,11 @@ Statement Grammar::alter() {
     need_word("table");
     change.table = dotted_name();
     if (take_words({"split", "at", "values"})) return SplitTable{change.table, value_rows()};
+    if (take_words({"scatter", "from"})) {
+      const auto from = value_rows().front();
+      need_word("to");
+      return ScatterTable{change.table, {from, value_rows().front()}};
+    }
     if (take_word("scatter")) return ScatterTable{change.table};
   }
   if (!take_words({"configure", "zone", "using"})) throw unsupported("this ALTER");

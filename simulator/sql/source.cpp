@@ -63,6 +63,19 @@ std::optional<Value> first_key(const TableSchema& schema, const Expr& where) {
   return from_text(value.text, column.type);
 }
 
+/// The numbers of `range_id IN (1, 2)`; none for any other condition.
+std::vector<std::string> range_ids_in(const Expr& where) {
+  if (where.kind != ExprKind::in_list || where.negated ||
+      written(where.children[0].path) != "range_id")
+    return {};
+  std::vector<std::string> ids;
+  for (std::size_t at = 1; at < where.children.size(); ++at) {
+    if (where.children[at].kind != ExprKind::number) return {};
+    ids.push_back(where.children[at].text);
+  }
+  return ids;
+}
+
 /// Gossip and the key-value layer belong to the system virtual cluster (cockroach#54252).
 void check_virtual_cluster(const Runtime& runtime, const Located& table) {
   const bool of_system = table.schema == "crdb_internal" &&
@@ -78,6 +91,7 @@ Relation table_relation(const Runtime& runtime, const Source& source,
   check_unsafe(runtime, found);
   check_virtual_cluster(runtime, found);
   if (where) found.context.first_key = first_key(found.table->schema(), *where);
+  if (where) found.context.range_ids = range_ids_in(*where);
   return {fields_of(found.table->schema(), source.path.back()), [found] {
             check_patience(found.context);
             return take(found.table->read(found.context));

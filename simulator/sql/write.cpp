@@ -153,11 +153,12 @@ Outcome execute(Runtime& runtime, const ZoneChange& change) {
   return done("CONFIGURE ZONE 1");
 }
 
-Outcome execute(Runtime& runtime, const SplitTable& split) {
-  const Located found = locate(runtime, split.path);
-  const TableSchema& schema = found.table->schema();
+namespace {
+
+std::vector<Row> key_values(Runtime& runtime, const TableSchema& schema,
+                            const std::vector<std::vector<Expr>>& written_keys) {
   std::vector<Row> keys;
-  for (const std::vector<Expr>& given : split.keys) {
+  for (const std::vector<Expr>& given : written_keys) {
     if (given.size() > schema.primary_key.size()) {
       throw failure("42601", "too many columns in SPLIT AT data");
     }
@@ -169,13 +170,22 @@ Outcome execute(Runtime& runtime, const SplitTable& split) {
     }
     keys.push_back(std::move(key));
   }
+  return keys;
+}
+
+}  // namespace
+
+Outcome execute(Runtime& runtime, const SplitTable& split) {
+  const Located found = locate(runtime, split.path);
+  const auto keys = key_values(runtime, found.table->schema(), split.keys);
   take(runtime.catalog.split_table(found.context, found.database, found.name, keys));
   return done("SPLIT");
 }
 
 Outcome execute(Runtime& runtime, const ScatterTable& scatter) {
   const Located found = locate(runtime, scatter.path);
-  take(runtime.catalog.scatter_table(found.context, found.database, found.name));
+  take(runtime.catalog.scatter_table(found.context, found.database, found.name,
+                                     key_values(runtime, found.table->schema(), scatter.span)));
   return done("SCATTER");
 }
 

@@ -86,6 +86,7 @@ sql::Table* ClusterCatalog::show_ranges(std::string_view name) {
     const UserTable* table = user_table(asked.table.substr(0, dot), asked.table.substr(dot + 1));
     if (dot == std::string::npos || table == nullptr) return nullptr;
     asked.table_id = table->record().id;
+    asked.first_range = table->record().range;
   }
   const bool old = has_old_ranges(engine_, profile_);
   const std::lock_guard lock(mutex_);

@@ -38,7 +38,8 @@ class ClusterCatalog final : public sql::Catalog {
                                         const std::string& table,
                                         const std::vector<Row>& keys) override;
   SqlResult<std::monostate> scatter_table(const Context& context, const std::string& database,
-                                          const std::string& table) override;
+                                          const std::string& table,
+                                          const std::vector<Row>& span) override;
   SqlResult<std::monostate> change_roles(const Context& context,
                                          const sql::RoleChange& change) override;
 
@@ -59,9 +60,11 @@ class ClusterCatalog final : public sql::Catalog {
   /// A range of the table on this node, from those values of its key on.
   cluster::Descriptor create_range(const TableRecord& record, cluster::RangeNumber range,
                                    const std::vector<Value>& from);
-  /// The table's first range, with all its replicas.
-  [[nodiscard]] std::optional<SqlError> add_range(const Context& context,
-                                                  const TableRecord& record);
+  /// The table's first range, with all its replicas; or the last range there is, which it shares.
+  [[nodiscard]] std::optional<SqlError> add_range(const Context& context, TableRecord& record);
+  [[nodiscard]] bool shares_ranges() const {
+    return cluster_setting("crdbsim.shared_ranges.enabled") == "true";
+  }
 
   cluster::Engine& engine_;
   const cluster::Profile& profile_;

@@ -87,8 +87,14 @@ cluster::Descriptor ClusterCatalog::create_range(const TableRecord& record, Rang
 
 // The statement returns when all replicas exist, so that later writes survive the loss of a
 // minority.
-std::optional<SqlError> ClusterCatalog::add_range(const Context& context,
-                                                  const TableRecord& record) {
+std::optional<SqlError> ClusterCatalog::add_range(const Context& context, TableRecord& record) {
+  if (shares_ranges()) {
+    const auto all = read_descriptors(engine_, context);
+    if (const auto* error = std::get_if<SqlError>(&all)) return *error;
+    record.range = std::get<std::vector<cluster::Descriptor>>(all).back().range;
+    record.shares_range = true;
+    return std::nullopt;
+  }
   const auto descriptor = create_range(record, record.range, {});
   bool conflict = false;
   if (auto error = write(
@@ -122,6 +128,7 @@ SqlResult<std::monostate> ClusterCatalog::split_table(const Context& context,
   for (const Row& key : keys) wanted.emplace(key_prefix(key), key);
   for (const auto& split : record.splits) wanted.erase(split.from);
   if (wanted.empty()) return std::monostate{};
+  if (record.shares_range || shares_ranges()) return unsupported("while ranges are not shared");
   if (!record.splits.empty()) return unsupported("once");
   const auto rows = table->read(context);
   if (const auto* error = std::get_if<SqlError>(&rows)) return *error;
@@ -159,12 +166,20 @@ SqlResult<std::monostate> ClusterCatalog::split_table(const Context& context,
 // It returns when every leaseholder has begun. A real server waits until they have finished.
 SqlResult<std::monostate> ClusterCatalog::scatter_table(const Context& context,
                                                         const std::string& database,
-                                                        const std::string& name) {
+                                                        const std::string& name,
+                                                        const std::vector<Row>& span) {
   if (auto error = refuse_table(roles_, context, "INSERT", database, name)) return *error;
   const UserTable* const table = user_table(database, name);
   if (table == nullptr)
     return SqlError{"0A000", "the simulated server scatters only users' tables"};
-  for (const RangeNumber range : table->record().ranges("row")) {
+  const TableRecord record = table->record();
+  const auto from = key_prefix(span.empty() ? Row{} : span.front());
+  std::vector<RangeNumber> ranges{record.range_of(from)};
+  for (const auto& split : record.splits) {
+    if (split.from > from && (span.empty() || split.from < key_prefix(span.back())))
+      ranges.push_back(split.range);
+  }
+  for (const RangeNumber range : ranges) {
     cluster::KvRequest request;
     request.range = range;
     request.op = cluster::KvOp::scatter;

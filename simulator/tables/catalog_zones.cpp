@@ -59,6 +59,9 @@ SqlResult<std::monostate> ClusterCatalog::configure_zone(const Context& context,
     const UserTable* table = user_table(change.table[0], change.table[2]);
     if (table == nullptr)
       return SqlError{"42P01", "relation \"" + change.table[2] + "\" does not exist"};
+    if (table->record().shares_range) {
+      return SqlError{"0A000", "the simulated server gives no zone to a table in a shared range"};
+    }
     ranges = table->record().ranges();
   }
   cluster::Zone zone = engine_.with([&](cluster::Node& node) { return node.zone(ranges.front()); });

@@ -21,7 +21,7 @@ std::int64_t number_after_slash(const std::string& key) {
 }
 
 std::vector<Row> node_status(const std::string& key, const std::string& value) {
-  const json status = json::parse(value, nullptr, false);
+  const json status = json::parse(std::string_view{value}, nullptr, false);
   if (!status.is_object()) return {};
   const auto text = [](const char* plain) { return std::string(plain); };
   const std::string address = status.value("address", "");
@@ -52,7 +52,7 @@ std::vector<Row> node_status(const std::string& key, const std::string& value) {
 
 // Every node writes the status of its running stores.
 std::vector<Row> store_status(const std::string& key, const std::string& value) {
-  const json status = json::parse(value, nullptr, false);
+  const json status = json::parse(std::string_view{value}, nullptr, false);
   if (!status.is_object()) return {};
   std::vector<Row> rows;
   const std::string quantiles = R"({"P10": 0, "P25": 0, "P50": 0, "P75": 0, "P90": 0, "PMax": 0})";
@@ -81,7 +81,7 @@ std::vector<Row> node_liveness(const std::string& /*key*/, const std::string& va
 }
 
 std::vector<Row> rangelog(const std::string& /*key*/, const std::string& value) {
-  const json log = json::parse(value, nullptr, false);
+  const json log = json::parse(std::string_view{value}, nullptr, false);
   if (!log.is_object()) return {};
   return {{sql::Micros{log.value("ts", std::int64_t{0})}, log.value("range", std::int64_t{0}),
            log.value("store", std::int64_t{0}), log.value("event", std::string()), sql::Null{},
@@ -89,7 +89,7 @@ std::vector<Row> rangelog(const std::string& /*key*/, const std::string& value) 
 }
 
 std::vector<Row> eventlog(const std::string& key, const std::string& value) {
-  const json event = json::parse(value, nullptr, false);
+  const json event = json::parse(std::string_view{value}, nullptr, false);
   if (!event.is_object()) return {};
   const std::int64_t node = event.value("node", std::int64_t{0});
   return {{sql::Micros{event.value("ts", std::int64_t{0})}, event.value("type", std::string()),
@@ -139,9 +139,52 @@ Rows read_namespace(cluster::Engine& engine, const Context& context) {
   return rows;
 }
 
+/// A table of pg_catalog, which every user may read. `convert` gets each row of system.namespace
+/// and the id of the statement's database, and returns an empty row to leave it out.
+void add_pg_table(const TableMaker& maker, const char* name, const char* columns,
+                  Row (*convert)(const Row& entry, std::int64_t database)) {
+  maker.add(Guard::everyone, make_schema("pg_catalog", name, 0, columns),
+            [&engine = maker.engine, convert](const Context& context) -> Rows {
+              const auto found = read_namespace(engine, context);
+              if (const auto* error = std::get_if<SqlError>(&found)) return *error;
+              std::int64_t database = -1;
+              std::vector<Row> rows;
+              for (const Row& entry : std::get<std::vector<Row>>(found)) {
+                if (std::get<std::int64_t>(entry[0]) == 0 &&
+                    std::get<std::string>(entry[2]) == context.database) {
+                  database = std::get<std::int64_t>(entry[3]);
+                }
+                if (Row row = convert(entry, database); !row.empty())
+                  rows.push_back(std::move(row));
+              }
+              return rows;
+            });
+}
+
+bool has_parents(const Row& entry, std::int64_t database, std::int64_t schema) {
+  return std::get<std::int64_t>(entry[0]) == database && std::get<std::int64_t>(entry[1]) == schema;
+}
+
+void add_pg_catalog(const TableMaker& maker) {
+  add_pg_table(maker, "pg_database", "oid int8, datname name", [](const Row& entry, std::int64_t) {
+    return has_parents(entry, 0, 0) ? Row{entry[3], entry[2]} : Row{};
+  });
+  add_pg_table(maker, "pg_namespace", "oid int8, nspname name",
+               [](const Row& entry, std::int64_t database) {
+                 return has_parents(entry, database, 0) ? Row{entry[3], entry[2]} : Row{};
+               });
+  add_pg_table(maker, "pg_class", "oid int8, relname name, relnamespace int8, relkind text",
+               [](const Row& entry, std::int64_t database) {
+                 return has_parents(entry, database, database + 1)
+                            ? Row{entry[3], entry[2], entry[1], std::string("r")}
+                            : Row{};
+               });
+}
+
 }  // namespace
 
 void add_kv_tables(const TableMaker& maker) {
+  add_pg_catalog(maker);
   add(maker, Guard::metadata, system_schema(maker.profile, "kv_node_status"), cluster::kStatusRange,
       "status/", node_status);
   add(maker, Guard::metadata, system_schema(maker.profile, "kv_store_status"),

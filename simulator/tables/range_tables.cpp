@@ -1,5 +1,7 @@
 // crdb_internal.ranges_no_leases and ranges.
 #include <algorithm>
+#include <chrono>
+#include <string>
 
 #include "simulator/cluster/layout.hpp"
 #include "simulator/tables/range_rows.hpp"
@@ -58,12 +60,28 @@ void add_lease(Row& row, const LeaseAnswer& lease, bool with_errors) {
   }
 }
 
+// A real gateway fetches 128 descriptors a round trip, which takes long from another region.
+std::optional<SqlError> delay_scan(Engine& engine, const Context& context) {
+  const auto began = std::chrono::steady_clock::now();
+  const auto end = engine.wait_until(patience_of(context), [&](Node& node) {
+    const std::chrono::duration<double> delay{
+        std::stod(node.setting("crdbsim.range_scan.delay.seconds", "0"))};
+    return std::chrono::steady_clock::now() - began >= delay;
+  });
+  if (end != cluster::WaitEnd::answered) return wait_error(end);
+  return std::nullopt;
+}
+
 Rows read_ranges(const TableMaker& maker, const Context& context, bool with_leases, bool names) {
   Engine& engine = maker.engine;
   if (auto error = need_database(engine, context)) return *error;
   auto found = read_descriptors(engine, context);
   if (auto* error = std::get_if<SqlError>(&found)) return *error;
-  const auto& descriptors = std::get<std::vector<Descriptor>>(found);
+  if (auto error = delay_scan(engine, context)) return *error;
+  auto& descriptors = std::get<std::vector<Descriptor>>(found);
+  std::erase_if(descriptors, [&ids = context.range_ids](const Descriptor& each) {
+    return !ids.empty() && std::ranges::count(ids, std::to_string(each.range)) == 0;
+  });
   std::vector<LeaseAnswer> leases;
   if (with_leases) {
     if (auto error = wait_for_silent_peers(engine, maker.profile, context)) return *error;

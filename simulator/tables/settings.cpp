@@ -25,6 +25,13 @@ const std::vector<Setting>& all_settings() {
       {"crdbsim.hurry.until", "0", 'i', false,
        "only in the simulator, for the start of a demo: until this Unix time replicas and leases "
        "move much faster than in a real cluster"},
+      {"crdbsim.snapshot.duration", "0s", 'd', false,
+       "only in the simulator: users' ranges are busy, and a replica that has missed 16 s of their "
+       "writes needs a snapshot that takes this long"},
+      {"crdbsim.range_scan.delay", "0s", 'd', false,
+       "only in the simulator: how much longer a read of crdb_internal.ranges_no_leases takes"},
+      {"crdbsim.shared_ranges.enabled", "false", 'b', false,
+       "only in the simulator: a new table lies in the last range, and gets none of its own"},
       {"crdbsim.unsafe_reads.enabled", "false", 'b', false,
        "only in the simulator, to test checks for stale reads: a replica answers reads of tables "
        "without the lease"},

@@ -19,8 +19,9 @@ SqlResult<std::vector<Descriptor>> ranges_of(Engine& engine, const Context& cont
   auto found = read_descriptors(engine, context);
   auto* descriptors = std::get_if<std::vector<Descriptor>>(&found);
   if (descriptors != nullptr && asked.table_id) {
-    std::erase_if(*descriptors,
-                  [&](const Descriptor& each) { return each.table_id != *asked.table_id; });
+    std::erase_if(*descriptors, [&](const Descriptor& each) {
+      return each.table_id != *asked.table_id && each.range != asked.first_range;
+    });
   }
   return found;
 }

@@ -3,7 +3,9 @@
 #include <array>
 #include <cstdio>
 #include <cstdlib>
+#include <map>
 #include <random>
+#include <string_view>
 
 #include <nlohmann/json.hpp>
 
@@ -93,7 +95,7 @@ std::string stored_text(const Row& row, const std::string& mark) {
 }
 
 /// Empty: it is no row.
-std::optional<Row> stored_row(const std::string& text) {
+std::optional<Row> stored_row(std::string_view text) {
   const json stored = json::parse(text, nullptr, false);
   if (!stored.is_object() || !stored.contains("r")) return std::nullopt;
   Row row;
@@ -153,17 +155,19 @@ std::string encode_table(const TableRecord& record) {
                {"name", record.schema.name},
                {"columns", columns},
                {"splits", splits},
+               {"shares_range", record.shares_range},
                {"key", record.schema.primary_key}})
       .dump();
 }
 
-std::optional<TableRecord> decode_table(const std::string& text) {
+static std::optional<TableRecord> parse_table(std::string_view text) {
   const json value = json::parse(text, nullptr, false);
   if (!value.is_object()) return std::nullopt;
   try {
     TableRecord record;
     record.id = value.at("id").get<std::int64_t>();
     record.range = value.at("range").get<std::int64_t>();
+    record.shares_range = value.value("shares_range", false);
     record.database = value.at("database").get<std::string>();
     record.schema.schema = value.at("schema").get<std::string>();
     record.schema.name = value.at("name").get<std::string>();
@@ -183,8 +187,17 @@ std::optional<TableRecord> decode_table(const std::string& text) {
   }
 }
 
+// Every statement looks at the record of every table, and records seldom change.
+std::optional<TableRecord> decode_table(const std::string& text) {
+  constexpr std::size_t kRememberedMax = 64;
+  thread_local std::map<std::string, std::optional<TableRecord>> parsed;
+  if (const auto known = parsed.find(text); known != parsed.end()) return known->second;
+  if (parsed.size() >= kRememberedMax) parsed.clear();
+  return parsed[text] = parse_table(text);
+}
+
 std::string UserTable::key_of(const Row& row) const {
-  std::string key = "row";
+  std::string key = record_.rows_key();
   for (const std::size_t column : record_.schema.primary_key) key += key_part(row[column]);
   return key;
 }
@@ -237,17 +250,18 @@ Rows UserTable::read(const Context& context) {
   if (auto error = refused(context, "SELECT")) return *error;
   const TableRecord record = this->record();
   const std::string prefix = context.first_key ? key_prefix({*context.first_key}) : "row";
+  const std::string rows_key = record.rows_key();
   std::vector<Row> rows;
   for (const cluster::RangeNumber range : record.ranges(prefix)) {
     auto found = read_range(engine_, context, range, "");
     if (auto* error = std::get_if<SqlError>(&found)) return *error;
     for (const auto& [key, text] :
          std::get<std::vector<std::pair<std::string, std::string>>>(found)) {
-      if (key == kSplitsKey && text != "0" && record.splits.empty()) {
+      if (key == kSplitsKey && text != "0" && record.splits.empty() && !record.shares_range) {
         if (auto error = await_split(context, record)) return *error;
         return read(context);
       }
-      auto row = stored_row(text);
+      auto row = key.starts_with(rows_key) ? stored_row(text) : std::nullopt;
       if (!row) continue;
       row->resize(record_.schema.columns.size(), sql::Null{});
       rows.push_back(std::move(*row));
@@ -266,7 +280,7 @@ SqlResult<std::optional<std::int64_t>> UserTable::write(const Context& context,
     request.range = range;
     request.op = cluster::KvOp::write;
     // "" as the expected value: absent, or what is written anyway. A table is split only once.
-    if (range == record.range) {
+    if (range == record.range && !record.shares_range) {
       const char* expect = record.splits.empty() ? "" : "*";
       request.puts.push_back({kSplitsKey, std::to_string(record.splits.size()), expect});
     }

@@ -21,7 +21,12 @@ struct TableRecord {
   std::string database;
   TableSchema schema;
   std::vector<Split> splits = {};  ///< By key.
+  bool shares_range = false;       ///< `range` begins in an earlier table.
 
+  /// How the keys of its rows begin.
+  [[nodiscard]] std::string rows_key() const {
+    return shares_range ? "shared/" + std::to_string(id) + "/row" : "row";
+  }
   /// The range of the row with that key.
   [[nodiscard]] cluster::RangeNumber range_of(const std::string& key) const;
   /// All ranges with keys that begin so, in key order.

@@ -87,6 +87,7 @@ void add_range_tables(const TableMaker& maker);
 /// The arguments of SHOW RANGES.
 struct ShowRanges {
   std::optional<std::int64_t> table_id;  ///< Absent: SHOW CLUSTER RANGES.
+  cluster::RangeNumber first_range = 0;  ///< Of the table, which may share it.
   std::string table;
   bool details = false, keys = false, tables = false;
 };

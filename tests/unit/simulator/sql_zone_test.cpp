@@ -21,7 +21,9 @@ class ZoneCatalog final : public FakeCatalog {
     return std::monostate{};
   }
   SqlResult<std::monostate> scatter_table(const Context&, const std::string& database,
-                                          const std::string& table) override {
+                                          const std::string& table,
+                                          const std::vector<Row>& span) override {
+    split_keys = span;
     scattered = database + "." + table;
     return std::monostate{};
   }
@@ -83,9 +85,11 @@ TEST_F(SqlZones, ATableIsSplitAtValuesOfItsKey) {
   EXPECT_EQ(run("ALTER TABLE kv SPLIT AT VALUES (1, 2)"), "42601");
 }
 
-TEST_F(SqlZones, ATableIsScatteredAsAWhole) {
+TEST_F(SqlZones, ATableIsScatteredAsAWholeOrBetweenTwoKeys) {
   EXPECT_EQ(run("ALTER TABLE kv SCATTER"), "SCATTER");
   EXPECT_EQ(catalog.scattered, "app.kv");
+  EXPECT_EQ(run("ALTER TABLE kv SCATTER FROM (1) TO (5)"), "SCATTER");
+  EXPECT_EQ(catalog.split_keys.size(), 2U);
   EXPECT_EQ(run("ALTER TABLE missing SCATTER"), "42P01");
 }
 
