@@ -17,6 +17,9 @@ constexpr milliseconds kScatterAfter{3'000};  // Nodes often join one after the 
 constexpr int kLateTriesMax = 3;
 constexpr std::string_view kDigits = "0123456789abcdef";
 static_assert(kDigits.size() == ProbeTable::kParts);
+/// Before the first part and after the last. The ranges beyond them may hold users' tables.
+constexpr auto kBeforeParts = "('0')";
+constexpr auto kAfterParts = "('g')";
 
 bool is_late(const Error& error) {
   return error.code == ErrorCode::timeout || error.message.starts_with("57014");
@@ -73,7 +76,8 @@ void ProbeTable::step(const std::string& gateway) {
   created_ = false;
   tries_ = 0;
   no_database_.reset();
-  run(there_ ? Step::scatter : Step::look);
+  scatters_ = there_;
+  run(there_ ? Step::split : Step::look);
 }
 
 void ProbeTable::scatter_soon() { scatter_due_ = clock_.steady() + kScatterAfter; }
@@ -93,12 +97,11 @@ std::string ProbeTable::statement_of(Step step) const {
              "NULL, at_ms INT8 NOT NULL, PRIMARY KEY (writer, node_id, slot))";
     case Step::split: {
       std::string keys;
-      for (const char digit : kDigits.substr(1)) {
-        keys += std::string{keys.empty() ? "('" : ", ('"} + digit + "')";
-      }
-      return "ALTER TABLE " + kName + " SPLIT AT VALUES " + keys;
+      for (const char digit : kDigits) keys += std::string{"('"} + digit + "'), ";
+      return "ALTER TABLE " + kName + " SPLIT AT VALUES " + keys + kAfterParts;
     }
-    case Step::scatter: return "ALTER TABLE " + kName + " SCATTER";
+    case Step::scatter:
+      return "ALTER TABLE " + kName + " SCATTER FROM " + kBeforeParts + " TO " + kAfterParts;
     case Step::tidy:
       return "DELETE FROM " + kName + " WHERE at_ms < " +
              std::to_string(to_ms(clock_.wall() - ProbeLedger::kRowAgeMax));
@@ -110,7 +113,7 @@ std::string ProbeTable::statement_of(Step step) const {
 void ProbeTable::run(Step step) {
   step_ = step;
   if (step == Step::end) return;  // The session goes later: this may be its callback.
-  if (step == Step::scatter) scatter_due_.reset();
+  if (scatters_) scatter_due_.reset();
   session_->send(statement_of(step), kStepTime,
                  [this, step](const sql::Answer& answer) { ended(step, answer.rows); });
 }
@@ -137,12 +140,16 @@ void ProbeTable::ended(Step step, const Result<sql::Rows>& rows) {
       return run(Step::create_table);
     case Step::create_table:
       if (!rows) return fail(no_database_ && is_gone(rows.error()) ? *no_database_ : rows.error());
-      created_ = true;
+      created_ = scatters_ = true;
       return run(Step::split);
     case Step::split:
       if (may_try_again()) return run(step);
-      note("cannot split the probe's table, so its writes fail together");
-      return run(created_ ? Step::scatter : Step::tidy);
+      note("cannot split the probe's table, so its writes may fail together");
+      if (!scatters_) return run(Step::tidy);
+      // SCATTER moves every range that overlaps its span. Only the splits keep other tables out.
+      if (rows) return run(Step::scatter);
+      if (created_) found();
+      return run(Step::end);
     case Step::scatter:
       if (may_try_again()) return run(step);
       note("cannot spread the probe's ranges over the nodes");

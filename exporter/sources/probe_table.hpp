@@ -69,6 +69,7 @@ class ProbeTable {
   std::optional<SteadyTime> scatter_due_;
   bool there_ = false;
   bool created_ = false;              ///< By the current steps.
+  bool scatters_ = false;             ///< They end with that.
   int tries_ = 0;                     ///< Of these, that were not finished in time.
   std::optional<Error> no_database_;  ///< Why the database could not be created.
   std::int64_t generation_ = 0;

@@ -88,6 +88,7 @@ def pair_that_costs_some_ranges(nodes):
     """Two nodes whose loss takes the quorum from as few of the probe's ranges as possible, and their number."""
     number_of = truth.numbers_of_stores(nodes)
     ranges = [{number_of[store] for store in stores} for stores in truth.replicas_of(nodes[0], "faultline_probe.public.ledger")]
+    ranges = ranges[1:-1]  # The first and the last have no rows of the probe.
     assert len(ranges) == 16, ranges
     lost = {pair: sum(len(replicas & set(pair)) * 2 > len(replicas) for replicas in ranges)
             for pair in itertools.combinations(range(1, len(nodes) + 1), 2)}

@@ -71,7 +71,7 @@ def test_the_leases_of_the_table_spread_to_nodes_that_join(first_of_five):
     def are_spread():
         ranges = f"[SHOW RANGES FROM TABLE {TABLE} WITH DETAILS]"
         leases = collections.Counter(
-            truth.ask(cluster.node(1), f"SELECT lease_holder FROM {ranges}")
+            truth.ask(cluster.node(1), f"SELECT lease_holder FROM {ranges}")[1:-1]
         )
         # No more than that is asked: the cluster gives each lease to a random voter.
         return leases.total() == 16 and len(leases) >= 3

@@ -95,7 +95,9 @@ TEST_F(ProbeTest, TheTableIsCreatedAndSplitOnce) {
   warm_up();
   run(seconds{10});
   EXPECT_EQ(database.count("CREATE TABLE"), 1);
-  EXPECT_EQ(database.count("SPLIT AT VALUES ('1'), ('2')"), 1);
+  EXPECT_EQ(database.count("SPLIT AT VALUES ('0'), ('1')"), 1);
+  EXPECT_EQ(database.count("('f'), ('g')"), 1);
+  EXPECT_EQ(database.count("SCATTER FROM ('0') TO ('g')"), 1);
   EXPECT_EQ(database.count("SCATTER"), 1);
 }
 
@@ -120,6 +122,14 @@ TEST_F(ProbeTest, ATableThatExistsIsScatteredButNotWhileWritesFail) {
   database.refuses.clear();
   run(seconds{10});
   EXPECT_EQ(database.count("SCATTER"), 1);
+}
+
+TEST_F(ProbeTest, ATableThatMayShareRangesWithOthersIsNeverScattered) {
+  database.has_database = database.exists = true;
+  database.refuses = {{"ALTER", {ErrorCode::upstream, "0A000: unsupported"}}};
+  run(seconds{20});
+  EXPECT_EQ(database.count("SPLIT"), 2) << "at the start, and when it is time to scatter";
+  EXPECT_EQ(database.count("SCATTER"), 0);
 }
 
 TEST_F(ProbeTest, AClusterThatRefusesToSplitTheTableIsProbedAllTheSame) {
