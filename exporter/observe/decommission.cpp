@@ -39,11 +39,14 @@ struct Moves {
   // Ranges.
   std::int64_t without_quorum = 0;
   std::int64_t without_place = 0;
-  std::int64_t in_change = 0;  ///< Without a place, unless one of their voters is about to go.
-  std::int64_t reduced = 0;    ///< Of the system, which go on with fewer voters.
+  std::int64_t in_change = 0;      ///< Without a place, unless one of their voters is about to go.
+  std::int64_t reduced = 0;        ///< Of the system, which go on with fewer replicas.
+  std::int64_t users_reduced = 0;  ///< The same for the other ranges.
+  std::int64_t reduced_to = 0;     ///< The most replicas that one of those keeps.
   std::int64_t replicas_needed = 0;
   // Bytes, if each replica of a store has the same size.
   double bytes = 0;
+  double dropped = 0;  ///< Of `bytes`, those that are not copied anywhere.
   double room = 0;
   double fill = 0;  ///< The share of its room that a taker fills, if each gets its part by room.
   bool is_stuck = false;  ///< Some replica can only go to full nodes.
@@ -82,9 +85,8 @@ class MoveCounter {
 
   [[nodiscard]] Moves count() && {
     for (const auto& [id, table] : placement_.groups.tables()) {
-      const bool may_shrink = id == sources::kSystemRanges;
       for (const auto& share : table.shares) {
-        add(placement_.groups[share.group], share.ranges, may_shrink);
+        add(placement_.groups[share.group], share.ranges, id == sources::kSystemRanges);
       }
     }
     return std::move(moves_);
@@ -107,7 +109,14 @@ class MoveCounter {
     moves_.space_known = moves_.space_known && is_known;
   }
 
-  void add(const sources::VoterGroup& group, std::int64_t ranges, bool may_shrink) {
+  /// CockroachDB wants no more replicas of any range than there are nodes, whatever its zone says:
+  /// an odd number of voters, and non-voters only on the nodes that are left over.
+  [[nodiscard]] std::int64_t replicas_wanted(std::int64_t voters, std::int64_t others) const {
+    if (staying_ < voters) voters = std::max(kVotersLeast, staying_ - 1 + (staying_ % 2));
+    return voters + std::clamp<std::int64_t>(staying_ - voters, 0, others);
+  }
+
+  void add(const sources::VoterGroup& group, std::int64_t ranges, bool is_system) {
     std::int64_t leaving = 0;
     double bytes = 0;
     holders_.clear();
@@ -123,18 +132,23 @@ class MoveCounter {
     if (leaving == 0) return;
     const auto voters = std::ssize(group.voters);
     const auto places = std::ssize(moves_.takers) - std::ssize(holders_);
-    const auto reduced_to = std::max(kVotersLeast, staying_ - 1 + (staying_ % 2));
+    const auto replicas = voters + (group.moving ? 0 : std::ssize(group.others));
+    const auto wanted = replicas_wanted(voters, replicas - voters);
     if (!has_quorum(group, up_)) {
       moves_.without_quorum += ranges;
     } else if (places >= leaving) {
       spread(bytes, places == leaving);
-    } else if (may_shrink && staying_ < voters && std::ssize(moves_.takers) >= reduced_to) {
-      moves_.reduced += ranges;
+    } else if (wanted < replicas && std::ssize(moves_.takers) >= wanted) {
+      (is_system ? moves_.reduced : moves_.users_reduced) += ranges;
+      if (!is_system) moves_.reduced_to = std::max(moves_.reduced_to, wanted);
+      const auto copies = std::clamp<std::int64_t>(wanted - std::ssize(holders_), 0, leaving);
+      const auto copied = bytes * static_cast<double>(copies) / static_cast<double>(leaving);
+      moves_.dropped += bytes - copied;
+      if (copies > 0) spread(copied, places == copies);
     } else if (voters % 2 == 0 && voters > kVotersLeast && places + 1 == leaving) {
       moves_.in_change += ranges;
     } else {
       moves_.without_place += ranges;
-      const auto replicas = voters + (group.moving ? 0 : std::ssize(group.others));
       moves_.replicas_needed = std::max(moves_.replicas_needed, replicas);
     }
   }
@@ -215,7 +229,7 @@ Conclusion by_space(const Moves& moves, const std::string& names) {
     if (taker.room > 0 && moves.fill - taker.barred > 1) tight.push_back(taker.id);
   }
   const auto* add = "Add a node or disk space";
-  if (moves.bytes > moves.room) {
+  if (moves.bytes - moves.dropped > moves.room) {
     return {AdviceAnswer::no, load + " do not fit: the other nodes have " + free, add};
   }
   if (moves.is_stuck || !overfull.empty()) {
@@ -274,6 +288,11 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
   found.reason = std::move(conclusion.reason);
   found.wait_for = std::move(conclusion.wait_for);
   doubt_yes_in_outage(found, basis, question);
+  if (found.answer == AdviceAnswer::yes && moves.users_reduced > 0) {
+    found.note += (found.note.empty() ? "" : "; ") + counted(moves.users_reduced, "range") +
+                  " of your tables would go on with fewer replicas: only " +
+                  std::to_string(moves.reduced_to) + ", whatever num_replicas says";
+  }
   if (found.answer == AdviceAnswer::yes && moves.reduced > 0) {
     found.note += (found.note.empty() ? "" : "; ") + counted(moves.reduced, "system range") +
                   " would go on with fewer replicas";

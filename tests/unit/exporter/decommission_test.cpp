@@ -40,7 +40,11 @@ TEST(Decommission, EachReplicaNeedsANodeWithoutOneOfItsRange) {
   EXPECT_THAT(said_of(four, {2, 3}), StartsWith("no"));
   EXPECT_EQ(said_of(four, {4}), "yes: no replica is on n4");
   four.add("/Table/107", {1, 2, 3}, {4});
-  EXPECT_THAT(said_of(four, {4}), StartsWith("no")) << "a non-voter needs a place, too";
+  EXPECT_THAT(removal_of(four, {4}).note, HasSubstr("only 3")) << "the non-voter is dropped";
+  auto five = with_one_table(5);
+  five.add("/Table/107", {1, 2, 3}, {4});
+  five.node(5).up = false;
+  EXPECT_THAT(said_of(five, {4}), StartsWith("no")) << "a non-voter needs a place, too";
 }
 
 TEST(Decommission, NodesThatAreDownOrLeavingTakeNothingAndADeadOneCanGo) {
@@ -60,7 +64,7 @@ TEST(Decommission, NodesThatAreDownOrLeavingTakeNothingAndADeadOneCanGo) {
   EXPECT_THAT(said_of(lost, {6}), StartsWith("unknown")) << "its replicas may not be known";
 }
 
-TEST(Decommission, OnlyTheSystemsRangesGoOnWithFewerReplicas) {
+TEST(Decommission, RangesWithMoreReplicasThanNodesGoOnWithFewer) {
   auto cluster = with_one_table(5);
   cluster.add("/Min", {1, 2, 3, 4, 5});
   const auto found = removal_of(cluster, {5});
@@ -68,7 +72,9 @@ TEST(Decommission, OnlyTheSystemsRangesGoOnWithFewerReplicas) {
   EXPECT_THAT(found.note, HasSubstr("1 system range would go on with fewer replicas"));
   EXPECT_THAT(said_of(cluster, {3, 4, 5}), StartsWith("no"));
   cluster.add("/Table/107", {1, 2, 3, 4, 5});
-  EXPECT_THAT(said_of(cluster, {5}), HasSubstr("too few for 1 range with up to 5 replicas"));
+  EXPECT_THAT(said_of(cluster, {5}), StartsWith("yes"));
+  EXPECT_THAT(removal_of(cluster, {5}).note,
+              HasSubstr("1 range of your tables would go on with fewer replicas: only 3"));
 }
 
 TEST(Decommission, TheDataMustFitWhereItCanGo) {
@@ -95,7 +101,8 @@ TEST(Decommission, WhatIsNotKnownIsNoYes) {
   auto young = LaidOut::in_zones(3, 3);
   young.add("/Table/106", {1});
   EXPECT_THAT(said_of(young, {1}), HasSubstr("only if num_replicas is below 3"));
-  auto moving = with_one_table(4);
+  auto moving = with_one_table(5);
+  moving.node(5).up = false;
   moving.add("/Table/107", {1, 2, 3, 4});
   EXPECT_THAT(said_of(moving, {4}), StartsWith("unknown"));
 }
