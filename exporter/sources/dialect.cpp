@@ -19,7 +19,6 @@ constexpr ServerVersion kMetadataPrivilege{23, 1, 12};
 constexpr ServerVersion kSystemTablePrivilege{23, 1, 11};
 
 constexpr std::string_view kRangesOfTable = "SHOW RANGES FROM TABLE ";
-constexpr std::string_view kDetails = " WITH DETAILS";
 
 /// What opens SHOW RANGES of one table, which is less than what opens those of all.
 std::optional<std::string> grant_of_table(const std::string& statement,
@@ -27,8 +26,7 @@ std::optional<std::string> grant_of_table(const std::string& statement,
   const auto begin = statement.find(kRangesOfTable);
   if (begin == std::string::npos) return std::nullopt;
   const auto at = begin + kRangesOfTable.size();
-  std::string table = statement.substr(at, statement.rfind(']') - at);
-  if (table.ends_with(kDetails)) table.resize(table.size() - kDetails.size());
+  const auto table = statement.substr(at, statement.rfind(']') - at);
   const char* const what = version >= kActivitySeesRanges ? "ZONECONFIG"
                            : version >= kSystemPrivileges ? "SELECT, ZONECONFIG"
                                                           : "SELECT";
@@ -98,7 +96,8 @@ std::string grant_for(const std::string& statement, const std::string& message,
                       const std::string& user, const std::optional<ServerVersion>& version) {
   const auto to = " TO " + identifier(user);
   if (auto of_probe = grant_of_probe(statement, message, identifier(user))) return *of_probe;
-  const bool ranges = contains(statement, "ranges_no_leases") || contains(statement, "RANGES");
+  const bool ranges = statement == kSeesRanges.statement ||
+                      contains(statement, "ranges_no_leases") || contains(statement, "RANGES");
   const bool settings =
       contains(statement, "cluster_settings") || contains(statement, "CLUSTER SETTING");
   if (version) {
@@ -127,17 +126,11 @@ std::optional<std::string> placement_without_internals(
          " FROM [SHOW CLUSTER RANGES]";
 }
 
-std::vector<std::string> leaseholders_of(const std::string& table, std::int64_t limit,
-                                         const std::optional<ServerVersion>& version) {
-  const auto from = [&](const std::string& options) {
-    return "SELECT range_id, lease_holder FROM [" + std::string{kRangesOfTable} + table + options +
-           "] LIMIT " + std::to_string(limit);
-  };
-  const auto known = version.value_or(ServerVersion{23, 2, 0});
-  // 22.x has the column without being asked for details, and does not know the word.
-  if (known < ServerVersion{23, 1, 0}) return {from("")};
-  // On 23.1 a cluster setting says which of the two it is; later only the one is left.
-  return {from(std::string{kDetails}), from("")};
+std::string ranges_of(const std::string& table, std::int64_t limit,
+                      const std::optional<ServerVersion>& version) {
+  const bool has_leases = version && *version < ServerVersion{23, 1, 0};
+  return std::string{"SELECT range_id"} + (has_leases ? ", lease_holder" : "") + " FROM [" +
+         std::string{kRangesOfTable} + table + "] LIMIT " + std::to_string(limit);
 }
 
 std::string identifier(const std::string& name) {

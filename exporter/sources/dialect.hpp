@@ -40,9 +40,11 @@ struct Privilege {
 inline constexpr Privilege kSeesNodes{"VIEWCLUSTERMETADATA",
                                       "which nodes are live, and their stores",
                                       "SELECT node_id FROM crdb_internal.gossip_liveness LIMIT 1"};
+/// Any read of the descriptors scans them all, also with a LIMIT. This table is in the node's
+/// memory and needs the same privilege.
 inline constexpr Privilege kSeesRanges{
     "VIEWACTIVITYREDACTED", "where the ranges are: `can-i stop`, plans of faults, lost quorum",
-    "SELECT range_id FROM crdb_internal.ranges_no_leases LIMIT 1"};
+    "SELECT node_id FROM crdb_internal.node_transaction_statistics LIMIT 1"};
 inline constexpr Privilege kSeesSettings{
     "VIEWCLUSTERSETTING", "when the replicas of a dead node are replaced, if you changed that",
     "SELECT value FROM crdb_internal.cluster_settings WHERE variable = "
@@ -74,10 +76,11 @@ inline constexpr std::string_view kProbeDatabase = "faultline_probe";
 [[nodiscard]] std::optional<std::string> placement_without_internals(
     const std::optional<ServerVersion>& version);
 
-/// Ranges of one table with the store that has their lease, `limit` at most: what to try, in
-/// order, until the server understands it. `table`: in quotes already.
-[[nodiscard]] std::vector<std::string> leaseholders_of(const std::string& table, std::int64_t limit,
-                                                       const std::optional<ServerVersion>& version);
+/// The ids of one table's ranges, `limit` at most; before v23.1 also the store that has their
+/// lease. Later releases tell that only WITH DETAILS, which asks the nodes for statistics of all
+/// the table's ranges, whatever the limit. `table`: in quotes already.
+[[nodiscard]] std::string ranges_of(const std::string& table, std::int64_t limit,
+                                    const std::optional<ServerVersion>& version);
 
 /// A name as SQL wants it.
 [[nodiscard]] std::string identifier(const std::string& name);

@@ -102,21 +102,21 @@ Result<LeaseholdersPart> parse_leaseholders(const sql::Rows& rows) {
 
 Result<LeaseholdersPart> LeaseholdersSource::read(const TableName& table, Deadline deadline) {
   if (const auto passed = gate_.pass(session_, deadline); !passed) return passed.error();
-  Error refused{ErrorCode::internal, "no statement was tried"};
-  const auto statements = table == kEveryTable ? std::vector{kEveryStatement}
-                                               : sql::leaseholders_of(in_sql(table), kRangesMax + 1,
-                                                                      session_.server_version());
-  for (const auto& statement : statements) {
-    const auto rows = session_.query(statement, deadline);
-    if (rows) {
-      gate_.answered();
-      return parse_leaseholders(*rows);
-    }
-    refused = rows.error();
-    // Only what the server does not understand (42601, 42703) is worth another wording.
-    if (refused.code != ErrorCode::upstream || !refused.message.starts_with("42")) break;
-  }
-  return refused;
+  const auto rows =
+      session_.query(table == kEveryTable
+                         ? kEveryStatement
+                         : sql::ranges_of(in_sql(table), kRangesMax + 1, session_.server_version()),
+                     deadline);
+  if (!rows) return rows.error();
+  gate_.answered();
+  auto part = parse_leaseholders(*rows);
+  if (!part || rows->empty() || rows->front().size() > 1) return part;
+  std::string ids;  // The parser has found them to be numbers, and few enough.
+  for (const auto& row : *rows) ids += (ids.empty() ? "" : ", ") + row.front().value_or("");
+  const auto leases = session_.query_here(
+      "SELECT range_id, lease_holder FROM crdb_internal.ranges WHERE range_id IN (" + ids + ")",
+      deadline);
+  return leases ? parse_leaseholders(*leases) : leases.error();
 }
 
 }  // namespace faultline::sources

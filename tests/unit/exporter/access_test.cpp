@@ -46,7 +46,7 @@ constexpr auto kGossip = "SELECT a FROM crdb_internal.gossip_liveness AS l";
 constexpr auto kRanges = "SELECT a FROM crdb_internal.ranges_no_leases";
 constexpr auto kSettings = "SELECT value FROM crdb_internal.cluster_settings WHERE a";
 constexpr auto kTable =
-    R"(SELECT range_id FROM [SHOW RANGES FROM TABLE "a"."public"."t]" WITH DETAILS] LIMIT 9)";
+    R"(SELECT range_id FROM [SHOW RANGES FROM TABLE "a"."public"."t]"] LIMIT 9)";
 constexpr auto kLog = "SELECT a FROM system.rangelog WHERE timestamp > 'x'";
 
 INSTANTIATE_TEST_SUITE_P(

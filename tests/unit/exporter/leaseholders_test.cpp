@@ -40,15 +40,12 @@ TEST(TableNames, WhatIsNoneIsRefusedAndSaysWhatWouldDo) {
 
 TEST(LeaseholdersOf, TheStatementIsWhatThisVersionUnderstands) {
   const auto of = [](std::optional<sql::ServerVersion> version) {
-    return sql::leaseholders_of("\"t\"", 9, version);
+    return sql::ranges_of("\"t\"", 9, version);
   };
-  const std::string old_one =
-      "SELECT range_id, lease_holder FROM [SHOW RANGES FROM TABLE \"t\"] LIMIT 9";
-  const std::string new_one =
-      "SELECT range_id, lease_holder FROM [SHOW RANGES FROM TABLE \"t\" WITH DETAILS] LIMIT 9";
-  EXPECT_THAT(of(sql::ServerVersion{22, 2, 0}), ElementsAre(old_one));
-  EXPECT_THAT(of(sql::ServerVersion{24, 3, 0}), ElementsAre(new_one, old_one));
-  EXPECT_THAT(of(std::nullopt), ElementsAre(new_one, old_one));
+  const std::string from = " FROM [SHOW RANGES FROM TABLE \"t\"] LIMIT 9";
+  EXPECT_EQ(of(sql::ServerVersion{22, 2, 0}), "SELECT range_id, lease_holder" + from);
+  EXPECT_EQ(of(sql::ServerVersion{24, 3, 0}), "SELECT range_id" + from);
+  EXPECT_EQ(of(std::nullopt), "SELECT range_id" + from);
 }
 
 TEST(Leaseholders, OfRangesThatDoNotReportThemAreLeftOut) {
