@@ -21,6 +21,9 @@ class ExporterSource final : public ClusterSource {
  private:
   static constexpr milliseconds kEvidenceTakes{8000};
 
+  /// The exporter has just started, and its first read of the range descriptors has not failed.
+  [[nodiscard]] bool awaits_first_descriptors(const nlohmann::json& answer);
+
   Api& api_;
   milliseconds patience_ = kEvidenceTakes;
 };

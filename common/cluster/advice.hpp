@@ -49,7 +49,7 @@ FAULTLINE_ENUM(SurvivalLevel, node, zone, region);
 
 struct WeakRange {
   std::int64_t range_id = 0;
-  std::string name;   ///< start_pretty.
+  std::string name;   ///< Its first key, up to table and index.
   std::string table;  ///< Empty for the system's.
   std::vector<NodeId> voters;
   std::string lost_with;  ///< A node, zone or region; empty: it has no quorum now.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -29,6 +30,7 @@ struct RangeView {
   bool operator==(const RangeView&) const = default;
 };
 
+/// The counts are of the ranges that begin in the table, so each range is counted once.
 struct TableRanges {
   std::string name;
   std::int64_t ranges = 0;
@@ -36,7 +38,10 @@ struct TableRanges {
   std::int64_t unavailable = 0;      ///< Without quorum.
   std::map<NodeId, std::int64_t> replicas = {};
   std::optional<std::map<NodeId, std::int64_t>> leases = {};
-  FAULTLINE_FIELDS(name, ranges, underreplicated, unavailable, replicas, leases);
+  /// The range that begins before the table and holds its first rows, or all of them.
+  std::optional<RangeView> shared_range = {};
+  FAULTLINE_FIELDS(name, ranges, underreplicated, unavailable, replicas, leases, shared_range);
+  static constexpr std::array kLeftOutIfEmpty{"shared_range"};
   bool operator==(const TableRanges&) const = default;
 };
 

@@ -85,6 +85,7 @@ Found quorum_is_lost(const Facts& facts) {
                       outage.tables.begin() + std::min(kListed, std::ssize(outage.tables)));
     if (number > kListed) names.push_back(report::with_commas(number - kListed) + " more");
     if (number > 2) headline.text += " The tables are " + listed(names) + ".";
+    if (!outage.tables_total) headline.text += " Other tables may share these ranges.";
   } else if (outage.tables_total > 0) {
     headline.text += " No range of your tables has lost quorum.";
   }
@@ -195,6 +196,22 @@ Found is_not_known(const Facts& facts) {
                   facts.nodes};
 }
 
+Found nodes_catch_up(const Facts& facts) {
+  const auto& catch_up = facts.sample.catch_up;
+  if (!catch_up.is_awaited()) return std::nullopt;
+  const auto who =
+      catch_up.nodes.empty()
+          ? "Replicas are"
+          : capital(subject_of(catch_up.nodes, facts.snapshot.nodes).with("is", "are"));
+  const bool is_behind = catch_up.state == CatchUpState::behind;
+  return Headline{Code::replicas_missing,
+                  Tone::risk,
+                  !is_behind,
+                  who + (is_behind ? " catching up" : " back") + "; every table is available",
+                  sentence(catch_up.sentence) + " Another node may not be safe to stop now.",
+                  catch_up.nodes};
+}
+
 Found replicas_are_missing(const Facts& facts) {
   if (facts.sample.available) return std::nullopt;
   const std::string title = facts.sample.underreplicated > 0
@@ -270,11 +287,11 @@ Found all_is_well(const Facts& facts) {
 }
 
 /// The first that applies.
-constexpr std::array kRules{no_node_answers,      quorum_is_lost,  quorum_is_suspected,
-                            reads_were_stale,     one_side_writes, leases_move,
-                            clients_have_errors,  node_is_down,    is_not_known,
-                            replicas_are_missing, fault_is_open,   scenario_runs,
-                            node_is_leaving,      all_is_well};
+constexpr std::array kRules{no_node_answers,     quorum_is_lost,       quorum_is_suspected,
+                            reads_were_stale,    one_side_writes,      leases_move,
+                            clients_have_errors, node_is_down,         is_not_known,
+                            nodes_catch_up,      replicas_are_missing, fault_is_open,
+                            scenario_runs,       node_is_leaving,      all_is_well};
 
 /// A loss does not heal, so it comes first for good, and must not hide what happens `now`.
 Headline with_loss(Headline now, const Sample& sample) {

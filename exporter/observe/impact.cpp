@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "common/base/text.hpp"
+#include "exporter/sources/keys.hpp"
 
 namespace faultline::observe {
 
@@ -143,28 +144,42 @@ void name_losses(Impact& answer, const sources::PlacementPart& placement, const 
     return after.loss_of(groups[group]) == RangeLoss::quorum;
   };
   std::ranges::for_each(groups.examples(is_lost, kImpactRangesMax), list);
-  for (const auto& [id, table] : groups.tables()) {
-    const auto loses = [&](const sources::TableShare& share) { return is_lost(0, share.group); };
-    if (id != sources::kSystemRanges && !placement.is_of_probe(id) &&
-        std::ranges::any_of(table.shares, loses)) {
-      answer.tables.push_back(placement.table_name(id));
-    }
+  auto hit = placement.tables_in([&](std::size_t group) { return is_lost(0, group); });
+  answer.tables = std::move(hit.names);
+  if (constexpr auto kMost = sources::PlacementPart::kTablesMax; answer.tables.size() > kMost) {
+    answer.note = "Only " + std::to_string(kMost) + " of these " +
+                  counted(std::ssize(answer.tables), "table") + " are named";
+    answer.tables.resize(kMost);
+  } else if (!hit.total) {
+    answer.note = "Tables whose names could not be read may share these ranges";
   }
-  std::ranges::sort(answer.tables);
-  answer.tables.resize(std::min(answer.tables.size(), sources::PlacementPart::kTablesMax));
+}
+
+std::string system_part(const RangeImpact& range) {
+  return range.table.empty() ? system_range(range.name) : "";
+}
+
+/// Descriptors that take long to read are not read again for each question.
+Impact with_age_of_descriptors(Impact answer) {
+  constexpr std::chrono::seconds kWorthSaying{30};
+  if (answer.answer != ImpactAnswer::yes || answer.placement_age < kWorthSaying) return answer;
+  answer.note += std::string{answer.note.empty() ? "" : ". "} +
+                 "This rests on range descriptors that were read " +
+                 std::to_string(answer.placement_age->count() / 1000) + " s ago";
+  return answer;
 }
 
 /// The worst first, the system's own ranges before others, and no more than the limit.
 void tidy(Impact& answer) {
   std::set<std::string> system;
   for (const auto& range : answer.ranges) {
-    if (range.loses == RangeLoss::quorum) system.insert(system_range(range.name));
+    if (range.loses == RangeLoss::quorum) system.insert(system_part(range));
   }
   system.erase("");
   answer.system_ranges.assign(system.begin(), system.end());
   std::sort(answer.ranges.begin(), answer.ranges.end(), [](const auto& a, const auto& b) {
     const auto order = [](const RangeImpact& range) {
-      return std::tuple{range.loses, system_range(range.name).empty(), range.range_id};
+      return std::tuple{range.loses, system_part(range).empty(), range.range_id};
     };
     return order(a) < order(b);
   });
@@ -292,7 +307,7 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
                                   }).can_lose_nodes;
   }
   answer.sentence = sentence_of(answer);
-  return with_answer(std::move(answer), basis, question);
+  return with_age_of_descriptors(with_answer(std::move(answer), basis, question));
 }
 
 std::string system_range(const std::string& name) {
@@ -302,8 +317,8 @@ std::string system_range(const std::string& name) {
   if (begins("/System/tsd")) return "timeseries";
   if (begins("/System")) return "system";
   if (begins("/NamespaceTable") || begins("/Table/SystemConfigSpan")) return "system_tables";
-  const auto table = sources::table_id(name);
-  return table && *table <= sources::kSystemTableMax ? "system_tables" : "";
+  const auto key = sources::key_prefix(name);
+  return !key.tenant && key.table && *key.table <= sources::kSystemTableMax ? "system_tables" : "";
 }
 
 }  // namespace faultline::observe

@@ -134,7 +134,9 @@ Looks looks_of(const Readings& readings, bool is_whole) {
   }
   if (placement->health.ok && placement->health.off.empty()) {
     // Questions cost the cluster a twentieth of one session at most.
-    looks.ranges = placement->health.began + 21 * time_taken(placement->health);
+    const auto took = time_taken(placement->health);
+    looks.ranges =
+        placement->health.began + took + 20 * std::min(took, placement->part->previous_took);
   } else {
     looks.ranges_stale = !is_whole;
   }

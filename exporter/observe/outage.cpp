@@ -30,24 +30,18 @@ Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis) {
   const auto is_lost = [&](const auto& some) { return !has_quorum(groups[some.group], up); };
   std::set<std::string> system;
   for (const auto& range : groups.named()) {
-    const auto kind = is_lost(range) ? system_range(range.name) : "";
+    const auto kind =
+        range.table == sources::kSystemRanges && is_lost(range) ? system_range(range.name) : "";
     if (!kind.empty()) system.insert(stopped_by(kind));
   }
   // Beside that, the others do not matter.
   if (system.contains(stopped_by("liveness"))) system = {stopped_by("liveness")};
-  Outage outage{0, 0, {}, {system.begin(), system.end()}};
+  const auto lost =
+      placement.tables_in([&](std::size_t group) { return !has_quorum(groups[group], up); });
+  Outage outage{lost.total, std::ssize(lost.names), lost.names, {system.begin(), system.end()}};
   for (const auto& [id, table] : groups.tables()) {
-    if (id == sources::kSystemRanges) continue;
-    const bool lost = std::ranges::any_of(table.shares, is_lost);
-    if (placement.is_of_probe(id)) {
-      outage.probe_table |= lost;
-      continue;
-    }
-    ++*outage.tables_total;
-    if (lost) outage.tables.push_back(placement.table_name(id));
+    if (placement.is_of_probe(id)) outage.probe_table |= std::ranges::any_of(table.shares, is_lost);
   }
-  outage.tables_unavailable = std::ssize(outage.tables);
-  std::sort(outage.tables.begin(), outage.tables.end());
   outage.tables.resize(std::min(outage.tables.size(), kNamedMax));
   return outage;
 }

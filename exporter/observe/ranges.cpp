@@ -33,7 +33,14 @@ class Listing {
   void write(Ranges& into) {
     for (const auto& [id, table] : groups_.tables()) count(table, entry_of(id));
     if (groups_.ranges() <= kRangesListed) {
-      for (const auto& range : groups_.named()) into.ranges.push_back(view_of(range));
+      for (const auto& range : groups_.named()) {
+        const auto& view = into.ranges.emplace_back(view_of(range));
+        if (view.leaseholder) ++(*entry_of(range.table).leases)[*view.leaseholder];
+      }
+    }
+    for (const auto& table : basis_.placement->users_tables()) {
+      if (table.shared == nullptr || !tables_.contains(table.id)) continue;
+      tables_.at(table.id).shared_range = view_of(*table.shared);
     }
     for (auto& [id, table] : tables_) into.tables.push_back(std::move(table));
   }
@@ -81,9 +88,8 @@ class Listing {
 
   RangeView view_of(const sources::KnownRange& range) {
     const auto group = groups_[range.group];
-    auto& table = entry_of(range.table);
+    const auto& table = entry_of(range.table);
     const auto holder = leaseholder_of(range.id);
-    if (holder) ++(*table.leases)[*holder];
     const auto voters = with_nodes_of(group.voters);
     return {range.id, table.name,      with_nodes_of(group.others, voters),
             holder,   state_of(group), voters};

@@ -1,7 +1,6 @@
 #include "exporter/observe/survival.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <utility>
 
@@ -13,34 +12,25 @@ namespace faultline::observe {
 namespace {
 
 constexpr std::size_t kWeakRangesMax = 10;
-constexpr auto kSystemDatabase = "system";
 
 /// What a database needs.
 struct Holdings {
   std::set<std::int64_t> tables;  ///< Those in which ranges begin.
-  /// Without any: the ranges of other tables in which its own lie.
+  /// By id, the ranges that begin outside the database and hold rows of it.
   std::map<std::int64_t, sources::KnownRange> borrowed;
 };
 
-std::string database_of(std::int64_t table, const sources::TableNames& names) {
-  if (table == sources::kSystemRanges) return kSystemDatabase;
-  const auto named = names.find(table);
-  return named == names.end() ? "" : named->second.database;
-}
-
 std::map<std::string, Holdings> holdings_of(const sources::PlacementPart& placement) {
   std::map<std::string, Holdings> databases;
-  const auto& tables = placement.groups.tables();
-  for (const auto& [id, table] : tables) {
-    if (!placement.is_of_probe(id)) databases[database_of(id, *placement.names)].tables.insert(id);
+  if (placement.groups.tables().contains(sources::kSystemRanges)) {
+    databases[sources::kSystemDatabase].tables.insert(sources::kSystemRanges);
   }
-  // CockroachDB merges neighbouring ranges with the same zone configuration, also across tables.
-  for (const auto& [id, table] : *placement.names) {
-    const auto next = tables.upper_bound(id);
-    if (placement.is_of_probe(id) || next == tables.begin()) continue;
-    auto& holdings = databases[table.database];
-    const auto& range = std::prev(next)->second.last;
-    if (holdings.tables.empty()) holdings.borrowed.try_emplace(range.id, range);
+  for (const auto& [id, own, shared] : placement.users_tables()) {
+    auto& holdings = databases[placement.database_of(id)];
+    if (own != nullptr) holdings.tables.insert(id);
+    if (shared == nullptr || holdings.tables.contains(shared->table)) continue;
+    holdings.borrowed.try_emplace(shared->id,
+                                  sources::KnownRange{shared->id, shared->name, id, shared->group});
   }
   return databases;
 }
@@ -86,7 +76,9 @@ class Losses {
     for (const auto* range : weak_named(sources::kSystemRanges)) {
       const auto kind = system_range(range->name);
       const bool is_own = holdings.tables.contains(sources::kSystemRanges);
-      if (!is_own && (kind == "meta" || kind == "liveness")) add_range(tally, *range);
+      if (!is_own && !holdings.borrowed.contains(range->id) &&
+          (kind == "meta" || kind == "liveness"))
+        add_range(tally, *range);
     }
     for (const auto& [id, range] : holdings.borrowed) add_range(tally, range);
     for (const auto table : holdings.tables) add_table(tally, table);

@@ -34,6 +34,32 @@ Status choose_databases(Survival& found, const std::vector<std::string>& wanted)
   return kDone;
 }
 
+/// Whether a database that is asked for may be among those whose names are not known.
+bool explain_missing_names(Survival& found, const sources::PlacementPart& placement,
+                           const std::vector<std::string>& wanted) {
+  const auto is_found = [&](const std::string& name) {
+    return std::ranges::count(found.databases, name, &DatabaseSurvival::name) > 0;
+  };
+  const auto& tables = placement.groups.tables();
+  const bool has_tenants = tables.lower_bound(sources::kIdsPerTenant) != tables.end();
+  if (std::ranges::all_of(wanted, is_found)) {
+    if (has_tenants && !wanted.empty()) {
+      found.note += std::string{found.note.empty() ? "" : "; "} +
+                    "a database of the same name in a virtual cluster is not meant";
+    }
+    return false;
+  }
+  if (has_tenants) {
+    found.reason = "the names of the databases in virtual clusters are not known";
+    found.wait_for = "Ask without --database, which lists each virtual cluster as a whole";
+    return true;
+  }
+  if (placement.names_known != sources::NamesKnown::some && !is_found("")) return false;
+  found.reason = "the names of some databases or tables could not be read";
+  found.wait_for = "Check the name, and grant the user CONNECT on the database, or VIEWSYSTEMTABLE";
+  return true;
+}
+
 void weigh_goal(Survival& found, SurvivalLevel level) {
   const std::string place{to_string(level)};
   found.answer = all_survive(found.databases, level);
@@ -71,12 +97,8 @@ Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& questi
   const auto nodes = begin_advice(found, basis, question, now);
   if (!nodes) return found;
   found.databases = survival_of(basis, nodes->proven);
-  const bool lacks_names = basis.placement->names->empty() &&
-                           std::ranges::count(found.databases, "", &DatabaseSurvival::name) > 0;
-  if (lacks_names && !goal.databases.empty()) {
+  if (explain_missing_names(found, *basis.placement, goal.databases)) {
     found.databases.clear();
-    found.reason = "the names of the databases could not be read from system.namespace";
-    found.wait_for = "`faultline doctor` names the privilege that is missing";
     return found;
   }
   if (auto chosen = choose_databases(found, goal.databases); !chosen) return chosen.error();

@@ -5,6 +5,7 @@
 #include <spdlog/fmt/chrono.h>
 
 #include "exporter/sources/cells.hpp"
+#include "exporter/sources/keys.hpp"
 
 namespace faultline::sources {
 
@@ -45,7 +46,7 @@ Result<std::vector<LogRow>> parse_range_log(const sql::Rows& rows) {
     row.entry.range = cells.integer(1, "rangeID");
     row.entry.type = cells.text(2, "eventType");
     row.entry.other_range = cells.maybe_integer(3, "otherRangeID");
-    row.entry.reason = cells.maybe_text(4).value_or("");
+    row.entry.reason = without_values(cells.maybe_text(4).value_or(""));
     const auto added = node_of(cells.maybe_integer(5, "AddReplica.node_id"));
     const auto removed = node_of(cells.maybe_integer(6, "RemovedReplica.node_id"));
     row.entry.node = added ? added : removed;

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "exporter/sources/cells.hpp"
 #include "exporter/sources/dialect.hpp"
+#include "exporter/sources/kv_status.hpp"
 
 namespace faultline::sources {
 
@@ -23,8 +25,8 @@ const std::string PlacementSource::kStoresStatement =
 const std::string PlacementSource::kSettingStatement =
     "SELECT value FROM crdb_internal.cluster_settings"
     " WHERE variable = 'server.time_until_store_dead'";
-const std::string PlacementSource::kNamesStatement =
-    R"(SELECT id, "parentID", "parentSchemaID", name FROM system.namespace)";
+const std::string PlacementSource::kStartsStatement =
+    "SELECT node_id, started_at FROM crdb_internal.gossip_nodes ORDER BY node_id";
 
 namespace {
 
@@ -60,33 +62,25 @@ Result<PlacementPart> placement_of(VoterGroups groups) {
   return PlacementPart{std::move(groups)};
 }
 
+/// Of the ids that may be the system's or a user's, only those with a user's name stay apart.
+void find_system_tables(PlacementPart& part) {
+  std::vector<std::int64_t> system;
+  for (const auto& [id, table] : part.groups.tables()) {
+    const auto database = part.database_of(id);
+    const bool is_system = database.empty() ? id <= kSystemTableMax : database == kSystemDatabase;
+    if (is_system && id != kSystemRanges) system.push_back(id);
+  }
+  for (const auto id : system) part.groups.give_to_system(id);
+}
+
+const Clock& placement_clock() {
+  static const SystemClock kClock;
+  return kClock;
+}
+
 }  // namespace
 
-std::string PlacementPart::table_name(std::int64_t table) const {
-  const auto known = names->find(table);
-  return known == names->end() ? "table " + std::to_string(table) : known->second.name;
-}
-
-bool PlacementPart::is_of_probe(std::int64_t table) const {
-  const auto known = names->find(table);
-  return known != names->end() && known->second.database == sql::kProbeDatabase;
-}
-
-std::vector<std::int64_t> PlacementPart::largest_tables() const {
-  std::vector<std::pair<std::int64_t, std::int64_t>> by_size;
-  for (const auto& [id, table] : groups.tables()) {
-    if (id != kSystemRanges) by_size.emplace_back(-table.ranges, id);
-  }
-  std::ranges::sort(by_size);
-  by_size.resize(std::min(by_size.size(), kTablesMax));
-  std::vector<std::int64_t> ids;
-  ids.reserve(by_size.size());
-  for (const auto& each : by_size) ids.push_back(each.second);
-  return ids;
-}
-
-Result<PlacementPart> parse_placement(const sql::Rows& rows) {
-  VoterGroups groups;
+Result<PlacementPart> parse_placement(const sql::Rows& rows, VoterGroups groups) {
   for (const auto& row : rows) {
     if (const auto added = add_descriptor(groups, row); !added) return added.error();
   }
@@ -112,50 +106,8 @@ Status parse_stores(const sql::Rows& rows, PlacementPart& into) {
   return kDone;
 }
 
-Result<TableNames> parse_table_names(const sql::Rows& rows) {
-  struct Entry {
-    std::int64_t database = 0;
-    std::int64_t schema = 0;
-    std::string name;
-  };
-  std::map<std::int64_t, Entry> entries;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    CellReader cells{rows[i], "namespace row " + std::to_string(i + 1)};
-    const auto id = cells.integer(0, "id");
-    entries[id] = {cells.integer(1, "parentID"), cells.integer(2, "parentSchemaID"),
-                   cells.text(3, "name")};
-    if (cells.error()) return *cells.error();
-  }
-  TableNames names;
-  for (const auto& [id, entry] : entries) {
-    const auto database = entries.find(entry.database);
-    if (entry.schema == 0 || database == entries.end()) continue;
-    // Before 22.1, the schema public had no entry.
-    const auto schema = entries.find(entry.schema);
-    const bool is_public = schema == entries.end() || schema->second.name == "public";
-    const auto& in = database->second.name;
-    names[id] = {in, in + "." + (is_public ? "" : schema->second.name + ".") + entry.name};
-  }
-  return names;
-}
-
-void PlacementSource::name_tables(PlacementPart& part, GatewaySession& session, Deadline deadline) {
-  const auto newest = part.groups.tables().rbegin()->first;
-  if (newest == kSystemRanges) return;
-  // A table that was dropped keeps its ranges for hours, and has no name.
-  if (newest > named_up_to_ || ++reads_with_names_ >= kNamesEvery) {
-    reads_with_names_ = 0;
-    const auto rows = session.query_here(kNamesStatement, deadline);
-    if (auto names = rows ? parse_table_names(*rows) : rows.error()) {
-      names_ = std::make_shared<const TableNames>(std::move(names).value());
-      if (!names_->empty()) named_up_to_ = names_->rbegin()->first;
-    } else if (const auto code = names.error().code;
-               code == ErrorCode::forbidden || code == ErrorCode::too_large) {
-      named_up_to_ = newest;  // Asking again at once would not help.
-    }
-  }
-  part.names = names_;
-}
+PlacementSource::PlacementSource(GatewaySession& session)
+    : PlacementSource(session, placement_clock()) {}
 
 std::int64_t PlacementSource::guess_ranges(Deadline deadline) {
   constexpr std::int64_t kReplication = 3;
@@ -171,13 +123,13 @@ std::int64_t PlacementSource::guess_ranges(Deadline deadline) {
 
 Result<PlacementPart> PlacementSource::read_descriptors(const std::string& statement, bool are_many,
                                                         Deadline deadline) {
+  VoterGroups groups{kOldSystemTableMax};
   if (!are_many) {
-    const auto rows = session_.query(statement, deadline);
-    return rows ? parse_placement(*rows) : rows.error();
+    const auto rows = session_.query_slow(statement, deadline, extra_time_);
+    return rows ? parse_placement(*rows, std::move(groups)) : rows.error();
   }
-  VoterGroups groups;
   const auto scanned =
-      patient_.scan(statement, deadline, deadline + kLongRead,
+      session_.scan(statement, deadline, deadline + kLongRead,
                     [&](const sql::Row& row) { return add_descriptor(groups, row); });
   return scanned ? placement_of(std::move(groups)) : scanned.error();
 }
@@ -192,11 +144,13 @@ Result<PlacementPart> PlacementSource::read(Deadline deadline) {
   // With five replicas the guess is five thirds of the truth.
   if (guessed > 2 * VoterGroups::kRangesMax) return stay_off();
   const bool are_many = guessed >= kManyRanges || were_many_;
-  auto& session = are_many ? patient_ : session_;
+  const auto began = clock_.steady();
   auto part = read_descriptors(kStatement, are_many, deadline);
-  if (!part && part.error().code == ErrorCode::forbidden) {
-    // The supported statement tells the same, where the server has it.
-    if (const auto other = sql::placement_without_internals(session.server_version())) {
+  if (!part && part.error().code == ErrorCode::forbidden &&
+      contains(part.error().message, "closed")) {
+    // The supported statement needs the same privilege and costs more, so it only helps where
+    // crdb_internal is closed.
+    if (const auto other = sql::placement_without_internals(session_.server_version())) {
       if (auto others = read_descriptors(*other, are_many, deadline)) part = std::move(others);
     }
   }
@@ -204,20 +158,64 @@ Result<PlacementPart> PlacementSource::read(Deadline deadline) {
     if (are_many) return stay_off();
     were_many_ = true;
   }
+  if (!part &&
+      (part.error().code == ErrorCode::timeout || part.error().message.starts_with("57014"))) {
+    extra_time_ = std::clamp(4 * extra_time_, kSlowRead, kLongRead);
+  }
   // A failed read is tried again at the usual pace.
   if (!part) return part;
-  if (are_many) deadline += kLongRead;
-  // These only help: without them the metrics pages map the stores, and the cluster's
-  // default of five minutes holds.
-  if (const auto stores = session.query_here(kStoresStatement, deadline)) {
-    (void)parse_stores(*stores, part.value());
-  }
-  part->time_until_store_dead = setting_in(session.query_here(kSettingStatement, deadline));
-  name_tables(part.value(), session, deadline);
+  const auto took = std::chrono::ceil<milliseconds>(clock_.steady() - began);
+  add_details(part.value(), deadline + (are_many ? kLongRead : took));
   were_many_ = part->groups.ranges() >= kManyRanges;
-  if (were_many_) pause_ = kPauseOfMany;
   if (!are_many && !were_many_) few_in_generation_ = session_.generation();
+  adapt_to(took);
+  part->previous_took =
+      std::exchange(took_, std::chrono::ceil<milliseconds>(clock_.steady() - began));
   return part;
+}
+
+// These only help: without them the metrics pages map the stores, the cluster's default of five
+// minutes holds, and tables go by their ids.
+void PlacementSource::add_details(PlacementPart& part, Deadline deadline) {
+  if (!can_keep_stores(part.groups, deadline)) {
+    stores_.read_at = clock_.steady();
+    auto rows = session_.query_here(kStoresStatement, deadline);
+    stores_.rows = rows ? std::move(rows).value() : sql::Rows{};
+  }
+  (void)parse_stores(stores_.rows, part);
+  part.time_until_store_dead = setting_in(session_.query_here(kSettingStatement, deadline));
+  names_.read(deadline);
+  part.names = names_.names();
+  part.names_known = names_.known();
+  find_system_tables(part);
+}
+
+// For kv_store_status the gateway loads all metrics of all nodes, whatever is selected. So a large
+// cluster is seldom asked, unless its stores may have changed. That takes a node's start, and shows
+// when the node next writes its status.
+bool PlacementSource::can_keep_stores(const VoterGroups& groups, Deadline deadline) {
+  constexpr milliseconds kStatusWritten{30'000};
+  if (groups.stores().size() <= KvStatusSource::kManyNodes) return false;
+  const auto starts = session_.query_here(kStartsStatement, deadline);
+  if (!starts || starts->size() <= KvStatusSource::kManyNodes) return false;
+  const auto now = clock_.steady();
+  if (std::exchange(stores_.starts, *starts) != *starts) stores_.started_at = now;
+  return !stores_.rows.empty() && stores_.read_at >= stores_.started_at + kStatusWritten &&
+         now < stores_.read_at + kPauseOfMany;
+}
+
+// The gateway fetches 128 descriptors a round trip, so one that is far from the meta ranges is
+// slow even with few ranges, and another may be much faster.
+void PlacementSource::adapt_to(milliseconds took) {
+  constexpr milliseconds kSlowFrom{2'000};
+  constexpr milliseconds kPauseMax{120'000};
+  extra_time_ = milliseconds{0};
+  if (took >= kSlowFrom) {
+    extra_time_ = std::clamp(3 * took, kSlowRead, kLongRead);
+    pause_ = std::min(3 * std::min(took, took_), kPauseMax);
+    session_.prefer_faster_than(took);
+  }
+  if (were_many_) pause_ = kPauseOfMany;
 }
 
 Error PlacementSource::stay_off() {

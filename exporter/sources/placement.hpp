@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -8,17 +9,23 @@
 
 #include "common/poll/source.hpp"
 #include "exporter/sources/gateway_session.hpp"
+#include "exporter/sources/table_names.hpp"
 #include "exporter/sources/voter_groups.hpp"
 
 namespace faultline::sources {
 
-/// A table, or a view, sequence or type: system.namespace does not tell them apart.
-struct NamedTable {
-  std::string database;
-  std::string name;  ///< "database.table", with the schema between unless that is public.
-  bool operator==(const NamedTable&) const = default;
+/// Where a table's rows are. It points into a PlacementPart; one of the two may be null.
+struct UsersTable {
+  std::int64_t id = 0;
+  const TableGroups* own = nullptr;    ///< The ranges that begin in it.
+  const KnownRange* shared = nullptr;  ///< The range that begins before it.
 };
-using TableNames = std::map<std::int64_t, NamedTable>;
+
+/// The user's tables that have rows in certain ranges.
+struct TablesHit {
+  std::vector<std::string> names;     ///< Sorted.
+  std::optional<std::int64_t> total;  ///< Hit or not. Empty: unknown tables may be hit, too.
+};
 
 /// In bytes, as the store's node last reported.
 struct StoreSpace {
@@ -37,7 +44,15 @@ struct PlacementPart {
   std::map<StoreId, StoreSpace> space = {};
   std::shared_ptr<const TableNames> names = std::make_shared<const TableNames>();
   std::optional<milliseconds> time_until_store_dead = {};
+  NamesKnown names_known = NamesKnown::some;
+  /// How long the good read before this one took. One slow read may only have waited for a lease.
+  milliseconds previous_took = milliseconds::max();
 
+  /// Without the system's, the probe's and those that were dropped.
+  [[nodiscard]] std::vector<UsersTable> users_tables() const;
+  [[nodiscard]] TablesHit tables_in(const std::function<bool(std::size_t group)>& is_hit) const;
+  /// Empty: not known. Each virtual cluster counts as one, since it keeps its names to itself.
+  [[nodiscard]] std::string database_of(std::int64_t table) const;
   /// "database.table", or "table 106" where the name is not known.
   [[nodiscard]] std::string table_name(std::int64_t table) const;
   /// Whether it is the probe's, which is no table of the user.
@@ -46,34 +61,31 @@ struct PlacementPart {
   [[nodiscard]] std::vector<std::int64_t> largest_tables() const;
 };
 
-[[nodiscard]] Result<PlacementPart> parse_placement(const sql::Rows& rows);
+[[nodiscard]] Result<PlacementPart> parse_placement(const sql::Rows& rows, VoterGroups groups = {});
 /// Sets `stores` and `space`.
 [[nodiscard]] Status parse_stores(const sql::Rows& rows, PlacementPart& into);
-[[nodiscard]] Result<TableNames> parse_table_names(const sql::Rows& rows);
 
 /// Tier T4: range descriptors (a scan of meta2; no RPC per range). Fails for as long
 /// as the ranges that it reads have no lease, and that is fine. That is one row a range: below
 /// 10,000 they are read as often as the cadence says. More are read every ten minutes, counted as
-/// they arrive, and may take `kLongRead` more than the deadline.
+/// they arrive, and may take `kLongRead` more than the deadline. Fewer get more time as well,
+/// unless their last read was quick.
 class PlacementSource final : public poll::Source<PlacementPart> {
  public:
   static const std::string kReplicasStatement;
   static const std::string kStatement;
   static const std::string kStoresStatement;
   static const std::string kSettingStatement;
-  /// One small system range. The descriptors have had no names since 23.2, and SHOW RANGES WITH
-  /// TABLES compares every range with every table.
-  static const std::string kNamesStatement;
-  /// Reads until the names are read again: a table may have been renamed.
-  static constexpr int kNamesEvery = 10;
+  static const std::string kStartsStatement;
   static constexpr std::int64_t kManyRanges = 10'000;
   static constexpr milliseconds kPauseOfMany{600'000};
   static constexpr milliseconds kLongRead{180'000};
+  static constexpr milliseconds kSlowRead{35'000};  ///< The least extra time.
 
-  /// Both outlive this. The server lets statements of `patient` take `kLongRead`.
-  PlacementSource(GatewaySession& session, GatewaySession& patient)
-      : session_(session), patient_(patient) {}
-  explicit PlacementSource(GatewaySession& session) : PlacementSource(session, session) {}
+  /// Both outlive this. The server lets statements of `session` take `kLongRead`.
+  PlacementSource(GatewaySession& session, const Clock& clock)
+      : session_(session), clock_(clock), names_(session, clock) {}
+  explicit PlacementSource(GatewaySession& session);
 
   [[nodiscard]] Result<PlacementPart> read(Deadline deadline) override;
   [[nodiscard]] std::optional<std::string> gateway() const override { return session_.gateway(); }
@@ -81,22 +93,33 @@ class PlacementSource final : public poll::Source<PlacementPart> {
   [[nodiscard]] milliseconds pause_least() const override { return pause_; }
 
  private:
+  struct KeptStores {
+    sql::Rows rows;
+    SteadyTime read_at;
+    sql::Rows starts;       ///< Of the nodes.
+    SteadyTime started_at;  ///< When those were seen to change.
+  };
+
   /// The number of ranges as far as gossip, which is in memory, lets guess: replicas by three, the
   /// least replication there is. 0: it does not say.
   [[nodiscard]] std::int64_t guess_ranges(Deadline deadline);
   [[nodiscard]] Result<PlacementPart> read_descriptors(const std::string& statement, bool are_many,
                                                        Deadline deadline);
   [[nodiscard]] Error stay_off();
-  void name_tables(PlacementPart& part, GatewaySession& session, Deadline deadline);
+  void add_details(PlacementPart& part, Deadline deadline);
+  [[nodiscard]] bool can_keep_stores(const VoterGroups& groups, Deadline deadline);
+  /// Sets pause, extra time and gateway for the next read.
+  void adapt_to(milliseconds took);
 
   GatewaySession& session_;
-  GatewaySession& patient_;
+  const Clock& clock_;
+  TableNameReader names_;
+  KeptStores stores_;
+  milliseconds took_ = milliseconds::max();  ///< The last good read.
+  milliseconds extra_time_ = kSlowRead;      ///< Beyond the deadline, for few descriptors.
   /// Of the session, while its last read found few ranges: there is no need to guess then.
   std::optional<std::int64_t> few_in_generation_;
   bool were_many_ = false;  ///< Known to users who may not read gossip, too.
-  std::shared_ptr<const TableNames> names_ = std::make_shared<const TableNames>();
-  std::int64_t named_up_to_ = 0;  ///< No table up to this id is worth reading the names at once.
-  int reads_with_names_ = 0;
   std::string off_;
   milliseconds pause_{0};
 };

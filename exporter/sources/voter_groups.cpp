@@ -2,21 +2,20 @@
 
 #include <algorithm>
 #include <bit>
+#include <iterator>
+#include <string_view>
 #include <utility>
 
-#include "common/base/number.hpp"
+#include "exporter/sources/keys.hpp"
 
 namespace faultline::sources {
 
-std::optional<std::int64_t> table_id(std::string_view start_pretty) {
-  constexpr std::string_view kTable = "/Table/";
-  if (!start_pretty.starts_with(kTable)) return std::nullopt;
-  start_pretty.remove_prefix(kTable.size());
-  return parse_integer(start_pretty.substr(0, start_pretty.find('/')));
-}
-
 KnownRange example_of(std::int64_t table, const TableShare& share) {
-  const auto name = table == kSystemRanges ? "" : "/Table/" + std::to_string(table);
+  std::string name;
+  if (const auto tenant = table / kIdsPerTenant; tenant != 0)
+    name = "/Tenant/" + std::to_string(tenant);
+  if (const auto id = table % kIdsPerTenant; id != kSystemRanges)
+    name += "/Table/" + std::to_string(id);
   return {share.example, name, table, share.group};
 }
 
@@ -34,8 +33,10 @@ bool VoterGroups::add(RangeRow range) {
   const auto group = merge_last();
   ++rows_[group].ranges;
 
-  const auto id = table_id(range.name).value_or(kSystemRanges);
-  const auto key = id > kSystemTableMax ? id : kSystemRanges;
+  const auto start = key_prefix(range.name);
+  const bool is_users = start.table > (start.tenant ? kSystemTableMax : system_table_max_);
+  const auto key =
+      (start.tenant.value_or(0) * kIdsPerTenant) + (is_users ? *start.table : kSystemRanges);
   const bool is_named = ++ranges_ <= kNamedMax;
   auto& table = tables_[key];
   last_share_.resize(rows_.size());
@@ -47,9 +48,31 @@ bool VoterGroups::add(RangeRow range) {
   }
   ++table.shares[share].ranges;
   ++table.ranges;
-  table.last = {range.id, std::move(range.name), key, group};
-  if (is_named) named_.push_back(table.last);
+  auto& last = ends_.try_emplace(key, Ends{start.is_table_start}).first->second.last;
+  last = {range.id, std::string{start.name}, key, group};
+  if (is_named) named_.push_back(last);
   return true;
+}
+
+void VoterGroups::give_to_system(std::int64_t table) {
+  const auto given = tables_.extract(table);
+  if (!given) return;
+  auto& system = tables_[kSystemRanges];
+  system.ranges += given.mapped().ranges;
+  std::ranges::copy(given.mapped().shares, std::back_inserter(system.shares));
+  ends_.at(table).last.table = kSystemRanges;
+  for (auto& range : named_) {
+    if (range.table == table) range.table = kSystemRanges;
+  }
+}
+
+const KnownRange* VoterGroups::shared_range(std::int64_t table) const {
+  const auto own = ends_.lower_bound(table);
+  if (own == ends_.begin()) return nullptr;
+  if (own != ends_.end() && own->first == table && own->second.first_is_table_start) return nullptr;
+  const auto& [before, ends] = *std::prev(own);
+  // Virtual clusters share no range.
+  return before / kIdsPerTenant == table / kIdsPerTenant ? &ends.last : nullptr;
 }
 
 void VoterGroups::append_slots(std::vector<StoreId> stores, std::int64_t StoreReplicas::*count) {

@@ -7,17 +7,18 @@
 #include <optional>
 #include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "common/base/ids.hpp"
 
 namespace faultline::sources {
 
-/// The table that a range begins in, from its start_pretty; empty: in none.
-[[nodiscard]] std::optional<std::int64_t> table_id(std::string_view start_pretty);
-/// Tables of users have ids from 100 on (and from 50 on in clusters that are older).
+/// Users' tables have ids from 100 on, and from 50 on if they were created before v22.1. Between
+/// the two, only its name tells whose a table is.
 inline constexpr std::int64_t kSystemTableMax = 99;
+inline constexpr std::int64_t kOldSystemTableMax = 49;
+/// A table of a virtual cluster has this, times the id of that cluster, added to its own id.
+inline constexpr std::int64_t kIdsPerTenant = std::int64_t{1} << 32U;
 /// In place of a table's id, for all ranges that begin in no table of a user.
 inline constexpr std::int64_t kSystemRanges = 0;
 
@@ -59,7 +60,7 @@ struct TableShare {
 
 struct KnownRange {
   std::int64_t id = 0;
-  std::string name;  ///< start_pretty, or only its table's part.
+  std::string name;  ///< Its first key up to table and index, or only up to the table.
   std::int64_t table = kSystemRanges;
   std::size_t group = 0;
 };
@@ -70,7 +71,6 @@ struct KnownRange {
 struct TableGroups {
   std::int64_t ranges = 0;
   std::vector<TableShare> shares;
-  KnownRange last;  ///< In key order. It also holds the next tables, if no range begins in those.
 };
 
 /// The range descriptors as counts by table and set of replicas. In a cluster of 200 nodes nearly
@@ -80,10 +80,16 @@ class VoterGroups {
   static constexpr std::int64_t kNamedMax = 10'000;
   static constexpr std::int64_t kRangesMax = 5'000'000;
 
+  VoterGroups() = default;
+  /// Tables above that id count as users', until `give_to_system`.
+  explicit VoterGroups(std::int64_t system_table_max) : system_table_max_(system_table_max) {}
+
   /// In key order. False: over `kRangesMax`, 65,535 stores, or 255 replicas of the range.
   bool add(RangeRow range);
   /// Frees what only `add` needs.
   void shrink();
+  /// After the last `add`: the ranges that begin in that table count as the system's.
+  void give_to_system(std::int64_t table);
 
   [[nodiscard]] std::int64_t ranges() const { return ranges_; }
   [[nodiscard]] std::size_t size() const { return rows_.size(); }
@@ -95,8 +101,11 @@ class VoterGroups {
   /// Those with a replica.
   [[nodiscard]] const std::vector<StoreReplicas>& stores() const { return stores_; }
   [[nodiscard]] StoreReplicas replicas_on(StoreId store) const;
-  /// By id, which is key order.
+  /// The tables in which ranges begin. By id, which is key order.
   [[nodiscard]] const std::map<std::int64_t, TableGroups>& tables() const { return tables_; }
+  /// The range that begins before that table and holds its first rows, or all of them. Null: a
+  /// range begins exactly where the table does.
+  [[nodiscard]] const KnownRange* shared_range(std::int64_t table) const;
   /// The first `kNamedMax` in key order, so those of the system among them.
   [[nodiscard]] const std::vector<KnownRange>& named() const { return named_; }
   /// Of the later ranges, `most` that are in such groups: one for each table and group.
@@ -113,18 +122,26 @@ class VoterGroups {
     bool moving = false;
   };
 
+  /// Of the ranges that begin in one table.
+  struct Ends {
+    bool first_is_table_start = false;
+    KnownRange last = {};
+  };
+
   void append_slots(std::vector<StoreId> stores, std::int64_t StoreReplicas::*count);
   /// The group that equals the last one, which is removed if there is another.
   std::uint32_t merge_last();
   /// Where in `lookup_` that group is, or belongs.
   std::uint32_t& lookup_place(std::size_t group);
 
+  std::int64_t system_table_max_ = kSystemTableMax;
   std::int64_t ranges_ = 0;
   std::vector<Row> rows_;
   std::vector<Slot> slots_;
   std::vector<StoreReplicas> stores_;
   std::map<StoreId, Slot> slot_of_;
   std::map<std::int64_t, TableGroups> tables_;
+  std::map<std::int64_t, Ends> ends_;  ///< By table, also of those that were given to the system.
   std::vector<KnownRange> named_;
   std::vector<std::uint32_t> lookup_;      ///< A hash table of group + 1; 0 is a free place.
   std::vector<std::uint32_t> last_share_;  ///< By group: where in its table's shares it was last.

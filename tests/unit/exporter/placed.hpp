@@ -35,6 +35,7 @@ inline void name_tables(sources::PlacementPart& part,
   sources::TableNames tables;
   for (const auto& [id, name] : names) tables[id] = {name.substr(0, name.find('.')), name};
   part.names = std::make_shared<const sources::TableNames>(std::move(tables));
+  part.names_known = sources::NamesKnown::visible;
 }
 
 inline std::vector<StoreId> stores_at(const sources::VoterGroups& groups,

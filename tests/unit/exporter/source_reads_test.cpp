@@ -86,18 +86,18 @@ TEST_F(SqlSources, PlacementDoesWithoutStoresAndSetting) {
   EXPECT_FALSE(source.read(soon()));
 }
 
-TEST_F(SqlSources, NamesOfTablesAreReadOnceForTenReadsOfThePlacementAndNotNeeded) {
+TEST_F(SqlSources, NamesThatAreRefusedAreAskedForOnceInTenReadsAndNotNeeded) {
   database.tables = {{PlacementSource::kStatement, {{"7", "1,2,3", "/Table/106"}}}};
   PlacementSource source{session};
   const auto name = [&] { return source.read(soon())->table_name(106); };
-  const auto statement = PlacementSource::kNamesStatement;
+  const auto statement = TableNameReader::kNamespaceStatement;
   const auto asked = [&] {
     return std::count(database.asked.begin(), database.asked.end(), statement);
   };
   database.error.code = ErrorCode::forbidden;
   EXPECT_EQ(name(), "table 106") << "the user may not read names";
   database.tables[statement] = {{"104", "0", "0", "app"}, {"106", "104", "105", "kv"}};
-  for (int i = 1; i < PlacementSource::kNamesEvery; ++i) EXPECT_EQ(name(), "table 106");
+  for (int i = 1; i < TableNameReader::kRetryEvery; ++i) EXPECT_EQ(name(), "table 106");
   EXPECT_EQ(asked(), 1);
   EXPECT_EQ(name(), "app.kv");
   database.tables[PlacementSource::kStatement].push_back({"8", "1,2,3", "/Table/108"});
@@ -109,7 +109,7 @@ TEST_F(SqlSources, ANameThatWasMissedIsAskedForByTheNextRead) {
   PlacementSource source{session};
   const auto name = [&] { return source.read(soon())->table_name(106); };
   EXPECT_EQ(name(), "table 106") << "the statement failed";
-  auto& names = database.tables[PlacementSource::kNamesStatement];
+  auto& names = database.tables[TableNameReader::kNamespaceStatement];
   names = {{"104", "0", "0", "app"}};
   EXPECT_EQ(name(), "table 106") << "the range is there before the name";
   names.push_back({"106", "104", "105", "kv"});

@@ -1,0 +1,86 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "exporter/sources/gateway_session.hpp"
+
+namespace faultline::sources {
+
+inline constexpr auto kSystemDatabase = "system";
+
+/// A table, or something else that stores rows: a materialised view or a sequence.
+struct NamedTable {
+  std::string database;
+  std::string name;  ///< "database.table", with the schema between unless that is public.
+  bool operator==(const NamedTable&) const = default;
+};
+using TableNames = std::map<std::int64_t, NamedTable>;
+
+/// Which tables have a name.
+enum class NamesKnown : std::uint8_t {
+  some,     ///< Perhaps none.
+  visible,  ///< Those that the user may see, as of their last read.
+  all,      ///< A table without a name has been dropped.
+};
+
+/// The rows of system.namespace, which lists views and types like tables.
+[[nodiscard]] Result<TableNames> parse_table_names(const sql::Rows& rows);
+
+/// Reads which tables there are. The range descriptors do not tell: they have had no names since
+/// v23.2, and a small table begins no range. SHOW RANGES WITH TABLES would compare every range with
+/// every table.
+///
+/// system.namespace has all names in one small range, but needs VIEWSYSTEMTABLE. pg_catalog needs
+/// only CONNECT, and tells views from tables, but takes a statement for each database. So with the
+/// former, the latter is read only for databases with new names. One thread.
+class TableNameReader {
+ public:
+  static const std::string kNamespaceStatement;
+  static const std::string kDatabasesStatement;
+  [[nodiscard]] static std::string relations_statement(const std::string& database);
+  /// Reads until system.namespace is tried again after a refusal.
+  static constexpr int kRetryEvery = 10;
+
+  /// Both outlive this.
+  TableNameReader(GatewaySession& session, const Clock& clock) : session_(session), clock_(clock) {}
+
+  /// Through the gateway that answered last. What cannot be read stays as it was.
+  void read(Deadline deadline);
+  [[nodiscard]] const std::shared_ptr<const TableNames>& names() const { return names_; }
+  [[nodiscard]] NamesKnown known() const { return known_; }
+
+ private:
+  /// What pg_catalog says of one database.
+  struct Catalog {
+    TableNames tables;
+    std::set<std::int64_t> without_rows;
+    std::int64_t turn = 0;  ///< When it was last asked; 0: never.
+    bool is_read = false;
+  };
+
+  void take_namespace(const TableNames& listed, Deadline deadline);
+  void read_visible(Deadline deadline);
+  /// As many as there is time for, the one that has waited longest first.
+  void read_catalogs(std::vector<std::string> databases, milliseconds time, Deadline deadline);
+  [[nodiscard]] static Result<Catalog> parse_catalog(const std::string& database,
+                                                     const sql::Rows& rows);
+  void publish(TableNames names, NamesKnown known);
+
+  GatewaySession& session_;
+  const Clock& clock_;
+  std::shared_ptr<const TableNames> names_ = std::make_shared<const TableNames>();
+  NamesKnown known_ = NamesKnown::some;
+  std::map<std::string, Catalog> catalogs_;  ///< By database.
+  std::set<std::int64_t> listed_;            ///< The ids in system.namespace at its last read.
+  SteadyTime began_;                         ///< The current read.
+  milliseconds took_{0};                     ///< The last one that gave names.
+  std::int64_t turns_ = 0;
+  int reads_until_retry_ = 0;
+};
+
+}  // namespace faultline::sources
