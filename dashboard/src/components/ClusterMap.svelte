@@ -3,6 +3,7 @@
   import { count } from '../view/format';
   import { butOf, captionOf, cracksOf, pointOf } from '../view/map';
   import type { Place } from '../view/places';
+  import { withSharedRange } from '../view/tables';
   import { capital, stop } from '../view/words';
   import { hopsOf } from '../view/write';
   import MapCount from './MapCount.svelte';
@@ -56,7 +57,8 @@
   );
   const layout = $derived([width, height, em, order, captions.map(({ text }) => text)].join());
   const point = $derived(snapshot && pointOf(snapshot, writes));
-  const size = $derived(ranges?.tables.find(({ name }) => name === table?.name)?.ranges ?? 0);
+  const entry = $derived(ranges?.tables.find(({ name }) => name === table?.name));
+  const size = $derived(entry ? withSharedRange(entry).ranges : 0);
   const whyNoPath = $derived(
     table
       ? `With ${count(ranges?.total ?? null)} ranges, the replicas of single ranges are not listed.`

@@ -5,6 +5,7 @@
   import { count, list, plural } from '../view/format';
   import { countsOf, gridOf, labelsOf, rowsOf, type Row } from '../view/grid';
   import { stateOf } from '../view/node_state';
+  import { tablesIn } from '../view/tables';
   import { paintGrid, placeColumns, type RowBox } from './grid_paint';
   import { NextFrame } from './next_frame';
   import Term from './Term.svelte';
@@ -86,7 +87,8 @@
     else if (range) {
       const names = range.replicas.map((id) => `n${id}${roleOf(id, range)}`);
       const state = range.state === 'healthy' ? '' : `, ${kStates[range.state]}`;
-      pointed = `r${range.id} of ${range.table}${state}: ${list(names, 9)}`;
+      const tables = list(tablesIn(scene?.ranges ?? null, range), 3);
+      pointed = `r${range.id} of ${tables}${state}: ${list(names, 9)}`;
     } else pointed = `${box.table}: ${plural(Math.round(box.column.size), 'range')} in a column`;
   }
   function roleOf(id: number, { leaseholder, voters }: Range): string {

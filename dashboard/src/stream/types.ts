@@ -103,6 +103,10 @@ export interface Cluster {
    */
   simulated: boolean;
   /**
+   * Those that are known; it takes the range descriptors to find them.
+   */
+  missing_stores?: MissingStore[];
+  /**
    * Nodes known and not decommissioned.
    */
   nodes_expected: number;
@@ -110,6 +114,16 @@ export interface Cluster {
    * Of these, nodes that count as up (see Node.up); while less than 15 s of doubt would cost the quorum, nodes in doubt are included.
    */
   nodes_up: number;
+}
+/**
+ * A store that holds replicas, and that no running node has.
+ */
+export interface MissingStore {
+  store_id: number;
+  /**
+   * null: it is not known whose it was.
+   */
+  node_id: number | null;
 }
 export interface Verdict {
   /**
@@ -757,7 +771,7 @@ export interface ClientLoad4 {
  */
 export interface Healing {
   /**
-   * healed: nothing is missing; waiting: until a node counts as dead, or returns; copying: new replicas are being made; blocked: it does not heal unless a node returns or is added.
+   * healed: nothing is missing; waiting: until a node counts as dead, returns or has caught up; copying: new replicas are being made; blocked: it does not heal unless a node returns or is added.
    */
   state: 'healed' | 'waiting' | 'copying' | 'blocked' | 'unknown';
   /**
@@ -772,6 +786,32 @@ export interface Healing {
    * The forecast. null: unknown, or never by itself.
    */
   done_at_ms: number | null;
+  catch_up?: CatchUp;
+}
+/**
+ * Whether the replicas on live nodes have the writes that they missed, by the Raft gauges of the leaders.
+ */
+export interface CatchUp {
+  /**
+   * caught_up: the gauges show no more than ordinary load; checking: a node is back, and the gauges do not show yet how far behind it is; behind: followers cannot acknowledge writes; unknown: some gauges cannot be read, and no node is waited for.
+   */
+  state: 'caught_up' | 'checking' | 'behind' | 'unknown';
+  /**
+   * The nodes that are waited for. Empty also if it is not known which they are.
+   */
+  nodes: number[];
+  /**
+   * What is waited for, with its progress; empty when nothing is.
+   */
+  sentence: string;
+  /**
+   * Raft snapshots that followers wait for, without those of rebalancing. null: unknown, or nothing is waited for.
+   */
+  snapshots: number | null;
+  /**
+   * Raft log entries that all followers together are behind. null: unknown, or nothing is waited for.
+   */
+  entries_behind: number | null;
 }
 /**
  * An experiment of chaosd and its last run.
@@ -1282,14 +1322,18 @@ export interface Ranges {
   /**
    * In key order. Empty above 2,000 ranges: `tables` has the sums.
    */
-  ranges: Range[];
+  ranges: Range1[];
 }
 export interface TableRanges {
   /**
    * database.table, or system.
    */
   name: string;
+  /**
+   * Those that begin in the table. The other counts are of these, too.
+   */
   ranges: number;
+  shared_range?: Range;
   underreplicated: number;
   /**
    * Without quorum.
@@ -1308,7 +1352,33 @@ export interface TableRanges {
     [k: string]: number;
   } | null;
 }
+/**
+ * The range that begins before the table and holds its first rows, or all of them. Left out if there is none.
+ */
 export interface Range {
+  id: number;
+  /**
+   * As in `tables`.
+   */
+  table: string;
+  /**
+   * Node ids, sorted.
+   */
+  replicas: number[];
+  /**
+   * Those of the replicas that count for quorum, sorted.
+   */
+  voters?: number[];
+  /**
+   * null: unknown, or none.
+   */
+  leaseholder: number | null;
+  /**
+   * unavailable: without quorum; moving: a replica is being added or removed.
+   */
+  state: 'healthy' | 'underreplicated' | 'unavailable' | 'moving';
+}
+export interface Range1 {
   id: number;
   /**
    * As in `tables`.

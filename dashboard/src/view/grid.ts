@@ -2,6 +2,7 @@ import type { Node, Ranges, Snapshot, TableRanges } from '../stream/types';
 import { count } from './format';
 import { countByTable, type Marks } from './marks';
 import { goneNodes, stateOf } from './node_state';
+import { withSharedRange } from './tables';
 
 /** A row of the grid: a node, or in large clusters a zone or a region. */
 export interface Row {
@@ -104,14 +105,16 @@ export function labelsOf(rows: Row[], snapshot: Snapshot): Label[] {
 /** The grid for screen readers: each table with its ranges, under-replicated and without quorum. */
 export function countsOf(snapshot: Snapshot, ranges: Ranges | null): [string, string[]][] {
   const known = (total: number | null, part: number) => (total === null ? 'unknown' : count(part));
-  return (ranges?.tables ?? []).map((table) => [
-    table.name,
-    [
-      count(table.ranges),
-      known(snapshot.ranges_underreplicated, table.underreplicated),
-      known(snapshot.judgement?.ranges_without_quorum ?? null, table.unavailable),
-    ],
-  ]);
+  return (ranges?.tables ?? [])
+    .map(withSharedRange)
+    .map((table) => [
+      table.name,
+      [
+        count(table.ranges),
+        known(snapshot.ranges_underreplicated, table.underreplicated),
+        known(snapshot.judgement?.ranges_without_quorum ?? null, table.unavailable),
+      ],
+    ]);
 }
 
 /** What one row has of one column. */
@@ -218,7 +221,8 @@ function oneByOne(
   );
   const rowOf = new Map(rows.flatMap((row, index) => row.nodes.map((id) => [id, index] as const)));
   const per = Math.max(1, Math.ceil(ranges.length / columnsMax));
-  return tables.map(({ name }) => {
+  const drawn = tables.filter((table) => table.ranges > 0 || !table.shared_range);
+  return drawn.map(({ name }) => {
     const own = ranges.filter((range) => range.table === name);
     const columns: Column[] = [];
     for (let first = 0; first < own.length; first += per) {

@@ -23,9 +23,31 @@ const kLooks: Record<TableLook['state'], Pick<TableLook, 'sign' | 'word' | 'tone
 const kWorstFirst: Range['state'][] = ['unavailable', 'underreplicated', 'moving', 'healthy'];
 const kProbe = 'faultline_probe.';
 
+/** With the counts of all ranges that hold its rows, also of one that begins in another table. */
+export function withSharedRange(table: TableRanges): TableRanges {
+  const range = table.shared_range;
+  if (!range) return table;
+  const lost = range.state === 'unavailable';
+  const replicas = { ...table.replicas };
+  for (const id of range.replicas) replicas[id] = (replicas[id] ?? 0) + 1;
+  return {
+    ...table,
+    ranges: table.ranges + 1,
+    underreplicated: table.underreplicated + Number(lost || range.state === 'underreplicated'),
+    unavailable: table.unavailable + Number(lost),
+    replicas,
+  };
+}
+
+/** The tables with rows in that range, beginning with the one in which it begins. */
+export function tablesIn(ranges: Ranges | null, range: Range): string[] {
+  const sharing = ranges?.tables.filter((table) => table.shared_range?.id === range.id) ?? [];
+  return [range.table, ...sharing.map(({ name }) => name)];
+}
+
 /** The user's tables; without any, the probe's or the system's ranges. */
 function tablesOf(ranges: Ranges | null): TableRanges[] {
-  const all = ranges?.tables.filter((table) => table.ranges > 0) ?? [];
+  const all = ranges?.tables.map(withSharedRange).filter((table) => table.ranges > 0) ?? [];
   const named = all.filter(({ name }) => name.includes('.'));
   const own = named.filter(({ name }) => !name.startsWith(kProbe));
   return [own, named].find((some) => some.length > 0) ?? all;
@@ -53,6 +75,8 @@ export function looksOf(snapshot: Snapshot, ranges: Ranges | null): TableLook[] 
 /** The range of a table that is worst off; null if single ranges are not listed. */
 export function worstRange(ranges: Ranges | null, table: string): Range | null {
   const own = ranges?.ranges.filter((range) => range.table === table) ?? [];
+  const entry = ranges?.tables.find(({ name }) => name === table);
+  if (entry?.shared_range && own.length >= entry.ranges) own.push({ ...entry.shared_range, table });
   const rank = (range: Range) => kWorstFirst.indexOf(range.state);
   return own.sort((a, b) => rank(a) - rank(b))[0] ?? null;
 }
