@@ -1,8 +1,8 @@
 #include "simulator/cluster/allocator.hpp"
 
 #include <algorithm>
-#include <limits>
 #include <iterator>
+#include <limits>
 #include <set>
 #include <utility>
 
