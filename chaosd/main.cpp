@@ -20,6 +20,7 @@
 #include "common/base/descriptor.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/process_title.hpp"
+#include "common/base/standard_output.hpp"
 #include "common/base/url_secrets.hpp"
 
 namespace {
@@ -33,7 +34,7 @@ constexpr auto kHealOnExit = 20s;
 // One heals only, so that long drains in the others cannot make a deadline pass.
 constexpr std::array kLanes{Lane::undo_only, Lane::any, Lane::any, Lane::any};
 
-/// SIGINT and SIGTERM, blocked before the first thread so that all inherit it.
+/// SIGINT, SIGTERM and SIGHUP, blocked before the first thread so that all inherit it.
 class Signals {
  public:
   Signals() {
@@ -41,6 +42,7 @@ class Signals {
     sigemptyset(&set_);
     sigaddset(&set_, SIGINT);
     sigaddset(&set_, SIGTERM);
+    if (!is_signal_ignored(SIGHUP)) sigaddset(&set_, SIGHUP);
     pthread_sigmask(SIG_BLOCK, &set_, nullptr);
   }
   void wait() const {
@@ -99,7 +101,7 @@ int check_audit(const std::string& directory) {
   if (!found) return complain(found.error(), "--state-dir");
   std::fputs("faultline-chaosd: --check-audit is deprecated; new entries have no hash\n", stderr);
   std::printf("%s\n", found->sentence().c_str());
-  return found->is_whole() ? 0 : 1;
+  return finish_output(found->is_whole() ? 0 : 1);
 }
 
 void log_listening(const ChaosdConfig& config, std::uint16_t port, const std::string& run,
@@ -204,6 +206,7 @@ int serve(const ChaosdConfig& config, const Signals& signals) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  reserve_standard_streams();
   const Signals signals;
   const auto config = read_config(argc, argv);
   hide_secrets_in_title(argc, argv);

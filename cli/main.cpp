@@ -1,12 +1,16 @@
 #include <string>
 #include <vector>
 
+#include "cli/client/interrupt.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/program.hpp"
 #include "common/base/process_title.hpp"
+#include "common/base/standard_output.hpp"
 
 int main(int argc, char** argv) {
   using namespace faultline::cli;
+  faultline::reserve_standard_streams();
+  end_on_signals_as_process_one();
   Program program;
   add_demo(program);
   add_up(program);
@@ -30,5 +34,5 @@ int main(int argc, char** argv) {
   faultline::hide_secrets_in_title(argc, argv);
   std::vector<const char*> pointers;
   for (const auto& argument : arguments) pointers.push_back(argument.c_str());
-  return program.run(argc, pointers.data());
+  return final_exit_code(program.run(argc, pointers.data()));
 }

@@ -1,8 +1,8 @@
 #include "cli/program.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <cstdlib>
+#include <sstream>
 #include <utility>
 
 #include "cli/guide.hpp"
@@ -10,6 +10,7 @@
 #include "cli/launch/run_record.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/log.hpp"
+#include "common/base/standard_output.hpp"
 #include "common/config/options.hpp"
 #include "common/wire/json_write.hpp"
 
@@ -21,14 +22,15 @@ constexpr const char* kExitCodes = R"(Exit codes:
   0    done; the answer is yes
   1    the answer is no, or something is wrong
   2    invalid input
-  3    could not run: a daemon does not answer, or refuses; the answer is unknown
+  3    could not run: a daemon does not answer, or refuses; the answer is unknown, or cannot be written
   4    a fault may not be reverted
   130  interrupted with Ctrl-C
 
 Settings come from flags, then the environment, then ~/.config/faultline.yaml with lines such
 as "exporter: http://localhost:8095". If none of them names a daemon, a running `faultline demo` or
-`faultline up` is used. Answers come from faultline-exporter, or from the cluster itself with the
---cockroach flags of can-i and doctor. faultline-chaosd injects the faults.)";
+`faultline up` is used. Answers come from faultline-exporter, or from the cluster itself if you give
+--url or a --cockroach flag to can-i, restart-plan, survival or doctor. run uses these flags for its
+SQL checks. faultline-chaosd injects the faults.)";
 
 std::optional<std::string> from_environment(const char* name) {
   const char* value = std::getenv(name);
@@ -87,7 +89,7 @@ bool names_cluster_itself(const CLI::App& command) {
 
 void print_candidates(const std::vector<Candidate>& candidates) {
   for (const auto& one : candidates) {
-    std::printf("%s\t%s\n", one.word.c_str(), one.description.c_str());
+    print_out(one.word + "\t" + one.description + "\n");
   }
 }
 
@@ -176,7 +178,10 @@ int Program::run(int argc, const char* const* argv) {
   try {
     app_.parse(argc, argv);
   } catch (const CLI::Success& asked) {  // Help or version.
-    return app_.exit(asked);
+    std::ostringstream text;
+    const int code = app_.exit(asked, text);
+    print_out(text.str());
+    return code;
   } catch (const CLI::ParseError& error) {
     return give_up(kUsage, usage_error(app_, error, app_.remaining(true)));
   }
@@ -190,7 +195,7 @@ int Program::run(int argc, const char* const* argv) {
 int Program::give_up(ExitCode code, const std::string& why) const {
   if (const auto failure = failures_.find(&deepest(app_)); failure != failures_.end()) {
     const auto document = wire::dump(failure->second(code, why));
-    if (settings_.output == "json") std::puts(document.c_str());
+    if (settings_.output == "json") print_out(document + "\n");
   }
   return fail(code, why);
 }

@@ -10,6 +10,7 @@
 #include <fstream>
 
 #include "common/base/printable.hpp"
+#include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/input/text.hpp"
@@ -118,9 +119,7 @@ Result<std::unique_ptr<Session>> Session::create(const Settings& settings) {
 }
 
 void Session::print(const std::string& text, const nlohmann::json& document) const {
-  const std::string out = wants_json_ ? wire::dump(document) + "\n" : text;
-  std::fwrite(out.data(), 1, out.size(), stdout);
-  std::fflush(stdout);
+  print_out(wants_json_ ? wire::dump(document) + "\n" : text);
 }
 
 void Session::say(const std::string& line) const {
@@ -137,6 +136,10 @@ ExitCode exit_code_of_answer(const nlohmann::json& document) {
   const auto word = wire::text_at(document, "answer");
   if (word == "yes") return kOk;
   return word == "no" ? kNo : kCouldNotRun;
+}
+
+int final_exit_code(int code) {
+  return finish_output(code, code == kOk || code == kInterrupted ? kCouldNotRun : code);
 }
 
 int fail(const Error& error) { return fail(exit_code_of(error), error.message); }
@@ -165,7 +168,7 @@ Status write_file(const std::string& path, const std::string& text) {
   file << text;
   file.close();
   if (file) return kDone;
-  return Error{ErrorCode::invalid, "cannot write " + path + "; is the disk full?"};
+  return Error{ErrorCode::invalid, "cannot write " + path + ": " + std::strerror(errno)};
 }
 
 }  // namespace faultline::cli

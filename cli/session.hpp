@@ -58,6 +58,8 @@ class Session {
 [[nodiscard]] ExitCode exit_code_of(const Error& error);
 /// By the field `answer`: yes, no, or anything else.
 [[nodiscard]] ExitCode exit_code_of_answer(const nlohmann::json& document);
+/// What the program ends with: never kOk if its output could not be written.
+[[nodiscard]] int final_exit_code(int code);
 /// Writes the error to stderr and returns its exit code.
 int fail(const Error& error);
 int fail(ExitCode code, const std::string& sentence);

@@ -19,6 +19,7 @@ faultline_library(faultline_common
     net/address_book.cpp net/allowed_host.cpp net/calls.cpp net/exchange.cpp net/http_call.cpp net/http_parser.cpp net/tls_session.cpp
     net/inflater.cpp net/names_file.cpp net/tls_trust.cpp
     wire/activity_json.cpp wire/chaos_json.cpp wire/frame_json.cpp wire/json_at.cpp wire/json_read.cpp wire/snapshot_diff.cpp
+    base/standard_output.cpp
   LINKS
     OpenSSL::SSL ZLIB::ZLIB spdlog::spdlog nlohmann_json::nlohmann_json CLI11::CLI11
     Threads::Threads)

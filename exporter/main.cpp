@@ -8,6 +8,7 @@
 #include "common/base/descriptor.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/process_title.hpp"
+#include "common/base/standard_output.hpp"
 #include "common/base/startup_pages.hpp"
 #include "common/config/options.hpp"
 #include "common/net/names_file.hpp"
@@ -80,6 +81,7 @@ void set_up_process() {
 }  // namespace
 
 int main(int argc, char** argv) {
+  reserve_standard_streams();
   set_up_process();
   const auto signals = block_termination_signals();
   exporter::Config config;

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "common/base/log.hpp"
+#include "common/base/standard_output.hpp"
 #include "simulator/client/cert.hpp"
 #include "simulator/client/sql_shell.hpp"
 #include "simulator/cluster/report.hpp"
@@ -302,16 +303,13 @@ int run_sql(const std::vector<std::string>& arguments) {
   const auto options = client::parse_sql(arguments);
   if (!options) return fail(options.error(), 2);
   const client::SqlOutcome outcome = client::run_sql(*options);
-  std::fwrite(outcome.out.data(), 1, outcome.out.size(), stdout);
+  print_out(outcome.out);
   if (outcome.error.empty()) return 0;
   std::fprintf(stderr, "%s\n", outcome.error.c_str());
   return 1;
 }
 
-}  // namespace
-
-int main(int argc, char** argv) {
-  std::signal(SIGPIPE, SIG_IGN);
+int run_command(int argc, char** argv) {
   if (argc > 1 && std::string(argv[1]) == "sql") return run_sql({argv + 2, argv + argc});
   if (argc > 1 && std::string(argv[1]) == "cert") {
     return ended(client::run_cert({argv + 2, argv + argc}));
@@ -324,8 +322,7 @@ int main(int argc, char** argv) {
   }
   switch (options->verb) {
     case host::Verb::help:
-      std::fputs(host::usage().c_str(), stdout);
-      std::fputs(fleet::fleet_usage().c_str(), stdout);
+      print_out(host::usage() + fleet::fleet_usage());
       std::puts(
           "\n  crdbsim sql {--insecure|--certs-dir=DIR} --host=HOST:PORT [--database=] -e "
           "STATEMENT "
@@ -347,4 +344,12 @@ int main(int argc, char** argv) {
     case host::Verb::drain: return ended(host::drain(options->host, options->nodes.front()));
   }
   return 2;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  reserve_standard_streams();
+  std::signal(SIGPIPE, SIG_IGN);
+  return finish_output(run_command(argc, argv));
 }

@@ -9,6 +9,8 @@
 #include <cerrno>
 #include <cstdint>
 
+#include "common/base/standard_output.hpp"
+
 namespace faultline::cli {
 
 namespace {
@@ -30,6 +32,13 @@ bool is_readable(int descriptor, int timeout_ms) {
 
 }  // namespace
 
+void end_on_signals_as_process_one() {
+  if (getpid() != 1) return;
+  for (const int number : {SIGINT, SIGTERM, SIGHUP}) {
+    if (!is_signal_ignored(number)) std::signal(number, [](int got) { _exit(128 + got); });
+  }
+}
+
 Interrupt::Interrupt() {
   requests = 0;
   signalled = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
@@ -37,7 +46,8 @@ Interrupt::Interrupt() {
   remembering.sa_handler = remember;
   remembering.sa_flags = SA_RESTART;
   for (std::size_t i = 0; i < kSignals.size(); ++i) {
-    sigaction(kSignals.at(i), &remembering, &before_.at(i));
+    const bool is_under_nohup = kSignals.at(i) == SIGHUP && is_signal_ignored(SIGHUP);
+    sigaction(kSignals.at(i), is_under_nohup ? nullptr : &remembering, &before_.at(i));
   }
 }
 
@@ -48,12 +58,15 @@ Interrupt::~Interrupt() {
   close(signalled);
 }
 
-bool Interrupt::seen() const { return is_readable(signalled, 0); }
+bool Interrupt::seen() const {
+  return is_readable(signalled, 0) || (needs_output_ && has_output_failed());
+}
 
 bool Interrupt::is_repeated() const { return requests > 1; }
 
 void Interrupt::reset() {
   std::signal(SIGPIPE, SIG_IGN);
+  needs_output_ = false;
   std::uint64_t count = 0;
   [[maybe_unused]] const auto taken = read(signalled, &count, sizeof count);
 }

@@ -1,13 +1,17 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <csignal>
 
 #include "common/base/clock.hpp"
 
 namespace faultline::cli {
 
-/// While one of these lives, Ctrl-C, SIGTERM, and a terminal or reader that goes away do not end
+/// The first process of a container gets no signal for which it has no handler.
+void end_on_signals_as_process_one();
+
+/// While one of these lives, Ctrl-C, SIGTERM, SIGHUP, and output that cannot be written do not end
 /// the program but are remembered, so that it can restore the terminal or revert a fault first. One
 /// at a time.
 class Interrupt {
@@ -30,6 +34,7 @@ class Interrupt {
  private:
   static constexpr std::array kSignals{SIGINT, SIGTERM, SIGHUP, SIGPIPE};
   std::array<struct sigaction, kSignals.size()> before_{};
+  std::atomic<bool> needs_output_{true};
 };
 
 }  // namespace faultline::cli

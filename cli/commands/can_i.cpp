@@ -14,6 +14,7 @@
 #include "cli/view/json_at.hpp"
 #include "cli/view/node_choice.hpp"
 #include "cli/view/stop_answer.hpp"
+#include "common/base/standard_output.hpp"
 #include "common/poll/wakeup.hpp"
 #include "common/wire/json_write.hpp"
 #include "exporter/stream/question_pages.hpp"
@@ -90,8 +91,9 @@ int wait_for_yes(ClusterSource& cluster, const Session& session, const Question&
     const auto news =
         wait.hear(answer ? *answer : unknown_answer(answer.error().message), asked, clock.steady());
     if (wait.is_over()) return print_answer(session, question, wait.answer());
-    if (!news.empty()) std::fputs((news + "\n").c_str(), session.wants_json() ? stderr : stdout);
-    std::fflush(stdout);
+    if (!news.empty() && session.wants_json()) std::fputs((news + "\n").c_str(), stderr);
+    if (!news.empty()) session.say(news);
+    if (is_output_gone()) return kCouldNotRun;
     never.wait({}, clock.steady() + wait.pause(clock.steady()));
   }
 }
@@ -135,7 +137,7 @@ void add_can_i(Program& program) {
       "Exit code 0: yes. 1: no. 3: unknown.\n"
       "Yes needs a sign of life, newer than the question, from every node that it relies on.\n"
       "The answer comes from a running faultline-exporter (--exporter) or, with --url or a\n"
-      "--cockroach flag, from the cluster itself: within 2 s if all nodes can be dialled.\n"
+      "--cockroach flag, from the cluster itself, which takes longer with many ranges.\n"
       "--output json: {answer: yes|no|unknown, reason, wait_for, note, impact}, where impact is as "
       "in\n"
       "schema/impact.schema.json.";

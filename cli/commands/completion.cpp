@@ -1,8 +1,8 @@
-#include <cstdio>
 #include <memory>
 
 #include "cli/commands/commands.hpp"
 #include "cli/program.hpp"
+#include "common/base/standard_output.hpp"
 
 namespace faultline::cli {
 
@@ -43,7 +43,7 @@ void add_completion(Program& program) {
   auto& command = program.add_offline(
       "completion", "Print a script that completes commands and flags in a shell", [shell] {
         const char* script = *shell == "bash" ? kBash : *shell == "zsh" ? kZsh : kFish;
-        std::fputs(script, stdout);
+        print_out(script);
         return static_cast<int>(kOk);
       });
   command.add_option("SHELL", *shell, "bash, zsh or fish")

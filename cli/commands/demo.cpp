@@ -1,6 +1,5 @@
 #include <algorithm>
 #include <csignal>
-#include <cstdio>
 #include <memory>
 #include <string>
 
@@ -13,6 +12,8 @@
 #include "cli/launch/readiness.hpp"
 #include "cli/program.hpp"
 #include "cli/view/json_at.hpp"
+#include "common/base/log.hpp"
+#include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::cli {
@@ -115,11 +116,10 @@ Status run_demo(DemoFlags& flags) {
   if (!status) return supervisor.interrupt().seen() ? kDone : status;
 
   supervisor.announce();
-  std::printf("\nFaultline is up after %.1f s:   %s\n\n%s\n%sCtrl-C stops everything.\n",
-              launch::seconds_since(began), run.page_url().c_str(),
-              demo_tour(cluster, *wiring, launch::command_for(run, installation)).c_str(),
-              flags.shared.warning().c_str());
-  std::fflush(stdout);
+  print_out(fmt::format(
+      "\nFaultline is up after {:.1f} s:   {}\n\n{}\n{}Ctrl-C stops everything.\n",
+      launch::seconds_since(began), run.page_url(),
+      demo_tour(cluster, *wiring, launch::command_for(run, installation)), flags.shared.warning()));
   launch::say_when_well(supervisor, wiring->exporter_port, began, launch::Haste::asks_for_ranges);
   supervisor.supervise([] { return false; });
   // Its faults end with its nodes.
@@ -144,7 +144,7 @@ Status stop_demo(const DemoFlags& flags) {
     if (!runs.empty()) run = runs.front();
   }
   if (!run || run->command != "demo") {
-    std::puts("demo: nothing runs");
+    print_out("demo: nothing runs\n");
     return kDone;
   }
   run->supervisor.send(SIGTERM);

@@ -1,10 +1,9 @@
 #include "cli/containers/helper_image.hpp"
 
-#include <cstdio>
-
 #include "cli/commands/commands.hpp"
 #include "cli/containers/engine.hpp"
 #include "cli/program.hpp"
+#include "common/base/standard_output.hpp"
 
 namespace faultline::cli {
 
@@ -21,7 +20,7 @@ int build_helper_image() {
   if (const auto built = image->build(engine, name); !built) {
     return fail(kCouldNotRun, "cannot build " + name + ": " + built.error().message);
   }
-  std::puts(name.c_str());
+  print_out(name + "\n");
   return kOk;
 }
 

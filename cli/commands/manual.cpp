@@ -1,8 +1,8 @@
-#include <cstdio>
 
 #include "cli/commands/commands.hpp"
 #include "cli/guide.hpp"
 #include "cli/program.hpp"
+#include "common/base/standard_output.hpp"
 #include "common/config/options.hpp"
 
 namespace faultline::cli {
@@ -11,7 +11,7 @@ void add_manual(Program& program) {
   program.add_offline(
       "manual", "Print the man page; read it with `faultline manual | man -l -`", [&program] {
         const auto page = manual_page(program.definitions(), config::program_version());
-        std::fwrite(page.data(), 1, page.size(), stdout);
+        print_out(page);
         return static_cast<int>(kOk);
       });
 }

@@ -1,4 +1,3 @@
-#include <cstdio>
 #include <memory>
 
 #include <nlohmann/json.hpp>
@@ -8,6 +7,7 @@
 #include "cli/program.hpp"
 #include "cli/view/manifests.hpp"
 #include "cli/view/plan_text.hpp"
+#include "common/base/standard_output.hpp"
 
 namespace faultline::cli {
 
@@ -19,7 +19,7 @@ int print_manifests(const nlohmann::json& plan) {
     return fail(kCouldNotRun,
                 "chaosd has no objects of Chaos Mesh; ask one that runs with --runtime kubernetes");
   }
-  std::fputs(text.c_str(), stdout);
+  print_out(text);
   return kOk;
 }
 

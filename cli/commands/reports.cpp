@@ -7,6 +7,7 @@
 #include "cli/program.hpp"
 #include "cli/view/report_text.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
 #include "common/judge/recorded.hpp"
 #include "common/recording/line_reader.hpp"
@@ -32,7 +33,7 @@ int save_recording(Session& session, const std::string& path, milliseconds last)
   if (!lines) return fail(kCouldNotRun, lines.error().message);
   if (lines->empty()) return fail(kCouldNotRun, "nothing was recorded in that time");
   if (path == "-") {
-    std::fwrite(lines->data(), 1, lines->size(), stdout);
+    print_out(*lines);
     return kOk;
   }
   if (auto written = write_file(path, *lines); !written) return fail(written.error());

@@ -2,7 +2,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <memory>
 #include <utility>
 
@@ -13,6 +12,7 @@
 #include "cli/view/status_text.hpp"
 #include "cli/view/with_judgement.hpp"
 #include "cli/view/words.hpp"
+#include "common/base/standard_output.hpp"
 #include "common/judge/judge.hpp"
 #include "common/wire/json_write.hpp"
 #include "common/wire/snapshot_read.hpp"
@@ -23,17 +23,12 @@ namespace {
 
 constexpr milliseconds kPause{500};
 
-void write_out(const std::string& text) {
-  std::fwrite(text.data(), 1, text.size(), stdout);
-  std::fflush(stdout);
-}
-
 /// The lines of this terminal that a live text may use. Puts the terminal back when it goes.
 class Screen {
  public:
   // The cursor is hidden, and long lines are cut instead of wrapped.
-  Screen() { write_out("\x1b[?25l\x1b[?7l"); }
-  ~Screen() { write_out("\x1b[?7h\x1b[?25h"); }
+  Screen() { print_out("\x1b[?25l\x1b[?7l"); }
+  ~Screen() { print_out("\x1b[?7h\x1b[?25h"); }
   Screen(const Screen&) = delete;
   Screen& operator=(const Screen&) = delete;
 
@@ -41,7 +36,7 @@ class Screen {
     winsize size{};
     const bool known = ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row > 2;
     auto lines = lines_of(text, known ? size.ws_row - 1U : 24U);
-    write_out(repaint(shown_, lines));
+    print_out(repaint(shown_, lines));
     shown_ = std::move(lines);
   }
 
@@ -89,7 +84,7 @@ int watch_on_terminal(Session& session, JudgedState& source) {
 int watch_in_lines(Session& session, JudgedState& source) {
   const Interrupt interrupt;
   std::vector<std::string> before;
-  while (!interrupt.seen()) {
+  while (!interrupt.seen() && !is_output_gone()) {
     const auto state = source.read();
     auto facts = state ? status_facts(*state) : std::vector{state.error().message};
     // Programs also wait for the verdict, which changes sooner than the headline.

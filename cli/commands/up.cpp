@@ -1,4 +1,3 @@
-#include <cstdio>
 #include <memory>
 #include <string>
 #include <vector>
@@ -15,6 +14,7 @@
 #include "cli/launch/readiness.hpp"
 #include "cli/program.hpp"
 #include "cli/view/json_at.hpp"
+#include "common/base/standard_output.hpp"
 
 namespace faultline::cli {
 
@@ -83,8 +83,7 @@ void print_addresses(const launch::RunRecord& run, const launch::Wiring& wiring,
   text += "  State:    " + run.folder + " (reports and logs)\n\n" + flags.shared.warning();
   text +=
       wiring.chaosd_program.empty() ? "Ctrl-C stops it." : "Ctrl-C reverts every fault and stops.";
-  std::puts(text.c_str());
-  std::fflush(stdout);
+  print_out(text + "\n");
 }
 
 /// A wrong address or password should not have to be found on the page.
@@ -98,8 +97,7 @@ void say_what_is_seen(launch::Supervisor& supervisor, int exporter_port) {
   if (!supervisor.supervise(is_read, std::chrono::steady_clock::now() + std::chrono::minutes{1})) {
     return;
   }
-  std::puts(line.c_str());
-  std::fflush(stdout);
+  print_out(line + "\n");
 }
 
 /// The page goes first, so that no new fault comes; the exporter last, so that it records the end.

@@ -1,7 +1,6 @@
 #include "cli/containers/attached.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <string_view>
 #include <utility>
 
@@ -11,15 +10,11 @@
 #include "cli/launch/cluster_access.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/standard_output.hpp"
 
 namespace faultline::cli {
 
 namespace {
-
-void print_at_once(const std::string& text) {
-  std::fputs(text.c_str(), stdout);
-  std::fflush(stdout);
-}
 
 bool has_argument(const AttachContext& context, std::string_view flag) {
   return std::ranges::any_of(context.cluster_arguments,
@@ -43,7 +38,7 @@ Result<std::string> provide_helper_image(const Installation& installation,
   if (!image) return image.error();
   const std::string name = image->own_name();
   if (image->is_on(engine, name)) return name;
-  print_at_once("Building the image " + name + " for network and disk faults.\n");
+  print_out("Building the image " + name + " for network and disk faults.\n");
   if (auto built = image->build(engine, name); !built) return built.error();
   return name;
 }
@@ -92,9 +87,9 @@ Result<Attachment> attach_containers(const ContainerFlags& flags, const AttachCo
   if (auto usable = launch::check_cluster(arguments, launch::own_variable); !usable) {
     return usable.error();
   }
-  print_at_once(discovery_text(*found));
+  print_out(discovery_text(*found));
   if (context.probe) {
-    print_at_once("The probe will write to a database of its own; --no-probe turns it off.\n");
+    print_out("The probe will write to a database of its own; --no-probe turns it off.\n");
   }
   if (auto agreed = flags.yes ? Status{kDone} : agree_to_list(interrupt); !agreed) {
     return agreed.error();
@@ -108,9 +103,8 @@ Result<Attachment> attach_containers(const ContainerFlags& flags, const AttachCo
   if (const auto image = provide_helper_image(installation, engine)) {
     attached.chaosd_arguments.push_back("--docker.helper-image=" + *image);
   } else {
-    print_at_once(
-        printable("There is no image for network and disk faults: " + image.error().message) +
-        ".\nThe other faults work. `faultline helper-image` tries again.\n");
+    print_out(printable("There is no image for network and disk faults: " + image.error().message) +
+              ".\nThe other faults work. `faultline helper-image` tries again.\n");
   }
   if (auto written = attached.names->step(); !written) return written.error();
   attached.names->follow();

@@ -1,6 +1,5 @@
 #include "cli/launch/readiness.hpp"
 
-#include <cstdio>
 #include <filesystem>
 #include <utility>
 
@@ -9,7 +8,9 @@
 #include "cli/launch/folders.hpp"
 #include "cli/settings.hpp"
 #include "cli/view/json_at.hpp"
+#include "common/base/log.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
 #include "common/wire/json_read.hpp"
 
@@ -81,8 +82,7 @@ void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, 
   };
   supervisor.supervise(has_settled, std::chrono::steady_clock::now() + std::chrono::minutes{2});
   if (title.empty() || supervisor.interrupt().seen()) return;
-  std::printf("%s (after %.1f s)\n", printable(title).c_str(), seconds_since(began));
-  std::fflush(stdout);
+  print_out(fmt::format("{} (after {:.1f} s)\n", printable(title), seconds_since(began)));
 }
 
 double seconds_since(SteadyTime began) {

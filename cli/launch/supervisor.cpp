@@ -26,9 +26,7 @@ SteadyTime steady_now() { return std::chrono::steady_clock::now(); }
 }  // namespace
 
 Result<std::unique_ptr<Supervisor>> Supervisor::open(RunRecord run, bool is_temporary) {
-  const bool is_under_nohup = std::signal(SIGHUP, SIG_DFL) == SIG_IGN;
   std::unique_ptr<Supervisor> supervisor{new Supervisor};
-  if (is_under_nohup) std::signal(SIGHUP, SIG_IGN);
   std::signal(SIGCHLD, SIG_DFL);
   // Nodes that chaosd starts become our children: in a container no init would wait for them.
   prctl(PR_SET_CHILD_SUBREAPER, 1);

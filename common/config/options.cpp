@@ -15,6 +15,7 @@
 #include <CLI/CLI.hpp>
 
 #include "common/base/number.hpp"
+#include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/config/man_page.hpp"
@@ -292,9 +293,11 @@ std::optional<int> Options::parse(int argc, const char* const* argv) {
         const char* value = std::getenv(name.c_str());
         return value == nullptr ? std::nullopt : std::optional<std::string>{value};
       });
-  if (outcome.exit_code) {
-    std::fputs(outcome.text.c_str(), *outcome.exit_code == 0 ? stdout : stderr);
+  if (outcome.exit_code == 0) {
+    print_out(outcome.text);
+    return finish_output(0);
   }
+  if (outcome.exit_code) std::fputs(outcome.text.c_str(), stderr);
   return outcome.exit_code;
 }
 

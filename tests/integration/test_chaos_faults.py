@@ -250,10 +250,14 @@ def test_what_was_started_by_hand_meanwhile_is_left_alone(scene):
     assert scene.sleeper(1).pid == by_hand, "the running process is left alone"
 
 
-def test_sigterm_undoes_the_faults_before_it_leaves(scene):
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
+def test_sigterm_undoes_the_faults_before_it_leaves(scene, number):
+    scene.daemon.stop()
+    scene.daemon.argv[:0] = ["env", "--default-signal"]  # The tests may run under nohup.
+    scene.daemon.start(ready="/-/ready")
     scene.until_fault(scene.api.inject("kill", "sleeper-1", 300)["id"], "active")
     scene.until_fault(scene.api.inject("pause", "sleeper-2", 300)["id"], "active")
-    scene.daemon.process.signal(signal.SIGTERM)
+    scene.daemon.process.signal(number)
     assert scene.daemon.process.wait(20), "it ends"
     assert scene.daemon.process.exit_code == 0, scene.daemon.process.last_words()
     assert [sleeper.state() for sleeper in scene.sleepers] == ["running"] * 3

@@ -12,7 +12,7 @@ import pytest
 
 import picture
 import wire
-from cluster import BIN, OPERATOR, until
+from cluster import BIN, OPERATOR, until, until_it_can_tell
 from local.parts import secret_file
 from watched import Watched
 
@@ -32,8 +32,11 @@ class Cli:
 
     def run(self, *arguments, code):
         """Runs it to its end. It has no terminal, so it cannot ask."""
-        done = subprocess.run([BIN / "faultline", *arguments], env=self.env, stdin=subprocess.DEVNULL, capture_output=True,
-                              text=True, timeout=120)
+        def once():
+            return subprocess.run([BIN / "faultline", *arguments], env=self.env, stdin=subprocess.DEVNULL, capture_output=True,
+                                  text=True, timeout=120)
+
+        done = until_it_can_tell(once) if arguments[:1] == ("can-i",) and code in ("yes", "no") else once()
         assert done.returncode == EXPECTED[code], done
         assert len(done.stderr.splitlines()) == (0 if code in ("yes", "no") else 1), done
         assert "\x1b" not in done.stdout + done.stderr and OPERATOR not in done.stdout + done.stderr
@@ -109,6 +112,13 @@ def test_ctrl_c_reverts_what_it_waits_for(cli, stand, tmp_path):
     until(lambda: "is active" in said.read_text(), 30, "the fault is in effect")
     running.send_signal(signal.SIGINT)
     assert running.wait(30) == EXPECTED["interrupted"]
+    assert stand.api.faults() == []
+
+
+def test_output_that_cannot_be_written_reverts_what_it_waits_for(cli, stand):
+    with open("/dev/full", "w") as full:
+        running = cli.start("fault", "pause", "n2", "--for=300s", "--wait", stdout=full)
+    assert running.wait(60) == EXPECTED["could_not_run"]
     assert stand.api.faults() == []
 
 
