@@ -52,7 +52,7 @@ Status make_own_folder(const std::string& path) {
                                              "; choose another folder with --dir"};
   };
   std::error_code error;
-  std::filesystem::create_directories(std::filesystem::path{path}.parent_path(), error);
+  std::filesystem::create_directories(("." / std::filesystem::path{path}).parent_path(), error);
   if (error) return cannot(error.message());
   if (mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return cannot(std::strerror(errno));
   struct stat name {};
