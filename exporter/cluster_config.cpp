@@ -5,6 +5,7 @@
 
 #include "common/base/text.hpp"
 #include "exporter/cluster_url.hpp"
+#include "exporter/sources/connection_keywords.hpp"
 #include "exporter/sources/connection_url.hpp"
 
 namespace faultline::exporter {
@@ -34,7 +35,8 @@ std::string sql_complaint(const std::string& text) {
 std::vector<std::string> split_addresses(const std::string& text) {
   std::vector<std::string> items;
   for (const auto part : split(text, ',')) {
-    const bool goes_on = !items.empty() && sql::is_url(items.back()) && !sql::is_url(part);
+    const bool goes_on = !items.empty() && sql::is_url(items.back()) &&
+                         (sql::has_keywords(items.back()) || !contains(part, "://"));
     if (goes_on) items.back().append(",").append(part);
     if (!goes_on) items.emplace_back(part);
   }
@@ -79,7 +81,8 @@ bool ClusterConfig::operator==(const ClusterConfig& other) const {
 void add_cluster_flags(config::Options& options, ClusterConfig& to) {
   using namespace config;
   options.add("url", to.given.url,
-              "Connection URL, as postgresql://user@host:26257/defaultdb?sslmode=verify-full");
+              "Connection URL, as postgresql://user@host:26257/defaultdb?sslmode=verify-full, "
+              "or libpq's keywords, as 'host=n1 user=root'");
   options.add_list("cockroach.sql", to.sql,
                    "SQL addresses of nodes, or a connection URL; others are discovered",
                    sql_complaint, split_addresses);

@@ -10,6 +10,7 @@
 
 #include "common/net/address_book.hpp"
 #include "common/net/system_ca.hpp"
+#include "exporter/sources/connection_keywords.hpp"
 #include "exporter/sources/connection_url.hpp"
 
 namespace faultline::exporter {
@@ -33,7 +34,7 @@ Result<std::optional<sql::ConnectionUrl>> join_urls(const std::vector<std::strin
   std::optional<sql::ConnectionUrl> joined;
   std::vector<std::string> addresses;
   for (const auto& text : texts) {
-    if (net::parse_endpoint(text)) {
+    if (!sql::has_keywords(text) && net::parse_endpoint(text)) {
       addresses.push_back(text);
       continue;
     }

@@ -8,6 +8,7 @@
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 #include "exporter/cluster_config.hpp"
+#include "exporter/sources/connection_keywords.hpp"
 
 namespace faultline::cli::launch {
 
@@ -46,7 +47,10 @@ void give_cluster(Child& exporter, const std::vector<std::string>& arguments) {
     const auto equals = argument.find('=');
     auto& value =
         exporter.variables[config::Options::environment_name(argument.substr(2, equals - 2))];
-    value += (value.empty() ? "" : ",") + argument.substr(equals + 1);
+    // Keywords cannot be joined with commas.
+    const auto address = argument.substr(equals + 1);
+    const auto url = sql::url_of_keywords(address);
+    value += (value.empty() ? "" : ",") + (sql::has_keywords(address) && url ? *url : address);
   }
   // As a flag the address would have won over these.
   if (has_password) {

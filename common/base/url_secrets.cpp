@@ -13,6 +13,7 @@ namespace faultline {
 namespace {
 
 constexpr std::string_view kAfterScheme = "://";
+constexpr std::string_view kSpaces = " \t\n\r\f\v";
 constexpr auto kNowhere = std::string::npos;
 
 /// Returns where the text goes on.
@@ -59,7 +60,32 @@ void hide_in_words(std::string& text) {
   }
 }
 
-/// In a query, or in libpq's `keyword=value` form, where a value may be quoted.
+/// Where libpq ends the value of a keyword, but before the quote that a message has put around it.
+std::size_t end_of_value(const std::string& text, std::size_t begin) {
+  bool is_quoted = text[begin] == '\'';
+  auto end = begin + (is_quoted ? 1 : 0);
+  for (; end < text.size() && (is_quoted || kSpaces.find(text[end]) == kNowhere); ++end) {
+    if (text[end] == '\'') is_quoted = false;
+    if (text[end] == '\\') ++end;
+  }
+  const auto last = text.find_last_not_of(";,:.)", end - 1);
+  return text[last] == '"' && text.find('"') < begin ? last : end;
+}
+
+/// In libpq's form, `password = 'it\'s'`, where & ends nothing.
+void hide_in_keywords(std::string& text) {
+  constexpr std::string_view kKeyword = "password";
+  for (auto at = text.find(kKeyword); at != kNowhere; at = text.find(kKeyword, at)) {
+    const auto before = text.find_last_not_of("abcdefghijklmnopqrstuvwxyz_", at);
+    const bool is_in_query = before != kNowhere && (text[before] == '?' || text[before] == '&');
+    at = text.find_first_not_of(kSpaces, at + kKeyword.size());
+    if (is_in_query || at == kNowhere || text[at] != '=') continue;
+    const auto value = text.find_first_not_of(kSpaces, at + 1);
+    if (value != kNowhere) at = hide_between(text, at + 1, end_of_value(text, value));
+  }
+}
+
+/// In a query or among other words, where a value may be quoted.
 void hide_in_parameters(std::string& text) {
   constexpr std::array<std::string_view, 6> kEndings{
       "password=", "passwd=", "pwd=", "token=", "secret=", "apikey="};
@@ -76,6 +102,7 @@ void hide_in_parameters(std::string& text) {
 
 std::string without_secrets(std::string_view text) {
   std::string shown{text};
+  hide_in_keywords(shown);
   hide_in_parameters(shown);
   hide_in_urls(shown);
   hide_in_words(shown);

@@ -11,6 +11,9 @@
 #include "common/input/text.hpp"
 #include "common/net/address_book.hpp"
 #include "common/net/system_ca.hpp"
+#include "exporter/sources/connection_keywords.hpp"
+
+#include <arpa/inet.h>
 
 namespace faultline::sql {
 
@@ -20,7 +23,8 @@ using namespace std::string_view_literals;
 
 constexpr std::array kUrlSchemes{"postgresql"sv, "postgres"sv, "cockroachdb"sv, "cockroach"sv,
                                  "jdbc:postgresql"sv};
-constexpr std::array kTlsFileParameters{"sslrootcert"sv, "sslcert"sv, "sslkey"sv, "sslcrl"sv};
+constexpr std::array kTlsFileParameters{"sslrootcert"sv, "sslcert"sv, "sslkey"sv, "sslcrl"sv,
+                                        "passfile"sv};
 constexpr std::array kOtherTlsParameters{"sslmode"sv,
                                          "sslcrldir"sv,
                                          "sslsni"sv,
@@ -33,7 +37,7 @@ constexpr std::array kOtherTlsParameters{"sslmode"sv,
 /// Faultline sets these itself, or has no use for them.
 constexpr std::array kIgnoredParameters{"application_name"sv,
                                         "fallback_application_name"sv,
-                                        "dbname"sv,
+
                                         "database"sv,
                                         "connect_timeout"sv,
                                         "client_encoding"sv,
@@ -60,13 +64,21 @@ Error not_a_url() {
                  ", and use postgresql://user@host:26257/defaultdb?sslmode=...");
 }
 
-/// "a,b:26258" with the port of those that have none.
+/// "a,b:26258", with one port for all that have none, or with one for each.
 std::optional<std::vector<std::string>> addresses_in(std::string_view hosts,
-                                                     const std::string& port) {
+                                                     std::string_view ports) {
+  const auto each_host = split(hosts, ',');
+  const auto each_port = split(ports, ',');
+  if (each_port.size() != 1 && each_port.size() != each_host.size()) return std::nullopt;
   std::vector<std::string> addresses;
-  for (const auto host : split(hosts, ',')) {
+  for (const auto host : each_host) {
+    const auto port = trimmed(each_port[addresses.size() % each_port.size()]);
     std::string address{host.empty() ? "localhost" : host};
-    if (!contains(address, ":") || address.ends_with(']')) address += ":" + port;
+    in6_addr ignored{};
+    if (::inet_pton(AF_INET6, address.c_str(), &ignored) == 1) address = "[" + address + "]";
+    if (!contains(address, ":") || address.ends_with(']')) {
+      address.append(":").append(port.empty() ? "26257" : port);
+    }
     const auto endpoint = net::parse_endpoint(address);
     if (!endpoint || endpoint->is_unix()) return std::nullopt;
     addresses.push_back(std::move(address));
@@ -98,8 +110,29 @@ std::string take_parameter(Parameters& from, const std::string& name, std::strin
   return found ? std::move(found.mapped()) : std::move(fallback);
 }
 
-/// `may_name`: the query is surely no part of a password.
-Status take_tls(const Parameters& rest, const std::filesystem::path& folder, bool may_name,
+/// hostaddr is dialled in place of host, unless the certificate is checked against the name.
+std::string take_hosts(Parameters& from, const std::string& in_front) {
+  const auto names = take_parameter(from, "host", in_front);
+  const auto numbers = take_parameter(from, "hostaddr");
+  const bool checks_name =
+      from.contains("sslmode") ? from.at("sslmode") == "verify-full" : from.contains("sslrootcert");
+  return numbers.empty() || (checks_name && !names.empty()) ? names : numbers;
+}
+
+/// It is named only if it is surely no part of a password.
+Error unknown_parameter(const std::string& name, std::string_view query, bool as_keywords) {
+  if (!as_keywords && contains(query, "@")) return not_a_url();
+  if (as_keywords && query.find("password=") < query.rfind(name + "=")) {
+    return bad_url(
+        "a keyword after the password is unknown; check the spelling, and put a value with spaces "
+        "in single quotes");
+  }
+  return bad_url("its parameter " + name + " is unknown; for a session setting use options=" +
+                 (as_keywords ? "'-c NAME=VALUE'" : "-c%20NAME%3DVALUE"));
+}
+
+template <class Unknown>
+Status take_tls(const Parameters& rest, const std::filesystem::path& folder, const Unknown& unknown,
                 Parameters& tls) {
   for (const auto& [name, value] : rest) {
     if (is_among(name, kIgnoredParameters) || value.empty()) continue;
@@ -113,11 +146,8 @@ Status take_tls(const Parameters& rest, const std::filesystem::path& folder, boo
       tls[name] = value;
     } else if (name == "ssl" && value == "true") {  // JDBC's.
       tls.try_emplace("sslmode", "require");
-    } else if (may_name) {
-      return bad_url("its parameter " + name +
-                     " is unknown; for a session setting use options=-c%20NAME%3DVALUE");
     } else {
-      return not_a_url();
+      return unknown(name);
     }
   }
   if (tls.contains("sslkey") && !tls.contains("sslcert")) {
@@ -131,10 +161,14 @@ Status take_tls(const Parameters& rest, const std::filesystem::path& folder, boo
 
 }  // namespace
 
-bool is_url(std::string_view text) { return contains(text, "://"); }
+bool is_url(std::string_view text) { return contains(text, "://") || has_keywords(text); }
 
 Result<ConnectionUrl> parse_connection_url(std::string_view text,
                                            const std::filesystem::path& folder) {
+  const bool as_keywords = has_keywords(text);
+  const auto as_url = as_keywords ? url_of_keywords(text) : Result<std::string>{std::string{text}};
+  if (!as_url) return as_url.error();
+  text = *as_url;
   text = trimmed(text.substr(0, text.find_last_not_of("\r\n") + 1));  // As read from a file.
   const auto scheme = text.substr(0, text.find("://"));
   if (!is_url(text) || !is_among(lower(scheme), kUrlSchemes)) return not_a_url();
@@ -142,7 +176,7 @@ Result<ConnectionUrl> parse_connection_url(std::string_view text,
   const auto front = text.substr(0, text.find('?'));
   const auto query = text.substr(std::min(front.size() + 1, text.size()));
   const auto authority = front.substr(0, front.find('/'));
-  const auto database = percent_decoded(front.substr(std::min(authority.size() + 1, front.size())));
+  auto database = percent_decoded(front.substr(std::min(authority.size() + 1, front.size())));
   const auto at_sign = authority.rfind('@');
   const bool has_login = at_sign != std::string_view::npos;
   const auto login = authority.substr(0, has_login ? at_sign : 0);
@@ -155,9 +189,14 @@ Result<ConnectionUrl> parse_connection_url(std::string_view text,
     return not_a_url();
   }
   const std::string hosts{authority.substr(has_login ? at_sign + 1 : 0)};
-  auto addresses =
-      addresses_in(take_parameter(*rest, "host", hosts), take_parameter(*rest, "port", "26257"));
+  auto addresses = addresses_in(take_hosts(*rest, hosts), take_parameter(*rest, "port"));
+  if (!addresses && as_keywords) {
+    return bad_url(
+        "its host or port is not valid; use names or IP addresses, not a Unix socket, with one "
+        "port or one for each, as host=n1,n2 port=26257");
+  }
   if (!addresses) return not_a_url();
+  database = take_parameter(*rest, "dbname", *database);
 
   ConnectionUrl url{std::move(*addresses),
                     take_parameter(*rest, "user", *user),
@@ -172,7 +211,10 @@ Result<ConnectionUrl> parse_connection_url(std::string_view text,
   } else {
     url.database = *database;
   }
-  if (auto taken = take_tls(*rest, folder, !contains(query, "@"), url.tls); !taken) {
+  const auto unknown = [&](const std::string& name) {
+    return unknown_parameter(name, query, as_keywords);
+  };
+  if (auto taken = take_tls(*rest, folder, unknown, url.tls); !taken) {
     return taken.error();
   }
   return url;

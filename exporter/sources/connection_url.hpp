@@ -23,7 +23,7 @@ struct ConnectionUrl {
   std::string database = {};  ///< The exporter's sessions are in `system` all the same.
 };
 
-/// Whether the text is meant as a URL, right or wrong.
+/// Whether the text is meant as a URL or as libpq's keywords, right or wrong.
 [[nodiscard]] bool is_url(std::string_view text);
 
 /// Relative paths are in `folder`. Fails with `invalid` and the end of a sentence that says what

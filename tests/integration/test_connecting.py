@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import pathlib
 import shutil
 import subprocess
 import urllib.parse
@@ -99,6 +100,25 @@ def test_a_url_is_taken_wherever_an_address_is(secure):
         doctor("--url", url_of(secure, query="sslmode=require")),
     ):
         assert gets_in(done), done
+
+
+def test_keywords_are_taken_wherever_a_url_is(secure, tmp_path):
+    host, port = secure.sql[0].split(":")
+    text = f"host={host} port={port} user=mon password = '{PASSWORD}' sslmode=require"
+    for done in (
+        doctor("--url", text),
+        doctor("--cockroach.sql", text),
+        doctor(COCKROACH_URL=text),
+    ):
+        assert gets_in(done), done
+    assert doctor("--cockroach.http", text).returncode == 2
+    targets = tmp_path / "targets.yaml"
+    targets.write_text(f"targets:\n  a:\n    url: {text}\n")
+    with exporter(tmp_path, "--url", text, f"--targets.file={targets}") as daemon:
+        pages = (daemon.url + "/metrics", daemon.url + "/probe?target=a")
+        read = 'faultline_scrape_collector_success{collector="gossip"} 1'
+        until(lambda: all(read in wire.call(page).text for page in pages), 60, "both are read")
+        assert "planted" not in pathlib.Path(f"/proc/{daemon.process.pid}/cmdline").read_text()
 
 
 def test_the_exporter_and_its_targets_take_a_url_and_show_its_password_nowhere(secure, tmp_path):

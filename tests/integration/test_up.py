@@ -56,9 +56,16 @@ def test_it_watches_is_found_without_flags_and_keeps_its_recording(launch, healt
     assert boot in wire.call(up.url + "/api/v1/recording?from=0").text
 
 
-def test_a_password_stays_secret_and_a_silent_cluster_is_named(launch):
+@pytest.mark.parametrize(
+    "url",
+    [
+        "postgresql://alice:sesame@{}:{}/db?sslmode=require",
+        r"host={} port={} user=alice password = 'open \' sesame' sslmode=require",
+    ],
+)
+def test_a_password_stays_secret_and_a_silent_cluster_is_named(launch, url):
     address = nowhere()
-    up = launch(f"--url=postgresql://alice:sesame@{address}/db?sslmode=require", "--probe").start()
+    up = launch("--url=" + url.format(*address.split(":")), "--probe").start()
     up.await_line("It cannot read the cluster")
     folder, family = up.state_folder(), up.family()
     assert folder.parent == up.temporary, "it has no home"

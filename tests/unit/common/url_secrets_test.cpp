@@ -37,5 +37,13 @@ TEST(WithoutSecrets, LeavesAddressesAlone) {
   }
 }
 
+TEST(WithoutSecrets, HidesAllThatLibpqTakesForThePassword) {
+  for (const std::string value : {"=a&b", " = ab", "='a\\' b'", "=a\\ b", "=a\"b", "=\t'a\nb'"}) {
+    const auto shown = without_secrets("is \"host=n1 password" + value + " user=u\"; use");
+    EXPECT_THAT(shown, testing::EndsWith("=[secret] user=u\"; use")) << value;
+  }
+  EXPECT_EQ(without_secrets("is \"password=a&b\"; use"), "is \"password=[secret]\"; use");
+}
+
 }  // namespace
 }  // namespace faultline

@@ -100,5 +100,45 @@ TEST(Credentials, OnlyACertificateThatWasAskedForIsShown) {
   EXPECT_EQ(given.at("sslcert"), "/dev/null/none") << "none: not libpq's own default";
 }
 
+TEST(ConnectionKeywords, AreReadAsLibpqReadsThem) {
+  const auto url = sql::parse_connection_url(
+      " host = a,::1,c\tport=1,2, user=x user=m\\ n password='it\\'s a://b&%+\\\\'dbname=shop\n"
+      "options='-c x=1+1' sslmode=require application_name=''\n");
+  ASSERT_TRUE(url) << url.error().message;
+  EXPECT_THAT(url->addresses, ElementsAre("a:1", "[::1]:2", "c:26257"));
+  EXPECT_EQ(url->user, "m n");
+  EXPECT_EQ(url->password.reveal(), "it's a://b&%+\\");
+  EXPECT_EQ(url->database, "shop");
+  EXPECT_EQ(url->options, "-c x=1+1");
+  EXPECT_EQ(url->tls.at("sslmode"), "require");
+}
+
+TEST(ConnectionKeywords, KeepTheirCommasInAList) {
+  const auto cluster = configured({"--cockroach.sql=c:1,host=a,b port=2 password=x,y=z,q://"});
+  ASSERT_TRUE(cluster) << cluster.error().message;
+  EXPECT_THAT(cluster->sql, ElementsAre("c:1", "a:2", "b:2"));
+  EXPECT_EQ(cluster->login.password.current().reveal(), "x,y=z,q://");
+}
+
+TEST(ConnectionKeywords, HostaddrIsDialledUnlessTheNameIsChecked) {
+  const std::string both = "--url=host=a hostaddr=192.0.2.1";
+  EXPECT_THAT(configured({both})->sql, ElementsAre("192.0.2.1:26257"));
+  EXPECT_THAT(configured({both + " sslmode=verify-full"})->sql, ElementsAre("a:26257"));
+}
+
+TEST(ConnectionKeywords, AMistakeIsNamedWithoutThePassword) {
+  for (const auto& [text, said] :
+       std::map<std::string, std::string>{{"password='hunter2", "quotes is not closed"},
+                                          {"password=a hunter", "not keyword=value"},
+                                          {"password=a hunter=2", "after the password is unknown"},
+                                          {"hots=a password=hunter2", "hots is unknown"},
+                                          {"host=a,b,c port=1,2", "one for each"},
+                                          {"host=/tmp", "Unix socket"}}) {
+    const auto cluster = configured({"--url=" + text});
+    ASSERT_FALSE(cluster) << text;
+    EXPECT_THAT(cluster.error().message, testing::AllOf(HasSubstr(said), Not(HasSubstr("hunter"))));
+  }
+}
+
 }  // namespace
 }  // namespace faultline::exporter
