@@ -18,6 +18,9 @@ faultline_library(faultline_exporter_observe
     observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp observe/opinions.cpp observe/outage.cpp observe/quorum.cpp observe/ranges.cpp
     observe/batches.cpp observe/decommission.cpp observe/evidence.cpp observe/restart_plan.cpp observe/survival.cpp observe/survival_answer.cpp
     observe/snapshot_board.cpp observe/standing.cpp observe/verdict.cpp
+    observe/catch_up.cpp observe/lost_stores.cpp observe/raft_backlog.cpp observe/returns.cpp observe/store_gauges.cpp observe/wanted_replicas.cpp
+    sources/keys.cpp sources/table_names.cpp sources/placement_tables.cpp
+    sources/connection_keywords.cpp sources/drains.cpp sources/open_connections.cpp
   LINKS faultline_common PkgConfig::PQXX)
 
 faultline_library(faultline_exporter

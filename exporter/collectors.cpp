@@ -7,6 +7,7 @@
 #include "exporter/collector.hpp"
 #include "exporter/sources/audience.hpp"
 #include "exporter/sources/containers.hpp"
+#include "exporter/sources/drains.hpp"
 #include "exporter/sources/kv_tier.hpp"
 #include "exporter/sources/system_cluster.hpp"
 
@@ -40,34 +41,56 @@ struct Collectors::Impl {
                         {}};
   poll::Wakeup stop{};  ///< Ends SQL statements and the long poll.
   sql::SystemCluster system_cluster{};
+  sql::OpenConnections connections{links.clock};
 
-  sql::SessionFactory dial(milliseconds statement_timeout) {
-    return system_cluster.sessions(
-        {cluster.login, statement_timeout, true, cluster.session_settings}, links.book, stop);
+  sql::SessionOptions options_with(milliseconds statement_timeout) {
+    return {.login = cluster.login,
+            .statement_timeout = statement_timeout,
+            .settings = cluster.session_settings,
+            .connections = &connections};
+  }
+
+  /// `is_for_outages`: the session must still be there when nobody can log in.
+  sql::SessionFactory dial(milliseconds statement_timeout, bool is_for_outages = false) {
+    auto options = options_with(statement_timeout);
+    options.is_replaced_by_owner = is_for_outages;
+    return system_cluster.sessions(options, links.book, stop);
   }
 
   /// Sessions that may write. They go where clients go, also in a virtualised cluster.
   sql::AsyncFactory dial_async(milliseconds statement_timeout) {
-    const sql::SessionOptions options{cluster.login, statement_timeout, false,
-                                      cluster.session_settings};
+    auto options = options_with(statement_timeout);
+    options.read_only = false;
     return [this, options](const std::string& address) {
       return std::make_unique<sql::PqxxSession>(address, options, links.book, stop);
     };
   }
 
   sources::GatewaySession session(const std::string& owner, milliseconds statement,
-                                  milliseconds attempt, bool exclusive = false) {
-    return {owner, links.roster, dial(statement), attempt, exclusive};
+                                  milliseconds attempt, bool is_witness = false) {
+    return {owner, links.roster, dial(statement, is_witness), attempt, is_witness};
+  }
+
+  void leave_draining_nodes(const sources::ProcessPart& processes) {
+    auto reading = gossip.reading();
+    if (reading && !reading->health.ok) reading = witness.reading();
+    const sources::GossipView none;
+    const auto& view = reading && reading->health.ok ? *reading->part : none;
+    auto drains = sources::find_drains(links.roster.members(), processes, view, cluster.sql);
+    // These two replace their connections themselves, when they next read.
+    if (drains.any && !drains.balancers.empty()) {
+      gossip.pace().hurry();
+      witness.pace().hurry();
+    }
+    connections.leave(std::move(drains));
   }
 
   sources::NodeHttp nodes{links.book, cluster.login.http_trust(), links.clock,
                           &system_cluster.is_needed()};
   sources::KvGate kv_gate{links.clock};
 
-  sources::ProcessSource process_source{links.roster, nodes, links.clock};
-  Collector<sources::ProcessPart> process{shared, "process", process_source, kProcess};
-
   std::atomic<SteadyTime> next_hurry{};
+  std::atomic<SteadyTime> next_gauges{};
   sources::MetricsSource metrics_source{links.roster, nodes, dial(kQuickStatement), links.clock,
                                         shared.is_unwatched};
   Collector<sources::MetricsPart> metrics{shared, "metrics", metrics_source, kMetrics};
@@ -82,16 +105,19 @@ struct Collectors::Impl {
   Collector<sources::GossipView> witness{shared,   "gossip", witness_source,
                                          kWitness, true,     "witness"};
 
+  sources::ProcessSource process_source{
+      links.roster, nodes, links.clock,
+      [this](const sources::ProcessPart& part) { leave_draining_nodes(part); }};
+  Collector<sources::ProcessPart> process{shared, "process", process_source, kProcess};
+
   sources::RollCall roll_source{links.roster, dial(sources::RollCall::kPatience), links.clock,
                                 kRollCallsAtOnce};
   Collector<sources::RollCallPart> roll_call{shared,    "gossip", roll_source,
                                              kRollCall, true,     "roll_call"};
 
   sources::GatewaySession placement_session =
-      session("placement", kPatientStatement, kPlacement.budget);
-  sources::GatewaySession many_ranges_session =
-      session("many_ranges", sources::PlacementSource::kLongRead, kPlacement.budget);
-  sources::PlacementSource placement_source{placement_session, many_ranges_session};
+      session("placement", sources::PlacementSource::kLongRead, kPlacement.budget);
+  sources::PlacementSource placement_source{placement_session, links.clock};
   sources::KvTier<sources::PlacementPart> placement_tier{placement_source, placement_session,
                                                          kv_gate, links.clock};
   Collector<sources::PlacementPart> placement{shared, "placement", placement_tier, kPlacement};
@@ -183,7 +209,7 @@ sources::RangeLeasesPtr Collectors::range_leases(bool read) {
 
 void Collectors::call_roll(SteadyTime asked) { impl_->roll_source.want(asked); }
 
-void Collectors::read_again(bool ranges) {
+void Collectors::read_again(const observe::ImpactBasis* basis, SteadyTime asked) {
   const auto now = impl_->links.clock.steady();
   if (!impl_->audience.is_there(now)) impl_->metrics.pace().hurry();
   impl_->audience.watch(now);
@@ -193,7 +219,14 @@ void Collectors::read_again(bool ranges) {
   impl_->gossip.pace().hurry();
   impl_->witness.pace().hurry();
   impl_->roll_call.pace().hurry();
-  if (ranges) impl_->placement.pace().hurry();
+  if (basis == nullptr) return;
+  if (basis->looks.lacks_ranges(asked)) impl_->placement.pace().hurry();
+  if (now < impl_->next_gauges.load()) return;
+  const bool pages = basis->followers.pages_until < asked;
+  const bool status = basis->followers.lacks_status(asked, now);
+  if (pages) impl_->metrics.pace().hurry();
+  if (status) impl_->kv_status.pace().hurry();
+  if (pages || status) impl_->next_gauges = now + kMetrics.fast;
 }
 
 std::vector<NodeId> Collectors::next_nodes() const { return impl_->containers_source.next_nodes(); }

@@ -100,6 +100,9 @@ Severity severity_of(VerdictState state) {
 void add_node(EventList& list, const NodeView& before, const NodeView& after, LastKnown& known) {
   const auto name = node_name(after.id);
   if (before.process.state != ProcessState::unknown) known.process = before.process.state;
+  // What answered there has turned out to be a load balancer.
+  if (before.sql_dial_address && !after.sql_dial_address && !before.process.ready)
+    known.process = ProcessState::unknown;
   if (before.liveness.state != Liveness::unknown) known.liveness = before.liveness.state;
   // A change to or from unknown is about the source, which has an event of its own.
   const auto is_change = [](auto old, auto now) {

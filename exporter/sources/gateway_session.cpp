@@ -40,6 +40,7 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
   // While the other session asks the only node there is, what that node said is still the news.
   Error last = failed_.value_or(Error{ErrorCode::unavailable, kNoOtherNode});
   const auto members = order();
+  renew(deadline);
   const auto may_answer = [&](const Member& member) {
     return member.answering != Answering::silent || is_slow(member);
   };
@@ -79,6 +80,22 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
   return last;
 }
 
+void GatewaySession::renew(Deadline deadline) {
+  constexpr milliseconds kAfterFailure{5'000};
+  // A new session gets the time that a login needs.
+  if (session_ && session_->was_closed()) session_.reset();
+  const auto now = std::chrono::steady_clock::now();
+  if (!session_ || now < renew_at_ || !session_->is_expired()) return;
+  auto next = dial_(address_);
+  const auto patience = kSlowLogin + 2 * troubles_[address_].login_took;
+  if (!next->open(std::min(now + patience, now + (deadline - now) / 2))) {
+    renew_at_ = now + kAfterFailure;
+    return;
+  }
+  session_ = std::move(next);
+  ++sessions_;
+}
+
 Status GatewaySession::log_in(const Member& member, bool is_alone, Deadline deadline,
                               Deadline with_login) {
   const auto began = std::chrono::steady_clock::now();
@@ -97,7 +114,7 @@ Status GatewaySession::log_in(const Member& member, bool is_alone, Deadline dead
 Result<sql::Rows> GatewaySession::ask(const std::string& statement, milliseconds limit,
                                       Deadline deadline) {
   const auto began = std::chrono::steady_clock::now();
-  auto rows = session_->query(statement, std::min(deadline, began + limit + slack_));
+  auto rows = session_->query(statement, std::min(deadline, began + limit + slack_) + extra_);
   if (rows) slack_ = std::clamp(2 * time_since(began), slack_ / 2, kSlackMax);
   return rows;
 }
@@ -116,6 +133,19 @@ milliseconds GatewaySession::limit(const Member& member) const {
   return attempt_ * (1 << trouble->second.late_openings);
 }
 
+Result<sql::Rows> GatewaySession::query_slow(const std::string& statement, Deadline deadline,
+                                             milliseconds extra) {
+  extra_ = extra;
+  auto rows = query(statement, deadline);
+  extra_ = milliseconds{0};
+  return rows;
+}
+
+void GatewaySession::prefer_faster_than(milliseconds took) {
+  troubles_[asked_].slow_read = took;
+  leave();
+}
+
 Result<sql::Rows> GatewaySession::query_here(const std::string& statement, Deadline deadline) {
   if (!session_) return Error{ErrorCode::unavailable, "there is no session"};
   auto rows = ask(statement, attempt_, deadline);
@@ -128,7 +158,10 @@ Status GatewaySession::scan(const std::string& statement, Deadline deadline, Dea
                             const sql::OnRow& on_row) {
   if (const auto found = query("SELECT 1", deadline); !found) return found.error();
   auto scanned = session_->scan(statement, end, on_row);
-  if (!scanned) leave();
+  if (!scanned) {
+    ++troubles_[asked_].failures;
+    leave();
+  }
   return scanned;
 }
 
@@ -167,7 +200,8 @@ std::vector<Member> GatewaySession::order() {
     const auto trouble = troubles_.find(member.sql);
     return std::tuple{address_.empty() || member.sql != address_,
                       member.answering == Answering::silent && !is_slow(member),
-                      trouble == troubles_.end() ? 0 : trouble->second.failures};
+                      trouble == troubles_.end() ? 0 : trouble->second.failures,
+                      trouble == troubles_.end() ? milliseconds{0} : trouble->second.slow_read};
   };
   std::stable_sort(members.begin(), members.end(),
                    [&](const Member& a, const Member& b) { return rank(a) < rank(b); });

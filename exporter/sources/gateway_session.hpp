@@ -38,6 +38,11 @@ class GatewaySession {
   /// A slow login moves `deadline`, up to `with_login`.
   [[nodiscard]] Result<sql::Rows> query(const std::string& statement, Deadline deadline,
                                         Deadline with_login);
+  /// As `query`, but once a gateway has the statement, its answer may take `extra` longer.
+  [[nodiscard]] Result<sql::Rows> query_slow(const std::string& statement, Deadline deadline,
+                                             milliseconds extra);
+  /// The current gateway took so long. The next query goes to one that was faster, or is untried.
+  void prefer_faster_than(milliseconds took);
   /// On the gateway that answered last, without trying another: for what belongs to
   /// the same session.
   [[nodiscard]] Result<sql::Rows> query_here(const std::string& statement, Deadline deadline);
@@ -57,10 +62,14 @@ class GatewaySession {
     int failures = 0;            ///< In a row.
     int late_openings = 0;       ///< Attempts that ended before there was a connection.
     milliseconds login_took{0};  ///< The last one that worked.
+    milliseconds slow_read{0};   ///< How long the last one took.
   };
 
   void choose(const std::string& address);
   void leave();
+  /// Replaces a session that was closed or has expired. The latter is kept until another has logged
+  /// in: without quorum, a load balancer accepts no new connections.
+  void renew(Deadline deadline);
   /// `is_alone`: all other nodes are silent.
   [[nodiscard]] Status log_in(const Member& member, bool is_alone, Deadline deadline,
                               Deadline with_login);
@@ -85,6 +94,8 @@ class GatewaySession {
   std::string asked_;           ///< For people: whom the last query asked.
   std::unique_ptr<sql::Session> session_;
   std::int64_t sessions_ = 0;
+  SteadyTime renew_at_;    ///< Not before.
+  milliseconds extra_{0};  ///< During `query_slow`.
   milliseconds slack_{0};  ///< Added to each attempt: how slow the way has been lately.
 };
 

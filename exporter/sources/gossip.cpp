@@ -116,8 +116,12 @@ Result<GossipView> GossipSource::read(Deadline deadline) {
   const auto rows = session_.query(kStatement, deadline);
   if (!rows) return rows.error();
   if (!identity_ || identity_generation_ != session_.generation()) {
+    const auto generation = session_.generation();
     const auto info = session_.query_here(kIdentityStatement, deadline);
     if (!info) return info.error();
+    // Behind a load balancer, the rows may then be another node's.
+    if (session_.generation() != generation)
+      return Error{ErrorCode::unavailable, "the connection broke"};
     auto identity = parse_identity(*info);
     if (!identity) return identity.error();
     identity_ = std::move(identity).value();

@@ -26,6 +26,8 @@ namespace faultline::sql {
 namespace {
 
 constexpr const char* kLoginRefused = "login refused: ";
+constexpr const char* kTurnedAway = "the server refused the connection: ";
+constexpr const char* kClosedByServer = "server closed the connection unexpectedly";
 
 bool file_exists(const std::string& path) {
   std::error_code ignored;
@@ -92,6 +94,14 @@ Error cause_of_failed_login(const std::string& what, const Login& login) {
             "the cluster could not look the user " + login.user +
                 " up in time, as happens without quorum: only root with a certificate can log in "
                 "then"};
+  }
+  // In PgBouncer's words. Ignoring our options would be no remedy: they hold the timeouts and make
+  // the session read-only, and a pooler may give each statement to another node.
+  if (mentions(what, std::array{"unsupported startup parameter", "no such database", "pgbouncer",
+                                "max_client_conn", "server_login_retry"})) {
+    return denied("a connection pooler such as PgBouncer refused the login: " + what +
+                  "; Faultline needs sessions of its own, so give it the address of a node or of a "
+                  "TCP load balancer");
   }
   if (contains(what, "secure mode")) {
     return denied(std::string{"the node runs in secure mode: "} +
@@ -204,12 +214,25 @@ Error explain_login(const std::string& words, const std::string& address, const 
   const auto what =
       first_line(failed == std::string::npos ? words : words.substr(failed + kFailed.size()));
   auto error = cause_of_failed_login(what, login);
+  const bool is_from_server =
+      contains(words, "FATAL:  " + what) || contains(words, "ERROR:  " + what);
+  if (error.code == ErrorCode::unavailable && failed != std::string::npos && is_from_server) {
+    error.message.insert(0, kTurnedAway);
+  }
   // Only what others said can hold it: a password such as "root" does not garble our own words.
   if (const auto at = error.message.find(what); at != std::string::npos) {
     error.message.replace(at, what.size(), login.password.current().redact(what));
   }
   error.message = address + ": " + error.message;
   return error;
+}
+
+bool is_turned_away(const std::string& message) { return contains(message, kTurnedAway); }
+
+bool is_closed_by_server(const std::string& message) { return contains(message, kClosedByServer); }
+
+bool may_another_node_accept(const Error& error) {
+  return contains(error.message, "not accepting clients") || is_closed_by_server(error.message);
 }
 
 bool is_login_refused(const Error& error) {

@@ -26,12 +26,15 @@ const std::string MetricsSource::kRuntimeStatement =
     " WHERE component = 'UI'";
 
 // All names of all versions: those that a version lacks have no rows.
-const std::string MetricsSource::kGaugesStatement =
-    "SELECT store_id, name, value FROM crdb_internal.node_metrics WHERE name IN"
-    " ('ranges', 'ranges.unavailable', 'ranges.underreplicated', 'replicas',"
-    " 'replicas.leaseholders', 'liveness.livenodes', 'rpc.heartbeats.nominal',"
-    " 'rpc.heartbeats.initializing', 'rpc.connection.healthy', 'rpc.connection.unhealthy',"
-    " 'sql.query.started.count', 'sql.failure.count')";
+const std::string MetricsSource::kGaugesStatement = [] {
+  std::string statement =
+      "SELECT store_id, name, value FROM crdb_internal.node_metrics WHERE name IN"
+      " ('ranges', 'ranges.unavailable', 'replicas', 'leases.leader', 'liveness.livenodes',"
+      " 'rpc.heartbeats.nominal', 'rpc.heartbeats.initializing', 'rpc.connection.healthy',"
+      " 'rpc.connection.unhealthy', 'sql.query.started.count', 'sql.failure.count'";
+  for (const auto name : kReplicationGauges) statement.append(", '").append(name).append("'");
+  return statement + ")";
+}();
 
 Result<NodeVars> parse_node_metrics(NodeId id, const sql::Rows& rows) {
   NodeVars vars;
@@ -39,10 +42,9 @@ Result<NodeVars> parse_node_metrics(NodeId id, const sql::Rows& rows) {
   for (std::size_t i = 0; i < rows.size(); ++i) {
     CellReader cells{rows[i], "node_metrics row " + std::to_string(i + 1)};
     const auto store = cells.maybe_integer(0, "store_id");
-    auto name = cells.text(1, "name");
+    const auto name = cells.text(1, "name");
     const auto value = cells.text(2, "value");
     if (cells.error()) return *cells.error();
-    std::replace(name.begin(), name.end(), '.', '_');
     add_gauge(vars, name, store ? std::optional{StoreId{*store}} : std::nullopt, value);
   }
   if (!vars.live_nodes) {
@@ -128,8 +130,10 @@ void MetricsSource::forget(const std::vector<Member>& members) {
   for (const auto& member : members) {
     if (member.sql.empty()) continue;
     known_.insert(before.extract(member.sql));
-    auto& identity = known_[member.sql].identity;
-    if (identity && member.id && *member.id != identity->id) identity.reset();
+    auto& known = known_[member.sql];
+    if (!known.identity || !member.id || *member.id == known.identity->id) continue;
+    known.identity.reset();
+    known.next_try = {};  // It may be a load balancer's, and the only address that answers.
   }
 }
 
@@ -210,12 +214,20 @@ void MetricsSource::read_over_sql(const std::vector<Member>& members,
                                   const std::set<std::string>& late, Deadline deadline,
                                   std::vector<NodeMetrics>& pages) {
   std::set<std::string> asked;
+  // Behind a load balancer the nodes count as silent, so their pages are neither awaited nor given
+  // up.
+  const auto latest = pages_.latest();
+  const bool any_silent = std::ranges::count(members, Answering::silent, &Member::answering) > 0;
+  const bool all_fail =
+      (any_silent || !latest.empty()) &&
+      std::ranges::none_of(latest, [](const auto& page) { return page.vars.has_value(); });
   for (const auto& member : members) {
     if (member.sql.empty()) continue;
     auto& known = known_.at(member.sql);
     const bool has_page = is_good(member.http) || (known.identity && is_good(known.identity->http));
-    const bool can_tell = known.identity || late.contains(member.sql);
-    if (can_tell && !has_page && member.answering != Answering::silent) {
+    const bool can_tell = known.identity || known.generation != 0 || late.contains(member.sql);
+    const bool is_only_way = all_fail && member.answering == Answering::unknown;
+    if (can_tell && (!has_page || is_only_way) && member.answering != Answering::silent) {
       asked.insert(member.sql);
     } else {
       known.session.reset();

@@ -11,6 +11,7 @@
 
 #include "common/base/ensure.hpp"
 #include "exporter/sources/access.hpp"
+#include "exporter/sources/keys.hpp"
 
 #include <linux/tcp.h>
 #include <netinet/in.h>
@@ -56,14 +57,16 @@ std::string check_session_setting(const std::string& text) {
 
 Parameters session_parameters(const SessionOptions& options, const net::Endpoint& to,
                               const std::string& numeric) {
+  const bool is_users = !options.users_database.empty();
   // v26.1 closes crdb_internal by default; older servers ignore what they do not know. Ours come
   // after those of a URL, which was written for an application, and so take precedence.
+  // With follower reads, which a role may have, now() lies seconds back and nothing can be written.
   auto startup = options.login.options +
                  " -c statement_timeout=" + std::to_string(options.statement_timeout.count()) +
-                 " -c allow_unsafe_internals=true -c default_transaction_read_only=" +
-                 (options.read_only ? "on" : "off");
+                 " -c allow_unsafe_internals=true" +
+                 (is_users ? "" : " -c default_transaction_use_follower_reads=off") +
+                 " -c default_transaction_read_only=" + (options.read_only ? "on" : "off");
   for (const auto& setting : options.settings) startup += " -c " + setting;
-  const bool is_users = !options.users_database.empty();
   // libpq looks names up without a deadline, so it gets the number; the name stays
   // for the certificate.
   return {{"host", to.host},
@@ -102,8 +105,9 @@ class PqxxSession::Connection {
   }
   [[nodiscard]] PGconn* pg() const { return pg_.get(); }
 
-  std::uint64_t received = 0;         ///< By the kernel, when it was last asked.
-  std::uint64_t received_before = 0;  ///< The same, when the current statement was sent.
+  std::optional<OpenConnections::Entry> entry;  ///< From the end of the login.
+  std::uint64_t received = 0;                   ///< By the kernel, when it was last asked.
+  std::uint64_t received_before = 0;            ///< The same, when the current statement was sent.
   bool was_heard = false;
   const std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
 
@@ -137,7 +141,7 @@ PqxxSession::PqxxSession(std::string address, SessionOptions options, net::Addre
 PqxxSession::~PqxxSession() = default;
 
 Error PqxxSession::lost() const {
-  const auto what = text_of(::PQerrorMessage(connection_->pg()));
+  const auto what = sources::without_values(text_of(::PQerrorMessage(connection_->pg())));
   if (what.empty()) return {ErrorCode::unavailable, address_ + ": the connection broke"};
   return explain_login(what, address_, options_.login);
 }
@@ -190,7 +194,22 @@ Status PqxxSession::open(Deadline deadline) {
 
 bool PqxxSession::was_heard() const { return connection_ && connection_->was_heard; }
 
+bool PqxxSession::was_closed() const {
+  if (!connection_) return generation_ > 0;
+  pollfd socket{::PQsocket(connection_->pg()), POLLRDHUP, 0};
+  return ::PQstatus(connection_->pg()) == CONNECTION_OK && ::poll(&socket, 1, 0) > 0;
+}
+
+bool PqxxSession::is_expired() const {
+  return connection_ && connection_->entry && connection_->entry->is_expired();
+}
+
 void PqxxSession::start(const std::string& statement, Deadline deadline) {
+  if (connection_ && connection_->entry) connection_->entry->set_in_use(true);
+  if (was_closed()) connection_.reset();
+  started_ = std::chrono::steady_clock::now();
+  logins_ = 0;
+  has_rows_ = false;
   statement_ = statement;
   deadline_ = deadline;
   phase_ = Phase::looking_up;
@@ -203,10 +222,34 @@ void PqxxSession::start(const std::string& statement, Deadline deadline) {
 
 std::optional<Result<Rows>> PqxxSession::poll() {
   auto ended = advance();
+  while (ended && !*ended && deserves_new_login(ended->error())) {
+    connection_.reset();
+    error_.reset();
+    phase_ = Phase::looking_up;
+    ended = advance();
+  }
   if (!ended) return ended;
   phase_ = Phase::idle;
-  if (!can_go_on(*ended)) connection_.reset();
+  // A session that writes may never be idle for long enough to be closed from outside.
+  if (!can_go_on(*ended) || (!options_.read_only && is_expired())) connection_.reset();
+  if (connection_ && connection_->entry) connection_->entry->set_in_use(false);
   return ended;
+}
+
+/// A load balancer takes seconds to notice that a node drains or is gone, and gives the next login
+/// to another. And it may close an idle connection just as a statement leaves, or forget it without
+/// telling us. A write is never sent twice.
+bool PqxxSession::deserves_new_login(const Error& error) const {
+  constexpr int kLoginsMax = 4;
+  constexpr std::chrono::seconds kAtOnce{1};
+  if (!connection_ || ::PQstatus(connection_->pg()) != CONNECTION_BAD) return false;
+  if (phase_ == Phase::connecting) {
+    return logins_ < kLoginsMax && may_another_node_accept(error) &&
+           (options_.connections == nullptr || options_.connections->may_be_balancer(address_));
+  }
+  const bool is_harmless = !sent_ || options_.read_only || statement_.starts_with("SELECT ");
+  return logins_ == 0 && is_harmless && !has_rows_ &&
+         std::chrono::steady_clock::now() - started_ < kAtOnce;
 }
 
 bool PqxxSession::can_go_on(const Result<Rows>& ended) const {
@@ -253,6 +296,7 @@ PqxxSession::Ended PqxxSession::look_up() {
                                              session_parameters(options_, *to, numeric->front()));
   phase_ = Phase::connecting;
   events_ = POLLOUT;
+  ++logins_;
   if (::PQstatus(connection_->pg()) == CONNECTION_BAD) return lost();
   return std::nullopt;
 }
@@ -268,6 +312,13 @@ PqxxSession::Ended PqxxSession::connect() {
   // The server reports it when the session begins.
   version_ = text_of(::PQparameterStatus(pg, "crdb_version"));
   ++generation_;
+  if (options_.connections != nullptr) {
+    const auto took =
+        std::chrono::ceil<milliseconds>(std::chrono::steady_clock::now() - connection_->began);
+    connection_->entry.emplace(
+        *options_.connections,
+        OpenConnections::Connection{address_, ::PQsocket(pg), took, options_.is_replaced_by_owner});
+  }
   phase_ = Phase::sending;
   return std::nullopt;
 }
@@ -293,6 +344,7 @@ PqxxSession::Ended PqxxSession::receive() {
     if (!result && error_) return *error_;
     if (!result) return std::move(rows_);
     const auto status = ::PQresultStatus(result.get());
+    has_rows_ = has_rows_ || status == PGRES_SINGLE_TUPLE;
     if (status == PGRES_SINGLE_TUPLE && on_row_ != nullptr) {
       connection_->received_before = connection_->received;
       if (const auto taken = (*on_row_)(copy_cells(result.get())); !taken) return taken.error();
@@ -305,7 +357,10 @@ PqxxSession::Ended PqxxSession::receive() {
     } else if (status == PGRES_FATAL_ERROR || status == PGRES_BAD_RESPONSE) {
       const auto sqlstate = text_of(::PQresultErrorField(result.get(), PG_DIAG_SQLSTATE));
       // Without a state it is libpq that reports a lost connection.
-      error_ = sqlstate.empty() ? lost() : refused(sqlstate, ::PQresultErrorMessage(result.get()));
+      error_ = sqlstate.empty()
+                   ? lost()
+                   : refused(sqlstate, sources::without_values(::PQresultErrorMessage(result.get()),
+                                                               sqlstate));
     }
   }
   return std::nullopt;

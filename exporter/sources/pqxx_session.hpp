@@ -7,6 +7,7 @@
 #include "common/net/address_book.hpp"
 #include "common/poll/wakeup.hpp"
 #include "exporter/sources/login.hpp"
+#include "exporter/sources/open_connections.hpp"
 #include "exporter/sources/sql_session.hpp"
 
 namespace faultline::sql {
@@ -27,6 +28,8 @@ struct SessionOptions {
   AnswerLimits limits = {};
   /// For a user's own statements: their database. Errors are then in the server's words.
   std::string users_database = {};
+  OpenConnections* connections = nullptr;  ///< Lists the connection, and outlives it; may be null.
+  bool is_replaced_by_owner = false;       ///< As in OpenConnections::Connection.
 };
 
 /// libpq's parameters for one numeric address, but for those of the login. Pure.
@@ -51,6 +54,8 @@ class PqxxSession final : public Session, public AsyncSession {
                             const OnRow& on_row) override;
   [[nodiscard]] Status open(Deadline deadline) override;
   [[nodiscard]] bool was_heard() const override;
+  [[nodiscard]] bool was_closed() const override;
+  [[nodiscard]] bool is_expired() const override;
   [[nodiscard]] std::int64_t generation() const override { return generation_; }
   [[nodiscard]] std::string server_version() const override { return version_; }
 
@@ -70,6 +75,7 @@ class PqxxSession final : public Session, public AsyncSession {
   [[nodiscard]] Ended send();
   [[nodiscard]] Ended receive();
   [[nodiscard]] bool is_ready() const;
+  [[nodiscard]] bool deserves_new_login(const Error& error) const;
   /// Whether the next statement can use the connection.
   [[nodiscard]] bool can_go_on(const Result<Rows>& ended) const;
   /// Until the socket is ready or the deadline has passed. False: `stop` was rung.
@@ -90,6 +96,9 @@ class PqxxSession final : public Session, public AsyncSession {
   Phase phase_ = Phase::idle;
   std::string statement_;  ///< Empty: only the login.
   Deadline deadline_;
+  SteadyTime started_;
+  int logins_ = 0;
+  bool has_rows_ = false;
   bool sent_ = false;
   short events_ = 0;        ///< That the socket must be ready for.
   bool was_woken_ = false;  ///< By the socket, in the last `wait`: it is ready.

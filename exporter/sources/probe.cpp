@@ -19,6 +19,7 @@ constexpr std::chrono::nanoseconds kSecond{1'000'000'000};
 constexpr std::size_t kPartsApart = 7;
 /// So soon a part is due again in which a read has missed a write.
 constexpr milliseconds kAskAgain{250};
+constexpr NodeId kAnyNode{0};
 
 std::string number(std::int64_t value) { return std::to_string(value); }
 
@@ -33,6 +34,23 @@ Result<ProbeLedger::Rows> parse_ledger(const Result<sql::Rows>& rows) {
     if (cells.error()) return *cells.error();
   }
   return found;
+}
+
+/// The address of each node. If none answers or ever has, and there is another, as a load
+/// balancer's, that one alone, under an id that no node has: its statements say nothing about any
+/// one node.
+std::map<NodeId, std::string> ways_in(const std::vector<Member>& members, bool any_has_served) {
+  std::map<NodeId, std::string> ways;
+  std::string shared;
+  bool any_answers = any_has_served;
+  for (const auto& member : members) {
+    if (member.sql.empty()) continue;
+    if (member.id) ways.emplace(*member.id, member.sql);
+    if (!member.id && shared.empty()) shared = member.sql;
+    any_answers = any_answers || (member.id && member.answering != Answering::silent);
+  }
+  if (ways.empty() || any_answers || shared.empty()) return ways;
+  return {{kAnyNode, shared}};
 }
 
 void count(OperationStats& stats, std::chrono::microseconds took) {
@@ -124,10 +142,10 @@ SteadyTime Probe::step() {
 }
 
 void Probe::admit(SteadyTime now) {
-  std::map<NodeId, std::string> members;
-  for (const auto& member : wiring_.roster.members()) {
-    if (member.id && !member.sql.empty()) members.emplace(*member.id, member.sql);
-  }
+  const bool any_has_served = std::ranges::any_of(lanes_, [](const auto& lane) {
+    return lane.first != kAnyNode && lane.second->probe.of(ProbeOperation::select).worked > 0;
+  });
+  const auto members = ways_in(wiring_.roster.members(), any_has_served);
   for (auto lane = lanes_.begin(); lane != lanes_.end();) {
     const auto member = members.find(lane->first);
     if (member != members.end() && member->second == lane->second->pool.address()) {

@@ -2,6 +2,8 @@
 
 #include <cerrno>
 
+#include "common/base/text.hpp"
+
 namespace faultline::sources {
 
 namespace {
@@ -53,6 +55,7 @@ ProcessProbe judge_process(const Member& member, const HttpAnswer& ready, const 
       const int status = (*ready)->status;
       if (status == 200 || status == 503) probe.ready = status == 200;
       if (status != 200) probe.reason = not_ready_reason(status);
+      probe.is_draining = status == 503 && contains((*ready)->body, "shutting down");
     } else {
       probe.reason = "HTTP port: " + ready->error().message;
     }
@@ -140,6 +143,7 @@ Result<ProcessPart> ProcessSource::read(Deadline deadline) {
     part.probes.push_back(judge_process(members[i], ready[i], greeting.answer, connect_errors[i]));
   }
   greetings_ = std::move(greetings);
+  if (on_read_) on_read_(part);
   return part;
 }
 

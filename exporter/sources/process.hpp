@@ -1,8 +1,10 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/cluster/states.hpp"
@@ -20,6 +22,7 @@ struct ProcessProbe {
   std::string reason;         ///< Empty when all is well.
   std::optional<bool> ready;  ///< Empty when not asked, or not answered.
   bool refused = false;       ///< Its machine answers that nothing listens there.
+  bool is_draining = false;   ///< That is why it is not ready.
   bool operator==(const ProcessProbe&) const = default;
 };
 
@@ -47,9 +50,15 @@ using HttpAnswer = std::optional<Result<net::HttpResponse>>;
 /// answers before a login. Never fails as a whole.
 class ProcessSource final : public poll::Source<ProcessPart> {
  public:
-  /// All outlive this.
-  ProcessSource(Roster& roster, NodeHttp& nodes, const Clock& clock)
-      : roster_(roster), nodes_(nodes), clock_(clock), client_(nodes.book()) {}
+  using OnRead = std::function<void(const ProcessPart&)>;
+
+  /// All outlive this. `on_read` gets every reading, also one without news.
+  ProcessSource(Roster& roster, NodeHttp& nodes, const Clock& clock, OnRead on_read = {})
+      : roster_(roster),
+        nodes_(nodes),
+        clock_(clock),
+        on_read_(std::move(on_read)),
+        client_(nodes.book()) {}
 
   [[nodiscard]] Result<ProcessPart> read(Deadline deadline) override;
   [[nodiscard]] std::vector<int> idle_sockets() const override { return client_.idle_sockets(); }
@@ -66,6 +75,7 @@ class ProcessSource final : public poll::Source<ProcessPart> {
   Roster& roster_;
   NodeHttp& nodes_;
   const Clock& clock_;
+  const OnRead on_read_;
   net::HttpClient client_;
   std::map<std::string, Greeting> greetings_;  ///< By SQL address.
 };

@@ -27,12 +27,21 @@ std::vector<Member> Roster::members() const {
 
 std::vector<Member> Roster::gateways(const std::optional<std::string>& owner) const {
   const std::lock_guard lock(mutex_);
+  const bool are_known =
+      std::ranges::any_of(members_, [](auto& one) { return one.id.has_value(); });
+  const auto own = owner ? held_.find(*owner) : held_.end();
+  const auto is_better = [&](const Member& one) {
+    return !one.sql.empty() && one.sql != own->second && one.answering <= Answering::answers;
+  };
+  const bool may_stay = own != held_.end() && std::ranges::none_of(members_, is_better);
   std::vector<Member> found;
   for (const auto& member : members_) {
     const bool taken = owner && std::any_of(held_.begin(), held_.end(), [&](const auto& item) {
                          return item.first != *owner && item.second == member.sql;
                        });
-    if (!member.sql.empty() && !taken) found.push_back(member);
+    const bool is_shared = (!member.id && (are_known || members_.size() == 1)) ||
+                           (may_stay && own->second == member.sql);
+    if (!member.sql.empty() && (!taken || is_shared)) found.push_back(member);
   }
   std::stable_sort(found.begin(), found.end(),
                    [](const Member& a, const Member& b) { return a.answering < b.answering; });

@@ -35,7 +35,9 @@ class Roster {
   [[nodiscard]] std::vector<Member> members() const;
 
   /// Members with an SQL address, those that answer best first. With an owner,
-  /// without those that other owners hold, so that two witnesses are two nodes.
+  /// without those that other owners hold, so that two witnesses are two nodes. An address of no
+  /// node, as a load balancer has, is open to all, and two that share an address may stay until
+  /// another answers.
   [[nodiscard]] std::vector<Member> gateways(const std::optional<std::string>& owner) const;
   /// `owner` has its session there now; empty releases.
   void hold(const std::string& owner, const std::string& address);

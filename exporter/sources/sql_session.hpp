@@ -40,6 +40,10 @@ class Session {
   [[nodiscard]] virtual Status open(Deadline /*deadline*/) { return kDone; }
   /// Whether the peer has said anything in the current login: then it is slow, and not silent.
   [[nodiscard]] virtual bool was_heard() const { return false; }
+  /// Whether the next statement needs a new login, as after a load balancer's idle timeout.
+  [[nodiscard]] virtual bool was_closed() const { return false; }
+  /// Whether the connection should be replaced, because it may delay a drain.
+  [[nodiscard]] virtual bool is_expired() const { return false; }
   /// Changes with each new connection: what was asked before may not hold any more.
   [[nodiscard]] virtual std::int64_t generation() const = 0;
   /// The session's crdb_version; empty before the first query, and from others.

@@ -79,6 +79,14 @@ class SystemCluster::Following final : public Session {
     return (as_given_ ? as_given_ : system_)->was_heard();
   }
 
+  [[nodiscard]] bool was_closed() const override {
+    return (as_given_ ? as_given_ : system_)->was_closed();
+  }
+
+  [[nodiscard]] bool is_expired() const override {
+    return (as_given_ ? as_given_ : system_)->is_expired();
+  }
+
   [[nodiscard]] std::int64_t generation() const override {
     constexpr std::int64_t kAfterAllGiven = 1LL << 31U;
     if (as_given_) return as_given_->generation();

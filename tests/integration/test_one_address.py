@@ -11,8 +11,10 @@ import pytest
 
 import picture
 import truth
-from cluster import BIN, HOST, Cluster, Daemon, free_ports, until
+from cluster import BIN, HOST, Cluster, Daemon, free_ports, until, until_it_can_tell
 from local import parts
+from proxies import haproxy
+from user import exporter_of
 from way import Way
 
 
@@ -89,8 +91,8 @@ def test_the_answers_are_right_whichever_way_leads_to_the_cluster(hidden):
         ThreadPoolExecutor(8) as together,
     ):
         ways = [way.address for way in (published, balancer, far, slow_logins)]
-        one = together.map(lambda way: can_i(way, "n3"), ways)
-        two = together.map(lambda way: can_i(way, "n2", "n3"), ways[:2])
+        one = together.map(lambda way: until_it_can_tell(lambda: can_i(way, "n3")), ways)
+        two = together.map(lambda way: until_it_can_tell(lambda: can_i(way, "n2", "n3")), ways[:2])
         for done in one:
             assert done.returncode == 0 and done.stdout.startswith("Yes"), done
         for done in two:
@@ -125,6 +127,25 @@ def test_an_exporter_behind_a_load_balancer_finds_the_cluster_available(hidden, 
         finally:
             exporter.stop()
     assert "cannot connect to n1, n2, n3 from here" in state["verdict"]["sentence"]
+
+
+def test_the_probe_writes_through_haproxy_if_no_node_can_be_dialled(hidden, tmp_path):
+    ports = [(node.sql_port, node.http_port) for node in hidden.nodes]
+    with (
+        haproxy(tmp_path, ports) as address,
+        exporter_of(address, tmp_path, "--collector.probe") as exporter,
+    ):
+        state = picture.state_when(
+            exporter,
+            lambda s: (
+                (s["ledger"]["acknowledged"] or 0) >= 4
+                and all(source["ok"] for source in s["sources"])
+                and s["judgement"]["headline"]["code"] == "all_well"
+            ),
+            90,
+            "the probe writes, and all is well",
+        )
+    assert state["ledger"]["lost"] == 0
 
 
 def test_a_killed_node_does_not_answer_through_the_load_balancer(in_reach, tmp_path):

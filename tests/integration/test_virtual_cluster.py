@@ -30,7 +30,7 @@ class Virtualised(RecordedCluster):
 
     def page(self, node, url):
         status, text = super().page(node, url)
-        if url.query != "cluster=system":
+        if "cluster=system" not in url.query.split("&"):
             text = "".join(line for line in text.splitlines(keepends=True) if "store=" not in line)
         return status, text
 

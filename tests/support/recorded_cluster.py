@@ -212,6 +212,13 @@ class RecordedCluster:
 
     def rows(self, table, node):
         """The tables about the node that is asked were recorded of n1."""
+        if table == "node_metrics":  # The same gauges as on the page.
+            page = self.page(node, urlsplit("/_status/vars"))[1]
+            gauges = re.findall(r'^(\w+)(?:\{store="(\d+)"\})? (\S+)$', page, flags=re.MULTILINE)
+            return [
+                {"store_id": store or None, "name": name.replace("_", "."), "value": value}
+                for name, store, value in gauges
+            ]
         text = (RECORDED / f"{table}.csv").read_text()
         if table.startswith("node_"):
             text = re.sub(r"^1,", f"{node},", text, flags=re.MULTILINE)
@@ -245,7 +252,7 @@ class RecordedCluster:
             database.create_function("now", 0, lambda: f"{time.time():.6f}")
             database.create_function("array_to_string", 2, lambda array, _: array.strip("{}"))
             for table in set(re.findall(r"crdb_internal\.(\w+)", statement)):
-                if (RECORDED / f"{table}.csv").exists():
+                if table == "node_metrics" or (RECORDED / f"{table}.csv").exists():
                     rows = self.rows(table, node)
                     name, marks = f"crdb_internal.{table}", ", ".join("?" * len(rows[0]))
                     database.execute(f"CREATE TABLE {name} ({', '.join(rows[0])})")

@@ -212,5 +212,16 @@ TEST(Faults, OfASilentChaosdBecomeOverdueAtTheirDeadline) {
   EXPECT_THAT(after(seconds{1}).reason, HasSubstr("chaosd does not answer"));
 }
 
+TEST(Standing, TheLastNodeToProveItselfAtTheStartIsNoAlarm) {
+  test::ToyCluster cluster{3, 59};
+  cluster.reachable = {NodeId{1}, NodeId{2}};
+  for (int second = 0; second < 20; ++second) {
+    const auto& snapshot = cluster.watch(seconds{1});
+    ASSERT_NE(snapshot.verdict.state, VerdictState::degraded) << second;
+    ASSERT_EQ(snapshot.ranges_underreplicated.value_or(0), 0) << second;
+  }
+  EXPECT_EQ(cluster.look().verdict.state, VerdictState::available);
+}
+
 }  // namespace
 }  // namespace faultline::observe

@@ -1,0 +1,23 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "exporter/sources/gossip.hpp"
+#include "exporter/sources/open_connections.hpp"
+#include "exporter/sources/process.hpp"
+#include "exporter/sources/roster.hpp"
+
+namespace faultline::sources {
+
+/// Which addresses may lead to a node that drains. Its readiness check says so first; its liveness
+/// record only when its clients have left. A node that is not ready for another reason keeps our
+/// sessions: without quorum there may be no new ones.
+///
+/// An address that no node advertises may be a load balancer's if it belongs to no node, or is the
+/// only one in `given`. Pure.
+[[nodiscard]] sql::Drains find_drains(const std::vector<Member>& members,
+                                      const ProcessPart& processes, const GossipView& gossip,
+                                      const std::vector<std::string>& given);
+
+}  // namespace faultline::sources
