@@ -25,7 +25,7 @@ faultline_library(faultline_cli
     containers/wiring.cpp
     view/checks.cpp view/fault_text.cpp view/live_text.cpp view/manifests.cpp
     view/node_choice.cpp view/plan_text.cpp view/report_text.cpp view/schema_check.cpp view/status_text.cpp
-    view/stop_answer.cpp view/table.cpp view/words.cpp
+    view/stop_answer.cpp view/table.cpp view/words.cpp range_checks.cpp
   LINKS faultline_common faultline_exporter chaosd_engine)
 
 faultline_program(cli OUTPUT faultline SOURCES main.cpp LINKS faultline_cli)

@@ -9,7 +9,7 @@
 #include "exporter/observe/standing.hpp"
 #include "exporter/sources/dialect.hpp"
 #include "exporter/sources/gateway_session.hpp"
-#include "exporter/sources/system_cluster.hpp"
+#include "exporter/sources/table_names.hpp"
 #include "exporter/stream/question_pages.hpp"
 
 namespace faultline::cli {
@@ -37,10 +37,32 @@ std::string obstacle_in(const ClusterSnapshot& snapshot) {
   return "";
 }
 
+/// A refusal says itself what is wrong.
+std::string advice_for(const std::string& obstacle, const observe::Looks& looks) {
+  if (looks.is_refused || sql::is_turned_away(obstacle)) return "";
+  if (looks.nothing_listens) return "; check the address";
+  if (sql::is_closed_by_server(obstacle)) {
+    return "; check that this is an SQL port, and behind a load balancer that some node is ready";
+  }
+  return "; check the address, or wait longer with --timeout";
+}
+
+exporter::CollectorConfig collectors_with(DirectSource::Descriptors descriptors) {
+  exporter::CollectorConfig config;
+  for (std::size_t i = 0; i < config.switches.size(); ++i) {
+    if (exporter::kCollectorSwitches.at(i).name != "placement") continue;
+    config.switches.at(i) = descriptors == DirectSource::Descriptors::read;
+  }
+  return config;
+}
+
 }  // namespace
 
-DirectSource::DirectSource(exporter::ClusterConfig cluster, Patience patience)
-    : patience_(std::move(patience)), cluster_("", std::move(cluster), {book_, clock_, collect_}) {
+DirectSource::DirectSource(exporter::ClusterConfig cluster, Patience patience,
+                           Descriptors descriptors)
+    : patience_(std::move(patience)),
+      collect_(collectors_with(descriptors)),
+      cluster_("", std::move(cluster), {book_, clock_, collect_}) {
   cluster_.board().subscribe([this](const auto&, const auto&) { published_.ring(); });
 }
 
@@ -53,29 +75,25 @@ Result<nlohmann::json> DirectSource::state() {
     snapshot_ = cluster_.board().latest();
     const auto basis = cluster_.board().basis();
     if (snapshot_) looks = basis->looks;
-    const bool is_hopeless = looks.is_refused || looks.nothing_listens;
+    const bool is_hopeless = looks.is_refused || looks.nothing_listens ||
+                             (snapshot_ && cluster_.config().sql.size() == 1 &&
+                              sql::is_turned_away(obstacle_in(*snapshot_)));
     const bool is_over = is_listed() ? patience_.enough(*snapshot_, *basis)
                                      : is_hopeless && !obstacle_in(*snapshot_).empty();
     if (is_over || clock_.steady() >= deadline) break;
   }
   if (is_listed()) return wire::to_json(*snapshot_);
   const auto why = snapshot_ ? obstacle_in(*snapshot_) : "";
-  const auto* advice = looks.is_refused ? ""  // The refusal says what to do.
-                       : looks.nothing_listens
-                           ? "; check the address"
-                           : "; check the address, or wait longer with --timeout";
   return Error{ErrorCode::unavailable,
                "the cluster cannot be read at " + cluster_.config().sql.front() + " (" +
                    (why.empty() ? "no answer within " + duration_text(patience_.longest) : why) +
-                   ")" + advice};
+                   ")" + advice_for(why, looks)};
 }
 
 Result<std::vector<std::string>> DirectSource::refusals() {
   const auto& config = cluster_.config();
-  const poll::Wakeup never;
-  sql::SystemCluster system_cluster;
-  const auto dial = system_cluster.sessions(
-      {.login = config.login, .settings = config.session_settings}, book_, never);
+  if (config.login.user == "root") return std::vector<std::string>{};  // It has them all.
+  const auto dial = sessions();
   Result<std::vector<std::string>> found = Error{};
   // If nothing has answered in all that time, this only finds what is wrong with the login.
   constexpr milliseconds kAfterSilence{2000};
@@ -88,13 +106,33 @@ Result<std::vector<std::string>> DirectSource::refusals() {
   return found;
 }
 
+bool DirectSource::lacks_table_names() {
+  // Without the key-value layer they would only be waited for.
+  if (!snapshot_ || snapshot_->verdict.state == VerdictState::unavailable) return false;
+  sources::Roster roster{cluster_.config().sql, {}};
+  sources::GatewaySession session{"names", roster, sessions(), patience_.longest, false};
+  const auto deadline = clock_.steady() + patience_.longest;
+  if (!session.query(std::string{sql::kSeesNodes.statement}, deadline)) return false;
+  sources::TableNameReader reader{session, clock_};
+  reader.read(deadline);
+  return reader.known() == sources::NamesKnown::some && clock_.steady() < deadline;
+}
+
+sql::SessionFactory DirectSource::sessions() {
+  const auto& config = cluster_.config();
+  return system_cluster_.sessions({.login = config.login,
+                                   .statement_timeout = patience_.longest,
+                                   .settings = config.session_settings},
+                                  book_, never_);
+}
+
 void DirectSource::begin_question(milliseconds at_most) {
   asked_ = clock_.steady();
   longest_ = std::min(at_most, patience_.longest);
 }
 
 milliseconds DirectSource::patience_now() {
-  // With few ranges that read ends within seconds, one way or the other.
+  // With few ranges that read ends within a minute, one way or the other.
   const bool is_reading = patience_.awaits_many_ranges && longest_ == patience_.longest &&
                           cluster_.board().basis()->placement_on &&
                           !health_of(*cluster_.board().latest(), "placement").took_ms;

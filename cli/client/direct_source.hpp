@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -8,6 +9,7 @@
 #include "cli/client/cluster_source.hpp"
 #include "common/cluster/snapshot.hpp"
 #include "common/poll/wakeup.hpp"
+#include "exporter/sources/system_cluster.hpp"
 #include "exporter/watched_cluster.hpp"
 
 namespace faultline::cli {
@@ -23,7 +25,10 @@ class DirectSource final : public ClusterSource {
     bool awaits_many_ranges = false;  ///< Longer while the descriptors are first read.
   };
 
-  DirectSource(exporter::ClusterConfig cluster, Patience patience);
+  enum class Descriptors : std::uint8_t { read, left_out };
+
+  DirectSource(exporter::ClusterConfig cluster, Patience patience,
+               Descriptors descriptors = Descriptors::read);
 
   /// Reads the cluster at the first call. Fails with the cause unless gossip has listed the nodes.
   [[nodiscard]] Result<nlohmann::json> state() override;
@@ -32,17 +37,23 @@ class DirectSource final : public ClusterSource {
   void begin_question(milliseconds at_most) override;
   /// As sql::refusals, from the first address that answers.
   [[nodiscard]] Result<std::vector<std::string>> refusals();
+  /// Whether a node answers, and the names of its tables cannot be read.
+  [[nodiscard]] bool lacks_table_names();
   [[nodiscard]] const sql::Login& login() const { return cluster_.config().login; }
 
  private:
   /// How long the question may wait for evidence, as far as is known now.
   [[nodiscard]] milliseconds patience_now();
+  /// For statements that no source sends.
+  [[nodiscard]] sql::SessionFactory sessions();
 
   const Patience patience_;
   const SystemClock clock_;
   net::AddressBook book_;
   const exporter::CollectorConfig collect_;
   poll::Wakeup published_;
+  poll::Wakeup never_;
+  sql::SystemCluster system_cluster_;
   exporter::WatchedCluster cluster_;
   bool is_started_ = false;
   SteadyTime asked_ = clock_.steady();

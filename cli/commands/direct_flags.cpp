@@ -66,8 +66,9 @@ Result<milliseconds> DirectFlags::timeout() const {
                                        (read ? "use more than 0s" : read.error().message)};
 }
 
-Result<std::unique_ptr<DirectSource>> DirectFlags::source(const Session& session,
-                                                          DirectSource::Enough enough) const {
+Result<std::unique_ptr<DirectSource>> DirectFlags::source(
+    const Session& session, DirectSource::Enough enough,
+    DirectSource::Descriptors descriptors) const {
   const auto longest = timeout();
   if (!longest) return longest.error();
   if (given_.empty() && session.exporter_is_flag()) return std::unique_ptr<DirectSource>{};
@@ -99,7 +100,8 @@ Result<std::unique_ptr<DirectSource>> DirectFlags::source(const Session& session
   // What a source cannot read is in the answer.
   if (auto quiet = configure_logging({"error", "logfmt"}); !quiet) return quiet.error();
   return std::make_unique<DirectSource>(
-      std::move(cluster), DirectSource::Patience{*longest, std::move(enough), !timeout_text_});
+      std::move(cluster), DirectSource::Patience{*longest, std::move(enough), !timeout_text_},
+      descriptors);
 }
 
 int DirectFlags::ask(Session& session, DirectSource::Enough enough,
@@ -107,7 +109,7 @@ int DirectFlags::ask(Session& session, DirectSource::Enough enough,
   const auto direct = source(session, std::move(enough));
   if (!direct) return fail(direct.error());
   if (!*direct) return command(session.cluster());
-  std::_Exit(command(**direct));
+  std::_Exit(final_exit_code(command(**direct)));
 }
 
 }  // namespace faultline::cli

@@ -25,8 +25,9 @@ class DirectFlags {
 
   /// Null: the exporter is to be asked. A flag wins over a variable: --exporter over
   /// FAULTLINE_COCKROACH_SQL, --cockroach.sql over FAULTLINE_EXPORTER. Fails with `invalid`.
-  [[nodiscard]] Result<std::unique_ptr<DirectSource>> source(const Session& session,
-                                                             DirectSource::Enough enough) const;
+  [[nodiscard]] Result<std::unique_ptr<DirectSource>> source(
+      const Session& session, DirectSource::Enough enough,
+      DirectSource::Descriptors descriptors = DirectSource::Descriptors::read) const;
   /// Runs `command` on that source or on the exporter, and returns its exit code. With a source of
   /// its own it ends the program instead: reads of a node that hangs would take seconds to end.
   [[nodiscard]] int ask(Session& session, DirectSource::Enough enough,

@@ -6,6 +6,7 @@
 #include "cli/from_here.hpp"
 #include "cli/grants.hpp"
 #include "cli/program.hpp"
+#include "cli/range_checks.hpp"
 #include "cli/view/wiring_checks.hpp"
 #include "cli/view/with_judgement.hpp"
 #include "exporter/sources/dialect.hpp"
@@ -23,8 +24,26 @@ Check login_advice(const std::string& user) {
           "if there is no such user, run as an admin " + statements};
 }
 
+/// `asked` is null with an exporter.
+std::vector<Check> check_ranges(Session& session, const DirectFlags& flags, DirectSource* asked,
+                                nlohmann::json state) {
+  if (asked != nullptr && needs_descriptors(state)) {
+    const auto again = flags.source(session, is_read);
+    if (const auto read = again ? (*again)->state() : again.error()) state = *read;
+  }
+  auto checks = check_stores(state);
+  for (auto& check : check_scan_cost(state)) checks.push_back(std::move(check));
+  const auto exporter_lacks_names = [&] {
+    const auto ranges = session.exporter().get("/api/v1/ranges?leases=0");
+    return ranges && !are_tables_named(*ranges);
+  };
+  if (asked != nullptr ? asked->lacks_table_names() : exporter_lacks_names())
+    checks.push_back(missing_table_names());
+  return checks;
+}
+
 int examine(Session& session, const DirectFlags& flags) {
-  const auto direct = flags.source(session, is_read);
+  const auto direct = flags.source(session, is_read, DirectSource::Descriptors::left_out);
   if (!direct) return fail(direct.error());
   DirectSource* const asked = direct->get();
   auto state = asked != nullptr ? asked->state() : session.cluster().state();
@@ -36,15 +55,16 @@ int examine(Session& session, const DirectFlags& flags) {
   };
   using Refusals = std::vector<std::string>;
   const auto refusals = asked != nullptr ? asked->refusals() : Result<Refusals>{Refusals{}};
-  // There is always a user root.
-  if (!refusals && sql::is_login_refused(refusals.error()) && asked->login().user != "root") {
+  if (!refusals && sql::is_login_refused(refusals.error())) {
     add({login_advice(asked->login().user)});
   } else if (!refusals && state) {
     add({{Finding::warning, "the user's privileges are unknown: " + refusals.error().message,
-          "run it again with a longer --timeout"}});
+          refusals.error().code == ErrorCode::timeout ? "run it again with a longer --timeout"
+                                                      : ""}});
   }
   add(check_grants(state ? *state : nlohmann::json::object(), refusals ? *refusals : Refusals{}));
   if (state) {
+    add(check_ranges(session, flags, asked, *state));
     const auto seen = look_from_here(
         *state, session.book(), asked != nullptr ? asked->login().http_trust() : std::string{});
     add(check_reach(*state, seen));

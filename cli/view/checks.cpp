@@ -132,6 +132,9 @@ Check check_source(const json& source) {
             "without it, this is not known: " + lost_without(text_at(source, "name"))};
   }
   if (is_true_at(source, "ok")) return {Finding::ok, name + " is read", ""};
+  if (text_at(source, "error") == "not read yet") {
+    return {Finding::warning, name + " is still being read for the first time", "ask again later"};
+  }
   return {is_true_at(source, "stale") ? Finding::problem : Finding::warning,
           name + " fails: " + text_at(source, "error"),
           "without it, this is not known: " + lost_without(text_at(source, "name"))};

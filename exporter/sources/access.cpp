@@ -32,6 +32,7 @@ std::string deed_of(const std::string& statement) {
     const auto begin = statement.find(words) + words.size();
     return statement.substr(begin, statement.find(' ', begin) - begin);
   };
+  if (statement == kSeesRanges.statement) return "read the range descriptors";
   if (statement.starts_with("CREATE DATABASE")) {
     return "create the database " + name_after(kIfNotExists);
   }

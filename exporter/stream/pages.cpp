@@ -88,10 +88,12 @@ void compress(Reply& reply, std::string_view accept_encoding) {
   reply.headers.emplace_back("Content-Encoding", "gzip");
 }
 
-Reply ranges_page(const Subject& subject, Query& /*query*/) {
+Reply ranges_page(const Subject& subject, Query& query) {
+  const bool wants_leases = query.number("leases", 1, 0, 1) == 1;
+  if (query.error()) return problem(*query.error());
   const auto basis = subject.cluster->board().basis();
   // They are only read while someone asks: the next answer has them.
-  const bool read = basis && basis->placement &&
+  const bool read = wants_leases && basis && basis->placement &&
                     basis->placement->groups.ranges() <= sources::LeaseholdersSource::kRangesMax;
   const auto leases = subject.name.empty() ? subject.cluster->range_leases(read) : nullptr;
   return json_page(

@@ -80,6 +80,10 @@ std::optional<SqlError> refuse_read(Roles& roles, const cluster::Profile& profil
     case Guard::ranges:
       if (!may_see_ranges(profile, role)) return no_ranges(profile);
       break;
+    case Guard::activity:
+      if (role.admin || role.has("VIEWACTIVITY") || role.has("VIEWACTIVITYREDACTED")) break;
+      return refused("user " + role.name +
+                     " does not have VIEWACTIVITY or VIEWACTIVITYREDACTED privilege");
     case Guard::settings:
       if (!may_see_settings(profile, role)) {
         return refused(settings_wanted(profile) + "read crdb_internal.cluster_settings");

@@ -12,6 +12,7 @@ enum class Guard : std::uint8_t {
   everyone,
   metadata,  ///< admin; from 23.1.12 on VIEWCLUSTERMETADATA.
   ranges,    ///< admin or ZONECONFIG on anything; from 23.1 on VIEWACTIVITY(REDACTED) too.
+  activity,  ///< admin or VIEWACTIVITY(REDACTED).
   settings,  ///< MODIFYCLUSTERSETTING; from 22.2 on VIEWCLUSTERSETTING too.
   select,    ///< A table of database system: admin; from 23.1.11 on VIEWSYSTEMTABLE too.
 };

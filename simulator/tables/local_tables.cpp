@@ -108,6 +108,10 @@ void add_local_tables(const TableMaker& maker) {
                         node_build_info);
   maker.add_from_memory(Guard::metadata, system_schema(maker.profile, "node_runtime_info"),
                         node_runtime_info);
+  // Only who may read it is simulated.
+  maker.add_from_memory(Guard::activity,
+                        system_schema(maker.profile, "node_transaction_statistics"),
+                        [](Node&) { return std::vector<Row>{}; });
   maker.add_from_memory(Guard::settings, system_schema(maker.profile, "cluster_settings"),
                         cluster_settings);
 }

@@ -57,6 +57,7 @@ constexpr std::array kFixed = {
           "node_id int8, store_id int8?, category text, description text, value float8"},
     Fixed{"crdb_internal", "node_metrics", 4294967257U, "store_id int8?, name text, value float8"},
     Fixed{"crdb_internal", "node_build_info", 4294967293U, "node_id int8, field text, value text"},
+    Fixed{"crdb_internal", "node_transaction_statistics", 4294967240U, "node_id int8"},
     Fixed{"crdb_internal", "node_runtime_info", 4294967255U,
           "node_id int8, component text, field text, value text"},
     Fixed{"crdb_internal", "kv_node_status", 4294967265U,
