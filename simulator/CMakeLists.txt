@@ -2,7 +2,7 @@ faultline_library(faultline_sim_cluster STEPS_MUCH
   SOURCES
     cluster/allocator.cpp cluster/allocator_leases.cpp cluster/allocator_scatter.cpp cluster/engine.cpp cluster/gauges.cpp cluster/gossip.cpp cluster/heartbeat.cpp
     cluster/layout.cpp cluster/message.cpp cluster/node.cpp cluster/node_messages.cpp cluster/node_stores.cpp cluster/node_work.cpp
-    cluster/profile.cpp cluster/replica.cpp cluster/replica_breaker.cpp cluster/replica_lease.cpp cluster/report.cpp cluster/router.cpp
+    cluster/profile.cpp cluster/replica.cpp cluster/replica_breaker.cpp cluster/replica_lease.cpp cluster/replica_load.cpp cluster/report.cpp cluster/router.cpp
     cluster/rpc_link.cpp cluster/zone.cpp
   LINKS faultline_common)
 
@@ -27,4 +27,5 @@ faultline_library(faultline_sim
     fleet/catalog.cpp fleet/fleet.cpp fleet/options.cpp fleet/plan.cpp
   LINKS faultline_sim_sql)
 
-faultline_program(crdbsim OUTPUT crdbsim SOURCES main.cpp LINKS faultline_sim)
+# The optimised library first: the linker takes the first copy of each template, such as the JSON parser for a string_view.
+faultline_program(crdbsim OUTPUT crdbsim SOURCES main.cpp LINKS faultline_sim_cluster faultline_sim)

@@ -26,10 +26,12 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KvReply, id, range, status, hint, rows, confl
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeDescriptor, node, address, sql_address, http_address,
                                    locality, started_at, build_tag, server_version)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StoreDescriptor, store, node, ranges, leases)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Prepare, range, ballot, against)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Prepare, range, ballot, against, index)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Promise, range, ballot, promised, granted, copy)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Accept, range, ballot, index, whole, change, state)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Accepted, range, ballot, promised, index, granted)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Accept, range, ballot, index, whole, change, state,
+                                   snapshot_takes)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Accepted, range, ballot, promised, index, granted,
+                                   awaits_snapshot)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TakeLease, range, sequence)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DropReplica, range, generation)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Info, key, value, written_at, ttl)

@@ -16,6 +16,9 @@ struct Newer {
 
 // Metrics of the releases before 25.4 that matter for failures, with the first one that has them.
 constexpr std::array kNewer = {
+    Newer{{"range.snapshots.recv-in-progress", true, MetricKind::gauge}, Release::v23_1},
+    Newer{{"raft.flows.state_probe", true, MetricKind::gauge}, Release::v25_2},
+    Newer{{"raft.flows.state_snapshot", true, MetricKind::gauge}, Release::v25_2},
     Newer{{"leases.liveness", true, MetricKind::gauge}, Release::v23_1},
     Newer{{"leases.leader", true, MetricKind::gauge}, Release::v24_3},
     Newer{{"leases.preferences.less-preferred", true, MetricKind::gauge}, Release::v24_3},
@@ -98,6 +101,16 @@ double Gauges::sum(const std::string& name) const {
   if (all == values_.end()) return sum;
   for (const auto& [store, value] : all->second) sum += value;
   return sum;
+}
+
+std::vector<const char*> raft_gauges(const Profile& profile) {
+  std::vector<const char*> names{"raftlog.behind", "queue.raftsnapshot.pending"};
+  for (const auto& [metric, first] : kNewer) {
+    const std::string_view name{metric.name};
+    const bool is_raft = name.starts_with("raft.") || name.starts_with("range.snapshots.");
+    if (is_raft && profile.since(first)) names.push_back(metric.name);
+  }
+  return names;
 }
 
 const std::vector<MetricName>& metric_names(const Profile& profile) {

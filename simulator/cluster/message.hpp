@@ -17,6 +17,7 @@ struct Prepare {
   RangeNumber range = 0;
   Ballot ballot;
   std::uint64_t against = 0;  ///< The sequence of the lease that it takes unasked; 0: none.
+  std::uint64_t index = 0;    ///< The candidate's latest change.
 };
 struct Promise {
   RangeNumber range = 0;
@@ -33,6 +34,7 @@ struct Accept {
   bool whole = false;
   Change change;
   RangeState state;
+  Time snapshot_takes = 0;  ///< See snapshots.hpp; 0: the range is small and idle.
 };
 struct Accepted {
   RangeNumber range = 0;
@@ -40,6 +42,7 @@ struct Accepted {
   Ballot promised;
   std::uint64_t index = 0;  ///< The follower's latest change.
   bool granted = false;     ///< False with promised == ballot: the follower needs the whole copy.
+  bool awaits_snapshot = false;
 };
 /// Offers the lease, if it still has that sequence.
 struct TakeLease {

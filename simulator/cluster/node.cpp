@@ -154,6 +154,7 @@ void Node::step(Time now) {
     const double hurried_until = std::strtod(setting("crdbsim.hurry.until", "0").c_str(), nullptr);
     allocator_.step(phase_ == Phase::draining, static_cast<double>(now_) / 1e9 < hurried_until);
     step_traffic();
+    step_load();
     step_users();
     if (now_ >= garbage_at_) collect_garbage();
     if (now_ >= metrics_at_) metrics_tick();

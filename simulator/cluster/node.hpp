@@ -122,6 +122,7 @@ class Node final : public ReplicaHost,
   [[nodiscard]] const Gossip& gossip() const { return gossip_; }
   [[nodiscard]] Router& router() { return router_; }
   [[nodiscard]] const Gauges& gauges() const { return gauges_; }
+  [[nodiscard]] bool receives_snapshot() const { return snapshots_.is_receiving(now_); }
   [[nodiscard]] Allocator& allocator() { return allocator_; }
   [[nodiscard]] const Heartbeat& heartbeat() const { return heartbeat_; }
   /// This node's stores that have ids, in order.
@@ -172,6 +173,7 @@ class Node final : public ReplicaHost,
   void committed(const Copy& copy, const Change* change) override;
   void lease_result(RangeNumber range, bool success) override;
   [[nodiscard]] Time breaker_threshold() const override;
+  [[nodiscard]] SnapshotQueue& snapshots() override { return snapshots_; }
   [[nodiscard]] std::optional<Descriptor> local_descriptor(RangeNumber range) const override;
   [[nodiscard]] std::optional<Descriptor> first_range() const override;
   void send_request(NodeNumber to, const KvRequest& request) override;
@@ -226,6 +228,7 @@ class Node final : public ReplicaHost,
   void step_join();
   void step_start();
   void step_traffic();
+  void step_load();
   void step_users();
   void become_serving(const std::string& event, Time last_up);
   void publish_self();
@@ -277,6 +280,7 @@ class Node final : public ReplicaHost,
   Heartbeat heartbeat_;
   Allocator allocator_;
   Gauges gauges_;
+  SnapshotQueue snapshots_;
   Histogram round_trips_;
   Histogram service_latency_;
 
@@ -289,7 +293,7 @@ class Node final : public ReplicaHost,
   std::set<std::string> cached_databases_;
   std::set<std::string> admitting_;
   Time ping_at_ = 0, clients_at_ = 0, store_at_ = 0, metrics_at_ = 0, join_at_ = 0;
-  Time traffic_at_ = 0, garbage_at_ = 0, descriptor_at_ = 0;
+  Time traffic_at_ = 0, garbage_at_ = 0, descriptor_at_ = 0, load_at_ = 0;
   std::uint64_t traffic_turn_ = 0;
 };
 

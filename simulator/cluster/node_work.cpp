@@ -1,10 +1,12 @@
 // A node's periodic work.
 #include <algorithm>
+#include <cstdlib>
 
 #include <nlohmann/json.hpp>
 
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/node.hpp"
+#include "simulator/cluster/report.hpp"
 
 namespace faultline::sim::cluster {
 
@@ -164,8 +166,10 @@ void Node::count_statement(bool succeeded, Time took) {
 
 void Node::count_store(const OwnStore& own, const StoreCount& found) {
   std::int64_t slow_leases = 0, tripped = 0;
+  FollowerCount followers;
   for (const auto& [range, replica] : replicas_) {
     if (store_of(range) != own.id) continue;
+    replica->count_followers(followers);
     tripped += replica->tripped() ? 1 : 0;
     const bool slow =
         replica->waiting() && now_ - replica->waiting_since() > timing_.slow_request();
@@ -184,6 +188,11 @@ void Node::count_store(const OwnStore& own, const StoreCount& found) {
       {profile().leader_leases() ? "leases.leader" : "leases.epoch", found.epoch_leases},
       {"leases.expiration", found.expiration_leases},
       {"queue.replicate.purgatory", allocator_.purgatory(own.id)},
+      {"raftlog.behind", followers.entries_behind},
+      {"raft.flows.state_snapshot", followers.in_snapshot},
+      {"raft.flows.state_probe", followers.probed},
+      // The one that is being sent has left the queue.
+      {"queue.raftsnapshot.pending", std::max<std::int64_t>(followers.in_snapshot - 1, 0)},
       {"livebytes", found.bytes},
       {"capacity", own.capacity},
       {"capacity.available", std::min(kDiskFreeBytes, own.capacity - found.bytes)},
@@ -220,6 +229,8 @@ void Node::write_status() {
                              "capacity.used"}) {
       metrics[name] = gauges_.value(name, own.id);
     }
+    for (const char* name : raft_gauges(profile()))
+      metrics[name] = metric_value(*this, name, own.id);
     stores.push_back({{"store", own.id}, {"attributes", own.attributes}, {"metrics", metrics}});
   }
   nlohmann::json activity = nlohmann::json::object();
@@ -253,6 +264,17 @@ void Node::step_traffic() {
   request.range = kBusy[traffic_turn_++ % std::size(kBusy)];
   request.op = KvOp::lease;
   router_.call(request, {}, now_ + timing_.of(20));
+}
+
+void Node::step_load() {
+  if (now_ < load_at_) return;
+  load_at_ = now_ + timing_.of(1);
+  const auto seconds = setting("crdbsim.snapshot.duration.seconds", "");
+  if (seconds.empty()) return;
+  const Time takes = timing_.of(std::strtod(seconds.c_str(), nullptr));
+  for (auto& [range, replica] : replicas_) {
+    if (range >= kFirstUserRange) replica->carry_load(takes);
+  }
 }
 
 void Node::step_users() {

@@ -233,7 +233,7 @@ void Replica::spread() {
     if (silent) peer.sent = peer.match;
     if (peer.sent == copy_.index) continue;
     if (peer.sent == peer.match) peer.waited_since = spread_at_;
-    Accept message{descriptor().range, ballot_, copy_.index, false, {}, {}};
+    Accept message{descriptor().range, ballot_, copy_.index, false, {}, {}, snapshot_takes_};
     const bool is_member = inflight_ && std::ranges::count(inflight_->before, node) > 0;
     if (is_member && role_ == Role::leader && peer.sent + 1 == copy_.index) {
       message.change = inflight_->change;
@@ -253,7 +253,10 @@ void Replica::receive(NodeNumber from, const Accept& message) {
     if (role_ != Role::follower && message.ballot > ballot_) step_down();
     copy_.promised = message.ballot;
     answer.promised = message.ballot;
-    if (message.whole) {
+    if (must_await_snapshot(message)) {
+      answer.awaits_snapshot = true;
+      copy_.state.lease = message.whole ? message.state.lease : lease();
+    } else if (message.whole) {
       unsettled_descriptor_ = message.state.descriptor.generation > descriptor().generation;
       copy_.state = message.state;
       copy_.accepted = message.ballot;
@@ -283,6 +286,7 @@ void Replica::receive(NodeNumber from, const Accepted& message) {
   }
   Progress& peer = progress_[from];
   peer.match = message.index;
+  peer.awaits_snapshot = message.awaits_snapshot;
   if (message.granted) peer.waited_since = host_.now();
   if (message.granted && message.index == copy_.index && inflight_) {
     inflight_->acks.insert(from);

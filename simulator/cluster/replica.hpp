@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "simulator/cluster/message.hpp"
+#include "simulator/cluster/snapshots.hpp"
 #include "simulator/cluster/timing.hpp"
 
 namespace faultline::sim::cluster {
@@ -36,6 +37,7 @@ class ReplicaHost {
   virtual void lease_result(RangeNumber range, bool success) = 0;
   /// How long a request waits before the circuit breaker trips; 0: no breaker.
   [[nodiscard]] virtual Time breaker_threshold() const = 0;
+  [[nodiscard]] virtual SnapshotQueue& snapshots() = 0;
 };
 
 /// One node's replica of a range, which is a register with majority writes.
@@ -67,6 +69,9 @@ class Replica {
   /// Takes the lease if there is no valid one, as a read does.
   void touch();
   void step();
+  /// Once a second; see snapshots.hpp. 0: the range is idle.
+  void carry_load(Time snapshot_takes);
+  void count_followers(FollowerCount& count) const;
   /// Support is about to come back. If the lease has been without it, another replica may have
   /// taken over.
   void note_lapse() { lapsed_ = lapsed_ || (role_ != Role::follower && !lease_valid(lease())); }
@@ -124,6 +129,7 @@ class Replica {
   void propose(Proposal proposal);
   void propose_next();
   void spread();
+  [[nodiscard]] bool must_await_snapshot(const Accept& message);
   void check_commit();
   void commit();
   void extend_expiration();
@@ -153,12 +159,15 @@ class Replica {
   Time proposed_at_ = 0;
   Time tripped_at_ = 0;  ///< 0: the breaker has not tripped.
   Time spread_at_ = 0;
+  Time snapshot_takes_ = 0;
+  bool awaits_snapshot_ = false;
   /// What the leader knows of another replica.
   struct Progress {
     std::uint64_t match = 0;  ///< The last change that it has confirmed.
     std::uint64_t sent = 0;   ///< The last one that is on its way; a link keeps their order.
     Time waited_since = 0;    ///< For its next confirmation.
     Time copy_sent_at = 0;
+    bool awaits_snapshot = false;
   };
   std::map<NodeNumber, Progress> progress_;
   std::deque<Proposal> queue_;

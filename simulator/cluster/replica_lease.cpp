@@ -69,7 +69,7 @@ bool Replica::leader_lost() {
 }
 
 void Replica::want_lease() {
-  if (role_ == Role::candidate || role_ == Role::establishing) return;
+  if (role_ == Role::candidate || role_ == Role::establishing || awaits_snapshot_) return;
   const bool patient = leader_lost();
   const bool leader_leases = host_.timing().profile().leader_leases();
   if (descriptor().range > 2 && !leader_leases) {
@@ -109,7 +109,8 @@ void Replica::start_election(std::uint64_t consented_sequence) {
 
 void Replica::send_prepares() {
   election_sent_ = host_.now();
-  const Prepare prepare{descriptor().range, ballot_, consented_ != 0 ? 0 : lease().sequence};
+  const Prepare prepare{descriptor().range, ballot_, consented_ != 0 ? 0 : lease().sequence,
+                        copy_.index};
   for (const auto& replicas : {descriptor().replicas, best_.state.descriptor.replicas}) {
     for (const NodeNumber node : replicas) {
       if (!votes_.contains(node)) host_.send(node, prepare);
@@ -123,7 +124,9 @@ void Replica::receive(NodeNumber from, const Prepare& message) {
   const bool fortified = host_.timing().profile().leader_leases() && lease().epoch != 0 &&
                          lease().sequence == message.against && lease().holder != from &&
                          lease().holder != host_.self() && lease_valid(lease());
-  if (message.ballot >= copy_.promised && !fortified) {
+  const bool is_outdated = snapshot_takes_ != 0 && is_beyond_log(message.index, copy_.index);
+  if (is_outdated) answer.copy.index = copy_.index;
+  if (message.ballot >= copy_.promised && !fortified && !is_outdated) {
     if (role_ != Role::follower && message.ballot > ballot_) step_down();
     copy_.promised = message.ballot;
     Change nothing;
@@ -138,6 +141,8 @@ void Replica::receive(NodeNumber from, const Prepare& message) {
 void Replica::receive(NodeNumber from, const Promise& message) {
   if (role_ != Role::candidate || message.ballot != ballot_) return;
   if (!message.granted) {
+    // As with Raft's pre-vote, a replica that cannot win stops disturbing the leader.
+    awaits_snapshot_ = is_beyond_log(copy_.index, message.copy.index);
     // Another candidate exists. Waits for a random time before the next attempt.
     ballot_.round = std::max(ballot_.round, message.promised.round);
     role_ = Role::follower;

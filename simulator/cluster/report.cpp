@@ -100,6 +100,9 @@ double metric_value(const Node& node, const std::string& name, StoreNumber store
     return replica != nullptr && replica->serves() && node.store_of(kLivenessRange) == store ? 1
                                                                                              : 0;
   }
+  if (name == "range.snapshots.recv-in-progress") {
+    return node.receives_snapshot() && store == node.store_ids().front() ? 1 : 0;
+  }
   if (name == "sys.uptime") return static_cast<double>((node.now() - node.started_at()) / kSecond);
   if (name == "node-id") return static_cast<double>(node.self());
   return node.gauges().value(name, store);
