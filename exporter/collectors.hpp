@@ -42,9 +42,9 @@ class Collectors {
       const sources::TableName& table);
   /// The leaseholders of all ranges, as LeaseWatch has them. One thread.
   [[nodiscard]] sources::RangeLeasesPtr range_leases(bool read);
-  /// Has processes, gossip and with `ranges` the descriptors read at once, a few times a second at
-  /// most. The caller watches from now on. Any thread.
-  void read_again(bool ranges);
+  /// Has processes, gossip and whatever else `basis` (or null) lacks for a question of that time
+  /// read at once, a few times a second at most. The caller watches from now on. Any thread.
+  void read_again(const observe::ImpactBasis* basis, SteadyTime asked);
   /// The next `read_again` includes a roll call, for a question of that time. Any thread.
   void call_roll(SteadyTime asked);
   [[nodiscard]] std::vector<NodeId> next_nodes() const;  ///< As ContainersSource has them.

@@ -51,7 +51,7 @@ Result<TableLeases> WatchedCluster::leaseholders(const std::string& table) {
 void WatchedCluster::read_again(const observe::ImpactQuestion& question) {
   const auto basis = board_.basis();
   if (basis && observe::needs_roll_call(*basis, question)) collectors_.call_roll(question.asked);
-  collectors_.read_again(basis && basis->looks.lacks_ranges(question.asked));
+  collectors_.read_again(basis.get(), question.asked);
 }
 
 void WatchedCluster::start() {

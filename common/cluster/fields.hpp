@@ -183,11 +183,27 @@ void visit_fields(const Verdict&, const Visit& field) {
 }
 
 template <class Visit>
+void visit_fields(const CatchUp&, const Visit& field) {
+  field("state", &CatchUp::state);
+  field("nodes", &CatchUp::nodes);
+  field("sentence", &CatchUp::sentence, kCanWait);
+  field("snapshots", &CatchUp::snapshots, kCanWait);
+  field("entries_behind", &CatchUp::entries_behind, kCanWait);
+}
+
+template <class Visit>
 void visit_fields(const Healing&, const Visit& field) {
   field("state", &Healing::state);
   field("sentence", &Healing::sentence, kCanWait);
   field("ranges", &Healing::ranges);
   field("done_at_ms", &Healing::done_at, kCanWait);
+  field("catch_up", &Healing::catch_up);
+}
+
+template <class Visit>
+void visit_fields(const MissingStore&, const Visit& field) {
+  field("store_id", &MissingStore::id);
+  field("node_id", &MissingStore::node);
 }
 
 template <class Visit>
@@ -197,6 +213,7 @@ void visit_fields(const ClusterInfo&, const Visit& field) {
   field("simulated", &ClusterInfo::simulated);
   field("nodes_expected", &ClusterInfo::nodes_expected);
   field("nodes_up", &ClusterInfo::nodes_up);
+  field("missing_stores", &ClusterInfo::missing_stores);
 }
 
 template <class Visit>

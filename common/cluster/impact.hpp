@@ -33,9 +33,9 @@ struct RangeImpact {
 /// Whether it can be done without an outage.
 FAULTLINE_ENUM(ImpactAnswer, yes, no, cannot_tell);
 
-/// The first six decide the answer. The others name nodes that count as gone.
-FAULTLINE_ENUM(ReasonCode, quorum_kept, quorum_lost, outage, not_heard, not_known, unsettled, down,
-               draining, decommissioning, fault_open, next_in_scenario);
+/// The first seven decide the answer. The others name nodes that count as gone.
+FAULTLINE_ENUM(ReasonCode, quorum_kept, quorum_lost, outage, not_heard, not_known, unsettled,
+               catching_up, down, draining, decommissioning, fault_open, next_in_scenario);
 
 struct ImpactReason {
   ReasonCode code = ReasonCode::not_known;

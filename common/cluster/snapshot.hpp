@@ -157,12 +157,26 @@ struct Verdict {
   Opinion probe;
 };
 
+/// Nodes that are live, and may not have the writes that they missed yet.
+struct CatchUp {
+  CatchUpState state = CatchUpState::unknown;
+  std::vector<NodeId> nodes;  ///< Empty also if it is not known which.
+  std::string sentence;       ///< What is waited for, with its progress; empty: nothing.
+  std::optional<std::int64_t> snapshots;       ///< That followers wait for.
+  std::optional<std::int64_t> entries_behind;  ///< Of the Raft logs, over all followers.
+
+  [[nodiscard]] bool is_awaited() const {
+    return state == CatchUpState::checking || state == CatchUpState::behind;
+  }
+};
+
 /// When all ranges will have all their replicas again, and what that waits for.
 struct Healing {
   HealingState state = HealingState::unknown;
   std::string sentence;                ///< Empty while nothing is missing.
   std::optional<std::int64_t> ranges;  ///< That miss a replica.
   std::optional<WallTime> done_at;     ///< The forecast.
+  CatchUp catch_up = {};
 };
 
 /// What the ranges without quorum belong to, by the descriptors.
@@ -186,12 +200,19 @@ struct Outlook {
   bool operator==(const Outlook&) const = default;
 };
 
+/// A store that holds replicas, and that no running node has.
+struct MissingStore {
+  StoreId id;
+  std::optional<NodeId> node;  ///< Empty: it is not known whose it was.
+};
+
 struct ClusterInfo {
   std::optional<std::string> cluster_id;
   std::optional<std::string> version;
   bool simulated = false;
   std::int64_t nodes_expected = 0;
   std::int64_t nodes_up = 0;
+  std::vector<MissingStore> missing_stores = {};
 };
 
 struct SourceHealth {

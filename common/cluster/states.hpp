@@ -55,6 +55,10 @@ FAULTLINE_ENUM(EventKind, container_state, process_state, liveness_state, leases
 /// somebody starts or adds a node.
 FAULTLINE_ENUM(HealingState, healed, waiting, copying, blocked, unknown);
 
+/// Whether the followers on nodes that are up can acknowledge writes. `checking`: a node is back,
+/// and the leaders' gauges do not show yet how far behind it is. `unknown`: they cannot be read.
+FAULTLINE_ENUM(CatchUpState, caught_up, checking, behind, unknown);
+
 /// Whether a node's connections to a peer work. `down`: the peer does not run.
 FAULTLINE_ENUM(LinkState, connected, cut, down, unknown);
 

@@ -155,6 +155,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
   }
   sample.none_live = std::ranges::none_of(snapshot.nodes, is_live);
   sample.outage = snapshot.outage;
+  sample.catch_up = snapshot.healing.catch_up;
   const auto& links = snapshot.connectivity;
   if (!links.sentence.empty() || (links.valid && links.cuts.empty())) sample.cuts = links.sentence;
   sample.ledger = snapshot.ledger;

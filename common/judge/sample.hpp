@@ -62,6 +62,7 @@ struct Sample {
   bool has_stray = false;           ///< A node answers and is not live, and no fault explains that.
   bool none_live = false;
   Outage outage;
+  CatchUp catch_up;
   std::optional<std::string> cuts;  ///< Who cannot connect to whom; empty optional: unknown.
   std::optional<LedgerCounts> ledger;
   std::optional<LoadRow> load;  ///< The probe's if it is on, else the nodes' own.

@@ -30,6 +30,7 @@ std::string trouble_of(const Sample& sample, bool clients_below) {
   if (sample.underreplicated > 0) {
     return count(*sample.underreplicated, "range is", "ranges are") + " under-replicated";
   }
+  if (sample.catch_up.state == CatchUpState::behind) return sample.catch_up.sentence;
   if (sample.not_live > 0) {
     return count(sample.not_live, "node is", "nodes are") + " suspect, draining or dead";
   }
@@ -48,6 +49,7 @@ std::string why_not_healed(const Sample& sample, const ClusterSnapshot& snapshot
     return "n" + std::to_string(node.id.value) + " is not known to be up";
   }
   if (sample.cuts && !sample.cuts->empty()) return *sample.cuts;
+  if (sample.catch_up.is_awaited()) return sample.catch_up.sentence;
   if (!sample.available) {
     return "the exporter does not call the cluster available (" + snapshot.verdict.sentence + ")";
   }
@@ -59,7 +61,8 @@ void Window::check_end(const Sample& sample, const Incident& incident) {
   const auto ended = incident.ended_at();
   if (!ended) return;
   const bool stays_well = well_since && !sample.set_back && sample.at - to < kWellFor / 2 &&
-                          sample.available && trouble_of(sample, false).empty();
+                          sample.available && !sample.catch_up.is_awaited() &&
+                          trouble_of(sample, false).empty();
   if (stays_well && sample.at > *well_since + kWellFor) {
     end(*well_since + kWellFor, "");
   } else if (incident.has_report() && sample.at > *ended + kLimit) {
@@ -75,6 +78,7 @@ void Window::add(const Sample& sample, const Incident& incident, bool clients_be
   const bool is_over = ended && sample.at >= *ended;
   reason = trouble_of(sample, clients_below);
   if (!reason.empty() && is_over) wrong_at = sample.at;
+  if (reason.empty()) reason = sample.catch_up.sentence;
   if (reason.empty() && !sample.available && (incident.has_report() || !sample.without_quorum)) {
     reason = "the exporter does not call the cluster available";
   }

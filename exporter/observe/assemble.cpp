@@ -117,6 +117,7 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Op
   snapshot.cluster = inventory.cluster;
   snapshot.cluster.nodes_expected = nodes.counts.expected;
   snapshot.cluster.nodes_up = opinions.up;
+  snapshot.cluster.missing_stores = opinions.missing_stores;
   snapshot.verdict = std::move(verdict);
   if (readings.placement && readings.placement->part && !opinions.kept.descriptors.expired) {
     snapshot.ranges_total = readings.placement->part->groups.ranges();
@@ -149,6 +150,7 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Op
 //               Does it count as up? standing.cpp. Can it reach its peers? connectivity.cpp
 //  3 opinions   How many ranges have lost their quorum, by gauges, descriptors and probe; what is
 //               in doubt. opinions.cpp, with descriptors.cpp and quorum.cpp
+//               Have the nodes that were away caught up? catch_up.cpp
 //  4 verdict    State and sentence of the headline. verdict.cpp
 //  5 snapshot   All of it together, with sources and faults. Above
 //  6 load       What clients do and experience. client_load.cpp
@@ -163,6 +165,8 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto inventory = take_inventory(before.inventory, readings);
   auto nodes = observe_nodes(inventory, readings, seeds, before.nodes, previous, now);
   auto opinions = weigh_opinions(inventory, nodes, readings, before.opinions, last_verdict, now);
+  auto caught_up = follow_catch_up(before.catch_up, nodes, opinions, readings, now);
+  opinions.catch_up = caught_up.followers.catch_up;
   auto verdict =
       judge(nodes.counts, opinions, nodes.connectivity.sentence, nodes.remarks, last_verdict, now);
   auto load = measure_load(readings, before.load, now);
@@ -171,14 +175,16 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
                 load, previous);
 
   auto basis = basis_of(nodes, opinions, readings);
+  basis.followers = std::move(caught_up.followers);
   snapshot.outage = outage_of(snapshot, basis);
   snapshot.outlook = outlook_of(snapshot, basis);
   auto plan = plan_healing(snapshot, basis, inventory.time_until_store_dead);
   auto pace = follow_pace(before.pace, plan, basis, now);
-  snapshot.healing = forecast_healing(snapshot, std::move(plan), pace);
+  snapshot.healing =
+      with_catch_up(forecast_healing(snapshot, std::move(plan), pace), opinions.catch_up);
   return {std::move(snapshot),
           {before.previous, std::move(inventory), std::move(nodes.kept), std::move(opinions.kept),
-           std::move(load), std::move(pace)},
+           std::move(load), std::move(pace), std::move(caught_up.kept)},
           std::move(basis),
           opinions.descriptors_wanted};
 }

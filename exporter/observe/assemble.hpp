@@ -1,6 +1,7 @@
 #pragma once
 
 #include "common/cluster/snapshot.hpp"
+#include "exporter/observe/catch_up.hpp"
 #include "exporter/observe/client_load.hpp"
 #include "exporter/observe/healing.hpp"
 #include "exporter/observe/impact.hpp"
@@ -18,6 +19,7 @@ struct Memory {
   OpinionMemory opinions;
   LoadMemory load;
   CopyPace pace = {};
+  CatchUpMemory catch_up = {};
 };
 
 struct Assembled {

@@ -9,26 +9,6 @@
 
 namespace faultline::observe {
 
-namespace {
-
-bool sure(const LostStores::value_type& lost, WallTime now) {
-  return now - lost.second >= kStoreHold;
-}
-
-/// The nodes that are up and report their stores.
-std::map<NodeId, const std::vector<StoreId>*> reported_stores(const std::vector<NodeView>& nodes,
-                                                              const Readings& readings,
-                                                              WallTime now) {
-  std::map<NodeId, const std::vector<StoreId>*> reported;
-  for (const auto& node : nodes) {
-    const auto* page = is_up(node) ? page_of(node.id, readings, now) : nullptr;
-    if (page != nullptr && !page->vars->stores.empty()) reported[node.id] = &page->vars->stores;
-  }
-  return reported;
-}
-
-}  // namespace
-
 Descriptors take_descriptors(const Descriptors& before, const Readings& readings) {
   if (!readings.placement || !readings.placement->part) return {};
   const auto& [part, health, reads] = *readings.placement;
@@ -95,64 +75,6 @@ Moved moved_since(const Departures& departures, WallTime began, WallTime now) {
     }
   }
   return moved;
-}
-
-LostStores find_lost_stores(const std::vector<NodeView>& nodes, const Readings& readings,
-                            const std::map<StoreId, NodeId>& owners, const LostStores& before,
-                            WallTime now) {
-  if (!readings.placement || !readings.placement->part) return {};
-  const auto reported = reported_stores(nodes, readings, now);
-  LostStores lost;
-  for (const auto& [store, node] : owners) {
-    const auto has = reported.find(node);
-    if (has == reported.end() || std::ranges::count(*has->second, store) > 0) continue;
-    // One that has been emptied may be removed for good.
-    if (readings.placement->part->groups.replicas_on(store).voters == 0) continue;
-    const auto known = before.find(store);
-    lost.emplace(store, known == before.end() ? now : known->second);
-  }
-  return lost;
-}
-
-std::map<NodeId, std::int64_t> count_lost_stores(const std::vector<NodeView>& nodes,
-                                                 const Readings& readings,
-                                                 const std::map<StoreId, NodeId>& owners,
-                                                 const LostStores& lost, WallTime now) {
-  std::map<NodeId, std::int64_t> missing;
-  if (!readings.placement || !readings.placement->part) return missing;
-  for (const auto& item : reported_stores(nodes, readings, now)) missing[item.first] = 0;
-  for (const auto& each : lost) {
-    if (sure(each, now)) ++missing[owners.at(each.first)];
-  }
-  return missing;
-}
-
-StoreOwners owners_left(const std::map<StoreId, NodeId>& owners, const LostStores& lost,
-                        WallTime now) {
-  StoreOwners left{owners.begin(), owners.end()};
-  for (const auto& each : lost) {
-    if (sure(each, now)) left[each.first].reset();
-  }
-  return left;
-}
-
-std::string words_of_lost(const std::map<StoreId, NodeId>& owners, const LostStores& lost,
-                          WallTime now) {
-  std::vector<std::string> names;
-  for (const auto& each : lost) {
-    if (!sure(each, now)) continue;
-    names.push_back(std::to_string(each.first.value) + " of n" +
-                    std::to_string(owners.at(each.first).value));
-  }
-  if (names.empty()) return {};
-  if (names.size() == 1) return "store " + names.front() + " is missing";
-  constexpr std::size_t kNamed = 4;
-  std::string list;
-  for (std::size_t i = 0; i < std::min(names.size(), kNamed); ++i) {
-    list += (i == 0 ? "" : ", ") + names[i];
-  }
-  if (names.size() > kNamed) list += ", …";
-  return std::to_string(names.size()) + " stores are missing: " + list;
 }
 
 EarlyLoss follow_loss(EarlyLoss loss, const std::optional<Quorum>& quorum, bool most_may_be_up,

@@ -58,28 +58,6 @@ struct Moved {
 /// those replicas, whatever it is marked.
 [[nodiscard]] Moved moved_since(const Departures& departures, WallTime began, WallTime now);
 
-/// A node that has just started may report its gauges before all of its stores are there.
-inline constexpr milliseconds kStoreHold{15'000};
-
-/// Stores that hold replicas and that their node, which reports its gauges, does not have; since
-/// when. CockroachDB's own gauges only ask whether the node lives, and count such replicas as well
-/// (#123561).
-using LostStores = std::map<StoreId, WallTime>;
-[[nodiscard]] LostStores find_lost_stores(const std::vector<NodeView>& nodes,
-                                          const Readings& readings,
-                                          const std::map<StoreId, NodeId>& owners,
-                                          const LostStores& before, WallTime now);
-/// How many each node runs without; nodes that do not report their stores are left out.
-[[nodiscard]] std::map<NodeId, std::int64_t> count_lost_stores(
-    const std::vector<NodeView>& nodes, const Readings& readings,
-    const std::map<StoreId, NodeId>& owners, const LostStores& lost, WallTime now);
-/// The owner of each store; none for a store that has been lost for long enough to be sure.
-[[nodiscard]] StoreOwners owners_left(const std::map<StoreId, NodeId>& owners,
-                                      const LostStores& lost, WallTime now);
-/// "store 6 of n2 is missing", "2 stores are missing: 6 of n2, 8 of n3"; empty: none is.
-[[nodiscard]] std::string words_of_lost(const std::map<StoreId, NodeId>& owners,
-                                        const LostStores& lost, WallTime now);
-
 /// A range that was read with one replica, because it had just been created, may have three by now:
 /// when the node of that one goes down, it is too early to call the range lost.
 struct EarlyLoss {

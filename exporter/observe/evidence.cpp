@@ -85,6 +85,28 @@ std::optional<ImpactReason> unsettled_or_old(const ImpactBasis& basis,
   return ImpactReason{ReasonCode::not_known, "the " + what + " could not be read in time"};
 }
 
+std::string ask_when_caught_up(const CatchUp& catch_up) {
+  const auto& nodes = catch_up.nodes;
+  return "Ask again when " + (nodes.empty() ? "they have" : nodes_with_verb(nodes, "has", "have")) +
+         " caught up";
+}
+
+bool awaits_catch_up(const ImpactBasis& basis, const ImpactQuestion& question) {
+  return basis.followers.catch_up.state == CatchUpState::checking || awaits_gauges(basis, question);
+}
+
+void note_evidence(std::string& note, const ImpactBasis& basis) {
+  const auto& rests_on = basis.followers.rests_on;
+  if (!rests_on.empty()) note += (note.empty() ? "" : ". ") + rests_on;
+}
+
+bool awaits_gauges(const ImpactBasis& basis, const ImpactQuestion& question) {
+  constexpr milliseconds kGaugesTake{5000};
+  const auto& followers = basis.followers;
+  const bool are_old = std::min(followers.pages_until, followers.status_until) < question.asked;
+  return (are_old || followers.first_pages_due) && question.waited < kGaugesTake;
+}
+
 bool awaits_pages(const ImpactBasis& basis, const ImpactQuestion& question) {
   constexpr milliseconds kPagesTake{1000};
   return basis.looks.pages_missing && question.waited < kPagesTake;

@@ -46,6 +46,14 @@ inline constexpr auto kAskWhenMoved = "Ask again when the decommissioning has en
 /// What is missing for a yes, beside signs of life; empty: nothing.
 [[nodiscard]] std::optional<ImpactReason> unsettled_or_old(const ImpactBasis& basis,
                                                            const ImpactQuestion& question);
+/// Advice for an answer that waits for `catch_up`.
+[[nodiscard]] std::string ask_when_caught_up(const CatchUp& catch_up);
+/// Whether the next readings may show that the nodes have caught up.
+[[nodiscard]] bool awaits_catch_up(const ImpactBasis& basis, const ImpactQuestion& question);
+/// Appends to the note of a yes what it rests on, if that is less than usual.
+void note_evidence(std::string& note, const ImpactBasis& basis);
+/// Whether a newer reading of the Raft gauges is on its way, and worth waiting for.
+[[nodiscard]] bool awaits_gauges(const ImpactBasis& basis, const ImpactQuestion& question);
 /// A yes waits a moment for the nodes' pages, which alone show a missing store, a cut, or the first
 /// phase of a drain.
 [[nodiscard]] bool awaits_pages(const ImpactBasis& basis, const ImpactQuestion& question);

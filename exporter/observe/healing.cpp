@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <utility>
 
 #include "common/judge/node_status.hpp"
@@ -98,6 +99,23 @@ void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, 
   }
 }
 
+/// At the default of kv.snapshot_rebalance.max_rate. A store's files are compressed, so this is
+/// rather too short.
+milliseconds time_of_snapshot(const sources::PlacementPart& placement) {
+  constexpr double kBytesPerMs = 32.0 * 1024 * 1024 / 1000;
+  constexpr double kLongestMs = 600'000;
+  double bytes = 0;
+  std::int64_t replicas = 0;
+  for (const auto& [store, space] : placement.space) {
+    const auto here = placement.groups.replicas_on(store);
+    bytes += static_cast<double>(space.used);
+    replicas += here.voters + here.others;
+  }
+  if (replicas == 0) return milliseconds{0};
+  return milliseconds{
+      std::llround(std::min(bytes / static_cast<double>(replicas) / kBytesPerMs, kLongestMs))};
+}
+
 const Remedied* copied_now(const HealingPlan& plan, WallTime now) {
   const auto copied = plan.remedies.find(Remedy::copy);
   const bool any = copied != plan.remedies.end() && has_begun(copied->second, now);
@@ -128,6 +146,7 @@ HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& bas
     }
   }
   add_remedies(plan, basis, absent);
+  plan.snapshot_takes = time_of_snapshot(*basis.placement);
   return plan;
 }
 
@@ -149,11 +168,21 @@ CopyPace follow_pace(CopyPace pace, const HealingPlan& plan, const ImpactBasis& 
     pace.began_with = left;
     pace.began_at = pace.moved_at = now;
   }
+  pace.read_at = basis.placement_read_at.value_or(now);
   return pace;
 }
 
-bool is_copying(const CopyPace& pace, WallTime now) {
-  return pace.left > 0 && now - pace.moved_at <= kStalledAfter;
+bool is_copying(const CopyPace& pace) {
+  return pace.left > 0 && pace.read_at - pace.moved_at < kStalledAfter;
+}
+
+Healing with_catch_up(Healing healing, const CatchUp& catch_up) {
+  healing.catch_up = catch_up;
+  if (catch_up.is_awaited() && healing.state == HealingState::healed) {
+    healing.state = HealingState::waiting;
+    healing.sentence = catch_up.sentence;
+  }
+  return healing;
 }
 
 Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, const CopyPace& pace) {
@@ -163,7 +192,9 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
   healing.ranges = missing;
   std::int64_t planned = 0;
   for (const auto& each : plan.remedies) planned += each.second.ranges;
-  if (!missing || *missing != planned) {
+  if (missing > planned && snapshot.verdict.computed.valid) {
+    plan.remedies[Remedy::wants_more].ranges = *missing - planned;
+  } else if (!missing || *missing != planned) {
     const auto& reason = snapshot.verdict.computed.reason;
     healing.sentence = "It is not known which ranges miss a replica";
     if (!reason.empty()) healing.sentence += ": " + reason;
@@ -174,7 +205,7 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
     return healing;
   }
   const bool copies = copied_now(plan, now) != nullptr;
-  if (copies && !is_copying(pace, now)) {
+  if (copies && !is_copying(pace)) {
     // A zone configuration does not allow the nodes that are free.
     auto stalled = plan.remedies.extract(Remedy::copy);
     stalled.key() = Remedy::not_taken;
@@ -186,7 +217,8 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
     auto at = remedied.at;
     if (remedy == Remedy::copy) {
       const auto nodes = static_cast<std::int64_t>(std::max<std::size_t>(1, plan.takers.size()));
-      const auto per_range = pace.per_range.value_or(kPerRangeAndNode / nodes);
+      const auto per_range =
+          pace.per_range.value_or(std::max(kPerRangeAndNode, plan.snapshot_takes) / nodes);
       const auto from = copies ? pace.moved_at : *at - kBeginsBefore;
       at = std::max(from + remedied.ranges * per_range, now + per_range);
     }
@@ -195,7 +227,7 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
   if (has(Remedy::no_room) || has(Remedy::not_taken) || has(Remedy::no_quorum)) {
     healing.state = HealingState::blocked;
     done_at.reset();
-  } else if (has(Remedy::unknown)) {
+  } else if (has(Remedy::unknown) || has(Remedy::wants_more)) {
     done_at.reset();
   } else {
     healing.state = copies ? HealingState::copying : HealingState::waiting;

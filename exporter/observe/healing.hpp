@@ -18,9 +18,10 @@ enum class Remedy : std::uint8_t {
   node_returns,  ///< The fault that stopped the node ends.
   copy,          ///< CockroachDB makes new ones once the node counts as dead.
   unknown,
-  no_room,    ///< None: there is no other node.
-  not_taken,  ///< None: there are other nodes, and CockroachDB does not use them.
-  no_quorum,  ///< None: a range without quorum cannot change its replicas.
+  wants_more,  ///< Unknown too: all its voters are up, and its zone configuration wants more.
+  no_room,     ///< None: there is no other node.
+  not_taken,   ///< None: there are other nodes, and CockroachDB does not use them.
+  no_quorum,   ///< None: a range without quorum cannot change its replicas.
 };
 
 /// The ranges with the same remedy.
@@ -38,7 +39,8 @@ struct Remedied {
 
 struct HealingPlan {
   std::map<Remedy, Remedied> remedies;
-  std::vector<NodeId> takers;  ///< Nodes that new replicas may go to.
+  std::vector<NodeId> takers;      ///< Nodes that new replicas may go to.
+  milliseconds snapshot_takes{0};  ///< Of a range of average size.
 };
 /// Which range gets its missing replicas how. A node returns by itself only if a fault stopped it.
 /// Pure.
@@ -53,18 +55,22 @@ struct CopyPace {
   WallTime began_at;
   WallTime moved_at;                           ///< When `left` last became less.
   std::optional<milliseconds> per_range = {};  ///< As last seen; kept for the next time.
+  WallTime read_at = {};                       ///< When the descriptors were last read.
 };
 /// One run later. Pure.
 [[nodiscard]] CopyPace follow_pace(CopyPace pace, const HealingPlan& plan, const ImpactBasis& basis,
                                    WallTime now);
 
-/// Replicas are being made, and it goes on.
-[[nodiscard]] bool is_copying(const CopyPace& pace, WallTime now);
+/// Replicas are being made, and no read of the descriptors has shown that this has stopped.
+[[nodiscard]] bool is_copying(const CopyPace& pace);
 
 /// When all ranges will have all their replicas again, and what that waits for. `snapshot` is
 /// complete but for that. Pure.
 [[nodiscard]] Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan,
                                        const CopyPace& pace);
+
+/// Not healed while a node has to catch up. Pure.
+[[nodiscard]] Healing with_catch_up(Healing healing, const CatchUp& catch_up);
 
 /// The forecast in words, such as "n2 counts as dead in 3:10, then 53 ranges are copied". Pure.
 [[nodiscard]] std::string words_of(const HealingPlan& plan, const ClusterSnapshot& snapshot,

@@ -91,6 +91,9 @@ std::string clause(Remedy remedy, const Remedied& some, const HealingPlan& plan,
              (done_at ? ", about " + clock_text(*done_at - now) + " left" : "");
     case Remedy::unknown:
       return "it is not known when " + ranges + (one ? " gets" : " get") + " new replicas";
+    case Remedy::wants_more:
+      return ranges + (one ? " has" : " have") +
+             " fewer live replicas than the zone configuration asks for";
     case Remedy::no_room:
       return ranges + (one ? " waits" : " wait") + " for " + nodes + ": no other node is free";
     case Remedy::not_taken: {

@@ -60,6 +60,22 @@ struct Looks {
   [[nodiscard]] bool lacks_ranges(SteadyTime asked) const { return ranges < asked || ranges_stale; }
 };
 
+/// Which nodes may be unable to acknowledge writes although they are up: see catch_up.hpp.
+struct Followers {
+  CatchUp catch_up;
+  std::set<NodeId> doubted;  ///< No answer relies on these.
+  std::string rests_on;      ///< For a yes on less than the best evidence; else empty.
+  /// As in Looks, of the two sources of Raft gauges.
+  SteadyTime pages_until = SteadyTime::max();
+  SteadyTime status_until = SteadyTime::max();
+  bool first_pages_due = false;
+
+  /// A question that waits for the next count needs the status again and again.
+  [[nodiscard]] bool lacks_status(SteadyTime asked, SteadyTime now) const {
+    return status_until < (catch_up.state == CatchUpState::checking ? now : asked);
+  }
+};
+
 /// What a forecast is computed from: the observer's latest, immutable, shared between
 /// threads.
 struct ImpactBasis {
@@ -79,6 +95,7 @@ struct ImpactBasis {
   Verdict verdict = {};
   std::int64_t underreplicated = 0;
   Looks looks = {};
+  Followers followers = {};
 };
 
 [[nodiscard]] std::set<NodeId> up_nodes(const ImpactBasis& basis);

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <optional>
 
 #include "common/base/text.hpp"
 #include "exporter/observe/evidence.hpp"
@@ -79,6 +80,20 @@ ImpactReason reason_for_no(const Impact& impact) {
   return {ReasonCode::quorum_lost, sentence, impact.nodes, impact.quorum_lost};
 }
 
+/// Empty: no range needs a node that may be behind.
+std::optional<ImpactReason> needs_catching_up(const Impact& impact, const ImpactBasis& basis,
+                                              const ImpactQuestion& question, std::set<NodeId> up) {
+  const auto& followers = basis.followers;
+  if (std::erase_if(up, [&](NodeId id) { return followers.doubted.contains(id); }) == 0)
+    return std::nullopt;
+  const auto at_stake = ranges_lost(basis, question, up);
+  if (at_stake == 0) return std::nullopt;
+  return ImpactReason{ReasonCode::catching_up,
+                      followers.catch_up.sentence + "; writes to up to " +
+                          counted(at_stake, "range") + " may stall" + without_asked(impact),
+                      followers.catch_up.nodes, at_stake};
+}
+
 /// Sets the answer and its first reason.
 void weigh_evidence(Impact& impact, const ImpactBasis& basis, const ImpactQuestion& question,
                     const Witnessed& nodes) {
@@ -107,6 +122,11 @@ void weigh_evidence(Impact& impact, const ImpactBasis& basis, const ImpactQuesti
                  why + counted(at_stake, "range") + " may lose quorum" + without_asked(impact),
                  named, at_stake},
                 may_be_yes);
+  } else if (auto behind = needs_catching_up(impact, basis, question, nodes.proven)) {
+    // Nodes that are yet to show life may make those that are behind unnecessary.
+    const bool may_be_yes = !needs_catching_up(impact, basis, question, nodes.awaited);
+    cannot_tell(std::move(*behind), may_be_yes || awaits_catch_up(basis, question));
+    impact.wait_for = ask_when_caught_up(basis.followers.catch_up);
   } else if (auto missing = unsettled_or_old(basis, question)) {
     cannot_tell(std::move(*missing), true);
   } else if (auto moving = may_get_voters(basis, nodes.possible, question.nodes)) {
@@ -117,7 +137,7 @@ void weigh_evidence(Impact& impact, const ImpactBasis& basis, const ImpactQuesti
     const auto all = "all " + counted(*impact.ranges_total, "range") + " keep their quorum";
     impact.reasons = {
         {ReasonCode::quorum_kept, all + without_asked(impact), impact.nodes, impact.ranges_total}};
-    impact.pending = awaits_pages(basis, question);
+    impact.pending = awaits_pages(basis, question) || awaits_gauges(basis, question);
     if (impact.can_lose_nodes_after != 0) return;
     impact.note =
         "Stop no other node until " + nodes_with_verb(impact.nodes, "is", "are") + " back";
@@ -143,6 +163,7 @@ const Absence* absence_of(const ImpactBasis& basis, const ImpactQuestion& questi
 Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion& question) {
   const auto nodes = witness_nodes(basis, question);
   weigh_evidence(impact, basis, question, nodes);
+  if (impact.answer == ImpactAnswer::yes) note_evidence(impact.note, basis);
   const auto& looks = basis.looks;
   const bool is_old = std::min({looks.processes, looks.gossip, looks.ranges}) < question.asked;
   if (is_old && impact.answer != ImpactAnswer::yes && question.waited < kFirstLook) {

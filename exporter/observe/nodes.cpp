@@ -8,6 +8,7 @@
 #include "common/judge/node_status.hpp"
 #include "exporter/observe/connectivity.hpp"
 #include "exporter/observe/node_fields.hpp"
+#include "exporter/observe/store_gauges.hpp"
 #include "exporter/observe/verdict.hpp"
 
 namespace faultline::observe {
@@ -167,6 +168,12 @@ NodeCounts count_nodes(const std::vector<NodeView>& nodes, const std::set<NodeId
   return counts;
 }
 
+std::int64_t count_unseen(const Nodes& nodes) {
+  return std::ranges::count_if(nodes.views, [&](const NodeView& node) {
+    return !node.up && is_counted_on(node.liveness) && !nodes.kept.contacts.at(node.id).answered;
+  });
+}
+
 /// Some node answers and reports, or shows, that it is not live.
 bool is_denied(const std::vector<NodeView>& nodes, const std::vector<Witness>& witnesses,
                const Readings& readings, WallTime now) {
@@ -176,6 +183,19 @@ bool is_denied(const std::vector<NodeView>& nodes, const std::vector<Witness>& w
          (part != nullptr && std::any_of(part->probes.begin(), part->probes.end(), not_ready)) ||
          std::any_of(nodes.begin(), nodes.end(),
                      [&](const NodeView& node) { return not_ready(node.process); });
+}
+
+/// Leader leases do not need the liveness range. So while no node can renew its record, those that
+/// reach each other go on serving, which leases that were counted since then show.
+bool serve_without_liveness(const Nodes& nodes, const Readings& readings, WallTime now) {
+  const auto holds_leases = [&](const NodeView& node) {
+    const auto gauges = gauges_of(node.id, readings, now);
+    return is_up(node) && gauges && gauges->values->leader_leases > 0 &&
+           gauges->counted_after > node.liveness.since;
+  };
+  // One node alone may hold the leases of ranges with one replica.
+  return nodes.connectivity.valid && nodes.connectivity.cuts.empty() &&
+         std::ranges::count_if(nodes.views, holds_leases) > 1;
 }
 
 /// "n2, n3, n4, n5"; of many the first ones.
@@ -269,12 +289,15 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
       nodes.views, readings, previous == nullptr ? nullptr : &previous->connectivity, now);
   nodes.counts = inventory.named ? count_nodes(nodes.views, heard, readings, now)
                                  : count_seeds(readings, seeds, nodes.views.size(), now);
+  nodes.counts.unseen = count_unseen(nodes);
   nodes.counts.cut_off =
       nodes.counts.processes_known && nodes.counts.answering == 0 && !any_proven_down;
   nodes.counts.confirmed =
       trusted || std::any_of(nodes.views.begin(), nodes.views.end(),
                              [](const auto& n) { return n.process.ready == true; });
   nodes.counts.denied = !nodes.counts.confirmed && is_denied(nodes.views, witnesses, readings, now);
+  nodes.counts.on_leader_leases =
+      nodes.counts.denied && serve_without_liveness(nodes, readings, now);
   nodes.counts.anything_read =
       !nodes.views.empty() || (readings.process && readings.process->reads > 0);
   nodes.remarks = remarks_of(nodes.views, mismatched);

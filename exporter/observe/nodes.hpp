@@ -26,10 +26,12 @@ struct NodeCounts {
   std::int64_t silent = 0;       ///< Of these, that accept connections and do not respond.
   std::int64_t up = 0;           ///< Of these, that count as up.
   std::int64_t may_be_up = 0;    ///< The same with those in doubt.
+  std::int64_t unseen = 0;       ///< Of those in doubt, that are called live and never answered us.
   bool processes_known = false;  ///< Every process was probed lately.
   bool cut_off = false;          ///< None answers, and none is proven to be down.
   bool confirmed = false;        ///< Some node that answers is live.
   bool denied = false;           ///< Nodes answer, and each reports itself not live.
+  bool on_leader_leases = false;  ///< They serve all the same.
 };
 
 /// Stage 2: every node, from all that is known of it.

@@ -61,7 +61,7 @@ SteadyTime Observer::step() {
   const bool fast = unsettled(snapshot);
   if (wiring_.set_calm) wiring_.set_calm(is_calm(snapshot, fast));
   const auto& of_replicas = wiring_.of_replicas;
-  const bool copying = is_copying(memory_.pace, snapshot.at);
+  const bool copying = is_copying(memory_.pace);
   for (auto* poller : wiring_.pollers) {
     const bool follows = std::count(of_replicas.begin(), of_replicas.end(), poller) > 0;
     poller->set_fast(fast || (copying && follows));
@@ -122,8 +122,9 @@ bool Observer::unsettled(const ClusterSnapshot& snapshot) const {
   const auto& cuts = snapshot.connectivity.cuts;
   const bool cut_lately = std::any_of(
       cuts.begin(), cuts.end(), [&](const Cut& cut) { return snapshot.at - cut.since < kCutHold; });
+  const bool is_back = snapshot.healing.catch_up.state == CatchUpState::checking;
   const bool event_lately =
-      cut_lately || (last_event_at_ && snapshot.at - *last_event_at_ < kUnsettledFor);
+      cut_lately || is_back || (last_event_at_ && snapshot.at - *last_event_at_ < kUnsettledFor);
   switch (snapshot.verdict.state) {
     case VerdictState::settling: return true;
     case VerdictState::unavailable:

@@ -5,6 +5,7 @@
 
 #include "common/base/text.hpp"
 #include "exporter/observe/impact.hpp"
+#include "exporter/observe/store_gauges.hpp"
 #include "exporter/observe/verdict.hpp"
 
 namespace faultline::observe {
@@ -46,7 +47,8 @@ std::optional<Quorum> locate_replicas(Opinions& opinions, const Inventory& inven
   kept.lost_stores = find_lost_stores(nodes.views, readings, stores, before.lost_stores, now);
   kept.departures = follow_departures(before.departures, readings, nodes.views, now);
   opinions.descriptors_wanted = any_left(before.departures, kept.departures);
-  opinions.owners = owners_left(stores, kept.lost_stores, now);
+  auto missing = surely_lost(kept.lost_stores, now);
+  opinions.owners = owners_left(stores, missing);
   const auto count = counter(readings, opinions, nodes.views);
   auto descriptors = take_descriptors(before.descriptors, readings);
   const auto moved = moved_since(kept.departures, descriptors.began, now);
@@ -58,8 +60,9 @@ std::optional<Quorum> locate_replicas(Opinions& opinions, const Inventory& inven
     kept.lost_stores.clear();  // Only descriptors show whether replicas are on a store.
     return std::nullopt;
   }
-  opinions.stores_missing = count_lost_stores(nodes.views, readings, stores, kept.lost_stores, now);
-  opinions.lost_stores = words_of_lost(stores, kept.lost_stores, now);
+  opinions.stores_missing = count_lost_stores(nodes.views, readings, missing, now);
+  opinions.lost_stores = words_of_lost(missing);
+  opinions.missing_stores = std::move(missing);
   auto left = moved.surely;
   left.insert(moved.perhaps.begin(), moved.perhaps.end());
   if (!quorum || left.empty()) return quorum;
@@ -141,7 +144,6 @@ Writes check_writes(const sources::ProbePart& part, WallTime now) {
 /// Nodes count their ranges every 10 s. What they counted before the liveness record of a lost node
 /// expired does not show that loss: an exporter that starts then would report a false zero.
 bool gauges_miss_a_loss(const std::vector<NodeView>& nodes) {
-  constexpr milliseconds kCountedEvery{10'000};
   constexpr milliseconds kClocksDiffer{1'000};
   std::optional<WallTime> lost_at;
   for (const auto& node : nodes) {
@@ -151,7 +153,7 @@ bool gauges_miss_a_loss(const std::vector<NodeView>& nodes) {
   }
   return lost_at && std::any_of(nodes.begin(), nodes.end(), [&](const NodeView& node) {
            const auto& gauges = node.replication;
-           return gauges.valid && gauges.read_at < *lost_at + kCountedEvery + kClocksDiffer;
+           return gauges.valid && gauges.read_at < *lost_at + kGaugesCountedEvery + kClocksDiffer;
          });
 }
 
@@ -228,13 +230,18 @@ std::optional<std::int64_t> underreplicated(const Opinions& opinions, bool known
   if (opinions.quorum) {
     // Nodes that are surely down account for at least so many; but a zero must be sure.
     const bool sure = opinions.computed.valid && known;
-    if (sure || opinions.quorum->underreplicated > 0) return opinions.quorum->underreplicated;
+    // Two nodes may count the same range while its lease moves.
+    const auto count = std::clamp(opinions.kept.wanted.underreplicated,
+                                  opinions.quorum->underreplicated, opinions.quorum->ranges);
+    if (sure || count > 0) return count;
     return std::nullopt;
   }
   if (!opinions.native.valid || gauges_miss_a_loss(nodes)) return std::nullopt;
   std::int64_t sum = 0;
   for (const auto& node : nodes) {
-    if (node.replication.valid) sum += node.replication.ranges_underreplicated.value_or(0);
+    if (!node.replication.valid) continue;
+    if (!node.replication.ranges_underreplicated) return std::nullopt;
+    sum += *node.replication.ranges_underreplicated;
   }
   return sum;
 }
@@ -271,7 +278,9 @@ Opinions weigh_opinions(const Inventory& inventory, const Nodes& nodes, const Re
   const bool worse = usable ? surely->without_quorum > at_best->without_quorum
                             : inventory.named && counts.up * 2 <= counts.expected;
   const bool most_may_be_up = counts.may_be_up * 2 > counts.expected;
-  const bool doubted = worse && most_may_be_up;
+  // Nodes that cannot be dialled prove themselves one by one. The last of them are not missing.
+  const bool awaits_proof = counts.unseen > 0 && counts.up + counts.unseen == counts.expected;
+  const bool doubted = (worse || awaits_proof) && most_may_be_up;
   const auto since = doubted_since(before.doubted_since, doubted, counts.denied,
                                    !usable || at_best->without_quorum == 0, previous, now);
   opinions.kept.doubted_since = since;
@@ -296,7 +305,13 @@ Opinions weigh_opinions(const Inventory& inventory, const Nodes& nodes, const Re
   const bool known =
       opinions.lost_early == 0 && opinions.perhaps_moved == 0 &&
       (!opinions.on_hold || !usable || surely->underreplicated == at_best->underreplicated);
+  opinions.kept.wanted =
+      opinions.quorum ? follow_wanted_replicas(before.wanted, opinions.quorum->underreplicated,
+                                               nodes.views, readings, now)
+                      : before.wanted;
   opinions.underreplicated = underreplicated(opinions, known, nodes.views);
+  // The gauges count replicas on a store that is gone as well, so their zero shows nothing then.
+  if (surely && !usable && opinions.underreplicated == 0) opinions.underreplicated.reset();
   return opinions;
 }
 

@@ -1,7 +1,9 @@
 #pragma once
 
 #include "exporter/observe/descriptors.hpp"
+#include "exporter/observe/lost_stores.hpp"
 #include "exporter/observe/nodes.hpp"
+#include "exporter/observe/wanted_replicas.hpp"
 
 namespace faultline::observe {
 
@@ -12,6 +14,7 @@ struct OpinionMemory {
   LostStores lost_stores;
   EarlyLoss early_loss;
   QuorumCounts counts;
+  WantedReplicas wanted;
   std::optional<WallTime> doubted_since;      ///< Since when the quorum is in doubt.
   std::optional<WallTime> native_more_since;  ///< Since when the gauges count more than `computed`.
 };
@@ -42,6 +45,8 @@ struct Opinions {
   bool lost_lately = false;
 
   std::map<NodeId, std::int64_t> stores_missing = {};  ///< By node, where it is known.
+  std::vector<MissingStore> missing_stores = {};
+  CatchUp catch_up = {};  ///< Set by `assemble`, because it needs the rest.
   StoreOwners owners = {};
   bool descriptors_wanted = false;  ///< They are worth reading at once.
   OpinionMemory kept = {};

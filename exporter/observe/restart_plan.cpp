@@ -73,6 +73,13 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
   if (!nodes) return plan;
   const auto is_proven = [&](NodeId id) { return nodes->proven.contains(id); };
   const auto lost = count_quorum(*basis.placement, basis.stores, is_proven).without_quorum;
+  if (const auto& catch_up = basis.followers.catch_up; lost == 0 && catch_up.is_awaited()) {
+    plan.reason = catch_up.sentence;
+    plan.wait_for = ask_when_caught_up(catch_up);
+    plan.pending = awaits_catch_up(basis, question);
+    return plan;
+  }
+  plan.pending = plan.pending || awaits_gauges(basis, question);
   const auto& groups = basis.placement->groups;
   BatchPacker packer{groups, Seating{groups, basis.stores}, nodes->proven, max_parallel};
   NodesByZone zones;
@@ -101,6 +108,7 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
   }
   conclude_plan(plan, lost);
   if (!plan.left_out.empty()) plan.note = "Left out: " + plan.note;
+  if (!plan.batches.empty()) note_evidence(plan.note, basis);
   return plan;
 }
 

@@ -1,5 +1,6 @@
 #include "exporter/observe/verdict.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -74,6 +75,10 @@ std::optional<Finding> from_quorum(const NodeCounts& nodes, const Opinions& opin
 std::optional<Finding> from_doubts(const NodeCounts& nodes, const Opinions& opinions) {
   if (nodes.denied) {
     const auto sentence = answer_text(nodes) + ", but no node reports itself live";
+    if (nodes.on_leader_leases && !opinions.doubt_is_young) {
+      return Finding{VerdictState::degraded,
+                     "Degraded: " + sentence + "; ranges with leader leases still serve"};
+    }
     if (!opinions.doubt_is_young) {
       return Finding{VerdictState::unavailable, "Unavailable: " + sentence};
     }
@@ -107,6 +112,14 @@ std::optional<Finding> from_doubts(const NodeCounts& nodes, const Opinions& opin
   return std::nullopt;
 }
 
+/// A node that is behind is as good as lost to some ranges. Needs `quorum`.
+std::int64_t nodes_to_spare(const Opinions& opinions) {
+  const auto& catch_up = opinions.catch_up;
+  const auto spare = opinions.quorum->can_lose_nodes;
+  if (catch_up.state != CatchUpState::behind) return spare;
+  return std::max<std::int64_t>(0, spare - std::max<std::int64_t>(1, std::ssize(catch_up.nodes)));
+}
+
 /// Quorum everywhere: is anything missing?
 Finding from_health(const NodeCounts& nodes, const Opinions& opinions) {
   const auto under = opinions.underreplicated.value_or(0);
@@ -120,7 +133,10 @@ Finding from_health(const NodeCounts& nodes, const Opinions& opinions) {
     return {VerdictState::unknown,
             "Cluster status unknown: " + up + ", and it was not read yet which ranges have quorum"};
   }
-  const auto can_lose = opinions.quorum->can_lose_nodes;
+  const auto can_lose = nodes_to_spare(opinions);
+  if (can_lose == 0 && opinions.quorum->can_lose_nodes > 0) {
+    return {VerdictState::degraded, "Available, but one more node lost may stall writes"};
+  }
   if (can_lose == 0 && nodes.expected == 1) return {state, "Available, with a single node"};
   if (can_lose == 0) {
     // Also with all nodes up: ranges that are still being copied have too few voters.
@@ -146,6 +162,9 @@ Finding find(const NodeCounts& nodes, const Opinions& opinions, const std::strin
   // With a cut every gauge is green, and clients of both nodes get errors.
   finding.add(cuts, VerdictState::degraded);
   finding.add(opinions.lost_stores, VerdictState::degraded);
+  if (opinions.catch_up.state == CatchUpState::behind) {
+    finding.add(opinions.catch_up.sentence, VerdictState::degraded);
+  }
   if (opinions.claim == GaugeClaim::unconfirmed) {
     finding.add("only " + opinions.claimed_by + " reports " + counted(opinions.claimed, "range") +
                     " without quorum",
@@ -175,7 +194,7 @@ Verdict judge(const NodeCounts& nodes, const Opinions& opinions, const std::stri
   const bool quorum_everywhere =
       verdict.state == VerdictState::available || verdict.state == VerdictState::degraded;
   if (opinions.quorum && quorum_everywhere) {
-    verdict.can_lose_nodes = opinions.quorum->can_lose_nodes;
+    verdict.can_lose_nodes = nodes_to_spare(opinions);
   }
   if (verdict.state == VerdictState::unavailable) verdict.can_lose_nodes = 0;
   verdict.native = opinions.native;

@@ -14,6 +14,12 @@ const std::string KvStatusSource::kNodesStatement =
 const std::string KvStatusSource::kStoresStatement =
     "SELECT node_id, store_id, range_count, lease_count, capacity, available, used"
     " FROM crdb_internal.kv_store_status";
+const std::string KvStatusSource::kGaugesStatement = [] {
+  std::string statement = "SELECT node_id, store_id";
+  for (const auto name : kReplicationGauges)
+    statement.append(", metrics->>'").append(name).append("'");
+  return statement + " FROM crdb_internal.kv_store_status";
+}();
 const std::string KvStatusSource::kSuspectStatement =
     "SELECT value FROM crdb_internal.cluster_settings"
     " WHERE variable = 'server.time_after_store_suspect'";
@@ -30,6 +36,7 @@ Result<std::vector<NodeStatus>> parse_node_status(const sql::Rows& rows) {
     if (cells.error()) return *cells.error();
     if (!updated_at || now - *updated_at > KvStatusSource::kStaleAfter) continue;
     status.updated_at = *updated_at;
+    status.age = std::max(milliseconds{0}, now - *updated_at);
     if (activity) {
       auto latencies = wire::read_peer_latencies(*activity);
       if (!latencies) {
@@ -69,6 +76,31 @@ void KvStatusSource::read_settings(Deadline deadline) {
   if (suspect) time_after_store_suspect_ = suspect;
 }
 
+/// Behind a load balancer there is no other way to the gauges of most nodes. What cannot be read
+/// stays unknown.
+void KvStatusSource::read_gauges(std::vector<NodeStatus>& nodes, Deadline deadline) {
+  const auto members = roster_.members();
+  const auto gives_its_page = [&](const NodeStatus& node) {
+    return std::ranges::any_of(members, [&](const Member& member) {
+      return member.id == node.node && member.answering == Answering::ready;
+    });
+  };
+  if (std::ranges::all_of(nodes, gives_its_page)) return;
+  const auto rows = session_.query_here(kGaugesStatement, deadline);
+  if (!rows) return;
+  for (const auto& row : *rows) {
+    CellReader cells{row, "kv_store_status"};
+    const auto node =
+        std::ranges::find(nodes, NodeId{cells.integer(0, "node_id")}, &NodeStatus::node);
+    const StoreId store{cells.integer(1, "store_id")};
+    if (cells.error() || node == nodes.end()) continue;
+    std::size_t column = 2;
+    for (const auto name : kReplicationGauges) {
+      add_gauge(node->gauges, name, store, cells.maybe_text(column++).value_or(""));
+    }
+  }
+}
+
 Result<KvStatusPart> KvStatusSource::read(Deadline deadline) {
   const auto nodes = roster_.members().size();
   off_.clear();
@@ -87,6 +119,7 @@ Result<KvStatusPart> KvStatusSource::read(Deadline deadline) {
   auto store_status = parse_store_status(*store_rows);
   if (!store_status) return store_status.error();
   read_settings(deadline);
+  read_gauges(node_status.value(), deadline);
   KvStatusPart part{std::move(node_status).value(), std::move(store_status).value(),
                     time_until_store_dead_, time_after_store_suspect_};
   std::erase_if(part.stores, [&](const StoreStatus& store) {

@@ -7,6 +7,7 @@
 
 #include "common/poll/source.hpp"
 #include "exporter/sources/gateway_session.hpp"
+#include "exporter/sources/vars_text.hpp"
 
 namespace faultline::sources {
 
@@ -25,6 +26,8 @@ struct NodeStatus {
   NodeId node;
   WallTime updated_at;
   std::map<NodeId, double> latency_ms;  ///< Round trips to its peers.
+  milliseconds age{0};                  ///< When it was read.
+  NodeVars gauges = {};  ///< `kReplicationGauges`; read only while some node is out of reach.
 };
 
 /// Every node's and store's own account, without those of nodes that have stopped writing:
@@ -47,12 +50,13 @@ struct KvStatusPart {
 [[nodiscard]] Result<std::vector<StoreStatus>> parse_store_status(const sql::Rows& rows);
 
 /// Tier T3: kv_node_status and kv_store_status, two scans of one system range; never the
-/// columns metrics, args and env, which are long or secret. Slower above 20 nodes and off
-/// above 100, where each answer is megabytes in the gateway.
+/// whole of the columns metrics, args and env, which are long or secret. Slower above 20 nodes and
+/// off above 100, where each answer is megabytes in the gateway.
 class KvStatusSource final : public poll::Source<KvStatusPart> {
  public:
   static const std::string kNodesStatement;
   static const std::string kStoresStatement;
+  static const std::string kGaugesStatement;
   static const std::string kSuspectStatement;         ///< A setting that SHOW ALL hides.
   static constexpr milliseconds kStaleAfter{30'000};  ///< Nodes write every 10 s.
   static constexpr std::size_t kManyNodes = 20;
@@ -70,6 +74,7 @@ class KvStatusSource final : public poll::Source<KvStatusPart> {
 
  private:
   void read_settings(Deadline deadline);
+  void read_gauges(std::vector<NodeStatus>& nodes, Deadline deadline);
 
   GatewaySession& session_;
   const Roster& roster_;

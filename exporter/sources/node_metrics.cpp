@@ -226,7 +226,7 @@ void MetricsSource::read_over_sql(const std::vector<Member>& members,
     auto& known = known_.at(member.sql);
     const bool has_page = is_good(member.http) || (known.identity && is_good(known.identity->http));
     const bool can_tell = known.identity || known.generation != 0 || late.contains(member.sql);
-    const bool is_only_way = all_fail && member.answering == Answering::unknown;
+    const bool is_only_way = all_fail && member.answering != Answering::ready;
     if (can_tell && (!has_page || is_only_way) && member.answering != Answering::silent) {
       asked.insert(member.sql);
     } else {

@@ -99,7 +99,8 @@ void NodePages::request(const std::string& address) {
   auto& page = pages_.at(address);
   page.is_asked = true;
   page.is_awaited = !page.owner.is_silent;
-  auto get = nodes_.request(address, "/_status/vars", kPageLimit);
+  auto get = nodes_.request(
+      address, page.is_filtered ? "/_status/vars?visibility=all" : "/_status/vars", kPageLimit);
   if (!get) return on_answer(get.error());
   calls_.add({std::move(*get), on_answer, on_text});
 }
@@ -120,6 +121,8 @@ void NodePages::take(NodeMetrics page, const Result<net::HttpResponse>& answer,
   } else {
     page.error = vars.error().message;
   }
+  const bool lacks_gauges = !page.vars || !page.vars->entries_behind;
+  if (answer && answer->status == 200 && lacks_gauges) known.is_filtered = true;
   const bool changed = known.last && reports_change(*known.last, page);
   if (auto closed = closed_by(answer, page.http, known.owner.is_doubtful)) {
     closed_.insert_or_assign(page.http, std::move(*closed));

@@ -62,6 +62,7 @@ class NodePages {
     std::optional<NodeMetrics> last;
     bool is_asked = false;
     bool is_awaited = false;
+    bool is_filtered = false;  ///< From v26.3 on, a setting may hide gauges that are not asked for.
   };
   struct Closed {
     std::string reason;

@@ -28,13 +28,21 @@ struct Wanted {
   bool of_all_tenants = false;
 };
 
-constexpr std::array<Wanted, 13> kWanted{{
+constexpr std::array<Wanted, 21> kWanted{{
     {"liveness_livenodes", &NodeVars::live_nodes},
     {"ranges", &NodeVars::ranges},
     {"ranges_unavailable", &NodeVars::ranges_unavailable},
     {"ranges_underreplicated", &NodeVars::ranges_underreplicated},
     {"replicas", &NodeVars::replicas},
     {"replicas_leaseholders", &NodeVars::leaseholders},
+    {"replicas_uninitialized", &NodeVars::replicas_uninitialised},
+    {"leases_leader", &NodeVars::leader_leases},
+    {"raftlog_behind", &NodeVars::entries_behind},
+    {"queue_raftsnapshot_pending", &NodeVars::snapshots_queued},
+    {"raft_flows_state_snapshot", &NodeVars::followers_in_snapshot},
+    {"raft_flows_state_probe", &NodeVars::followers_probed},
+    {"admission_raft_paused_replicas", &NodeVars::followers_paused},
+    {"range_snapshots_recv_in_progress", &NodeVars::snapshots_arriving},
     {"rpc_heartbeats_nominal", &NodeVars::connections_good},
     {"rpc_heartbeats_initializing", &NodeVars::connections_bad},
     {"rpc_connection_healthy", &NodeVars::connections_good},
@@ -58,11 +66,14 @@ bool may_be_wanted(const char* line, std::size_t size) {
     return size >= count && std::memcmp(line, with, count) == 0;
   };
   switch (size == 0 ? '#' : *line) {
-    case 'l': return begins("liveness_l", 10);
+    case 'a': return begins("admission_raft_p", 16);
+    case 'l': return begins("liveness_l", 10) || begins("leases_le", 9);
     case 'n': return begins("node_id", 7);
+    case 'q': return begins("queue_raftsnapshot_pe", 21);
     case 'r':
       return begins("ranges", 6) || begins("replicas", 8) || begins("rpc_c", 5) ||
-             begins("rpc_h", 5);
+             begins("rpc_h", 5) || begins("raftlog_b", 9) || begins("raft_flows_s", 12) ||
+             begins("range_snapshots_recv_i", 22);
     case 's':
       return begins("sql_query_s", 11) || begins("sql_fai", 7) ||
              begins("sql_service_latency_b", 21);
@@ -287,7 +298,10 @@ Result<NodeVars> VarsReader::finish() {
 
 void add_gauge(NodeVars& vars, std::string_view name, std::optional<StoreId> store,
                std::string_view value) {
-  const auto* wanted = find_wanted(name);
+  std::string on_page{name};
+  std::ranges::replace_if(
+      on_page, [](char c) { return c == '.' || c == '-'; }, '_');
+  const auto* wanted = find_wanted(on_page);
   const auto count = count_of(value);
   if (wanted != nullptr && count) add_wanted(vars, *wanted, store, *count);
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <map>
 #include <memory>
 #include <optional>
@@ -36,9 +37,31 @@ struct NodeVars {
   std::optional<std::int64_t> statements;
   std::optional<std::int64_t> statements_failed;
   Latencies latencies;  ///< Of these; only on the page.
+  /// Of the ranges that this node leads. None of them says which follower it is about.
+  std::optional<std::int64_t> entries_behind;
+  std::optional<std::int64_t> snapshots_queued;
+  std::optional<std::int64_t> followers_in_snapshot;  ///< From v25.1 on, as is the next.
+  std::optional<std::int64_t> followers_probed;
+  std::optional<std::int64_t> followers_paused;
+  std::optional<std::int64_t> leader_leases;
+  /// Of this node as a follower. A new replica is uninitialised until it has its first snapshot.
+  std::optional<std::int64_t> snapshots_arriving;
+  std::optional<std::int64_t> replicas_uninitialised;
 };
 
-/// Adds what the gauge `name` (as on the page, with underscores) says of one store or of the
+/// The gauges of a store that tell how well its ranges are replicated, as SQL names them.
+inline constexpr std::array<std::string_view, 9> kReplicationGauges{
+    "ranges.underreplicated",
+    "replicas.leaseholders",
+    "raftlog.behind",
+    "queue.raftsnapshot.pending",
+    "raft.flows.state_snapshot",
+    "raft.flows.state_probe",
+    "admission.raft.paused_replicas",
+    "range.snapshots.recv-in-progress",
+    "replicas.uninitialized"};
+
+/// Adds what the gauge `name` (as on the page or in SQL) says of one store or of the
 /// node, if we need it; what is no count is left out.
 void add_gauge(NodeVars& vars, std::string_view name, std::optional<StoreId> store,
                std::string_view value);

@@ -74,7 +74,8 @@ def settled(snapshot, nodes=3):
             and all(n["liveness"]["state"] == "live" and n["process"]["state"] == "reachable" and n["process"]["ready"]
                     for n in snapshot["nodes"])
             and (snapshot["verdict"]["can_lose_nodes"] or 0) >= 1
-            and snapshot["ranges_total"] and snapshot["ranges_underreplicated"] == 0)
+            and snapshot["ranges_total"] and snapshot["ranges_underreplicated"] == 0
+            and snapshot["healing"]["state"] == "healed")
 
 
 def leases_are_spread(snapshot):

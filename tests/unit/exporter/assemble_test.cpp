@@ -360,10 +360,12 @@ TEST(Assemble, AnUnknownStoreMakesTheComputedOpinionInvalid) {
   const auto placement = test::with_ranges(*cluster.readings.placement->part,
                                            {{{StoreId{99}, StoreId{11}, StoreId{12}}, 1}});
   cluster.readings.placement->part = std::make_shared<const sources::PlacementPart>(placement);
+  ++cluster.readings.placement->reads;
   const auto& snapshot = cluster.assemble();
   EXPECT_FALSE(snapshot.verdict.computed.valid);
   EXPECT_EQ(snapshot.verdict.can_lose_nodes, std::nullopt);
   EXPECT_EQ(snapshot.verdict.state, VerdictState::available);
+  EXPECT_EQ(snapshot.ranges_underreplicated, std::nullopt);
 }
 
 }  // namespace

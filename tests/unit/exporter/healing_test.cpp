@@ -46,6 +46,32 @@ TEST(Healing, AWholeClusterHasNothingToSay) {
   EXPECT_EQ(healing.done_at, std::nullopt);
 }
 
+TEST(Healing, IsNotCalledBlockedBeforeTheDescriptorsWereReadAgain) {
+  ToyCluster cluster{5, 50};
+  cluster.look();
+  cluster.set(2, State::killed);
+  cluster.advance(seconds{310});
+  ASSERT_EQ(cluster.look().healing.state, HealingState::copying);
+  const auto last_read = cluster.readings.placement;
+  cluster.advance(seconds{200});
+  cluster.poll();
+  cluster.readings.placement = last_read;
+  EXPECT_EQ(cluster.assemble().healing.state, HealingState::copying);
+  EXPECT_EQ(cluster.look().healing.state, HealingState::blocked);
+}
+
+TEST(Healing, FullRangesTakeSixteenSecondsEach) {
+  ToyCluster cluster{5, 50};
+  cluster.look();
+  cluster.set(2, State::killed);
+  cluster.advance(seconds{310});
+  cluster.poll();
+  auto placement = *cluster.readings.placement->part;
+  placement.space[StoreId{11}].used = 30 * (std::int64_t{512} << 20U);
+  cluster.readings.placement->part = std::make_shared<const sources::PlacementPart>(placement);
+  EXPECT_EQ(cluster.assemble().healing.done_at, cluster.now + seconds{30 * 16 / 4});
+}
+
 TEST(Healing, WaitsUntilTheNodeCountsAsDeadAndThenCopies) {
   ToyCluster cluster{5, 50};
   cluster.watch(seconds{1});

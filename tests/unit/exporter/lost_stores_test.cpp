@@ -63,6 +63,24 @@ TEST(LostStore, TwoOfThemCostTheirRangesTheQuorumAlthoughAllNodesLive) {
   EXPECT_TRUE(forecast->valid) << forecast->reason;
 }
 
+TEST(LostStore, IsFoundAlsoIfItWasLostBeforeOurFirstLook) {
+  ToyCluster cluster(3, 12, 3, 2);
+  cluster.lose_store(22);
+  const auto& first = cluster.look();
+  EXPECT_EQ(first.ranges_underreplicated, 6);
+  EXPECT_THAT(first.verdict.sentence, HasSubstr("store 22 of n2 is missing"));
+  EXPECT_EQ(first.nodes[1].stores_missing, 1);
+}
+
+TEST(LostStore, WhoseNodeCannotBeToldIsCountedForNoNode) {
+  ToyCluster cluster(9, 18, 3, 2);
+  cluster.lose_store(22);
+  const auto& first = cluster.look();
+  EXPECT_EQ(first.ranges_underreplicated, 3);
+  EXPECT_THAT(first.verdict.sentence, HasSubstr("store 22 is missing"));
+  EXPECT_FALSE(first.nodes[1].stores_missing);
+}
+
 TEST(LostStore, OneThatNoReplicaLiesOnMayGo) {
   ToyCluster cluster(3, 1, 3, 2);  // One range, on first stores.
   cluster.watch(seconds{20});

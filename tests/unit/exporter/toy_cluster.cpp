@@ -60,7 +60,10 @@ void ToyCluster::set(int number, State state) {
     node.frozen.clear();
     for (const auto& other : nodes_) node.frozen.push_back(other.expires_at);
   }
-  if (state == State::up && node.state == State::killed) ++node.epoch;
+  if (state == State::up && node.state == State::killed) {
+    ++node.epoch;
+    node.started_at = now;
+  }
   node.state = state;
   node.since = now;
 }
@@ -177,7 +180,7 @@ sources::GossipView ToyCluster::view_of(const Node& witness) const {
     row.address = row.sql_address = sql(node.id);
     row.locality = "region=local,zone=z" + std::to_string(node.id.value);
     row.build_tag = "v22.1.0-alpha.20220214";
-    row.started_at = from_ms(1'795'423'255'000);
+    row.started_at = node.started_at;
     const bool forgotten = left || (lost && now - lost_since >= kStoresForgotten);
     row.ranges = forgotten ? 0 : static_cast<std::int64_t>(voters_.size());
     row.leases = forgotten ? 0 : node.leases;
@@ -198,6 +201,7 @@ sources::NodeVars ToyCluster::vars_of(const Node& node) const {
   vars.ranges_underreplicated = node.underreplicated;
   vars.replicas = static_cast<std::int64_t>(voters_.size());
   vars.leaseholders = node.leases;
+  vars.entries_behind = vars.followers_in_snapshot = 0;
   for (int each = 1; each <= stores_; ++each) {
     const StoreId store{node.id.value + 10 * each};
     if (!lost_stores_.contains(store)) vars.stores.push_back(store);
@@ -205,6 +209,7 @@ sources::NodeVars ToyCluster::vars_of(const Node& node) const {
   const auto peers = static_cast<std::int64_t>(nodes_.size()) - 1;
   vars.connections_bad = 2 * peers_lost(node);
   vars.connections_good = 2 * peers - *vars.connections_bad;
+  if (bend_gauges) bend_gauges(vars);
   return vars;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <string>
 #include <utility>
@@ -61,6 +62,7 @@ class ToyCluster {
   /// The nodes that the exporter can connect to; empty: all.
   std::optional<std::set<NodeId>> reachable;
   bool others_refuse = false;  ///< As with a firewall that rejects; else it drops packets.
+  std::function<void(sources::NodeVars&)> bend_gauges;  ///< Of each page, before it is read.
 
   /// assemble and remember, without polling.
   const ClusterSnapshot& assemble();
@@ -71,6 +73,7 @@ class ToyCluster {
     NodeId id;
     State state = State::up;
     WallTime since;
+    WallTime started_at = from_ms(1'795'423'255'000);
     WallTime expires_at;
     std::int64_t epoch = 1;
     std::int64_t leases = 0;

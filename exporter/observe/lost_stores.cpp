@@ -1,0 +1,133 @@
+#include "exporter/observe/lost_stores.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <set>
+
+#include "common/base/text.hpp"
+#include "exporter/observe/standing.hpp"
+#include "exporter/observe/store_gauges.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+/// The nodes that are up and report their stores.
+std::map<NodeId, const std::vector<StoreId>*> reported_stores(const std::vector<NodeView>& nodes,
+                                                              const Readings& readings,
+                                                              WallTime now) {
+  std::map<NodeId, const std::vector<StoreId>*> reported;
+  for (const auto& node : nodes) {
+    const auto gauges = is_up(node) ? gauges_of(node.id, readings, now) : std::nullopt;
+    if (gauges && !gauges->values->stores.empty()) reported[node.id] = &gauges->values->stores;
+  }
+  return reported;
+}
+
+/// A node has one replica of a range at most, so it is the only one that shares none with the
+/// store.
+std::optional<NodeId> deduce_owner(StoreId store, const sources::VoterGroups& groups,
+                                   const std::vector<NodeView>& nodes,
+                                   const std::map<StoreId, NodeId>& owners) {
+  std::set<NodeId> left;
+  for (const auto& node : nodes) left.insert(node.id);
+  const auto id_of = [&](sources::Slot slot) { return groups.stores()[slot].id; };
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto voters = groups[i].voters;
+    if (std::ranges::count(voters, store, id_of) == 0) continue;
+    for (const auto slot : voters) {
+      if (const auto owner = owners.find(id_of(slot)); owner != owners.end())
+        left.erase(owner->second);
+    }
+  }
+  return left.size() == 1 ? std::optional{*left.begin()} : std::nullopt;
+}
+
+/// Since when each node has had the stores that it has now: they change only when it starts. Empty:
+/// some node has not told its stores.
+std::optional<WallTime> stores_fixed_since(const std::vector<NodeView>& nodes,
+                                           const std::map<StoreId, NodeId>& owners, WallTime now) {
+  std::set<NodeId> told;
+  for (const auto& [store, node] : owners) told.insert(node);
+  std::optional<WallTime> since;
+  for (const auto& node : nodes) {
+    if (!is_expected(node)) continue;
+    if (!told.contains(node.id) || !node.started_at) return std::nullopt;
+    since = std::max(since, std::optional{std::min(*node.started_at, now)});
+  }
+  return since;
+}
+
+}  // namespace
+
+LostStores find_lost_stores(const std::vector<NodeView>& nodes, const Readings& readings,
+                            const std::map<StoreId, NodeId>& owners, const LostStores& before,
+                            WallTime now) {
+  if (!readings.placement || !readings.placement->part) return {};
+  const auto& groups = readings.placement->part->groups;
+  const auto reported = reported_stores(nodes, readings, now);
+  LostStores lost;
+  for (const auto& store : groups.stores()) {
+    if (store.voters == 0) continue;  // One that has been emptied may be removed for good.
+    const auto known = before.find(store.id);
+    if (const auto owner = owners.find(store.id); owner != owners.end()) {
+      const auto has = reported.find(owner->second);
+      if (has == reported.end() || std::ranges::count(*has->second, store.id) > 0) continue;
+      lost[store.id] = {known == before.end() ? now : known->second.since, owner->second};
+    } else if (const auto since = stores_fixed_since(nodes, owners, now)) {
+      // Later on, an unknown store may be that of a node that gossip has not listed yet.
+      const bool is_first_look = readings.placement->reads <= 1;
+      lost[store.id] = known != before.end()
+                           ? known->second
+                           : LostStore{is_first_look ? *since : now,
+                                       deduce_owner(store.id, groups, nodes, owners)};
+    }
+  }
+  return lost;
+}
+
+std::vector<MissingStore> surely_lost(const LostStores& lost, WallTime now) {
+  std::vector<MissingStore> missing;
+  for (const auto& [id, store] : lost) {
+    if (now - store.since >= kStoreHold) missing.push_back({id, store.node});
+  }
+  return missing;
+}
+
+std::map<NodeId, std::int64_t> count_lost_stores(const std::vector<NodeView>& nodes,
+                                                 const Readings& readings,
+                                                 const std::vector<MissingStore>& missing,
+                                                 WallTime now) {
+  std::map<NodeId, std::int64_t> counts;
+  if (!readings.placement || !readings.placement->part) return counts;
+  if (std::ranges::all_of(missing, [](const auto& store) { return store.node.has_value(); })) {
+    for (const auto& item : reported_stores(nodes, readings, now)) counts[item.first] = 0;
+  }
+  for (const auto& store : missing) {
+    if (store.node) ++counts[*store.node];
+  }
+  return counts;
+}
+
+StoreOwners owners_left(const std::map<StoreId, NodeId>& owners,
+                        const std::vector<MissingStore>& missing) {
+  StoreOwners left{owners.begin(), owners.end()};
+  for (const auto& store : missing) left[store.id].reset();
+  return left;
+}
+
+std::string words_of_lost(const std::vector<MissingStore>& missing) {
+  constexpr std::size_t kNamed = 4;
+  std::string list;
+  for (std::size_t i = 0; i < std::min(missing.size(), kNamed); ++i) {
+    const auto& [id, node] = missing[i];
+    list +=
+        (i == 0 ? "" : ", ") + std::to_string(id.value) + (node ? " of " + node_name(*node) : "");
+  }
+  if (missing.empty()) return {};
+  if (missing.size() == 1) return "store " + list + " is missing";
+  if (missing.size() > kNamed) list += ", …";
+  return std::to_string(missing.size()) + " stores are missing: " + list;
+}
+
+}  // namespace faultline::observe

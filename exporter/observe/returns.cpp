@@ -1,0 +1,109 @@
+#include "exporter/observe/returns.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "common/judge/node_status.hpp"
+#include "exporter/observe/connectivity.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+/// A busy node may miss a single look of ours.
+constexpr milliseconds kBriefAbsence{2'000};
+
+/// Of the two ends of each cut, the one that has lost more peers; both if neither has.
+std::set<NodeId> cut_off_nodes(const Connectivity& connectivity) {
+  std::map<NodeId, int> cuts;
+  for (const auto& cut : connectivity.cuts) {
+    ++cuts[cut.a];
+    ++cuts[cut.b];
+  }
+  std::set<NodeId> nodes;
+  for (const auto& cut : connectivity.cuts) {
+    if (cuts[cut.a] >= cuts[cut.b]) nodes.insert(cut.a);
+    if (cuts[cut.b] >= cuts[cut.a]) nodes.insert(cut.b);
+  }
+  return nodes;
+}
+
+bool is_blocked_by_fault(const NodeView& node, const Readings& readings, WallTime now) {
+  const auto* chaos = fresh(readings.containers, now, kContainersAgeMax);
+  return chaos != nullptr && std::ranges::any_of(chaos->faults, [&](const FaultView& fault) {
+           const bool blocks =
+               judge::cuts_connections(fault) || fault.kind == FaultKind::disk_stall;
+           return blocks && is_open(fault.state) && judge::is_on(fault, node);
+         });
+}
+
+bool is_gone_or_silent(const NodeView& node, const Nodes& nodes, const Opinions& opinions) {
+  if (node.up) return !*node.up;
+  if (is_silent(node.process) && nodes.kept.contacts.at(node.id).answered) return true;
+  // When one node dies, the records of the others may expire for some seconds too.
+  return is_lost(node.liveness) && nodes.counts.confirmed && !opinions.on_hold;
+}
+
+/// How long ago the node restarted while others ran on; empty: it did not, or not lately.
+std::optional<milliseconds> age_of_restart(NodeId id, const Readings& readings) {
+  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
+    const auto* view = *reading ? (*reading)->part.get() : nullptr;
+    const auto* row = view == nullptr ? nullptr : row_of(*view, id);
+    // Each start but the first raises the epoch.
+    if (row == nullptr || !row->started_at || row->epoch <= 1) continue;
+    const auto started_at = *row->started_at;
+    const auto ran_before = [&](const sources::GossipRow& other) {
+      return other.started_at && *other.started_at + kBriefAbsence < started_at;
+    };
+    const auto age = std::max(milliseconds{0}, view->database_now - started_at);
+    if (age < kReturnIsRecentFor && std::ranges::any_of(view->rows, ran_before)) return age;
+  }
+  return std::nullopt;
+}
+
+void follow_start(Returns& returns, const NodeView& node, const Readings& readings, WallTime now) {
+  if (!node.started_at) return;
+  const auto [known, is_first_look] = returns.starts.try_emplace(node.id, *node.started_at);
+  if (known->second < *node.started_at) {
+    known->second = *node.started_at;
+    returns.away[node.id] = {now, now, false, true};
+  } else if (const auto age = is_first_look ? age_of_restart(node.id, readings) : std::nullopt) {
+    returns.away[node.id] = {now - *age, now - *age, false, true};
+  }
+}
+
+}  // namespace
+
+Returns follow_returns(Returns returns, const Nodes& nodes, const Opinions& opinions,
+                       const Readings& readings, WallTime now) {
+  const auto cut_off = cut_off_nodes(nodes.connectivity);
+  // Connections to a node that is back stay broken for some seconds, which looks like new cuts.
+  const bool reconnects = std::ranges::any_of(returns.away, [&](const auto& each) {
+    return now - each.second.until < kCutHold && !cut_off.contains(each.first);
+  });
+  for (const auto& node : nodes.views) {
+    follow_start(returns, node, readings, now);
+    const bool is_cut_off =
+        cut_off.contains(node.id) && (!reconnects || returns.away.contains(node.id));
+    const bool is_away = is_gone_or_silent(node, nodes, opinions) || is_cut_off ||
+                         is_blocked_by_fault(node, readings, now);
+    if (!is_away && !returns.away.contains(node.id)) continue;
+    auto& time = returns.away[node.id];
+    const bool was_away = std::exchange(time.goes_on, is_away);
+    if (!is_away && !was_away) continue;
+    if (!was_away) time.since = now;
+    time.until = now;
+    const bool was_down =
+        node.up == false && (is_lost(node.liveness) || nodes.kept.contacts.at(node.id).refused);
+    time.needs_proof = time.needs_proof || was_down || now - time.since >= kBriefAbsence;
+  }
+  std::erase_if(returns.away, [&](const auto& each) {
+    const auto* node = find_node(nodes.views, each.first);
+    return node == nullptr || !is_expected(*node);
+  });
+  return returns;
+}
+
+}  // namespace faultline::observe

@@ -1,0 +1,24 @@
+#pragma once
+
+#include <optional>
+
+#include "exporter/observe/readings.hpp"
+
+namespace faultline::observe {
+
+/// A store computes its gauges this often, however often they are read.
+inline constexpr milliseconds kGaugesCountedEvery{10'000};
+
+/// The gauges of a node's stores. `values` points into the readings.
+struct StoreGauges {
+  const sources::NodeVars* values = nullptr;
+  WallTime counted_after;  ///< They may know nothing of what happened since.
+  bool is_from_status = false;
+};
+
+/// From the node itself if it can be reached, otherwise from the status that it last wrote to the
+/// cluster. Empty: neither is recent.
+[[nodiscard]] std::optional<StoreGauges> gauges_of(NodeId id, const Readings& readings,
+                                                   WallTime now);
+
+}  // namespace faultline::observe
