@@ -35,7 +35,7 @@ faultline_library(chaosd_core
     service/vigil.cpp
     experiments/conditions.cpp experiments/experiment.cpp experiments/experiment_book.cpp experiments/experiment_lines.cpp
     experiments/experiment_runner.cpp experiments/experiment_service.cpp experiments/metric_query.cpp experiments/schedule.cpp
-    experiments/steps.cpp
+    experiments/steps.cpp experiments/experiment_queries.cpp
   LINKS chaosd_engine)
 
 # What talks to others: the runtimes, and the API.

@@ -67,54 +67,6 @@ std::vector<FaultView*> refresh(ExperimentRun& run, const std::string& experimen
   return missing;
 }
 
-std::vector<Result<QueryAnswer>> ExperimentRunner::ask_prometheus(
-    const std::vector<std::string>& queries) {
-  if (queries.empty()) return {};
-  if (sources_.prometheus == nullptr) {
-    const Error missing{ErrorCode::unavailable, "no Prometheus is configured"};
-    return {queries.size(), Result<QueryAnswer>{missing}};
-  }
-  if (prometheus_silent_) return {queries.size(), Result<QueryAnswer>{*prometheus_silent_}};
-  auto answers = sources_.prometheus->ask(queries);
-  for (const auto& answer : answers) {
-    if (answer) continue;
-    // Other errors are about that query. A connection that cannot be made is `unavailable`, and may
-    // have taken as long as a timeout.
-    const ErrorCode code = answer.error().code;
-    if (code == ErrorCode::timeout || code == ErrorCode::unavailable) {
-      prometheus_silent_ = answer.error();
-    }
-  }
-  return answers;
-}
-
-const Result<ClusterState>& ExperimentRunner::cluster() {
-  if (!state_) {
-    state_ = sources_.exporter != nullptr
-                 ? sources_.exporter->state()
-                 : Error{ErrorCode::unavailable, "no exporter is configured (--exporter.address)"};
-  }
-  return *state_;
-}
-
-std::vector<Finding> ExperimentRunner::look(const std::vector<AbortCondition>& conditions) {
-  std::vector<std::string> queries;
-  for (const auto& condition : conditions) {
-    const auto* const query = std::get_if<QueryCondition>(&condition.of);
-    if (query != nullptr) queries.push_back(query->query);
-  }
-  const Error unused{ErrorCode::unavailable, ""};
-  const auto answers = ask_prometheus(queries);
-  auto answer = answers.begin();
-  std::vector<Finding> findings;
-  for (const auto& condition : conditions) {
-    const bool is_query = std::holds_alternative<QueryCondition>(condition.of);
-    findings.push_back(is_query ? evaluate(condition, unused, *answer++)
-                                : evaluate(condition, cluster(), unused));
-  }
-  return findings;
-}
-
 void ExperimentRunner::step() {
   state_.reset();
   prometheus_silent_.reset();
@@ -239,7 +191,7 @@ void ExperimentRunner::begin(Experiment experiment) {
 
 void ExperimentRunner::inject(Experiment& experiment) {
   ExperimentRun& run = experiment.runs.back();
-  progress_of(experiment).rest.reset();
+  const auto rest = std::exchange(progress_of(experiment).rest, std::nullopt);
   say_waits_for(experiment, "");
   InjectOrder order = order_of(experiment.steps[run.step]);
   if (order.faults.empty()) {
@@ -250,6 +202,8 @@ void ExperimentRunner::inject(Experiment& experiment) {
   const std::string& accepted = experiment.accepted[run.step];
   if (!accepted.empty()) order.accept_plan = accepted;
   const auto done = guard_.inject(order);
+  if (done && done->faults.empty() && rest && waits_for_evidence(experiment, *rest, done->plan))
+    return;
   std::string why_not;
   if (!done) {
     why_not = done.error().message;
@@ -266,6 +220,21 @@ void ExperimentRunner::inject(Experiment& experiment) {
   // A request to stop that came while the guard was busy did not see these faults.
   const auto now = book_.find(experiment.id);
   if (now && !now->wanted) stop(experiment, ExperimentState::stopped, now->stop_reason);
+}
+
+/// It takes some seconds to see whether the nodes of the step before have caught up. The run stays
+/// at the end of that step meanwhile.
+bool ExperimentRunner::waits_for_evidence(Experiment& experiment, Rest rest, const Plan& plan) {
+  constexpr std::chrono::seconds kWaitMost{90};
+  const SteadyTime now = clock_.now().steady;
+  rest.held_since = rest.held_since.value_or(now);
+  const bool may_pass = plan.forecast && plan.forecast->pending && plan.forecast->quorum_lost == 0;
+  if (!may_pass || now - *rest.held_since >= kWaitMost) return false;
+  experiment.runs.back().step -= 1;
+  progress_of(experiment).rest = rest;
+  say_waits_for(experiment, "waiting before the next step: " + joined(plan.reasons));
+  keep(experiment);
+  return true;
 }
 
 std::string ExperimentRunner::why_abort(const Experiment& experiment) {

@@ -65,6 +65,7 @@ class ExperimentRunner {
     std::optional<SteadyTime> looked_at = {};
     std::optional<SteadyTime> told_at = {};
     std::optional<SteadyTime> healed_since = {};
+    std::optional<SteadyTime> held_since = {};  ///< The next step waits for evidence.
   };
   /// Of a run that was begun since chaosd started.
   struct Progress {
@@ -77,6 +78,7 @@ class ExperimentRunner {
   void begin(Experiment experiment);
   void advance(Experiment experiment);
   void inject(Experiment& experiment);
+  [[nodiscard]] bool waits_for_evidence(Experiment& experiment, Rest rest, const Plan& plan);
   /// Whether the step's pause is over, and the cluster has healed if it waits for that.
   [[nodiscard]] bool has_rested(Experiment& experiment);
   [[nodiscard]] bool has_healed(Experiment& experiment, Rest& rest, SteadyTime deadline);

@@ -132,6 +132,10 @@ Result<Impact> read_impact(std::string_view body) {
   impact.answer = reader.get<std::optional<ImpactAnswer>>("answer").value_or(ImpactAnswer::yes);
   impact.answer_sentence = reader.text_or("answer_sentence", "");
   impact.pending = wire::is_true_at(*document, "pending");
+  for (const auto& reason : wire::list_at(*document, "reasons")) {
+    if (auto known = wire::read<ImpactReason>(reason))
+      impact.reasons.push_back(std::move(known).value());
+  }
   if (impact.valid) {
     impact.ranges_total = reader.integer("ranges_total");
     impact.lease_lost = reader.maybe_integer("lease_lost");
@@ -229,9 +233,15 @@ Result<Impact> ExporterClient::impact(const ImpactQuestion& question, bool patie
   if (body) {
     auto impact = read_impact(*body);
     if (!patient || !impact || !impact->pending) return impact;
-    const auto later =
-        get(target + std::to_string(kEvidenceLimit.count()), deadline + kEvidenceLimit);
-    return later ? read_impact(*later) : later.error();
+    const auto wait = [&](Deadline until) {
+      const auto later = get(target + std::to_string(kEvidenceLimit.count()), until);
+      return later ? read_impact(*later) : later.error();
+    };
+    impact = wait(deadline + kEvidenceLimit);
+    // The gauges that show whether a node has caught up take longer than a sign of life.
+    const bool awaits_gauges = impact && impact->pending && !impact->reasons.empty() &&
+                               impact->reasons.front().code == ReasonCode::catching_up;
+    return awaits_gauges ? wait(deadline + 2 * kEvidenceLimit) : impact;
   }
   // Also when it could not be connected to in time; a refused connection costs none.
   if (std::chrono::steady_clock::now() >= deadline) {

@@ -45,7 +45,8 @@ void RunWatch::tell(milliseconds longest) {
 }
 
 std::chrono::seconds longest_run(const json& experiment) {
-  constexpr std::int64_t kBetweenStepsS = 20;  // To revert one, to be sure of healing, to plan one.
+  // To revert one, to be sure of healing, to wait for evidence for the next, and to plan it.
+  constexpr std::int64_t kBetweenStepsS = 110;
   std::int64_t sum = 0;
   for (const auto& step : list_at(experiment, "steps")) {
     sum += (sum > 0 ? kBetweenStepsS : 0) + number_at(step, "longest_s").value_or(0);

@@ -103,6 +103,11 @@ std::string why_not_steady(const Scenario& scenario, const json& state) {
        number_at(state, "ranges_unavailable"), number_at(state, "ranges_underreplicated")});
 }
 
+std::string why_not_caught_up(Session& session) {
+  const auto state = session.exporter().get("/api/v1/state");
+  return state ? text_at(*state, "healing/catch_up/sentence") : "";
+}
+
 Result<application::SqlAccess> find_sql_access(const std::vector<std::string>& arguments) {
   const auto meant =
       launch::meant_run(launch::announced_runs(launch::temporary_prefix(launch::own_variable)));

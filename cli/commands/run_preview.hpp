@@ -21,6 +21,9 @@ namespace faultline::cli {
 /// does. chaosd decides that again when the run begins. Pure.
 [[nodiscard]] std::string why_not_steady(const Scenario& scenario, const nlohmann::json& state);
 
+/// Which nodes the exporter waits for; empty: none, or it does not say.
+[[nodiscard]] std::string why_not_caught_up(Session& session);
+
 /// Where the user's SQL goes. `arguments`: of DirectFlags. Before the first thread.
 [[nodiscard]] Result<application::SqlAccess> find_sql_access(
     const std::vector<std::string>& arguments);

@@ -190,6 +190,11 @@ Result<json> ScenarioRunner::begin(const Scenario& scenario, const application::
   bool waiting = false;
   while (true) {
     if (auto goes_on = trial.may_go_on(); !goes_on) return goes_on.error();
+    if (const auto behind = why_not_caught_up(session_); !behind.empty() && !is_past(deadline)) {
+      if (!std::exchange(waiting, true)) session_.say("Waiting: " + behind);
+      interrupt_.wait(1s);
+      continue;
+    }
     auto created = session_.chaosd().post(kExperiments, order, kPlanPatience);
     if (created) return created;
     const Error error = in_terms_of_file(scenario, created.error());

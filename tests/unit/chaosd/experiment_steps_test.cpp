@@ -61,6 +61,36 @@ class ExperimentSteps : public ExperimentTest {
   ClusterState cluster = FakeExporter::calm();
 };
 
+Impact still_checking() {
+  auto impact = FakeExporter::harmless();
+  impact.answer = ImpactAnswer::cannot_tell;
+  impact.answer_sentence = "n1 has just returned";
+  impact.pending = true;
+  return impact;
+}
+
+TEST_F(ExperimentSteps, TheNextOneWaitsWhileTheExporterChecksANodeThatHasReturned) {
+  const auto id = create(two_steps());
+  pass(2s);
+  exporter.impact_answer = still_checking();
+  pass(15s);
+  EXPECT_THAT(describe(get(id)), EndsWith("waiting before the next step: n1 has just returned"));
+  EXPECT_EQ(container("n2"), ContainerState::running);
+  exporter.impact_answer = FakeExporter::harmless();
+  pass(6s);
+  EXPECT_EQ(state(id), ExperimentState::done);
+  EXPECT_THAT(targets(id), SizeIs(2));
+}
+
+TEST_F(ExperimentSteps, TheNextOneDoesNotWaitForEvidenceForEver) {
+  const auto id = create(two_steps());
+  pass(2s);
+  exporter.impact_answer = still_checking();
+  pass(100s);
+  EXPECT_EQ(state(id), ExperimentState::aborted);
+  EXPECT_THAT(targets(id), SizeIs(1));
+}
+
 TEST_F(ExperimentSteps, AStepMayOnlyWait) {
   const auto id = create(body(R"({"wait_s":5},)" + step_of(fault("kill", "n1", 2))));
   pass(4s);
