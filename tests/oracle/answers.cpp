@@ -6,6 +6,7 @@
 #include <ctime>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -13,6 +14,7 @@
 #include <gtest/gtest.h>
 
 #include "exporter/sources/gossip.hpp"
+#include "exporter/sources/kv_status.hpp"
 #include "exporter/sources/kv_tier.hpp"
 #include "exporter/sources/placement.hpp"
 #include "simulator/cluster/layout.hpp"
@@ -68,20 +70,50 @@ sql::Rows descriptor_rows(const World& world, const model::KvReply& meta) {
     in_order[range.range] = {std::to_string(range.range), comma_list(range.stores),
                              range.start_pretty, comma_list(world.non_voters(range)), ""};
   }
+  if (const auto store = world.learner())
+    in_order.at(model::kFirstUserRange).back() = std::to_string(store);
   sql::Rows rows;
   for (auto& [id, row] : in_order) rows.push_back(std::move(row));
   return rows;
 }
 
-/// The stores that each node named when it last wrote its status.
-sql::Rows store_rows(const model::KvReply& status) {
+/// The last member of that name up to `end`. Parsing the JSON would take a good part of a history.
+std::optional<std::string> number_before(const std::string& json, std::string_view name,
+                                         std::size_t end) {
+  const auto key = json.rfind("\"" + std::string{name} + "\":", end);
+  if (key == std::string::npos) return std::nullopt;
+  const auto at = json.find(':', key) + 1;
+  return json.substr(at, json.find_first_of(",}", at) - at);
+}
+
+/// What each node said of its stores when it last wrote its status: their ids, then these metrics.
+sql::Rows store_rows(const model::KvReply& status, std::span<const std::string_view> metrics = {}) {
   constexpr std::string_view kStore = "\"store\":";
   sql::Rows rows;
   for (const auto& [key, json] : status.rows) {
-    for (auto at = json.find(kStore); at != std::string::npos; at = json.find(kStore, at)) {
-      at += kStore.size();
-      rows.push_back({key.substr(key.find('/') + 1), json.substr(at, json.find('}', at) - at)});
+    for (auto at = json.find(kStore); at != std::string::npos; at = json.find(kStore, at + 1)) {
+      auto& row = rows.emplace_back(
+          sql::Row{key.substr(key.find('/') + 1), number_before(json, "store", at)});
+      for (const auto name : metrics) row.push_back(number_before(json, name, at));
     }
+  }
+  return rows;
+}
+
+std::optional<sql::Rows> status_rows(const std::string& statement, const model::KvReply& status,
+                                     model::Time now) {
+  using sources::KvStatusSource;
+  if (statement == PlacementSource::kStoresStatement) return store_rows(status);
+  if (statement == KvStatusSource::kGaugesStatement)
+    return store_rows(status, sources::kReplicationGauges);
+  sql::Rows rows;
+  if (statement == KvStatusSource::kStoresStatement) return rows;  // Disks do not matter here.
+  if (statement != KvStatusSource::kNodesStatement) return std::nullopt;
+  for (const auto& [key, json] : status.rows) {
+    const auto at = std::stoll(number_before(json, "updated_at", json.size()).value_or("0"));
+    const auto fraction = decimal_seconds(at % model::kSecond).substr(1, 7);
+    rows.push_back({key.substr(key.find('/') + 1), timestamp_text(at) + fraction, std::nullopt,
+                    decimal_seconds(now)});
   }
   return rows;
 }
@@ -90,21 +122,21 @@ sql::Rows namespace_rows() {
   sql::Rows rows{{"104", "0", "0", "shop"},
                  {"110", "0", "0", "faultline_probe"},
                  {std::to_string(kProbeTable), "110", "111", "ledger"}};
-  auto id = kFirstUserTable;
-  for (const char* name : kUserTables) rows.push_back({std::to_string(id++), "104", "105", name});
+  for (const auto& table : kUserTables)
+    rows.push_back({std::to_string(table.id), "104", "105", table.name});
   return rows;
 }
 
 class NodeSession final : public sql::Session {
  public:
-  NodeSession(Way& way, std::string address, milliseconds& hung, milliseconds patience)
-      : way_(way), connection_{std::move(address)}, hung_(hung), patience_(patience) {}
+  NodeSession(Way& way, std::string address, ReadTime& time, milliseconds patience)
+      : way_(way), connection_{std::move(address)}, time_(time), patience_(patience) {}
 
   Result<sql::Rows> query(const std::string& statement, Deadline /*deadline*/) override {
     const auto node = way_.reach_sql(connection_);
     if (node) version_ = (*node)->profile().version_text();
     auto rows = node ? answer(**node, statement) : node.error();
-    if (!rows && rows.error().code != ErrorCode::unavailable) hung_ += patience_;
+    if (!rows && rows.error().code != ErrorCode::unavailable) time_.hung += patience_;
     return rows;
   }
   [[nodiscard]] std::int64_t generation() const override { return connection_.generation; }
@@ -131,13 +163,17 @@ class NodeSession final : public sql::Session {
     if (statement == PlacementSource::kStatement) {
       const auto meta = read(node, model::kMetaRange, "meta2/");
       if (!meta) return late;
+      time_.clock.waited += world.history().scan_takes;
       return descriptor_rows(world, *meta);
     }
-    if (statement == PlacementSource::kStoresStatement) {
+    // A node that is back is suspect for 10 s instead of 30, so that runs are short.
+    if (statement == sources::KvStatusSource::kSuspectStatement) return sql::Rows{{"10s"}};
+    if (statement.ends_with("_status")) {
       const auto status = read(node, model::kStatusRange, "status/");
       if (!status) return late;
-      return store_rows(*status);
+      if (auto rows = status_rows(statement, *status, world.now())) return *std::move(rows);
     }
+    if (statement.find("pg_catalog.") != std::string::npos) return sql::Rows{};
     if (statement.find("FROM system.namespace") != std::string::npos) {
       if (!read(node, model::kSystemConfigRange, "none")) return late;
       return namespace_rows();
@@ -162,17 +198,16 @@ class NodeSession final : public sql::Session {
 
   Way& way_;
   Way::Connection connection_;
-  milliseconds& hung_;
+  ReadTime& time_;
   const milliseconds patience_;
   std::string version_;
 };
 
-sources::NodeVars gauges_of(const model::Node& node) {
+sources::NodeVars gauges_of(const World& world, const model::Node& node) {
   sources::NodeVars vars;
   vars.node_id = NodeId{node.self()};
-  const auto add = [&](std::string name, model::StoreNumber store) {
+  const auto add = [&](const std::string& name, model::StoreNumber store) {
     const auto value = static_cast<std::int64_t>(model::metric_value(node, name, store));
-    std::ranges::replace(name, '.', '_');
     add_gauge(vars, name, store == 0 ? std::nullopt : std::optional{StoreId{store}},
               std::to_string(value));
   };
@@ -181,7 +216,14 @@ sources::NodeVars gauges_of(const model::Node& node) {
                              "replicas.leaseholders"}) {
       add(name, store);
     }
+    for (const char* name : model::raft_gauges(node.profile())) add(name, store);
+    if (node.profile().leader_leases()) add("leases.leader", store);
+    if (store == world.learner())
+      add_gauge(vars, "range.snapshots.recv-in-progress", StoreId{store}, "1");
   }
+  const auto* moving = world.learner() == 0 ? nullptr : node.replica(model::kFirstUserRange);
+  if (moving != nullptr && moving->leads() && vars.followers_in_snapshot)
+    ++*vars.followers_in_snapshot;
   add("liveness.livenodes", 0);
   const bool is_new = node.profile().rpc_connection_gauges();
   add(is_new ? "rpc.connection.healthy" : "rpc.heartbeats.nominal", 0);
@@ -191,9 +233,9 @@ sources::NodeVars gauges_of(const model::Node& node) {
 
 }  // namespace
 
-sql::SessionFactory sessions_over(Way& way, milliseconds& hung, milliseconds patience) {
-  return [&way, &hung, patience](const std::string& address) {
-    return std::make_unique<NodeSession>(way, address, hung, patience);
+sql::SessionFactory sessions_over(Way& way, ReadTime& time, milliseconds patience) {
+  return [&way, &time, patience](const std::string& address) {
+    return std::make_unique<NodeSession>(way, address, time, patience);
   };
 }
 
@@ -243,7 +285,7 @@ Result<sources::MetricsPart> GaugeReads::read(Deadline deadline) {
     if (const NodeId id{(*node)->self()}; over_sql && known.identity.id != id) {
       known.identity = {address, id, http, true, now};
     }
-    part.pages.push_back({way_.drops(http) ? "" : http, gauges_of(**node), {}, now});
+    part.pages.push_back({way_.drops(http) ? "" : http, gauges_of(way_.world(), **node), {}, now});
   }
   if (std::ranges::none_of(part.pages, [](const auto& page) { return page.vars.has_value(); })) {
     return Error{ErrorCode::unavailable, "no node gives its metrics"};

@@ -16,10 +16,16 @@ namespace faultline::oracle {
 // real time, so these take the same values from its nodes. A read cannot wait either: it gets its
 // answers at once, and adds the time that it would have taken to its clock.
 
+/// A source's time, and how long its statements of the current read have hung. That only delays the
+/// reading, whose time stays that of its answers.
+struct ReadTime {
+  MachineClock clock;
+  milliseconds hung{0};
+};
+
 /// Sessions that know the statements of gossip, placement and kv_status; any other fails the test.
 /// `hung` grows by `patience` with each statement that gets no answer. The references outlive them.
-[[nodiscard]] sql::SessionFactory sessions_over(Way& way, milliseconds& hung,
-                                                milliseconds patience);
+[[nodiscard]] sql::SessionFactory sessions_over(Way& way, ReadTime& time, milliseconds patience);
 
 /// In place of ProcessSource.
 class HealthChecks final : public poll::Source<sources::ProcessPart> {

@@ -43,12 +43,17 @@ void Asking::listen(Findings& findings) {
   over_ = true;
   check(impact, findings);
   check_plan(findings);
+  if (impact) check_tables(*impact, findings);
+  check_healed(findings);
 }
 
 void Asking::check(const Result<Impact>& impact, Findings& findings) const {
   const std::string answer{impact ? to_string(impact->answer) : "error"};
   const bool calm = is_calm();
   ++findings.counts["can-i " + answer + (calm ? ", in a calm" : "")];
+  if (calm && history_.snapshot_takes.count() > 0)
+    ++findings.counts["can-i " + answer + ", in a calm under load"];
+  if (stage_.moments().back().lagging) ++findings.counts["asked while a follower lags"];
   const auto said = "asked at " + time_text(question_.at) + ", answered at " +
                     time_text(stage_.now()) + ": " +
                     (impact ? impact->answer_sentence : impact.error().message);
@@ -56,6 +61,32 @@ void Asking::check(const Result<Impact>& impact, Findings& findings) const {
     findings.broken.push_back("false yes: stopping loses a quorum; " + said);
   } else if (calm && answer != (ever_safe_ ? "yes" : "no")) {
     findings.broken.push_back("no clear answer in a calm cluster; " + said);
+  }
+}
+
+void Asking::check_tables(const Impact& impact, Findings& findings) const {
+  for (const auto& range : impact.ranges) {
+    if (contains(range.name, kValueInKey))
+      findings.broken.push_back("a key is shown: " + range.name);
+  }
+  // Replicas may move during a slow scan.
+  if (!is_calm() || !impact.valid || history_.scan_takes.count() > 0) return;
+  std::set<model::NodeNumber> nodes;
+  for (const auto node : impact.nodes) nodes.insert(node.value);
+  const auto truth = tables_needing(stage_.world(), nodes);
+  if (!truth.empty()) ++findings.counts["tables compared"];
+  if (impact.tables == truth) return;
+  findings.broken.push_back("wrong tables at " + time_text(stage_.now()) + ": said " +
+                            listed(impact.tables) + "; true " + listed(truth));
+}
+
+void Asking::check_healed(Findings& findings) const {
+  if (stage_.published().empty() || history_.snapshot_takes.count() == 0) return;
+  const bool is_short = history_.wants_more && is_calm();
+  if (is_short) ++findings.counts["asked while a zone wants more"];
+  if ((is_short || stage_.moments().back().lagging) &&
+      stage_.published().back().snapshot->judgement.healed == true) {
+    findings.broken.push_back("falsely healed at " + time_text(stage_.now()));
   }
 }
 
@@ -81,7 +112,10 @@ void Asking::check_plan(Findings& findings) const {
 }
 
 bool Asking::is_calm() const {
-  return stage_.moments().back().whole &&
+  const auto lagged_lately = [&](const Moment& then) {
+    return then.lagging && then.at + kCalmAfter > question_.at;
+  };
+  return stage_.moments().back().whole && std::ranges::none_of(stage_.moments(), lagged_lately) &&
          std::ranges::all_of(history_.happenings, [&](const Happening& each) {
            const bool is_undone = each.what != Mishap::replace;
            return each.at > stage_.now() ||

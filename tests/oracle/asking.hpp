@@ -25,6 +25,8 @@ class Asking {
  private:
   void check(const Result<Impact>& impact, Findings& findings) const;
   /// Stops each batch of a restart plan from the same evidence.
+  void check_tables(const Impact& impact, Findings& findings) const;
+  void check_healed(Findings& findings) const;
   void check_plan(Findings& findings) const;
   [[nodiscard]] bool is_calm() const;
 

@@ -21,13 +21,6 @@ Logger silent_logger() {
   return log;
 }
 
-/// A source's time, and how long its statements of the current read have hung. That only delays the
-/// reading, whose time stays that of its answers.
-struct ReadTime {
-  MachineClock clock;
-  milliseconds hung{0};
-};
-
 /// In place of a poller's thread. A read is made when it begins, and is seen when it has ended.
 template <class Part>
 class Turns final : public poll::Pace {
@@ -95,7 +88,7 @@ struct Exporter::Parts {
 
   sources::GatewaySession session(const char* owner, ReadTime& time, milliseconds patience,
                                   bool exclusive) {
-    return {owner, roster, sessions_over(around.way, time.hung, patience), patience, exclusive};
+    return {owner, roster, sessions_over(around.way, time, patience), patience, exclusive};
   }
 
   ReadTime process_time{around.clock};
@@ -118,16 +111,16 @@ struct Exporter::Parts {
   Turns<sources::GossipView> witness{witness_source, witness_time, exporter::kWitness, news};
 
   ReadTime roll_time{around.clock};
-  sources::RollCall roll_source{
-      roster, sessions_over(around.way, roll_time.hung, sources::RollCall::kPatience),
-      roll_time.clock, 1};
+  sources::RollCall roll_source{roster,
+                                sessions_over(around.way, roll_time, sources::RollCall::kPatience),
+                                roll_time.clock, 1};
   Turns<sources::RollCallPart> roll_call{roll_source, roll_time, exporter::kRollCall, news};
 
   ReadTime placement_time{around.clock};
   sources::KvGate gate{around.clock};
   sources::GatewaySession placement_session =
       session("placement", placement_time, sources::KvGate::kBudget, false);
-  sources::PlacementSource placement_source{placement_session};
+  sources::PlacementSource placement_source{placement_session, placement_time.clock};
   sources::KvTier<sources::PlacementPart> tier{placement_source, placement_session, gate,
                                                around.clock};
   Turns<sources::PlacementPart> placement{tier, placement_time, exporter::kPlacement, news};
@@ -136,10 +129,11 @@ struct Exporter::Parts {
   CopyOf<ChaosView> feed{around.chaosd};
   Turns<ChaosView> containers{feed, feed_time, exporter::kContainers, news};
 
-  // Only for a setting: a node that is back is suspect for 10 s instead of 30, so runs are short.
-  const sources::KvStatusPart settings{{}, {}, {}, milliseconds{10'000}};
-  CopyOf<sources::KvStatusPart> status_source{&settings};
-  Turns<sources::KvStatusPart> kv_status{status_source, feed_time, exporter::kKvStatus, news};
+  ReadTime status_time{around.clock};
+  sources::GatewaySession status_session =
+      session("kv_status", status_time, sources::KvGate::kBudget, false);
+  sources::KvStatusSource status_source{status_session, roster, around.clock};
+  Turns<sources::KvStatusPart> kv_status{status_source, status_time, exporter::kKvStatus, news};
 
   std::optional<sources::Probe> probe = {};
 
@@ -159,17 +153,18 @@ struct Exporter::Parts {
 
   poll::Wakeup unused{};
   observe::SnapshotBoard board{};
-  observe::Observer observer{boot,
-                             around.seeds,
-                             {[this] { return readings(); },
-                              {&process, &metrics, &gossip, &witness, &placement, &containers},
-                              {&process, &metrics, &witness},
-                              {&placement}},
-                             unused,
-                             roster,
-                             board,
-                             around.clock,
-                             silent_logger()};
+  observe::Observer observer{
+      boot,
+      around.seeds,
+      {[this] { return readings(); },
+       {&process, &metrics, &gossip, &witness, &placement, &containers, &kv_status},
+       {&process, &metrics, &witness},
+       {&placement}},
+      unused,
+      roster,
+      board,
+      around.clock,
+      silent_logger()};
   SteadyTime look_due{};
 };
 
@@ -215,6 +210,7 @@ void Exporter::read_again(SteadyTime asked) {
   parts.roll_call.hurry();
   const auto basis = parts.board.basis();
   if (basis && basis->looks.lacks_ranges(asked)) parts.placement.hurry();
+  if (basis && basis->followers.lacks_status(asked, now)) parts.kv_status.hurry();
 }
 
 RestartPlan Exporter::restart_plan(const observe::ImpactQuestion& question) const {

@@ -164,6 +164,38 @@ History make_sly_history(std::uint64_t seed) {
   return history;
 }
 
+History make_loaded_history(std::uint64_t seed) {
+  using sim::cluster::Release;
+  Dice dice{seed ^ 0x10adU};
+  History history;
+  history.seed = seed;
+  history.release = dice.one_of({Release::v23_1, Release::v24_3, Release::v25_4, Release::v25_4});
+  history.hosts = dice.one_of({3, 3, 3, 4, 5});
+  history.one_address = dice.one_in(5);
+  history.snapshot_takes = dice.seconds(1, 5);
+  history.rebalances = history.hosts > 3 && dice.one_in(2);
+  history.wants_more = history.hosts == 5 && dice.one_in(2);
+  if (dice.one_in(5)) history.scan_takes = seconds{12};
+  const auto order = dice.order(history.hosts);
+  milliseconds at = kFirstQuestion + history.scan_takes;
+  history.questions = {{at, {order[0]}}, {at, {order[1], order[2]}}};
+  const Happening away{dice.one_of({kill, pause, isolate}), at + seconds{9}, dice.seconds(14, 26),
+                       order[0], dice.one_in(3)};
+  history.happenings.push_back(away);
+  at = end_of(away);
+  if (dice.one_in(2)) {
+    // As with --url: whoever answers has not seen the node leave or return.
+    at += dice.seconds(0, 20);
+    history.happenings.push_back({exporter_killed, away.at, at - away.at});
+  }
+  for (int left = 3; left > 0; --left) {
+    at += dice.seconds(0, 8);
+    history.questions.push_back({at, {order[dice.one_in(5) ? 0 : 1]}});
+  }
+  if (dice.one_in(3)) history.questions.push_back({end_of(away) + seconds{65}, {order[1]}});
+  return history;
+}
+
 milliseconds end_of(const Happening& happening) {
   const bool jumps = happening.what == clock_back || happening.what == clock_forward;
   return jumps ? happening.at : happening.at + happening.lasts;
@@ -180,6 +212,12 @@ std::string describe(const History& history) {
   if (history.stores > 1) text += ", two stores each";
   if (history.non_voters) text += ", with non-voters";
   if (history.one_address) text += ", behind one address";
+  if (const auto takes = history.snapshot_takes; takes.count() > 0) {
+    text += ", under load with snapshots of " + time_text(takes).substr(1);
+  }
+  if (history.rebalances) text += ", rebalancing";
+  if (history.wants_more) text += ", with a zone that wants more replicas";
+  if (history.scan_takes.count() > 0) text += ", with a slow scan";
   if (history.records_to_disk) text += ", recorded to disk";
   text += ", in steps of " + std::to_string(history.step.count()) + " ms\n";
   for (const auto& each : history.happenings) {

@@ -48,6 +48,11 @@ struct History {
   bool one_address = false;      ///< The exporter reaches a load balancer and nothing else.
   bool records_to_disk = false;  ///< After a restart the judge is shown what was recorded.
   milliseconds step{500};
+  /// Not 0: users' ranges are busy, and a follower that missed too much needs a snapshot of each.
+  milliseconds snapshot_takes{0};
+  bool rebalances = false;     ///< A learner is getting its snapshot all the time.
+  bool wants_more = false;     ///< The zone of one range asks for replicas that no node may take.
+  milliseconds scan_takes{0};  ///< A read of the descriptors.
   std::vector<Happening> happenings;
   std::vector<Question> questions;
   /// Not empty: the faults of chaosd are one run of an experiment, and the probe is on.
@@ -61,6 +66,8 @@ struct History {
 /// A run that breaks a promise where it is easily missed: by a cut between two nodes that both stay
 /// live, or while it still waits for its first fault.
 [[nodiscard]] History make_sly_history(std::uint64_t seed);
+/// A cluster with data and load, in which a node returns after long and somebody asks about others.
+[[nodiscard]] History make_loaded_history(std::uint64_t seed);
 [[nodiscard]] std::string describe(const History& history);
 /// "+3.5 s".
 [[nodiscard]] std::string time_text(milliseconds time);

@@ -37,7 +37,8 @@ std::string course_of(const Stage& stage) {
   };
   for (const auto& now : stage.moments()) {
     add(now.at, "true: " + std::to_string(now.without_quorum) + " ranges without quorum" +
-                    (now.whole ? "" : ", replicas missing") + (now.blind ? ", unseen" : ""));
+                    (now.whole ? "" : ", replicas missing") +
+                    (now.lagging ? ", a follower lags" : "") + (now.blind ? ", unseen" : ""));
   }
   for (const auto& each : stage.published()) {
     add(each.at, "said: " + each.snapshot->judgement.headline.title + " (" +
@@ -78,6 +79,8 @@ Findings play(const History& history) {
   for (const auto& each : history.happenings) {
     if (each.at <= stage.now()) ++findings.counts[std::string{to_string(each.what)}];
   }
+  findings.counts["slow scan"] += history.scan_takes.count() > 0 ? 1 : 0;
+  findings.counts["rebalancing"] += stage.world().learner() != 0 ? 1 : 0;
   findings.counts["non-voters"] += history.non_voters ? 1 : 0;
   findings.counts["behind one address"] += history.one_address ? 1 : 0;
   if (!findings.broken.empty()) findings.broken.push_back("what happened:\n" + course_of(stage));
@@ -92,6 +95,9 @@ std::vector<std::string> must_occur() {
                                "harmless run",       "story grew",         "stream compared",
                                "recording compared", "plan yes",           "plan no",
                                "plan unknown",       "batch of one node"};
+  all.insert(all.end(),
+             {"slow scan", "rebalancing", "tables compared", "asked while a follower lags",
+              "asked while a zone wants more", "can-i yes, in a calm under load"});
   all.insert(all.end(), kNames<Mishap>.begin(), kNames<Mishap>.end());
   for (const std::string name :
        {"ranges_without_quorum", "writes_lost", "clients_back_within_s", "healed_within_s"}) {
@@ -118,6 +124,7 @@ TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
   };
   for (auto seed = first; seed < first + histories; ++seed) {
     check(make_history(seed));
+    if (seed % 5 == 0) check(make_loaded_history(seed));
     if (seed % 10 == 0) check(make_sly_history(seed));
   }
   for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());

@@ -135,7 +135,7 @@ bool could_not_be_seen(const History& history, const Stage& stage, const report:
          std::ranges::all_of(run.expectations, is_met);
 }
 
-/// The limit that docs/JUDGE.md states: a node that somebody else cuts off answers the exporter,
+/// The limit that docs/LIMITS.md states: a node that somebody else cuts off answers the exporter,
 /// and is found out only some seconds after its liveness record has expired.
 bool has_short_hidden_cut(const History& history) {
   constexpr milliseconds kFoundWithin{11'000};

@@ -38,7 +38,7 @@ void Stage::advance() {
   moments_.push_back({now_, std::ssize(lost),
                       std::distance(lost.lower_bound(kFirstProbeRange), lost.end()),
                       is_truly_whole(world_), exporter() == nullptr || way_.cut_off,
-                      has_liveness_lapsed(world_, way_.gossip_host)});
+                      has_liveness_lapsed(world_, way_.gossip_host), any_needs_snapshot(world_)});
 }
 
 void Stage::observe() {

@@ -17,8 +17,9 @@ struct Moment {
   std::int64_t without_quorum = 0;        ///< Ranges.
   std::int64_t probe_without_quorum = 0;  ///< Of those, the probe's.
   bool whole = true;
-  bool blind = false;   ///< The exporter is dead, frozen or cut off.
-  bool lapsed = false;  ///< A node that is well could not renew its liveness record in time.
+  bool blind = false;    ///< The exporter is dead, frozen or cut off.
+  bool lapsed = false;   ///< A node that is well could not renew its liveness record in time.
+  bool lagging = false;  ///< A follower is back, and needs a snapshot.
 };
 
 /// Makes a history happen step by step: to the world, to the exporter, and in chaosd's feed.

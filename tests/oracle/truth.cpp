@@ -8,8 +8,8 @@ namespace faultline::oracle {
 
 namespace {
 
-/// The voters that work. An isolated one is of use only to a range that has no other.
-std::vector<const model::Node*> working_voters(const World& world, const model::Descriptor& range) {
+/// An isolated voter is of use only to a range that has no other.
+std::vector<const model::Node*> running_voters(const World& world, const model::Descriptor& range) {
   std::vector<const model::Node*> found;
   for (const auto& [number, host] : world.hosts()) {
     if (!host.node || host.paused || (host.isolated && range.replicas.size() > 1)) continue;
@@ -19,6 +19,22 @@ std::vector<const model::Node*> working_voters(const World& world, const model::
     }
   }
   return found;
+}
+
+/// Those that can acknowledge a write.
+std::vector<const model::Node*> working_voters(const World& world, const model::Descriptor& range) {
+  auto voters = running_voters(world, range);
+  if (world.history().snapshot_takes.count() == 0 || range.table_id < kFirstUserTable)
+    return voters;
+  const auto last_change = [&](const model::Node* node) {
+    const auto* replica = node->replica(range.range);
+    return replica == nullptr ? 0 : replica->copy().index;
+  };
+  std::uint64_t newest = 0;
+  for (const auto* node : voters) newest = std::max(newest, last_change(node));
+  std::erase_if(voters,
+                [&](const auto* node) { return model::is_beyond_log(last_change(node), newest); });
+  return voters;
 }
 
 bool is_majority(std::size_t voters, const model::Descriptor& range) {
@@ -41,6 +57,16 @@ bool is_about_to_go(const model::Node* node) {
   return node->phase() == model::Phase::draining || (record && record->membership != "active");
 }
 
+bool needs(const World& world, const model::Descriptor& range,
+           const std::set<model::NodeNumber>& nodes) {
+  auto voters = working_voters(world, range);
+  if (!is_majority(voters.size(), range)) return false;
+  const auto stopped =
+      std::erase_if(voters, [&](const model::Node* node) { return nodes.contains(node->self()); });
+  std::erase_if(voters, is_about_to_go);
+  return stopped > 0 && !is_majority(voters.size(), range);
+}
+
 }  // namespace
 
 std::set<model::RangeNumber> truly_without_quorum(const World& world) {
@@ -52,15 +78,26 @@ std::set<model::RangeNumber> truly_without_quorum(const World& world) {
 }
 
 bool stopping_loses_quorum(const World& world, const std::set<model::NodeNumber>& nodes) {
-  for (const auto& [id, range] : world.ranges()) {
-    auto voters = working_voters(world, range);
-    if (!is_majority(voters.size(), range)) continue;
-    const auto stopped = std::erase_if(
-        voters, [&](const model::Node* node) { return nodes.contains(node->self()); });
-    std::erase_if(voters, is_about_to_go);
-    if (stopped > 0 && !is_majority(voters.size(), range)) return true;
+  return std::ranges::any_of(world.ranges(),
+                             [&](const auto& range) { return needs(world, range.second, nodes); });
+}
+
+std::vector<std::string> tables_needing(const World& world,
+                                        const std::set<model::NodeNumber>& nodes) {
+  std::set<std::string> names;
+  for (const auto& table : kUserTables) {
+    for (auto range = table.first_range; range <= table.last_range; ++range) {
+      if (needs(world, world.ranges().at(range), nodes))
+        names.insert(std::string{"shop."} + table.name);
+    }
   }
-  return false;
+  return {names.begin(), names.end()};
+}
+
+bool any_needs_snapshot(const World& world) {
+  return std::ranges::any_of(world.ranges(), [&](const auto& range) {
+    return working_voters(world, range.second) != running_voters(world, range.second);
+  });
 }
 
 bool is_truly_whole(const World& world) {

@@ -31,8 +31,9 @@ std::vector<model::Descriptor> few_ranges() {
   auto all = model::system_ranges();
   std::erase_if(all, [&](const auto& each) { return std::ranges::count(kUsed, each.range) == 0; });
   for (auto& each : all) each.remove(1);
-  for (std::int64_t i = 0; i < std::ssize(kUserTables); ++i) {
-    all.push_back(table_range(model::kFirstUserRange + i, kFirstUserTable + i, ""));
+  for (std::int64_t i = 0; i < kFirstProbeRange - model::kFirstUserRange; ++i) {
+    const auto from = i == 1 ? std::string{"/1/\""} + kValueInKey + "\"" : "";
+    all.push_back(table_range(model::kFirstUserRange + i, kFirstUserTable + i, from));
   }
   for (int i = 0; i < kProbeRanges; ++i) {
     const auto from = i == 0 ? "" : std::string{"/1/\""} + "048c"[i] + "\"";
@@ -45,6 +46,13 @@ std::vector<model::Descriptor> few_ranges() {
 
 World::World(const History& history) : history_(history) {
   found();
+  if (const auto takes = history.snapshot_takes.count() / 1000; takes > 0) {
+    awake(1)->hear("setting/crdbsim.snapshot.duration.seconds", std::to_string(takes));
+  }
+  if (history.wants_more) {
+    awake(1)->hear(model::row_key("zone", model::kFirstUserRange + 1),
+                   model::encode_zone({5, {"zone=elsewhere"}}));
+  }
   // Gauges are counted at the start, when no node is live yet, and then every ten seconds.
   for (int i = 0; i < 4; ++i) advance(milliseconds{250});
   for (int i = 0; i < 11; ++i) advance(milliseconds{1000});
@@ -238,6 +246,17 @@ std::vector<model::StoreNumber> World::non_voters(const model::Descriptor& range
     if (saved.node == host && range.store_on(host) == 0) found.push_back(saved.store);
   }
   return found;
+}
+
+model::StoreNumber World::learner() const {
+  if (!history_.rebalances) return 0;
+  for (const auto& [number, host] : hosts_) {
+    // The allocator chooses no node that is down, or has been lately.
+    const bool is_troubled = std::ranges::count(history_.happenings, number, &Happening::host) > 0;
+    if (!is_troubled && ranges_.at(model::kFirstUserRange).store_on(number) == 0)
+      return first_store_id(number, 0);
+  }
+  return 0;
 }
 
 std::string World::sql_address(int host) { return "host" + std::to_string(host) + ":26257"; }

@@ -16,8 +16,19 @@ namespace faultline::oracle {
 
 namespace model = sim::cluster;
 
-/// The user's tables have one range each. The probe's has four.
-inline constexpr std::array kUserTables{"orders", "customers", "invoices"};
+struct UserTable {
+  const char* name;
+  std::int64_t id;
+  model::RangeNumber first_range;
+  model::RangeNumber last_range;
+};
+/// The user's tables share three ranges, and the last of the probe's four.
+inline constexpr std::array kUserTables{
+    UserTable{"orders", 106, 45, 45}, UserTable{"customers", 107, 45, 46},
+    UserTable{"invoices", 108, 47, 47}, UserTable{"coupons", 109, 47, 47},
+    UserTable{"reviews", 113, 51, 51}};
+/// The table customers is split at this value.
+inline constexpr auto kValueInKey = "ann@example.org";
 inline constexpr std::int64_t kFirstUserTable = 106;
 inline constexpr std::int64_t kProbeTable = 112;
 inline constexpr model::RangeNumber kFirstProbeRange = 48;
@@ -69,6 +80,11 @@ class World {
   }
   /// The simulator has voters only. Non-voters change nothing but what the descriptors list.
   [[nodiscard]] std::vector<model::StoreNumber> non_voters(const model::Descriptor& range) const;
+
+  /// Nor has it learners. This one exists in the first user range's descriptor and in the gauges;
+  /// 0: none.
+  [[nodiscard]] model::StoreNumber learner() const;
+  [[nodiscard]] const History& history() const { return history_; }
 
   [[nodiscard]] static std::string sql_address(int host);
   [[nodiscard]] static std::string http_address(int host);
