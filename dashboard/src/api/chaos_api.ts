@@ -100,6 +100,8 @@ export function requiredPlan(body: unknown): { hash: string; reasons: string[] }
   return { hash, reasons: plans.flatMap((plan) => plan.guard?.reasons ?? []) };
 }
 
+/** A plan waits for evidence, as after the return of a node. */
+const kPlanMs = 35_000;
 const kRoot = '/api/chaos/v1';
 const kEmptyBody = {};
 
@@ -119,13 +121,13 @@ export class ChaosApi {
 
   plan(order: FaultOrder): Promise<Outcome<Plan>> {
     return this.#call(
-      { method: 'POST', url: `${kRoot}/plans`, body: order },
+      { method: 'POST', url: `${kRoot}/plans`, body: order, deadlineMs: kPlanMs },
       json<Plan>(hasList('targets')),
     );
   }
 
   inject(order: FaultOrder): Promise<Outcome<unknown>> {
-    return this.#call({ method: 'POST', url: `${kRoot}/faults`, body: order });
+    return this.#call({ method: 'POST', url: `${kRoot}/faults`, body: order, deadlineMs: kPlanMs });
   }
 
   undo(faultId: string): Promise<Outcome<unknown>> {
@@ -162,7 +164,12 @@ export class ChaosApi {
   }
 
   run(order: ExperimentOrder): Promise<Outcome<unknown>> {
-    return this.#call({ method: 'POST', url: `${kRoot}/experiments`, body: order });
+    return this.#call({
+      method: 'POST',
+      url: `${kRoot}/experiments`,
+      body: order,
+      deadlineMs: kPlanMs,
+    });
   }
 
   stopExperiment(id: string): Promise<Outcome<unknown>> {

@@ -34,7 +34,7 @@ export function planWords(
     };
   if (planned.state === 'refused')
     return { title: 'Not possible', text: capital(planned.sentence), tone: 'none', ready: false };
-  const { guard, forecast, targets } = planned.plan;
+  const { guard, forecast, risks, targets } = planned.plan;
   const obstacle = targets.find((target) => target.obstacle !== '')?.obstacle;
   if (guard.verdict === 'refuse' || obstacle)
     return {
@@ -54,6 +54,16 @@ export function planWords(
       ready: true,
     };
   }
+  // As when a node is still catching up: the counts alone would look safe.
+  const doubt = risks.find(({ kind }) => kind === 'unknown_impact' || kind === 'quorum_loss');
+  if (doubt && forecast.quorum_lost === 0)
+    return {
+      title: doubt.kind === 'quorum_loss' ? 'Not safe now' : 'Cannot tell whether this is safe',
+      text: `${stop(doubt.sentence)} ${reverted}`,
+      brief: stop(doubt.sentence),
+      tone: 'risk',
+      ready: true,
+    };
   const loses = forecast.quorum_lost > 0;
   const lost =
     tables.length > 0 ? `${list(tables, 3)} would be unavailable` : 'Ranges would lose quorum';
