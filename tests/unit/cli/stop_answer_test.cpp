@@ -18,6 +18,7 @@ TEST(StopAnswer, ANoListsTablesRangesAndWhatToWaitFor) {
   impact.update({{"answer", "no"},
                  {"answer_sentence", "65 ranges would lose quorum"},
                  {"wait_for", "Ask again later"},
+                 {"note", ""},
                  {"tables", json::array({"bank.accounts", "bank.orders"})}});
   impact["ranges"][2]["table"] = "bank.accounts";
   const auto text = answer_text(answer_json(impact), Paint{false});
