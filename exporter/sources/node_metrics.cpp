@@ -194,7 +194,8 @@ void MetricsSource::read_pages(const std::vector<Member>& members, Deadline dead
       if (identity && !covered.contains(identity->id)) http = identity->http;
     }
     const bool is_silent = member.answering == Answering::silent;
-    if (!member.sql.empty() && !is_silent && !is_good(http)) any_over_sql = true;
+    const bool may_lack_page = !is_good(http) || member.answering == Answering::answers;
+    if (!member.sql.empty() && !is_silent && may_lack_page) any_over_sql = true;
     if (!http) continue;
     auto& owner = addresses.try_emplace(*http, PageOwner{is_silent}).first->second;
     owner.is_silent = owner.is_silent && is_silent;

@@ -76,7 +76,9 @@ def test_haproxy_as_the_only_way_in_causes_no_failure_and_no_alarm(tmp_path):
 
         picture.state_when(exporter, is_read_again, 90, "every source is read after a pause")
         timeline = wire.call(exporter.url + "/api/v1/timeline").json
-    assert not re.search("degraded|under-replicated|unreachable|no recent data", json.dumps(timeline))
+    assert not re.search(
+        "degraded|under-replicated|unreachable|no recent data", json.dumps(timeline)
+    )
     assert not re.findall("source failed.*", exporter.log.read_text())
 
 
