@@ -1,10 +1,10 @@
 #pragma once
 
 #include <cstdint>
+#include <new>
 #include <string>
 #include <string_view>
 #include <utility>
-#include <variant>
 
 #include "common/base/ensure.hpp"
 
@@ -44,30 +44,42 @@ inline constexpr Done kDone{};
 
 /// A value or the reason why there is none. Member names as in std::expected,
 /// which GCC 12 has only in C++23 mode; this type goes when we move there.
+/// It is a plain union, because a std::variant for each T is a tenth of all that is compiled.
 template <class T>
 class [[nodiscard]] Result {
  public:
-  Result(T value) : state_(std::move(value)) {}      // NOLINT(google-explicit-constructor)
-  Result(Error error) : state_(std::move(error)) {}  // NOLINT(google-explicit-constructor)
+  // NOLINTBEGIN(google-explicit-constructor)
+  Result(T value) : value_(std::move(value)), has_value_(true) {}
+  Result(Error error) : error_(std::move(error)), has_value_(false) {}
+  // NOLINTEND(google-explicit-constructor)
 
-  [[nodiscard]] bool has_value() const { return std::holds_alternative<T>(state_); }
+  Result(const Result& other) { construct_from(other); }
+  Result(Result&& other) noexcept { construct_from(std::move(other)); }
+  Result& operator=(Result other) noexcept {
+    destroy();
+    construct_from(std::move(other));
+    return *this;
+  }
+  ~Result() { destroy(); }
+
+  [[nodiscard]] bool has_value() const { return has_value_; }
   explicit operator bool() const { return has_value(); }
 
   [[nodiscard]] const T& value() const& {
     FAULTLINE_ENSURE(has_value(), "the caller checks before it takes the value");
-    return *std::get_if<T>(&state_);
+    return value_;
   }
   [[nodiscard]] T& value() & {
     FAULTLINE_ENSURE(has_value(), "the caller checks before it takes the value");
-    return *std::get_if<T>(&state_);
+    return value_;
   }
   [[nodiscard]] T&& value() && {
     FAULTLINE_ENSURE(has_value(), "the caller checks before it takes the value");
-    return std::move(*std::get_if<T>(&state_));
+    return std::move(value_);
   }
   [[nodiscard]] const Error& error() const {
     FAULTLINE_ENSURE(!has_value(), "the caller checks before it takes the error");
-    return *std::get_if<Error>(&state_);
+    return error_;
   }
 
   const T& operator*() const& { return value(); }
@@ -76,7 +88,29 @@ class [[nodiscard]] Result {
   T* operator->() { return &value(); }
 
  private:
-  std::variant<T, Error> state_;
+  template <class Other>
+  void construct_from(Other&& other) {
+    has_value_ = other.has_value_;
+    if (has_value_) {
+      new (&value_) T(std::forward<Other>(other).value_);
+    } else {
+      new (&error_) Error(std::forward<Other>(other).error_);
+    }
+  }
+
+  void destroy() {
+    if (has_value_) {
+      value_.~T();
+    } else {
+      error_.~Error();
+    }
+  }
+
+  union {
+    T value_;
+    Error error_;
+  };
+  bool has_value_;
 };
 
 using Status = Result<Done>;

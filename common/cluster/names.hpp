@@ -7,7 +7,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tuple>
 
 namespace faultline {
 
@@ -21,9 +20,9 @@ namespace faultline {
 
 /// In a struct: its fields in JSON, which common/wire writes and reads. Times and durations have
 /// their unit in the name there: `at` is "at_ms".
-#define FAULTLINE_FIELDS(...)                           \
-  auto fields() { return std::tie(__VA_ARGS__); }       \
-  auto fields() const { return std::tie(__VA_ARGS__); } \
+#define FAULTLINE_FIELDS(...)                                               \
+  void with_fields(const auto& on_fields) { on_fields(__VA_ARGS__); }       \
+  void with_fields(const auto& on_fields) const { on_fields(__VA_ARGS__); } \
   static constexpr std::string_view kFields = #__VA_ARGS__
 
 /// Takes the first name off a list such as "live, suspect".

@@ -5,7 +5,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <type_traits>
 
 #include "common/base/clock.hpp"
@@ -35,7 +34,7 @@ void each_field(T& item, const OnField& on_field) {
     using Field = std::remove_cvref_t<decltype(field)>;
     on_field(std::string{take_name(names)}.append(kUnit<Field>), field);
   };
-  std::apply([&](auto&... field) { (visit(field), ...); }, item.fields());
+  item.with_fields([&](auto&... field) { (visit(field), ...); });
 }
 
 template <class T>
