@@ -1,0 +1,58 @@
+# What makes builds by Clang quicker (docs/decisions/0012-compile-less.md). GCC gets no precompiled header: what users run is
+# built from what each file includes, so that a file that lacks an include does not compile.
+
+option(FAULTLINE_SHARED_CODE "Compile cmake/shared_code.hpp once for all targets (Clang)" OFF)
+
+function(_faultline_precompile name header)
+  add_library(${name} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/precompiled.cpp)
+  _faultline_rules(${name})
+  target_compile_options(${name} PRIVATE -Xclang -fno-pch-timestamp ${ARGN})
+  target_precompile_headers(${name} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/${header})
+  target_link_libraries(${name} PRIVATE nlohmann_json::nlohmann_json spdlog::spdlog Threads::Threads)
+endfunction()
+
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/precompiled.cpp CONTENT "// Carries the precompiled header.\n")
+  if(FAULTLINE_SHARED_CODE)
+    # Huge pages for the compiler's heap.
+    list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
+    # The functions of this header go into the target's object file, and no other file compiles them.
+    _faultline_precompile(faultline_shared_code shared_code.hpp -fpch-codegen "SHELL:-Xclang -building-pch-with-obj")
+    # Some that nothing calls refer to symbols that libstdc++ does not export.
+    add_link_options(LINKER:--gc-sections)
+    # GoogleTest is a second header on top of it, so that turning the tests on compiles nothing of the product again.
+    set(shared_header ${PROJECT_BINARY_DIR}/CMakeFiles/faultline_shared_code.dir/cmake_pch.hxx.pch)
+    _faultline_precompile(faultline_precompiled precompiled.hpp "SHELL:-Xclang -include-pch -Xclang \"${shared_header}\"")
+    set_source_files_properties(${PROJECT_BINARY_DIR}/CMakeFiles/faultline_precompiled.dir/cmake_pch.hxx.cxx
+      PROPERTIES OBJECT_DEPENDS ${shared_header})
+  elseif(FAULTLINE_TESTS)
+    _faultline_precompile(faultline_precompiled precompiled.hpp)
+    _faultline_precompile(faultline_precompiled_O1 precompiled.hpp -O1)
+  endif()
+
+  find_program(LLD ld.lld)
+  if(LLD)
+    add_link_options(-fuse-ld=lld)
+  endif()
+endif()
+
+# _faultline_speed(target steps_much [TEST])
+# STEPS_MUCH: its tests simulate hours, which takes minutes with -O0, and it does most of the demo's work.
+function(_faultline_speed target steps_much)
+  set(precompiled faultline_precompiled)
+  if(steps_much AND CMAKE_BUILD_TYPE STREQUAL "Debug")
+    target_compile_options(${target} PRIVATE -O1)
+    set(precompiled faultline_precompiled_O1)
+  elseif(TARGET faultline_shared_code AND NOT "TEST" IN_LIST ARGN)
+    set(precompiled faultline_shared_code)
+  endif()
+  if(TARGET ${precompiled})
+    target_precompile_headers(${target} REUSE_FROM ${precompiled})
+    target_compile_options(${target} PRIVATE -Xclang -fno-pch-timestamp)
+  endif()
+  if(TARGET faultline_shared_code AND target STREQUAL "faultline_common")  # Every program links it.
+    target_sources(${target} PRIVATE $<TARGET_OBJECTS:faultline_shared_code>)
+  elseif(TARGET faultline_shared_code AND target STREQUAL "faultline_sim_cluster")
+    target_sources(${target} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/optimised_string.cpp)
+  endif()
+endfunction()
