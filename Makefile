@@ -1,17 +1,18 @@
 # The front door. Each line is one command; what it does is in tools/.
 
-demo:        ; @tools/install_deps demo && tools/build demo page && exec tools/demo
+demo:        ; @tools/build --install demo page && exec tools/demo
 build:       ; @tools/install_deps build && tools/build programs page
 install:     ; @tools/install
 check:       ; @tools/test --only packages rules unit page
 test:        ; @tools/test
+test-all: test ; @tools/test --rest
 lint:        ; @tools/install_deps build test && tools/lint
 bench:       ; @tools/bench
 fuzz:        ; @tools/install_deps build test && tools/fuzz
 fuzz-api:    ; @tools/install_deps build test && tools/build programs && tools/fuzz_api
-integration: ; @tools/test --only packages programs integration docker
+integration: ; @$(RELEASE) tools/test --only packages programs journeys integration docker
 matrix:      ; @tools/matrix
-e2e:         ; @tools/test --only packages programs e2e
+e2e:         ; @$(RELEASE) tools/test --only packages programs e2e
 pictures:    ; @tools/install_deps build test && tools/build programs page e2e && tools/with_node node tests/e2e/pictures.mjs
 states:      ; @tools/install_deps build test && tools/build programs && FAULTLINE_STATES=all /usr/bin/python3 -m pytest -q -p no:cacheprovider tests/states
 tsan:        ; @tools/test --only packages tsan
@@ -23,4 +24,10 @@ installations: ; @tools/install_deps build test && tools/build programs page && 
 first-start: ; @bench/first_start
 clean:       ; @tools/demo stop; rm -rf build .demo dashboard/dist
 
-.PHONY: demo build install check test lint bench fuzz fuzz-api soak podman tsan states integration matrix e2e pictures first-start release debian-13 installations clean
+RELEASE = FAULTLINE_BUILD="$${FAULTLINE_BUILD:-$(CURDIR)/build/release}"
+
+# These begin with a program in Python, which a minimal Debian lacks.
+demo check test integration e2e tsan podman first-start: | /usr/bin/python3
+/usr/bin/python3: ; @tools/install_deps python
+
+.PHONY: demo build install check test test-all lint bench fuzz fuzz-api soak podman tsan states integration matrix e2e pictures first-start release debian-13 installations clean

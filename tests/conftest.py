@@ -17,7 +17,7 @@ def commands_by_mark():
     commands = {"soak": "`make soak`", "podman": "`make podman`"}
     commands["installation"] = "`make installations`"
     if not os.environ.get("COCKROACH_BINARY") and not os.environ.get("COCKROACH_IMAGE"):
-        commands["real_server"] = "`make test` with COCKROACH_BINARY or COCKROACH_IMAGE"
+        commands["real_server"] = "`make test-all` with COCKROACH_BINARY or COCKROACH_IMAGE"
     return commands
 
 

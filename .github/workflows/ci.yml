@@ -26,12 +26,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [check, test, tsan]
+        target: [check, test-all, tsan]
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     container:
       image: debian:bookworm
-      options: --privileged
+      options: --privileged --init
     env:
       # Not the runner's Engine, whose containers are outside of this one: the tests start their own.
       DOCKER_HOST: unix:///run/none.sock
@@ -51,7 +51,7 @@ jobs:
           init-shell: none
           generate-run-shell: false
       - name: Get Chaos Mesh's definitions for tests/kubernetes
-        if: matrix.target == 'test'
+        if: matrix.target == 'test-all'
         run: |
           git init -q "$RUNNER_TEMP/chaos-mesh" && cd "$RUNNER_TEMP/chaos-mesh"
           git fetch -q --depth 1 https://github.com/chaos-mesh/chaos-mesh 608b61e7c1b16c01a242e8ddc93c768ea77d783a
@@ -69,7 +69,7 @@ jobs:
     timeout-minutes: 60
     container:
       image: debian:bookworm
-      options: --privileged
+      options: --privileged --init
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates debootstrap git iproute2 make
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -92,7 +92,7 @@ jobs:
     timeout-minutes: 240
     container:
       image: debian:bookworm
-      options: --privileged
+      options: --privileged --init
     env:
       DOCKER_HOST: unix:///run/none.sock
     steps:
@@ -112,7 +112,7 @@ jobs:
     timeout-minutes: 60
     container:
       image: debian:bookworm
-      options: --privileged
+      options: --privileged --init
     env:
       DOCKER_HOST: unix:///run/none.sock
     permissions:

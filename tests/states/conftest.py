@@ -29,7 +29,7 @@ def releases():
 
 
 def cells():
-    """Row and release of those that are to run: all, or the few that `make test` has time for."""
+    """Row and release of those that are to run: all, or the few that `make test-all` has time for."""
     every = [(row, release) for row in TABLE for release in releases()]
     if WHOLE:
         return every

@@ -145,7 +145,7 @@ TABLE = (
             native="0|no", computed="0", probe="no")),)),
 )
 
-# What `make test` has time for: cells that run at the same time, and take about a minute.
+# What `make test-all` has time for: cells that run at the same time, and take about a minute.
 SHORT = {
     ("seen through one address", "25.4"),
     ("a range whose only replica is dead", "26.1"),

@@ -59,7 +59,7 @@ def run_step(project, step, ci):
         ("skip('this kernel has no netem')", True, 0, "test_one.py:2: this kernel has no netem"),
         ("soak", True, 0, "ELSEWHERE tests/tools/test_one.py::test_one: `make soak`"),
         ("podman", True, 0, "test_one: `make podman`"),
-        ("real_server", True, 0, "test_one: `make test` with COCKROACH_BINARY"),
+        ("real_server", True, 0, "test_one: `make test-all` with COCKROACH_BINARY"),
     ],
 )
 def test_a_test_that_does_not_run_is_named_and_a_skip_fails_in_ci(project, mark, ci, code, said):

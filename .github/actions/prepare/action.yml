@@ -16,7 +16,7 @@ runs:
           echo "CCACHE_COMPILERCHECK=content"
         } >>"$GITHUB_ENV"
       shell: bash
-    - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+    - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
       with:
         path: |
           ~/.cache
