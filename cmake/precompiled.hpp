@@ -1,4 +1,4 @@
-// The headers that most files include, compiled once per sanitizer build (cmake/targets.cmake).
+// The headers that most files include, compiled once per build (cmake/compile_time.cmake).
 #pragma once
 
 #include <algorithm>
