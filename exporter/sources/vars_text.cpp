@@ -150,6 +150,8 @@ void add_count(std::optional<std::int64_t>& sum, std::int64_t count) {
 void add_wanted(NodeVars& vars, const Wanted& wanted, std::optional<StoreId> store,
                 std::int64_t count) {
   add_count(vars.*wanted.field, count);
+  // Which stores a node has decides about quorum, so only its counts of ranges are asked.
+  if (!wanted.name.starts_with("ranges") && !wanted.name.starts_with("replicas")) return;
   const auto& stores = vars.stores;
   if (store && std::find(stores.begin(), stores.end(), *store) == stores.end()) {
     vars.stores.push_back(*store);

@@ -33,11 +33,28 @@ bool is_live_family(const MetricName& metric) {
     return name == "sql.service.latency" || name == "round-trip-latency" ||
            name == "liveness.heartbeatlatency";
   }
-  return begins_with_any(
-      name, {"build.", "capacity", "kv.replica_circuit_breaker.", "leases.", "livebytes",
-             "liveness.", "node-id", "queue.replicate.", "range.", "ranges", "replicas",
-             "requests.slow.", "rpc.connection.", "rpc.heartbeats.", "sql.failure.", "sql.query.",
-             "storeliveness.", "sys.uptime"});
+  return begins_with_any(name, {"build.",
+                                "capacity",
+                                "kv.replica_circuit_breaker.",
+                                "leases.",
+                                "livebytes",
+                                "liveness.",
+                                "node-id",
+                                "queue.replicate.",
+                                "queue.raftsnapshot.pending",
+                                "raft.flows.state_",
+                                "raftlog.behind",
+                                "admission.raft.paused_replicas",
+                                "range.",
+                                "ranges",
+                                "replicas",
+                                "requests.slow.",
+                                "rpc.connection.",
+                                "rpc.heartbeats.",
+                                "sql.failure.",
+                                "sql.query.",
+                                "storeliveness.",
+                                "sys.uptime"});
 }
 
 bool has_large_page(const cluster::Profile& profile) {

@@ -2,13 +2,14 @@
 
 import re
 
-import picture
-import proxies
 import psycopg2
 import pytest
+
+import picture
+import proxies
 import truth
 import wire
-from cluster import OPERATOR, Stand, chaosd, is_simulated, until
+from cluster import HOST, OPERATOR, Stand, chaosd, is_simulated, until
 from recorded_cluster import HEALTHY, RecordedCluster
 from user import exporter_of, faultline
 
@@ -44,16 +45,26 @@ def test_on_the_recorded_pages_a_backlog_is_no_yes_and_ordinary_load_is():
         never_yes_and_says(words, cluster.address(2), "can-i", "stop", "n3")
         never_yes_and_says(words, cluster.address(2), "restart-plan")
         cluster.gauges = {"raftlog_behind": 1200}
-        code, text = faultline(cluster.address(2), "can-i", "stop", "n3", "--wait=50s", "--stable=0s")
+        code, text = faultline(
+            cluster.address(2), "can-i", "stop", "n3", "--wait=50s", "--stable=0s"
+        )
         assert code == YES, text
         assert "rests on raftlog_behind" in text
 
 
 def test_on_the_recorded_pages_a_zone_that_wants_more_is_not_healed(tmp_path):
-    with WithGauges(ranges_underreplicated=12) as cluster, exporter_of(cluster.address(1), tmp_path) as exporter:
+    with (
+        WithGauges(ranges_underreplicated=12) as cluster,
+        exporter_of(cluster.address(1), tmp_path) as exporter,
+    ):
         state = picture.state_when(
-            exporter, lambda s: s["ranges_total"] and s["judgement"]["headline"]["code"] == "replicas_missing",
-            60, "descriptors and gauges are read")
+            exporter,
+            lambda s: (
+                s["ranges_total"] and s["judgement"]["headline"]["code"] == "replicas_missing"
+            ),
+            60,
+            "descriptors and gauges are read",
+        )
         assert state["ranges_underreplicated"] == 12
         assert state["judgement"]["not_healed"] == "12 ranges are under-replicated"
 
@@ -66,7 +77,11 @@ def test_all_wait_for_a_node_that_needs_a_snapshot_and_writes_do_stall_without_i
         first, second, third = cluster.nodes
         truth.ask(first, "CREATE DATABASE shop")
         truth.ask(first, "CREATE TABLE shop.orders (id INT PRIMARY KEY)")
-        until(lambda: all(len(each) == 3 for each in truth.placement(first).values()), 120, "three replicas")
+        until(
+            lambda: all(len(each) == 3 for each in truth.placement(first).values()),
+            120,
+            "three replicas",
+        )
         truth.ask(first, "SET CLUSTER SETTING crdbsim.snapshot.duration = '1h'")
         lagging = wire.node_by_address(picture.await_settled(stand), second.address)["node_id"]
         cluster.kill(second.number)
@@ -75,8 +90,22 @@ def test_all_wait_for_a_node_that_needs_a_snapshot_and_writes_do_stall_without_i
         cluster.restart(second.number)
 
         words = f"n{lagging} is still catching up: 1 replica waits for a snapshot"
-        state = picture.state_when(stand.exporter, lambda s: words in s["judgement"].get("not_healed", ""), 90, "it is not healed")
+        state = picture.state_when(
+            stand.exporter,
+            lambda s: words in s["judgement"].get("not_healed", ""),
+            90,
+            "it is not healed",
+        )
         picture.assert_valid(state, "Snapshot")
+
+        def leader_counts_it():
+            pages = (
+                wire.call(f"http://{HOST}:{node.http_port}/_status/vars").text
+                for node in (first, third)
+            )
+            return re.search(r"^raft_flows_state_snapshot\{.*\} 1$", "".join(pages), re.MULTILINE)
+
+        until(leader_counts_it, 60, "the leader counts the follower")
         ports = [(node.sql_port, node.http_port) for node in cluster.nodes]
         with proxies.haproxy(tmp_path, ports) as balancer:
             never_yes_and_says(words, balancer, "can-i", "stop", third.address)
