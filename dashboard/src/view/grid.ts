@@ -2,7 +2,7 @@ import type { Node, Ranges, Snapshot, TableRanges } from '../stream/types';
 import { count } from './format';
 import { countByTable, type Marks } from './marks';
 import { goneNodes, stateOf } from './node_state';
-import { withSharedRange } from './tables';
+import { withSharedRange } from './shared_range';
 
 /** A row of the grid: a node, or in large clusters a zone or a region. */
 export interface Row {

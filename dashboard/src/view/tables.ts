@@ -1,5 +1,6 @@
 import type { Range, Ranges, Snapshot, TableRanges } from '../stream/types';
 import { placesOf } from './places';
+import { withSharedRange } from './shared_range';
 import type { Tone } from './words';
 
 /** A table in the strip above the map. */
@@ -22,22 +23,6 @@ const kLooks: Record<TableLook['state'], Pick<TableLook, 'sign' | 'word' | 'tone
 };
 const kWorstFirst: Range['state'][] = ['unavailable', 'underreplicated', 'moving', 'healthy'];
 const kProbe = 'faultline_probe.';
-
-/** With the counts of all ranges that hold its rows, also of one that begins in another table. */
-export function withSharedRange(table: TableRanges): TableRanges {
-  const range = table.shared_range;
-  if (!range) return table;
-  const lost = range.state === 'unavailable';
-  const replicas = { ...table.replicas };
-  for (const id of range.replicas) replicas[id] = (replicas[id] ?? 0) + 1;
-  return {
-    ...table,
-    ranges: table.ranges + 1,
-    underreplicated: table.underreplicated + Number(lost || range.state === 'underreplicated'),
-    unavailable: table.unavailable + Number(lost),
-    replicas,
-  };
-}
 
 /** The tables with rows in that range, beginning with the one in which it begins. */
 export function tablesIn(ranges: Ranges | null, range: Range): string[] {
