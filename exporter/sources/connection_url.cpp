@@ -75,7 +75,7 @@ std::optional<std::vector<std::string>> addresses_in(std::string_view hosts,
     const auto port = trimmed(each_port[addresses.size() % each_port.size()]);
     std::string address{host.empty() ? "localhost" : host};
     in6_addr ignored{};
-    if (::inet_pton(AF_INET6, address.c_str(), &ignored) == 1) address = "[" + address + "]";
+    if (::inet_pton(AF_INET6, address.c_str(), &ignored) == 1) address.insert(0, "[").append("]");
     if (!contains(address, ":") || address.ends_with(']')) {
       address.append(":").append(port.empty() ? "26257" : port);
     }
