@@ -271,11 +271,17 @@ Result<std::vector<FaultView>> ChaosService::open(std::vector<Draft> drafts,
                                                   const std::optional<GuardTicket>& ticket) {
   if (auto begin = may_begin(); !begin) return begin.error();
   std::vector<FaultRecord> records;
+  const auto opened_at = clock_.now();
   std::vector<FaultView> views;
   for (auto& draft : drafts) {
     if (auto free = check_obstacle(draft); !free) return free.error();
     draft.record.view.id.value = "f-" + run_ + "-" + text(next_++);
     draft.record.plan = plan;
+    // The plan may have waited for evidence, and that time is not part of the duration.
+    const auto duration = draft.record.view.expires_at - draft.record.view.created_at;
+    draft.record.view.created_at = opened_at.wall;
+    draft.record.view.expires_at = opened_at.wall + duration;
+    draft.record.deadline = {opened_at.boot.boot_id, opened_at.boot.since_boot + duration};
     if (plan && plan->quorum_lost) {
       draft.record.view.forecast =
           FaultForecast{*plan->quorum_lost, plan->lease_lost, plan->under_replicated};

@@ -122,6 +122,11 @@ Result<ClusterState> read_state(std::string_view body) {
   return state;
 }
 
+bool awaits_raft_gauges(const Impact& impact) {
+  return impact.pending && !impact.reasons.empty() &&
+         impact.reasons.front().code == ReasonCode::catching_up;
+}
+
 Result<Impact> read_impact(std::string_view body) {
   const auto document = wire::parse_json(body);
   if (!document) return unusable(document.error());
@@ -239,9 +244,7 @@ Result<Impact> ExporterClient::impact(const ImpactQuestion& question, bool patie
     };
     impact = wait(deadline + kEvidenceLimit);
     // The gauges that show whether a node has caught up take longer than a sign of life.
-    const bool awaits_gauges = impact && impact->pending && !impact->reasons.empty() &&
-                               impact->reasons.front().code == ReasonCode::catching_up;
-    return awaits_gauges ? wait(deadline + 2 * kEvidenceLimit) : impact;
+    return impact && awaits_raft_gauges(*impact) ? wait(deadline + 2 * kEvidenceLimit) : impact;
   }
   // Also when it could not be connected to in time; a refused connection costs none.
   if (std::chrono::steady_clock::now() >= deadline) {

@@ -64,6 +64,8 @@ struct FaultFigures {
 /// A valid impact has all counts that are not optional in schema/impact.schema.json.
 /// One of an earlier release has no answer, which is then yes: only its counts object.
 [[nodiscard]] Result<Impact> read_impact(std::string_view body);
+/// Whether the answer only waits to see if a node that has returned has caught up.
+[[nodiscard]] bool awaits_raft_gauges(const Impact& impact);
 [[nodiscard]] Result<FaultFigures> read_figures(std::string_view body, const FaultId& fault);
 
 /// What chaosd asks the exporter. Every call may block, for a bounded time. An error means that

@@ -65,6 +65,7 @@ Impact still_checking() {
   auto impact = FakeExporter::harmless();
   impact.answer = ImpactAnswer::cannot_tell;
   impact.answer_sentence = "n1 has just returned";
+  impact.reasons = {{ReasonCode::catching_up, impact.answer_sentence}};
   impact.pending = true;
   return impact;
 }
@@ -80,6 +81,14 @@ TEST_F(ExperimentSteps, TheNextOneWaitsWhileTheExporterChecksANodeThatHasReturne
   pass(6s);
   EXPECT_EQ(state(id), ExperimentState::done);
   EXPECT_THAT(targets(id), SizeIs(2));
+}
+
+TEST_F(ExperimentSteps, TheTimeThatAPlanTakesDoesNotShortenItsFault) {
+  create(two_steps());
+  pass(7s);
+  exporter.while_asked = [&] { clock.advance(12s); };
+  pass(3s);
+  EXPECT_EQ(container("n2"), ContainerState::paused);
 }
 
 TEST_F(ExperimentSteps, TheNextOneDoesNotWaitForEvidenceForEver) {
