@@ -3,7 +3,7 @@
   import { count } from '../view/format';
   import { butOf, captionOf, cracksOf, pointOf } from '../view/map';
   import type { Place } from '../view/places';
-  import { withSharedRange } from '../view/tables';
+  import { withSharedRange } from '../view/shared_range';
   import { capital, stop } from '../view/words';
   import { hopsOf } from '../view/write';
   import MapCount from './MapCount.svelte';
