@@ -3,7 +3,7 @@
 
 #include "cli/client/interrupt.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/program.hpp"
+#include "cli/program/program.hpp"
 #include "common/base/process_title.hpp"
 #include "common/base/standard_output.hpp"
 

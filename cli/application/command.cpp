@@ -16,9 +16,9 @@
 
 #include "cli/application/keeper.hpp"
 #include "cli/application/output.hpp"
-#include "cli/installation.hpp"
 #include "cli/launch/child.hpp"
 #include "cli/launch/folders.hpp"
+#include "cli/program/installation.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/text.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/direct_flags.hpp"
-#include "cli/program.hpp"
+#include "cli/program/program.hpp"
 #include "cli/view/advice_text.hpp"
 #include "common/base/percent_encode.hpp"
 #include "exporter/stream/question_pages.hpp"

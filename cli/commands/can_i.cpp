@@ -5,15 +5,15 @@
 #include <optional>
 #include <utility>
 
+#include "cli/client/node_choice.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
-#include "cli/program.hpp"
-#include "cli/steady_yes.hpp"
+#include "cli/maintenance/steady_yes.hpp"
+#include "cli/maintenance/stop_answer.hpp"
+#include "cli/program/program.hpp"
 #include "cli/view/advice_text.hpp"
 #include "cli/view/json_at.hpp"
-#include "cli/view/node_choice.hpp"
-#include "cli/view/stop_answer.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/poll/wakeup.hpp"
 #include "common/wire/json_write.hpp"

@@ -1,7 +1,7 @@
 #include <memory>
 
 #include "cli/commands/commands.hpp"
-#include "cli/program.hpp"
+#include "cli/program/program.hpp"
 #include "common/base/standard_output.hpp"
 
 namespace faultline::cli {

@@ -10,7 +10,7 @@
 #include "cli/launch/demo_cluster.hpp"
 #include "cli/launch/folders.hpp"
 #include "cli/launch/readiness.hpp"
-#include "cli/program.hpp"
+#include "cli/program/program.hpp"
 #include "cli/view/json_at.hpp"
 #include "common/base/log.hpp"
 #include "common/base/standard_output.hpp"

@@ -9,7 +9,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/client/direct_source.hpp"
-#include "cli/session.hpp"
+#include "cli/program/session.hpp"
 
 namespace faultline::cli {
 

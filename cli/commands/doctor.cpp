@@ -1,14 +1,14 @@
 #include <algorithm>
 #include <memory>
 
+#include "cli/client/with_judgement.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/direct_flags.hpp"
-#include "cli/from_here.hpp"
-#include "cli/grants.hpp"
-#include "cli/program.hpp"
-#include "cli/range_checks.hpp"
-#include "cli/view/wiring_checks.hpp"
-#include "cli/view/with_judgement.hpp"
+#include "cli/doctor/from_here.hpp"
+#include "cli/doctor/grants.hpp"
+#include "cli/doctor/range_checks.hpp"
+#include "cli/doctor/wiring_checks.hpp"
+#include "cli/program/program.hpp"
 #include "exporter/sources/dialect.hpp"
 #include "exporter/sources/login.hpp"
 

@@ -7,7 +7,7 @@
 #include "cli/commands/consent.hpp"
 #include "cli/commands/flags.hpp"
 #include "cli/commands/reverting.hpp"
-#include "cli/program.hpp"
+#include "cli/program/program.hpp"
 #include "cli/view/fault_text.hpp"
 #include "cli/view/json_at.hpp"
 #include "cli/view/plan_text.hpp"

@@ -1,6 +1,6 @@
 #include "cli/commands/flags.hpp"
 
-#include "cli/node_ids.hpp"
+#include "cli/faults/node_ids.hpp"
 #include "cli/view/json_at.hpp"
 #include "common/config/options.hpp"
 

@@ -6,8 +6,8 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json_fwd.hpp>
 
-#include "cli/fault_order.hpp"
-#include "cli/session.hpp"
+#include "cli/faults/fault_order.hpp"
+#include "cli/program/session.hpp"
 
 namespace faultline::cli {
 

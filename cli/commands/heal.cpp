@@ -5,7 +5,7 @@
 #include "cli/client/fault_watch.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/reverting.hpp"
-#include "cli/program.hpp"
+#include "cli/program/program.hpp"
 #include "cli/view/json_at.hpp"
 
 namespace faultline::cli {

@@ -2,7 +2,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/containers/engine.hpp"
-#include "cli/program.hpp"
+#include "cli/program/program.hpp"
 #include "common/base/standard_output.hpp"
 
 namespace faultline::cli {

@@ -1,7 +1,7 @@
 
 #include "cli/commands/commands.hpp"
-#include "cli/guide.hpp"
-#include "cli/program.hpp"
+#include "cli/program/guide.hpp"
+#include "cli/program/program.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/config/options.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/flags.hpp"
-#include "cli/program.hpp"
+#include "cli/program/program.hpp"
 #include "cli/view/manifests.hpp"
 #include "cli/view/plan_text.hpp"
 #include "common/base/standard_output.hpp"

@@ -3,7 +3,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "cli/client/interrupt.hpp"
-#include "cli/session.hpp"
+#include "cli/program/session.hpp"
 
 namespace faultline::cli {
 

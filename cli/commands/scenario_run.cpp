@@ -8,7 +8,7 @@
 #include "cli/commands/flags.hpp"
 #include "cli/commands/run_files.hpp"
 #include "cli/commands/run_preview.hpp"
-#include "cli/node_ids.hpp"
+#include "cli/faults/node_ids.hpp"
 #include "cli/view/json_at.hpp"
 #include "cli/view/plan_text.hpp"
 #include "cli/view/words.hpp"

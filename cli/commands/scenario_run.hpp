@@ -9,8 +9,8 @@
 
 #include "cli/application/sql_access.hpp"
 #include "cli/client/run_watch.hpp"
-#include "cli/scenario_file.hpp"
-#include "cli/session.hpp"
+#include "cli/program/session.hpp"
+#include "cli/scenario/scenario_file.hpp"
 #include "common/report/report.hpp"
 
 namespace faultline::cli {

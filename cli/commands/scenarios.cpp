@@ -5,8 +5,8 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/scenario_run.hpp"
-#include "cli/program.hpp"
-#include "cli/scenario_library.hpp"
+#include "cli/program/program.hpp"
+#include "cli/scenario/scenario_library.hpp"
 #include "cli/view/json_at.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/url_secrets.hpp"

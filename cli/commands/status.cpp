@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "cli/client/interrupt.hpp"
+#include "cli/client/with_judgement.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/program.hpp"
+#include "cli/program/program.hpp"
 #include "cli/view/live_text.hpp"
 #include "cli/view/status_text.hpp"
-#include "cli/view/with_judgement.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/judge/judge.hpp"

@@ -12,7 +12,7 @@
 #include "cli/launch/folders.hpp"
 #include "cli/launch/left_faults.hpp"
 #include "cli/launch/readiness.hpp"
-#include "cli/program.hpp"
+#include "cli/program/program.hpp"
 #include "cli/view/json_at.hpp"
 #include "common/base/standard_output.hpp"
 

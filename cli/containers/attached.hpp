@@ -8,7 +8,7 @@
 
 #include "cli/client/interrupt.hpp"
 #include "cli/containers/name_keeper.hpp"
-#include "cli/installation.hpp"
+#include "cli/program/installation.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::cli {

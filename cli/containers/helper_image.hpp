@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "chaosd/docker/docker_engine.hpp"
-#include "cli/installation.hpp"
+#include "cli/program/installation.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::cli {

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/installation.hpp"
 #include "cli/launch/supervisor.hpp"
+#include "cli/program/installation.hpp"
 
 namespace faultline::cli::launch {
 

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/launch/folders.hpp"
-#include "cli/settings.hpp"
+#include "cli/program/settings.hpp"
 #include "cli/view/json_at.hpp"
 #include "common/base/log.hpp"
 #include "common/base/printable.hpp"

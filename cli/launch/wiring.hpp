@@ -2,9 +2,9 @@
 
 #include <string>
 
-#include "cli/installation.hpp"
 #include "cli/launch/child.hpp"
 #include "cli/launch/ports.hpp"
+#include "cli/program/installation.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::cli::launch {

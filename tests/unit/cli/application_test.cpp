@@ -9,7 +9,7 @@
 #include "cli/application/output.hpp"
 #include "cli/application/sql_check.hpp"
 #include "cli/application/trial.hpp"
-#include "cli/scenario_file.hpp"
+#include "cli/scenario/scenario_file.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
 

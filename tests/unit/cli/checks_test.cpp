@@ -1,11 +1,11 @@
-#include "cli/view/checks.hpp"
+#include "cli/doctor/checks.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cli/grants.hpp"
-#include "cli/view/wiring_checks.hpp"
-#include "cli/view/with_judgement.hpp"
+#include "cli/client/with_judgement.hpp"
+#include "cli/doctor/grants.hpp"
+#include "cli/doctor/wiring_checks.hpp"
 #include "tests/unit/cli/fixture.hpp"
 
 namespace faultline::cli {

@@ -1,4 +1,4 @@
-#include "cli/fault_order.hpp"
+#include "cli/faults/fault_order.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "cli/from_here.hpp"
+#include "cli/doctor/from_here.hpp"
 
 #include <gmock/gmock.h>
 

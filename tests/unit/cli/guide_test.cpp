@@ -1,10 +1,10 @@
-#include "cli/guide.hpp"
+#include "cli/program/guide.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "cli/commands/commands.hpp"
-#include "cli/program.hpp"
+#include "cli/program/program.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "cli/node_ids.hpp"
+#include "cli/faults/node_ids.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>

@@ -1,4 +1,4 @@
-#include "cli/scenario_file.hpp"
+#include "cli/scenario/scenario_file.hpp"
 
 #include <filesystem>
 #include <fstream>

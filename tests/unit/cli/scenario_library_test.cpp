@@ -1,4 +1,4 @@
-#include "cli/scenario_library.hpp"
+#include "cli/scenario/scenario_library.hpp"
 
 #include <filesystem>
 

@@ -1,4 +1,4 @@
-#include "cli/settings.hpp"
+#include "cli/program/settings.hpp"
 
 #include <filesystem>
 #include <fstream>

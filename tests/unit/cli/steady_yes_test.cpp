@@ -1,4 +1,4 @@
-#include "cli/steady_yes.hpp"
+#include "cli/maintenance/steady_yes.hpp"
 
 #include <chrono>
 

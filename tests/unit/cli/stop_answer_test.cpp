@@ -1,9 +1,9 @@
-#include "cli/view/stop_answer.hpp"
+#include "cli/maintenance/stop_answer.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cli/view/node_choice.hpp"
+#include "cli/client/node_choice.hpp"
 #include "tests/unit/cli/fixture.hpp"
 
 namespace faultline::cli {

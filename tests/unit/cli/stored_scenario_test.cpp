@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cli/scenario_file.hpp"
+#include "cli/scenario/scenario_file.hpp"
 
 namespace faultline::cli {
 namespace {

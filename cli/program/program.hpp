@@ -7,8 +7,8 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json_fwd.hpp>
 
-#include "cli/session.hpp"
-#include "cli/settings.hpp"
+#include "cli/program/session.hpp"
+#include "cli/program/settings.hpp"
 
 namespace faultline::cli {
 

@@ -1,4 +1,4 @@
-#include "cli/scenario_values.hpp"
+#include "cli/scenario/scenario_values.hpp"
 
 #include <charconv>
 #include <cmath>

@@ -7,7 +7,7 @@
 
 #include "cli/client/api.hpp"
 #include "cli/client/exporter_source.hpp"
-#include "cli/settings.hpp"
+#include "cli/program/settings.hpp"
 #include "cli/view/table.hpp"
 
 namespace faultline::cli {

@@ -1,4 +1,4 @@
-#include "cli/node_ids.hpp"
+#include "cli/faults/node_ids.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -9,8 +9,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cli/client/node_choice.hpp"
 #include "cli/view/json_at.hpp"
-#include "cli/view/node_choice.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"

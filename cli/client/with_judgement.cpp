@@ -1,4 +1,4 @@
-#include "cli/view/with_judgement.hpp"
+#include "cli/client/with_judgement.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,4 +1,4 @@
-#include "cli/view/checks.hpp"
+#include "cli/doctor/checks.hpp"
 
 #include <map>
 #include <set>

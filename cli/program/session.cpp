@@ -1,4 +1,4 @@
-#include "cli/session.hpp"
+#include "cli/program/session.hpp"
 
 #include <unistd.h>
 

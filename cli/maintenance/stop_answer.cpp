@@ -1,4 +1,4 @@
-#include "cli/view/stop_answer.hpp"
+#include "cli/maintenance/stop_answer.hpp"
 
 #include <vector>
 

@@ -1,4 +1,4 @@
-#include "cli/view/wiring_checks.hpp"
+#include "cli/doctor/wiring_checks.hpp"
 
 #include <algorithm>
 #include <set>

@@ -1,4 +1,4 @@
-#include "cli/grants.hpp"
+#include "cli/doctor/grants.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -1,4 +1,4 @@
-#include "cli/view/schema_check.hpp"
+#include "cli/scenario/schema_check.hpp"
 
 #include <algorithm>
 #include <cmath>

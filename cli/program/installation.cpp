@@ -1,4 +1,4 @@
-#include "cli/installation.hpp"
+#include "cli/program/installation.hpp"
 
 #include <unistd.h>
 

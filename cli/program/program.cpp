@@ -1,13 +1,13 @@
-#include "cli/program.hpp"
+#include "cli/program/program.hpp"
 
 #include <algorithm>
 #include <cstdlib>
 #include <sstream>
 #include <utility>
 
-#include "cli/guide.hpp"
 #include "cli/launch/folders.hpp"
 #include "cli/launch/run_record.hpp"
+#include "cli/program/guide.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/log.hpp"
 #include "common/base/standard_output.hpp"

@@ -1,4 +1,4 @@
-#include "cli/view/node_choice.hpp"
+#include "cli/client/node_choice.hpp"
 
 #include <algorithm>
 #include <iterator>

@@ -8,7 +8,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "cli/view/checks.hpp"
+#include "cli/doctor/checks.hpp"
 #include "common/net/http_call.hpp"
 
 namespace faultline::cli {

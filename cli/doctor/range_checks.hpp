@@ -4,7 +4,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "cli/view/checks.hpp"
+#include "cli/doctor/checks.hpp"
 
 // What `doctor` says about stores, ranges and tables. `state` is a Snapshot. All are pure.
 

@@ -1,13 +1,13 @@
-#include "cli/scenario_file.hpp"
+#include "cli/scenario/scenario_file.hpp"
 
 #include <array>
 #include <filesystem>
 #include <utility>
 
-#include "cli/scenario_schema.hpp"
-#include "cli/scenario_values.hpp"
+#include "cli/scenario/scenario_schema.hpp"
+#include "cli/scenario/scenario_values.hpp"
+#include "cli/scenario/schema_check.hpp"
 #include "cli/view/json_at.hpp"
-#include "cli/view/schema_check.hpp"
 #include "common/base/number.hpp"
 #include "common/base/text.hpp"
 

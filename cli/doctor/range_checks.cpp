@@ -1,4 +1,4 @@
-#include "cli/range_checks.hpp"
+#include "cli/doctor/range_checks.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,13 +1,13 @@
-#include "cli/fault_order.hpp"
+#include "cli/faults/fault_order.hpp"
 
 #include <algorithm>
 
 #include <nlohmann/json.hpp>
 
-#include "cli/scenario_schema.hpp"
-#include "cli/view/checks.hpp"
+#include "cli/client/node_choice.hpp"
+#include "cli/doctor/checks.hpp"
+#include "cli/scenario/scenario_schema.hpp"
 #include "cli/view/json_at.hpp"
-#include "cli/view/node_choice.hpp"
 #include "cli/view/status_text.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/number.hpp"

@@ -5,7 +5,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "cli/view/checks.hpp"
+#include "cli/doctor/checks.hpp"
 
 namespace faultline::cli {
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/installation.hpp"
+#include "cli/program/installation.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::cli {

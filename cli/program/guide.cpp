@@ -1,4 +1,4 @@
-#include "cli/guide.hpp"
+#include "cli/program/guide.hpp"
 
 #include "cli/view/words.hpp"
 #include "common/config/man_page.hpp"
