@@ -141,7 +141,8 @@ def experiments(chaosd):
     chaosd.check(404, "POST", plans, body(target="n9"))
     chaosd.check(422, "POST", plans, body(workload={"command": ["true"]}))
     chaosd.check(501, "POST", plans, body(steps=[{"until": "healed"}]))
-    schedule = {"every_s": 3600, "times": 3, "window": {"from": "00:00", "to": "23:59"}}
+    hour = time.gmtime().tm_hour  # A fixed window would be closed at some time of the day.
+    schedule = {"every_s": 3600, "times": 3, "window": {"from": f"{hour:02}:00", "to": f"{(hour + 2) % 24:02}:00"}}
     created = chaosd.check(202, "POST", path, body(schedule=schedule), role="operator")["id"]
     wait_for("n1 is paused", lambda: target_state(chaosd, "n1") == "paused")
     chaosd.check(409, "POST", path, body())
@@ -205,9 +206,10 @@ def run(chaosd):
     assert chaosd.check(202, "POST", "/api/chaos/node/start?name=n2")["fault"]
     wait_for("n2 runs again", lambda: target_state(chaosd, "n2") == "running" and not chaosd.check(200, "GET", faults)["faults"])
     chaosd.check(202, "POST", "/api/chaos/node/stop?name=n2&duration_s=60")
+    wait_for("n2 is stopped", lambda: [fault["state"] for fault in chaosd.check(200, "GET", faults)["faults"]] == ["active"])
     assert chaosd.check(202, "POST", "/api/chaos/node/start?name=n2")["fault"]
     chaosd.check(422, "POST", "/api/chaos/node/stop")
-    wait_for("n2 runs", lambda: target_state(chaosd, "n2") == "running")
+    wait_for("n2 runs", lambda: target_state(chaosd, "n2") == "running" and not chaosd.check(200, "GET", faults)["faults"])
     chaosd.check(202, "POST", "/api/chaos/v1/heal")
     chaosd.check(403, "GET", "/api/chaos/v1/audit", role="operator")
     entries = chaosd.check(200, "GET", "/api/chaos/v1/audit?limit=500")["entries"]
