@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <new>
 #include <string>
@@ -30,12 +31,42 @@ enum class ErrorCode : std::uint8_t {
 /// Spelled as on the wire.
 [[nodiscard]] std::string_view to_string(ErrorCode code);
 
-/// An expected failure. `message` is one sentence for a person. `field` names the
-/// flag or the JSON pointer at fault and is empty when there is none.
+/// What a caller must tell apart, and neither the code nor the SQLSTATE does. It is set once, where
+/// the answer of the other side is read.
+enum class ErrorCause : std::uint8_t {
+  other,
+  socket_denied,     ///< The system does not let this user open the socket.
+  closed_by_server,  ///< The server closed the connection without giving a reason.
+  login_refused,     ///< The user or the password is wrong; a certificate is another matter.
+  draining,          ///< The node accepts no clients.
+  no_such_cluster,   ///< The node or proxy has no virtual cluster of that name.
+  turned_away,       ///< The server refused the login for another reason, such as too many clients.
+  internals_closed,  ///< The session may not use crdb_internal, whatever its privileges.
+  virtual_cluster,   ///< Only the system virtual cluster runs the statement.
+};
+
+/// The five characters by which an SQL server names an error; the first two are its class.
+class SqlState {
+ public:
+  constexpr SqlState() = default;
+  constexpr explicit SqlState(std::string_view text) { text.copy(text_.data(), text_.size() - 1); }
+
+  [[nodiscard]] constexpr std::string_view text() const { return text_.data(); }
+  [[nodiscard]] constexpr std::string_view error_class() const { return text().substr(0, 2); }
+  constexpr bool operator==(std::string_view other) const { return text() == other; }
+
+ private:
+  std::array<char, 6> text_{};
+};
+
+/// An expected failure. `message` is one sentence for a person, and no code decides by it. `field`
+/// names the flag or the JSON pointer at fault and is empty when there is none.
 struct Error {
   ErrorCode code = ErrorCode::internal;
   std::string message;
   std::string field = {};
+  SqlState sqlstate = {};  ///< Empty unless an SQL server refused a statement.
+  ErrorCause cause = ErrorCause::other;
 };
 
 /// What a function returns that has nothing to return but success.

@@ -185,6 +185,7 @@ class Poller final : public Pace {
       reading_.health.error.clear();
     } else {
       reading_.health.code = result.error().code;
+      reading_.health.cause = result.error().cause;
       reading_.health.error = result.error().message;  // The last good part stays, with its age.
     }
     return news;

@@ -49,6 +49,7 @@ struct ReadHealth {
   std::string off = {};                     ///< Why it is not read at present; empty when it is.
   SteadyTime began = {};                    ///< Of the last good read.
   ErrorCode code = ErrorCode::unavailable;  ///< Of `error`.
+  ErrorCause cause = ErrorCause::other;     ///< Of `error`.
 };
 
 /// The last good part, with its age, and how the last read went.
