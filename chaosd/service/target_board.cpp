@@ -1,32 +1,28 @@
 #include "chaosd/service/target_board.hpp"
-#include "common/cluster/node_names.hpp"
 
 #include <algorithm>
 #include <utility>
+
+#include "common/cluster/identity.hpp"
 
 namespace faultline::chaos {
 
 namespace {
 
-std::string host_of(const std::string& address) {
-  const auto colon = address.rfind(':');
-  const bool has_port = colon != std::string::npos &&
-                        address.find(']', colon) == std::string::npos &&
-                        (address.front() == '[' || address.find(':') == colon);
-  std::string host = has_port ? address.substr(0, colon) : address;
-  if (host.size() > 1 && host.front() == '[') host = host.substr(1, host.size() - 2);
-  return host;
+AddressClaim claim_of_node(const NodeAddress& node) {
+  return {node.id, node.address, node.started_at, node.decommissioned, node.sql_address};
 }
 
-bool has_address(const TargetInfo& target, const std::string& address) {
-  return std::ranges::find(target.addresses, address) != target.addresses.end();
+std::vector<AddressClaim> claims_of_members(const std::vector<NodeAddress>& nodes) {
+  std::vector<AddressClaim> claims;
+  for (const auto& node : nodes) {
+    if (!node.decommissioned) claims.push_back(claim_of_node(node));
+  }
+  return claims;
 }
 
-/// A younger node advertises its address. The old one may count as up until its record expires.
-bool is_replaced(const NodeAddress& node, const std::vector<NodeAddress>& nodes) {
-  return std::ranges::any_of(nodes, [&](const NodeAddress& other) {
-    return !other.decommissioned && node.id < other.id && other.address == node.address;
-  });
+NamedNode named_target(const TargetInfo& target, std::optional<NodeId> id) {
+  return {id, target.name, target.id, target.addresses, false, is_up(target), target.state_since};
 }
 
 std::string sentence_of(const TargetView& target) {
@@ -55,25 +51,12 @@ std::string names_or_none(const std::vector<std::string>& names) {
 
 }  // namespace
 
-std::optional<NodeId> node_of(const TargetInfo& target, const std::vector<TargetInfo>& targets,
-                              const std::vector<NodeAddress>& nodes) {
-  std::optional<NodeId> found;
-  const auto take = [&](const NodeAddress& node) {
-    // A replaced node leaves its address to a younger one, which has the higher id.
-    if (!node.decommissioned && (!found || *found < node.id)) found = node.id;
-  };
-  for (const auto& node : nodes) {
-    if (has_address(target, node.address)) take(node);
-  }
-  if (found) return found;
-  for (const auto& node : nodes) {
-    const std::string host = host_of(node.address);
-    const auto claims = std::ranges::count_if(targets, [&](const auto& other) {
-      return has_address(other, node.address) || has_address(other, host);
-    });
-    if (claims == 1 && has_address(target, host)) take(node);
-  }
-  return found;
+std::vector<std::optional<NodeId>> nodes_of_targets(const std::vector<TargetInfo>& targets,
+                                                    const std::vector<NodeAddress>& nodes) {
+  std::vector<NamedNode> named;
+  named.reserve(targets.size());
+  for (const auto& target : targets) named.push_back(named_target(target, std::nullopt));
+  return match_targets(named, claims_of_members(nodes));
 }
 
 TargetView TargetBoard::view_of(const TargetInfo& target) const {
@@ -205,19 +188,9 @@ void TargetBoard::put_nodes(const Result<std::vector<NodeAddress>>& nodes, WallT
 
 void TargetBoard::resolve() {
   node_ids_.clear();
-  for (const auto& target : targets_) {
-    if (const auto node = node_of(target, targets_, known_nodes_)) node_ids_[target.id] = *node;
-  }
-  // A container that is down may have left its address, and with it this id, to another one.
-  const auto claimed = node_ids_;
-  for (const auto& target : targets_) {
-    if (is_up(target) || !claimed.contains(target.id)) continue;
-    const auto is_successor = [&](const TargetInfo& other) {
-      const auto its = claimed.find(other.id);
-      return its != claimed.end() && its->second == claimed.at(target.id) &&
-             (is_up(other) || other.state_since > target.state_since);
-    };
-    if (std::ranges::any_of(targets_, is_successor)) node_ids_.erase(target.id);
+  const auto ids = nodes_of_targets(targets_, known_nodes_);
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    if (ids[i]) node_ids_[targets_[i].id] = *ids[i];
   }
 }
 
@@ -238,14 +211,14 @@ Result<TargetInfo> TargetBoard::find(const std::string& name) const {
   const std::lock_guard lock(mutex_);
   std::vector<NamedNode> named;
   for (const auto& target : targets_) {
-    named.push_back({view_of(target).node_id, target.name, target.id, target.addresses, false,
-                     is_up(target), target.state_since});
+    named.push_back(named_target(target, view_of(target).node_id));
   }
+  const auto members = claims_of_members(known_nodes_);
   // Nodes that are no targets count too: a host that one of them shares names neither.
   for (const auto& node : known_nodes_) {
     auto its = std::ranges::find(named, std::optional{node.id}, &NamedNode::id);
     if (its == named.end()) {
-      if (is_replaced(node, known_nodes_)) continue;
+      if (is_replaced(claim_of_node(node), members)) continue;
       its =
           named.insert(its, {.id = node.id, .decommissioned = node.decommissioned, .up = node.up});
     }

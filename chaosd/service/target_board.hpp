@@ -25,13 +25,13 @@ struct NodeAddress {
   bool is_gateway = false;                  ///< The exporter reads the cluster through it.
   std::vector<std::string> others = {};     ///< Its addresses for SQL and HTTP.
   bool up = false;
+  std::string sql_address = {};
+  std::optional<WallTime> started_at = {};
 };
 
-/// Which node a target is. An advertised "host:port" that one target has is the
-/// answer; else its host, if just one target has that host. Pure.
-[[nodiscard]] std::optional<NodeId> node_of(const TargetInfo& target,
-                                            const std::vector<TargetInfo>& targets,
-                                            const std::vector<NodeAddress>& nodes);
+/// `match_targets` for the nodes that are not decommissioned. Pure.
+[[nodiscard]] std::vector<std::optional<NodeId>> nodes_of_targets(
+    const std::vector<TargetInfo>& targets, const std::vector<NodeAddress>& nodes);
 
 struct RuntimeHealth {
   bool ok = false;

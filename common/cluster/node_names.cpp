@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <array>
 #include <functional>
-#include <tuple>
+#include <iterator>
 
 #include <arpa/inet.h>
 
 #include "common/base/number.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/identity.hpp"
+#include "common/cluster/snapshot.hpp"
 
 namespace faultline {
 
@@ -22,7 +24,6 @@ struct SpelledAddress {
   std::string port;  ///< May be empty.
   bool is_ip = false;
 
-  bool operator==(const SpelledAddress&) const = default;
   [[nodiscard]] bool is_loopback() const {
     return host == "localhost" || host == "127.0.0.1" || host == "::1";
   }
@@ -34,15 +35,11 @@ struct SpelledAddress {
 
 SpelledAddress spell_address(std::string_view text) {
   SpelledAddress address;
-  // Several colons without brackets are an IPv6 address without a port.
-  const auto colon = text.rfind(':');
-  if (colon != std::string_view::npos && (text.find(':') == colon || text[colon - 1] == ']')) {
-    address.port = text.substr(colon + 1);
-    text = text.substr(0, colon);
-  }
-  if (text.starts_with('[') && text.ends_with(']')) text = text.substr(1, text.size() - 2);
-  if (text.ends_with('.')) text.remove_suffix(1);
-  address.host = lower(text);
+  auto host = host_in(text);
+  const auto colon = text.find(':', text.find(host) + host.size());
+  if (colon != std::string_view::npos) address.port = text.substr(colon + 1);
+  if (host.ends_with('.')) host.remove_suffix(1);
+  address.host = lower(host);
   for (const int family : {AF_INET, AF_INET6}) {
     in6_addr bytes{};
     std::array<char, INET6_ADDRSTRLEN> shortest{};
@@ -95,19 +92,19 @@ bool is_container_loosely(const NamedNode& node, const std::string& name) {
          (name.size() >= kShortContainerId && !contains(id, ":") && id.starts_with(name));
 }
 
-/// Whether `node` has taken the place of `other`. Two that are up have not replaced each other.
-bool has_replaced(const NamedNode& node, const NamedNode& other) {
-  const auto rank = [](const NamedNode& one) {
-    return std::tuple{!one.decommissioned, one.up, one.started_at, one.id};
-  };
-  const bool both_run = node.up && other.up && !other.decommissioned;
-  if (both_run || rank(node) <= rank(other)) return false;
-  if (!node.container.empty() && node.container == other.container) return true;
-  // By the first address only: several nodes may advertise one load balancer for SQL.
-  const auto own = spelled_addresses(node);
-  const auto others = spelled_addresses(other);
-  return !own.empty() && !others.empty() && !own.front().port.empty() &&
-         own.front() == others.front();
+/// The one for other nodes, in one spelling. Empty if it has no port.
+std::string first_address(const NamedNode& node) {
+  const auto all = spelled_addresses(node);
+  return all.empty() || all.front().port.empty() ? "" : all.front().host + ":" + all.front().port;
+}
+
+/// Whether a name that fits both means `node`. While both are up the user has to choose.
+bool takes_name_of(const NamedNode& node, const NamedNode& other) {
+  if (node.up && other.up && !other.decommissioned) return false;
+  if (!node.container.empty() && node.container == other.container) {
+    return supersedes(claim_of(node), claim_of(other));
+  }
+  return has_replaced(claim_of(node, first_address(node)), claim_of(other, first_address(other)));
 }
 
 using NodeFits = std::function<bool(const NamedNode&)>;
@@ -119,7 +116,7 @@ std::vector<std::size_t> fitting_nodes(const std::vector<NamedNode>& nodes, cons
   }
   auto current = all;
   std::erase_if(current, [&](std::size_t one) {
-    return std::ranges::any_of(all, [&](auto i) { return has_replaced(nodes[i], nodes[one]); });
+    return std::ranges::any_of(all, [&](auto i) { return takes_name_of(nodes[i], nodes[one]); });
   });
   return current;
 }
@@ -164,6 +161,37 @@ std::string candidate_text(const NamedNode& node) {
 }
 
 }  // namespace
+
+std::vector<NamedNode> named_nodes(const ClusterSnapshot& snapshot) {
+  std::vector<NamedNode> named;
+  for (const auto& node : snapshot.nodes) {
+    named.push_back({node.id,
+                     node.container.name.value_or(""),
+                     node.container.id.value_or(""),
+                     {node.address, node.sql_address, node.sql_dial_address.value_or(""),
+                      node.http_address.value_or("")},
+                     node.liveness.state == Liveness::decommissioned,
+                     node.up.value_or(false),
+                     node.started_at});
+    for (const auto& target : snapshot.targets) {
+      if (target.name != node.container.name) continue;
+      std::ranges::copy(target.addresses, std::back_inserter(named.back().addresses));
+    }
+  }
+  return named;
+}
+
+std::vector<NamedNode> named_nodes(const std::vector<TargetView>& targets) {
+  std::vector<NamedNode> named;
+  named.reserve(targets.size());
+  for (const auto& target : targets) {
+    const bool up =
+        target.state == ContainerState::running || target.state == ContainerState::paused;
+    named.push_back({target.node_id, target.name, target.container_id, target.addresses, false, up,
+                     target.state_since});
+  }
+  return named;
+}
 
 std::optional<NodeId> node_id_in(std::string_view text) {
   if (text.starts_with('n') || text.starts_with('N')) text.remove_prefix(1);

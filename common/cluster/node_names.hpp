@@ -9,8 +9,11 @@
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
+#include "common/cluster/fault.hpp"
 
 namespace faultline {
+
+struct ClusterSnapshot;
 
 /// A node, or a target of chaosd, with everything that a user may call it. Texts may be empty.
 struct NamedNode {
@@ -22,6 +25,11 @@ struct NamedNode {
   bool up = false;
   std::optional<WallTime> started_at = {};
 };
+
+/// In the order of `snapshot.nodes`, each with the addresses of its target too.
+[[nodiscard]] std::vector<NamedNode> named_nodes(const ClusterSnapshot& snapshot);
+/// In the order of `targets`.
+[[nodiscard]] std::vector<NamedNode> named_nodes(const std::vector<TargetView>& targets);
 
 /// The id in "n3" or "3".
 [[nodiscard]] std::optional<NodeId> node_id_in(std::string_view text);

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "common/base/ensure.hpp"
+#include "common/cluster/identity.hpp"
+#include "exporter/sources/balancers.hpp"
 
 namespace faultline::observe {
 
@@ -54,13 +56,15 @@ struct Book {
     });
   }
 
+  void share(const std::string& address) {
+    shared.insert(address);
+    owners.erase(address);
+    std::erase_if(dials, [&](const auto& item) { return item.second == address; });
+  }
+
   /// The node itself answered there.
   void own(const std::string& address, NodeId id, WallTime at) {
-    if (proves_shared(address, id)) {
-      shared.insert(address);
-      owners.erase(address);
-      std::erase_if(dials, [&](const auto& item) { return item.second == address; });
-    }
+    if (proves_shared(address, id)) share(address);
     if (shared.contains(address)) return;
     const auto [owner, is_new] = owners.try_emplace(address, Owner{id, at});
     if (owner->second.at > at) return;  // An older reading.
@@ -98,33 +102,47 @@ sources::Answering answering_of(const NodeProcess& process) {
   FAULTLINE_ENSURE(false, "the switch covers every process state");
 }
 
-void add_advertised(Directory& known, const sources::GossipView& view) {
+/// A node that advertises a load balancer is tried at its address for other nodes, which serves SQL
+/// too unless it was started with --sql-addr.
+const std::optional<std::string>& own_sql_address(const sources::GossipRow& row,
+                                                  const Directory& known) {
+  return row.sql_address && known.balancers.contains(*row.sql_address) ? row.address
+                                                                       : row.sql_address;
+}
+
+void add_advertised(Directory& known, Book& sql, const sources::GossipView& view) {
+  // They are kept, because after a restart of all nodes it takes seconds to tell them again.
+  known.balancers.merge(sources::advertised_balancers(view));
+  for (const auto& address : known.balancers) sql.share(address);
   for (const auto& row : view.rows) {
-    if (!row.sql_address) continue;
-    known.advertised[row.id] = *row.sql_address;
-    known.shared.erase(*row.sql_address);
+    const auto& address = own_sql_address(row, known);
+    if (!address) continue;
+    known.advertised[row.id] = *address;
+    known.shared.erase(*address);
   }
 }
 
-/// Takes the gateway's own address, and what the nodes advertise. If two nodes advertise the same
-/// address, the one that started last has it.
-void add_gossip(Book& sql, const sources::GossipView& view, WallTime read_at) {
+/// Takes the gateway's own address, and what the nodes advertise.
+void add_gossip(const Directory& known, Book& sql, const sources::GossipView& view,
+                WallTime read_at) {
   sql.own(view.gateway, view.witness, read_at);
-  std::map<std::string, const sources::GossipRow*> latest;
+  std::map<std::string, AddressClaim> latest;
   for (const auto& row : view.rows) {
-    if (!row.sql_address) continue;
-    const auto*& last = latest[*row.sql_address];
-    if (last == nullptr || row.started_at >= last->started_at) last = &row;
+    const auto& address = own_sql_address(row, known);
+    if (!address) continue;
+    const AddressClaim claim{row.id, *address, row.started_at};
+    auto& last = latest.try_emplace(*address, claim).first->second;
+    if (has_replaced(claim, last)) last = claim;
   }
   // The database's clock may differ from ours.
   const auto behind = read_at - view.database_now;
   for (const auto& row : view.rows) {
-    if (!row.sql_address) continue;
-    const auto* last = latest.at(*row.sql_address);
-    if (last == &row) {
-      sql.claim(*row.sql_address, row.id, row.started_at ? *row.started_at + behind : WallTime{});
+    const auto& address = own_sql_address(row, known);
+    if (!address) continue;
+    if (const auto last = *latest.at(*address).id; last == row.id) {
+      sql.claim(*address, row.id, row.started_at ? *row.started_at + behind : WallTime{});
     } else {
-      sql.replaced_by.insert_or_assign(row.id, last->id);
+      sql.replaced_by.insert_or_assign(row.id, last);
     }
   }
 }
@@ -164,13 +182,13 @@ Directory learn(Directory known, const Readings& readings) {
   const auto* younger = &readings.second_gossip;
   if (time_of(*older) > time_of(*younger)) std::swap(older, younger);
   for (const auto* reading : {older, younger}) {
-    if (const auto* view = last_good(*reading)) add_advertised(known, *view);
+    if (const auto* view = last_good(*reading)) add_advertised(known, sql, *view);
   }
   if (const auto* metrics = last_good(readings.metrics)) {
     add_metrics(known, sql, http, *metrics);
   }
   for (const auto* reading : {older, younger}) {
-    if (const auto* view = last_good(*reading)) add_gossip(sql, *view, time_of(*reading));
+    if (const auto* view = last_good(*reading)) add_gossip(known, sql, *view, time_of(*reading));
   }
   std::erase_if(known.replaced_by, [&](const auto& item) {
     return known.sql_dial.contains(item.first) || known.http_dial.contains(item.first);

@@ -27,6 +27,7 @@ struct Owner {
 /// One address belongs to one node: a host that lost its store joins again under a new id, at the
 /// same address. But one that has answered as two nodes that advertise different addresses is
 /// shared, as a load balancer is: it is a way into the cluster, and shows nothing of any one node.
+/// So is one that several running nodes advertise for SQL.
 struct Directory {
   std::map<std::string, Owner> sql_owner;
   std::map<std::string, Owner> http_owner;
@@ -36,6 +37,7 @@ struct Directory {
   std::map<NodeId, NodeId> replaced_by;
   std::map<StoreId, NodeId> stores;
   std::map<NodeId, std::string> advertised;  ///< For SQL, as last seen.
+  std::set<std::string> balancers;           ///< Those of `shared` that nodes advertise.
   std::set<std::string> shared;              ///< SQL and HTTP addresses.
 };
 

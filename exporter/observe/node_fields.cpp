@@ -3,18 +3,12 @@
 #include <algorithm>
 
 #include "common/base/text.hpp"
+#include "common/cluster/identity.hpp"
 #include "exporter/observe/standing.hpp"
 
 namespace faultline::observe {
 
 namespace {
-
-std::string host_of(const std::string& address) { return address.substr(0, address.rfind(':')); }
-
-bool names(const TargetView& target, const std::string& address) {
-  return !address.empty() && std::find(target.addresses.begin(), target.addresses.end(), address) !=
-                                 target.addresses.end();
-}
 
 template <class Part>
 WallTime read_at(const std::optional<poll::Reading<Part>>& reading) {
@@ -138,42 +132,27 @@ NodeProcess process_of(NodeId id, const Readings& readings, const Directory& dir
   return process;
 }
 
-/// The target that is the node: as chaosd resolved it, else by host:port, else by a host that no
-/// other node has. Null when none matches.
-const TargetView* target_of(const NodeView& node, const std::vector<NodeView>& nodes,
-                            const std::vector<TargetView>& targets) {
-  for (const auto& target : targets) {
-    if (target.node_id == node.id) return &target;
+std::map<NodeId, NodeContainer> containers_of(const std::vector<NodeView>& nodes,
+                                              const Readings& readings, WallTime now) {
+  std::map<NodeId, NodeContainer> containers;
+  if (!readings.containers || !readings.containers->part) return containers;
+  std::vector<AddressClaim> claims;
+  claims.reserve(nodes.size());
+  for (const auto& node : nodes) {
+    claims.push_back({node.id, node.address, node.started_at, false, node.sql_address});
   }
-  for (const auto& target : targets) {
-    if (target.node_id) continue;
-    if (names(target, node.address) || names(target, node.sql_address)) return &target;
+  const auto& targets = readings.containers->part->targets;
+  const auto ids = match_targets(named_nodes(targets), claims);
+  const bool is_fresh = fresh(readings.containers, now, kContainersAgeMax) != nullptr;
+  for (std::size_t i = 0; i < targets.size(); ++i) {
+    if (!ids[i]) continue;
+    const auto& target = targets[i];
+    const auto state = is_fresh ? target.state : ContainerState::unknown;
+    containers.emplace(*ids[i],
+                       NodeContainer{state, target.container_id, target.name, target.state_since,
+                                     readings.containers->health.read_at});
   }
-  const auto host = host_of(node.address);
-  const auto sharing = std::count_if(nodes.begin(), nodes.end(), [&](const NodeView& other) {
-    return host_of(other.address) == host;
-  });
-  if (sharing != 1) return nullptr;
-  for (const auto& target : targets) {
-    if (!target.node_id && names(target, host)) return &target;
-  }
-  return nullptr;
-}
-
-NodeContainer container_of(const NodeView& node, const std::vector<NodeView>& nodes,
-                           const Readings& readings, WallTime now) {
-  NodeContainer container;
-  if (!readings.containers || !readings.containers->part) return container;
-  const auto* target = target_of(node, nodes, readings.containers->part->targets);
-  if (target == nullptr) return container;
-  container.id = target->container_id;
-  container.name = target->name;
-  container.since = target->state_since;
-  container.read_at = readings.containers->health.read_at;
-  if (fresh(readings.containers, now, kContainersAgeMax) != nullptr) {
-    container.state = target->state;
-  }
-  return container;
+  return containers;
 }
 
 const sources::NodeMetrics* page_of(NodeId id, const Readings& readings, WallTime now) {

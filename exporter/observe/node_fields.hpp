@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <string_view>
 
 #include "common/cluster/snapshot.hpp"
@@ -33,9 +34,9 @@ inline constexpr auto kReplaced = " now uses its address";
                                      const Directory& directory, const NodeView* before,
                                      WallTime now);
 
-/// Needs the addresses of `node`, and those of the others in `nodes`.
-[[nodiscard]] NodeContainer container_of(const NodeView& node, const std::vector<NodeView>& nodes,
-                                         const Readings& readings, WallTime now);
+/// Of the nodes that are targets of chaosd. Needs their addresses.
+[[nodiscard]] std::map<NodeId, NodeContainer> containers_of(const std::vector<NodeView>& nodes,
+                                                            const Readings& readings, WallTime now);
 
 /// The node's own gauges.
 [[nodiscard]] NodeReplication replication_of(const NodeView& node, const SelfReport& report,

@@ -245,6 +245,7 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
   const bool settling = !witnesses.empty() && kept.witnessed_at && now - *kept.witnessed_at < kHold;
   const auto* chaos = readings.containers ? readings.containers->part.get() : nullptr;
   kept.chaosd = chaos == nullptr ? before.chaosd : chaos->boot;
+  auto containers = containers_of(nodes.views, readings, now);
   std::vector<NodeId> mismatched;
   bool any_proven_down = false;
   for (auto& node : nodes.views) {
@@ -258,7 +259,7 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
     node.liveness = with_times(std::move(liveness), old, now);
     node.is_live = trusted ? is_live_of(node.id, witnesses) : last_is_live(node, old, settling);
     if (overruled) node.is_live = true;
-    node.container = container_of(node, nodes.views, readings, now);
+    node.container = std::move(containers[node.id]);
     auto contact = last_contact(node, before, inventory.directory, witnesses);
     // Another run of chaosd may match other containers: a difference is no change then.
     if (kept.chaosd != before.chaosd) contact.container = ContainerState::unknown;

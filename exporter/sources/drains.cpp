@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "exporter/sources/balancers.hpp"
+
 namespace faultline::sources {
 
 sql::Drains find_drains(const std::vector<Member>& members, const ProcessPart& processes,
@@ -12,6 +14,7 @@ sql::Drains find_drains(const std::vector<Member>& members, const ProcessPart& p
     if (!member.id) drains.balancers.insert(member.sql);
   }
   for (const auto& row : gossip.rows) drains.balancers.erase(row.sql_address.value_or(""));
+  drains.balancers.merge(advertised_balancers(gossip));
   for (const auto& member : members) {
     if (!member.id) continue;
     const auto row = std::ranges::find(gossip.rows, *member.id, &GossipRow::id);

@@ -16,7 +16,7 @@ TargetInfo target_with(const std::string& name, std::vector<std::string> address
 
 std::optional<NodeId> node_of_first(const std::vector<TargetInfo>& targets,
                                     const std::vector<NodeAddress>& nodes) {
-  return node_of(targets.front(), targets, nodes);
+  return nodes_of_targets(targets, nodes).front();
 }
 
 TEST(NodeOf, HostAndPortDecide) {
@@ -24,8 +24,8 @@ TEST(NodeOf, HostAndPortDecide) {
   const auto b = target_with("b", {"127.0.0.1:26257"});
   const std::vector<NodeAddress> nodes{{NodeId{1}, "127.0.0.1:26257"},
                                        {NodeId{2}, "127.0.0.1:26258"}};
-  EXPECT_EQ(node_of(a, {a, b}, nodes), NodeId{2});
-  EXPECT_EQ(node_of(b, {a, b}, nodes), NodeId{1});
+  EXPECT_EQ(node_of_first({a, b}, nodes), NodeId{2});
+  EXPECT_EQ(node_of_first({b, a}, nodes), NodeId{1});
 }
 
 TEST(NodeOf, AHostThatOnlyOneTargetHasIsEnough) {

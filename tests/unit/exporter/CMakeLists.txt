@@ -17,7 +17,7 @@ faultline_test(unit_exporter LABEL unit ONE_THREAD
     options_test.cpp probe_ledger_test.cpp quorum_test.cpp range_events_test.cpp ranges_test.cpp standing_test.cpp timeline_test.cpp verdict_test.cpp witness_test.cpp
     vars_text_test.cpp decommission_test.cpp restart_plan_test.cpp survival_test.cpp
     keys_test.cpp shared_ranges_test.cpp placement_cost_test.cpp
-    catch_up_test.cpp node_gauges_test.cpp
+    catch_up_test.cpp node_gauges_test.cpp balancers_test.cpp cut_off_answer_test.cpp
   LINKS faultline_toy_cluster faultline_exporter)
 
 # What waits for peers, with threads and deadlines.
@@ -25,4 +25,5 @@ faultline_test(unit_exporter_sources LABEL unit
   SOURCES
     gateway_session_test.cpp log_test.cpp many_nodes_test.cpp node_pages_test.cpp poller_test.cpp probe_proof_test.cpp probe_stale_test.cpp probe_test.cpp process_test.cpp
     roll_call_test.cpp source_reads_test.cpp sql_test.cpp targets_test.cpp drains_test.cpp new_login_test.cpp
+    dialling_test.cpp sql_answers_test.cpp reservations_test.cpp
   LINKS faultline_toy_cluster faultline_exporter)
