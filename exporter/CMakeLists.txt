@@ -13,14 +13,17 @@ faultline_library(faultline_exporter_observe
     sources/probe_reading.cpp sources/probe_table.cpp sources/process.cpp sources/roster.cpp sources/session_pool.cpp sources/statement_counts.cpp
     sources/node_pages.cpp sources/roll_call.cpp sources/vars_text.cpp sources/voter_groups.cpp
     observe/assemble.cpp observe/client_load.cpp observe/connectivity.cpp observe/descriptors.cpp observe/diff.cpp observe/healing.cpp
-    observe/healing_words.cpp observe/impact.cpp observe/impact_answer.cpp observe/impact_basis.cpp
-    observe/impact_words.cpp observe/inventory.cpp observe/liveness.cpp observe/log_events.cpp
+    observe/healing_words.cpp observe/impact_basis.cpp
+    observe/inventory.cpp observe/liveness.cpp observe/log_events.cpp
     observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp observe/opinions.cpp observe/outage.cpp observe/quorum.cpp observe/ranges.cpp
-    observe/batches.cpp observe/decommission.cpp observe/evidence.cpp observe/restart_plan.cpp observe/survival.cpp observe/survival_answer.cpp
     observe/snapshot_board.cpp observe/standing.cpp observe/verdict.cpp
     observe/catch_up.cpp observe/lost_stores.cpp observe/raft_backlog.cpp observe/returns.cpp observe/store_gauges.cpp observe/wanted_replicas.cpp
     sources/keys.cpp sources/table_names.cpp sources/placement_tables.cpp
     sources/connection_keywords.cpp sources/drains.cpp sources/open_connections.cpp
+    questions/ask.cpp questions/batches.cpp questions/decommission.cpp questions/evidence.cpp questions/impact.cpp questions/impact_answer.cpp
+    questions/impact_words.cpp questions/restart_plan.cpp questions/survival.cpp questions/survival_answer.cpp sources/balancers.cpp
+    sources/pqxx_connection.cpp sources/session_options.cpp
+    questions/reservations.cpp
   LINKS faultline_common PkgConfig::PQXX)
 
 faultline_library(faultline_exporter
@@ -31,7 +34,7 @@ faultline_library(faultline_exporter
     reports/reports.cpp reports/shelf.cpp
     stream/gate.cpp stream/http_session.cpp stream/hub.cpp stream/outbox.cpp stream/pages.cpp stream/publication.cpp stream/query.cpp
     stream/ranges_news.cpp stream/routes.cpp stream/stream_server.cpp stream/tls_pump.cpp stream/web.cpp stream/web_config.cpp stream/ws_client.cpp
-    stream/question_pages.cpp stream/ws_frame.cpp stream/ws_upgrade.cpp
+    stream/question_pages.cpp stream/ws_frame.cpp stream/ws_upgrade.cpp reservation_files.cpp
   LINKS faultline_exporter_observe prometheus-cpp::core faultline_yaml crypt)
 
 faultline_program(exporter OUTPUT faultline-exporter SOURCES main.cpp LINKS faultline_exporter)

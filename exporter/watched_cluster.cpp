@@ -5,6 +5,7 @@
 
 #include "exporter/metrics/page.hpp"
 #include "exporter/observe/ranges.hpp"
+#include "exporter/reservation_files.hpp"
 
 namespace faultline::exporter {
 
@@ -22,16 +23,37 @@ std::string logs_of(const std::string& name) {
   return name.empty() ? "exporter" : "exporter." + name;
 }
 
+std::shared_ptr<questions::Reservations> load_reservations(const std::string& name,
+                                                           const Shared& shared) {
+  const auto& dir = shared.reservations_dir;
+  const auto folder = name.empty() ? dir : dir + "/target-" + name;
+  return std::make_shared<questions::Reservations>(
+      dir.empty() ? nullptr : std::make_shared<ReservationFiles>(folder), shared.clock,
+      make_logger(logs_of(name) + ".reservations"));
+}
+
+observe::Observer::Wiring with_reservations(observe::Observer::Wiring wiring,
+                                            questions::Reservations& reservations) {
+  wiring.follow_reservations = [&reservations](const observe::ImpactBasis& basis) {
+    return reservations.follow(basis);
+  };
+  return wiring;
+}
+
 }  // namespace
 
-WatchedCluster::WatchedCluster(const std::string& name, ClusterConfig config, const Shared& shared)
+WatchedCluster::WatchedCluster(const std::string& name, ClusterConfig config, const Shared& shared,
+                               const WatchedCluster* replaced)
     : config_(std::move(config)),
       clock_(shared.clock),
       boot_(make_boot()),
       roster_(config_.sql, config_.http),
       collectors_(config_, shared.collect, {shared.book, roster_, shared.clock, news_}, boot_,
                   logs_of(name)),
-      observer_(boot_, {config_.sql, config_.http}, collectors_.wiring(), news_, roster_, board_,
+      reservations_(replaced != nullptr ? replaced->reservations_
+                                        : load_reservations(name, shared)),
+      observer_(boot_, {config_.sql, config_.http},
+                with_reservations(collectors_.wiring(), *reservations_), news_, roster_, board_,
                 shared.clock, make_logger(logs_of(name) + ".observer")) {}
 
 WatchedCluster::~WatchedCluster() { stop(); }
@@ -48,9 +70,9 @@ Result<TableLeases> WatchedCluster::leaseholders(const std::string& table) {
   return observe::table_leases(*name, collectors_.leaseholders(*name), board_.basis().get());
 }
 
-void WatchedCluster::read_again(const observe::ImpactQuestion& question) {
+void WatchedCluster::read_again(const questions::ImpactQuestion& question) {
   const auto basis = board_.basis();
-  if (basis && observe::needs_roll_call(*basis, question)) collectors_.call_roll(question.asked);
+  if (basis && questions::needs_roll_call(*basis, question)) collectors_.call_roll(question.asked);
   collectors_.read_again(basis.get(), question.asked);
 }
 

@@ -1,11 +1,12 @@
 #pragma once
 
+#include <memory>
 #include <string>
 
 #include "common/cluster/table_leases.hpp"
 #include "exporter/collectors.hpp"
 #include "exporter/observe/observer.hpp"
-#include "exporter/observe/survival.hpp"
+#include "exporter/questions/survival.hpp"
 #include "exporter/stream/clusters.hpp"
 
 namespace faultline::exporter {
@@ -15,6 +16,7 @@ struct Shared {
   net::AddressBook& book;
   const Clock& clock;
   const CollectorConfig& collect;
+  std::string reservations_dir = {};  ///< Empty: they are kept in memory only.
 };
 
 /// Everything that monitors one cluster. Each source reads on its own thread and wakes the
@@ -22,8 +24,9 @@ struct Shared {
 /// sources ask.
 class WatchedCluster final : public stream::Cluster {
  public:
-  /// An empty `name`: the main one. Nothing runs yet.
-  WatchedCluster(const std::string& name, ClusterConfig config, const Shared& shared);
+  /// An empty `name`: the main one. Nothing runs yet. It takes over the reservations of `replaced`.
+  WatchedCluster(const std::string& name, ClusterConfig config, const Shared& shared,
+                 const WatchedCluster* replaced = nullptr);
   /// Stops, and waits for the current reads, which end at their deadline.
   ~WatchedCluster() override;
   WatchedCluster(const WatchedCluster&) = delete;
@@ -45,8 +48,10 @@ class WatchedCluster final : public stream::Cluster {
   [[nodiscard]] bool over_tls(const std::string& address) const override {
     return collectors_.over_tls(address);
   }
-  void read_again(const observe::ImpactQuestion& question) override;
+  void read_again(const questions::ImpactQuestion& question) override;
   [[nodiscard]] std::vector<NodeId> next_nodes() const override { return collectors_.next_nodes(); }
+  [[nodiscard]] questions::Reservations& reservations() override { return *reservations_; }
+  void publish_soon() override { news_.ring(); }
   [[nodiscard]] Result<TableLeases> leaseholders(const std::string& table) override;
   [[nodiscard]] sources::RangeLeasesPtr range_leases(bool read) override {
     return collectors_.range_leases(read);
@@ -60,8 +65,9 @@ class WatchedCluster final : public stream::Cluster {
   poll::Wakeup news_;
   Collectors collectors_;
   observe::SnapshotBoard board_;
+  const std::shared_ptr<questions::Reservations> reservations_;
   observe::Observer observer_;
-  mutable observe::SurvivalGauges survival_;
+  mutable questions::SurvivalGauges survival_;
 };
 
 }  // namespace faultline::exporter

@@ -14,6 +14,8 @@ MAY_INCLUDE = {
     "common/base": [],
     "common/cluster": ["common/base"],
     "common/wire": ["common/base", "common/cluster"],
+    "common/api": ["common/base", "common/cluster", "common/wire"],
+    "common/client": ["common/base", "common/cluster", "common/wire", "common/api", "common/net", "common/report"],
     "common/input": ["common/base"],
     "common/recording": ["common/base", "common/input", "common/wire"],
     "common/report": ["common/base", "common/cluster", "common/wire", "common/recording"],
@@ -23,11 +25,12 @@ MAY_INCLUDE = {
     "common/config": ["common/base", "common/input", "common/net"],
     "exporter/sources": ["common"],
     "exporter/observe": ["common", "exporter/sources"],
-    "exporter/metrics": ["common", "exporter/observe"],
+    "exporter/questions": ["common", "exporter/sources", "exporter/observe"],
+    "exporter/metrics": ["common", "exporter/observe", "exporter/questions"],
     "exporter/recorder": ["common"],
     "exporter/reports": ["common", "exporter/recorder"],
-    "exporter/stream": ["common", "exporter/observe", "exporter/recorder", "exporter/reports"],
-    "exporter": ["common", "exporter/recorder", "exporter/reports", "exporter/sources", "exporter/observe", "exporter/metrics", "exporter/stream"],
+    "exporter/stream": ["common", "exporter/observe", "exporter/questions", "exporter/recorder", "exporter/reports"],
+    "exporter": ["common", "exporter/recorder", "exporter/reports", "exporter/sources", "exporter/observe", "exporter/questions", "exporter/metrics", "exporter/stream"],
     "chaosd/runtime": ["common"],
     "chaosd/docker": ["common", "chaosd/runtime"],
     "chaosd/process": ["common", "chaosd/runtime"],
@@ -66,12 +69,15 @@ FENCES = {
     "prometheus/": ["exporter/metrics", "chaosd/metrics", "tests"],
     "boost/beast": ["common/net", "chaosd/http/request_reader", "exporter/stream", "simulator", "bench", "tests"],
     "boost/asio": ["common/net", "chaosd/http/request_reader", "chaosd/nethold/relay", "chaosd/process/simulator_holds", "exporter/stream", "exporter/main.cpp", "simulator", "bench", "tests"],
-    "nlohmann/": ["common/wire", "common/judge/recorded", "common/recording", "common/report", "chaosd/http", "chaosd/docker", "chaosd/kubernetes", "chaosd/faults/chaos_mesh", "chaosd/process/simulator_holds", "chaosd/service/journal", "simulator", "bench", "tests", "exporter/stream", "cli"],
+    "nlohmann/": ["common/wire", "common/api/codec", "common/client", "common/judge/recorded", "common/recording", "common/report", "chaosd/http", "chaosd/docker", "chaosd/kubernetes", "chaosd/faults/chaos_mesh", "chaosd/process/simulator_holds", "chaosd/service/journal", "simulator", "bench", "tests", "exporter/stream", "cli"],
     "nftables/": ["chaosd/nethold"],
     "netlink/": ["chaosd/nethold"],
     "yaml.h": ["common/input"],
     "CLI/": ["common/config", "exporter/config", "chaosd/config", "simulator/main.cpp", "simulator/config", "bench", "cli", "tests/unit/cli"],
 }
+
+# folder -> third-party header prefix that it may not include, not even through another header.
+KEPT_OUT = {"cli/view": "nlohmann/"}
 
 BANNED = {
     r"\bstd::cout\b": "print through the logger, or std::fputs in a main",
@@ -92,6 +98,18 @@ def folder_rule(path: str) -> tuple[str, list[str]]:
     return best, MAY_INCLUDE[best]
 
 
+def way_to(prefix: str, text: str, seen: set[str]) -> list[str]:
+    """The headers through which a file includes one with that prefix; empty if it does not."""
+    for kind, header in INCLUDE.findall(text):
+        if header.startswith(prefix):
+            return [header]
+        if kind == '"' and header not in seen and (ROOT / header).is_file():
+            seen.add(header)
+            if rest := way_to(prefix, (ROOT / header).read_text(), seen):
+                return [header, *rest]
+    return []
+
+
 def problems_of(path: str, text: str) -> list[str]:
     found = []
     folder, allowed = folder_rule(path)
@@ -109,6 +127,11 @@ def problems_of(path: str, text: str) -> list[str]:
         for prefix, places in FENCES.items():
             if header.startswith(prefix) and not any(path.startswith(place) for place in places):
                 found.append(f"{path}: <{header}>: only {', '.join(places)} may include it")
+    if folder in KEPT_OUT and (way := way_to(KEPT_OUT[folder], text, set())):
+        found.append(f"{path}: {' -> '.join(way)}: {folder} may not include it; pass it a struct")
+    # The precompiled header lets such a file compile without the include.
+    elif folder in KEPT_OUT and KEPT_OUT[folder].replace("/", "::") in text:
+        found.append(f"{path}: {folder} may not use {KEPT_OUT[folder]}; pass it a struct")
     if not path.startswith("tests/"):
         for pattern, instead in BANNED.items():
             for match in re.finditer(pattern, re.sub(r"//.*", "", text)):

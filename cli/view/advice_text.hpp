@@ -2,23 +2,23 @@
 
 #include <string>
 
-#include <nlohmann/json_fwd.hpp>
-
 #include "cli/view/table.hpp"
+#include "common/cluster/advice.hpp"
+#include "common/cluster/impact.hpp"
 
 namespace faultline::cli {
 
-// For people, from the documents of schema/advice.schema.json, or that of `can-i stop`.
+// The answers of can-i, restart-plan and survival, for people.
 
 /// "Yes: all 63 ranges keep their quorum without n3."
-[[nodiscard]] std::string answer_line(const nlohmann::json& answer, Paint paint);
+[[nodiscard]] std::string answer_line(const Advice& answer, Paint paint);
 /// What to do, the note, and the age of the descriptors if that is a minute or more.
-[[nodiscard]] std::string closing_lines(const nlohmann::json& answer);
-/// The document for a question that got no answer.
-[[nodiscard]] nlohmann::json unknown_answer(const std::string& reason);
+[[nodiscard]] std::string closing_lines(const Advice& answer);
+/// The tables and the first ranges that would lose quorum.
+[[nodiscard]] std::string quorum_loss_lines(const Impact& impact);
+[[nodiscard]] std::string cannot_know_lines(const Decommission& advice);
 
-[[nodiscard]] std::string decommission_text(const nlohmann::json& advice, Paint paint);
-[[nodiscard]] std::string restart_plan_text(const nlohmann::json& plan, Paint paint);
-[[nodiscard]] std::string survival_text(const nlohmann::json& survival, Paint paint);
+[[nodiscard]] std::string restart_plan_text(const RestartPlan& plan, Paint paint);
+[[nodiscard]] std::string survival_text(const Survival& survival, Paint paint);
 
 }  // namespace faultline::cli

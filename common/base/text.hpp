@@ -67,4 +67,10 @@ inline std::string node_names(const std::vector<NodeId>& nodes) {
   return listed(names);
 }
 
+/// "n2 is", "n2 and n3 are".
+inline std::string nodes_with_verb(const std::vector<NodeId>& nodes, const char* one,
+                                   const char* many) {
+  return node_names(nodes) + " " + (nodes.size() == 1 ? one : many);
+}
+
 }  // namespace faultline

@@ -4,12 +4,13 @@
 #include <limits>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "common/base/utf8.hpp"
 #include "exporter/metrics/catalogue.hpp"
 #include "exporter/observe/standing.hpp"
-#include "exporter/observe/survival.hpp"
+#include "exporter/questions/survival.hpp"
 
 namespace faultline::metrics {
 
@@ -149,9 +150,9 @@ void add_survival(Page& page, const std::vector<DatabaseSurvival>& databases) {
     return answer == AdviceAnswer::unknown ? std::nullopt
                                            : std::optional{answer == AdviceAnswer::yes};
   };
-  for (const auto level : observe::kSurvivalLevels) {
+  for (const auto level : questions::kSurvivalLevels) {
     const ClientMetric::Label label{"level", std::string{to_string(level)}};
-    page.add("faultline_survives", {label}, gauge(observe::all_survive(databases, level)));
+    page.add("faultline_survives", {label}, gauge(questions::all_survive(databases, level)));
     for (std::size_t i = 0; i < std::min(databases.size(), kDatabasesMax); ++i) {
       page.add("faultline_database_survives", {{"database", databases[i].name}, label},
                gauge(databases[i].at(level).survives));
@@ -238,6 +239,17 @@ void add_faults(Page& page, const ClusterSnapshot& snapshot) {
   }
 }
 
+void add_reservations(Page& page, const ClusterSnapshot& snapshot) {
+  std::set<std::pair<NodeId, std::string>> held;
+  for (const auto& one : snapshot.reservations) {
+    for (const auto node : one.nodes) held.emplace(node, one.holder);
+  }
+  for (const auto& [node, holder] : held) {
+    page.add("faultline_node_reserved",
+             {{"node_id", std::to_string(node.value)}, {"holder", holder}}, 1);
+  }
+}
+
 }  // namespace
 
 std::vector<MetricFamily> cluster_families(const ClusterSnapshot* snapshot,
@@ -263,6 +275,7 @@ std::vector<MetricFamily> cluster_families(const ClusterSnapshot* snapshot,
     page.add("faultline_connectivity_cut_pairs", {}, snapshot->connectivity.cuts.size());
   }
   add_faults(page, *snapshot);
+  add_reservations(page, *snapshot);
   return page.take();
 }
 

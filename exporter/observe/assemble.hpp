@@ -4,7 +4,7 @@
 #include "exporter/observe/catch_up.hpp"
 #include "exporter/observe/client_load.hpp"
 #include "exporter/observe/healing.hpp"
-#include "exporter/observe/impact.hpp"
+#include "exporter/observe/impact_basis.hpp"
 #include "exporter/observe/inventory.hpp"
 #include "exporter/observe/nodes.hpp"
 #include "exporter/observe/opinions.hpp"

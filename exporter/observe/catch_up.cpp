@@ -9,7 +9,6 @@
 
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
-#include "exporter/observe/evidence.hpp"
 #include "exporter/observe/node_fields.hpp"
 #include "exporter/observe/raft_backlog.hpp"
 

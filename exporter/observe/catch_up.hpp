@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "exporter/observe/impact.hpp"
+#include "exporter/observe/impact_basis.hpp"
 #include "exporter/observe/returns.hpp"
 
 namespace faultline::observe {

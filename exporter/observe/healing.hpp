@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/impact.hpp"
+#include "exporter/observe/impact_basis.hpp"
 
 namespace faultline::observe {
 

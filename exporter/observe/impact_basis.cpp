@@ -1,11 +1,13 @@
+#include "exporter/observe/impact_basis.hpp"
+
 #include <algorithm>
 #include <cmath>
 
+#include "common/cluster/identity.hpp"
 #include "common/judge/node_status.hpp"
-#include "exporter/observe/impact.hpp"
 #include "exporter/observe/opinions.hpp"
 #include "exporter/observe/verdict.hpp"
-#include "exporter/sources/access.hpp"
+#include "exporter/sources/keys.hpp"
 
 namespace faultline::observe {
 
@@ -17,17 +19,23 @@ milliseconds time_taken(const poll::ReadHealth& health) {
 
 /// The user must change something first.
 bool is_final_refusal(const poll::ReadHealth& health) {
-  const Error error{health.code, health.error};
   return !health.ok &&
-         (error.code == ErrorCode::unauthorized || error.code == ErrorCode::forbidden ||
-          error.code == ErrorCode::too_large || sql::is_virtual_cluster(error));
+         (health.code == ErrorCode::unauthorized || health.code == ErrorCode::forbidden ||
+          health.code == ErrorCode::too_large || health.cause == ErrorCause::virtual_cluster);
 }
 
 /// Another node has started at its address since, so an answer from there shows nothing of it.
-bool is_replaced(const NodeView& node, const Nodes& nodes) {
+bool has_lost_address(const NodeView& node, const Nodes& nodes) {
+  const auto advertised = [](const NodeView& one) {
+    return AddressClaim{one.id, one.address, one.started_at};
+  };
+  const auto dialled = [](const NodeView& one) {
+    return AddressClaim{one.id, one.sql_dial_address ? *one.sql_dial_address : one.sql_address,
+                        one.started_at};
+  };
   return std::ranges::any_of(nodes.views, [&](const NodeView& other) {
-    return !node.sql_address.empty() && other.sql_address == node.sql_address &&
-           other.started_at > node.started_at;
+    return has_replaced(advertised(other), advertised(node)) ||
+           has_replaced(dialled(other), dialled(node));
   });
 }
 
@@ -62,20 +70,37 @@ SteadyTime in_touch_at(NodeId node, const Contact& contact, const Readings& read
   return std::max(contact.renewed_at, called->in_touch.at(node));
 }
 
+/// A node misses the writes of leaders that it cannot connect to. That is no concern if it is on
+/// the larger side of a complete split: the other side can commit nothing to a range whose majority
+/// is on this one. If any node still reaches both sides, it can.
+bool suffers_from_cut(NodeId node, const Nodes& nodes) {
+  const auto& cuts = nodes.connectivity.cuts;
+  std::set<NodeId> beyond;
+  for (const auto& cut : cuts) {
+    if (cut.a == node || cut.b == node) beyond.insert(cut.a == node ? cut.b : cut.a);
+  }
+  if (beyond.empty()) return false;
+  const auto here = std::ranges::count_if(nodes.views, [&](const NodeView& one) {
+    return is_expected(one) && may_be_up(one) && !beyond.contains(one.id);
+  });
+  const auto across = std::ranges::count_if(
+      cuts, [&](const Cut& cut) { return beyond.contains(cut.a) != beyond.contains(cut.b); });
+  return here <= std::ssize(beyond) || across != here * std::ssize(beyond);
+}
+
 Footing footing_of(const NodeView& node, const Nodes& nodes, const Opinions& opinions,
                    const Readings& readings) {
   const auto* placement = readings.placement ? readings.placement->part.get() : nullptr;
   const bool up = (opinions.on_hold ? may_be_up : is_up)(node) || opinions.moved.contains(node.id);
-  const auto is_cut = [&](const Cut& cut) { return cut.a == node.id || cut.b == node.id; };
   // A store that is known to be lost has no owner any more.
   const auto may_miss = [&](const auto& lost) {
     return node_of(lost.first, opinions.owners) == node.id;
   };
-  const bool is_sound = is_up(node) && node.process.ready != false && !is_replaced(node, nodes) &&
-                        !has_just_restarted(node.id, nodes.kept.contacts.at(node.id), readings) &&
-                        !lacks_store(node.id, placement, opinions.owners) &&
-                        std::ranges::none_of(nodes.connectivity.cuts, is_cut) &&
-                        std::ranges::none_of(opinions.kept.lost_stores, may_miss);
+  const bool is_sound =
+      is_up(node) && node.process.ready != false && !has_lost_address(node, nodes) &&
+      !has_just_restarted(node.id, nodes.kept.contacts.at(node.id), readings) &&
+      !lacks_store(node.id, placement, opinions.owners) && !suffers_from_cut(node.id, nodes) &&
+      std::ranges::none_of(opinions.kept.lost_stores, may_miss);
   const bool in_doubt = !is_sound && may_be_up(node) && (up || !is_lost(node.liveness));
   return {node.id,  is_expected(node),
           up,       node.leader_ranges,
@@ -128,6 +153,8 @@ Looks looks_of(const Readings& readings, bool is_whole) {
   looks.pages_missing = metrics && metrics->health.ok && metrics->part->in_turns;
   const auto& placement = readings.placement;
   looks.ranges_refused = !placement || is_final_refusal(placement->health);
+  // The first node that was asked may be cut off. The canary limits what trying again costs.
+  looks.ranges_stale = !looks.ranges_refused && !placement->part && !placement->health.off.empty();
   if (!placement || !placement->part ||
       placement->part->groups.ranges() >= sources::PlacementSource::kManyRanges) {
     return looks;
@@ -167,12 +194,47 @@ ImpactBasis basis_of(const Nodes& nodes, const Opinions& opinions, const Reading
     footing.in_touch_at = in_touch_at(node.id, nodes.kept.contacts.at(node.id), readings);
     footing.address = node.address;
     footing.locality = node.locality;
+    footing.started_at = node.started_at;
     add_absences(basis.absences, node, readings);
     const bool answers = node.process.state == ProcessState::reachable;
     const bool is_unread = !node.replication.read_at || (node.http_address && !node.process.ready);
     if (readings.metrics && answers && is_unread) basis.looks.pages_missing = true;
   }
   return basis;
+}
+
+std::string doubt(const ImpactBasis& basis, bool stores_known, WallTime now) {
+  if (!basis.placement_on) return "the placement collector is off";
+  if (basis.placement == nullptr) return "the range descriptors were never read";
+  if (!basis.liveness_known) return kStatusUnknown;
+  if (!stores_known) return "some replicas are on stores of unknown nodes";
+  if (now - basis.placement_read_at.value_or(WallTime{}) > basis.placement_age_max) {
+    return "the range descriptors are older than " +
+           std::to_string(basis.placement_age_max.count() / 1000) + " s";
+  }
+  if (!basis.departed.empty()) {
+    return basis.departed + " left after the range descriptors were read";
+  }
+  return "";
+}
+
+std::set<NodeId> up_nodes(const ImpactBasis& basis) {
+  std::set<NodeId> up;
+  for (const auto& node : basis.nodes) {
+    if (node.up) up.insert(node.id);
+  }
+  return up;
+}
+
+std::string system_range(const std::string& name) {
+  const auto begins = [&](const char* text) { return name.starts_with(text); };
+  if (begins("/Min") || begins("/Meta")) return "meta";
+  if (name == "/System/NodeLiveness") return "liveness";
+  if (begins("/System/tsd")) return "timeseries";
+  if (begins("/System")) return "system";
+  if (begins("/NamespaceTable") || begins("/Table/SystemConfigSpan")) return "system_tables";
+  const auto key = sources::key_prefix(name);
+  return !key.tenant && key.table && *key.table <= sources::kSystemTableMax ? "system_tables" : "";
 }
 
 }  // namespace faultline::observe

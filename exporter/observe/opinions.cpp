@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "exporter/observe/impact.hpp"
+#include "exporter/observe/impact_basis.hpp"
 #include "exporter/observe/store_gauges.hpp"
 #include "exporter/observe/verdict.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "common/cluster/ranges.hpp"
 #include "common/cluster/table_leases.hpp"
-#include "exporter/observe/impact.hpp"
+#include "exporter/observe/impact_basis.hpp"
 #include "exporter/sources/leaseholder_desk.hpp"
 
 namespace faultline::observe {

@@ -10,7 +10,7 @@
 
 #include "common/cluster/event.hpp"
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/impact.hpp"
+#include "exporter/observe/impact_basis.hpp"
 
 namespace faultline::observe {
 

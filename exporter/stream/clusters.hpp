@@ -9,7 +9,7 @@
 #include "common/base/result.hpp"
 #include "common/cluster/table_leases.hpp"
 #include "exporter/observe/ranges.hpp"
-#include "exporter/observe/snapshot_board.hpp"
+#include "exporter/questions/ask.hpp"
 
 namespace faultline::stream {
 
@@ -17,10 +17,8 @@ namespace faultline::stream {
 using Collect = std::vector<std::string>;
 
 /// A watched cluster, as the pages see it. It answers from memory; any thread.
-class Cluster {
+class Cluster : public questions::Cluster {
  public:
-  virtual ~Cluster() = default;
-  [[nodiscard]] virtual observe::SnapshotBoard& board() = 0;
   [[nodiscard]] virtual const std::string& boot() const = 0;  ///< As in its snapshots.
   /// Somebody looks at its state. It is read more often while that goes on.
   virtual void look() {}
@@ -28,10 +26,6 @@ class Cluster {
   [[nodiscard]] virtual std::string render_metrics(const Collect& collect) const = 0;
   /// Whether a node's HTTP address speaks TLS.
   [[nodiscard]] virtual bool over_tls(const std::string& address) const = 0;
-  /// The question waits for readings that are newer than it is.
-  virtual void read_again(const observe::ImpactQuestion& /*question*/) {}
-  /// The targets of the next steps of running scenarios.
-  [[nodiscard]] virtual std::vector<NodeId> next_nodes() const { return {}; }
   /// Whose leases a table's are, as far as is known now, which it has read soon after. `invalid`
   /// when it is no full name of a table.
   [[nodiscard]] virtual Result<TableLeases> leaseholders(const std::string& table) = 0;

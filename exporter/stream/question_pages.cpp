@@ -1,39 +1,18 @@
 #include "exporter/stream/question_pages.hpp"
 
 #include <algorithm>
-#include <iterator>
 
+#include <nlohmann/json.hpp>
+
+#include "common/api/codec.hpp"
 #include "common/base/number.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
-#include "common/wire/json_write.hpp"
-#include "exporter/observe/decommission.hpp"
-#include "exporter/observe/restart_plan.hpp"
-#include "exporter/observe/survival.hpp"
+#include "exporter/questions/ask.hpp"
 
 namespace faultline::stream {
 
 namespace {
-
-std::vector<NamedNode> named_nodes_of(const ClusterSnapshot* snapshot) {
-  std::vector<NamedNode> named;
-  if (snapshot == nullptr) return named;
-  for (const auto& node : snapshot->nodes) {
-    named.push_back({node.id,
-                     node.container.name.value_or(""),
-                     node.container.id.value_or(""),
-                     {node.address, node.sql_address, node.sql_dial_address.value_or(""),
-                      node.http_address.value_or("")},
-                     node.liveness.state == Liveness::decommissioned,
-                     node.up.value_or(false),
-                     node.started_at});
-    for (const auto& target : snapshot->targets) {
-      if (target.name != node.container.name) continue;
-      std::ranges::copy(target.addresses, std::back_inserter(named.back().addresses));
-    }
-  }
-  return named;
-}
 
 /// Sorted, each once. An empty item is no node.
 std::vector<NodeId> nodes_in(Query& query, const std::string& name,
@@ -44,7 +23,8 @@ std::vector<NodeId> nodes_in(Query& query, const std::string& name,
   for (const auto item : split(*text, ',')) {
     if (const auto id = parse_integer(item); id >= 1) {
       nodes.push_back(NodeId{*id});
-    } else if (const auto found = find_named(named_nodes_of(snapshot), item)) {
+    } else if (const auto found = find_named(
+                   snapshot != nullptr ? named_nodes(*snapshot) : std::vector<NamedNode>{}, item)) {
       nodes.push_back(snapshot->nodes[*found].id);
     } else if (found.error().code == ErrorCode::conflict) {
       query.fail(name, "is ambiguous: " + found.error().message);
@@ -82,74 +62,80 @@ bool ignores_chaosd(Query& query) {
   return chaosd.has_value();
 }
 
-/// The reply of `answer`, or a pending one while that waits for evidence and there is time.
-template <class Answer>
-Reply reply_with_evidence(const Subject& subject, Query& query, observe::ImpactQuestion question,
-                          const Answer& answer) {
+template <class Request>
+Reply reply_to(const Request& request, const Subject& subject, Query& query) {
   const milliseconds most{query.number("wait_ms", subject.waiting.most.count(), 0, 30'000)};
-  question.ignores_chaosd = ignores_chaosd(query);
+  const questions::AskOptions options{subject.waiting.since, most, ignores_chaosd(query)};
   // A question that makes no sense is refused even before anything has been read.
   if (query.error()) return problem(*query.error());
-  const auto basis = subject.cluster->board().basis();
-  if (!basis) {
-    return problem({ErrorCode::unavailable, "nothing has been read from the cluster yet"});
-  }
-  question.asked = subject.waiting.since;
-  question.waited = std::chrono::floor<milliseconds>(SystemClock{}.steady() - question.asked);
-  auto known = *basis;
-  for (const auto id : subject.cluster->next_nodes()) {
-    known.absences.push_back({id, ReasonCode::next_in_scenario});
-  }
-  const auto found = answer(known, question, SystemClock{}.wall());
-  if (found && found->pending && question.waited < most) {
-    subject.cluster->read_again(question);
-    return {.is_pending = true};
-  }
-  return found ? json_page(wire::to_json(*found)) : problem(found.error());
+  const auto attempt = questions::ask(*subject.cluster, request, options);
+  if (!attempt) return {.is_pending = true};
+  const auto& answer = *attempt;
+  return answer ? json_page(api::encode(*answer)) : problem(answer.error());
 }
 
 Reply impact_page(const Subject& subject, Query& query) {
-  const auto question = read_impact_question(query, subject.cluster->board().latest().get());
-  if (!question) return problem(question.error());
-  return reply_with_evidence(subject, query, *question, observe::impact);
+  const auto request = read_impact_question(query, subject.cluster->board().latest().get());
+  return request ? reply_to(*request, subject, query) : problem(request.error());
 }
 
 Reply decommission_page(const Subject& subject, Query& query) {
-  observe::ImpactQuestion question;
-  question.nodes = asked_nodes(query, subject.cluster->board().latest().get());
-  return reply_with_evidence(subject, query, question, observe::decommission);
+  const auto snapshot = subject.cluster->board().latest();
+  return reply_to(api::DecommissionRequest{asked_nodes(query, snapshot.get())}, subject, query);
 }
 
 Reply restart_plan_page(const Subject& subject, Query& query) {
-  const auto most = static_cast<std::size_t>(query.number("max_parallel", 1'000'000, 1, 1'000'000));
-  return reply_with_evidence(
-      subject, query, {}, [&](const auto& basis, const auto& question, WallTime now) {
-        return Result<RestartPlan>{observe::restart_plan(basis, question, most, now)};
-      });
+  constexpr auto kNoLimit = api::RestartPlanRequest::kNoLimit;
+  const api::RestartPlanRequest request{query.number("max_parallel", kNoLimit, 1, kNoLimit)};
+  return reply_to(request, subject, query);
 }
 
 Reply survival_page(const Subject& subject, Query& query) {
-  const observe::SurvivalGoal goal{choice_in<SurvivalLevel>(query, "require", query.one("require")),
-                                   query.all("database")};
-  return reply_with_evidence(subject, query, {},
-                             [&](const auto& basis, const auto& question, WallTime now) {
-                               return observe::survival(basis, question, goal, now);
-                             });
+  const auto require = choice_in<SurvivalLevel>(query, "require", query.one("require"));
+  return reply_to(api::SurvivalRequest{require, query.all("database")}, subject, query);
 }
 
 }  // namespace
 
 ClusterPage question_page(std::string_view path) {
-  if (path == kImpactPath) return impact_page;
-  if (path == kDecommissionPath) return decommission_page;
-  if (path == kRestartPlanPath) return restart_plan_page;
-  return path == kSurvivalPath ? survival_page : nullptr;
+  if (path == api::ImpactRequest::kPath) return impact_page;
+  if (path == api::DecommissionRequest::kPath) return decommission_page;
+  if (path == api::RestartPlanRequest::kPath) return restart_plan_page;
+  return path == api::SurvivalRequest::kPath ? survival_page : nullptr;
 }
 
-Result<observe::ImpactQuestion> read_impact_question(Query& query,
-                                                     const ClusterSnapshot* snapshot) {
-  observe::ImpactQuestion question{asked_nodes(query, snapshot), ImpactFault::kill,
-                                   nodes_in(query, "from", snapshot)};
+Reply reserve_page(const Subject& subject, Query& query) {
+  using Request = api::ReserveRequest;
+  Request request{asked_nodes(query, subject.cluster->board().latest().get()),
+                  milliseconds{query.number("duration_ms", 0, Request::kDurationMin.count(),
+                                            Request::kDurationMax.count())},
+                  query.one("holder").value_or("")};
+  if (request.duration.count() == 0) {
+    query.fail("duration_ms", "is missing; say for how long, as duration_ms=600000");
+  }
+  if (request.holder.size() > Request::kHolderBytesMax) {
+    query.fail("holder", "is too long; use at most " + counted(Request::kHolderBytesMax, "byte"));
+  }
+  if (trimmed(request.holder).empty()) request.holder = "unknown";
+  return reply_to(request, subject, query);
+}
+
+Reply release_page(const Subject& subject, const std::string& id) {
+  const auto released = subject.cluster->reservations().release(id);
+  if (!released) {
+    return problem({ErrorCode::not_found, "there is no such reservation; it may have ended"});
+  }
+  subject.cluster->publish_soon();
+  return json_page(api::encode(api::ReservationList{{*released}}));
+}
+
+Reply reservations_page(const Subject& subject) {
+  return json_page(api::encode(api::ReservationList{subject.cluster->reservations().list()}));
+}
+
+Result<api::ImpactRequest> read_impact_question(Query& query, const ClusterSnapshot* snapshot) {
+  api::ImpactRequest question{asked_nodes(query, snapshot), ImpactFault::kill,
+                              nodes_in(query, "from", snapshot)};
   if (!question.from.empty()) question.fault = ImpactFault::partition;
   question.fault =
       choice_in<ImpactFault>(query, "fault", query.one("fault")).value_or(question.fault);

@@ -24,11 +24,16 @@ ClusterPage cluster_page(std::string_view path) {
 constexpr const char* kText = "text/plain; charset=utf-8";
 constexpr const char* kMetrics = "text/plain; version=0.0.4; charset=utf-8";
 
+bool is_at_or_below(std::string_view path, std::string_view top) {
+  return path == top || (path.starts_with(top) && path[top.size()] == '/');
+}
+
 /// All but "/" and the metrics, whose path is an option.
 bool is_page(std::string_view path) {
   constexpr std::array pages{kStreamPath, kStatePath,   kLeaseholdersPath, kTargetsPath,
                              kProbePath,  kHealthyPath, kReadyPath};
-  return Routes::is_history(path) || cluster_page(path) != nullptr ||
+  return Routes::is_history(path) || Routes::is_reservation(path) ||
+         cluster_page(path) != nullptr ||
          std::find(pages.begin(), pages.end(), path) != pages.end();
 }
 
@@ -116,13 +121,17 @@ Reply Routes::answer(const Request& request) {
 }
 
 bool Routes::is_history(std::string_view path) {
-  return path == kRecordingPath || path == kJudgementPath || path == kReportsPath ||
-         (path.starts_with(kReportsPath) && path[kReportsPath.size()] == '/');
+  return path == kRecordingPath || path == kJudgementPath || is_at_or_below(path, kReportsPath);
+}
+
+bool Routes::is_reservation(std::string_view path) {
+  return is_at_or_below(path, api::ReserveRequest::kPath);
 }
 
 Reply Routes::page(const Request& request) {
   const auto& path = request.path;
   if (path == kReloadPath) return reload(request.method);
+  if (is_reservation(path)) return reservations(request);
   if (path == kJudgementPath) {
     return request.method == "POST" ? judgement_page(request.body) : use_methods("POST");
   }
@@ -227,6 +236,19 @@ Reply Routes::history(std::string_view path, Query& query) const {
                                 : reports_page(*history_.reports, path, query);
 }
 
+Reply Routes::reservations(const Request& request) const {
+  const auto below = request.path.substr(api::ReserveRequest::kPath.size());
+  const bool reads = request.method == "GET" || request.method == "HEAD";
+  if (below.empty() && !reads && request.method != "POST") return use_methods("GET", "POST");
+  if (!below.empty() && request.method != "DELETE") return use_methods("DELETE");
+  Query query{request.query};
+  auto subject = subject_of(request.path, query);
+  if (!subject) return problem(subject.error());
+  subject->waiting = request.waiting;
+  if (!below.empty()) return release_page(*subject, std::string{below.substr(1)});
+  return reads ? reservations_page(*subject) : reserve_page(*subject, query);
+}
+
 Reply Routes::reload(std::string_view method) const {
   if (method != "POST" && method != "PUT") return use_methods("POST", "PUT");
   if (!options_.enable_lifecycle || !reload_) {
@@ -276,8 +298,9 @@ Reply Routes::landing() const {
     body += link_to(kRangesPath, "where the ranges are");
     body += link_to("/api/v1/impact?nodes=1", "what the loss of node 1 would do to the ranges");
     body += link_to("/api/v1/decommission?nodes=1", "whether the others can hold its replicas");
-    body += link_to(kRestartPlanPath, "batches of nodes that can be down together");
-    body += link_to(kSurvivalPath, "which losses each database survives");
+    body += link_to(api::RestartPlanRequest::kPath, "batches of nodes that can be down together");
+    body += link_to(api::SurvivalRequest::kPath, "which losses each database survives");
+    body += link_to(api::ReserveRequest::kPath, "who has reserved which nodes");
     body += link_to("/api/v1/leaseholders?table=system.public.users",
                     "which nodes hold the leases of a table");
     body += link_to(kNodesPath, "the nodes' own metrics pages, for Prometheus' http_sd_configs");

@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "exporter/questions/impact.hpp"
 #include "tests/oracle/findings.hpp"
 #include "tests/oracle/stage.hpp"
 
@@ -33,7 +34,7 @@ class Asking {
   const History& history_;
   const Question& question_;
   const Stage& stage_;
-  std::optional<observe::ImpactQuestion> sent_;
+  std::optional<questions::ImpactQuestion> sent_;
   int boot_ = 0;
   bool ever_safe_ = false;
   bool over_ = false;

@@ -6,7 +6,7 @@
 
 #include "exporter/cadences.hpp"
 #include "exporter/observe/observer.hpp"
-#include "exporter/observe/restart_plan.hpp"
+#include "exporter/questions/restart_plan.hpp"
 #include "exporter/sources/containers.hpp"
 #include "exporter/sources/kv_tier.hpp"
 #include "tests/oracle/answers.hpp"
@@ -153,13 +153,16 @@ struct Exporter::Parts {
 
   poll::Wakeup unused{};
   observe::SnapshotBoard board{};
+  questions::Reservations reservations{around.reservations, around.clock, silent_logger()};
   observe::Observer observer{
       boot,
       around.seeds,
       {[this] { return readings(); },
        {&process, &metrics, &gossip, &witness, &placement, &containers, &kv_status},
        {&process, &metrics, &witness},
-       {&placement}},
+       {&placement},
+       {},
+       [this](const observe::ImpactBasis& basis) { return reservations.follow(basis); }},
       unused,
       roster,
       board,
@@ -213,18 +216,25 @@ void Exporter::read_again(SteadyTime asked) {
   if (basis && basis->followers.lacks_status(asked, now)) parts.kv_status.hurry();
 }
 
-RestartPlan Exporter::restart_plan(const observe::ImpactQuestion& question) const {
+Result<api::Reserved> Exporter::reserve(const questions::ImpactQuestion& question, bool is_due) {
+  const auto basis = parts_->board.basis();
+  if (!basis) return Error{ErrorCode::unavailable, "nothing has been read"};
+  const api::ReserveRequest request{question.nodes, std::chrono::minutes{10}, "oracle"};
+  return parts_->reservations.reserve(*basis, question, request, is_due);
+}
+
+RestartPlan Exporter::restart_plan(const questions::ImpactQuestion& question) const {
   const auto basis = parts_->board.basis();
   if (!basis) return {};
-  return observe::restart_plan(*basis, question, SIZE_MAX, parts_->around.clock.wall());
+  return questions::restart_plan(*basis, question, SIZE_MAX, parts_->around.clock.wall());
 }
 
 judge::Judge& Exporter::judge() { return parts_->observer.judge(); }
 
-Result<Impact> Exporter::answer(const observe::ImpactQuestion& question) const {
+Result<Impact> Exporter::answer(const questions::ImpactQuestion& question) const {
   const auto basis = parts_->board.basis();
   if (!basis) return Error{ErrorCode::unavailable, "nothing has been read"};
-  return observe::impact(*basis, question, parts_->around.clock.wall());
+  return questions::impact(*basis, question, parts_->around.clock.wall());
 }
 
 }  // namespace faultline::oracle

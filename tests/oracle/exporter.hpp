@@ -9,10 +9,13 @@
 #include "common/judge/judge.hpp"
 #include "exporter/observe/inventory.hpp"
 #include "exporter/observe/snapshot_board.hpp"
+#include "exporter/questions/reservations.hpp"
 #include "tests/oracle/probed_table.hpp"
 #include "tests/oracle/way.hpp"
 
 namespace faultline::oracle {
+
+inline constexpr milliseconds kAnswerWithin{8'000};  ///< As GET /api/v1/impact.
 
 /// One run of the exporter, from its start until it is killed: its own pollers, sources, probe,
 /// observer and judge, wired as in exporter/collectors.cpp, but stepped in turn on one thread.
@@ -26,6 +29,7 @@ class Exporter {
     const ChaosView* chaosd;  ///< Null: there is none.
     ProbedTable* table;       ///< Null: the probe is off.
     observe::SnapshotBoard::Subscriber on_publish;
+    std::shared_ptr<questions::ReservationStore> reservations;
   };
 
   Exporter(const std::string& boot, const Surroundings& surroundings);
@@ -35,8 +39,11 @@ class Exporter {
   void step();
   /// What GET /api/v1/impact does while a question that was asked at that time waits.
   void read_again(SteadyTime asked);
-  [[nodiscard]] Result<Impact> answer(const observe::ImpactQuestion& question) const;
-  [[nodiscard]] RestartPlan restart_plan(const observe::ImpactQuestion& question) const;
+  [[nodiscard]] Result<Impact> answer(const questions::ImpactQuestion& question) const;
+  /// For ten minutes.
+  [[nodiscard]] Result<api::Reserved> reserve(const questions::ImpactQuestion& question,
+                                              bool is_due);
+  [[nodiscard]] RestartPlan restart_plan(const questions::ImpactQuestion& question) const;
   [[nodiscard]] judge::Judge& judge();
 
  private:

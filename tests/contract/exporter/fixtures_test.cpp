@@ -11,6 +11,7 @@
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 #include "exporter/metrics/page.hpp"
+#include "exporter/questions/impact.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 // Files that others read are written here, from one fixed cluster: three nodes, the
@@ -97,8 +98,8 @@ TEST(Fixtures, TheWholePictureAsJson) {
 TEST(Fixtures, AForecast) {
   Fixed fixed;
   fixed.cluster.basis.boot = "b-7f3a";
-  const auto answer = observe::impact(fixed.cluster.basis, {{NodeId{2}}, ImpactFault::kill, {}},
-                                      fixed.cluster.now + milliseconds{250});
+  const auto answer = questions::impact(fixed.cluster.basis, {{NodeId{2}}, ImpactFault::kill, {}},
+                                        fixed.cluster.now + milliseconds{250});
   ASSERT_TRUE(answer);
   // Shortened, as a long one is.
   auto forecast = *answer;

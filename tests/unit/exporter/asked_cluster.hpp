@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "exporter/observe/impact.hpp"
+#include "exporter/questions/impact.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::test {
@@ -65,7 +65,7 @@ struct AskedCluster {
 
   ToyCluster toy;
   SteadyTime steady{1h};
-  observe::ImpactQuestion question;
+  questions::ImpactQuestion question;
   std::function<void(observe::Readings&)> bend;
 };
 

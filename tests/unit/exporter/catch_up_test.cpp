@@ -1,12 +1,13 @@
 // A node that is live again, and lacks the writes that it missed.
 #include <gmock/gmock.h>
 
-#include "exporter/observe/restart_plan.hpp"
+#include "exporter/questions/restart_plan.hpp"
 #include "tests/unit/exporter/asked_cluster.hpp"
 
 namespace faultline::observe {
 namespace {
 
+using namespace questions;
 using namespace std::chrono_literals;
 using test::AskedCluster;
 using test::ToyCluster;

@@ -1,4 +1,4 @@
-#include "exporter/observe/decommission.hpp"
+#include "exporter/questions/decommission.hpp"
 
 #include <gmock/gmock.h>
 
@@ -7,6 +7,7 @@
 namespace faultline::observe {
 namespace {
 
+using namespace questions;
 using test::LaidOut;
 using ::testing::HasSubstr;
 using ::testing::StartsWith;

@@ -2,11 +2,13 @@
 
 #include <gmock/gmock.h>
 
+#include "exporter/questions/impact.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::observe {
 namespace {
 
+using namespace questions;
 using sources::Membership;
 using test::ToyCluster;
 using State = ToyCluster::State;

@@ -3,7 +3,7 @@
 #include <chrono>
 #include <functional>
 
-#include "exporter/observe/impact.hpp"
+#include "exporter/questions/impact.hpp"
 #include "exporter/stream/question_pages.hpp"
 #include "tests/unit/exporter/asked_cluster.hpp"
 #include "tests/unit/exporter/fake_cluster.hpp"
@@ -14,6 +14,7 @@
 namespace faultline::observe {
 namespace {
 
+using namespace questions;
 using namespace std::chrono_literals;
 using test::AskedCluster;
 using test::ToyCluster;
@@ -192,7 +193,7 @@ stream::Reply reply_of_route(ImpactBasis basis, std::string_view text, SteadyTim
   basis.placement_read_at = SystemClock{}.wall();
   cluster->board().set_basis(std::make_shared<const ImpactBasis>(std::move(basis)));
   stream::Query query{text};
-  return stream::question_page(stream::kImpactPath)({cluster, "", {asked, 1h}}, query);
+  return stream::question_page(api::ImpactRequest::kPath)({cluster, "", {asked, 1h}}, query);
 }
 
 TEST(ImpactAnswer, TheRouteCountsNoNonVotersAndNamesTheTables) {

@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "exporter/observe/impact.hpp"
+#include "exporter/questions/impact.hpp"
 
 namespace faultline::test {
 
@@ -56,8 +56,8 @@ struct Oracle {
   }
 
   /// A question that makes sense here.
-  observe::ImpactQuestion question() {
-    observe::ImpactQuestion asked;
+  questions::ImpactQuestion question() {
+    questions::ImpactQuestion asked;
     asked.fault = static_cast<ImpactFault>(pick(0, 4));
     const bool cut = asked.fault == ImpactFault::partition || asked.fault == ImpactFault::isolate;
     std::vector<std::int64_t> order;
@@ -76,7 +76,7 @@ struct Oracle {
     return asked;
   }
 
-  [[nodiscard]] Outcome outcome(const observe::ImpactQuestion& asked) const {
+  [[nodiscard]] Outcome outcome(const questions::ImpactQuestion& asked) const {
     const auto sees = connections(asked);
     const bool partial = !transitive(sees);
     const Set main = partial ? up : main_side(sees);
@@ -151,7 +151,7 @@ struct Oracle {
 
   /// Whom each node that is up and stays sees, itself included.
   [[nodiscard]] std::map<std::int64_t, Set> connections(
-      const observe::ImpactQuestion& asked) const {
+      const questions::ImpactQuestion& asked) const {
     Set struck;
     Set from;
     for (const auto id : asked.nodes) struck.insert(id.value);

@@ -1,4 +1,4 @@
-#include "exporter/observe/impact.hpp"
+#include "exporter/questions/impact.hpp"
 
 #include <limits>
 
@@ -11,6 +11,7 @@
 namespace faultline::observe {
 namespace {
 
+using namespace questions;
 using test::Oracle;
 using test::ToyCluster;
 using testing::ElementsAre;

@@ -2,11 +2,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "exporter/questions/impact.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::observe {
 namespace {
 
+using namespace questions;
 using std::chrono::seconds;
 using test::ToyCluster;
 using testing::HasSubstr;

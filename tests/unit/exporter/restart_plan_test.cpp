@@ -1,4 +1,4 @@
-#include "exporter/observe/restart_plan.hpp"
+#include "exporter/questions/restart_plan.hpp"
 
 #include <numeric>
 
@@ -9,6 +9,7 @@
 namespace faultline::observe {
 namespace {
 
+using namespace questions;
 using test::LaidOut;
 using test::node_ids;
 using ::testing::HasSubstr;

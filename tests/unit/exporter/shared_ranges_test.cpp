@@ -6,13 +6,14 @@
 
 #include "exporter/observe/outage.hpp"
 #include "exporter/observe/ranges.hpp"
-#include "exporter/observe/survival.hpp"
+#include "exporter/questions/survival.hpp"
 #include "tests/unit/exporter/fake_sources.hpp"
 #include "tests/unit/exporter/laid_out.hpp"
 
 namespace faultline::observe {
 namespace {
 
+using namespace questions;
 using sources::TableNameReader;
 using testing::ElementsAre;
 using testing::HasSubstr;

@@ -1,4 +1,4 @@
-#include "exporter/observe/survival.hpp"
+#include "exporter/questions/survival.hpp"
 
 #include <gmock/gmock.h>
 
@@ -8,12 +8,13 @@
 namespace faultline::observe {
 namespace {
 
+using namespace questions;
 using test::LaidOut;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-Survival survival_in(LaidOut& cluster, const SurvivalGoal& goal = {}) {
+Survival survival_in(LaidOut& cluster, const api::SurvivalRequest& goal = {}) {
   return survival(cluster.basis(), {}, goal, LaidOut::kNow).value();
 }
 

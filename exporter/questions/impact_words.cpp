@@ -3,9 +3,9 @@
 #include "common/base/ensure.hpp"
 #include "common/base/text.hpp"
 #include "common/judge/words.hpp"
-#include "exporter/observe/impact.hpp"
+#include "exporter/questions/impact.hpp"
 
-namespace faultline::observe {
+namespace faultline::questions {
 
 namespace {
 
@@ -67,4 +67,4 @@ std::string sentence_of(const Impact& impact) {
   return impact.valid ? judge::capital(text) : "Not certain (" + impact.reason + "): " + text;
 }
 
-}  // namespace faultline::observe
+}  // namespace faultline::questions

@@ -8,7 +8,7 @@
 
 #include "exporter/observe/quorum.hpp"
 
-namespace faultline::observe {
+namespace faultline::questions {
 
 /// Nodes that are down together.
 using Batch = std::vector<NodeId>;
@@ -17,7 +17,7 @@ using Batch = std::vector<NodeId>;
 class BatchPacker {
  public:
   /// `up`: the nodes that may be relied on.
-  BatchPacker(const sources::VoterGroups& groups, const Seating& seating,
+  BatchPacker(const sources::VoterGroups& groups, const observe::Seating& seating,
               const std::set<NodeId>& up, std::size_t batch_max);
 
   [[nodiscard]] bool can_stop_alone(NodeId node);
@@ -38,4 +38,4 @@ class BatchPacker {
   std::size_t steps_ = 0;                                   ///< Voters that were looked at.
 };
 
-}  // namespace faultline::observe
+}  // namespace faultline::questions

@@ -3,9 +3,9 @@
 #include <cstddef>
 
 #include "common/cluster/advice.hpp"
-#include "exporter/observe/impact.hpp"
+#include "exporter/questions/impact.hpp"
 
-namespace faultline::observe {
+namespace faultline::questions {
 
 /// Batches of at most `max_parallel` nodes that can be down together, beside the nodes that count
 /// as gone: as few as a greedy search finds, and zone by zone if those are no more. The answer is
@@ -13,4 +13,4 @@ namespace faultline::observe {
 [[nodiscard]] RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& question,
                                        std::size_t max_parallel, WallTime now);
 
-}  // namespace faultline::observe
+}  // namespace faultline::questions

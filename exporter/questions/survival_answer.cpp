@@ -2,10 +2,10 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "exporter/observe/evidence.hpp"
-#include "exporter/observe/survival.hpp"
+#include "exporter/questions/evidence.hpp"
+#include "exporter/questions/survival.hpp"
 
-namespace faultline::observe {
+namespace faultline::questions {
 
 namespace {
 
@@ -91,7 +91,7 @@ AdviceAnswer all_survive(const std::vector<DatabaseSurvival>& databases, Surviva
 }
 
 Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& question,
-                          const SurvivalGoal& goal, WallTime now) {
+                          const api::SurvivalRequest& goal, WallTime now) {
   Survival found;
   found.require = goal.require;
   const auto nodes = begin_advice(found, basis, question, now);
@@ -135,4 +135,4 @@ std::vector<DatabaseSurvival> SurvivalGauges::now(const ImpactBasis* basis, Wall
   return databases_;
 }
 
-}  // namespace faultline::observe
+}  // namespace faultline::questions

@@ -1,13 +1,12 @@
-#include "exporter/observe/impact.hpp"
+#include "exporter/questions/impact.hpp"
 
 #include <algorithm>
 #include <set>
 #include <tuple>
 
 #include "common/base/text.hpp"
-#include "exporter/sources/keys.hpp"
 
-namespace faultline::observe {
+namespace faultline::questions {
 
 namespace {
 
@@ -44,19 +43,20 @@ class Aftermath {
   }
 
   [[nodiscard]] bool stores_known() const { return seating_.is_known(); }
-  [[nodiscard]] const Attendance& before() const { return before_; }
+  [[nodiscard]] const observe::Attendance& before() const { return before_; }
   [[nodiscard]] const NodeSet& left() const { return left_; }
   /// Some are cut from each other, and others see both.
   [[nodiscard]] bool is_partial() const { return !sides_.empty(); }
 
   /// The most voters that one of them can reach, and whether they are a quorum.
   [[nodiscard]] std::pair<std::int64_t, bool> best(const sources::VoterGroup& group) const {
-    if (!is_partial()) return {voters_up(group, after_), has_quorum(group, after_)};
+    if (!is_partial())
+      return {observe::voters_up(group, after_), observe::has_quorum(group, after_)};
     std::pair<std::int64_t, bool> best{0, false};
     for (const auto leader : group.voters) {
       if (after_[leader] == 0) continue;
-      best =
-          std::max(best, {voters_up(group, seen_by(leader)), has_quorum(group, seen_by(leader))});
+      best = std::max(best, {observe::voters_up(group, seen_by(leader)),
+                             observe::has_quorum(group, seen_by(leader))});
     }
     return best;
   }
@@ -64,16 +64,17 @@ class Aftermath {
   /// Every voter that may hold the lease of such a range still sees a quorum.
   [[nodiscard]] bool any_keeps(const sources::VoterGroup& group) const {
     return std::ranges::all_of(group.voters, [&](sources::Slot leader) {
-      return after_[leader] == 0 || has_quorum(group, seen_by(leader));
+      return after_[leader] == 0 || observe::has_quorum(group, seen_by(leader));
     });
   }
 
   /// The worst that happens to a group that has its quorum now; empty: nothing.
   [[nodiscard]] std::optional<RangeLoss> loss_of(const sources::VoterGroup& group) const {
-    if (!has_quorum(group, before_)) return std::nullopt;
+    if (!observe::has_quorum(group, before_)) return std::nullopt;
     const auto [left, keeps] = best(group);
     if (!keeps) return RangeLoss::quorum;
-    return left < voters_up(group, before_) ? std::optional{RangeLoss::replica} : std::nullopt;
+    return left < observe::voters_up(group, before_) ? std::optional{RangeLoss::replica}
+                                                     : std::nullopt;
   }
 
  private:
@@ -83,8 +84,8 @@ class Aftermath {
     const auto up = seating_.attendance(nodes);
     bool found = false;
     for (const auto& range : groups_.named()) {
-      if (system_range(range.name) != "liveness") continue;
-      if (!has_quorum(groups_[range.group], up)) return false;
+      if (observe::system_range(range.name) != "liveness") continue;
+      if (!observe::has_quorum(groups_[range.group], up)) return false;
       found = true;
     }
     return found;
@@ -96,17 +97,18 @@ class Aftermath {
     return here.size() > there.size() ? here : there;
   }
 
-  [[nodiscard]] const Attendance& seen_by(sources::Slot leader) const {
+  [[nodiscard]] const observe::Attendance& seen_by(sources::Slot leader) const {
     if (sides_[0][leader] == sides_[1][leader]) return after_;
     return sides_[0][leader] != 0 ? sides_[0] : sides_[1];
   }
 
   const sources::VoterGroups& groups_;
-  Seating seating_;
-  Attendance before_;
+  observe::Seating seating_;
+  observe::Attendance before_;
   NodeSet left_;
-  Attendance after_;
-  std::vector<Attendance> sides_;  // Of a partial partition: whom each of its two sides sees.
+  observe::Attendance after_;
+  std::vector<observe::Attendance>
+      sides_;  // Of a partial partition: whom each of its two sides sees.
 };
 
 /// Sets the counts. False: some lease may be held by a node that sees no quorum.
@@ -115,7 +117,7 @@ bool count_losses(Impact& answer, const sources::VoterGroups& groups, const Afte
   bool leases_stay = true;
   for (std::size_t i = 0; i < groups.size(); ++i) {
     const auto group = groups[i];
-    if (!has_quorum(group, after.before())) {
+    if (!observe::has_quorum(group, after.before())) {
       *answer.quorum_lost_already += group.ranges;
       continue;
     }
@@ -156,7 +158,7 @@ void name_losses(Impact& answer, const sources::PlacementPart& placement, const 
 }
 
 std::string system_part(const RangeImpact& range) {
-  return range.table.empty() ? system_range(range.name) : "";
+  return range.table.empty() ? observe::system_range(range.name) : "";
 }
 
 /// Descriptors that take long to read are not read again for each question.
@@ -215,9 +217,10 @@ Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
   }
   const bool cut =
       question.fault == ImpactFault::partition || question.fault == ImpactFault::isolate;
-  const bool no_other_node = std::none_of(
-      basis.nodes.begin(), basis.nodes.end(),
-      [&](const Footing& node) { return node.expected && !named(question.nodes, node.id); });
+  const bool no_other_node =
+      std::none_of(basis.nodes.begin(), basis.nodes.end(), [&](const observe::Footing& node) {
+        return node.expected && !named(question.nodes, node.id);
+      });
   if (cut && no_other_node) {
     return Error{ErrorCode::invalid,
                  "names every node; leave at least one out for the others to be cut off from",
@@ -240,29 +243,6 @@ Status check_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
     }
   }
   return kDone;
-}
-
-std::string doubt(const ImpactBasis& basis, bool stores_known, WallTime now) {
-  if (!basis.placement_on) return "the placement collector is off";
-  if (basis.placement == nullptr) return "the range descriptors were never read";
-  if (!basis.liveness_known) return kStatusUnknown;
-  if (!stores_known) return "some replicas are on stores of unknown nodes";
-  if (now - basis.placement_read_at.value_or(WallTime{}) > basis.placement_age_max) {
-    return "the range descriptors are older than " +
-           std::to_string(basis.placement_age_max.count() / 1000) + " s";
-  }
-  if (!basis.departed.empty()) {
-    return basis.departed + " left after the range descriptors were read";
-  }
-  return "";
-}
-
-std::set<NodeId> up_nodes(const ImpactBasis& basis) {
-  std::set<NodeId> up;
-  for (const auto& node : basis.nodes) {
-    if (node.up) up.insert(node.id);
-  }
-  return up;
 }
 
 std::int64_t ranges_lost(const ImpactBasis& basis, const ImpactQuestion& question,
@@ -302,23 +282,13 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   answer.valid = answer.reason.empty();
   if (leases_stay) answer.lease_lost = leases_of_lost(basis, after);
   if (basis.liveness_known && stores_known && !after.is_partial()) {
-    answer.can_lose_nodes_after = count_quorum(*basis.placement, basis.stores, [&](NodeId id) {
-                                    return after.left().contains(id);
-                                  }).can_lose_nodes;
+    answer.can_lose_nodes_after =
+        observe::count_quorum(*basis.placement, basis.stores, [&](NodeId id) {
+          return after.left().contains(id);
+        }).can_lose_nodes;
   }
   answer.sentence = sentence_of(answer);
   return with_age_of_descriptors(with_answer(std::move(answer), basis, question));
 }
 
-std::string system_range(const std::string& name) {
-  const auto begins = [&](const char* text) { return name.starts_with(text); };
-  if (begins("/Min") || begins("/Meta")) return "meta";
-  if (name == "/System/NodeLiveness") return "liveness";
-  if (begins("/System/tsd")) return "timeseries";
-  if (begins("/System")) return "system";
-  if (begins("/NamespaceTable") || begins("/Table/SystemConfigSpan")) return "system_tables";
-  const auto key = sources::key_prefix(name);
-  return !key.tenant && key.table && *key.table <= sources::kSystemTableMax ? "system_tables" : "";
-}
-
-}  // namespace faultline::observe
+}  // namespace faultline::questions

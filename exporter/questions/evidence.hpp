@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "common/cluster/advice.hpp"
-#include "exporter/observe/impact.hpp"
+#include "exporter/questions/impact.hpp"
 
-namespace faultline::observe {
+namespace faultline::questions {
 
 // What an answer may rely on. Pure.
 
@@ -24,16 +24,14 @@ struct Witnessed {
 };
 [[nodiscard]] Witnessed witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question);
 
-/// "n2 is", "n2 and n3 are".
-[[nodiscard]] std::string nodes_with_verb(const std::vector<NodeId>& nodes, const char* one,
-                                          const char* many);
 /// "n2 is draining and counts as gone".
-[[nodiscard]] std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes);
+[[nodiscard]] std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes,
+                                        const ImpactBasis& basis);
 /// "it is not certain that n2 is alive and well".
 [[nodiscard]] std::string unheard_sentence(const std::vector<NodeId>& nodes);
 
 /// Needs `chaosd_error`.
-[[nodiscard]] std::string chaosd_unknown(const Looks& looks);
+[[nodiscard]] std::string chaosd_unknown(const observe::Looks& looks);
 
 inline constexpr auto kAskAgainSoon =
     "Ask again in some seconds; if that does not help, run `faultline doctor`";
@@ -74,4 +72,4 @@ void note_evidence(std::string& note, const ImpactBasis& basis);
 /// During an outage, what `begin_advice` asks for is enough for a no, not for a yes.
 void doubt_yes_in_outage(Advice& advice, const ImpactBasis& basis, const ImpactQuestion& question);
 
-}  // namespace faultline::observe
+}  // namespace faultline::questions

@@ -1,4 +1,4 @@
-#include "exporter/observe/decommission.hpp"
+#include "exporter/questions/decommission.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -6,9 +6,9 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/locality.hpp"
-#include "exporter/observe/evidence.hpp"
+#include "exporter/questions/evidence.hpp"
 
-namespace faultline::observe {
+namespace faultline::questions {
 
 namespace {
 
@@ -63,7 +63,7 @@ class MoveCounter {
         leaves_(seating_.attendance(leaving)),
         taker_at_(up_.size()),
         replica_bytes_(up_.size()),
-        staying_(std::ranges::count_if(basis.nodes, [&](const Footing& node) {
+        staying_(std::ranges::count_if(basis.nodes, [&](const observe::Footing& node) {
           return node.expected && !leaving.contains(node.id);
         })) {
     for (const auto id : takers) add_taker(id, basis.stores);
@@ -93,12 +93,12 @@ class MoveCounter {
   }
 
  private:
-  void add_taker(NodeId id, const StoreOwners& owners) {
+  void add_taker(NodeId id, const observe::StoreOwners& owners) {
     auto& taker = moves_.takers.emplace_back(Taker{id});
     bool is_known = false;
     for (const auto& [store, node] : placement_.stores) {
       const auto space = placement_.space.find(store);
-      const bool is_lost = owners.contains(store) && !node_of(store, owners);
+      const bool is_lost = owners.contains(store) && !observe::node_of(store, owners);
       if (node != id || is_lost || space == placement_.space.end()) continue;
       const auto free = static_cast<double>(space->second.available);
       const auto used = static_cast<double>(space->second.used);
@@ -134,7 +134,7 @@ class MoveCounter {
     const auto places = std::ssize(moves_.takers) - std::ssize(holders_);
     const auto replicas = voters + (group.moving ? 0 : std::ssize(group.others));
     const auto wanted = replicas_wanted(voters, replicas - voters);
-    if (!has_quorum(group, up_)) {
+    if (!observe::has_quorum(group, up_)) {
       moves_.without_quorum += ranges;
     } else if (places >= leaving) {
       spread(bytes, places == leaving);
@@ -169,9 +169,9 @@ class MoveCounter {
   }
 
   const sources::PlacementPart& placement_;
-  Seating seating_;
-  Attendance up_;
-  Attendance leaves_;
+  observe::Seating seating_;
+  observe::Attendance up_;
+  observe::Attendance leaves_;
   std::vector<Taker*> taker_at_;  ///< By slot, as is `replica_bytes_`.
   std::vector<double> replica_bytes_;
   std::int64_t staying_;  ///< Nodes, up or not.
@@ -247,7 +247,7 @@ std::vector<std::string> what_cannot_be_known(const ImpactBasis& basis,
                                               const std::set<NodeId>& leaving,
                                               const std::vector<NodeId>& takers) {
   std::set<std::string> emptied;
-  const auto zone_or_region = [](const Footing& node) {
+  const auto zone_or_region = [](const observe::Footing& node) {
     const auto zone = zone_of(node.locality);
     return zone.empty() ? region_of(node.locality) : zone;
   };
@@ -308,4 +308,4 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
   return found;
 }
 
-}  // namespace faultline::observe
+}  // namespace faultline::questions

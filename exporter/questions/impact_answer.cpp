@@ -2,10 +2,10 @@
 #include <optional>
 
 #include "common/base/text.hpp"
-#include "exporter/observe/evidence.hpp"
-#include "exporter/observe/impact.hpp"
+#include "exporter/questions/evidence.hpp"
+#include "exporter/questions/impact.hpp"
 
-namespace faultline::observe {
+namespace faultline::questions {
 
 namespace {
 
@@ -19,7 +19,7 @@ bool are_too_few(const Witnessed& nodes, const ImpactBasis& basis, const Impact&
     for (const auto id : impact.nodes) left.erase(id);
   }
   return !nodes.hanging.empty() &&
-         2 * std::ssize(left) <= std::ranges::count(basis.nodes, true, &Footing::expected);
+         2 * std::ssize(left) <= std::ranges::count(basis.nodes, true, &observe::Footing::expected);
 }
 
 std::string advice_after_no(const Witnessed& nodes, const ImpactBasis& basis,
@@ -28,6 +28,8 @@ std::string advice_after_no(const Witnessed& nodes, const ImpactBasis& basis,
   for (const auto& [code, gone] : nodes.gone) {
     if (code == ReasonCode::next_in_scenario) {
       events.emplace_back("the scenario has ended");
+    } else if (code == ReasonCode::reserved) {
+      events.push_back("the reservation of " + node_names(gone) + " has ended");
     } else if (code == ReasonCode::decommissioning) {
       events.push_back(nodes_with_verb(gone, "has", "have") + " no replicas left");
     } else {
@@ -148,11 +150,12 @@ void weigh_evidence(Impact& impact, const ImpactBasis& basis, const ImpactQuesti
 
 bool needs_roll_call(const ImpactBasis& basis, const ImpactQuestion& question) {
   return !question.ignores_chaosd ||
-         std::ranges::count(basis.absences, ReasonCode::fault_open, &Absence::code) == 0;
+         std::ranges::count(basis.absences, ReasonCode::fault_open, &observe::Absence::code) == 0;
 }
 
-const Absence* absence_of(const ImpactBasis& basis, const ImpactQuestion& question, NodeId id) {
-  const auto found = std::ranges::find_if(basis.absences, [&](const Absence& one) {
+const observe::Absence* absence_of(const ImpactBasis& basis, const ImpactQuestion& question,
+                                   NodeId id) {
+  const auto found = std::ranges::find_if(basis.absences, [&](const observe::Absence& one) {
     const bool of_chaosd =
         one.code == ReasonCode::fault_open || one.code == ReasonCode::next_in_scenario;
     return one.node == id && !(of_chaosd && question.ignores_chaosd);
@@ -171,7 +174,7 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
   }
   impact.answer_sentence = impact.reasons.front().sentence;
   for (const auto& [code, gone] : nodes.gone) {
-    impact.reasons.push_back({code, gone_sentence(code, gone), gone});
+    impact.reasons.push_back({code, gone_sentence(code, gone, basis), gone});
     impact.answer_sentence += "; " + impact.reasons.back().sentence;
   }
   if (impact.answer == ImpactAnswer::yes && !looks.chaosd_error.empty() &&
@@ -181,4 +184,4 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
   return impact;
 }
 
-}  // namespace faultline::observe
+}  // namespace faultline::questions

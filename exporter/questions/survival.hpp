@@ -8,10 +8,11 @@
 #include <string>
 #include <vector>
 
+#include "common/api/questions.hpp"
 #include "common/cluster/advice.hpp"
-#include "exporter/observe/impact.hpp"
+#include "exporter/questions/impact.hpp"
 
-namespace faultline::observe {
+namespace faultline::questions {
 
 inline constexpr std::array kSurvivalLevels{SurvivalLevel::node, SurvivalLevel::zone,
                                             SurvivalLevel::region};
@@ -25,15 +26,10 @@ inline constexpr std::array kSurvivalLevels{SurvivalLevel::node, SurvivalLevel::
 [[nodiscard]] AdviceAnswer all_survive(const std::vector<DatabaseSurvival>& databases,
                                        SurvivalLevel level);
 
-struct SurvivalGoal {
-  std::optional<SurvivalLevel> require;  ///< Empty: the answer is yes as soon as it is known.
-  std::vector<std::string> databases;    ///< None: all.
-};
-
 /// Fails with `invalid` for a database that the cluster does not have. `question` names no nodes.
 /// Pure.
 [[nodiscard]] Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& question,
-                                        const SurvivalGoal& goal, WallTime now);
+                                        const api::SurvivalRequest& goal, WallTime now);
 
 /// `survival_of` for scrapes, which seldom find anything changed. Any thread.
 class SurvivalGauges {
@@ -44,9 +40,9 @@ class SurvivalGauges {
  private:
   std::mutex mutex_;  // Guards the rest.
   std::weak_ptr<const sources::PlacementPart> placement_;
-  StoreOwners stores_;
+  observe::StoreOwners stores_;
   std::map<NodeId, std::string> localities_;  ///< Of the nodes that were up.
   std::vector<DatabaseSurvival> databases_;
 };
 
-}  // namespace faultline::observe
+}  // namespace faultline::questions

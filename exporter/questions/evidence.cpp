@@ -1,15 +1,34 @@
-#include "exporter/observe/evidence.hpp"
+#include "exporter/questions/evidence.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "common/base/text.hpp"
 
-namespace faultline::observe {
+namespace faultline::questions {
+
+namespace {
+
+std::string holders_of(const std::vector<NodeId>& nodes, const ImpactBasis& basis) {
+  constexpr std::size_t kHoldersNamed = 3;
+  std::vector<std::string> holders;
+  for (const auto& one : basis.absences) {
+    if (one.code != ReasonCode::reserved || std::ranges::count(nodes, one.node) == 0) continue;
+    if (std::ranges::count(holders, one.holder) == 0) holders.push_back(one.holder);
+  }
+  if (holders.size() > kHoldersNamed) {
+    holders.resize(kHoldersNamed);
+    holders.back() = "others";
+  }
+  return listed(holders);
+}
+
+}  // namespace
 
 Witnessed witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
   Witnessed nodes;
-  const auto shown = needs_roll_call(basis, question) ? &Footing::in_touch_at : &Footing::alive_at;
+  const auto shown = needs_roll_call(basis, question) ? &observe::Footing::in_touch_at
+                                                      : &observe::Footing::alive_at;
   for (const auto& node : basis.nodes) {
     const bool is_asked = std::ranges::count(question.nodes, node.id) > 0;
     // Behind a proxy that is slow to connect, a session that is open still gets its answers.
@@ -33,17 +52,15 @@ Witnessed witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question
   return nodes;
 }
 
-std::string nodes_with_verb(const std::vector<NodeId>& nodes, const char* one, const char* many) {
-  return node_names(nodes) + " " + (nodes.size() == 1 ? one : many);
-}
-
-std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes) {
+std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes,
+                          const ImpactBasis& basis) {
   const auto are = nodes_with_verb(nodes, "is", "are");
   if (code == ReasonCode::down) return are + " down";
   const std::string gone = nodes.size() == 1 ? " and counts as gone" : " and count as gone";
   if (code == ReasonCode::draining) return are + " draining" + gone;
   if (code == ReasonCode::decommissioning) return are + " being decommissioned" + gone;
   if (code == ReasonCode::next_in_scenario) return are + " next in a running scenario" + gone;
+  if (code == ReasonCode::reserved) return are + " reserved by " + holders_of(nodes, basis) + gone;
   return nodes_with_verb(nodes, "has an open fault", "have open faults") + gone;
 }
 
@@ -51,13 +68,14 @@ std::string unheard_sentence(const std::vector<NodeId>& nodes) {
   return "it is not certain that " + nodes_with_verb(nodes, "is", "are") + " alive and well";
 }
 
-std::string chaosd_unknown(const Looks& looks) {
+std::string chaosd_unknown(const observe::Looks& looks) {
   return "chaosd's faults and scenarios are not known (" + looks.chaosd_error + ")";
 }
 
 std::string doubt_of_all(const ImpactBasis& basis, WallTime now) {
   const auto* placement = basis.placement.get();
-  return doubt(basis, placement == nullptr || Seating{placement->groups, basis.stores}.is_known(),
+  return doubt(basis,
+               placement == nullptr || observe::Seating{placement->groups, basis.stores}.is_known(),
                now);
 }
 
@@ -73,6 +91,12 @@ std::optional<ImpactReason> unsettled_or_old(const ImpactBasis& basis,
   if (state != VerdictState::available && state != VerdictState::degraded) {
     return ImpactReason{ReasonCode::unsettled,
                         "the cluster's state is not certain (" + basis.verdict.sentence + ")"};
+  }
+  if (const auto& id = basis.unread_reservation; !id.empty()) {
+    return ImpactReason{ReasonCode::not_known,
+                        "the exporter cannot read a stored reservation, so any node may be "
+                        "reserved (if none is, run `faultline release " +
+                            id + "`)"};
   }
   const auto& looks = basis.looks;
   if (looks.chaosd_answers && !question.ignores_chaosd) {
@@ -124,7 +148,7 @@ std::optional<ImpactReason> may_get_voters(const ImpactBasis& basis, const std::
   if (replaced.empty()) return std::nullopt;
   const auto is_stopped = [&](NodeId id) { return std::ranges::count(stopped, id) > 0; };
   const auto& groups = basis.placement->groups;
-  const Seating seating{groups, basis.stores};
+  const observe::Seating seating{groups, basis.stores};
   const auto leaves = seating.attendance(replaced);
   const auto stops = seating.attendance([&](auto id) { return up.contains(id) && is_stopped(id); });
   const auto left = seating.attendance([&](auto id) { return up.contains(id) && !is_stopped(id); });
@@ -132,8 +156,8 @@ std::optional<ImpactReason> may_get_voters(const ImpactBasis& basis, const std::
   std::int64_t ranges = 0;
   for (std::size_t i = 0; i < groups.size(); ++i) {
     const auto group = groups[i];
-    if (voters_up(group, leaves) > 0 && voters_up(group, stops) < takers &&
-        voters_to_spare(group, left) == 0) {
+    if (observe::voters_up(group, leaves) > 0 && observe::voters_up(group, stops) < takers &&
+        observe::voters_to_spare(group, left) == 0) {
       ranges += group.ranges;
     }
   }
@@ -168,14 +192,15 @@ std::optional<Witnessed> begin_advice(Advice& advice, const ImpactBasis& basis,
   }
   // An outage that the descriptors explain is no doubt about a no.
   const auto is_up = [&, up = up_nodes(basis)](NodeId id) { return up.contains(id); };
-  const bool is_outage = basis.verdict.state == VerdictState::unavailable &&
-                         count_quorum(*basis.placement, basis.stores, is_up).without_quorum > 0;
+  const bool is_outage =
+      basis.verdict.state == VerdictState::unavailable &&
+      observe::count_quorum(*basis.placement, basis.stores, is_up).without_quorum > 0;
   if (auto missing = unsettled_or_old(basis, question); missing && !is_outage) {
     return cannot_tell(std::move(missing->sentence), true);
   }
   advice.pending = awaits_pages(basis, question);
   for (const auto& [code, gone] : nodes.gone) {
-    advice.note += (advice.note.empty() ? "" : "; ") + gone_sentence(code, gone);
+    advice.note += (advice.note.empty() ? "" : "; ") + gone_sentence(code, gone, basis);
   }
   if (!basis.looks.chaosd_error.empty()) {
     advice.note += (advice.note.empty() ? "" : "; ") + chaosd_unknown(basis.looks);
@@ -191,4 +216,4 @@ void doubt_yes_in_outage(Advice& advice, const ImpactBasis& basis, const ImpactQ
   advice.wait_for = "Ask again when all ranges have quorum";
 }
 
-}  // namespace faultline::observe
+}  // namespace faultline::questions

@@ -1,4 +1,4 @@
-#include "exporter/observe/restart_plan.hpp"
+#include "exporter/questions/restart_plan.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -7,10 +7,10 @@
 #include "common/base/text.hpp"
 #include "common/cluster/locality.hpp"
 #include "common/net/allowed_host.hpp"
-#include "exporter/observe/batches.hpp"
-#include "exporter/observe/evidence.hpp"
+#include "exporter/questions/batches.hpp"
+#include "exporter/questions/evidence.hpp"
 
-namespace faultline::observe {
+namespace faultline::questions {
 
 namespace {
 
@@ -72,7 +72,7 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
   const auto nodes = begin_advice(plan, basis, question, now);
   if (!nodes) return plan;
   const auto is_proven = [&](NodeId id) { return nodes->proven.contains(id); };
-  const auto lost = count_quorum(*basis.placement, basis.stores, is_proven).without_quorum;
+  const auto lost = observe::count_quorum(*basis.placement, basis.stores, is_proven).without_quorum;
   if (const auto& catch_up = basis.followers.catch_up; lost == 0 && catch_up.is_awaited()) {
     plan.reason = catch_up.sentence;
     plan.wait_for = ask_when_caught_up(catch_up);
@@ -81,7 +81,7 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
   }
   plan.pending = plan.pending || awaits_gauges(basis, question);
   const auto& groups = basis.placement->groups;
-  BatchPacker packer{groups, Seating{groups, basis.stores}, nodes->proven, max_parallel};
+  BatchPacker packer{groups, observe::Seating{groups, basis.stores}, nodes->proven, max_parallel};
   NodesByZone zones;
   for (const auto& node : basis.nodes) {
     if (!node.expected) continue;
@@ -112,4 +112,4 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
   return plan;
 }
 
-}  // namespace faultline::observe
+}  // namespace faultline::questions

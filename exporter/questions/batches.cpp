@@ -1,4 +1,4 @@
-#include "exporter/observe/batches.hpp"
+#include "exporter/questions/batches.hpp"
 
 #include <algorithm>
 #include <random>
@@ -6,9 +6,9 @@
 
 #include "common/base/ensure.hpp"
 
-namespace faultline::observe {
+namespace faultline::questions {
 
-BatchPacker::BatchPacker(const sources::VoterGroups& groups, const Seating& seating,
+BatchPacker::BatchPacker(const sources::VoterGroups& groups, const observe::Seating& seating,
                          const std::set<NodeId>& up, std::size_t batch_max)
     : batch_max_(batch_max) {
   const auto present = seating.attendance(up);
@@ -20,7 +20,7 @@ BatchPacker::BatchPacker(const sources::VoterGroups& groups, const Seating& seat
   spare_.reserve(groups.size());
   for (std::uint32_t i = 0; i < groups.size(); ++i) {
     const auto group = groups[i];
-    spare_.push_back(static_cast<std::int16_t>(voters_to_spare(group, present)));
+    spare_.push_back(static_cast<std::int16_t>(observe::voters_to_spare(group, present)));
     for (const auto slot : group.voters) {
       if (list_of[slot] != nullptr) list_of[slot]->push_back(i);
     }
@@ -90,4 +90,4 @@ std::vector<Batch> BatchPacker::search(std::vector<NodeId> nodes) {
   return best;
 }
 
-}  // namespace faultline::observe
+}  // namespace faultline::questions

@@ -1,4 +1,4 @@
-#include "exporter/observe/survival.hpp"
+#include "exporter/questions/survival.hpp"
 
 #include <algorithm>
 #include <map>
@@ -7,7 +7,7 @@
 #include "common/base/text.hpp"
 #include "common/cluster/locality.hpp"
 
-namespace faultline::observe {
+namespace faultline::questions {
 
 namespace {
 
@@ -37,7 +37,7 @@ std::map<std::string, Holdings> holdings_of(const sources::PlacementPart& placem
 
 /// The node, zone or region of a node, and whether its locality names that. If it does not, the
 /// smaller place stands in: what does not survive the loss of that does not survive more.
-std::pair<std::string, bool> place_of(const Footing& node, SurvivalLevel level) {
+std::pair<std::string, bool> place_of(const observe::Footing& node, SurvivalLevel level) {
   const auto region = level == SurvivalLevel::region ? region_of(node.locality) : "";
   if (!region.empty()) return {region, true};
   const auto zone = level != SurvivalLevel::node ? zone_of(node.locality) : "";
@@ -48,7 +48,7 @@ std::pair<std::string, bool> place_of(const Footing& node, SurvivalLevel level) 
 /// What the loss of any one place of a level does to the ranges.
 class Losses {
  public:
-  Losses(const ImpactBasis& basis, const Seating& seating, const Attendance& up,
+  Losses(const ImpactBasis& basis, const observe::Seating& seating, const observe::Attendance& up,
          SurvivalLevel level)
       : placement_(*basis.placement),
         groups_(placement_.groups),
@@ -57,8 +57,8 @@ class Losses {
         places_(up.size()),
         is_vague_(up.size()) {
     for (std::size_t slot = 0; slot < up.size(); ++slot) {
-      const auto node =
-          std::ranges::find(basis.nodes, seating.nodes()[slot].value_or(NodeId{}), &Footing::id);
+      const auto node = std::ranges::find(basis.nodes, seating.nodes()[slot].value_or(NodeId{}),
+                                          &observe::Footing::id);
       const auto [name, is_named] =
           node == basis.nodes.end() ? std::pair{std::string{}, true} : place_of(*node, level);
       const auto place = std::ranges::find(names_, name);
@@ -74,7 +74,7 @@ class Losses {
   [[nodiscard]] LevelSurvival of(const Holdings& holdings) const {
     Tally tally{{}, std::vector<std::uint8_t>(names_.size())};
     for (const auto* range : weak_named(sources::kSystemRanges)) {
-      const auto kind = system_range(range->name);
+      const auto kind = observe::system_range(range->name);
       const bool is_own = holdings.tables.contains(sources::kSystemRanges);
       if (!is_own && !holdings.borrowed.contains(range->id) &&
           (kind == "meta" || kind == "liveness"))
@@ -105,12 +105,13 @@ class Losses {
 
   /// Whether the group has no quorum without the place of that voter, which is up.
   [[nodiscard]] bool needs(const sources::VoterGroup& group, sources::Slot slot) const {
-    return up_[slot] != 0 && voters_beside(group, up_, places_, slot) > voters_to_spare(group, up_);
+    return up_[slot] != 0 &&
+           observe::voters_beside(group, up_, places_, slot) > observe::voters_to_spare(group, up_);
   }
 
   [[nodiscard]] bool is_weak(std::size_t index) const {
     const auto group = groups_[index];
-    return !has_quorum(group, up_) ||
+    return !observe::has_quorum(group, up_) ||
            std::ranges::any_of(group.voters, [&](auto slot) { return needs(group, slot); });
   }
 
@@ -124,7 +125,7 @@ class Losses {
   /// Whether they are weak.
   bool count(Tally& tally, std::size_t index, std::int64_t ranges) const {
     const auto group = groups_[index];
-    const bool is_lost = !has_quorum(group, up_);
+    const bool is_lost = !observe::has_quorum(group, up_);
     bool weak = is_lost;
     for (const auto slot : group.voters) {
       tally.is_vague = tally.is_vague || is_vague_[slot];
@@ -144,7 +145,7 @@ class Losses {
         range.id, range.name, is_system ? "" : placement_.table_name(range.table), {}, {}};
     for (const auto slot : group.voters) {
       if (const auto& node = seating_.node(slot)) weak.voters.push_back(*node);
-      if (weak.lost_with.empty() && has_quorum(group, up_) && needs(group, slot)) {
+      if (weak.lost_with.empty() && observe::has_quorum(group, up_) && needs(group, slot)) {
         weak.lost_with = names_[places_[slot]];
       }
     }
@@ -167,8 +168,8 @@ class Losses {
 
   const sources::PlacementPart& placement_;
   const sources::VoterGroups& groups_;
-  const Seating& seating_;
-  const Attendance& up_;
+  const observe::Seating& seating_;
+  const observe::Attendance& up_;
   std::vector<std::string> names_;   ///< Of the places.
   std::vector<std::size_t> places_;  ///< By slot, as is `is_vague_`.
   std::vector<bool> is_vague_;
@@ -179,7 +180,7 @@ class Losses {
 
 std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis, const std::set<NodeId>& up) {
   const auto& groups = basis.placement->groups;
-  const Seating seating{groups, basis.stores};
+  const observe::Seating seating{groups, basis.stores};
   const auto present = seating.attendance(up);
   const Losses nodes{basis, seating, present, SurvivalLevel::node};
   const Losses zones{basis, seating, present, SurvivalLevel::zone};
@@ -196,4 +197,4 @@ std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis, const std::s
   return databases;
 }
 
-}  // namespace faultline::observe
+}  // namespace faultline::questions
