@@ -13,10 +13,11 @@
 #include "chaosd/service/target_board.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
+#include "common/client/exporter_client.hpp"
 #include "common/cluster/impact.hpp"
+#include "common/cluster/measured.hpp"
 #include "common/cluster/states.hpp"
 #include "common/cluster/table_leases.hpp"
-#include "common/net/http_service.hpp"
 
 namespace faultline::chaos {
 
@@ -35,8 +36,7 @@ struct ClusterState {
   std::set<NodeId> well = {};
   std::vector<NodeAddress> nodes = {};
   std::optional<std::int64_t> nodes_up = {};
-  bool has_ledger = false;          ///< The probe is on, and knows which writes are lost.
-  bool has_clients = false;         ///< It knows how many statements of clients succeed.
+  Measured measured = {};
   std::optional<bool> healed = {};  ///< Empty: an exporter of an earlier release does not say.
   std::string not_healed = {};      ///< What is missing for that.
 };
@@ -59,14 +59,14 @@ struct FaultFigures {
   std::string grade = {};  ///< "as forecast", "better", "worse" or "unknown".
 };
 
-// All read an answer of the exporter; `upstream` if it cannot be used. Pure.
-[[nodiscard]] Result<ClusterState> read_state(std::string_view body);
-/// A valid impact has all counts that are not optional in schema/impact.schema.json.
-/// One of an earlier release has no answer, which is then yes: only its counts object.
-[[nodiscard]] Result<Impact> read_impact(std::string_view body);
+// What chaosd takes from the exporter's documents; `upstream` if one cannot be used. Pure.
+[[nodiscard]] Result<ClusterState> state_of(const client::Received<ClusterSnapshot>& snapshot);
+/// A valid impact has all counts that are not optional in schema/impact.schema.json, and another
+/// one has none.
+[[nodiscard]] Result<Impact> usable_impact(const client::Received<Impact>& impact);
 /// Whether the answer only waits to see if a node that has returned has caught up.
 [[nodiscard]] bool awaits_raft_gauges(const Impact& impact);
-[[nodiscard]] Result<FaultFigures> read_figures(std::string_view body, const FaultId& fault);
+[[nodiscard]] Result<FaultFigures> figures_of(const report::Report& report, const FaultId& fault);
 
 /// What chaosd asks the exporter. Every call may block, for a bounded time. An error means that
 /// the answer is not known, and says why. The other implementation is in the tests.
@@ -87,11 +87,11 @@ void keep_nodes_known(const std::stop_token& stop, Exporter& exporter, TargetBoa
                       const ChaosClock& clock);
 
 /// Asks faultline-exporter over HTTP. Any thread.
-class ExporterClient final : public Exporter {
+class HttpExporter final : public Exporter {
  public:
-  /// `client` and `clock` outlive this.
-  ExporterClient(net::HttpService service, net::HttpClient& client, const ChaosClock& clock)
-      : service_(std::move(service)), client_(client), clock_(clock) {}
+  /// `book` and `clock` outlive this.
+  HttpExporter(net::HttpService service, net::AddressBook& book, const ChaosClock& clock)
+      : service_(std::move(service)), book_(book), clock_(clock) {}
 
   [[nodiscard]] Result<ClusterState> state() override;
   /// After a timeout the exporter is not asked again for `kRestAfterTimeout`, so that a plan does
@@ -108,11 +108,13 @@ class ExporterClient final : public Exporter {
   static constexpr milliseconds kRestAfterTimeout{3000};
 
  private:
-  /// The body of a 200.
-  [[nodiscard]] Result<std::string> get(const std::string& target, Deadline deadline);
+  [[nodiscard]] Result<Impact> ask(const ImpactQuestion& question, milliseconds wait,
+                                   Deadline deadline);
+  /// Why the client's last call has failed, with the flags of chaosd.
+  [[nodiscard]] Error failure_of(client::ExporterClient& exporter, std::string_view path) const;
 
   const net::HttpService service_;
-  net::HttpClient& client_;
+  net::AddressBook& book_;
   const ChaosClock& clock_;
   std::atomic<SteadyTime> no_impact_before_ = SteadyTime{};
 };

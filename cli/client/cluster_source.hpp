@@ -2,25 +2,50 @@
 
 #include <string>
 
-#include <nlohmann/json_fwd.hpp>
-
+#include "common/api/questions.hpp"
+#include "common/api/reservations.hpp"
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
+#include "common/client/received.hpp"
+#include "common/cluster/snapshot.hpp"
 
 namespace faultline::cli {
 
-/// Where answers about the cluster come from: an exporter, or whatever else can write the same
-/// documents.
+/// Where answers about the cluster come from: an exporter, or the cluster itself. Their texts must
+/// pass through `printable` on their way to the terminal.
 class ClusterSource {
  public:
+  template <class Answer>
+  using Reply = Result<client::Received<Answer>>;
+
   virtual ~ClusterSource() = default;
-  /// A Snapshot of schema/stream.schema.json.
-  [[nodiscard]] virtual Result<nlohmann::json> state() = 0;
-  /// A page of exporter/stream/question_pages.hpp, from evidence that is newer than the question.
-  [[nodiscard]] virtual Result<nlohmann::json> ask(const std::string& path,
-                                                   const std::string& query) = 0;
+  /// With its judgement, also from an exporter of an earlier release.
+  [[nodiscard]] virtual Result<ClusterSnapshot> state() = 0;
+
+  // Each waits for evidence that is newer than the question.
+  [[nodiscard]] virtual Reply<Impact> ask(const api::ImpactRequest& request) = 0;
+  [[nodiscard]] virtual Reply<Decommission> ask(const api::DecommissionRequest& request) = 0;
+  [[nodiscard]] virtual Reply<RestartPlan> ask(const api::RestartPlanRequest& request) = 0;
+  [[nodiscard]] virtual Reply<Survival> ask(const api::SurvivalRequest& request) = 0;
+
+  // These fail with `unsupported` without an exporter, and with one of an earlier release.
+  /// Asks whether the nodes can stop, and reserves them in the same step if they can.
+  [[nodiscard]] virtual Reply<api::Reserved> reserve(const api::ReserveRequest& /*request*/) {
+    return needs_exporter();
+  }
+  [[nodiscard]] virtual Reply<api::ReservationList> reservations() { return needs_exporter(); }
+  /// `not_found`: it has ended already.
+  [[nodiscard]] virtual Status release(const std::string& /*id*/) { return needs_exporter(); }
+
   /// What is asked from now on is a new question, which waits for its evidence `at_most`.
   virtual void begin_question(milliseconds at_most) = 0;
+
+ private:
+  static Error needs_exporter() {
+    return {ErrorCode::unsupported,
+            "only an exporter can keep a reservation; use --exporter instead of --url or the "
+            "--cockroach flags"};
+  }
 };
 
 }  // namespace faultline::cli

@@ -3,14 +3,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "cli/view/json_at.hpp"
 #include "cli/view/words.hpp"
-#include "common/wire/json_write.hpp"
+#include "common/api/codec.hpp"
 #include "exporter/observe/standing.hpp"
+#include "exporter/questions/ask.hpp"
 #include "exporter/sources/dialect.hpp"
 #include "exporter/sources/gateway_session.hpp"
 #include "exporter/sources/table_names.hpp"
-#include "exporter/stream/question_pages.hpp"
 
 namespace faultline::cli {
 
@@ -27,21 +26,21 @@ SourceHealth health_of(const ClusterSnapshot& snapshot, std::string_view name) {
 }
 
 /// Why the nodes are not known. All sources that use SQL meet the same obstacle.
-std::string obstacle_in(const ClusterSnapshot& snapshot) {
+SourceHealth obstacle_in(const ClusterSnapshot& snapshot) {
   for (const auto* name : {"gossip", "placement"}) {
-    const auto source = health_of(snapshot, name);
+    auto source = health_of(snapshot, name);
     // Two sessions want the same node, and it is the other one's turn.
-    const bool waits = !source.took_ms || source.error == sources::kNoOtherNode;
-    if (!source.ok && !waits) return source.error;
+    const bool waits = !source.took_ms || source.cause == ErrorCause::no_other_node;
+    if (!source.ok && !waits) return source;
   }
-  return "";
+  return {};
 }
 
 /// A refusal says itself what is wrong.
-std::string advice_for(const std::string& obstacle, const observe::Looks& looks) {
+std::string advice_for(ErrorCause obstacle, const observe::Looks& looks) {
   if (looks.is_refused || sql::is_turned_away(obstacle)) return "";
   if (looks.nothing_listens) return "; check the address";
-  if (sql::is_closed_by_server(obstacle)) {
+  if (obstacle == ErrorCause::closed_by_server) {
     return "; check that this is an SQL port, and behind a load balancer that some node is ready";
   }
   return "; check the address, or wait longer with --timeout";
@@ -66,7 +65,7 @@ DirectSource::DirectSource(exporter::ClusterConfig cluster, Patience patience,
   cluster_.board().subscribe([this](const auto&, const auto&) { published_.ring(); });
 }
 
-Result<nlohmann::json> DirectSource::state() {
+Result<ClusterSnapshot> DirectSource::state() {
   if (!std::exchange(is_started_, true)) cluster_.start();
   const SteadyTime deadline = asked_ + longest_;
   const auto is_listed = [&] { return snapshot_ && health_of(*snapshot_, "gossip").read_at; };
@@ -77,17 +76,18 @@ Result<nlohmann::json> DirectSource::state() {
     if (snapshot_) looks = basis->looks;
     const bool is_hopeless = looks.is_refused || looks.nothing_listens ||
                              (snapshot_ && cluster_.config().sql.size() == 1 &&
-                              sql::is_turned_away(obstacle_in(*snapshot_)));
+                              sql::is_turned_away(obstacle_in(*snapshot_).cause));
     const bool is_over = is_listed() ? patience_.enough(*snapshot_, *basis)
-                                     : is_hopeless && !obstacle_in(*snapshot_).empty();
+                                     : is_hopeless && !obstacle_in(*snapshot_).error.empty();
     if (is_over || clock_.steady() >= deadline) break;
   }
-  if (is_listed()) return wire::to_json(*snapshot_);
-  const auto why = snapshot_ ? obstacle_in(*snapshot_) : "";
+  if (is_listed()) return *snapshot_;
+  const auto obstacle = snapshot_ ? obstacle_in(*snapshot_) : SourceHealth{};
+  const auto& why = obstacle.error;
   return Error{ErrorCode::unavailable,
                "the cluster cannot be read at " + cluster_.config().sql.front() + " (" +
                    (why.empty() ? "no answer within " + duration_text(patience_.longest) : why) +
-                   ")" + advice_for(why, looks)};
+                   ")" + advice_for(obstacle.cause, looks)};
 }
 
 Result<std::vector<std::string>> DirectSource::refusals() {
@@ -141,26 +141,41 @@ milliseconds DirectSource::patience_now() {
   return longest_ + std::min(reading, sources::PlacementSource::kLongRead);
 }
 
-Result<nlohmann::json> DirectSource::ask(const std::string& path, const std::string& query) {
+template <class Request>
+ClusterSource::Reply<typename Request::Answer> DirectSource::await_answer(const Request& request) {
   if (!snapshot_) {
-    if (auto read = state(); !read) return read;
+    if (const auto read = state(); !read) return read.error();
   }
-  const std::shared_ptr<stream::Cluster> cluster{std::shared_ptr<void>{}, &cluster_};
   for (;; published_.wait({}, clock_.steady() + kLookEvery)) {
-    stream::Query parsed{query};
-    const auto reply = stream::question_page(path)({cluster, "", {asked_, patience_now()}}, parsed);
-    if (reply.is_pending) continue;
-    auto answer = nlohmann::json::parse(reply.body);
-    if (reply.status != 200) {
-      return Error{reply.status == 400 ? ErrorCode::invalid : ErrorCode::unavailable,
-                   text_at(answer, "detail")};
+    auto attempt = questions::ask(cluster_, request, {asked_, patience_now()});
+    if (!attempt) continue;
+    if (!attempt->has_value()) {
+      const Error& error = attempt->error();
+      return error.field.empty() ? error : Error{error.code, error.field + " " + error.message};
     }
-    const auto word = text_at(answer, "answer");
-    if (is_true_at(answer, "pending") && word != "yes" && word != "no") {
-      answer["wait_for"] = "Ask again with a longer --timeout, or run `faultline doctor`";
+    auto& answer = attempt->value();
+    using Word = decltype(answer.answer);
+    if (answer.pending && answer.answer != Word::yes && answer.answer != Word::no) {
+      answer.wait_for = "Ask again with a longer --timeout, or run `faultline doctor`";
     }
-    return answer;
+    return client::Received<typename Request::Answer>{answer, api::encode(answer)};
   }
+}
+
+ClusterSource::Reply<Impact> DirectSource::ask(const api::ImpactRequest& request) {
+  return await_answer(request);
+}
+
+ClusterSource::Reply<Decommission> DirectSource::ask(const api::DecommissionRequest& request) {
+  return await_answer(request);
+}
+
+ClusterSource::Reply<RestartPlan> DirectSource::ask(const api::RestartPlanRequest& request) {
+  return await_answer(request);
+}
+
+ClusterSource::Reply<Survival> DirectSource::ask(const api::SurvivalRequest& request) {
+  return await_answer(request);
 }
 
 bool is_read(const ClusterSnapshot& snapshot, const observe::ImpactBasis& basis) {

@@ -31,9 +31,11 @@ class DirectSource final : public ClusterSource {
                Descriptors descriptors = Descriptors::read);
 
   /// Reads the cluster at the first call. Fails with the cause unless gossip has listed the nodes.
-  [[nodiscard]] Result<nlohmann::json> state() override;
-  [[nodiscard]] Result<nlohmann::json> ask(const std::string& path,
-                                           const std::string& query) override;
+  [[nodiscard]] Result<ClusterSnapshot> state() override;
+  [[nodiscard]] Reply<Impact> ask(const api::ImpactRequest& request) override;
+  [[nodiscard]] Reply<Decommission> ask(const api::DecommissionRequest& request) override;
+  [[nodiscard]] Reply<RestartPlan> ask(const api::RestartPlanRequest& request) override;
+  [[nodiscard]] Reply<Survival> ask(const api::SurvivalRequest& request) override;
   void begin_question(milliseconds at_most) override;
   /// As sql::refusals, from the first address that answers.
   [[nodiscard]] Result<std::vector<std::string>> refusals();
@@ -42,6 +44,8 @@ class DirectSource final : public ClusterSource {
   [[nodiscard]] const sql::Login& login() const { return cluster_.config().login; }
 
  private:
+  template <class Request>
+  [[nodiscard]] Reply<typename Request::Answer> await_answer(const Request& request);
   /// How long the question may wait for evidence, as far as is known now.
   [[nodiscard]] milliseconds patience_now();
   /// For statements that no source sends.

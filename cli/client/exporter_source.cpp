@@ -2,41 +2,80 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
-#include "cli/view/json_at.hpp"
+#include "cli/client/with_judgement.hpp"
 #include "exporter/sources/placement.hpp"
 
 namespace faultline::cli {
 
-Result<nlohmann::json> ExporterSource::state() {
-  auto state = api_.get("/api/v1/state");
-  // Every exporter has this page.
-  if (!state && state.error().code == ErrorCode::not_found) return api_.another_program();
-  return state;
+Result<ClusterSnapshot> ExporterSource::state() {
+  auto state = exporter_.state();
+  if (!state) return state.error();
+  judge::Judge judge;
+  return with_judgement(std::move(*state), judge);
 }
 
-Result<nlohmann::json> ExporterSource::ask(const std::string& path, const std::string& query) {
-  const auto target = path + "?" + query + (query.empty() ? "" : "&") +
-                      "wait_ms=" + std::to_string(patience_.count());
-  auto answer = api_.get(target, patience_ + Api::kPatience);
+template <class Request>
+ClusterSource::Reply<typename Request::Answer> ExporterSource::await_answer(
+    const Request& request) {
+  auto answer = exporter_.ask(request, {patience_});
   for (auto waited = patience_;
        patience_ == kEvidenceTakes && waited < sources::PlacementSource::kLongRead && answer &&
-       awaits_first_descriptors(*answer);
+       answer->pending && !answer->ranges_total && awaits_first_descriptors();
        waited += patience_) {
-    answer = api_.get(target, patience_ + Api::kPatience);
+    answer = exporter_.ask(request, {patience_});
   }
   if (answer || answer.error().code != ErrorCode::not_found) return answer;
-  if (auto other = state(); !other) return other;
-  return Error{ErrorCode::unavailable, "this exporter is too old for " + path +
+  if (const auto other = exporter_.state(); !other) return other.error();
+  return Error{ErrorCode::unavailable, "this exporter is too old for " +
+                                           std::string{Request::kPath} +
                                            "; update it, or ask the cluster itself with --url"};
 }
 
-bool ExporterSource::awaits_first_descriptors(const nlohmann::json& answer) {
-  if (!is_true_at(answer, "pending") || number_at(answer, "ranges_total")) return false;
-  const auto now = state();
-  return now && std::ranges::any_of(list_at(*now, "sources"), [](const nlohmann::json& source) {
-           return text_at(source, "name") == "placement" &&
-                  (at(source, "took_ms").is_null() || is_true_at(source, "ok"));
+ClusterSource::Reply<Impact> ExporterSource::ask(const api::ImpactRequest& request) {
+  return await_answer(request);
+}
+
+ClusterSource::Reply<Decommission> ExporterSource::ask(const api::DecommissionRequest& request) {
+  return await_answer(request);
+}
+
+ClusterSource::Reply<RestartPlan> ExporterSource::ask(const api::RestartPlanRequest& request) {
+  return await_answer(request);
+}
+
+ClusterSource::Reply<Survival> ExporterSource::ask(const api::SurvivalRequest& request) {
+  return await_answer(request);
+}
+
+ClusterSource::Reply<api::Reserved> ExporterSource::reserve(const api::ReserveRequest& request) {
+  auto answer = exporter_.reserve(request, {patience_});
+  if (answer && answer->impact.pending && !answer->impact.ranges_total &&
+      patience_ == kEvidenceTakes && awaits_first_descriptors()) {
+    const auto plain = ask(api::ImpactRequest{request.nodes, ImpactFault::stop});
+    if (plain && plain->ranges_total) answer = exporter_.reserve(request, {patience_});
+  }
+  if (!answer) return why_not_reserved(answer.error());
+  return answer;
+}
+
+ClusterSource::Reply<api::ReservationList> ExporterSource::reservations() {
+  auto list = exporter_.reservations();
+  if (!list) return why_not_reserved(list.error());
+  return list;
+}
+
+Error ExporterSource::why_not_reserved(const Error& error) {
+  if (error.code != ErrorCode::not_found) return error;
+  if (const auto other = exporter_.state(); !other) return other.error();
+  return {ErrorCode::unsupported, "this exporter is too old to keep reservations; update it"};
+}
+
+bool ExporterSource::awaits_first_descriptors() {
+  const auto now = exporter_.state();
+  return now && std::ranges::any_of(now->sources, [](const SourceHealth& source) {
+           return source.name == "placement" && (!source.took_ms || source.ok);
          });
 }
 

@@ -1,30 +1,37 @@
 #pragma once
 
-#include <string>
-
-#include "cli/client/api.hpp"
 #include "cli/client/cluster_source.hpp"
+#include "common/client/exporter_client.hpp"
 
 namespace faultline::cli {
 
 /// Asks a faultline-exporter.
 class ExporterSource final : public ClusterSource {
  public:
-  /// `api` outlives this.
-  explicit ExporterSource(Api& api) : api_(api) {}
+  /// `exporter` outlives this.
+  explicit ExporterSource(client::ExporterClient& exporter) : exporter_(exporter) {}
 
-  [[nodiscard]] Result<nlohmann::json> state() override;
-  [[nodiscard]] Result<nlohmann::json> ask(const std::string& path,
-                                           const std::string& query) override;
+  [[nodiscard]] Result<ClusterSnapshot> state() override;
+  [[nodiscard]] Reply<Impact> ask(const api::ImpactRequest& request) override;
+  [[nodiscard]] Reply<Decommission> ask(const api::DecommissionRequest& request) override;
+  [[nodiscard]] Reply<RestartPlan> ask(const api::RestartPlanRequest& request) override;
+  [[nodiscard]] Reply<Survival> ask(const api::SurvivalRequest& request) override;
+  [[nodiscard]] Reply<api::Reserved> reserve(const api::ReserveRequest& request) override;
+  [[nodiscard]] Reply<api::ReservationList> reservations() override;
+  [[nodiscard]] Status release(const std::string& id) override { return exporter_.release(id); }
   void begin_question(milliseconds at_most) override;
 
  private:
   static constexpr milliseconds kEvidenceTakes{8000};
 
+  template <class Request>
+  [[nodiscard]] Reply<typename Request::Answer> await_answer(const Request& request);
   /// The exporter has just started, and its first read of the range descriptors has not failed.
-  [[nodiscard]] bool awaits_first_descriptors(const nlohmann::json& answer);
+  [[nodiscard]] bool awaits_first_descriptors();
+  /// The error of a call about reservations, with what a missing route means.
+  [[nodiscard]] Error why_not_reserved(const Error& error);
 
-  Api& api_;
+  client::ExporterClient& exporter_;
   milliseconds patience_ = kEvidenceTakes;
 };
 

@@ -1,19 +1,17 @@
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include <nlohmann/json_fwd.hpp>
-
+#include "common/api/chaos_status.hpp"
 #include "common/base/result.hpp"
 #include "common/cluster/node_names.hpp"
 
 namespace faultline::cli {
 
-/// chaosd's targets, as a list of TargetView, for find_named.
-[[nodiscard]] std::vector<NamedNode> named_targets(const nlohmann::json& targets);
+/// chaosd's targets for find_named.
+[[nodiscard]] std::vector<NamedNode> named_targets(const std::vector<api::Target>& targets);
 
 /// Fails with `invalid` for a URL among the names, without repeating it: a comma in its password
 /// may have cut it into parts that are no longer known as secret.
@@ -22,8 +20,8 @@ namespace faultline::cli {
 /// The nodes of a Snapshot that are named (see find_named), and those in a locality (zone=b). Fails
 /// with `invalid` for a name or a locality that no node has, an ambiguous name, and an empty
 /// choice.
-[[nodiscard]] Result<std::vector<std::int64_t>> choose_nodes(
-    const nlohmann::json& state, const std::vector<std::string>& names,
-    const std::vector<std::string>& locality);
+[[nodiscard]] Result<std::vector<NodeId>> choose_nodes(const ClusterSnapshot& state,
+                                                       const std::vector<std::string>& names,
+                                                       const std::vector<std::string>& locality);
 
 }  // namespace faultline::cli

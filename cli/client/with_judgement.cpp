@@ -3,17 +3,17 @@
 #include <nlohmann/json.hpp>
 
 #include "common/wire/json_write.hpp"
-#include "common/wire/snapshot_read.hpp"
 
 namespace faultline::cli {
 
-nlohmann::json with_judgement(nlohmann::json state, judge::Judge& judge) {
-  if (state.contains("judgement")) return state;
-  auto snapshot = wire::read_snapshot(state);
-  judge.see(snapshot);
-  state["judgement"] = wire::to_json(snapshot.judgement);
-  for (std::size_t i = 0; i < snapshot.nodes.size(); ++i) {
-    state["nodes"][i]["status"] = wire::to_json(snapshot.nodes[i].status);
+client::Received<ClusterSnapshot> with_judgement(client::Received<ClusterSnapshot> state,
+                                                 judge::Judge& judge) {
+  if (state.document.contains("judgement")) return state;
+  judge.see(state);
+  state.document["judgement"] = wire::to_json(state.judgement);
+  for (std::size_t i = 0; i < state.nodes.size(); ++i) {
+    auto& node = state.document["nodes"][i];
+    if (node.is_object()) node["status"] = wire::to_json(state.nodes[i].status);
   }
   return state;
 }

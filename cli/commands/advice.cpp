@@ -6,8 +6,6 @@
 #include "cli/commands/direct_flags.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/advice_text.hpp"
-#include "common/base/percent_encode.hpp"
-#include "exporter/stream/question_pages.hpp"
 
 namespace faultline::cli {
 
@@ -19,29 +17,19 @@ constexpr auto kAdviceSource =
 
 struct AdviceFlags {
   DirectFlags direct;
-  int max_parallel = 0;
+  int max_parallel = api::RestartPlanRequest::kNoLimit;
   std::string require;
   std::vector<std::string> databases;
-
-  [[nodiscard]] std::string query() const {
-    std::string text;
-    const auto add = [&](const std::string& name, const std::string& value) {
-      text += (text.empty() ? "" : "&") + name + "=" + percent_encoded(value);
-    };
-    if (max_parallel > 0) add("max_parallel", std::to_string(max_parallel));
-    if (!require.empty()) add("require", require);
-    for (const auto& database : databases) add("database", database);
-    return text;
-  }
 };
 
-int print_advice(Session& session, const AdviceFlags& flags, std::string_view path,
-                 std::string (*text)(const nlohmann::json&, Paint)) {
+template <class Request>
+int print_advice(Session& session, const AdviceFlags& flags, const Request& request,
+                 std::string (*text)(const typename Request::Answer&, Paint)) {
   const auto at_once = [](const auto&, const auto&) { return true; };
   return flags.direct.ask(session, at_once, [&](ClusterSource& cluster) -> int {
-    const auto advice = cluster.ask(std::string{path}, flags.query());
+    const auto advice = cluster.ask(request);
     if (!advice) return fail(advice.error());
-    session.print(text(*advice, session.paint()), *advice);
+    session.print(text(*advice, session.paint()), advice->document);
     return exit_code_of_answer(*advice);
   });
 }
@@ -52,7 +40,8 @@ void add_restart_plan(Program& program) {
   const auto flags = std::make_shared<AdviceFlags>();
   auto& command = program.add(
       "restart-plan", "List batches of nodes that can be down together", [flags](Session& session) {
-        return print_advice(session, *flags, stream::kRestartPlanPath, restart_plan_text);
+        return print_advice(session, *flags, api::RestartPlanRequest{flags->max_parallel},
+                            restart_plan_text);
       });
   command.add_option("--max-parallel", flags->max_parallel, "At most so many nodes in a batch")
       ->type_name("N")
@@ -73,7 +62,9 @@ void add_survival(Program& program) {
   auto& command = program.add(
       "survival", "Say whether each database survives the loss of a node, a zone and a region",
       [flags](Session& session) {
-        return print_advice(session, *flags, stream::kSurvivalPath, survival_text);
+        const api::SurvivalRequest request{parse_enum<SurvivalLevel>(flags->require),
+                                           flags->databases};
+        return print_advice(session, *flags, request, survival_text);
       });
   command.add_option("--require", flags->require, "The loss that the exit code is about")
       ->type_name("{node,zone,region}")

@@ -9,15 +9,15 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
+#include "cli/maintenance/holder.hpp"
+#include "cli/maintenance/joining_nodes.hpp"
 #include "cli/maintenance/steady_yes.hpp"
 #include "cli/maintenance/stop_answer.hpp"
 #include "cli/program/program.hpp"
-#include "cli/view/advice_text.hpp"
-#include "cli/view/json_at.hpp"
+#include "cli/view/words.hpp"
 #include "common/base/standard_output.hpp"
+#include "common/base/text.hpp"
 #include "common/poll/wakeup.hpp"
-#include "common/wire/json_write.hpp"
-#include "exporter/stream/question_pages.hpp"
 
 namespace faultline::cli {
 
@@ -31,66 +31,115 @@ struct Question {
   milliseconds wait{0};
   milliseconds stable{10'000};
   const CLI::Option* wait_flag = nullptr;
+  milliseconds reserve{0};
+  std::string holder;
+  const CLI::Option* reserve_flag = nullptr;
+
+  [[nodiscard]] bool waits() const { return wait_flag->count() > 0; }
+  [[nodiscard]] bool reserves() const {
+    return reserve_flag != nullptr && reserve_flag->count() > 0;
+  }
 };
 
-Result<nlohmann::json> ask_about(ClusterSource& cluster, const Question& question,
-                                 const std::vector<std::int64_t>& nodes) {
-  std::string ids;
-  for (const auto id : nodes) ids += (ids.empty() ? "nodes=" : ",") + std::to_string(id);
-  const auto found = question.is_decommission
-                         ? cluster.ask(std::string{stream::kDecommissionPath}, ids)
-                         : cluster.ask(std::string{stream::kImpactPath}, "fault=stop&" + ids);
-  // Not invalid input: the names were understood.
-  if (!found) return Error{ErrorCode::unavailable, found.error().message};
-  return question.is_decommission ? *found : answer_json(*found);
+Result<CanIAnswer> ask_about(ClusterSource& cluster, const Question& question,
+                             const std::vector<NodeId>& nodes) {
+  const auto ask = [&](const auto& request) -> Result<CanIAnswer> {
+    const auto found = cluster.ask(request);
+    // Not invalid input: the names were understood.
+    if (!found) return Error{ErrorCode::unavailable, found.error().message};
+    return answer_of(*found);
+  };
+  return question.is_decommission ? ask(api::DecommissionRequest{nodes})
+                                  : ask(api::ImpactRequest{nodes, ImpactFault::stop});
+}
+
+Result<CanIAnswer> ask_and_reserve(ClusterSource& cluster, const Question& question,
+                                   const std::vector<NodeId>& nodes) {
+  const auto holder = question.holder.empty() ? default_holder() : question.holder;
+  const auto found = cluster.reserve({nodes, question.reserve, holder});
+  if (found) return answer_of(*found);
+  const auto& error = found.error();
+  return exit_code_of(error) == kUsage ? Error{ErrorCode::unavailable, error.message} : error;
+}
+
+Result<std::vector<NodeId>> nodes_in_question(ClusterSource& cluster, const Question& question) {
+  const auto state = cluster.state();
+  if (!state) return state.error();
+  // Until then a name that is missing is no mistake of the user's.
+  if (const auto why = why_nodes_are_unknown(*state); !why.empty()) {
+    return Error{ErrorCode::unavailable, why};
+  }
+  auto nodes = choose_nodes(*state, question.nodes, question.locality);
+  if (!nodes && question.waits() &&
+      may_still_join(*state, question.nodes, question.locality, question.wait)) {
+    return Error{ErrorCode::unavailable,
+                 "nodes may still be joining (" + nodes.error().message + ")"};
+  }
+  return nodes;
 }
 
 /// The answer's readings are newer than those by which the nodes were chosen, and may show that
-/// another node has the address now. So it is asked until the choice stays.
-Result<nlohmann::json> answer_from(ClusterSource& cluster, const Question& question) {
-  std::vector<std::int64_t> asked;
-  Result<nlohmann::json> answer = Error{};
-  for (int round = 0; round < 4; ++round) {
-    const auto state = cluster.state();
-    if (!state) return state.error();
-    // Until then a name that is missing is no mistake of the user's.
-    if (const auto why = why_nodes_are_unknown(*state); !why.empty()) {
-      return Error{ErrorCode::unavailable, why};
-    }
-    const auto nodes = choose_nodes(*state, question.nodes, question.locality);
-    if (!nodes) return nodes.error();
-    if (std::exchange(asked, *nodes) == *nodes) return answer;
-    answer = ask_about(cluster, question, asked);
+/// another node has the address now. So it is asked until the choice stays. Only an answer that
+/// `is_final` reserves.
+Result<CanIAnswer> answer_from(ClusterSource& cluster, const Question& question, bool is_final) {
+  const auto ask = is_final && question.reserves() ? ask_and_reserve : ask_about;
+  auto nodes = nodes_in_question(cluster, question);
+  for (int round = 0; round < 3 && nodes; ++round) {
+    auto answer = ask(cluster, question, *nodes);
     if (!answer) return answer;
+    const auto asked = std::exchange(nodes, nodes_in_question(cluster, question));
+    if (nodes && *nodes == *asked) return answer;
+    // If this fails, the reservation ends with its time.
+    if (answer->reservation) (void)cluster.release(answer->reservation->id);
   }
+  if (!nodes) return nodes.error();
   return Error{ErrorCode::unavailable, "which nodes these are keeps changing; ask again"};
 }
 
-int print_answer(const Session& session, const Question& question, const nlohmann::json& answer) {
-  const auto text = question.is_decommission ? decommission_text : answer_text;
-  session.print(text(answer, session.paint()), answer);
+/// What would make reserving fail only after the wait.
+Status check_reserving(ClusterSource& cluster, Session& session, const Question& question) {
+  using Request = api::ReserveRequest;
+  if (!question.reserves()) return kDone;
+  if (question.reserve < Request::kDurationMin || question.reserve > Request::kDurationMax) {
+    return Error{ErrorCode::invalid, "--reserve must be from " +
+                                         duration_text(Request::kDurationMin) + " to " +
+                                         duration_text(Request::kDurationMax)};
+  }
+  if (question.holder.size() > Request::kHolderBytesMax) {
+    return Error{ErrorCode::invalid,
+                 "--holder is too long; use at most " + counted(Request::kHolderBytesMax, "byte")};
+  }
+  const auto open = cluster.reservations();
+  if (open || open.error().code != ErrorCode::unsupported) return kDone;
+  const bool is_direct = &cluster != &session.cluster();
+  return Error{is_direct ? ErrorCode::invalid : ErrorCode::unavailable,
+               "cannot use --reserve: " + open.error().message};
+}
+
+int print_answer(const Session& session, const CanIAnswer& answer) {
+  session.print(answer_text(answer, session.paint()), answer_json(answer));
   return exit_code_of_answer(answer);
 }
 
 bool may_pass(const Error& error) {
   return exit_code_of(error) != kUsage && error.code != ErrorCode::unauthorized &&
-         error.code != ErrorCode::forbidden;
+         error.code != ErrorCode::forbidden && error.code != ErrorCode::unsupported;
 }
 
 int wait_for_yes(ClusterSource& cluster, const Session& session, const Question& question) {
   const SystemClock clock;
   poll::Wakeup never;
-  // There is nothing to undo, so Ctrl-C need not wait for the end of a question.
+  // Ctrl-C need not wait for the end of a question: at worst a reservation lasts for its time.
   std::signal(SIGINT, [](int) { std::_Exit(kInterrupted); });
   SteadyYes wait{question.wait, question.stable, clock.steady()};
   for (;;) {
     const auto asked = clock.steady();
     cluster.begin_question(wait.patience(asked));
-    const auto answer = answer_from(cluster, question);
+    const auto answer = answer_from(cluster, question, wait.is_decisive(asked));
     if (!answer && !may_pass(answer.error())) return fail(answer.error());
     const auto news =
         wait.hear(answer ? *answer : unknown_answer(answer.error().message), asked, clock.steady());
-    if (wait.is_over()) return print_answer(session, question, wait.answer());
+    if (wait.is_over()) return print_answer(session, wait.answer());
     if (!news.empty() && session.wants_json()) std::fputs((news + "\n").c_str(), stderr);
     if (!news.empty()) session.say(news);
     if (is_output_gone()) return kCouldNotRun;
@@ -101,12 +150,14 @@ int wait_for_yes(ClusterSource& cluster, const Session& session, const Question&
 int can_i(Session& session, const Question& question) {
   const auto is_enough = [&](const auto& snapshot, const auto& basis) {
     return is_read(snapshot, basis) ||
-           choose_nodes(wire::to_json(snapshot), question.nodes, question.locality).has_value();
+           choose_nodes(snapshot, question.nodes, question.locality).has_value();
   };
   return question.direct.ask(session, is_enough, [&](ClusterSource& cluster) {
-    if (question.wait_flag->count() > 0) return wait_for_yes(cluster, session, question);
-    const auto answer = answer_from(cluster, question);
-    return answer ? print_answer(session, question, *answer) : fail(answer.error());
+    if (const auto can = check_reserving(cluster, session, question); !can)
+      return fail(can.error());
+    if (question.waits()) return wait_for_yes(cluster, session, question);
+    const auto answer = answer_from(cluster, question, true);
+    return answer ? print_answer(session, *answer) : fail(answer.error());
   });
 }
 
@@ -127,6 +178,15 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
       ->default_str("10s")
       ->needs(wait);
   question->wait_flag = wait;
+  if (question->is_decommission) return command;
+  auto* reserve = add_duration(command, "--reserve", question->reserve,
+                               "After a yes, the nodes count as gone for others until they have "
+                               "restarted, at most this long");
+  command
+      .add_option("--holder", question->holder, "With --reserve: in whose name; default: user@host")
+      ->type_name("NAME")
+      ->needs(reserve);
+  question->reserve_flag = reserve;
   return command;
 }
 
@@ -140,7 +200,7 @@ void add_can_i(Program& program) {
       "--cockroach flag, from the cluster itself, which takes longer with many ranges.\n"
       "--output json: {answer: yes|no|unknown, reason, wait_for, note, impact}, where impact is as "
       "in\n"
-      "schema/impact.schema.json.";
+      "schema/impact.schema.json. --reserve needs an exporter, and adds reservation and kept.";
   auto& group = program.add_group("can-i", "Ask before you do something to the cluster");
   add_question(program, group, "stop", "Say whether nodes can be stopped without an outage")
       .footer(of_stop);

@@ -1,7 +1,6 @@
 #include <algorithm>
 #include <memory>
 
-#include "cli/client/with_judgement.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/direct_flags.hpp"
 #include "cli/doctor/from_here.hpp"
@@ -26,7 +25,7 @@ Check login_advice(const std::string& user) {
 
 /// `asked` is null with an exporter.
 std::vector<Check> check_ranges(Session& session, const DirectFlags& flags, DirectSource* asked,
-                                nlohmann::json state) {
+                                ClusterSnapshot state) {
   if (asked != nullptr && needs_descriptors(state)) {
     const auto again = flags.source(session, is_read);
     if (const auto read = again ? (*again)->state() : again.error()) state = *read;
@@ -34,7 +33,7 @@ std::vector<Check> check_ranges(Session& session, const DirectFlags& flags, Dire
   auto checks = check_stores(state);
   for (auto& check : check_scan_cost(state)) checks.push_back(std::move(check));
   const auto exporter_lacks_names = [&] {
-    const auto ranges = session.exporter().get("/api/v1/ranges?leases=0");
+    const auto ranges = session.exporter().ranges();
     return ranges && !are_tables_named(*ranges);
   };
   if (asked != nullptr ? asked->lacks_table_names() : exporter_lacks_names())
@@ -46,9 +45,7 @@ int examine(Session& session, const DirectFlags& flags) {
   const auto direct = flags.source(session, is_read, DirectSource::Descriptors::left_out);
   if (!direct) return fail(direct.error());
   DirectSource* const asked = direct->get();
-  auto state = asked != nullptr ? asked->state() : session.cluster().state();
-  judge::Judge judge;
-  if (state) state = with_judgement(*state, judge);
+  const auto state = asked != nullptr ? asked->state() : session.cluster().state();
   auto checks = check_exporter(state);
   const auto add = [&](std::vector<Check> more) {
     checks.insert(checks.end(), more.begin(), more.end());
@@ -62,7 +59,7 @@ int examine(Session& session, const DirectFlags& flags) {
           refusals.error().code == ErrorCode::timeout ? "run it again with a longer --timeout"
                                                       : ""}});
   }
-  add(check_grants(state ? *state : nlohmann::json::object(), refusals ? *refusals : Refusals{}));
+  add(check_grants(state ? *state : ClusterSnapshot{}, refusals ? *refusals : Refusals{}));
   if (state) {
     add(check_ranges(session, flags, asked, *state));
     const auto seen = look_from_here(
@@ -71,8 +68,10 @@ int examine(Session& session, const DirectFlags& flags) {
     add({check_licence(*state, seen.licence_seconds)});
   }
   if (asked == nullptr) {
-    add(check_chaosd(session.chaosd().get("/api/chaos/v1/capabilities")));
-    const auto targets = session.chaosd().get("/api/chaos/v1/targets");
+    const auto able = session.chaosd().capabilities();
+    add(check_chaosd(able ? Result<api::Capabilities>{*able} : able.error()));
+    const auto listed = session.chaosd().targets();
+    const auto targets = listed ? Result<api::TargetList>{*listed} : listed.error();
     add(check_targets(targets));
     if (state) add(check_wiring(*state, targets));
   }

@@ -14,8 +14,6 @@
 #include "cli/view/words.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/judge/judge.hpp"
-#include "common/wire/json_write.hpp"
-#include "common/wire/snapshot_read.hpp"
 
 namespace faultline::cli {
 
@@ -49,19 +47,15 @@ class JudgedState {
  public:
   explicit JudgedState(Session& session) : session_(session) {}
 
-  [[nodiscard]] Result<ClusterSnapshot> read() {
-    auto state = session_.cluster().state();
-    if (!state) return state.error();
-    document_ = with_judgement(std::move(state).value(), judge_);
-    return wire::read_snapshot(document_);
+  [[nodiscard]] Result<client::Received<ClusterSnapshot>> read() {
+    auto state = session_.exporter().state();
+    if (!state) return state;
+    return with_judgement(std::move(*state), judge_);
   }
-  /// What was read last, with every field that the exporter has sent.
-  [[nodiscard]] const nlohmann::json& document() const { return document_; }
 
  private:
   Session& session_;
   judge::Judge judge_;
-  nlohmann::json document_;
 };
 
 /// Keeps the last state on the screen, with the reason, while the exporter does not answer.
@@ -96,7 +90,7 @@ int watch_in_lines(Session& session, JudgedState& source) {
       if (is_new) changes += time + " " + fact + "\n";
     }
     if (!changes.empty())
-      session.print(changes, state ? source.document() : nlohmann::json{{"error", facts[0]}});
+      session.print(changes, state ? state->document : nlohmann::json{{"error", facts[0]}});
     before = facts;
     interrupt.wait(kPause);
   }
@@ -108,7 +102,7 @@ int show(Session& session, bool watch) {
   const auto state = source.read();
   if (!state) return fail(state.error());
   if (!watch) {
-    session.print(status_text(*state, session.paint()), source.document());
+    session.print(status_text(*state, session.paint()), state->document);
     return state->ledger && state->ledger->lost > 0 ? kNo : kOk;
   }
   const bool live = isatty(STDOUT_FILENO) == 1 && !session.wants_json();

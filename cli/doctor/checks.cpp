@@ -5,9 +5,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cli/view/json_at.hpp"
 #include "cli/view/status_text.hpp"
 #include "cli/view/words.hpp"
+#include "common/base/printable.hpp"
 
 namespace faultline::cli {
 
@@ -33,59 +33,61 @@ Tone tone_of(Finding finding) {
   return Tone::plain;
 }
 
-Check check_cluster(const json& state) {
-  if (is_true_at(state, "cluster/simulated")) {
+Check check_cluster(const ClusterSnapshot& state) {
+  if (state.cluster.simulated) {
     return {Finding::ok, "this is a simulated cluster, not a CockroachDB server", ""};
   }
-  const auto version = text_at(state, "cluster/version");
+  const auto version = state.cluster.version.value_or("");
   if (version.empty()) return {Finding::warning, "the cluster's version was not read", ""};
   return {Finding::ok, "the cluster runs " + version, ""};
 }
 
 /// What to do about a node with a status that does not pass by itself; else empty.
-std::string remedy_for(const std::string& status, const std::string& name) {
-  if (status == "down" || status == "dead") return "start " + name + ", or decommission it";
-  if (status == "paused") return "unpause its container";
+std::string remedy_for(NodeCode status, const std::string& name) {
+  if (status == NodeCode::down || status == NodeCode::dead)
+    return "start " + name + ", or decommission it";
+  if (status == NodeCode::paused) return "unpause its container";
   // One that accepts connections runs: starting it again would not help.
-  if (status == "silent") return "look at its disk and CPU, or restart " + name;
-  if (status == "cut_off") return "check the network between " + name + " and the other nodes";
-  if (status == "suspect") return "read the log of " + name;
+  if (status == NodeCode::silent) return "look at its disk and CPU, or restart " + name;
+  if (status == NodeCode::cut_off)
+    return "check the network between " + name + " and the other nodes";
+  if (status == NodeCode::suspect) return "read the log of " + name;
   return "";
 }
 
 /// The status is the judge's. Whether the exporter reaches the node is another question.
-Check check_node(const json& state, const json& node) {
-  const auto name = node_name(NodeId{number_at(node, "node_id").value_or(0)});
-  const auto status = text_at(node, "status/code");
-  if (status == "decommissioned") return {Finding::ok, name + " is decommissioned", ""};
-  const auto address = text_at(node, "address");
-  const auto process = text_at(node, "process/state");
-  const bool is_reached = process == "reachable";
-  const auto reason = text_at(node, is_reached ? "liveness/reason" : "process/reason");
+Check check_node(const ClusterSnapshot& state, const NodeView& node) {
+  const auto name = node_name(node.id);
+  const auto status = node.status.code;
+  if (status == NodeCode::decommissioned) return {Finding::ok, name + " is decommissioned", ""};
+  const auto& address = node.address;
+  const std::string process{to_string(node.process.state)};
+  const std::string word{to_string(status)};
+  const bool is_reached = node.process.state == ProcessState::reachable;
+  const auto& reason = is_reached ? node.liveness.reason : node.process.reason;
   const auto detail = reason.empty() ? "" : " (" + reason + ")";
   const auto reached = name + " can be reached at " + address;
-  if (status == "live" && is_reached) {
-    return {Finding::ok, reached + ", " + text_at(node, "version"), ""};
+  if (status == NodeCode::live && is_reached) {
+    return {Finding::ok, reached + ", " + node.version, ""};
   }
-  if (status == "live") {
+  if (status == NodeCode::live) {
     return {
         Finding::warning,
         name + " is live in the cluster, but cannot be reached at " + address + detail,
         "its metrics are missing until that address can be reached, or the exporter has another "
         "in --cockroach.sql; for containers use `faultline up --containers`"};
   }
-  const auto seen = is_reached ? reached + ", but its status is " + status + detail
+  const auto seen = is_reached ? reached + ", but its status is " + word + detail
                                : name + " is " + process + " at " + address + detail +
-                                     ", and its status is " + status;
-  for (const auto& fault : list_at(state, "faults")) {
-    if (!is_true_at(node, "status/ours") || at(fault, "node_id") != at(node, "node_id") ||
-        number_at(fault, "ended_at_ms")) {
+                                     ", and its status is " + word;
+  for (const auto& fault : state.faults) {
+    if (!node.status.ours || fault.node_id != node.id || fault.ended_at) {
       continue;
     }
-    return {Finding::warning, seen + ", as a fault is open: " + text_at(fault, "kind"),
+    return {Finding::warning, seen + ", as a fault is open: " + std::string{to_string(fault.kind)},
             "wait until it ends, or run `faultline heal`"};
   }
-  if (status == "unknown" && !is_reached) {
+  if (status == NodeCode::unknown && !is_reached) {
     return {Finding::problem, seen,
             "check the network first; if the way to the cluster is slow, give a longer --timeout"};
   }
@@ -93,13 +95,13 @@ Check check_node(const json& state, const json& node) {
   if (remedy.empty()) {
     return {Finding::warning, seen, "wait some seconds; if it stays, read the log of " + name};
   }
-  return {is_true_at(node, "status/gone") ? Finding::problem : Finding::warning, seen, remedy};
+  return {node.status.gone ? Finding::problem : Finding::warning, seen, remedy};
 }
 
-std::vector<Check> check_versions(const json& state) {
+std::vector<Check> check_versions(const ClusterSnapshot& state) {
   std::set<std::string> versions;
-  for (const auto& node : list_at(state, "nodes")) {
-    if (auto version = text_at(node, "version"); !version.empty()) versions.insert(version);
+  for (const auto& node : state.nodes) {
+    if (!node.version.empty()) versions.insert(node.version);
   }
   if (versions.size() < 2) return {};
   return {{Finding::warning,
@@ -125,32 +127,31 @@ bool names_a_grant(const std::string& error) {
   return error.find(": run GRANT ") != std::string::npos;
 }
 
-Check check_source(const json& source) {
-  const auto name = "source " + text_at(source, "name");
-  if (const auto off = text_at(source, "off"); !off.empty()) {
+Check check_source(const SourceHealth& source) {
+  const auto name = "source " + source.name;
+  if (const auto& off = source.off; !off.empty()) {
     return {Finding::warning, name + " is not read: " + off,
-            "without it, this is not known: " + lost_without(text_at(source, "name"))};
+            "without it, this is not known: " + lost_without(source.name)};
   }
-  if (is_true_at(source, "ok")) return {Finding::ok, name + " is read", ""};
-  if (text_at(source, "error") == "not read yet") {
+  if (source.ok) return {Finding::ok, name + " is read", ""};
+  if (!source.took_ms) {
     return {Finding::warning, name + " is still being read for the first time", "ask again later"};
   }
-  return {is_true_at(source, "stale") ? Finding::problem : Finding::warning,
-          name + " fails: " + text_at(source, "error"),
-          "without it, this is not known: " + lost_without(text_at(source, "name"))};
+  return {source.stale ? Finding::problem : Finding::warning, name + " fails: " + source.error,
+          "without it, this is not known: " + lost_without(source.name)};
 }
 
 /// One line for each reason, with the kinds of fault that it keeps from running.
-std::vector<Check> check_fault_kinds(const json& capabilities) {
+std::vector<Check> check_fault_kinds(const api::Capabilities& capabilities) {
   // A runtime that does not answer has its own line, and nothing is known of its kinds.
-  if (!is_true_at(capabilities, "runtime_ok")) return {};
+  if (!capabilities.runtime_ok) return {};
   std::map<std::string, std::vector<std::string>> kinds_by_reason;
-  const json& all = list_at(capabilities, "faults");
+  const auto& all = capabilities.faults;
   std::size_t possible = all.size();
   for (const auto& fault : all) {
-    if (text_at(fault, "support") != "unsupported") continue;
+    if (fault.support != api::Support::unsupported) continue;
     possible -= 1;
-    kinds_by_reason[text_at(fault, "reason")].push_back(text_at(fault, "kind"));
+    kinds_by_reason[fault.reason].push_back(fault.kind.spelling);
   }
   std::vector<Check> checks;
   if (possible > 0) {
@@ -167,79 +168,77 @@ std::vector<Check> check_fault_kinds(const json& capabilities) {
 
 }  // namespace
 
-std::vector<Check> check_exporter(const Result<json>& state) {
+std::vector<Check> check_exporter(const Result<ClusterSnapshot>& state) {
   if (!state) {
     return {{Finding::problem, state.error().message, ""}};
   }
   std::vector<Check> checks{check_cluster(*state)};
-  if (const auto lost = number_at(*state, "ledger/lost").value_or(0); lost > 0) {
+  if (const auto lost = state->ledger ? state->ledger->lost : 0; lost > 0) {
     checks.push_back({Finding::problem, lost_writes_text(lost),
                       "find out whether a store was replaced, or the probe's rows were deleted"});
   }
-  for (const auto& node : list_at(*state, "nodes")) checks.push_back(check_node(*state, node));
+  for (const auto& node : state->nodes) checks.push_back(check_node(*state, node));
   for (auto& check : check_versions(*state)) checks.push_back(std::move(check));
-  for (const auto& source : list_at(*state, "sources")) {
-    if (!names_a_grant(text_at(source, "error"))) checks.push_back(check_source(source));
+  for (const auto& source : state->sources) {
+    if (!names_a_grant(source.error)) checks.push_back(check_source(source));
   }
   return checks;
 }
 
-std::vector<Check> check_chaosd(const Result<json>& capabilities) {
+std::vector<Check> check_chaosd(const Result<api::Capabilities>& capabilities) {
   if (!capabilities) {
     return {{Finding::warning, capabilities.error().message,
              "without chaosd the cluster can be watched, and no fault can be injected; "
              "`faultline up --containers 'NAME*'` starts one"}};
   }
-  const json& able = *capabilities;
+  const auto& able = *capabilities;
   std::vector<Check> checks{{Finding::ok, "chaosd answers", ""}};
-  const auto runtime = "its runtime " + text_at(able, "runtime");
-  const auto detail = text_at(able, "runtime_detail");
-  if (is_true_at(able, "runtime_ok")) {
+  const auto runtime = "its runtime " + able.runtime.spelling;
+  const auto& detail = able.runtime_detail;
+  if (able.runtime_ok) {
     checks.push_back({Finding::ok, runtime + " answers: " + detail, ""});
   } else {
     checks.push_back({Finding::problem, runtime + " does not answer: " + detail,
                       "start it, or check chaosd's --docker.host or --kubernetes.config, and its "
                       "permission to use it"});
   }
-  for (const auto& host : list_at(able, "hosts")) {
-    if (is_true_at(host, "ok")) continue;
-    checks.push_back(
-        {Finding::warning,
-         "Docker host " + text_at(host, "name") + " does not answer: " + text_at(host, "detail"),
-         "its targets cannot be broken or reverted until it does"});
+  for (const auto& host : able.hosts) {
+    if (host.ok) continue;
+    checks.push_back({Finding::warning,
+                      "Docker host " + host.name + " does not answer: " + host.detail,
+                      "its targets cannot be broken or reverted until it does"});
   }
   for (auto& check : check_fault_kinds(able)) checks.push_back(std::move(check));
-  const auto guard = text_at(able, "guard");
-  if (guard == "enforce") {
+  if (able.guard == api::GuardMode::enforce) {
     checks.push_back({Finding::ok, "the guard asks before quorum is lost", ""});
   } else {
-    checks.push_back({Finding::warning, "the guard is " + guard + ": faults may cost quorum",
+    checks.push_back({Finding::warning,
+                      "the guard is " + able.guard.spelling + ": faults may cost quorum",
                       "start chaosd with --exporter.address and --guard=enforce"});
   }
-  if (const auto mode = text_at(able, "mode"); mode != "normal") {
+  if (const auto& mode = able.mode; mode != "normal") {
     checks.push_back({Finding::warning, "chaosd is in mode " + mode,
                       "no fault can be injected until it is started without --" + mode});
   }
-  if (is_true_at(able, "lever_engaged")) {
+  if (able.lever_engaged) {
     checks.push_back({Finding::warning, "the safety lever is engaged: no fault is injected",
                       "release it on the page, or with PUT /api/chaos/v1/lever"});
   }
   return checks;
 }
 
-std::vector<Check> check_targets(const Result<json>& targets) {
+std::vector<Check> check_targets(const Result<api::TargetList>& targets) {
   if (!targets) return {};
-  const json& all = list_at(*targets, "targets");
+  const auto& all = targets->targets;
   if (all.empty()) {
     return {
         {Finding::warning, "chaosd has no targets: no fault can be injected", kHowToGetTargets}};
   }
   std::vector<Check> checks;
   for (const auto& target : all) {
-    if (text_at(target, "state") != "unknown") continue;
+    if (target.state != ContainerState::unknown) continue;
     checks.push_back({Finding::warning,
-                      "chaosd does not know whether " + text_at(target, "name") +
-                          " runs: " + text_at(target, "reason"),
+                      "chaosd does not know whether " + target.name + " runs: " + target.reason,
                       "it cannot be broken until that is known"});
   }
   return checks;
@@ -250,8 +249,8 @@ std::string checks_text(const std::vector<Check>& checks, Paint paint) {
   for (const auto& check : checks) {
     std::string word{to_string(check.finding)};
     const std::string gap(9 - word.size(), ' ');
-    text += paint(tone_of(check.finding), word) + gap + check.sentence;
-    if (!check.advice.empty()) text += "; " + check.advice;
+    text += paint(tone_of(check.finding), word) + gap + printable(check.sentence);
+    if (!check.advice.empty()) text += "; " + printable(check.advice);
     text += '\n';
   }
   return text;
@@ -261,8 +260,8 @@ json checks_json(const std::vector<Check>& checks) {
   json list = json::array();
   for (const auto& check : checks) {
     list.push_back({{"result", to_string(check.finding)},
-                    {"sentence", check.sentence},
-                    {"advice", check.advice}});
+                    {"sentence", printable(check.sentence)},
+                    {"advice", printable(check.advice)}});
   }
   return {{"checks", std::move(list)}};
 }

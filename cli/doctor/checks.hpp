@@ -6,7 +6,9 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "cli/view/table.hpp"
+#include "common/api/chaos_status.hpp"
 #include "common/base/result.hpp"
+#include "common/cluster/snapshot.hpp"
 
 namespace faultline::cli {
 
@@ -26,11 +28,11 @@ inline constexpr const char* kHowToGetTargets =
     "--kubernetes.label)";
 
 /// What a Snapshot (schema/stream.schema.json) with its judgement says, or why there is none. Pure.
-[[nodiscard]] std::vector<Check> check_exporter(const Result<nlohmann::json>& state);
+[[nodiscard]] std::vector<Check> check_exporter(const Result<ClusterSnapshot>& state);
 /// What the Capabilities (schema/chaos-api.yaml) say, or why there are none. Pure.
-[[nodiscard]] std::vector<Check> check_chaosd(const Result<nlohmann::json>& capabilities);
+[[nodiscard]] std::vector<Check> check_chaosd(const Result<api::Capabilities>& capabilities);
 /// What chaosd may break; nothing when it does not answer.
-[[nodiscard]] std::vector<Check> check_targets(const Result<nlohmann::json>& targets);
+[[nodiscard]] std::vector<Check> check_targets(const Result<api::TargetList>& targets);
 
 [[nodiscard]] std::string checks_text(const std::vector<Check>& checks, Paint paint);
 /// {"checks": [{"result": "ok"|"warning"|"problem", "sentence", "advice"}]}

@@ -5,9 +5,6 @@
 #include <charconv>
 #include <cmath>
 
-#include <nlohmann/json.hpp>
-
-#include "cli/view/json_at.hpp"
 #include "cli/view/words.hpp"
 #include "exporter/sources/dialect.hpp"
 #include "exporter/sources/node_http.hpp"
@@ -18,7 +15,6 @@ namespace faultline::cli {
 namespace {
 
 using namespace std::chrono_literals;
-using nlohmann::json;
 using sql::ServerVersion;
 
 constexpr milliseconds kReachMost{1500};
@@ -38,13 +34,12 @@ bool is_limited(const ServerVersion& version) {
 }
 
 /// Who was last refused by a node that throttles; empty: nobody.
-std::string throttled_in(const json& state) {
-  for (const auto& source : list_at(state, "sources")) {
-    const auto error = text_at(source, "error");
-    if (sql::is_throttled(error)) return "the source " + text_at(source, "name");
+std::string throttled_in(const ClusterSnapshot& state) {
+  for (const auto& source : state.sources) {
+    if (sql::is_throttled(source.error)) return "the source " + source.name;
   }
-  for (const auto& node : list_at(state, "nodes")) {
-    if (sql::is_throttled(text_at(node, "probe/reason"))) return "the probe";
+  for (const auto& node : state.nodes) {
+    if (sql::is_throttled(node.probe.reason)) return "the probe";
   }
   return {};
 }
@@ -70,15 +65,16 @@ std::optional<std::int64_t> licence_in(std::string_view page) {
   return found;
 }
 
-FromHere look_from_here(const json& state, net::AddressBook& book, const std::string& certs_dir) {
+FromHere look_from_here(const ClusterSnapshot& state, net::AddressBook& book,
+                        const std::string& certs_dir) {
   FromHere seen;
   net::HttpClient client{book};
   std::vector<std::int64_t> ids;
   std::vector<net::HttpRequest> requests;
-  for (const auto& node : list_at(state, "nodes")) {
-    const auto address = text_at(node, "http_address");
-    if (address.empty() || text_at(node, "liveness/state") == "decommissioned") continue;
-    ids.push_back(number_at(node, "node_id").value_or(0));
+  for (const auto& node : state.nodes) {
+    const auto address = node.http_address.value_or("");
+    if (address.empty() || node.liveness.state == Liveness::decommissioned) continue;
+    ids.push_back(node.id.value);
     // Any reaction will do, as it is not known whether the port wants TLS.
     requests.push_back({.endpoint = address, .greeting = "GET /health HTTP/1.0\r\n\r\n"});
   }
@@ -97,12 +93,12 @@ FromHere look_from_here(const json& state, net::AddressBook& book, const std::st
   return seen;
 }
 
-std::vector<Check> check_reach(const json& state, const FromHere& seen) {
+std::vector<Check> check_reach(const ClusterSnapshot& state, const FromHere& seen) {
   std::vector<Check> checks;
-  for (const auto& node : list_at(state, "nodes")) {
-    const auto found = seen.unreachable.find(number_at(node, "node_id").value_or(0));
+  for (const auto& node : state.nodes) {
+    const auto found = seen.unreachable.find(node.id.value);
     // A node that is down is reported as such.
-    if (found == seen.unreachable.end() || text_at(node, "process/state") != "reachable") continue;
+    if (found == seen.unreachable.end() || node.process.state != ProcessState::reachable) continue;
     checks.push_back({Finding::warning,
                       node_name(NodeId{found->first}) + " cannot be reached from this machine (" +
                           found->second + ")",
@@ -111,7 +107,7 @@ std::vector<Check> check_reach(const json& state, const FromHere& seen) {
   return checks;
 }
 
-Check check_licence(const json& state, const std::optional<std::int64_t>& seconds) {
+Check check_licence(const ClusterSnapshot& state, const std::optional<std::int64_t>& seconds) {
   constexpr const char* kInstall = "run SET CLUSTER SETTING enterprise.license = 'KEY'";
   if (const auto who = throttled_in(state); !who.empty()) {
     return {
@@ -120,10 +116,10 @@ Check check_licence(const json& state, const std::optional<std::int64_t>& second
             ", because it allows 5 open transactions only",
         std::string{kInstall} + "; a Free or Trial licence must also be able to send telemetry"};
   }
-  if (is_true_at(state, "cluster/simulated")) {
+  if (state.cluster.simulated) {
     return {Finding::ok, "a simulated cluster needs no licence", ""};
   }
-  const auto build = text_at(state, "cluster/version");
+  const auto build = state.cluster.version.value_or("");
   auto version = sql::parse_server_version(build);
   if (!version) version = sql::parse_build_tag(build);
   const auto tag = version

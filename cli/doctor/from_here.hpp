@@ -6,8 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include <nlohmann/json_fwd.hpp>
-
 #include "cli/doctor/checks.hpp"
 #include "common/net/http_call.hpp"
 
@@ -22,16 +20,16 @@ struct FromHere {
 
 /// Asks the HTTP address of every node, within a few seconds. `certs_dir` as of
 /// --cockroach.certs-dir: without it, a secure cluster does not say anything about its licence.
-[[nodiscard]] FromHere look_from_here(const nlohmann::json& state, net::AddressBook& book,
+[[nodiscard]] FromHere look_from_here(const ClusterSnapshot& state, net::AddressBook& book,
                                       const std::string& certs_dir);
 
 /// `FromHere::licence_seconds` out of a node's /_status/vars. Pure.
 [[nodiscard]] std::optional<std::int64_t> licence_in(std::string_view page);
 
-[[nodiscard]] std::vector<Check> check_reach(const nlohmann::json& state, const FromHere& seen);
+[[nodiscard]] std::vector<Check> check_reach(const ClusterSnapshot& state, const FromHere& seen);
 /// Without a licence, some releases limit a cluster to 5 open transactions after a week, which
 /// looks like an outage: a warning, and a problem while a node does refuse statements. Pure.
-[[nodiscard]] Check check_licence(const nlohmann::json& state,
+[[nodiscard]] Check check_licence(const ClusterSnapshot& state,
                                   const std::optional<std::int64_t>& seconds);
 
 }  // namespace faultline::cli

@@ -4,9 +4,6 @@
 #include <optional>
 #include <set>
 
-#include <nlohmann/json.hpp>
-
-#include "cli/view/json_at.hpp"
 #include "exporter/sources/dialect.hpp"
 
 namespace faultline::cli {
@@ -43,11 +40,11 @@ const sql::Privilege* privilege_of(const Refusal& refusal) {
 
 }  // namespace
 
-std::vector<Check> check_grants(const nlohmann::json& state,
+std::vector<Check> check_grants(const ClusterSnapshot& state,
                                 const std::vector<std::string>& refusals) {
   std::set<Refusal> missing;  // One for each privilege.
   auto errors = refusals;
-  for (const auto& source : list_at(state, "sources")) errors.push_back(text_at(source, "error"));
+  for (const auto& source : state.sources) errors.push_back(source.error);
   for (const auto& error : errors) {
     if (auto refusal = taken_apart(error)) missing.insert(std::move(*refusal));
   }

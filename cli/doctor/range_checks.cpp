@@ -6,9 +6,6 @@
 #include <set>
 #include <string>
 
-#include <nlohmann/json.hpp>
-
-#include "cli/view/json_at.hpp"
 #include "common/base/text.hpp"
 #include "exporter/sources/placement.hpp"
 
@@ -19,26 +16,26 @@ namespace {
 constexpr auto kRangesOfLargeScan = sources::PlacementSource::kManyRanges;
 
 /// Without the descriptors, as if each range had three replicas. 0: not known.
-std::int64_t estimate_ranges(const nlohmann::json& state) {
-  const auto& nodes = list_at(state, "nodes");
+std::int64_t estimate_ranges(const ClusterSnapshot& state) {
+  const auto& nodes = state.nodes;
   std::int64_t replicas = 0;
-  for (const auto& node : nodes) replicas += number_at(node, "ranges").value_or(0);
+  for (const auto& node : nodes) replicas += node.ranges.value_or(0);
   const auto each = std::clamp<std::int64_t>(std::ssize(nodes), 1, 3);
-  return number_at(state, "ranges_total").value_or(replicas / each);
+  return state.ranges_total.value_or(replicas / each);
 }
 
 /// A store that is gone is in no status table. But nodes usually have equally many, and their ids
 /// have no gaps until a node leaves. Empty: there is no such sign.
-std::string sign_of_missing_store(const nlohmann::json& state) {
+std::string sign_of_missing_store(const ClusterSnapshot& state) {
   std::map<std::size_t, std::vector<NodeId>> by_count;
   std::set<std::int64_t> ids;
   bool all_told = true;
-  for (const auto& node : list_at(state, "nodes")) {
-    const auto& stores = list_at(node, "stores");
+  for (const auto& node : state.nodes) {
+    const auto stores = node.stores.value_or(std::vector<StoreView>{});
     all_told = all_told && !stores.empty();
     if (stores.empty()) continue;
-    by_count[stores.size()].push_back(NodeId{number_at(node, "node_id").value_or(0)});
-    for (const auto& store : stores) ids.insert(number_at(store, "store_id").value_or(0));
+    by_count[stores.size()].push_back(node.id);
+    for (const auto& store : stores) ids.insert(store.id.value);
   }
   std::int64_t gap = 1;
   while (ids.contains(gap)) ++gap;
@@ -53,32 +50,32 @@ std::string sign_of_missing_store(const nlohmann::json& state) {
 
 }  // namespace
 
-bool needs_descriptors(const nlohmann::json& state) {
+bool needs_descriptors(const ClusterSnapshot& state) {
   const auto ranges = estimate_ranges(state);
   return ranges > 0 && ranges < kRangesOfLargeScan && !sign_of_missing_store(state).empty();
 }
 
-std::vector<Check> check_stores(const nlohmann::json& state) {
+std::vector<Check> check_stores(const ClusterSnapshot& state) {
   std::vector<Check> checks;
-  for (const auto& store : list_at(state, "cluster/missing_stores")) {
-    const auto id = number_at(store, "node_id");
-    const auto node = id ? node_name(NodeId{*id}) : "its node";
+  for (const auto& store : state.cluster.missing_stores) {
+    const auto id = store.node;
+    const auto node = id ? node_name(*id) : "its node";
     checks.push_back(
         {Finding::problem,
-         "store " + std::to_string(number_at(store, "store_id").value_or(0)) +
-             (id ? " of " + node : "") + " is missing, and ranges have replicas on it",
+         "store " + std::to_string(store.id.value) + (id ? " of " + node : "") +
+             " is missing, and ranges have replicas on it",
          "restart " + node +
              " with all its --store flags, or stop no node until those replicas are replaced"});
   }
   // That opinion is valid only if every replica is on a store that is known.
-  if (!checks.empty() || is_true_at(state, "verdict/computed/valid")) return checks;
+  if (!checks.empty() || state.verdict.computed.valid) return checks;
   const auto sign = sign_of_missing_store(state);
   if (sign.empty()) return {};
   return {{Finding::warning, "a store may be missing: " + sign,
            "check the --store flags of the nodes, unless that is intended"}};
 }
 
-std::vector<Check> check_scan_cost(const nlohmann::json& state) {
+std::vector<Check> check_scan_cost(const ClusterSnapshot& state) {
   constexpr std::int64_t kRangesPerMegabyte = 1'000;
   const auto ranges = estimate_ranges(state);
   if (ranges == 0) return {};
@@ -93,9 +90,9 @@ std::vector<Check> check_scan_cost(const nlohmann::json& state) {
        "--url; --no-collector.placement turns the exporter's scans off, and with them `can-i`"}};
 }
 
-bool are_tables_named(const nlohmann::json& ranges) {
-  return std::ranges::none_of(list_at(ranges, "tables"), [](const nlohmann::json& table) {
-    const auto name = text_at(table, "name");
+bool are_tables_named(const Ranges& ranges) {
+  return std::ranges::none_of(ranges.tables, [](const TableRanges& table) {
+    const auto& name = table.name;
     return name.starts_with("table ") && name.find_first_not_of("0123456789", 6) == name.npos;
   });
 }

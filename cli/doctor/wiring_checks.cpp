@@ -3,22 +3,17 @@
 #include <algorithm>
 #include <set>
 
-#include <nlohmann/json.hpp>
-
-#include "cli/view/json_at.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::cli {
 
 namespace {
 
-using nlohmann::json;
-
 /// An exporter that only watches needs no probe.
-Check check_probe(const json& state, bool has_chaosd) {
-  if (is_true_at(state, "ledger/on")) return {Finding::ok, "the probe is on", ""};
-  for (const auto& source : list_at(state, "sources")) {
-    if (text_at(source, "name") != "probe") continue;
+Check check_probe(const ClusterSnapshot& state, bool has_chaosd) {
+  if (state.ledger) return {Finding::ok, "the probe is on", ""};
+  for (const auto& source : state.sources) {
+    if (source.name != "probe") continue;
     return {Finding::warning, "the probe is on, and has not begun to write",
             "it needs a node that answers, a login and its grants"};
   }
@@ -28,10 +23,10 @@ Check check_probe(const json& state, bool has_chaosd) {
           "add --probe to `faultline up`, or --collector.probe to the exporter"};
 }
 
-Check check_exporter_follows(const json& state) {
-  for (const auto& source : list_at(state, "sources")) {
-    if (text_at(source, "name") != "containers") continue;
-    if (is_true_at(source, "ok")) return {Finding::ok, "the exporter follows chaosd", ""};
+Check check_exporter_follows(const ClusterSnapshot& state) {
+  for (const auto& source : state.sources) {
+    if (source.name != "containers") continue;
+    if (source.ok) return {Finding::ok, "the exporter follows chaosd", ""};
     return {Finding::warning, "chaosd answers here, but not to the exporter",
             "check the exporter's --chaosd.address and --chaosd.token-file"};
   }
@@ -39,10 +34,11 @@ Check check_exporter_follows(const json& state) {
           "start the exporter with --chaosd.address, or both with `faultline up --containers`"};
 }
 
-std::vector<Check> check_targets_are_nodes(const json& state, const json& targets) {
-  std::set<std::int64_t> matched;
+std::vector<Check> check_targets_are_nodes(const ClusterSnapshot& state,
+                                           const std::vector<api::Target>& targets) {
+  std::set<NodeId> matched;
   for (const auto& target : targets) {
-    if (const auto id = number_at(target, "node_id")) matched.insert(*id);
+    if (const auto id = target.node_id) matched.insert(*id);
   }
   if (targets.empty()) return {};  // check_targets says so.
   if (matched.empty()) {
@@ -51,10 +47,9 @@ std::vector<Check> check_targets_are_nodes(const json& state, const json& target
              "are the hosts that the nodes advertise"}};
   }
   std::vector<NodeId> without;
-  for (const auto& node : list_at(state, "nodes")) {
-    const auto id = number_at(node, "node_id").value_or(0);
-    if (!matched.contains(id) && text_at(node, "status/code") != "decommissioned") {
-      without.push_back(NodeId{id});
+  for (const auto& node : state.nodes) {
+    if (!matched.contains(node.id) && node.status.code != NodeCode::decommissioned) {
+      without.push_back(node.id);
     }
   }
   if (without.empty()) return {{Finding::ok, "chaosd has a target for every node", ""}};
@@ -64,10 +59,11 @@ std::vector<Check> check_targets_are_nodes(const json& state, const json& target
 
 }  // namespace
 
-std::vector<Check> check_wiring(const json& state, const Result<json>& targets) {
+std::vector<Check> check_wiring(const ClusterSnapshot& state,
+                                const Result<api::TargetList>& targets) {
   std::vector<Check> checks;
   if (targets) {
-    checks = check_targets_are_nodes(state, list_at(*targets, "targets"));
+    checks = check_targets_are_nodes(state, targets->targets);
     checks.push_back(check_exporter_follows(state));
   }
   checks.push_back(check_probe(state, targets.has_value()));

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "cli/view/json_at.hpp"
 #include "cli/view/words.hpp"
+#include "common/base/printable.hpp"
 
 namespace faultline::cli {
 
@@ -19,9 +19,14 @@ milliseconds SteadyYes::waited(SteadyTime now) const {
   return std::chrono::floor<milliseconds>(now - began_);
 }
 
+bool SteadyYes::is_decisive(SteadyTime asked) const {
+  // The evidence of an answer is newer than its question, and older than itself.
+  return stable_.count() == 0 || (yes_since_ && asked - *yes_since_ >= stable_);
+}
+
 milliseconds SteadyYes::patience(SteadyTime now) const {
   // A limit that is too short for any evidence still gets one whole question.
-  return answer_.is_null() ? milliseconds::max() : std::max(limit_ - waited(now), kAskEvery);
+  return !answer_ ? milliseconds::max() : std::max(limit_ - waited(now), kAskEvery);
 }
 
 milliseconds SteadyYes::pause(SteadyTime now) const {
@@ -36,37 +41,35 @@ void SteadyYes::end_at_limit(SteadyTime asked) {
   is_over_ = true;
   const auto limit = "Waited " + duration_text(limit_);
   if (!yes_since_) {
-    const auto note = wire::text_at(answer_, "note");
-    answer_["note"] = limit + " for a yes" + (note.empty() ? "" : "; " + note);
+    const auto& note = answer_->note;
+    answer_->note = limit + " for a yes" + (note.empty() ? "" : "; " + note);
     return;
   }
   const auto held = std::chrono::floor<milliseconds>(std::max(asked, *yes_since_) - *yes_since_);
-  answer_["answer"] = "unknown";
-  answer_["reason"] =
+  answer_->answer = AdviceAnswer::unknown;
+  answer_->reason =
       "the answer has been yes for only " + duration_text(held) + " of " + duration_text(stable_);
-  answer_["wait_for"] = limit_ > stable_ ? "Ask again with a longer --wait"
-                                         : "Ask again with a --wait that is longer than --stable";
-  answer_["note"] = limit;
+  answer_->wait_for = limit_ > stable_ ? "Ask again with a longer --wait"
+                                       : "Ask again with a --wait that is longer than --stable";
+  answer_->note = limit;
 }
 
-std::string SteadyYes::hear(nlohmann::json answer, SteadyTime asked, SteadyTime now) {
+std::string SteadyYes::hear(CanIAnswer answer, SteadyTime asked, SteadyTime now) {
   const bool is_late = waited(now) >= limit_;
-  const auto word = text_at(answer, "answer");
+  const auto word = answer.answer;
   // The limit has cut this question short, so the one before it says more.
-  const bool is_cut = is_late && word == "unknown" && !answer_.is_null() &&
-                      (is_true_at(answer, "pending") || is_true_at(answer, "impact/pending"));
+  const bool is_cut = is_late && word == AdviceAnswer::unknown && answer_ && answer.pending;
   if (!is_cut) {
     answer_ = std::move(answer);
-    yes_since_ = word == "yes" ? std::optional{yes_since_.value_or(now)} : std::nullopt;
-    // The evidence of an answer is newer than its question, and older than itself.
-    is_over_ = yes_since_ && (stable_.count() == 0 || asked - *yes_since_ >= stable_);
+    yes_since_ = word == AdviceAnswer::yes ? std::optional{yes_since_.value_or(now)} : std::nullopt;
+    is_over_ = yes_since_ && is_decisive(asked);
   }
   if (is_late && !is_over_) end_at_limit(asked);
   if (is_over_) return "";
 
   const auto line = yes_since_
                         ? "Yes for now; waiting until it has held for " + duration_text(stable_)
-                        : "Waiting: " + text_at(answer_, "reason");
+                        : "Waiting: " + printable(answer_->reason);
   if (std::exchange(said_, line) == line && now - said_at_ < kRepeatAfter) return "";
   said_at_ = now;
   return "[" + duration_text(waited(now)) + "] " + line + ".";

@@ -3,8 +3,7 @@
 #include <optional>
 #include <string>
 
-#include <nlohmann/json.hpp>
-
+#include "cli/maintenance/stop_answer.hpp"
 #include "common/base/clock.hpp"
 
 namespace faultline::cli {
@@ -17,11 +16,13 @@ class SteadyYes {
       : limit_(limit), stable_(stable), began_(now) {}
 
   /// Takes the answer to a question of that time. Returns a line for people; empty: nothing new.
-  std::string hear(nlohmann::json answer, SteadyTime asked, SteadyTime now);
+  std::string hear(CanIAnswer answer, SteadyTime asked, SteadyTime now);
   [[nodiscard]] bool is_over() const { return is_over_; }
   /// Once it is over. A yes that has not held for long enough is unknown.
-  [[nodiscard]] const nlohmann::json& answer() const { return answer_; }
+  [[nodiscard]] const CanIAnswer& answer() const { return *answer_; }
 
+  /// Whether a yes to a question of this time ends the wait.
+  [[nodiscard]] bool is_decisive(SteadyTime asked) const;
   /// How long a question of this time may wait for evidence.
   [[nodiscard]] milliseconds patience(SteadyTime now) const;
   /// Until the next question.
@@ -34,7 +35,7 @@ class SteadyYes {
   milliseconds limit_;
   milliseconds stable_;
   SteadyTime began_;
-  nlohmann::json answer_;
+  std::optional<CanIAnswer> answer_;
   std::optional<SteadyTime> yes_since_;
   std::string said_;
   SteadyTime said_at_ = {};

@@ -1,20 +1,38 @@
 #pragma once
 
+#include <optional>
 #include <string>
 
-#include <nlohmann/json_fwd.hpp>
+#include <nlohmann/json.hpp>
 
 #include "cli/view/table.hpp"
+#include "common/api/reservations.hpp"
+#include "common/client/received.hpp"
+#include "common/cluster/advice.hpp"
+#include "common/cluster/impact.hpp"
+#include "common/cluster/snapshot.hpp"
 
 namespace faultline::cli {
 
-/// {"answer": "yes"|"no"|"unknown", "reason", "wait_for", "note", "impact"}, from an Impact
-/// (schema/impact.schema.json).
-[[nodiscard]] nlohmann::json answer_json(const nlohmann::json& impact);
-/// The same for people, with the tables and ranges that would lose quorum.
-[[nodiscard]] std::string answer_text(const nlohmann::json& answer, Paint paint);
+/// What `can-i` says, whichever its question was.
+struct CanIAnswer : Advice {
+  std::string loss_lines;   ///< For people: the tables and ranges that a no is about.
+  std::string limit_lines;  ///< For people: what the answer cannot take into account.
+  nlohmann::json details = nlohmann::json::object();  ///< The other fields of `--output json`.
+  std::optional<Reservation> reservation = {};
+};
+
+[[nodiscard]] CanIAnswer answer_of(const client::Received<Impact>& impact);
+[[nodiscard]] CanIAnswer answer_of(const client::Received<Decommission>& decommission);
+[[nodiscard]] CanIAnswer answer_of(const client::Received<api::Reserved>& reserved);
+/// For a question that got no answer.
+[[nodiscard]] CanIAnswer unknown_answer(const std::string& reason);
+
+/// {"answer": "yes"|"no"|"unknown", "reason", "wait_for", "note"}, and the details.
+[[nodiscard]] nlohmann::json answer_json(const CanIAnswer& answer);
+[[nodiscard]] std::string answer_text(const CanIAnswer& answer, Paint paint);
 
 /// Empty: gossip has listed the nodes of `state`.
-[[nodiscard]] std::string why_nodes_are_unknown(const nlohmann::json& state);
+[[nodiscard]] std::string why_nodes_are_unknown(const ClusterSnapshot& state);
 
 }  // namespace faultline::cli

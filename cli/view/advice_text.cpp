@@ -1,62 +1,60 @@
 #include "cli/view/advice_text.hpp"
 
+#include <algorithm>
 #include <vector>
 
-#include <nlohmann/json.hpp>
-
-#include "cli/view/json_at.hpp"
 #include "cli/view/words.hpp"
+#include "common/base/printable.hpp"
 
 namespace faultline::cli {
 
 namespace {
 
-using nlohmann::json;
-
-Tone tone_of_answer(const std::string& word) {
-  if (word == "yes") return Tone::good;
-  return word == "no" ? Tone::bad : Tone::warning;
+Tone tone_of_answer(AdviceAnswer word) {
+  if (word == AdviceAnswer::yes) return Tone::good;
+  return word == AdviceAnswer::no ? Tone::bad : Tone::warning;
 }
 
 /// "n1,n4", which can-i takes as it is.
-std::string node_list(const json& ids) {
+std::string node_list(const std::vector<NodeId>& ids) {
   std::string text;
-  for (const auto& id : ids) {
-    text += (text.empty() ? "n" : ",n") + std::to_string(number_at(id, "").value_or(0));
-  }
+  for (const auto id : ids) text += (text.empty() ? "" : ",") + node_name(id);
   return text;
 }
 
-std::string database_name(const json& database) {
-  const auto name = text_at(database, "name");
-  return name.empty() ? "(name not known)" : name;
+std::string database_name(const DatabaseSurvival& database) {
+  return database.name.empty() ? "(name not known)" : printable(database.name);
+}
+
+/// "r7 of bank.accounts", "r2 /System/NodeLiveness".
+template <class Range>
+std::string range_label(const Range& range) {
+  return "r" + std::to_string(range.range_id) + " " +
+         printable(range.table.empty() ? range.name : "of " + range.table);
 }
 
 /// Which ranges keep the database from surviving at that level.
-std::string weak_range_lines(const json& database, const std::string& level) {
+std::string weak_range_lines(const DatabaseSurvival& database, SurvivalLevel level) {
   constexpr std::size_t kPlacesMax = 6;
   constexpr std::int64_t kRangesMax = 5;
-  const auto& found = at(database, level);
+  const auto& found = database.at(level);
   std::string places;
-  const auto& fatal = list_at(found, "lost_with");
+  const auto& fatal = found.lost_with;
   for (std::size_t i = 0; i < std::min(fatal.size(), kPlacesMax); ++i) {
-    places += (i == 0 ? "" : " or ") + text_at(fatal[i], "");
+    places += (i == 0 ? "" : " or ") + printable(fatal[i]);
   }
   if (fatal.size() > kPlacesMax)
     places += " or " + std::to_string(fatal.size() - kPlacesMax) + " more";
-  const auto at_risk = number_at(found, "ranges_at_risk").value_or(0);
+  const auto at_risk = found.ranges_at_risk;
   auto text = database_name(database) + " does not survive the loss of " +
-              (places.empty() ? "a " + level : places) + "; " + counted(at_risk, "range") +
-              " at risk:\n";
+              (places.empty() ? "a " + std::string{to_string(level)} : places) + "; " +
+              counted(at_risk, "range") + " at risk:\n";
   std::int64_t shown = 0;
-  for (const auto& range : list_at(found, "ranges")) {
+  for (const auto& range : found.ranges) {
     if (shown == kRangesMax) break;
     ++shown;
-    const auto table = text_at(range, "table");
-    const auto place = text_at(range, "lost_with");
-    text += "  r" + std::to_string(number_at(range, "range_id").value_or(0)) + " " +
-            (table.empty() ? text_at(range, "name") : "of " + table) + " on " +
-            node_list(list_at(range, "voters")) +
+    const auto place = printable(range.lost_with);
+    text += "  " + range_label(range) + " on " + node_list(range.voters) +
             (place.empty() ? " has no quorum now\n" : " needs " + place + "\n");
   }
   return at_risk > shown ? text + "  and " + std::to_string(at_risk - shown) + " more\n" : text;
@@ -64,72 +62,81 @@ std::string weak_range_lines(const json& database, const std::string& level) {
 
 }  // namespace
 
-std::string answer_line(const json& answer, Paint paint) {
-  const auto word = text_at(answer, "answer");
-  const auto* title = word == "yes" ? "Yes" : "Unknown";
-  return paint(tone_of_answer(word), word == "no" ? "No" : title) + ": " +
-         text_at(answer, "reason") + ".\n";
+std::string answer_line(const Advice& answer, Paint paint) {
+  const auto word = answer.answer;
+  const auto* title = word == AdviceAnswer::yes ? "Yes" : "Unknown";
+  return paint(tone_of_answer(word), word == AdviceAnswer::no ? "No" : title) + ": " +
+         printable(answer.reason) + ".\n";
 }
 
-std::string closing_lines(const json& answer) {
+std::string closing_lines(const Advice& answer) {
   constexpr milliseconds kWorthAWord{60'000};
   std::string text;
-  for (const auto* more : {"wait_for", "note"}) {
-    if (const auto sentence = text_at(answer, more); !sentence.empty()) text += sentence + ".\n";
+  for (const auto* more : {&answer.wait_for, &answer.note}) {
+    if (!more->empty()) text += printable(*more) + ".\n";
   }
-  const auto& source = answer.contains("impact") ? at(answer, "impact") : answer;
-  const milliseconds age{number_at(source, "placement_age_ms").value_or(0)};
+  const auto age = answer.placement_age.value_or(milliseconds{0});
   if (age < kWorthAWord) return text;
   return text + "The range descriptors were read " + duration_text(age) + " ago.\n";
 }
 
-json unknown_answer(const std::string& reason) {
-  return {{"answer", "unknown"}, {"reason", reason}, {"wait_for", ""}, {"note", ""}};
+std::string quorum_loss_lines(const Impact& impact) {
+  constexpr std::int64_t kRangesMax = 10;
+  std::string text;
+  if (!impact.tables.empty()) {
+    text = "  Tables that would be unavailable: " + printable(listed(impact.tables)) + "\n";
+  }
+  std::int64_t shown = 0;
+  for (const auto& range : impact.ranges) {
+    if (range.loses != RangeLoss::quorum || shown == kRangesMax) continue;
+    ++shown;
+    text += "  " + range_label(range) + ": " + std::to_string(range.left) + " of " +
+            counted(range.voters, "replica") + " left\n";
+  }
+  if (shown == 0 || impact.quorum_lost <= shown) return text;
+  return text + "  and " + std::to_string(*impact.quorum_lost - shown) + " more\n";
 }
 
-std::string decommission_text(const json& advice, Paint paint) {
-  auto text = answer_line(advice, paint) + closing_lines(advice);
-  const auto& unknowns = list_at(advice, "cannot_know");
-  if (!unknowns.empty()) text += "Faultline cannot know:\n";
-  for (const auto& one : unknowns) text += "  - " + text_at(one, "") + "\n";
+std::string cannot_know_lines(const Decommission& advice) {
+  std::string text = advice.cannot_know.empty() ? "" : "Faultline cannot know:\n";
+  for (const auto& one : advice.cannot_know) text += "  - " + printable(one) + "\n";
   return text;
 }
 
-std::string restart_plan_text(const json& plan, Paint paint) {
+std::string restart_plan_text(const RestartPlan& plan, Paint paint) {
   std::vector<std::vector<Cell>> rows{{{"BATCH"}, {"ZONE"}, {"NODES"}}};
-  for (const auto& batch : list_at(plan, "batches")) {
-    const auto zone = text_at(batch, "zone");
-    rows.push_back({{std::to_string(rows.size())},
-                    {zone.empty() ? "-" : zone},
-                    {node_list(list_at(batch, "nodes"))}});
+  for (const auto& batch : plan.batches) {
+    const auto zone = batch.zone.value_or("");
+    rows.push_back(
+        {{std::to_string(rows.size())}, {zone.empty() ? "-" : zone}, {node_list(batch.nodes)}});
   }
   if (rows.size() == 1) return answer_line(plan, paint) + closing_lines(plan);
   return table(rows, paint) + "\n" + answer_line(plan, paint) + closing_lines(plan) +
          "Replicas move: ask `faultline can-i stop NODES --wait 10m` before each batch.\n";
 }
 
-std::string survival_text(const json& survival, Paint paint) {
-  const auto required = text_at(survival, "require");
+std::string survival_text(const Survival& survival, Paint paint) {
+  const auto required = survival.require;
   std::vector<std::vector<Cell>> rows{{{"DATABASE"}, {"RANGES"}, {"NODE"}, {"ZONE"}, {"REGION"}}};
   std::string details;
   bool is_any_unknown = false;
-  for (const auto& database : list_at(survival, "databases")) {
-    auto& row = rows.emplace_back(std::vector<Cell>{
-        {database_name(database)}, {std::to_string(number_at(database, "ranges").value_or(0))}});
+  for (const auto& database : survival.databases) {
+    auto& row = rows.emplace_back(
+        std::vector<Cell>{{database_name(database)}, {std::to_string(database.ranges)}});
     bool is_explained = false;
-    for (const std::string level : {"node", "zone", "region"}) {
-      const auto word = text_at(database, level + "/survives");
-      row.push_back({word, tone_of_answer(word)});
-      is_any_unknown = is_any_unknown || word == "unknown";
+    for (const auto level : {SurvivalLevel::node, SurvivalLevel::zone, SurvivalLevel::region}) {
+      const auto word = database.at(level).survives;
+      row.push_back({std::string{to_string(word)}, tone_of_answer(word)});
+      is_any_unknown = is_any_unknown || word == AdviceAnswer::unknown;
       // The smallest loss that it does not survive, unless one is asked for.
-      if (word != "no" || is_explained || (!required.empty() && level != required)) continue;
+      if (word != AdviceAnswer::no || is_explained || (required && level != required)) continue;
       details += "\n" + weak_range_lines(database, level);
       is_explained = true;
     }
   }
   if (rows.size() == 1) return answer_line(survival, paint) + closing_lines(survival);
   auto closing = closing_lines(survival);
-  if (!required.empty()) {
+  if (required) {
     closing = answer_line(survival, paint) + closing;
   } else if (is_any_unknown) {
     closing = "Unknown: the locality of some nodes has no such tier.\n" + closing;

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "common/cluster/fields.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::wire {
@@ -42,7 +42,9 @@ void take_rest(const json& from, Cut& cut) {
 }
 
 void take_rest(const json& from, std::optional<LedgerCounts>& ledger) {
-  if (!is_true_at(from, "on")) return;
+  bool is_on = false;
+  take_field(from, "on", is_on);
+  if (!is_on) return;
   auto& counts = ledger.emplace();
   visit_ledger(
       [&](const char* name, auto member, Change) { take_field(from, name, counts.*member); });
@@ -64,15 +66,19 @@ void take_field(const json& object, const char* name, T& to) {
   if (found == object.end() || found->is_null()) return;
   if constexpr (HasFields<T>) {
     take(*found, to);
+  } else if constexpr (requires { T::kFields; } || std::is_same_v<T, std::vector<TargetView>>) {
+    to = read_leniently<T>(*found, Texts::verbatim);
   } else if constexpr (requires { to->emplace_back(); }) {
     take_field(object, name, to.emplace());
   } else if constexpr (requires { take(*found, to.emplace_back()); }) {
-    for (const json& item : list_at(object, name)) take(item, to.emplace_back());
+    if (!found->is_array()) return;
+    for (const json& item : *found) take(item, to.emplace_back());
   } else if constexpr (requires {
                          T::value_type::kFields;
                          to.emplace_back();
                        }) {
-    for (const json& item : list_at(object, name)) {
+    if (!found->is_array()) return;
+    for (const json& item : *found) {
       if (auto one = read<typename T::value_type>(item)) to.push_back(std::move(one).value());
     }
   } else {

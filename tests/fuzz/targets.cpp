@@ -63,10 +63,10 @@ void run_docker(std::string_view input) {
   for (const auto& line : chaos::read_log(input)) (void)chaos::read_held_line(line);
   (void)chaos::read_held_line(std::string{input});
   (void)chaos::read_message(input);
-  (void)chaos::read_impact(input);
-  (void)chaos::read_state(input);
   const auto document = wire::parse_json(input);
   if (!document) return;
+  (void)chaos::usable_impact(client::read_impact(*document));
+  (void)chaos::state_of(client::read_state(*document));
   (void)chaos::read_container(*document);
   (void)chaos::read_version(*document);
   (void)chaos::store_volume(*document);

@@ -17,6 +17,7 @@ class Exporter(JsonServer):
     def __init__(self, sleepers):
         super().__init__()
         self.sleepers, self.quorum_lost, self.asked = sleepers, 0, []
+        self.sends_answer = True
 
     def answer(self, path, query):
         return 200, self.impact(query) if path == "/api/v1/impact" else self.state()
@@ -28,9 +29,10 @@ class Exporter(JsonServer):
 
     def impact(self, query):
         self.asked.append((query["nodes"][0], query["fault"][0]))
+        answer = {"answer": "no" if self.quorum_lost else "yes"} if self.sends_answer else {}
         return {"v": 1, "boot": "b", "at_ms": 0, "valid": True, "reason": "", "ranges_total": 65, "lease_lost": 20,
                 "quorum_lost": self.quorum_lost, "quorum_lost_already": 0, "under_replicated": 30, "system_ranges": [],
-                "ranges": [], "truncated": False, "can_lose_nodes_after": 0, "sentence": "said"}
+                "ranges": [], "truncated": False, "can_lose_nodes_after": 0, "sentence": "said", **answer}
 
 
 @pytest.fixture
@@ -63,6 +65,15 @@ def test_what_loses_quorum_is_done_only_once_its_plan_is_accepted(scene):
     until(lambda: sleepers[0].state() == "paused", 20, "it is done")
     kept = api.get(f"faults/{answer.json['id']}/plan").json["plan"]
     assert kept["accepted"] is True and kept["quorum_lost"] == 14
+
+
+def test_an_exporter_that_sends_no_answer_makes_the_guard_ask_for_acceptance(scene):
+    exporter, api, sleepers = scene
+    exporter.sends_answer = False
+    said = wire.problem(api.post("faults", KILL), 409)
+    assert said["plan"]["guard"]["verdict"] == "needs_acceptance" and "too old" in said["detail"]
+    assert sleepers[0].state() == "running"
+    assert api.post("faults", {**KILL, "accept_plan": said["plan"]["plan_hash"]}).status == 202
 
 
 def test_a_plan_without_a_forecast_allows_nothing_and_still_names_mistakes(scene):

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "common/base/read_file.hpp"
+#include "common/wire/json_write.hpp"
 #include "tests/unit/chaosd/docker_fake_engine.hpp"
 #include "tests/unit/chaosd/fake_world.hpp"
 
@@ -13,6 +14,41 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
 constexpr const char* kInvalidImpact = R"({"valid":false,"reason":"the placement is too old"})";
+
+nlohmann::json exporter_document(std::string_view body) {
+  return nlohmann::json::parse(body, nullptr, false);
+}
+Result<ClusterState> read_state(std::string_view body) {
+  return state_of(client::read_state(exporter_document(body)));
+}
+Result<Impact> read_impact(std::string_view body) {
+  return usable_impact(client::read_impact(exporter_document(body)));
+}
+Result<FaultFigures> read_figures(std::string_view body, const FaultId& fault) {
+  return figures_of(client::read_report(exporter_document(body)), fault);
+}
+
+TEST(ReadState, AWordOfALaterReleaseDoesNotHideTheJudgement) {
+  ClusterSnapshot written;
+  written.judgement.healed = false;
+  auto document = wire::to_json(written);
+  document["judgement"]["headline"]["code"] = "later";
+  EXPECT_EQ(read_state(document.dump())->healed, false);
+}
+
+TEST(ReadImpact, AMissingOrUnknownAnswerIsCannotTell) {
+  Impact written;
+  written.valid = true;
+  written.ranges_total = written.quorum_lost = written.quorum_lost_already =
+      written.under_replicated = 0;
+  written.answer = ImpactAnswer::yes;
+  auto document = api::encode(written);
+  EXPECT_EQ(read_impact(document.dump())->answer, ImpactAnswer::yes);
+  document["answer"] = "later";
+  EXPECT_EQ(read_impact(document.dump())->answer, ImpactAnswer::cannot_tell);
+  document.erase("answer");
+  EXPECT_EQ(read_impact(document.dump())->answer, ImpactAnswer::cannot_tell);
+}
 
 TEST(ReadState, TakesVerdictCountsAndNodes) {
   const auto state = read_state(R"({"verdict":{"state":"degraded","sentence":"said"},
@@ -118,9 +154,8 @@ class ExporterClientTest : public ::testing::Test {
   FakeEngine::Answer answer{200, kInvalidImpact};
   FakeEngine exporter{[this](const std::string&) { return answer; }};
   net::AddressBook book;
-  net::HttpClient http{book};
   SystemChaosClock clock;
-  ExporterClient client{{"unix:" + exporter.path()}, http, clock};
+  HttpExporter client{{"unix:" + exporter.path()}, book, clock};
 };
 
 TEST_F(ExporterClientTest, AsksInTheTermsOfTheExporter) {
@@ -160,12 +195,12 @@ TEST_F(ExporterClientTest, AStatusBecomesAnErrorWithTheExportersSentence) {
 TEST_F(ExporterClientTest, AfterATimeoutItIsLeftAloneForAWhile) {
   FakeChaosClock past;
   past.advance(-std::chrono::hours{1});  // Every deadline has passed before the question.
-  ExporterClient late{{"unix:" + exporter.path()}, http, past};
+  HttpExporter late{{"unix:" + exporter.path()}, book, past};
   const ImpactQuestion question{{NodeId{1}}, ImpactFault::kill, {}};
   EXPECT_THAT(late.impact(question, true).error().message, HasSubstr("does not answer"));
   EXPECT_THAT(late.impact(question, true).error().message,
               HasSubstr("did not answer a moment ago"));
-  past.advance(ExporterClient::kRestAfterTimeout);
+  past.advance(HttpExporter::kRestAfterTimeout);
   EXPECT_THAT(late.impact(question, true).error().message, HasSubstr("does not answer"));
 }
 

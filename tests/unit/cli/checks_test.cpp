@@ -6,6 +6,9 @@
 #include "cli/client/with_judgement.hpp"
 #include "cli/doctor/grants.hpp"
 #include "cli/doctor/wiring_checks.hpp"
+#include "common/client/exporter_client.hpp"
+#include "exporter/sources/access.hpp"
+#include "exporter/sources/throttling.hpp"
 #include "tests/unit/cli/fixture.hpp"
 
 namespace faultline::cli {
@@ -24,21 +27,24 @@ Finding finding(const std::vector<Check>& checks, const std::string& words) {
   return Finding::ok;
 }
 
+api::TargetList targets_in(const json& list) { return api::decode<api::TargetList>(list); }
+
 /// The fixture as the judge sees it: n2 is killed.
 json judged_fixture() {
   judge::Judge judge;
   auto state = fixture("snapshot.json");
   state.erase("judgement");
   for (auto& node : state["nodes"]) node["up"] = node["node_id"] != 2;
-  return with_judgement(state, judge);
+  return with_judgement(client::read_state(state), judge).document;
 }
 
 TEST(Checks, ANodeThatIsDownIsAProblemUnlessAFaultExplainsIt) {
   auto state = judged_fixture();
-  EXPECT_EQ(finding(check_exporter(state), "its status is down, as a fault is open: kill"),
+  EXPECT_EQ(finding(check_exporter(client::read_state(state)),
+                    "its status is down, as a fault is open: kill"),
             Finding::warning);
   state["faults"] = nlohmann::json::array();
-  const auto checks = check_exporter(state);
+  const auto checks = check_exporter(client::read_state(state));
   EXPECT_EQ(finding(checks, "n1 can be reached"), Finding::ok);
   EXPECT_EQ(finding(checks, "n2 is unreachable"), Finding::problem);
   EXPECT_EQ(finding(checks, "placement fails"), Finding::warning);
@@ -47,11 +53,14 @@ TEST(Checks, ANodeThatIsDownIsAProblemUnlessAFaultExplainsIt) {
 TEST(Checks, TheJudgeDecidesOfANodeThatAnswersAndIsCalledLive) {
   auto state = judged_fixture();
   state["nodes"][0]["status"] = {{"code", "cut_off"}, {"gone", false}};
-  EXPECT_EQ(finding(check_exporter(state), "its status is cut_off"), Finding::warning);
+  EXPECT_EQ(finding(check_exporter(client::read_state(state)), "its status is cut_off"),
+            Finding::warning);
   state["nodes"][0]["status"]["gone"] = true;
-  EXPECT_EQ(finding(check_exporter(state), "its status is cut_off"), Finding::problem);
+  EXPECT_EQ(finding(check_exporter(client::read_state(state)), "its status is cut_off"),
+            Finding::problem);
   state["nodes"][0]["status"]["code"] = "starting";
-  EXPECT_EQ(finding(check_exporter(state), "its status is starting"), Finding::warning);
+  EXPECT_EQ(finding(check_exporter(client::read_state(state)), "its status is starting"),
+            Finding::warning);
 }
 
 TEST(Checks, DaemonsThatDoNotKnowOfEachOtherAreNamedWithTheirFlags) {
@@ -59,7 +68,7 @@ TEST(Checks, DaemonsThatDoNotKnowOfEachOtherAreNamedWithTheirFlags) {
   state["sources"] = json::array();
   state["ledger"] = nullptr;
   const json targets{{"targets", json::array({{{"name", "crdb-1"}, {"node_id", nullptr}}})}};
-  const auto checks = check_wiring(state, targets);
+  const auto checks = check_wiring(client::read_state(state), targets_in(targets));
   for (const char* words : {"knows the node of no target", "does not follow", "probe is off"}) {
     EXPECT_EQ(finding(checks, words), Finding::warning);
   }
@@ -67,7 +76,7 @@ TEST(Checks, DaemonsThatDoNotKnowOfEachOtherAreNamedWithTheirFlags) {
     EXPECT_THAT(checks_text(checks, Paint{}), HasSubstr(flag));
   }
   const Error away{ErrorCode::unavailable, "it does not answer"};
-  EXPECT_EQ(finding(check_wiring(state, away), "probe is off"), Finding::ok);
+  EXPECT_EQ(finding(check_wiring(client::read_state(state), away), "probe is off"), Finding::ok);
 }
 
 TEST(Checks, NodesWithoutATargetAreNamed) {
@@ -75,36 +84,42 @@ TEST(Checks, NodesWithoutATargetAreNamed) {
   state["sources"] = json::array({{{"name", "containers"}, {"ok", true}}});
   state["ledger"] = {{"on", true}};
   json targets{{"targets", json::array({{{"node_id", 1}}, {{"node_id", 2}}})}};
-  EXPECT_EQ(finding(check_wiring(state, targets), "n3 cannot be broken"), Finding::warning);
+  EXPECT_EQ(
+      finding(check_wiring(client::read_state(state), targets_in(targets)), "n3 cannot be broken"),
+      Finding::warning);
   targets["targets"].push_back({{"node_id", 3}});
-  EXPECT_THAT(checks_text(check_wiring(state, targets), Paint{}), Not(HasSubstr("warning")));
+  EXPECT_THAT(checks_text(check_wiring(client::read_state(state), targets_in(targets)), Paint{}),
+              Not(HasSubstr("warning")));
 }
 
 TEST(Checks, LostWritesAreAProblem) {
   auto state = fixture("snapshot.json");
-  state["ledger"]["lost"] = 222;
-  EXPECT_EQ(finding(check_exporter(state), "222 acknowledged writes"), Finding::problem);
+  state["ledger"] = {{"on", true}, {"lost", 222}};
+  EXPECT_EQ(finding(check_exporter(client::read_state(state)), "222 acknowledged writes"),
+            Finding::problem);
 }
 
 TEST(Checks, WhatCannotBeReachedIsNotDown) {
   auto state = judged_fixture();
   state["nodes"][1]["status"] = {{"code", "live"}};
-  EXPECT_EQ(finding(check_exporter(state), "n2 is live in the cluster"), Finding::warning);
+  EXPECT_EQ(finding(check_exporter(client::read_state(state)), "n2 is live in the cluster"),
+            Finding::warning);
 }
 
 TEST(Checks, AReachableNodeOfUnknownStatusIsAWarningWithTheReason) {
   auto state = judged_fixture();
   state["nodes"][0]["status"] = {{"code", "unknown"}};
   state["nodes"][0]["liveness"] = {{"state", "unknown"}, {"reason", "no record"}};
-  EXPECT_EQ(finding(check_exporter(state), "but its status is unknown (no record)"),
-            Finding::warning);
+  EXPECT_EQ(
+      finding(check_exporter(client::read_state(state)), "but its status is unknown (no record)"),
+      Finding::warning);
 }
 
 TEST(Checks, MixedVersionsAndASimulatedClusterAreNamed) {
   auto state = fixture("snapshot.json");
   state["nodes"][0]["version"] = "v22.2.0";
   state["cluster"]["simulated"] = true;
-  const auto checks = check_exporter(state);
+  const auto checks = check_exporter(client::read_state(state));
   EXPECT_EQ(finding(checks, "different versions: v22.1"), Finding::warning);
   EXPECT_EQ(finding(checks, "simulated cluster"), Finding::ok);
 }
@@ -119,14 +134,15 @@ TEST(Checks, MissingPrivilegesAreExplainedAndGrantedInOneStatement) {
   const std::string again =
       "the user watcher may not read crdb_internal.gossip_liveness: run GRANT SYSTEM "
       "VIEWCLUSTERMETADATA TO watcher";
-  const auto checks = check_grants(state, {again});
+  const auto checks = check_grants(client::read_state(state), {again});
   EXPECT_EQ(checks.size(), 3U) << "one for each privilege, and the statement";
   const auto text = checks_text(checks, Paint{});
   EXPECT_THAT(text, HasSubstr("not known without it: which nodes are live"));
   EXPECT_THAT(text,
               HasSubstr("run GRANT SYSTEM VIEWCLUSTERMETADATA, VIEWSYSTEMTABLE TO watcher;\n"));
-  EXPECT_THAT(checks_text(check_exporter(state), Paint{}), Not(HasSubstr("GRANT")));
-  EXPECT_TRUE(check_grants(fixture("snapshot.json"), {}).empty());
+  EXPECT_THAT(checks_text(check_exporter(client::read_state(state)), Paint{}),
+              Not(HasSubstr("GRANT")));
+  EXPECT_TRUE(check_grants(client::read_state(fixture("snapshot.json")), {}).empty());
 }
 
 TEST(Checks, TheAdminRoleIsAStatementOfItsOwn) {
@@ -144,12 +160,13 @@ TEST(Checks, ADaemonThatIsAwayIsOneLine) {
 
 TEST(Checks, ChaosdsGuardRuntimeModeAndLever) {
   auto able = fixture("chaos-capabilities.json");
-  EXPECT_EQ(finding(check_chaosd(able), "guard is off"), Finding::warning);
+  EXPECT_EQ(finding(check_chaosd(api::decode<api::Capabilities>(able)), "guard is off"),
+            Finding::warning);
   able["guard"] = "enforce";
   able["runtime_ok"] = false;
   able["mode"] = "heal-only";
   able["lever_engaged"] = true;
-  const auto checks = check_chaosd(able);
+  const auto checks = check_chaosd(api::decode<api::Capabilities>(able));
   EXPECT_EQ(finding(checks, "guard asks"), Finding::ok);
   EXPECT_EQ(finding(checks, "does not answer"), Finding::problem);
   EXPECT_EQ(finding(checks, "heal-only"), Finding::warning);
@@ -165,16 +182,17 @@ TEST(Checks, KindsOfFaultThatCannotRunAreListedWithTheirReason) {
   able["faults"] = {kind("kill", "supported", ""), kind("net.loss", "unsupported", "no image"),
                     kind("memory.pressure", "degraded", "may swap"),
                     kind("disk.fill", "unsupported", "no image")};
-  const auto checks = check_chaosd(able);
+  const auto checks = check_chaosd(api::decode<api::Capabilities>(able));
   EXPECT_EQ(finding(checks, "net.loss and disk.fill cannot be injected: no image"),
             Finding::warning);
   EXPECT_THAT(checks_text(checks, Paint{}), Not(HasSubstr("memory.pressure")));
   able["runtime_ok"] = false;
-  EXPECT_THAT(checks_text(check_chaosd(able), Paint{}), Not(HasSubstr("net.loss")));
+  EXPECT_THAT(checks_text(check_chaosd(api::decode<api::Capabilities>(able)), Paint{}),
+              Not(HasSubstr("net.loss")));
 }
 
 TEST(Checks, TargetsThatAreMissingOrUnknown) {
-  const auto with = [](json targets) { return json{{"targets", std::move(targets)}}; };
+  const auto with = [](json targets) { return targets_in(json{{"targets", std::move(targets)}}); };
   const json running{{"name", "crdb-1"}, {"state", "running"}};
   const json unknown{{"name", "crdb-2"}, {"state", "unknown"}, {"reason", "the host is away"}};
   EXPECT_TRUE(check_targets(with(json::array({running}))).empty());
@@ -182,6 +200,18 @@ TEST(Checks, TargetsThatAreMissingOrUnknown) {
   const auto checks = check_targets(with(json::array({running, unknown})));
   ASSERT_EQ(checks.size(), 1U);
   EXPECT_EQ(checks[0].sentence, "chaosd does not know whether crdb-2 runs: the host is away");
+}
+
+// An exporter's state has only the text of an error, so the two sides must agree on it.
+TEST(Refusals, AreUnderstoodAsTheExporterWritesThem) {
+  const auto written = [](const char* sqlstate, const char* message) {
+    return sql::explain_refusal(
+               {sqlstate, message, "SELECT 1 FROM crdb_internal.gossip_nodes", "usr", {}, {}})
+        .message;
+  };
+  EXPECT_EQ(check_grants({}, {written("42501", "no")}).size(), 2U);
+  EXPECT_TRUE(
+      sql::is_throttled(written("XXC02", "maximum number of concurrently open transactions")));
 }
 
 }  // namespace

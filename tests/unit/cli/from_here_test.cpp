@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/client/exporter_client.hpp"
 #include "tests/unit/cli/fixture.hpp"
 
 namespace faultline::cli {
@@ -9,10 +10,11 @@ namespace {
 
 using testing::HasSubstr;
 
-nlohmann::json running(const std::string& tag) {
-  const auto version =
+ClusterSnapshot running(const std::string& tag) {
+  ClusterSnapshot state;
+  state.cluster.version =
       "CockroachDB CCL " + tag + " (x86_64-pc-linux-gnu, built 2024/10/10, go1.22)";
-  return {{"cluster", {{"simulated", false}, {"version", version}}}};
+  return state;
 }
 
 TEST(Licence, IsNeededByReleasesThatLimitClustersWithoutOne) {
@@ -35,15 +37,17 @@ TEST(Licence, EndsAndMayBeUnknown) {
 }
 
 TEST(Licence, IsNotNeededByTheRecordedServer) {
-  EXPECT_EQ(check_licence(fixture("snapshot.json"), 0).sentence, "v22.1.0 needs no licence");
+  EXPECT_EQ(check_licence(client::read_state(fixture("snapshot.json")), 0).sentence,
+            "v22.1.0 needs no licence");
 }
 
 TEST(Licence, IsAProblemWhileANodeThrottlesWhateverItsExpiry) {
   auto state = running("v25.4.1");
-  state["sources"] = {{{"name", "gossip"},
-                       {"error",
-                        "XXC02: The maximum number of concurrently open transactions has been "
-                        "reached because the license requires diagnostic reporting"}}};
+  auto& source = state.sources.emplace_back();
+  source.name = "gossip";
+  source.error =
+      "XXC02: The maximum number of concurrently open transactions has been "
+      "reached because the license requires diagnostic reporting";
   const auto check = check_licence(state, 90 * 86'400);
   EXPECT_EQ(check.finding, Finding::problem);
   EXPECT_THAT(check.sentence, HasSubstr("refused the source gossip"));
@@ -64,7 +68,7 @@ TEST(Licence, IsReadFromALargePageWithHelpAndLabels) {
 }
 
 TEST(Reach, IsThatOfThisMachine) {
-  const auto state = fixture("snapshot.json");
+  const auto state = client::read_state(fixture("snapshot.json"));
   const auto checks = check_reach(state, {{{1, "refused"}, {2, "refused"}}, {}});
   ASSERT_EQ(checks.size(), 1U) << "n2 is down, which is another line";
   EXPECT_THAT(checks[0].sentence, HasSubstr("n1 cannot be reached from this machine (refused)"));

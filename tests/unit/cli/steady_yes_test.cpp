@@ -19,13 +19,14 @@ struct Waited {
     for (const char one : answers) {
       if (wait.is_over()) break;
       const SteadyTime now{std::chrono::seconds{asked++}};
-      const nlohmann::json answer{
-          {"answer", words.at(one)}, {"reason", "it is " + words.at(one)}, {"pending", one == 'p'}};
+      auto answer = unknown_answer("it is " + words.at(one));
+      answer.answer = *parse_enum<AdviceAnswer>(words.at(one));
+      answer.pending = one == 'p';
       if (auto line = wait.hear(answer, now, now); !line.empty()) lines.push_back(std::move(line));
     }
   }
   [[nodiscard]] std::string end() const {
-    return wait.is_over() ? wait.answer().at("answer").get<std::string>() : "goes on";
+    return wait.is_over() ? std::string{to_string(wait.answer().answer)} : "goes on";
   }
 
   SteadyYes wait;
@@ -49,7 +50,7 @@ TEST(SteadyYes, AtTheLimitTheLastAnswerCountsAndAYoungYesIsUnknown) {
   EXPECT_EQ(Waited(2, 2, "yyy").end(), "yes");
   const Waited young{3, 10, "nyyy"};
   EXPECT_EQ(young.end(), "unknown");
-  EXPECT_THAT(young.wait.answer().dump(), HasSubstr("yes for only 2 s of 10 s"));
+  EXPECT_THAT(young.wait.answer().reason, HasSubstr("yes for only 2 s of 10 s"));
 }
 
 TEST(SteadyYes, SaysWhatItWaitsForWhenThatChanges) {

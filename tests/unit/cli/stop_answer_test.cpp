@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "cli/client/node_choice.hpp"
+#include "common/client/exporter_client.hpp"
+#include "common/wire/json_write.hpp"
 #include "tests/unit/cli/fixture.hpp"
 
 namespace faultline::cli {
@@ -21,7 +23,7 @@ TEST(StopAnswer, ANoListsTablesRangesAndWhatToWaitFor) {
                  {"note", ""},
                  {"tables", json::array({"bank.accounts", "bank.orders"})}});
   impact["ranges"][2]["table"] = "bank.accounts";
-  const auto text = answer_text(answer_json(impact), Paint{false});
+  const auto text = answer_text(answer_of(client::read_impact(impact)), Paint{false});
   EXPECT_THAT(text, testing::StartsWith("No: 65 ranges would lose quorum.\n"));
   EXPECT_THAT(text, HasSubstr("unavailable: bank.accounts and bank.orders\n"));
   EXPECT_THAT(text, HasSubstr("  r2 /System/NodeLiveness: 1 of 3 replicas left\n"));
@@ -36,7 +38,8 @@ TEST(StopAnswer, IsTheDocumentsWhateverItsNumbersSay) {
                                     {"cannot_tell", "unknown"},
                                     {"a word of a later release", "unknown"}}) {
     impact["answer"] = given;
-    const auto answer = answer_json(impact);
+    impact["of_a_later_release"] = 1;
+    const auto answer = answer_json(answer_of(client::read_impact(impact)));
     EXPECT_EQ(answer["answer"], word);
     EXPECT_EQ(answer["reason"], impact["answer_sentence"]);
     EXPECT_EQ(answer["impact"], impact);
@@ -47,26 +50,37 @@ TEST(StopAnswer, AnExporterOfAnEarlierReleaseCannotTell) {
   auto impact = fixture("impact.json");
   impact["quorum_lost"] = 0;
   impact.erase("answer");
-  EXPECT_THAT(answer_text(answer_json(impact), Paint{false}),
+  EXPECT_THAT(answer_text(answer_of(client::read_impact(impact)), Paint{false}),
               testing::StartsWith("Unknown: this exporter is too old"));
 }
 
 TEST(NodeChoice, ByIdContainerAddressAndLocality) {
-  const auto state = fixture("snapshot.json");
+  const auto state = client::read_state(fixture("snapshot.json"));
   EXPECT_THAT(choose_nodes(state, {"crdb-3", "n1", "127.0.0.1:26257"}, {}).value(),
-              ElementsAre(1, 3));
-  EXPECT_THAT(choose_nodes(state, {"3"}, {}).value(), ElementsAre(3));
-  EXPECT_THAT(choose_nodes(state, {}, {"zone=b", "region=eu"}).value(), ElementsAre(2));
+              ElementsAre(NodeId{1}, NodeId{3}));
+  EXPECT_THAT(choose_nodes(state, {"3"}, {}).value(), ElementsAre(NodeId{3}));
+  EXPECT_THAT(choose_nodes(state, {}, {"zone=b", "region=eu"}).value(), ElementsAre(NodeId{2}));
+}
+
+TEST(NodeChoice, ByPodNamespaceAndContainerIdAsTheExporterWritesThem) {
+  ClusterSnapshot written = client::read_state(fixture("snapshot.json"));
+  written.nodes[0].container.id = "0123456789abcdef0123";
+  written.nodes[1].container.id = "pod:prod/crdb-2";
+  const auto state = client::read_state(wire::to_json(written));
+  EXPECT_THAT(choose_nodes(state, {"0123456789ab"}, {}).value(), ElementsAre(NodeId{1}));
+  EXPECT_THAT(choose_nodes(state, {"pod/crdb-2"}, {}).value(), ElementsAre(NodeId{2}));
+  EXPECT_THAT(choose_nodes(state, {"prod/crdb-2"}, {}).value(), ElementsAre(NodeId{2}));
+  EXPECT_FALSE(choose_nodes(state, {"test/crdb-2"}, {}));
 }
 
 TEST(NodeChoice, AContainersNameWinsOverANodeId) {
-  auto state = fixture("snapshot.json");
-  state["nodes"][2]["container"]["name"] = "n1";
-  EXPECT_THAT(choose_nodes(state, {"n1"}, {}).value(), ElementsAre(3));
+  auto state = client::read_state(fixture("snapshot.json"));
+  state.nodes[2].container.name = "n1";
+  EXPECT_THAT(choose_nodes(state, {"n1"}, {}).value(), ElementsAre(NodeId{3}));
 }
 
 TEST(NodeChoice, WhatNobodyIsCalledIsInvalid) {
-  const auto state = fixture("snapshot.json");
+  const auto state = client::read_state(fixture("snapshot.json"));
   EXPECT_EQ(choose_nodes(state, {"n9"}, {}).error().message,
             "unknown node n9; the cluster has n1, n2 and n3");
   EXPECT_THAT(choose_nodes(state, {"crbd-3"}, {}).error().message,

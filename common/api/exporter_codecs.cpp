@@ -1,0 +1,14 @@
+#include "common/api/define_codec.hpp"
+#include "common/api/questions.hpp"
+#include "common/api/reservations.hpp"
+
+namespace faultline::api {
+
+FAULTLINE_CODEC(Impact);
+FAULTLINE_CODEC(Decommission);
+FAULTLINE_CODEC(RestartPlan);
+FAULTLINE_CODEC(Survival);
+FAULTLINE_CODEC(Reserved);
+FAULTLINE_CODEC(ReservationList);
+
+}  // namespace faultline::api

@@ -1,0 +1,154 @@
+#include "common/client/exporter_client.hpp"
+
+#include <utility>
+
+#include "common/base/percent_encode.hpp"
+#include "common/wire/json_lenient.hpp"
+#include "common/wire/json_read.hpp"
+#include "common/wire/snapshot_read.hpp"
+
+namespace faultline::client {
+
+namespace {
+
+/// Tells a missing answer from one that only a later release knows.
+struct SpelledAnswer {
+  std::string answer;
+  FAULTLINE_FIELDS(answer);
+};
+
+/// "nodes=1,2&"; empty without nodes.
+std::string nodes_parameter(const char* name, const std::vector<NodeId>& nodes) {
+  std::string ids;
+  for (const auto id : nodes) ids += (ids.empty() ? "=" : ",") + std::to_string(id.value);
+  return ids.empty() ? "" : name + ids + "&";
+}
+
+std::string text_parameter(const std::string& name, std::string_view value) {
+  return name + "=" + percent_encoded(value) + "&";
+}
+
+}  // namespace
+
+ExporterClient::ExporterClient(net::HttpService service, net::AddressBook& book)
+    : connection_("the exporter", "--exporter", std::move(service), book) {}
+
+Result<Received<ClusterSnapshot>> ExporterClient::state(milliseconds limit) {
+  auto document = connection_.get(kStateRoute, limit);
+  if (document) return read_state(std::move(*document));
+  // Every exporter has this page.
+  return document.error().code == ErrorCode::not_found ? connection_.another_program()
+                                                       : document.error();
+}
+
+Result<Ranges> ExporterClient::ranges() {
+  const auto document = connection_.get("/api/v1/ranges?leases=0");
+  if (!document) return document.error();
+  return wire::read_leniently<Ranges>(*document, wire::Texts::printable);
+}
+
+Result<TableLeases> ExporterClient::leaseholders(const std::string& table, milliseconds limit) {
+  const auto document =
+      connection_.get(kLeaseholdersRoute + ("?table=" + percent_encoded(table)), limit);
+  if (!document) return document.error();
+  // Strictly, because the answer chooses the target of a fault.
+  return wire::read<TableLeases>(wire::with_printable_texts(*document));
+}
+
+Result<Received<Impact>> ExporterClient::ask(const api::ImpactRequest& request,
+                                             const AskOptions& options) {
+  const auto query = nodes_parameter("nodes", request.nodes) +
+                     text_parameter("fault", to_string(request.fault)) +
+                     nodes_parameter("from", request.from);
+  auto document = get_answer(request.kPath, query, options);
+  if (!document) return document.error();
+  return read_impact(std::move(*document));
+}
+
+Result<Received<Decommission>> ExporterClient::ask(const api::DecommissionRequest& request,
+                                                   const AskOptions& options) {
+  const auto query = nodes_parameter("nodes", request.nodes);
+  return received<Decommission>(get_answer(request.kPath, query, options));
+}
+
+Result<Received<RestartPlan>> ExporterClient::ask(const api::RestartPlanRequest& request,
+                                                  const AskOptions& options) {
+  const auto query = text_parameter("max_parallel", std::to_string(request.max_parallel));
+  return received<RestartPlan>(get_answer(request.kPath, query, options));
+}
+
+Result<Received<Survival>> ExporterClient::ask(const api::SurvivalRequest& request,
+                                               const AskOptions& options) {
+  std::string query = request.require ? text_parameter("require", to_string(*request.require)) : "";
+  for (const auto& database : request.databases) query += text_parameter("database", database);
+  return received<Survival>(get_answer(request.kPath, query, options));
+}
+
+Result<Received<api::Reserved>> ExporterClient::reserve(const api::ReserveRequest& request,
+                                                        const AskOptions& options) {
+  const auto target = std::string{request.kPath} + "?" + nodes_parameter("nodes", request.nodes) +
+                      text_parameter("duration_ms", std::to_string(request.duration.count())) +
+                      text_parameter("holder", request.holder) +
+                      "wait_ms=" + std::to_string(options.wait.count());
+  auto answer = received<api::Reserved>(connection_.post(target, nullptr, options.limit));
+  if (answer && answer->impact.answer == ImpactAnswer::yes && !answer->reservation) {
+    return connection_.another_program(" (it says yes and reserves nothing)");
+  }
+  return answer;
+}
+
+Result<Received<api::ReservationList>> ExporterClient::reservations() {
+  return received<api::ReservationList>(connection_.get(std::string{api::ReserveRequest::kPath}));
+}
+
+Status ExporterClient::release(const std::string& id) {
+  const auto released =
+      connection_.remove(std::string{api::ReserveRequest::kPath} + "/" + percent_encoded(id));
+  return released ? Status{kDone} : released.error();
+}
+
+Result<report::Report> ExporterClient::report(const std::string& id, milliseconds limit) {
+  const auto document = connection_.get(kReportsRoute + id, limit);
+  if (!document) return document.error();
+  return read_report(*document);
+}
+
+Result<std::string> ExporterClient::report_text(const std::string& id, milliseconds limit,
+                                                const std::string& format) {
+  return connection_.get_text(kReportsRoute + id + (format.empty() ? "" : "?format=" + format),
+                              limit);
+}
+
+Result<std::string> ExporterClient::recording(const RecordingRequest& request, milliseconds limit) {
+  std::string target = "/api/v1/recording?from=" + std::to_string(to_ms(request.from));
+  if (request.to) target += "&to=" + std::to_string(to_ms(*request.to));
+  if (request.step.count() > 0) target += "&step=" + std::to_string(request.step.count());
+  return connection_.get_text(target, limit);
+}
+
+Result<nlohmann::json> ExporterClient::get_answer(std::string_view path, const std::string& query,
+                                                  const AskOptions& options) {
+  const auto target = std::string{path} + "?" + query +
+                      (options.ignores_chaosd ? "chaosd=ignore&" : "") +
+                      "wait_ms=" + std::to_string(options.wait.count());
+  return connection_.get(target, options.limit);
+}
+
+Received<ClusterSnapshot> read_state(nlohmann::json document) {
+  return {wire::read_snapshot(wire::with_printable_texts(document)), std::move(document)};
+}
+
+Received<Impact> read_impact(nlohmann::json document) {
+  auto impact = api::decode<Impact>(document);
+  if (wire::read_leniently<SpelledAnswer>(document, wire::Texts::verbatim).answer.empty()) {
+    impact.answer_sentence = "this exporter is too old to prove that the nodes are alive";
+    impact.wait_for = "Update it, or ask the cluster itself with --cockroach.sql";
+  }
+  return {std::move(impact), std::move(document)};
+}
+
+report::Report read_report(const nlohmann::json& document) {
+  return wire::read_leniently<report::Report>(document, wire::Texts::printable);
+}
+
+}  // namespace faultline::client
