@@ -76,7 +76,9 @@ Status Ledger::open(const std::vector<FaultRecord>& records,
   for (const auto& record : records) {
     Entry entry{record, {}, false};
     entry.progress.ticket = ticket;
-    if (auto written = write(entry, record); !written) {
+    auto written = append_missing_states();
+    if (written) written = write(entry, record);
+    if (!written) {
       // The records before it are on disk as queued, and no worker has claimed them yet.
       for (std::size_t i = before; i < entries_.size(); ++i) {
         undo_entry(entries_[i], "the other faults could not be recorded");
@@ -214,6 +216,17 @@ Status Ledger::append(const FaultRecord& record) {
   return written;
 }
 
+/// A fault whose end is missing in the journal is undone again after a restart, which would also
+/// undo a newer fault on the same target.
+Status Ledger::append_missing_states() {
+  for (auto& entry : entries_) {
+    if (entry.is_on_disk) continue;
+    if (auto written = append(entry.record); !written) return written;
+    entry.is_on_disk = true;
+  }
+  return kDone;
+}
+
 Status Ledger::write(Entry& entry, const FaultRecord& record) {
   const std::string state{to_string(record.view.state)};
   fault_point("before:" + state);
@@ -224,6 +237,7 @@ Status Ledger::write(Entry& entry, const FaultRecord& record) {
       record.view.state == FaultState::queued || record.view.state == FaultState::injecting;
   if (!written && begins) return written;
   entry.record = record;
+  entry.is_on_disk = written.has_value();
   publish(record.view);
   return written;
 }

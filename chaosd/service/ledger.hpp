@@ -146,6 +146,7 @@ class Ledger {
     Progress progress;
     bool claimed = false;
     milliseconds outcome_on_disk{0};  ///< Outcome::watched when it was last written.
+    bool is_on_disk = true;           ///< False: the journal has an earlier state of it.
   };
   using Wanted = std::function<bool(const FaultRecord&)>;
 
@@ -161,6 +162,7 @@ class Ledger {
   std::vector<FaultView> undo_open(const Wanted& wanted, const std::string& reason);
   FaultView undo_entry(Entry& entry, const std::string& reason);
   Status append(const FaultRecord& record);
+  Status append_missing_states();
   Status write(Entry& entry, const FaultRecord& record);
   void wake_workers();
   void mark_overdue(const Now& now);

@@ -1,5 +1,6 @@
 // A fault ends when its target is listed as running again, so that the next one is not refused.
 #include "tests/unit/chaosd/chaosd_under_test.hpp"
+#include "tests/unit/chaosd/full_disk.hpp"
 
 namespace faultline::chaos {
 namespace {
@@ -55,6 +56,21 @@ TEST_P(FaultEnding, WhatIsUndoneAndWaitsToBeListedIsNotOverdue) {
   work_for(4s);
   EXPECT_EQ(life->fault(id).state, FaultState::reverting);
   EXPECT_FALSE(life->fault(id).overdue);
+}
+
+TEST_P(FaultEnding, AnEndThatAFullDiskMissedDoesNotEndANewerFaultAfterARestart) {
+  const FaultId older = life->inject(GetParam(), "n2", 10).id;
+  life->pass(1s);
+  {
+    const FullDisk full;
+    life->pass(12s);
+  }
+  ASSERT_EQ(life->fault(older).state, FaultState::reverted);
+  const FaultId newer = life->inject(GetParam(), "n2").id;
+  life->pass(1s);
+  begin().pass(10s);
+  EXPECT_EQ(life->fault(newer).state, FaultState::active);
+  EXPECT_NE(world.at("n2").state, ContainerState::running);
 }
 
 INSTANTIATE_TEST_SUITE_P(Kinds, FaultEnding,
