@@ -37,6 +37,14 @@ bool was_killed_by_it(const TargetInfo& target, const std::string& run) {
          target.exit_code == kBySigkill && target.instance == run;
 }
 
+/// An update that meets a restart can fail after the new run has taken our limit. The Engine then
+/// reports the old limit while the kernel has ours, so its report proves nothing after a restart.
+bool has_restarted(Runtime& runtime, const FaultOrder& order, const std::string& run,
+                   Deadline deadline) {
+  const auto target = runtime.inspect(order.target_id, deadline);
+  return target && !run.empty() && !runtime.is_same_run(run, target->instance);
+}
+
 Result<LimitsControl*> control_of(Runtime& runtime) {
   if (LimitsControl* const control = runtime.limits()) return control;
   return Error{ErrorCode::unsupported, needs_containers("limits need containers")};
@@ -108,7 +116,7 @@ Status LimitsFault::undo(Runtime& runtime, const FaultOrder& order, Deadline dea
   if (!saved) return saved.error();
   auto now = (*control)->read(order.target_id, deadline);
   const auto is_back = [&] { return same(*now, saved->before) && !is_half_back(*now, *saved); };
-  if (now && !is_back()) {
+  if (now && (!is_back() || has_restarted(runtime, order, saved->run, deadline))) {
     if (!same(*now, saved->ours) && !same(*now, saved->before)) return kDone;
     if (auto done = set(**control, order.target_id, saved->before, deadline); !done) {
       return unless_gone(done.error());

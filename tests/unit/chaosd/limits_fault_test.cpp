@@ -55,6 +55,17 @@ TEST_F(LimitsLife, ALimitThatIsSetOnlyAfterTheEnginesSilenceIsPutBack) {
   EXPECT_EQ(life->fault(id).state, FaultState::failed);
 }
 
+TEST_F(LimitsLife, AnUpdateThatFailedBesideARestartIsPutBackWhateverTheEngineReports) {
+  world.errors["set_cpu"] = {ErrorCode::upstream, "cannot update a stopped container"};
+  const auto id = inject(FaultKind::cpu_throttle).id;
+  world.errors.clear();
+  world.calls.clear();
+  world.start("n1");
+  life->pass(5s);
+  EXPECT_THAT(world.calls, ::testing::Contains("set_cpu id-n1"));
+  EXPECT_EQ(life->fault(id).state, FaultState::failed);
+}
+
 TEST_F(LimitsLife, LimitsThatSomeoneElseHasChangedSinceStay) {
   const auto id = inject(FaultKind::memory_pressure, 10).id;
   world.limits["id-n1"].memory = 12345678;
