@@ -21,12 +21,12 @@ Result<Runtimes> Runtimes::create(const ChaosdConfig& config, net::AddressBook& 
   }
   // Each is tried here. What becomes unusable since is reported by the next request.
   if (config.runtime == RuntimeKind::kubernetes) {
-    if (auto tried = make_kubernetes_runtime(config.kubernetes, book); !tried) return tried.error();
-    made.hosts_.push_back({"", [&config, &book](bool) {
-                             return make_kubernetes_runtime(config.kubernetes, book).value();
-                           }});
+    const auto factory = kubernetes_runtimes(config.kubernetes, book);
+    if (!factory) return factory.error();
+    made.hosts_.push_back({"", [make = *factory](bool) { return make(); }});
     return made;
   }
+  FAULTLINE_ENSURE(config.runtime == RuntimeKind::docker, "every kind of runtime is made here");
   const auto hosts = read_docker_hosts(config.docker);
   if (!hosts) return hosts.error();
   *made.only_ = config.docker_containers;

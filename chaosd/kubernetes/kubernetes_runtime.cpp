@@ -298,8 +298,8 @@ Status KubernetesRuntime::wait_for_change(Deadline deadline, const std::stop_tok
 
 }  // namespace
 
-Result<std::unique_ptr<Runtime>> make_kubernetes_runtime(const KubernetesOptions& options,
-                                                         net::AddressBook& book) {
+Result<RuntimeFactory> kubernetes_runtimes(const KubernetesOptions& options,
+                                           net::AddressBook& book) {
   const auto logins = Renewed<Login>::create(
       [options](const WatchFile& watch) { return read_login(options, watch); });
   if (!logins) return logins.error();
@@ -315,8 +315,9 @@ Result<std::unique_ptr<Runtime>> make_kubernetes_runtime(const KubernetesOptions
                      "\" is not a label of at most 63 characters, such as io.faultline.target",
                  "--kubernetes.label"};
   }
-  return std::unique_ptr<Runtime>{
-      std::make_unique<KubernetesRuntime>(*logins, std::move(space), options.label, book)};
+  return RuntimeFactory{[logins = *logins, space, label = options.label, &book] {
+    return std::make_unique<KubernetesRuntime>(logins, space, label, book);
+  }};
 }
 
 }  // namespace faultline::chaos

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "chaosd/kubernetes/login.hpp"
@@ -8,10 +9,12 @@
 
 namespace faultline::chaos {
 
+using RuntimeFactory = std::function<std::unique_ptr<Runtime>()>;
+
 /// The pods of one namespace that opted in. Faults are objects of Chaos Mesh (see Runtime::holds);
 /// the verbs of other runtimes are `unsupported`. `invalid` with the flag that is wrong. `book`
-/// outlives it.
-[[nodiscard]] Result<std::unique_ptr<Runtime>> make_kubernetes_runtime(
-    const KubernetesOptions& options, net::AddressBook& book);
+/// outlives them. The runtimes share one login, so making one cannot fail.
+[[nodiscard]] Result<RuntimeFactory> kubernetes_runtimes(const KubernetesOptions& options,
+                                                         net::AddressBook& book);
 
 }  // namespace faultline::chaos
