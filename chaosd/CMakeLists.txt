@@ -12,7 +12,7 @@ string(SUBSTRING "${FAULTLINE_OPENAPI}" ${components} -1 FAULTLINE_OPENAPI_COMPO
 configure_file(http/openapi.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp @ONLY)
 
 faultline_library(chaosd_runtime
-  SOURCES runtime/capability.cpp runtime/disk_limits.cpp runtime/hosts.cpp runtime/limits.cpp runtime/net_rules.cpp runtime/ownership_marks.cpp runtime/read_time.cpp
+  SOURCES runtime/capability.cpp runtime/disk_limits.cpp runtime/hosts.cpp runtime/limits.cpp runtime/net_rules.cpp runtime/ownership_marks.cpp
   LINKS faultline_common)
 
 # Requests to a Docker Engine, which `faultline up` makes as well.
@@ -51,6 +51,7 @@ faultline_library(faultline_chaosd
     http/fault_request.cpp http/fault_routes.cpp http/idempotency.cpp http/reply.cpp http/request.cpp http/request_reader.cpp
     http/chunked_body.cpp http/server.cpp http/service_routes.cpp http/target_routes.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
+    http/router.cpp
   LINKS chaosd_core PkgConfig::PISTACHE prometheus-cpp::core faultline_yaml)
 
 add_subdirectory(nethold)

@@ -5,32 +5,41 @@ configure_file(scenario/scenario_schema.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/scena
 
 faultline_library(faultline_cli
   SOURCES
-    program/installation.cpp faults/node_ids.cpp
-    faults/fault_order.cpp doctor/from_here.cpp doctor/grants.cpp program/guide.cpp program/program.cpp scenario/scenario_file.cpp scenario/scenario_values.cpp program/session.cpp program/settings.cpp
+    application/command.cpp application/definition.cpp application/history.cpp
+    application/http_check.cpp application/keeper.cpp application/output.cpp application/pulse.cpp
+    application/sql_access.cpp application/sql_check.cpp application/trial.cpp
+    client/direct_source.cpp client/event_poll.cpp client/exporter_source.cpp client/fault_watch.cpp
+    client/interrupt.cpp client/node_choice.cpp client/run_watch.cpp client/with_judgement.cpp
+    commands/advice.cpp commands/can_i.cpp commands/completion.cpp commands/consent.cpp
+    commands/demo.cpp commands/direct_flags.cpp commands/doctor.cpp commands/fault.cpp
+    commands/flags.cpp commands/heal.cpp commands/helper_image.cpp commands/launch_flags.cpp
+    commands/manual.cpp commands/plan.cpp commands/reports.cpp commands/reverting.cpp
+    commands/run.cpp commands/run_files.cpp commands/run_preview.cpp commands/scenario_run.cpp
+    commands/scenarios.cpp commands/status.cpp commands/up.cpp
+    containers/attached.cpp containers/container.cpp containers/discovery.cpp containers/engine.cpp
+    containers/helper_image.cpp containers/name_keeper.cpp containers/wiring.cpp
+    doctor/checks.cpp doctor/from_here.cpp doctor/grants.cpp doctor/range_checks.cpp
+    doctor/wiring_checks.cpp
+    faults/fault_order.cpp faults/manifests.cpp faults/node_ids.cpp
+    launch/child.cpp launch/cluster_access.cpp launch/demo_cluster.cpp launch/folders.cpp
+    launch/left_faults.cpp launch/ports.cpp launch/process_id.cpp launch/readiness.cpp
+    launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp launch/wiring.cpp
+    maintenance/steady_yes.cpp maintenance/stop_answer.cpp
+    program/guide.cpp program/installation.cpp program/program.cpp program/session.cpp
+    program/settings.cpp
+    scenario/scenario_file.cpp scenario/scenario_library.cpp scenario/scenario_values.cpp
+    scenario/schema_check.cpp
+    view/advice_text.cpp view/fault_text.cpp view/live_text.cpp view/plan_text.cpp
+    view/report_text.cpp view/status_text.cpp view/table.cpp view/words.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/scenario_schema.cpp
-    client/api.cpp client/direct_source.cpp client/event_poll.cpp client/exporter_source.cpp client/fault_watch.cpp
-    commands/advice.cpp maintenance/steady_yes.cpp view/advice_text.cpp
-    client/interrupt.cpp client/run_watch.cpp
-    commands/can_i.cpp commands/completion.cpp commands/consent.cpp commands/direct_flags.cpp commands/doctor.cpp
-    commands/fault.cpp commands/flags.cpp commands/heal.cpp commands/manual.cpp commands/plan.cpp commands/reports.cpp
-    commands/reverting.cpp commands/run.cpp commands/scenario_run.cpp commands/status.cpp
-    commands/run_files.cpp commands/run_preview.cpp
-    application/command.cpp application/definition.cpp application/history.cpp application/http_check.cpp application/keeper.cpp
-    application/output.cpp application/pulse.cpp application/sql_access.cpp application/sql_check.cpp application/trial.cpp
-    commands/demo.cpp commands/launch_flags.cpp commands/up.cpp
-    launch/child.cpp launch/cluster_access.cpp launch/demo_cluster.cpp launch/folders.cpp launch/left_faults.cpp launch/ports.cpp
-    launch/process_id.cpp launch/readiness.cpp launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp launch/wiring.cpp
-    commands/helper_image.cpp commands/scenarios.cpp scenario/scenario_library.cpp doctor/wiring_checks.cpp client/with_judgement.cpp
-    containers/attached.cpp containers/container.cpp containers/discovery.cpp containers/engine.cpp containers/helper_image.cpp containers/name_keeper.cpp
-    containers/wiring.cpp
-    doctor/checks.cpp view/fault_text.cpp view/live_text.cpp view/manifests.cpp
-    client/node_choice.cpp view/plan_text.cpp view/report_text.cpp scenario/schema_check.cpp view/status_text.cpp
-    maintenance/stop_answer.cpp view/table.cpp view/words.cpp doctor/range_checks.cpp
+    commands/release.cpp maintenance/holder.cpp maintenance/joining_nodes.cpp
+    commands/rolling_restart.cpp view/restart_text.cpp
+    restart/placeholders.cpp restart/restart_process.cpp restart/restart_tracker.cpp restart/rolling_restart.cpp
   LINKS faultline_common faultline_exporter chaosd_engine)
 
 faultline_program(cli OUTPUT faultline SOURCES main.cpp LINKS faultline_cli)
 
-# The build folder looks like an installation: see installation.hpp.
+# The build folder looks like an installation: see program/installation.hpp.
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/faultline)
 foreach(shared scenarios examples docs/runbooks Caddyfile)
   get_filename_component(name ${shared} NAME)

@@ -15,7 +15,9 @@ int main(int argc, char** argv) {
   add_demo(program);
   add_up(program);
   add_can_i(program);
+  add_release(program);
   add_restart_plan(program);
+  add_rolling_restart(program);
   add_survival(program);
   add_status(program);
   add_fault(program);

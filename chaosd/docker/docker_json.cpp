@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <optional>
 
-#include "chaosd/runtime/read_time.hpp"
 #include "chaosd/runtime/text.hpp"
 #include "common/base/percent_encode.hpp"
+#include "common/base/read_time.hpp"
 #include "common/net/address_book.hpp"
 #include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"

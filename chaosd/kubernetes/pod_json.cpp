@@ -5,9 +5,9 @@
 #include <cstdlib>
 
 #include "chaosd/kubernetes/node_container.hpp"
-#include "chaosd/runtime/read_time.hpp"
 #include "chaosd/runtime/text.hpp"
 #include "common/base/read_file.hpp"
+#include "common/base/read_time.hpp"
 #include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 

@@ -29,8 +29,8 @@ constexpr const char* kExitCodes = R"(Exit codes:
 Settings come from flags, then the environment, then ~/.config/faultline.yaml with lines such
 as "exporter: http://localhost:8095". If none of them names a daemon, a running `faultline demo` or
 `faultline up` is used. Answers come from faultline-exporter, or from the cluster itself if you give
---url or a --cockroach flag to can-i, restart-plan, survival or doctor. run uses these flags for its
-SQL checks. faultline-chaosd injects the faults.)";
+--url or a --cockroach flag to can-i, restart-plan, rolling-restart, survival or doctor. run uses
+these flags for its SQL checks. faultline-chaosd injects the faults.)";
 
 std::optional<std::string> from_environment(const char* name) {
   const char* value = std::getenv(name);
@@ -176,7 +176,7 @@ int Program::run(int argc, const char* const* argv) {
     return kOk;
   }
   try {
-    app_.parse(argc, argv);
+    app_.parse(take_rest(argc, argv), argv);
   } catch (const CLI::Success& asked) {  // Help or version.
     std::ostringstream text;
     const int code = app_.exit(asked, text);
@@ -190,6 +190,20 @@ int Program::run(int argc, const char* const* argv) {
   } catch (const std::exception& error) {
     return give_up(kCouldNotRun, std::string{"unexpected error: "} + error.what());
   }
+}
+
+int Program::take_rest(int argc, const char* const* argv) const {
+  const auto* const end = argv + argc;
+  const auto* const mark = std::find(argv, end, std::string_view{"--"});
+  for (const auto* word = argv + 1; word < mark && mark != end; ++word) {
+    const auto named =
+        app_.get_subcommands([&](const CLI::App* one) { return one->get_name() == *word; });
+    if (named.empty()) continue;
+    if (!rests_.contains(named.front())) break;
+    rests_.at(named.front())->assign(mark + 1, end);
+    return static_cast<int>(mark - argv);
+  }
+  return argc;
 }
 
 int Program::give_up(ExitCode code, const std::string& why) const {

@@ -3,6 +3,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <vector>
 
 #include <CLI/CLI.hpp>
 #include <nlohmann/json_fwd.hpp>
@@ -34,6 +35,10 @@ class Program {
   void on_failure(const CLI::App& command, Failure failure) {
     failures_[&command] = std::move(failure);
   }
+  /// The words after `--` go to `rest` as they are, which CLI11 would split at commas and brackets.
+  void pass_rest_to(const CLI::App& command, std::vector<std::string>& rest) {
+    rests_[&command] = &rest;
+  }
   [[nodiscard]] const CLI::App& definitions() const { return app_; }
 
   /// Parses, runs the command, and returns the exit code.
@@ -42,11 +47,15 @@ class Program {
  private:
   int give_up(ExitCode code, const std::string& why) const;
 
+  /// Returns how many arguments are left for CLI11.
+  int take_rest(int argc, const char* const* argv) const;
+
   CLI::App app_;
   Settings settings_;
   Status settings_read_ = kDone;
   std::function<int()> chosen_;
   std::map<const CLI::App*, Failure> failures_;
+  std::map<const CLI::App*, std::vector<std::string>*> rests_;
 };
 
 /// The words of CLI11's error in one sentence that says what to do. `left` is what was not

@@ -12,6 +12,7 @@ import wire
 from cluster import BIN, HOST, ROOT, ports_in_a_row, until, until_it_can_tell
 from launched import Launched
 from local.processes import Process
+from write_load import WriteLoad, connect
 
 SCHEMA = json.loads((ROOT / "schema/advice.schema.json").read_text())
 
@@ -86,30 +87,37 @@ def test_a_wait_for_what_never_comes_says_why_and_ends_with_no(demo):
     assert "Waited 2 s" in json.loads(done.stdout)["note"]
 
 
-def test_the_manuals_loop_restarts_every_node_without_an_outage(demo, tmp_path):
-    blocks = re.findall(r"```bash\n(.*?)```", (ROOT / "docs/MAINTENANCE.md").read_text(), re.S)
-    lines = blocks[0].splitlines(keepends=True)
-    lines[1:3] = [blocks[1]]
+def test_the_manuals_line_restarts_every_node_under_load_without_an_outage(demo, tmp_path):
+    manual = (ROOT / "docs/MAINTENANCE.md").read_text()
+    [line] = re.findall(r"^\$ (faultline rolling-restart .* fault restart .*)$", manual, re.M)
+    addresses = [node["sql_address"] for node in demo.state()["nodes"]]
+    with connect(addresses[0], "60s") as connection:
+        connection.cursor().execute("CREATE TABLE bank.busy (id INT PRIMARY KEY)")
+        connection.cursor().execute("SET CLUSTER SETTING crdbsim.snapshot.duration = '3s'")
     before = {node["node_id"]: node["started_at_ms"] for node in demo.state()["nodes"]}
     plan = document(told(demo.run, "restart-plan", "--output=json"), "RestartPlan", 0)
     assert sorted(node for batch in plan["batches"] for node in batch["nodes"]) == [1, 2, 3, 4, 5]
 
     began = time.monotonic()
-    loop = Process("loop", demo.with_variables("bash", "-c", "".join(lines)), tmp_path / "log")
-    without_quorum = set()
+    loop = Process("loop", demo.with_variables("bash", "-c", line), tmp_path / "log")
+    without_quorum, reserved = set(), set()
 
     def has_ended():
-        without_quorum.add(demo.state()["ranges_unavailable"])
+        state = demo.state()
+        without_quorum.add(state["ranges_unavailable"])
+        reserved.update(node for one in state.get("reservations", []) for node in one["nodes"])
         return loop.wait(0.1)
 
     try:
-        until(has_ended, 900, "the loop has ended")
+        with WriteLoad(addresses, ["bank.busy"]) as load:
+            until(has_ended, 900, "the loop has ended")
     finally:
         loop.stop()
     said = loop.log.read_text()
     assert loop.exit_code == 0, said
     assert without_quorum - {None} == {0}, said
-    assert time.monotonic() - began >= 10 * said.count("Yes: ") >= 40, said
+    assert time.monotonic() - began >= 10 * said.count("Yes: ") >= 30, said
+    assert load.written["bank.busy"] and reserved == {1, 2, 3, 4, 5}, said
     assert all(node["started_at_ms"] > before[node["node_id"]] for node in demo.state()["nodes"])
 
 

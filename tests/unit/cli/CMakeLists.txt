@@ -6,6 +6,9 @@ faultline_test(unit_cli LABEL unit
     discovery_test.cpp helper_image_test.cpp scenario_library_test.cpp
     report_text_test.cpp scenario_file_test.cpp
     settings_test.cpp status_text_test.cpp stored_scenario_test.cpp stop_answer_test.cpp words_test.cpp
+    sql_check_test.cpp
+    own_documents_test.cpp
+    placeholders_test.cpp rolling_restart_test.cpp joining_nodes_test.cpp
   LINKS faultline_cli)
 
 add_test(NAME scenario_schema COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tools/scenario_schema --check)

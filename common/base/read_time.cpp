@@ -1,8 +1,8 @@
-#include "chaosd/runtime/read_time.hpp"
+#include "common/base/read_time.hpp"
 
 #include <ctime>
 
-namespace faultline::chaos {
+namespace faultline {
 
 std::optional<WallTime> read_time(const std::string& text) {
   std::tm parts{};
@@ -20,4 +20,4 @@ std::optional<WallTime> read_time(const std::string& text) {
   return WallTime{std::chrono::seconds{::timegm(&parts)} - offset + fraction};
 }
 
-}  // namespace faultline::chaos
+}  // namespace faultline

@@ -1,0 +1,247 @@
+#include "cli/restart/rolling_restart.hpp"
+
+#include <poll.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <memory>
+
+#include "cli/client/node_choice.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/commands/consent.hpp"
+#include "cli/commands/direct_flags.hpp"
+#include "cli/commands/flags.hpp"
+#include "cli/maintenance/holder.hpp"
+#include "cli/maintenance/stop_answer.hpp"
+#include "cli/program/program.hpp"
+#include "cli/view/restart_text.hpp"
+#include "common/base/printable.hpp"
+#include "common/base/read_time.hpp"
+#include "common/base/url_secrets.hpp"
+#include "common/cluster/identity.hpp"
+#include "common/report/sentences.hpp"
+#include "common/wire/json_write.hpp"
+
+namespace faultline::cli {
+
+namespace {
+
+struct RestartFlags {
+  std::vector<std::string> nodes;
+  std::vector<std::string> locality;
+  std::vector<std::string> command;
+  DirectFlags direct;
+  RestartOptions options;
+  std::optional<WallTime> started_before;
+  std::string version;
+  bool is_dry = false;
+  bool is_agreed = false;
+};
+
+class Terminal final : public RestartHost {
+ public:
+  Terminal(const Session& session, const Interrupt& interrupt)
+      : session_(session), interrupt_(interrupt) {}
+
+  [[nodiscard]] SteadyTime now() const override { return std::chrono::steady_clock::now(); }
+  void pause(milliseconds duration) override {
+    ::poll(nullptr, 0, static_cast<int>(duration.count()));
+  }
+  [[nodiscard]] int interrupts() const override {
+    return (interrupt_.seen() ? 1 : 0) + (interrupt_.is_repeated() ? 1 : 0);
+  }
+  void say(const std::string& line) override {
+    if (session_.wants_json()) std::fputs((printable(line) + "\n").c_str(), stderr);
+    session_.say(printable(line));
+  }
+  [[nodiscard]] std::unique_ptr<RestartProcess> start(
+      const std::vector<std::string>& command) override {
+    return start_restart_process(command);
+  }
+
+ private:
+  const Session& session_;
+  const Interrupt& interrupt_;
+};
+
+Result<std::vector<NodeView>> nodes_to_restart(const ClusterSnapshot& state,
+                                               const RestartFlags& flags) {
+  if (const auto why = why_nodes_are_unknown(state); !why.empty())
+    return Error{ErrorCode::unavailable, why};
+  const auto claim = [](const NodeView& node) {
+    return AddressClaim{node.id,          node.address,
+                        node.started_at,  node.liveness.state == Liveness::decommissioned,
+                        node.sql_address, node.up == true};
+  };
+  std::vector<AddressClaim> claims(state.nodes.size());
+  std::ranges::transform(state.nodes, claims.begin(), claim);
+  auto nodes = state.nodes;
+  std::erase_if(nodes, [&](const auto& node) {
+    return claim(node).decommissioned || is_replaced(claim(node), claims);
+  });
+  if (!flags.nodes.empty() || !flags.locality.empty()) {
+    const auto chosen = choose_nodes(state, flags.nodes, flags.locality);
+    if (!chosen) return chosen.error();
+    std::erase_if(nodes,
+                  [&](const auto& node) { return std::ranges::count(*chosen, node.id) == 0; });
+  }
+  if (nodes.empty())
+    return Error{ErrorCode::invalid, "these nodes have been decommissioned or replaced"};
+  return nodes;
+}
+
+/// Beside --url, an exporter is used if it watches the same cluster. Null: there is none.
+Result<ClusterSource*> exporter_for(Session& session, ClusterSource& cluster,
+                                    const ClusterSnapshot& state) {
+  auto& exporter = session.cluster();
+  const auto without = [&](const Error& why) -> Result<ClusterSource*> {
+    if (&cluster == &exporter || session.exporter_is_flag()) return why;
+    return static_cast<ClusterSource*>(nullptr);
+  };
+  if (const auto list = exporter.reservations(); !list) {
+    if (list.error().code != ErrorCode::unsupported) return without(list.error());
+    return without({ErrorCode::unavailable,
+                    "this exporter is too old to know whether a node has caught up; update it, or "
+                    "use only --url"});
+  }
+  if (&cluster == &exporter) return &exporter;
+  const auto watched = exporter.state();
+  if (!watched) return without(watched.error());
+  if (state.cluster.cluster_id && watched->cluster.cluster_id == state.cluster.cluster_id)
+    return &exporter;
+  return without({ErrorCode::invalid, "--exporter does not watch the cluster that --url names"});
+}
+
+std::vector<NodeRestart> with_hidden_secrets(std::vector<NodeRestart> nodes) {
+  for (auto& node : nodes) {
+    for (auto& word : node.command) word = without_secrets(word);
+  }
+  return nodes;
+}
+
+ExitCode exit_code_of_restart(RestartResult result) {
+  if (result == RestartResult::done || result == RestartResult::planned) return kOk;
+  if (result == RestartResult::interrupted) return kInterrupted;
+  return result == RestartResult::failed ? kNo : kCouldNotRun;
+}
+
+Result<RestartSummary> restart_nodes(Session& session, ClusterSource& cluster,
+                                     const RestartFlags& flags) {
+  const auto state = cluster.state();
+  if (!state) return state.error();
+  const auto nodes = nodes_to_restart(*state, flags);
+  if (!nodes) return nodes.error();
+  const auto commands = commands_for(flags.command, *nodes);
+  if (!commands) return commands.error();
+  const auto exporter = exporter_for(session, cluster, *state);
+  if (!exporter) return exporter.error();
+
+  const auto before =
+      std::min(flags.started_before.value_or(WallTime::max()), after_last_start(*state));
+  const auto before_text = report::iso_time(std::chrono::ceil<std::chrono::seconds>(before));
+  auto options = flags.options;
+  options.holder = default_holder() + " (rolling-restart --started-before " + before_text + ")";
+  options.resumes = flags.started_before.has_value();
+  const Interrupt interrupt;
+  Terminal terminal{session, interrupt};
+  RestartTracker tracker{*commands, before, flags.version};
+  tracker.see(*state, terminal.now());
+  if (!flags.is_dry) {
+    const auto listing =
+        restart_commands_text(with_hidden_secrets(tracker.chosen()), session.paint());
+    if (!flags.is_agreed && !listing.empty() &&
+        !(can_ask() && is_agreed(listing + "Restart these nodes?", interrupt))) {
+      return Error{
+          ErrorCode::conflict,
+          can_ask() ? "nothing was restarted"
+                    : "nothing was restarted, because there is no terminal to ask on; add --yes"};
+    }
+    terminal.say("If this is interrupted, repeat the command with --started-before " + before_text);
+    if (*exporter == nullptr)
+      terminal.say("There is no exporter, so nothing is reserved: stop no other node meanwhile.");
+  }
+  RollingRestart restart{cluster, *exporter, terminal, std::move(tracker), options};
+  auto summary = flags.is_dry ? restart.dry_run() : restart.run();
+  summary.started_before = before_text;
+  summary.nodes = with_hidden_secrets(std::move(summary.nodes));
+  return summary;
+}
+
+int rolling_restart(Session& session, const RestartFlags& flags) {
+  if (flags.command.empty()) {
+    return fail(kUsage,
+                "give the command that restarts a node after --, as in: -- ssh {host} sudo "
+                "systemctl restart securecockroachdb");
+  }
+  if (std::min(flags.options.wait, flags.options.command_timeout) < std::chrono::seconds{1}) {
+    return fail(kUsage, "--wait and --command-timeout must be at least 1s");
+  }
+  // Later looks must not wait for a node that is restarting.
+  const auto is_enough = [was_read = false](const auto& snapshot, const auto& basis) mutable {
+    was_read = was_read || is_read(snapshot, basis);
+    return was_read;
+  };
+  return flags.direct.ask(session, is_enough, [&](ClusterSource& cluster) -> int {
+    const auto summary = restart_nodes(session, cluster, flags);
+    if (!summary) return fail(summary.error());
+    const auto text = flags.is_dry ? restart_preview_text : restart_summary_text;
+    session.print(text(*summary, session.paint()), wire::to_json(*summary));
+    return exit_code_of_restart(summary->result);
+  });
+}
+
+}  // namespace
+
+void add_rolling_restart(Program& program) {
+  const auto flags = std::make_shared<RestartFlags>();
+  auto& command =
+      program.add("rolling-restart", "Restart the nodes with your command, each when it is safe",
+                  [flags](Session& session) { return rolling_restart(session, *flags); });
+  program.pass_rest_to(command, flags->command);
+  command.add_option("NODE", flags->nodes, "Only these nodes, by id (n3), container or address")
+      ->delimiter(',');
+  add_list(command, "--locality", flags->locality, "TIER",
+           "Only nodes with these tiers, as zone=b");
+  command
+      .add_option("--max-parallel", flags->options.max_parallel,
+                  "Restart at most this many nodes together")
+      ->type_name("N")
+      ->capture_default_str()
+      ->check(CLI::Range(1, 1'000'000).description(""));
+  command.add_flag("--dry-run", flags->is_dry, "Show the batches and commands, and run nothing");
+  command.add_flag("-y,--yes", flags->is_agreed, "Do not ask for confirmation");
+  command
+      .add_option("--expect-version", flags->version,
+                  "Stop if a node comes back with another version than this, as v25.4 or v25.4.1")
+      ->type_name("VERSION");
+  const auto take_time = [flags](const std::string& text) {
+    flags->started_before = read_time(text);
+    if (!flags->started_before)
+      throw CLI::ValidationError{"--started-before", "use a time such as 2026-03-01T12:00:00Z"};
+  };
+  command
+      .add_option_function<std::string>(
+          "--started-before", take_time,
+          "Go on with an interrupted run, which has printed this time")
+      ->type_name("TIME");
+  add_duration(command, "--wait", flags->options.wait,
+               "How long to wait for each yes, and for each batch to catch up")
+      ->default_str("10m");
+  add_duration(command, "--command-timeout", flags->options.command_timeout,
+               "How long your command may take")
+      ->default_str("10m");
+  flags->direct.add_to(command);
+  command.footer(
+      "Your command follows --, and runs without a shell:\n"
+      "  faultline rolling-restart -- ssh {host} sudo systemctl restart securecockroachdb\n"
+      "It may contain {id}, {host}, {pod}, {namespace} and {locality.KEY}.\n"
+      "It exits with 0 if every node has restarted and caught up, with 1 if something went wrong "
+      "or\n"
+      "a node was left out, and with 3 if it cannot tell.\n"
+      "--output json: {result, reason, cluster, started_before, reserved, nodes: [{node_id, "
+      "stage,\n"
+      "batch, command, version, up, down_ms, catch_up_ms, output}]}. Progress then goes to "
+      "stderr.");
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,125 @@
+#include "cli/restart/placeholders.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <optional>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "common/net/allowed_host.hpp"
+
+namespace faultline::cli {
+
+namespace {
+
+bool is_alphanumeric_or(std::string_view text, std::string_view others) {
+  return !text.empty() && std::ranges::all_of(text, [&](char one) {
+    return std::isalnum(static_cast<unsigned char>(one)) != 0 ||
+           others.find(one) != std::string_view::npos;
+  });
+}
+
+/// Neither a shell nor a parser of flags or paths gives it a meaning. Colons are for IPv6.
+bool is_plain_value(std::string_view value) {
+  return is_alphanumeric_or(value, "._-:") && !value.starts_with('-') && !value.starts_with('.');
+}
+
+struct PodName {
+  std::string pod;
+  std::string space;
+};
+
+/// From chaosd's target, or from a host such as POD.SERVICE.NAMESPACE.svc.cluster.local.
+PodName pod_name_of(const NodeView& node) {
+  constexpr std::string_view kPod = "pod:";
+  if (const auto id = node.container.id.value_or(""); id.starts_with(kPod)) {
+    const auto slash = id.find('/');
+    return {id.substr(slash + 1), id.substr(kPod.size(), slash - kPod.size())};
+  }
+  const std::string host{net::bare_host(node.address)};
+  const bool is_ip =
+      contains(host, ":") || host.find_first_not_of("0123456789.") == std::string::npos;
+  if (is_ip) return {};
+  const auto labels = split(host, '.');
+  const bool names_namespace = labels.size() > 3
+                                   ? labels[3] == "svc"
+                                   : labels.size() == 3 && labels[0].starts_with(labels[1]);
+  return {std::string{labels[0]}, std::string{names_namespace ? labels[2] : ""}};
+}
+
+/// An empty text if the node has no such value; nothing if there is no such placeholder.
+std::optional<std::string> placeholder_value(std::string_view name, const NodeView& node) {
+  constexpr std::string_view kLocality = "locality.";
+  if (name == "id") return std::to_string(node.id.value);
+  if (name == "host") return std::string{net::bare_host(node.address)};
+  if (name == "pod") return pod_name_of(node).pod;
+  if (name == "namespace") return pod_name_of(node).space;
+  if (!name.starts_with(kLocality)) return std::nullopt;
+  const auto key = std::string{name.substr(kLocality.size())} + "=";
+  for (const auto tier : split(node.locality, ',')) {
+    if (trimmed(tier).starts_with(key)) return std::string{trimmed(tier).substr(key.size())};
+  }
+  return "";
+}
+
+Result<std::string> plain_value(const std::string& name, const NodeView& node) {
+  const auto value = placeholder_value(name, node);
+  if (!value) {
+    return Error{ErrorCode::invalid,
+                 "unknown placeholder {" + name +
+                     "}; use {id}, {host}, {pod}, {namespace} or {locality.KEY}"};
+  }
+  if (is_plain_value(*value)) return *value;
+  const auto whose = "{" + name + "} of " + node_name(node.id);
+  return Error{ErrorCode::invalid,
+               value->empty()
+                   ? whose + " does not follow from its address \"" + node.address +
+                         "\" or its locality \"" + node.locality + "\""
+                   : whose + " is \"" + *value +
+                         "\", which is not a plain name, so a remote shell could misread it"};
+}
+
+/// Other braces stay, as in ${HOME}, {{end}}, {.metadata.name} and {print $1}.
+Result<std::string> with_values(const std::string& word, const NodeView& node) {
+  std::string text;
+  for (std::size_t at = 0; at < word.size(); ++at) {
+    const bool opens = word[at] == '{' && !text.ends_with('$') && !text.ends_with('{');
+    const auto end = opens ? word.find('}', at) : std::string::npos;
+    const auto name = end == std::string::npos ? "" : word.substr(at + 1, end - at - 1);
+    if (!is_alphanumeric_or(name, "._-/") ||
+        std::isalpha(static_cast<unsigned char>(name[0])) == 0) {
+      text += word[at];
+      continue;
+    }
+    const auto value = plain_value(name, node);
+    if (!value) return value.error();
+    text += *value;
+    at = end;
+  }
+  return text;
+}
+
+}  // namespace
+
+Result<NodeCommands> commands_for(const std::vector<std::string>& pattern,
+                                  const std::vector<NodeView>& nodes) {
+  NodeCommands commands;
+  std::map<std::vector<std::string>, NodeId> owners;
+  for (const auto& node : nodes) {
+    auto& command = commands[node.id];
+    if (node.up != true && node.address.empty()) continue;
+    for (const auto& word : pattern) {
+      auto replaced = with_values(word, node);
+      if (!replaced) return replaced.error();
+      command.push_back(std::move(replaced).value());
+    }
+    if (const auto [first, is_new] = owners.try_emplace(command, node.id); !is_new) {
+      return Error{ErrorCode::invalid, node_names({first->second, node.id}) +
+                                           " would get the same command; add a placeholder that "
+                                           "tells them apart, such as {id} or {locality.region}"};
+    }
+  }
+  return commands;
+}
+
+}  // namespace faultline::cli

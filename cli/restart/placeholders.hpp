@@ -1,0 +1,21 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "common/base/result.hpp"
+#include "common/cluster/snapshot.hpp"
+
+namespace faultline::cli {
+
+using NodeCommands = std::map<NodeId, std::vector<std::string>>;
+
+/// The user's command for each node, with {id}, {host}, {pod}, {namespace} and {locality.KEY}
+/// replaced. It is empty for a node that is down and whose address is not known. Fails with
+/// `invalid` for an unknown placeholder, a value that is missing or is not a plain name, and two
+/// equal commands.
+[[nodiscard]] Result<NodeCommands> commands_for(const std::vector<std::string>& pattern,
+                                                const std::vector<NodeView>& nodes);
+
+}  // namespace faultline::cli

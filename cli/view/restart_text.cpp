@@ -1,0 +1,86 @@
+#include "cli/view/restart_text.hpp"
+
+#include <algorithm>
+#include <iomanip>
+#include <sstream>
+
+#include "cli/view/words.hpp"
+
+namespace faultline::cli {
+
+namespace {
+
+std::string command_text(const std::vector<std::string>& command) {
+  std::ostringstream text;
+  for (const auto& word : command) {
+    if (&word != command.data()) text << ' ';
+    if (word.empty() || contains(word, " "))
+      text << std::quoted(word);
+    else
+      text << word;
+  }
+  return text.str();
+}
+
+Cell stage_cell(const NodeRestart& node) {
+  if (node.up == false) return {"down", Tone::bad};
+  if (node.stage == RestartStage::restarted)
+    return {node.batch ? "restarted" : "restarted earlier", Tone::good};
+  if (node.stage == RestartStage::catching_up) return {"back, not caught up", Tone::warning};
+  return {node.batch ? "no restart seen" : "not restarted", Tone::warning};
+}
+
+Cell time_cell(std::optional<milliseconds> time) {
+  return {time ? duration_text(std::chrono::ceil<std::chrono::seconds>(*time)) : "-"};
+}
+
+}  // namespace
+
+std::string restart_commands_text(std::vector<NodeRestart> nodes, Paint paint) {
+  std::erase_if(nodes, [](const auto& node) { return node.stage != RestartStage::not_restarted; });
+  if (nodes.empty()) return "";
+  std::ranges::stable_sort(nodes, {}, &NodeRestart::batch);
+  std::vector<std::vector<Cell>> rows{{{"BATCH"}, {"NODE"}, {"COMMAND"}}};
+  for (const auto& node : nodes) {
+    rows.push_back({{node.batch ? std::to_string(*node.batch) : "-"},
+                    {node_name(node.node_id)},
+                    {command_text(node.command)}});
+  }
+  if (!nodes.back().batch) {
+    for (auto& row : rows) row.erase(row.begin());
+  }
+  return table(rows, paint);
+}
+
+std::string restart_preview_text(const RestartSummary& summary, Paint paint) {
+  const bool is_planned = summary.result == RestartResult::planned;
+  return restart_commands_text(summary.nodes, paint) +
+         paint(is_planned ? Tone::plain : Tone::bad,
+               (is_planned ? "Dry run: " : "Not now: ") + summary.reason + ".") +
+         "\n";
+}
+
+std::string restart_summary_text(const RestartSummary& summary, Paint paint) {
+  std::vector<std::vector<Cell>> rows{
+      {{"NODE"}, {"STATE"}, {"DOWN"}, {"CATCHING UP"}, {"VERSION"}}};
+  std::string outputs;
+  for (const auto& node : summary.nodes) {
+    rows.push_back({{node_name(node.node_id)},
+                    stage_cell(node),
+                    time_cell(node.down),
+                    time_cell(node.catch_up),
+                    {node.version}});
+    if (node.output.empty()) continue;
+    outputs += "The command for " + node_name(node.node_id) + " wrote:\n";
+    for (const auto line : split(node.output, '\n'))
+      outputs += "  " + paint(Tone::plain, line) + "\n";
+  }
+  const auto text = table(rows, paint) + outputs;
+  if (summary.result == RestartResult::done)
+    return text + paint(Tone::good, "Done: " + summary.reason + ".") + "\n";
+  return text + paint(Tone::bad, "Stopped: " + summary.reason + ".") + "\n" +
+         paint(Tone::plain, "The cluster now: " + summary.cluster + ".") +
+         "\nTo go on, repeat the command with --started-before " + summary.started_before + "\n";
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,24 @@
+"""What an operator without a service manager writes to restart a node."""
+
+import shlex
+
+import truth
+
+
+def write_restart_scripts(cluster, down_s=0):
+    """Returns the command, with {id}. Each script drains its node, starts it in the background,
+    and appends the node's id to the file `restarted`."""
+    rows = truth.ask(cluster.node(1), "SELECT address, node_id FROM crdb_internal.gossip_nodes")
+    ids = dict(rows)
+    for node in cluster.nodes:
+        node.id = ids[node.address]
+        (cluster.directory / f"restart-{node.id}").write_text(f"""set -e
+echo {node.id} >>{cluster.directory}/restarted
+pid=$(cat {node.pid_file})
+kill $pid
+while grep -qs . /proc/$pid/cmdline; do sleep 0.1; done
+sleep {down_s}
+{shlex.join(node.argv)} >>{node.log} 2>&1 &
+echo $! >{node.pid_file}
+""")
+    return ["sh", f"{cluster.directory}/restart-{{id}}"]
