@@ -2,10 +2,10 @@
 
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/recording/recording.hpp"
-#include "common/wire/json_at.hpp"
-#include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
+#include "common/wire/member_json.hpp"
 #include "common/wire/snapshot_diff.hpp"
 #include "common/wire/snapshot_read.hpp"
 
@@ -26,17 +26,7 @@ class Reader {
       judge_.miss();
       ends_damaged_ = true;
     } else if (const json& event = replay_.event(); !event.is_null()) {
-      const auto kind = parse_enum<EventKind>(wire::text_at(event, "kind"));
-      const auto node = wire::number_at(event, "node_id");
-      const auto at = wire::number_at(event, "at_ms");
-      judge_.hear({0,
-                   at ? from_ms(*at) : replay_.at(),
-                   kind.value_or(EventKind::node_log),
-                   Severity::info,
-                   node ? std::optional{NodeId{*node}} : std::nullopt,
-                   {},
-                   wire::text_at(event, "sentence"),
-                   wire::text_at(event, "cause")});
+      judge_.hear(wire::read_event(event, replay_.at()));
     } else if (replay_.has_new_snapshot()) {
       ends_damaged_ = false;
       auto snapshot = wire::read_snapshot(replay_.snapshot());
@@ -63,10 +53,10 @@ class Reader {
 
 /// What is not known to this release stays as it was recorded.
 json with_judgement_of(json recorded, const ClusterSnapshot& judged) {
-  recorded["judgement"] = wire::to_json(judged.judgement);
-  json& nodes = recorded.at("nodes");
+  recorded[wire::key_of<&ClusterSnapshot::judgement>()] = wire::to_json(judged.judgement);
+  json& nodes = recorded.at(wire::key_of<&ClusterSnapshot::nodes>());
   for (std::size_t i = 0; i < judged.nodes.size() && i < nodes.size(); ++i) {
-    nodes[i]["status"] = wire::to_json(judged.nodes[i].status);
+    nodes[i][wire::key_of<&NodeView::status>()] = wire::to_json(judged.nodes[i].status);
   }
   return recorded;
 }
@@ -110,20 +100,24 @@ Result<report::Report> make_report(std::string_view recording, std::string_view 
 }
 
 std::string with_judgement(std::string_view recording) {
+  const auto& judgement_key = wire::key_of<&ClusterSnapshot::judgement>();
+  // Most recordings have their judgement. A look at the text saves parsing them.
+  const std::string judgement_mark = wire::dump(judgement_key);
+  const std::string snapshot_mark = wire::dump(to_string(wire::FrameType::snapshot));
   bool any_without = false;
   recording::each_line(recording, [&](std::string_view line) {
-    any_without = any_without || (line.find("\"judgement\"") == std::string_view::npos &&
-                                  line.find("\"snapshot\"") != std::string_view::npos);
+    any_without = any_without || (!contains(line, judgement_mark) && contains(line, snapshot_mark));
   });
   if (!any_without) return std::string{recording};
   Judge judge;
   Reader reader{judge};
   std::string out;
   json written;
+  wire::FrameHead written_head;
   recording::each_line(recording, [&](std::string_view line) {
     const auto judged = reader.feed(line);
     const auto& replay = reader.replay();
-    if (!replay.has_new_snapshot() || replay.snapshot().contains("judgement")) {
+    if (!replay.has_new_snapshot() || replay.snapshot().contains(judgement_key)) {
       out.append(line).push_back('\n');
       if (replay.has_new_snapshot()) written = nullptr;
       return;
@@ -131,13 +125,14 @@ std::string with_judgement(std::string_view recording) {
     if (!judged) return;
     json snapshot = with_judgement_of(replay.snapshot(), *judged);
     const wire::FrameHead head{judged->boot, judged->seq};
-    const bool continues = !written.is_null() && written.at("boot") == head.boot &&
-                           line.find("\"base_seq\"") != std::string_view::npos;
+    const bool continues =
+        !written.is_null() && written_head.boot == head.boot && replay.was_delta();
     out += continues
-               ? wire::delta_frame(head, written.at("seq"), wire::diff_snapshots(written, snapshot))
+               ? wire::delta_frame(head, written_head.seq, wire::diff_snapshots(written, snapshot))
                : wire::snapshot_frame(head, wire::dump(snapshot));
     out += '\n';
     written = std::move(snapshot);
+    written_head = head;
   });
   return out;
 }

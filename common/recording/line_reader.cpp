@@ -6,12 +6,11 @@
 
 #include <fcntl.h>
 #include <unistd.h>
-#include <nlohmann/json.hpp>
 
 #include "common/base/text.hpp"
 #include "common/input/text.hpp"
 #include "common/recording/gzip.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/frame_json.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::recording {
@@ -93,15 +92,6 @@ class LineSplitter {
 
 }  // namespace
 
-Status check_version(const nlohmann::json& frame) {
-  const auto& version = wire::at(frame, "v");
-  if (version.is_null() || version == 1) return kDone;
-  const auto name = version.is_number() ? "version " + version.dump() : "an unknown version";
-  return Error{
-      ErrorCode::invalid,
-      "this recording has " + name + ", and this program reads version 1; update faultline", "/v"};
-}
-
 Result<LineReader> LineReader::open(const std::string& path) {
   Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!file) return input::unreadable(errno);
@@ -162,7 +152,8 @@ Result<Ending> LineReader::each(const std::function<void(std::string_view)>& on_
   Status version = kDone;
   auto ending = each_while([&](std::string_view line) {
     if (may_be_newer(line)) {
-      if (const auto frame = wire::parse_json(line)) version = check_version(*frame);
+      const auto frame = wire::read_frame(line);
+      if (!frame && frame.error().code == ErrorCode::invalid) version = frame.error();
     }
     if (version) on_line(line);
     return version.has_value();

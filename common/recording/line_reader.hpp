@@ -7,8 +7,6 @@
 #include <string>
 #include <string_view>
 
-#include <nlohmann/json_fwd.hpp>
-
 #include "common/base/descriptor.hpp"
 #include "common/base/result.hpp"
 
@@ -16,9 +14,6 @@ namespace faultline::recording {
 
 /// As much as the exporter answers at once. docs/LIMITS.md names it.
 inline constexpr std::size_t kLineBytesMax = 64U << 20U;
-
-/// Fails with `invalid` for a frame of another version. One without `v` is of version 1.
-[[nodiscard]] Status check_version(const nlohmann::json& frame);
 
 struct Ending {
   bool whole = true;  ///< False: it is cut off or damaged, and was read as far as possible.
@@ -34,7 +29,7 @@ class LineReader {
   [[nodiscard]] static LineReader of(std::string_view bytes);
 
   /// Gives each line that is not blank, from the first one at every call. Stops with `too_large` at
-  /// a line above the limit, and as `check_version` does.
+  /// a line above the limit, and for a recording of another version.
   [[nodiscard]] Result<Ending> each(const std::function<void(std::string_view)>& on_line) const;
 
   /// The text, if it can be one JSON document, such as a saved report. Of a recording it reads two

@@ -4,55 +4,19 @@
 #include <stdexcept>
 #include <utility>
 
-#include "common/recording/line_reader.hpp"
 #include "common/wire/frame_json.hpp"
-#include "common/wire/json_at.hpp"
-#include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 #include "common/wire/snapshot_diff.hpp"
 
 namespace faultline::recording {
 
 using nlohmann::json;
+using wire::FrameType;
 
 namespace {
 
-bool has_type(const json& frame, const char* type) {
-  const auto found = frame.find("type");
-  return found != frame.end() && *found == type;
-}
-
-/// When the snapshot was taken that a frame leads to; empty for ranges and events.
-std::optional<WallTime> time_of(const json& frame) {
-  const char* part = has_type(frame, "snapshot") ? "snapshot" : "set";
-  const auto found = frame.find(part);
-  if (found == frame.end() || !found->is_object()) return std::nullopt;
-  const auto at = found->find("timestamp");
-  if (at == found->end() || !at->is_number_integer()) return std::nullopt;
-  return from_ms(at->get<std::int64_t>());
-}
-
-/// Throws for a snapshot that lacks what readers rely on.
-void check_snapshot(const json& snapshot) {
-  static_cast<void>(snapshot.at("boot").get_ref<const std::string&>());
-  static_cast<void>(snapshot.at("seq").get<std::int64_t>());
-  static_cast<void>(snapshot.at("timestamp").get<std::int64_t>());
-  for (const json& node : snapshot.at("nodes")) {
-    static_cast<void>(node.at("node_id").get<std::int64_t>());
-  }
-}
-
-/// Of a frame or a snapshot.
-wire::FrameHead head_in(const json& one) {
-  return {wire::text_at(one, "boot"), wire::number_at(one, "seq").value_or(0)};
-}
-
+constexpr const char* kDamagedFrame = "a frame lacks a field, or has one of another type";
 constexpr const char* kDoesNotContinue = "a delta does not continue the snapshot before it";
-
-bool continues(const json& delta, const std::optional<wire::FrameHead>& before) {
-  return before && before->boot == wire::text_at(delta, "boot") &&
-         before->seq == wire::number_at(delta, "base_seq");
-}
 
 Error malformed(const std::string& message) { return Error{ErrorCode::malformed, message}; }
 
@@ -60,60 +24,60 @@ Error malformed(const std::string& message) { return Error{ErrorCode::malformed,
 
 Status Replay::feed(std::string_view line) {
   event_ = nullptr;
-  is_new_ = false;
-  auto frame = wire::parse_json(line);
+  applied_.reset();
+  auto frame = wire::read_frame(line);
   if (frame) return apply(std::move(frame).value());
   miss();
   return frame.error();
 }
 
-Status Replay::apply(json frame) {
+Status Replay::apply(wire::ParsedFrame frame) {
   event_ = nullptr;
-  is_new_ = false;
-  if (!frame.is_object()) return malformed("a line must be an object");
-  if (auto known = check_version(frame); !known) return known;
+  applied_.reset();
   // The library throws for a member that is missing or of another type: such a line is damaged.
   try {
-    if (has_type(frame, "snapshot")) {
-      check_snapshot(frame.at("snapshot"));
-      if (!snapshot_.is_null() && snapshot_.at("boot") != frame.at("boot")) ranges_ = nullptr;
-      snapshot_ = std::move(frame.at("snapshot"));
-      is_new_ = true;
-    } else if (has_type(frame, "delta")) {
-      if (snapshot_.is_null() || !continues(frame, head_in(snapshot_)))
-        return malformed(kDoesNotContinue);
+    if (frame.type == FrameType::snapshot) {
+      if (!hold(std::move(frame.content))) return malformed(kDamagedFrame);
+    } else if (frame.type == FrameType::delta) {
+      if (snapshot_.is_null() || !frame.continues(head())) return malformed(kDoesNotContinue);
       json before = std::exchange(snapshot_, nullptr);  // A damaged delta leaves nothing behind.
-      json after = wire::apply_delta(std::move(before), frame);
-      check_snapshot(after);
-      snapshot_ = std::move(after);
-      is_new_ = true;
-    } else if (has_type(frame, "ranges")) {
-      ranges_ = wire::apply_ranges(std::exchange(ranges_, nullptr), frame);
-    } else if (has_type(frame, "event")) {
-      event_ = std::move(frame.at("event"));
+      stamp_ = {};
+      if (!hold(wire::apply_delta(std::move(before), frame.content)))
+        return malformed(kDamagedFrame);
+    } else if (frame.type == FrameType::ranges) {
+      ranges_ = wire::apply_ranges(std::exchange(ranges_, nullptr), frame.content);
+    } else if (frame.type == FrameType::event) {
+      if (frame.content.is_null()) return malformed(kDamagedFrame);
+      event_ = std::move(frame.content);
     } else {
       return malformed("a line must be a frame of type snapshot, delta, ranges or event");
     }
   } catch (const std::exception&) {
-    return malformed("a frame lacks a field, or has one of another type");
+    return malformed(kDamagedFrame);
   }
+  applied_ = frame.type;
   return kDone;
 }
 
-WallTime Replay::at() const {
-  return snapshot_.is_null() ? WallTime{} : from_ms(snapshot_.value("timestamp", std::int64_t{0}));
+bool Replay::hold(json snapshot) {
+  auto stamp = wire::read_stamp(snapshot);
+  if (!stamp) return false;
+  if (!snapshot_.is_null() && stamp->head.boot != head().boot) ranges_ = nullptr;
+  snapshot_ = std::move(snapshot);
+  stamp_ = std::move(*stamp);
+  return true;
 }
 
 void Cutter::feed(std::string_view line) {
   if (past_end_) return;
-  auto frame = wire::parse_json(line);
-  if (!frame || !frame->is_object()) {
+  auto frame = wire::read_frame(line);
+  if (!frame) {
     ++unreadable_;
     replay_.miss();
     return;
   }
   // A delta within the same millisecond has no time: that did not change.
-  const auto at = time_of(*frame).value_or(at_);
+  const auto at = frame->at.value_or(at_);
   past_end_ = at > window_.to;
   if (past_end_) return;
   at_ = at;
@@ -123,7 +87,7 @@ void Cutter::feed(std::string_view line) {
     if (!follows(*frame)) ++unreadable_;
     return write_line(line);
   }
-  if (written_ && has_type(*frame, "event")) return write_line(line);
+  if (written_ && frame->type == FrameType::event) return write_line(line);
   if (written_) return thin(std::move(frame).value());
   if (!replay_.apply(std::move(frame).value())) ++unreadable_;
   if (inside) begin();
@@ -131,16 +95,15 @@ void Cutter::feed(std::string_view line) {
 
 std::string Cutter::finish() {
   if (!written_) begin();
-  if (!change_.is_null()) write_change();
+  if (change_) write_change();
   return std::move(out_);
 }
 
-bool Cutter::follows(const json& frame) {
-  if (!check_version(frame)) return false;
-  const bool is_delta = has_type(frame, "delta");
-  if (!is_delta && !has_type(frame, "snapshot")) return true;
-  const auto before = std::exchange(last_, head_in(frame));
-  return !is_delta || continues(frame, before);
+bool Cutter::follows(const wire::ParsedFrame& frame) {
+  const bool is_delta = frame.type == FrameType::delta;
+  if (!is_delta && frame.type != FrameType::snapshot) return true;
+  const auto before = std::exchange(last_, frame.head);
+  return !is_delta || (before && frame.continues(*before));
 }
 
 void Cutter::write_line(std::string_view line) { out_.append(line).push_back('\n'); }
@@ -148,15 +111,15 @@ void Cutter::write_line(std::string_view line) { out_.append(line).push_back('\n
 void Cutter::begin() {
   const json& snapshot = replay_.snapshot();
   if (snapshot.is_null()) return;
-  written_ = wire::FrameHead{snapshot.at("boot"), snapshot.at("seq")};
+  written_ = replay_.head();
   written_at_ = replay_.at();
   last_ = written_;
   write_line(wire::snapshot_frame(*written_, wire::dump(snapshot)));
   write_ranges();
 }
 
-void Cutter::thin(json frame) {
-  if (has_type(frame, "ranges")) {
+void Cutter::thin(wire::ParsedFrame frame) {
+  if (frame.type == FrameType::ranges) {
     if (!replay_.apply(std::move(frame))) ++unreadable_;
     if (written_ranges_.is_null()) write_ranges();  // They follow the first snapshot.
     return;
@@ -165,39 +128,41 @@ void Cutter::thin(json frame) {
     add_change(std::move(frame));
   } catch (const std::exception&) {  // It lacks a member, or one has another type.
     ++unreadable_;
-    change_ = nullptr;
+    change_.reset();
     last_.reset();
   }
-  if (!change_.is_null() && at_ - written_at_ >= window_.step) write_change();
+  if (change_ && at_ - written_at_ >= window_.step) write_change();
 }
 
-void Cutter::add_change(json frame) {
-  const wire::FrameHead head{frame.at("boot"), frame.at("seq")};
-  if (has_type(frame, "snapshot")) {
-    check_snapshot(frame.at("snapshot"));
+void Cutter::add_change(wire::ParsedFrame frame) {
+  const wire::FrameHead head = frame.head;
+  if (frame.type == FrameType::snapshot) {
+    if (!wire::read_stamp(frame.content)) throw std::invalid_argument(kDamagedFrame);
     if (head.boot != written_->boot) replay_.miss();
     change_ = std::move(frame);
-  } else if (!continues(frame, last_)) {
+  } else if (!last_ || !frame.continues(*last_)) {
     throw std::invalid_argument(kDoesNotContinue);
-  } else if (change_.is_null()) {
+  } else if (!change_) {
     change_ = std::move(frame);
   } else {
-    if (has_type(change_, "snapshot")) {
-      json& snapshot = change_.at("snapshot");
-      snapshot = wire::apply_delta(std::move(snapshot), frame);
+    if (change_->type == FrameType::snapshot) {
+      change_->content = wire::apply_delta(std::move(change_->content), frame.content);
     } else {
-      wire::join_deltas(change_, frame);
+      wire::join_deltas(change_->content, frame.content);
     }
-    change_["seq"] = head.seq;
+    change_->head = head;
   }
   last_ = head;
 }
 
 void Cutter::write_change() {
-  const bool restarted = change_.at("boot") != written_->boot;
-  written_ = wire::FrameHead{change_.at("boot"), change_.at("seq")};
+  const bool restarted = change_->head.boot != written_->boot;
+  written_ = change_->head;
   written_at_ = at_;
-  write_line(wire::dump(std::exchange(change_, nullptr)));
+  write_line(change_->type == FrameType::snapshot
+                 ? wire::snapshot_frame(*written_, wire::dump(change_->content))
+                 : wire::delta_frame(*written_, *change_->base_seq, std::move(change_->content)));
+  change_.reset();
   if (restarted) written_ranges_ = nullptr;
   write_ranges();
 }

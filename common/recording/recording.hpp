@@ -25,24 +25,32 @@ class Replay {
   /// the snapshot. After a damaged delta there is no snapshot until the next whole one.
   [[nodiscard]] Status feed(std::string_view line);
   /// The same for a frame that has been parsed.
-  [[nodiscard]] Status apply(nlohmann::json frame);
+  [[nodiscard]] Status apply(wire::ParsedFrame frame);
   /// A line was lost. It may have changed the ranges, which are unknown until they come whole.
   void miss() { ranges_ = nullptr; }
 
   /// Null before the first snapshot.
   [[nodiscard]] const nlohmann::json& snapshot() const { return snapshot_; }
   /// The last line led to this snapshot.
-  [[nodiscard]] bool has_new_snapshot() const { return is_new_; }
+  [[nodiscard]] bool has_new_snapshot() const {
+    return applied_ == wire::FrameType::snapshot || was_delta();
+  }
+  [[nodiscard]] bool was_delta() const { return applied_ == wire::FrameType::delta; }
   /// `Ranges` as of the last line; null when they are not known.
   [[nodiscard]] const nlohmann::json& ranges() const { return ranges_; }
   /// The event of the last line; null when that was none.
   [[nodiscard]] const nlohmann::json& event() const { return event_; }
   /// When the snapshot was taken.
-  [[nodiscard]] WallTime at() const;
+  [[nodiscard]] WallTime at() const { return stamp_.at; }
+  [[nodiscard]] const wire::FrameHead& head() const { return stamp_.head; }
 
  private:
+  /// False if it is damaged.
+  [[nodiscard]] bool hold(nlohmann::json snapshot);
+
   nlohmann::json snapshot_;
-  bool is_new_ = false;
+  wire::SnapshotStamp stamp_;
+  std::optional<wire::FrameType> applied_;  ///< Of the last line, if it could be read.
   nlohmann::json ranges_;
   nlohmann::json event_;
 };
@@ -70,11 +78,11 @@ class Cutter {
 
  private:
   /// Whether no line is missing before this one.
-  [[nodiscard]] bool follows(const nlohmann::json& frame);
+  [[nodiscard]] bool follows(const wire::ParsedFrame& frame);
   void write_line(std::string_view line);
   void begin();
-  void thin(nlohmann::json frame);
-  void add_change(nlohmann::json frame);
+  void thin(wire::ParsedFrame frame);
+  void add_change(wire::ParsedFrame frame);
   void write_change();
   void write_ranges();
 
@@ -82,8 +90,8 @@ class Cutter {
   Replay replay_;  ///< Until `begin`; then only the ranges, because whole snapshots take longer.
   std::string out_;
   WallTime at_;
-  /// A frame with all that has changed since the last that was written. Null: nothing.
-  nlohmann::json change_;
+  /// A frame with all that has changed since the last that was written. Empty: nothing.
+  std::optional<wire::ParsedFrame> change_;
   std::optional<wire::FrameHead> last_;     ///< Of the snapshot that was read. None after damage.
   std::optional<wire::FrameHead> written_;  ///< Of the last one written. None before `begin`.
   WallTime written_at_;

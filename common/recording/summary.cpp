@@ -3,107 +3,112 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
-#include <string_view>
 #include <utility>
 
 #include "common/wire/frame_json.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_write.hpp"
+#include "common/wire/member_json.hpp"
 #include "common/wire/snapshot_diff.hpp"
+#include "common/wire/snapshot_read.hpp"
 
 namespace faultline::recording {
 
 namespace {
 
 using nlohmann::json;
+using wire::key_of;
 
 constexpr milliseconds kQuietEvery{4'500};
 // The first can be one for every range. The others repeat the snapshots.
-constexpr std::array<std::string_view, 4> kEventsLeftOut{"replica_change", "range_change",
-                                                         "verdict", "fault"};
+constexpr std::array kEventsLeftOut{EventKind::replica_change, EventKind::range_change,
+                                    EventKind::verdict, EventKind::fault};
 // Of the memory that is allowed, so that little goes when the oldest minute goes.
 constexpr std::size_t kPartsOfMemory = 8;
 
-/// The probe's figures if it has any, else those of the nodes.
-const char* load_name(const json& snapshot) {
-  return wire::at(snapshot, "clients_balanced/valid") == true ? "clients_balanced" : "traffic";
-}
-
-bool is_healthy(const json& summary) {
-  const json& errors = wire::at(wire::at(summary, load_name(summary)), "errors");
-  const json& faults = wire::at(summary, "faults");
-  return wire::at(summary, "verdict/state") == "available" && (errors.is_null() || errors == 0) &&
-         std::none_of(faults.begin(), faults.end(),
-                      [](const json& fault) { return wire::at(fault, "ended_at_ms").is_null(); });
-}
-
-/// Still a Snapshot of the schema. Times that change with every read are unknown in it.
-json summary_of(const json& snapshot) {
-  json summary{{"nodes", json::array()}, {"sources", json::array()}, {"targets", json::array()}};
-  const char* load = load_name(snapshot);
-  for (const char* name : {"v", "boot", "seq", "timestamp", "cluster", "verdict", "connectivity",
-                           "faults", "experiments", "ranges_total", "ranges_unavailable",
-                           "ranges_underreplicated", "ranges_without_lease", "judgement", load}) {
-    if (const auto found = snapshot.find(name); found != snapshot.end()) summary[name] = *found;
+template <auto... Members>
+void copy_fields(const json& from, json& to) {
+  for (const auto* key : {&key_of<Members>()...}) {
+    if (const auto found = from.find(*key); found != from.end()) to[*key] = *found;
   }
-  const auto forget = [](json& part, const char* name) {
-    if (part.contains(name)) part[name] = nullptr;
-  };
-  for (json& part : summary["verdict"]) forget(part, "read_at_ms");
-  if (summary.contains(load)) {
-    for (const char* name : {"at_ms", "period_ms", "p50_ms"}) forget(summary[load], name);
+}
+
+template <auto... Members>
+void forget_fields(json& part) {
+  for (const auto* key : {&key_of<Members>()...}) {
+    if (part.contains(*key)) part[*key] = nullptr;
   }
-  return summary;
 }
-
-/// Whether `set`, which leads from `before` to `after`, has more than their times and numbers.
-bool is_news(const json& set, const json& before, const json& after) {
-  const bool stays_healthy = is_healthy(before) && is_healthy(after);
-  return std::any_of(set.items().begin(), set.items().end(), [&](const auto& member) {
-    const auto& name = member.key();
-    const bool figures =
-        name == load_name(after) ||
-        (name == "judgement" && member.value().size() == 1 && member.value().contains("clients"));
-    return name != "seq" && name != "timestamp" && !(stays_healthy && figures);
-  });
-}
-
-wire::FrameHead head_of(const json& snapshot) { return {snapshot.at("boot"), snapshot.at("seq")}; }
 
 }  // namespace
 
+// It is still a Snapshot of the schema. Times that change with every read are unknown in it.
+Summary::Entry Summary::entry_of(const json& snapshot) {
+  using All = ClusterSnapshot;
+  json summary{{"v", 1},
+               {key_of<&All::nodes>(), json::array()},
+               {key_of<&All::sources>(), json::array()},
+               {key_of<&All::targets>(), json::array()}};
+  copy_fields<&All::boot, &All::seq, &All::at, &All::verdict, &All::faults, &All::clients_balanced,
+              &All::traffic>(snapshot, summary);
+  const auto typed = wire::read_snapshot(summary);  // The rest is only passed on.
+  copy_fields<&All::cluster, &All::connectivity, &All::experiments, &All::ranges_total,
+              &All::ranges_unavailable, &All::ranges_underreplicated, &All::ranges_without_lease,
+              &All::judgement>(snapshot, summary);
+
+  const bool has_probe = typed.clients_balanced.valid;
+  const auto& load_key = has_probe ? key_of<&All::clients_balanced>() : key_of<&All::traffic>();
+  summary.erase(has_probe ? key_of<&All::traffic>() : key_of<&All::clients_balanced>());
+  for (json& part : summary[key_of<&All::verdict>()]) forget_fields<&Opinion::read_at>(part);
+  if (summary.contains(load_key)) {
+    forget_fields<&ClientLoad::at, &ClientLoad::period, &ClientLoad::p50_ms>(summary[load_key]);
+  }
+  const ClientLoad& load = has_probe ? typed.clients_balanced : typed.traffic;
+  const bool is_healthy =
+      typed.verdict.state == VerdictState::available && load.errors.value_or(0) == 0 &&
+      std::ranges::all_of(typed.faults, [](const auto& one) { return one.ended_at.has_value(); });
+  return {std::move(summary), {{typed.boot, typed.seq}, typed.at}, load_key, is_healthy};
+}
+
+bool Summary::is_news(const json& delta, const Entry& next) const {
+  const bool stays_healthy = written_->is_healthy && next.is_healthy;
+  for (const auto& [key, change] : wire::changed_fields(delta).items()) {
+    if (key == key_of<&ClusterSnapshot::seq>() || key == key_of<&ClusterSnapshot::at>()) continue;
+    const bool is_figure = key == next.load_key ||
+                           (key == key_of<&ClusterSnapshot::judgement>() && change.size() == 1 &&
+                            change.contains(key_of<&Judgement::clients>()));
+    if (!stays_healthy || !is_figure) return true;
+  }
+  return false;
+}
+
 void Summary::add(const json& snapshot) {
-  json summary = summary_of(snapshot);
-  const WallTime at = from_ms(summary.at("timestamp"));
+  Entry entry = entry_of(snapshot);
+  const auto [head, at] = entry.stamp;
   const std::lock_guard lock(mutex_);
   // A delta cannot remove the figures that are no longer used.
-  const bool begins = written_.is_null() || written_.at("boot") != summary.at("boot") ||
-                      written_.contains("traffic") != summary.contains("traffic") ||
-                      at < minutes_.back().last ||
+  const bool begins = !written_ || written_->stamp.head.boot != head.boot ||
+                      written_->load_key != entry.load_key || at < minutes_.back().last ||
                       at - minutes_.back().first >= std::chrono::minutes{1} ||
                       minutes_.back().lines.size() > bytes_max_ / kPartsOfMemory;
   std::string line;
   if (begins) {
     minutes_.push_back({at, at});
-    line = wire::snapshot_frame(head_of(summary), wire::dump(summary));
+    line = wire::snapshot_frame(head, wire::dump(entry.document));
   } else {
-    json delta = wire::diff_snapshots(written_, summary);
+    json delta = wire::diff_snapshots(written_->document, entry.document);
     const bool is_due = at - minutes_.back().last >= kQuietEvery;
-    if (!is_due && !is_news(delta.at("set"), written_, summary)) return;
-    line = wire::delta_frame(head_of(summary), written_.at("seq"), std::move(delta));
+    if (!is_due && !is_news(delta, entry)) return;
+    line = wire::delta_frame(head, written_->stamp.head.seq, std::move(delta));
   }
-  written_ = std::move(summary);
+  written_ = std::move(entry);
   minutes_.back().last = at;
   write(line);
 }
 
 void Summary::add_event(const json& event) {
-  if (std::count(kEventsLeftOut.begin(), kEventsLeftOut.end(), wire::text_at(event, "kind")) > 0)
-    return;
+  if (std::ranges::count(kEventsLeftOut, wire::read_event(event, {}).kind) > 0) return;
   const std::lock_guard lock(mutex_);
-  if (written_.is_null()) return;
-  const auto [boot, seq] = head_of(written_);
-  write(wire::dump({{"v", 1}, {"boot", boot}, {"seq", seq}, {"type", "event"}, {"event", event}}));
+  if (written_) write(wire::recorded_event_frame(written_->stamp.head, event));
 }
 
 void Summary::write(const std::string& line) {

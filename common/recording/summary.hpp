@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/clock.hpp"
+#include "common/wire/frame_json.hpp"
 
 namespace faultline::recording {
 
@@ -43,6 +44,18 @@ class Summary {
     std::string lines = {};
   };
 
+  /// A snapshot without nodes, and what decides whether the next one is kept.
+  struct Entry {
+    nlohmann::json document;
+    wire::SnapshotStamp stamp;
+    std::string load_key;  ///< The probe's figures if it has any, else those of the nodes.
+    bool is_healthy = false;
+  };
+
+  [[nodiscard]] static Entry entry_of(const nlohmann::json& snapshot);
+  /// Whether `delta`, which leads to `next`, has more than times and the figures of a healthy
+  /// cluster.
+  [[nodiscard]] bool is_news(const nlohmann::json& delta, const Entry& next) const;
   void write(const std::string& line);
 
   const std::chrono::minutes keep_for_;
@@ -50,7 +63,7 @@ class Summary {
   mutable std::mutex mutex_;  // Guards all below.
   std::deque<Minute> minutes_;
   std::size_t bytes_ = 0;
-  nlohmann::json written_;  ///< The last snapshot in `minutes_`.
+  std::optional<Entry> written_;  ///< The last snapshot in `minutes_`.
 };
 
 }  // namespace faultline::recording

@@ -14,6 +14,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/cluster/fields.hpp"
+#include "common/wire/json_at.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::wire {
@@ -151,6 +152,8 @@ json apply_delta(json before, const json& delta) {
   merge(before, delta.at("set"));
   return before;
 }
+
+const json& changed_fields(const json& delta) { return at(delta, "set"); }
 
 void join_deltas(json& delta, const json& next) {
   json& nodes = delta.at("nodes");

@@ -25,6 +25,10 @@ namespace faultline::wire {
 /// What a client does with it: apply_delta(before, diff_snapshots(before, after)) == after.
 [[nodiscard]] nlohmann::json apply_delta(nlohmann::json before, const nlohmann::json& delta);
 
+/// The fields of the snapshot that a delta changes, other than its nodes. Null for what is no
+/// delta.
+[[nodiscard]] const nlohmann::json& changed_fields(const nlohmann::json& delta);
+
 /// Adds the changes of `next` to those of `delta`, which it continues: one step instead of two.
 void join_deltas(nlohmann::json& delta, const nlohmann::json& next);
 

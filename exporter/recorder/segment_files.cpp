@@ -15,8 +15,7 @@
 #include "common/base/read_file.hpp"
 #include "common/base/text.hpp"
 #include "common/recording/gzip.hpp"
-#include "common/wire/json_at.hpp"
-#include "common/wire/json_read.hpp"
+#include "common/wire/frame_json.hpp"
 
 namespace faultline::recorder {
 
@@ -43,8 +42,8 @@ bool is_newer_segment(std::string_view compressed) {
   if (contains(recording::gunzip(compressed, 256).text, R"("type":"snapshot","v":1,)"))
     return false;
   const auto text = recording::gunzip(compressed, 16U << 20U).text;
-  const auto frame = wire::parse_json(std::string_view{text}.substr(0, text.find('\n')));
-  return frame && wire::number_at(*frame, "v") > 1;
+  const auto frame = wire::read_frame(std::string_view{text}.substr(0, text.find('\n')));
+  return !frame && frame.error().code == ErrorCode::invalid;
 }
 
 Result<SegmentFiles> SegmentFiles::open(const std::string& folder, Limits limits, Logger log) {
