@@ -4,7 +4,9 @@
 #include <cmath>
 #include <utility>
 
+#include "common/cluster/measured.hpp"
 #include "common/judge/partition.hpp"
+#include "common/report/checks.hpp"
 #include "common/report/sentences.hpp"
 
 namespace faultline::judge {
@@ -29,6 +31,15 @@ double in_seconds(milliseconds time) {
 std::string unseen(const Evidence& evidence, UnseenPart what) {
   const auto* first = evidence.coverage.first(what);
   return first == nullptr ? "" : first->sentence;
+}
+
+/// Why the run lacks what that expectation needs; empty: it was measured.
+std::string unmeasured(std::string_view name, const Report& report) {
+  const auto source = report.clients.source;
+  const auto* need = unmet_need(name, {.ledger = report.writes.has_value(),
+                                       .probe_writes = source == ClientSource::probe,
+                                       .clients = source != ClientSource::none});
+  return need == nullptr ? "" : need->in_report;
 }
 
 Finding at_most(const char* name, std::int64_t most, Count actual, const std::string& found) {
@@ -57,9 +68,8 @@ Finding writes_kept(std::int64_t most, const Report& report, const Evidence& evi
   auto finding =
       at_most("writes_lost", most, actual,
               count(actual.value_or(0), "acknowledged write", "acknowledged writes") + " lost");
-  finding.lacks = !writes ? "there is no ledger of writes; enable the probe with --collector.probe"
-                  : writes->acknowledged == 0 ? "no write was acknowledged"
-                                              : unseen(evidence, UnseenPart::writes);
+  finding.lacks = writes && writes->acknowledged == 0 ? "no write was acknowledged"
+                                                      : unseen(evidence, UnseenPart::writes);
   return finding;
 }
 
@@ -69,9 +79,8 @@ Finding reads_fresh(std::int64_t most, const Report& report, const Evidence& evi
   const auto& reads = report.reads;
   auto finding = at_most("stale_reads", most, reads ? Count{reads->stale} : std::nullopt,
                          reads ? stale_words(reads->stale, reads->checked) : "");
-  finding.lacks = !report.writes ? "no read is checked; enable the probe with --collector.probe"
-                  : !reads       ? "no acknowledged write was read through another node"
-                                 : unseen(evidence, UnseenPart::writes);
+  finding.lacks = !reads ? "no acknowledged write was read through another node"
+                         : unseen(evidence, UnseenPart::writes);
   return finding;
 }
 
@@ -93,9 +102,7 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
   if (!report.clients.rate_before || !evidence.dip) {
     return {{kName, limit.count(), {}, {}, ""},
             false,
-            report.clients.source == ClientSource::none
-                ? "there are no client figures; enable the probe with --collector.probe"
-                : "there are no client figures from before and after the first fault"};
+            "there are no client figures from before and after the first fault"};
   }
   const auto& [time, open_since] = *evidence.dip;
   auto finding =
@@ -129,12 +136,10 @@ Finding healed(std::chrono::seconds limit, const Evidence& evidence) {
   return finding;
 }
 
-constexpr auto kNoProbe = "the probe's writes were not measured; enable it with --collector.probe";
-
 /// A second in which no write succeeded has no latency, and that is no good one.
 Finding fast_enough(milliseconds limit, const Report& report, const Evidence& evidence) {
-  Finding finding{{"p99_ms", limit.count(), {}, {}, ""}, false, kNoProbe};
-  if (report.clients.source != ClientSource::probe) return finding;
+  Finding finding{{"p99_ms", limit.count(), {}, {}, ""}};
+  if (!unmeasured(finding.expectation.name, report).empty()) return finding;
   const Effect& effect = evidence.effect;
   finding.lacks = effect.without_p99.count() > 0
                       ? "no write succeeded for " + duration(effect.without_p99)
@@ -153,9 +158,9 @@ Finding fast_enough(milliseconds limit, const Report& report, const Evidence& ev
 /// is broken before the whole run is known.
 Finding few_failed(double most, const Report& report, const Evidence& evidence) {
   const auto whole = static_cast<std::int64_t>(std::ceil(most));
-  Finding finding{{"writes_failed_percent", whole, {}, {}, ""}, false, kNoProbe};
+  Finding finding{{"writes_failed_percent", whole, {}, {}, ""}};
   if (static_cast<double>(whole) > most) finding.expectation.expected_exact = most;
-  if (report.clients.source != ClientSource::probe) return finding;
+  if (!unmeasured(finding.expectation.name, report).empty()) return finding;
   const Effect& effect = evidence.effect;
   finding.lacks = effect.tried <= 0 ? "no write was measured after the first fault"
                                     : unseen(evidence, UnseenPart::clients);
@@ -215,6 +220,9 @@ RunResult result_by_expectations(const Report& report) {
 
 void check_expectations(Report& report, const Expectations& expect, const Evidence& evidence) {
   const auto add = [&](Finding finding) {
+    if (auto why = unmeasured(finding.expectation.name, report); !why.empty()) {
+      finding.lacks = std::move(why);
+    }
     if (report.faults.empty()) finding.lacks = "no fault was injected";
     report.expectations.push_back(decide(std::move(finding), report));
   };
@@ -225,12 +233,7 @@ void check_expectations(Report& report, const Expectations& expect, const Eviden
   if (const auto time = expect.healed_within) add(healed(*time, evidence));
   if (const auto most = expect.p99) add(fast_enough(*most, report, evidence));
   if (const auto most = expect.writes_failed_percent) add(few_failed(*most, report, evidence));
-  const auto result = result_by_expectations(report);
-  report.result = result;
-  // `outcome` has no word for "cannot tell", and a test must not pass because of that.
-  const bool unsure = result == RunResult::cannot_tell && report::cut_short(report).empty();
-  if (result == RunResult::passed) report.outcome = report::Outcome::met;
-  if (result == RunResult::failed || unsure) report.outcome = report::Outcome::not_met;
+  report::set_result(report, result_by_expectations(report));
 }
 
 }  // namespace faultline::judge

@@ -8,9 +8,15 @@
 
 namespace faultline::report {
 
-// The user's own workload and checks in a report. Pure.
+// The result of a report, and the user's own workload and checks in it. Pure.
 
-/// They count as expectations do: one that failed fails the run, and a run passes only if all did.
+/// Sets `result`, and `outcome`, which says the same to scripts of earlier releases. `outcome` has
+/// no word for "cannot tell". A test must not pass because of that, so it is `not_met` then, unless
+/// the run has not reached its end.
+void set_result(Report& report, RunResult result);
+
+/// Checks count as expectations do: one that failed fails the run, and a run passes only if all
+/// did.
 void add_checks(Report& report, std::vector<Check> checks);
 /// Empty if it has none.
 [[nodiscard]] const std::vector<Check>& checks_of(const Report& report);

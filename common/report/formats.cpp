@@ -11,6 +11,7 @@
 #include "common/report/tables.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
+#include "common/wire/member_json.hpp"
 
 namespace faultline::report {
 
@@ -144,12 +145,19 @@ std::string to_json_text(const Report& report) {
     }
   };
   leave_out(document, Report::kLeftOutIfEmpty);
-  leave_out(document["ranges"], Ranges::kLeftOutIfEmpty);
+  leave_out(document[wire::key_of<&Report::ranges>()], Ranges::kLeftOutIfEmpty);
   return wire::dump(document);
 }
 
 std::string to_json_text(const std::vector<Entry>& entries) {
   return wire::dump({{"reports", wire::to_json(entries)}});
+}
+
+bool looks_like_report(std::string_view text) {
+  const auto& own_key = wire::key_of<&Report::outcome>();
+  if (const auto document = wire::parse_json(text)) return document->contains(own_key);
+  return contains(text, wire::dump(own_key)) &&
+         !contains(text, wire::dump(wire::key_of<&wire::FrameHead::boot>()));
 }
 
 Result<Report> read_report(std::string_view text) {

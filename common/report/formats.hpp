@@ -15,6 +15,8 @@ namespace faultline::report {
 
 /// As in schema/report.schema.json, on one line.
 [[nodiscard]] std::string to_json_text(const Report& report);
+/// Whether a file is meant to be a report and not a recording, even if its JSON is damaged.
+[[nodiscard]] bool looks_like_report(std::string_view text);
 /// What `to_json_text` has written. Fails with `malformed` or `invalid`.
 [[nodiscard]] Result<Report> read_report(std::string_view json);
 
@@ -43,8 +45,6 @@ struct Replay {
 /// One file that needs no other and no network. With `replay` it also carries the page and replays
 /// the recording; without it there is no script.
 [[nodiscard]] std::string to_html(const Report& report, const Replay* replay = nullptr);
-/// In place of that file, for a run that has no report.
-[[nodiscard]] std::string html_without_report(const std::string& scenario, const std::string& why);
 /// The Content-Security-Policy in that file, for whoever serves it.
 [[nodiscard]] std::string html_policy(const Replay* replay = nullptr);
 

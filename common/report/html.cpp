@@ -147,10 +147,6 @@ std::string to_html(const Report& report, const Replay* replay) {
   return text + "</body>\n</html>\n";
 }
 
-std::string html_without_report(const std::string& scenario, const std::string& why) {
-  return to_html(Unreported{scenario, why});
-}
-
 std::string to_html(const Unreported& run) {
   return opening(run.scenario, nullptr, run.result, result_text(run)) + "<h1>" +
          escape(run.scenario) + " has no report</h1>\n" + paragraph("summary", run.why) +
