@@ -83,11 +83,7 @@ Result<ClusterConfig> read_target(const input::Yaml& map, const std::filesystem:
   add_cluster_flags(options, config);
   const auto outcome =
       options.read(*flags, [](const std::string&) { return std::optional<std::string>{}; });
-  if (outcome.exit_code) {
-    auto sentence = outcome.text.substr(std::string_view{"target: "}.size());
-    while (sentence.ends_with('\n')) sentence.pop_back();
-    return refuse(map, sentence);
-  }
+  if (outcome.exit_code) return refuse(map, outcome.error);
   if (const auto status = complete(config, options); !status) {
     return refuse(map, status.error().message);
   }

@@ -237,7 +237,7 @@ void Options::add_bytes(const std::string& flag, std::size_t& value, const std::
 
 Outcome Options::read(const std::vector<std::string>& arguments, const Environment& environment) {
   const auto complain = [&](const std::string& sentence) {
-    return Outcome{2, impl_->program + ": " + sentence + "\n"};
+    return Outcome{2, impl_->program + ": " + sentence + "\n", sentence};
   };
   try {
     // CLI11 takes the arguments last first.

@@ -40,6 +40,7 @@ using Check = std::function<std::string(const std::string&)>;
 struct Outcome {
   std::optional<int> exit_code;  ///< Empty: go on.
   std::string text;              ///< For stdout when the code is 0 (help, version), else stderr.
+  std::string error = {};        ///< What is wrong, without the name of the program; else empty.
 };
 
 /// The flags of one program: flag, else FAULTLINE_<FLAG> from the environment, else
