@@ -1,6 +1,7 @@
 #include "cli/application/definition.hpp"
 
 #include <filesystem>
+#include <tuple>
 #include <utility>
 
 #include "cli/application/command.hpp"
@@ -8,7 +9,8 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/json_lenient.hpp"
+#include "common/wire/member_json.hpp"
 
 namespace faultline::cli::application {
 
@@ -16,6 +18,44 @@ namespace {
 
 using nlohmann::json;
 using report::CheckKind;
+
+// The keys of the file. The words of `command` and the value of `equals` are taken from its YAML,
+// which has them as they were typed.
+
+struct WrittenWorkload {
+  std::optional<std::chrono::seconds> warmup;
+  std::optional<std::chrono::seconds> ready;
+  std::optional<std::chrono::seconds> grace;
+  wire::RawJson command;
+  FAULTLINE_FIELDS(warmup, ready, grace, command);
+};
+
+struct WrittenCheck {
+  std::string name;
+  std::optional<std::string> sql;
+  wire::RawJson equals;
+  std::optional<std::string> http;
+  std::optional<std::int64_t> status;
+  std::optional<std::string> ca_file;
+  std::optional<wire::RawJson> command;
+  std::vector<When> when;
+  std::optional<std::chrono::seconds> max_gap;
+  std::optional<std::chrono::seconds> every;
+  std::optional<std::chrono::seconds> timeout;
+  FAULTLINE_FIELDS(name, sql, equals, http, status, ca_file, command, when, max_gap, every,
+                   timeout);
+};
+
+struct WrittenApplication {
+  std::optional<WrittenWorkload> workload;
+  std::vector<WrittenCheck> checks;
+  FAULTLINE_FIELDS(workload, checks);
+};
+
+template <auto Member>
+input::Yaml as_typed(const input::Yaml& written) {
+  return written[wire::key_of<Member>()];
+}
 
 Error wrong_key(std::string pointer, std::string sentence) {
   return {ErrorCode::invalid, std::move(sentence), std::move(pointer)};
@@ -27,12 +67,6 @@ Error only_for_checks(const std::string& pointer, const std::string& key,
 }
 
 std::string check_pointer(std::size_t index) { return "/checks/" + std::to_string(index); }
-
-std::optional<milliseconds> seconds_at(const json& values, const char* key) {
-  const auto number = wire::number_at(values, key);
-  if (!number) return std::nullopt;
-  return std::chrono::seconds{*number};
-}
 
 /// From the file itself: blanks and commas in an argument count.
 Result<std::vector<std::string>> read_command(const input::Yaml& list, const std::string& pointer) {
@@ -51,30 +85,30 @@ Result<std::vector<std::string>> read_command(const input::Yaml& list, const std
   return words;
 }
 
-Result<Workload> read_workload(const input::Yaml& written, const json& values) {
-  const auto command = read_command(written["command"], "/workload/command");
+Result<Workload> read_workload(const input::Yaml& written, const WrittenWorkload& values) {
+  const auto command =
+      read_command(as_typed<&WrittenWorkload::command>(written), "/workload/command");
   if (!command) return command.error();
   Workload workload{*command};
-  workload.warmup = seconds_at(values, "warmup_s").value_or(workload.warmup);
-  workload.ready = seconds_at(values, "ready_s").value_or(workload.ready);
-  workload.grace = seconds_at(values, "grace_s").value_or(workload.grace);
+  if (values.warmup) workload.warmup = *values.warmup;
+  if (values.ready) workload.ready = *values.ready;
+  if (values.grace) workload.grace = *values.grace;
   return workload;
 }
 
-Status read_times(Check& check, const json& values, const std::string& pointer) {
-  for (const auto& word : wire::list_at(values, "when")) {
-    if (const auto when = parse_enum<When>(word.get<std::string>())) check.when.push_back(*when);
-  }
-  for (const std::string key : {"max_gap_s", "every_s"}) {
-    if (!values.contains(key)) continue;
+Status read_times(Check& check, const WrittenCheck& values, const std::string& pointer) {
+  check.when = values.when;
+  if (values.max_gap || values.every) {
     if (check.when.empty()) check.when = {When::during};
-    if (check.runs(When::during)) continue;
-    return only_for_checks(pointer, key, "that have during in when");
+    if (!check.runs(When::during)) {
+      return only_for_checks(pointer, values.max_gap ? "max_gap_s" : "every_s",
+                             "that have during in when");
+    }
   }
   if (check.when.empty()) check.when = {When::before, When::after};
-  check.max_gap = seconds_at(values, "max_gap_s");
-  check.every = seconds_at(values, "every_s").value_or(check.every);
-  check.timeout = seconds_at(values, "timeout_s");
+  check.max_gap = values.max_gap;
+  if (values.every) check.every = *values.every;
+  check.timeout = values.timeout;
   if (check.max_gap && check.every > *check.max_gap) {
     return wrong_key(pointer + "/every_s",
                      "every_s is more than max_gap_s, so a longer gap could go unseen");
@@ -82,43 +116,47 @@ Status read_times(Check& check, const json& values, const std::string& pointer) 
   return kDone;
 }
 
-Result<CheckKind> kind_of_check(const json& values, const std::string& pointer) {
+Result<CheckKind> kind_of_check(const WrittenCheck& values, bool has_equals,
+                                const std::string& pointer) {
   std::vector<CheckKind> kinds;
-  for (const auto kind : {CheckKind::sql, CheckKind::http, CheckKind::command}) {
-    if (values.contains(std::string{to_string(kind)})) kinds.push_back(kind);
-  }
+  if (values.sql) kinds.push_back(CheckKind::sql);
+  if (values.http) kinds.push_back(CheckKind::http);
+  if (values.command) kinds.push_back(CheckKind::command);
   if (kinds.size() != 1) {
     return wrong_key(pointer, "a check needs exactly one of sql, http and command");
   }
-  using OnlyFor = std::pair<std::string, CheckKind>;
-  for (const auto& [key, kind] :
-       {OnlyFor{"equals", CheckKind::sql}, OnlyFor{"status", CheckKind::http},
-        OnlyFor{"ca_file", CheckKind::http}}) {
-    if (!values.contains(key) || kind == kinds.front()) continue;
+  using OnlyFor = std::tuple<const char*, bool, CheckKind>;
+  for (const auto& [key, is_given, kind] :
+       {OnlyFor{"equals", has_equals, CheckKind::sql},
+        OnlyFor{"status", values.status.has_value(), CheckKind::http},
+        OnlyFor{"ca_file", values.ca_file.has_value(), CheckKind::http}}) {
+    if (!is_given || kind == kinds.front()) continue;
     return only_for_checks(pointer, key, "with " + std::string{to_string(kind)});
   }
   return kinds.front();
 }
 
-Result<Check> read_check(const input::Yaml& written, const json& values, const std::string& pointer,
-                         const std::filesystem::path& folder) {
-  const auto kind = kind_of_check(values, pointer);
+Result<Check> read_check(const input::Yaml& written, const WrittenCheck& values,
+                         const std::string& pointer, const std::filesystem::path& folder) {
+  const auto equals = as_typed<&WrittenCheck::equals>(written);
+  const auto kind = kind_of_check(values, static_cast<bool>(equals), pointer);
   if (!kind) return kind.error();
-  Check check{printable(wire::text_at(values, "name")), *kind};
+  Check check{printable(values.name), *kind};
   if (auto times = read_times(check, values, pointer); !times) return times.error();
-  check.sql = wire::text_at(values, "sql");
-  if (const auto equals = written["equals"]) {
+  check.sql = values.sql.value_or("");
+  if (equals) {
     if (!equals.is_text()) {
       return wrong_key(pointer + "/equals",
                        "equals must be one value; for NULL write IS NULL in the statement");
     }
     check.equals = Expected{equals.text(), !equals.is_plain()};
   }
-  check.url = wire::text_at(values, "http");
-  check.status = wire::number_at(values, "status");
-  if (values.contains("ca_file")) check.ca_file = folder / wire::text_at(values, "ca_file");
+  check.url = values.http.value_or("");
+  check.status = values.status;
+  if (values.ca_file) check.ca_file = folder / *values.ca_file;
   if (*kind == CheckKind::command) {
-    const auto command = read_command(written["command"], pointer + "/command");
+    const auto command =
+        read_command(as_typed<&WrittenCheck::command>(written), pointer + "/command");
     if (!command) return command.error();
     check.command = *command;
   }
@@ -151,15 +189,17 @@ std::string Definition::first_command() const {
 Result<Definition> read_definition(const input::Yaml& written, const json& values,
                                    std::string folder) {
   Definition definition{std::move(folder)};
-  if (values.contains("workload")) {
-    const auto workload = read_workload(written["workload"], values["workload"]);
+  const auto read = wire::read_leniently<WrittenApplication>(values, wire::Texts::verbatim);
+  if (read.workload) {
+    const auto workload =
+        read_workload(as_typed<&WrittenApplication::workload>(written), *read.workload);
     if (!workload) return workload.error();
     definition.workload = *workload;
   }
-  const json& checks = wire::list_at(values, "checks");
-  for (std::size_t i = 0; i < checks.size(); ++i) {
+  const auto checks = as_typed<&WrittenApplication::checks>(written);
+  for (std::size_t i = 0; i < read.checks.size(); ++i) {
     const auto check =
-        read_check(written["checks"].items().at(i), checks[i], check_pointer(i), definition.folder);
+        read_check(checks.items().at(i), read.checks[i], check_pointer(i), definition.folder);
     if (!check) return check.error();
     if (std::ranges::count(definition.checks, check->name, &Check::name) > 0 ||
         (definition.workload && check->name == "workload")) {

@@ -7,7 +7,6 @@
 #include "common/base/percent_encode.hpp"
 #include "common/base/text.hpp"
 #include "common/net/names_file.hpp"
-#include "common/wire/json_at.hpp"
 #include "exporter/cluster_config.hpp"
 #include "exporter/sources/connection_url.hpp"
 
@@ -57,10 +56,7 @@ Result<SqlAccess> SqlAccess::create(const std::vector<std::string>& arguments,
     const bool counts = reads_variables && !name.starts_with("FAULTLINE_CHAOSD_");
     return counts ? launch::own_variable(name.c_str()) : std::nullopt;
   });
-  if (read.exit_code) {  // "faultline: " and a line end around the sentence.
-    const auto begin = read.text.find(' ') + 1;
-    return Error{ErrorCode::invalid, read.text.substr(begin, read.text.find('\n') - begin)};
-  }
+  if (read.exit_code) return Error{ErrorCode::invalid, read.error};
   const bool by_url =
       options.given_as_flag("url") || (options.given("url") && !options.given("cockroach.sql"));
   const auto texts = by_url ? std::vector{cluster.given.url} : cluster.sql;
@@ -76,14 +72,13 @@ Result<SqlAccess> SqlAccess::create(const std::vector<std::string>& arguments,
   return access;
 }
 
-void SqlAccess::find_nodes(const nlohmann::json& state) {
+void SqlAccess::find_nodes(const ClusterSnapshot& state) {
   found.clear();
   for (const bool up : {true, false}) {
-    for (const auto& node : wire::list_at(state, "nodes")) {
-      if (wire::is_true_at(node, "up") != up) continue;
-      if (wire::text_at(node, "liveness/state") == "decommissioned") continue;
-      auto address = wire::text_at(node, "sql_dial_address");
-      if (address.empty()) address = wire::text_at(node, "sql_address");
+    for (const auto& node : state.nodes) {
+      if (node.up.value_or(false) != up) continue;
+      if (node.liveness.state == Liveness::decommissioned) continue;
+      const auto address = node.sql_dial_address.value_or(node.sql_address);
       if (net::parse_endpoint(address)) found.push_back(address);
     }
   }

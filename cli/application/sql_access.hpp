@@ -4,9 +4,8 @@
 #include <string>
 #include <vector>
 
-#include <nlohmann/json_fwd.hpp>
-
 #include "common/base/result.hpp"
+#include "common/cluster/snapshot.hpp"
 #include "exporter/sources/login.hpp"
 
 namespace faultline::cli::application {
@@ -24,7 +23,7 @@ struct SqlAccess {
                                                 bool reads_variables);
 
   /// From the exporter's state.
-  void find_nodes(const nlohmann::json& state);
+  void find_nodes(const ClusterSnapshot& state);
   /// The given ones first.
   [[nodiscard]] std::vector<std::string> addresses() const;
   /// FAULTLINE_SQL_URL and its like.

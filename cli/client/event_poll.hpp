@@ -2,9 +2,10 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
-#include "cli/client/api.hpp"
 #include "cli/client/interrupt.hpp"
+#include "common/client/chaos_client.hpp"
 
 namespace faultline::cli {
 
@@ -15,14 +16,15 @@ inline constexpr milliseconds kOftenEnough{500};
 class EventPoll {
  public:
   /// Both outlive this.
-  EventPoll(Api& chaosd, const Interrupt& interrupt) : chaosd_(chaosd), interrupt_(interrupt) {}
+  EventPoll(client::ChaosClient& chaosd, const Interrupt& interrupt)
+      : chaosd_(chaosd), interrupt_(interrupt) {}
 
-  /// A list of the Events (schema/chaos-api.yaml) since the last call. Returns when there are some,
+  /// The events since the last call. Returns when there are some,
   /// at the latest after `longest`; also while chaosd is away.
-  [[nodiscard]] nlohmann::json next(milliseconds longest);
+  [[nodiscard]] std::vector<api::Event> next(milliseconds longest);
 
  private:
-  Api& chaosd_;
+  client::ChaosClient& chaosd_;
   const Interrupt& interrupt_;
   std::string boot_;
   std::int64_t seq_ = 0;

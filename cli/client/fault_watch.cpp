@@ -2,13 +2,9 @@
 
 #include <algorithm>
 
-#include "cli/view/json_at.hpp"
-
 namespace faultline::cli {
 
-using nlohmann::json;
-
-FaultWatch::Outcome FaultWatch::until(const std::function<bool(const json&)>& reached,
+FaultWatch::Outcome FaultWatch::until(const std::function<bool(const api::Fault&)>& reached,
                                       Deadline deadline) {
   while (true) {
     auto trouble = refresh();
@@ -23,20 +19,19 @@ FaultWatch::Outcome FaultWatch::until(const std::function<bool(const json&)>& re
 
 std::string FaultWatch::refresh() {
   for (auto& fault : faults_) {
-    auto record = chaosd_.get("/api/chaos/v1/faults/" + text_at(fault, "id"));
+    auto record = chaosd_.fault(fault.id);
     if (!record) return record.error().message;
     fault = std::move(record).value();
   }
   return "";
 }
 
-bool has_begun(const json& fault) {
-  const auto state = text_at(fault, "state");
-  return was_in_effect(fault) || has_ended(fault) || state == "revert_failed";
+bool has_begun(const api::Fault& fault) {
+  return was_in_effect(fault) || has_ended(fault) || fault.state == FaultState::revert_failed;
 }
 
-bool was_in_effect(const json& fault) { return number_at(fault, "active_at_ms").has_value(); }
+bool was_in_effect(const api::Fault& fault) { return fault.active_at.has_value(); }
 
-bool has_ended(const json& fault) { return number_at(fault, "ended_at_ms").has_value(); }
+bool has_ended(const api::Fault& fault) { return fault.ended_at.has_value(); }
 
 }  // namespace faultline::cli

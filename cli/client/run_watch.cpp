@@ -2,30 +2,23 @@
 
 #include <utility>
 
-#include "cli/view/json_at.hpp"
-
 namespace faultline::cli {
-
-using nlohmann::json;
 
 namespace {
 
-bool is_over(const json& experiment) {
-  const bool run_ended =
-      at(experiment, "last_run").is_null() || number_at(experiment, "last_run/ended_at_ms");
-  return number_at(experiment, "ended_at_ms") && run_ended;
+bool is_over(const api::Experiment& experiment) {
+  return experiment.ended_at && (!experiment.last_run || experiment.last_run->ended_at);
 }
 
 }  // namespace
 
 RunWatch::Outcome RunWatch::until_over(Deadline deadline) {
-  const auto path = "/api/chaos/v1/experiments/" + text_at(experiment_, "id");
   while (true) {
-    auto now = chaosd_.get(path);
+    auto now = chaosd_.experiment(experiment_.id);
     if (now) experiment_ = *now;
     const std::string trouble = now ? "" : now.error().message;
     if (!now && !std::exchange(away_, true)) {
-      say_({{"at_ms", to_ms(SystemClock{}.wall())}, {"sentence", trouble + "; still trying"}});
+      say_(SystemClock{}.wall(), trouble + "; still trying");
     }
     if (now) away_ = false;
     if (now && is_over(experiment_)) {
@@ -40,16 +33,16 @@ RunWatch::Outcome RunWatch::until_over(Deadline deadline) {
 
 void RunWatch::tell(milliseconds longest) {
   for (const auto& event : events_.next(longest)) {
-    if (at(event, "experiment_id") == at(experiment_, "id")) say_(event);
+    if (event.experiment_id == experiment_.id) say_(event.at, event.sentence);
   }
 }
 
-std::chrono::seconds longest_run(const json& experiment) {
+std::chrono::seconds longest_run(const api::ExperimentRecord& experiment) {
   // To revert one, to be sure of healing, to wait for evidence for the next, and to plan it.
   constexpr std::int64_t kBetweenStepsS = 110;
   std::int64_t sum = 0;
-  for (const auto& step : list_at(experiment, "steps")) {
-    sum += (sum > 0 ? kBetweenStepsS : 0) + number_at(step, "longest_s").value_or(0);
+  for (const auto& step : experiment.steps) {
+    sum += (sum > 0 ? kBetweenStepsS : 0) + step.longest.count();
   }
   return std::chrono::seconds{sum};
 }

@@ -10,17 +10,18 @@ namespace faultline::cli {
 /// Follows an experiment of chaosd's that runs once.
 class RunWatch {
  public:
+  using Say = std::function<void(WallTime at, const std::string& sentence)>;
   enum class End : unsigned char { over, interrupted, late };
   struct Outcome {
     End end = End::over;
-    nlohmann::json experiment;  ///< An ExperimentRecord of schema/chaos-api.yaml, as read last.
-    std::string trouble;        ///< Why chaosd could not be asked last; empty when it could.
+    api::ExperimentRecord experiment;  ///< As it was read last.
+    std::string trouble;               ///< Why chaosd could not be asked last; empty when it could.
   };
 
-  /// `say` gets each Event of the experiment, and one when chaosd stops answering. `chaosd` and
+  /// `say` gets each event of the experiment, and one when chaosd stops answering. `chaosd` and
   /// `interrupt` outlive this.
-  RunWatch(Api& chaosd, const Interrupt& interrupt, nlohmann::json experiment,
-           std::function<void(const nlohmann::json&)> say)
+  RunWatch(client::ChaosClient& chaosd, const Interrupt& interrupt,
+           api::ExperimentRecord experiment, Say say)
       : chaosd_(chaosd),
         interrupt_(interrupt),
         experiment_(std::move(experiment)),
@@ -34,15 +35,15 @@ class RunWatch {
  private:
   void tell(milliseconds longest);
 
-  Api& chaosd_;
+  client::ChaosClient& chaosd_;
   const Interrupt& interrupt_;
-  nlohmann::json experiment_;
-  std::function<void(const nlohmann::json&)> say_;
+  api::ExperimentRecord experiment_;
+  Say say_;
   EventPoll events_;
   bool away_ = false;  ///< chaosd did not answer; said once.
 };
 
-/// The longest that a run of this ExperimentRecord takes until its last step is over.
-[[nodiscard]] std::chrono::seconds longest_run(const nlohmann::json& experiment);
+/// The longest that a run of it takes until its last step is over.
+[[nodiscard]] std::chrono::seconds longest_run(const api::ExperimentRecord& experiment);
 
 }  // namespace faultline::cli

@@ -2,24 +2,36 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdio>
-
-#include <nlohmann/json.hpp>
 
 #include "cli/view/plan_text.hpp"
 
 namespace faultline::cli {
 
-Status consent(const nlohmann::json& plans, Paint paint, const Interrupt& interrupt,
+bool needs_consent(const api::Plan& plan) {
+  const auto loses_quorum = [](const auto& risk) { return risk.kind == api::Risk::quorum_loss; };
+  return (plan.guard.verdict != api::GuardVerdict::allow && !is_refused(plan)) ||
+         std::ranges::any_of(plan.risks, loses_quorum);
+}
+
+bool is_accepted(const api::Plan& plan, const std::vector<std::string>& accepted) {
+  return plan.guard.verdict.known() && std::ranges::all_of(plan.risks, [&](const auto& risk) {
+           return !risk.needs_acceptance || std::ranges::count(accepted, risk.kind.spelling) > 0;
+         });
+}
+
+Status consent(const std::vector<api::Plan>& plans, Paint paint, const Interrupt& interrupt,
                const std::string& otherwise) {
   std::string dangers;
   std::string text;
   for (const auto& plan : plans) {
-    const auto more = dangers_of(plan);
+    const auto more = dangers_text(plan);
     if (dangers.find(more) == std::string::npos) dangers += (dangers.empty() ? "" : "; ") + more;
-    text += plan_text(plan, paint);
+    text += plan_text(plan, needs_consent(plan), paint);
   }
+  if (dangers.empty()) dangers = "chaosd does not say that it is allowed";
   const Error refused{ErrorCode::conflict, "nothing was injected: " + dangers};
   if (!can_ask()) return Error{refused.code, refused.message + "; " + otherwise};
   if (is_agreed(text + "Inject it all the same?", interrupt)) return kDone;

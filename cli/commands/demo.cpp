@@ -3,15 +3,12 @@
 #include <memory>
 #include <string>
 
-#include <nlohmann/json.hpp>
-
 #include "cli/commands/commands.hpp"
 #include "cli/commands/launch_flags.hpp"
 #include "cli/launch/demo_cluster.hpp"
 #include "cli/launch/folders.hpp"
 #include "cli/launch/readiness.hpp"
 #include "cli/program/program.hpp"
-#include "cli/view/json_at.hpp"
 #include "common/base/log.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
@@ -42,6 +39,7 @@ Status start_demo(launch::Supervisor& supervisor, const launch::DemoCluster& clu
   auto chaosd = wiring.chaosd();
   for (auto& argument : cluster.chaosd_arguments()) chaosd.argv.push_back(std::move(argument));
   auto exporter = wiring.exporter();
+  exporter.argv.push_back("--reservations.dir=" + wiring.folder + "/reservations");
   for (auto& argument : cluster.exporter_arguments()) exporter.argv.push_back(std::move(argument));
   // The demo must never read, or write to, the user's own cluster.
   exporter.not_inherited.insert(exporter.not_inherited.end(),
@@ -56,16 +54,15 @@ Status start_demo(launch::Supervisor& supervisor, const launch::DemoCluster& clu
   // The page must be complete when it is first opened.
   launch::LocalClient client;
   status = supervisor.await("exporter", [&] {
-    return cluster.is_shown_in(client.ask(wiring.exporter_port, "/api/v1/state"));
+    const auto state = client.exporter(wiring.exporter_port).state();
+    return state && cluster.is_shown_in(*state);
   });
   if (!status) return status;
   // And a fault must find its node by id.
   return supervisor.await("chaosd", [&] {
-    const auto answer =
-        client.ask(wiring.chaosd_port, "/api/chaos/v1/targets", "GET", wiring.operator_token);
-    const auto has_id = [](const nlohmann::json& one) { return number_at(one, "node_id") > 0; };
-    const auto& targets = list_at(answer, "targets");
-    return !targets.empty() && std::all_of(targets.begin(), targets.end(), has_id);
+    const auto list = client.chaosd(wiring).targets();
+    const auto has_id = [](const api::Target& one) { return one.node_id.has_value(); };
+    return list && !list->targets.empty() && std::ranges::all_of(list->targets, has_id);
   });
 }
 

@@ -9,14 +9,11 @@
 #include "cli/commands/reverting.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/fault_text.hpp"
-#include "cli/view/json_at.hpp"
 #include "cli/view/plan_text.hpp"
 
 namespace faultline::cli {
 
 namespace {
-
-using nlohmann::json;
 
 struct Request {
   FaultWish wish;
@@ -24,10 +21,10 @@ struct Request {
   bool wait = false;
 };
 
-int revert(Session& session, Interrupt& interrupt, const json& faults) {
+int revert(Session& session, Interrupt& interrupt, const ReceivedFaults& faults) {
   interrupt.reset();
   for (const auto& fault : faults) {
-    const auto reverting = session.chaosd().remove("/api/chaos/v1/faults/" + text_at(fault, "id"));
+    const auto reverting = session.chaosd().revert(fault.id);
     if (reverting) continue;
     return fail(kNotReverted, reverting.error().message +
                                   "; the fault stays until chaosd reverts it at its deadline");
@@ -36,16 +33,18 @@ int revert(Session& session, Interrupt& interrupt, const json& faults) {
   return code == kOk ? kInterrupted : code;
 }
 
-int code_for(const json& faults) {
-  const auto any = [&](const char* state) {
+int code_for(const ReceivedFaults& faults) {
+  const auto any = [&](FaultState state) {
     return std::any_of(faults.begin(), faults.end(),
-                       [&](const json& fault) { return text_at(fault, "state") == state; });
+                       [&](const api::Fault& fault) { return fault.state == state; });
   };
-  if (any("revert_failed")) return kNotReverted;
-  return any("failed") || !std::all_of(faults.begin(), faults.end(), was_in_effect) ? kNo : kOk;
+  if (any(FaultState::revert_failed)) return kNotReverted;
+  return any(FaultState::failed) || !std::all_of(faults.begin(), faults.end(), was_in_effect) ? kNo
+                                                                                              : kOk;
 }
 
-int follow(Session& session, Interrupt& interrupt, const json& faults, const Request& request) {
+int follow(Session& session, Interrupt& interrupt, const ReceivedFaults& faults,
+           const Request& request) {
   constexpr std::chrono::seconds kMargin{20};  // chaosd reverts within 15 s, even after a crash.
   const auto deadline = std::chrono::steady_clock::now() + request.wish.duration + kMargin;
   FaultWatch watch{session.chaosd(), interrupt, faults};
@@ -63,7 +62,7 @@ int follow(Session& session, Interrupt& interrupt, const json& faults, const Req
   if (outcome.end == FaultWatch::End::interrupted) {
     return revert(session, interrupt, outcome.faults);
   }
-  session.print("", {{"faults", outcome.faults}});
+  session.print("", faults_json(outcome.faults));
   if (outcome.end == FaultWatch::End::done) return code_for(outcome.faults);
   return fail(kNotReverted, "the fault may still be in effect" +
                                 (outcome.trouble.empty() ? "" : ": " + outcome.trouble) +
@@ -73,23 +72,23 @@ int follow(Session& session, Interrupt& interrupt, const json& faults, const Req
 int inject(Session& session, const Request& request) {
   auto planned = plan_fault(session, request.wish);
   if (!planned) return fail(planned.error());
-  if (const auto refusal = refusal_of(planned->plan); !refusal.empty()) {
-    return fail(kCouldNotRun, "chaosd refuses this: " + refusal);
+  if (is_refused(planned->plan)) {
+    return fail(kCouldNotRun, "chaosd refuses this: " + refusal_text(planned->plan));
   }
   Interrupt interrupt;
   if (needs_consent(planned->plan)) {
     if (!request.yes) {
-      const auto agreed = consent(json::array({planned->plan}), session.paint(), interrupt,
+      const auto agreed = consent({planned->plan}, session.paint(), interrupt,
                                   "add --yes to inject it all the same");
       if (interrupt.seen()) return fail(kInterrupted, "interrupted; nothing was injected");
       if (!agreed) return fail(agreed.error());
     }
-    planned->order["accept_plan"] = text_at(planned->plan, "plan_hash");
-  } else if (const auto caution = caution_of(planned->plan); !caution.empty()) {
-    session.say(caution);
+    client::accept_plan(planned->order, planned->plan.plan_hash);
+  } else if (planned->plan.answer != ImpactAnswer::yes) {
+    session.say(caution_text(planned->plan));
   }
-  const auto answer = session.chaosd().post("/api/chaos/v1/faults", planned->order, kPlanPatience);
-  if (answer) return follow(session, interrupt, list_at(*answer, "faults"), request);
+  const auto answer = session.chaosd().inject(planned->order);
+  if (answer) return follow(session, interrupt, *answer, request);
   if (answer.error().code != ErrorCode::timeout) return fail(in_terms_of_flags(answer.error()));
   return fail(kNotReverted, answer.error().message +
                                 "; the fault may be injected all the same, see `faultline status`");

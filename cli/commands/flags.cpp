@@ -1,7 +1,6 @@
 #include "cli/commands/flags.hpp"
 
 #include "cli/faults/node_ids.hpp"
-#include "cli/view/json_at.hpp"
 #include "common/config/options.hpp"
 
 namespace faultline::cli {
@@ -49,15 +48,15 @@ void add_fault_flags(CLI::App& command, FaultWish& wish) {
 }
 
 Result<PlannedFault> plan_fault(Session& session, const FaultWish& wish) {
-  const auto capabilities = session.chaosd().get("/api/chaos/v1/capabilities");
+  const auto capabilities = session.chaosd().capabilities();
   if (!capabilities) return capabilities.error();
-  const auto targets = session.chaosd().get("/api/chaos/v1/targets");
+  const auto targets = session.chaosd().targets();
   if (!targets) return targets.error();
-  const auto& known = list_at(*targets, "targets");
+  const auto& known = targets->targets;
   auto order = fault_order(wish, *capabilities, known);
   if (!order) return order.error();
-  if (auto ids = await_node_ids(session, list_at(*order, "faults")); !ids) return ids.error();
-  auto plan = session.chaosd().post("/api/chaos/v1/plans", *order, kPlanPatience);
+  if (auto ids = await_node_ids(session, *order); !ids) return ids.error();
+  auto plan = session.chaosd().plan(*order);
   for (std::size_t i = 0; !plan && i < wish.targets.size(); ++i) {
     const bool is_it = plan.error().field == "/faults/" + std::to_string(i) + "/target";
     if (is_it && plan.error().code == ErrorCode::not_found) {

@@ -25,14 +25,11 @@ CLI::Option* add_duration(CLI::App& command, const std::string& flag, millisecon
 void add_fault_flags(CLI::App& command, FaultWish& wish);
 
 struct PlannedFault {
-  nlohmann::json order;  ///< The body for POST /faults.
-  nlohmann::json plan;   ///< What chaosd says of it.
+  nlohmann::json order;              ///< The body for POST /faults.
+  client::Received<api::Plan> plan;  ///< What chaosd says of it.
 };
 
 /// Has chaosd plan what the flags ask for.
 [[nodiscard]] Result<PlannedFault> plan_fault(Session& session, const FaultWish& wish);
-
-/// chaosd may take so long to judge a fault: it asks the exporter for one after another.
-inline constexpr milliseconds kPlanPatience{35000};
 
 }  // namespace faultline::cli

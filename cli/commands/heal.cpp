@@ -6,7 +6,6 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/reverting.hpp"
 #include "cli/program/program.hpp"
-#include "cli/view/json_at.hpp"
 
 namespace faultline::cli {
 
@@ -14,21 +13,20 @@ namespace {
 
 int heal(Session& session) {
   const Interrupt interrupt;
-  const auto answer = session.chaosd().post("/api/chaos/v1/heal", nullptr);
-  if (!answer) return fail(answer.error());
-  const auto& faults = list_at(*answer, "faults");
-  if (faults.empty()) session.say("No fault is open.");
-  return await_reverted(session, interrupt, faults);
+  const auto faults = session.chaosd().heal();
+  if (!faults) return fail(faults.error());
+  if (faults->empty()) session.say("No fault is open.");
+  return await_reverted(session, interrupt, *faults);
 }
 
 /// With the ids that would do.
 int no_such_fault(Session& session, const std::string& id) {
-  const auto open = session.chaosd().get("/api/chaos/v1/faults");
+  const auto open = session.chaosd().open_faults();
   if (!open) return fail(open.error());
   std::string known;
-  for (const auto& fault : list_at(*open, "faults")) {
-    known += (known.empty() ? "open are " : ", ") + text_at(fault, "id") + " (" +
-             text_at(fault, "kind") + " of " + text_at(fault, "target") + ")";
+  for (const auto& fault : *open) {
+    known += (known.empty() ? "open are " : ", ") + fault.id.value + " (" + fault.kind.spelling +
+             " of " + fault.target + ")";
   }
   return fail(kUsage, "no fault has the id \"" + id + "\"; " +
                           (known.empty() ? "no fault is open" : known));
@@ -39,15 +37,14 @@ int heal_one(Session& session, const std::string& id) {
   const bool may_be_id = id.starts_with("f-") &&
                          id.find_first_not_of("0123456789abcdefghijklmnopqrstuvwxyz-") == id.npos;
   if (!may_be_id) return no_such_fault(session, id);
-  const auto fault = session.chaosd().remove("/api/chaos/v1/faults/" + id);
+  const auto fault = session.chaosd().revert(FaultId{id});
   if (!fault && fault.error().code == ErrorCode::not_found) return no_such_fault(session, id);
   if (!fault) return fail(fault.error());
-  const auto experiment = text_at(*fault, "experiment/id");
-  if (!experiment.empty() && !has_ended(*fault)) {
-    session.say("It is part of experiment " + experiment +
+  if (fault->experiment && !has_ended(*fault)) {
+    session.say("It is part of experiment " + fault->experiment->id +
                 ", whose run is aborted, with its other faults.");
   }
-  return await_reverted(session, interrupt, nlohmann::json::array({*fault}));
+  return await_reverted(session, interrupt, {*fault});
 }
 
 }  // namespace

@@ -1,11 +1,10 @@
 #include <memory>
 
-#include <nlohmann/json.hpp>
-
 #include "cli/commands/commands.hpp"
+#include "cli/commands/consent.hpp"
 #include "cli/commands/flags.hpp"
+#include "cli/faults/manifests.hpp"
 #include "cli/program/program.hpp"
-#include "cli/view/manifests.hpp"
 #include "cli/view/plan_text.hpp"
 #include "common/base/standard_output.hpp"
 
@@ -13,7 +12,7 @@ namespace faultline::cli {
 
 namespace {
 
-int print_manifests(const nlohmann::json& plan) {
+int print_manifests(const api::Plan& plan) {
   const std::string text = manifests_text(plan);
   if (text.empty()) {
     return fail(kCouldNotRun,
@@ -32,10 +31,10 @@ void add_plan(Program& program) {
       "plan", "Show what a fault would do, without doing it", [wish, format](Session& session) {
         const auto planned = plan_fault(session, *wish);
         if (!planned) return fail(planned.error());
-        if (!format->empty()) return print_manifests(planned->plan);
-        session.print(plan_text(planned->plan, session.paint()), planned->plan);
-        const bool harmless = refusal_of(planned->plan).empty() && !needs_consent(planned->plan);
-        return static_cast<int>(harmless ? kOk : kNo);
+        const auto& plan = planned->plan;
+        if (!format->empty()) return print_manifests(plan);
+        session.print(plan_text(plan, needs_consent(plan), session.paint()), plan.document);
+        return static_cast<int>(is_refused(plan) || needs_consent(plan) ? kNo : kOk);
       });
   add_fault_flags(command, *wish);
   command

@@ -8,13 +8,10 @@
 #include "cli/view/report_text.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/standard_output.hpp"
-#include "common/base/text.hpp"
 #include "common/judge/recorded.hpp"
 #include "common/recording/line_reader.hpp"
 #include "common/recording/recording.hpp"
 #include "common/report/formats.hpp"
-#include "common/wire/json_at.hpp"
-#include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::cli {
@@ -25,11 +22,9 @@ using namespace std::chrono_literals;
 
 int save_recording(Session& session, const std::string& path, milliseconds last) {
   // A long recording takes its time; an exporter that does not answer is noticed before.
-  const auto state = session.exporter().get("/api/v1/state");
+  const auto state = session.exporter().state();
   if (!state) return fail(kCouldNotRun, state.error().message);
-  const auto from = wire::number_at(*state, "timestamp").value_or(0) - last.count();
-  const auto lines =
-      session.exporter().get_text("/api/v1/recording?from=" + std::to_string(from), 60s);
+  const auto lines = session.exporter().recording({state->at - last}, 60s);
   if (!lines) return fail(kCouldNotRun, lines.error().message);
   if (lines->empty()) return fail(kCouldNotRun, "nothing was recorded in that time");
   if (path == "-") {
@@ -59,9 +54,7 @@ Result<Made> read_any(const std::string& path, const std::string& id) {
   if (!reader) return wrong(reader.error());
   const auto text = reader->document().value_or("");
   // A report that is no valid JSON gets the error of a report, which names the place.
-  const auto document = wire::parse_json(text);
-  if (document ? document->contains("outcome")
-               : contains(text, "\"outcome\"") && !contains(text, "\"boot\"")) {
+  if (report::looks_like_report(text)) {
     auto saved = report::read_report(text);
     if (!saved) return wrong(saved.error());
     if (id.empty() || id == saved->id) return Made{std::move(saved).value(), {}};

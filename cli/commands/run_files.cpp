@@ -24,13 +24,9 @@ report::Unreported unreported(const RunEnd& run) {
 }
 
 /// The exporter's own file would lack the checks, and that the run was interrupted.
-std::string html_with_additions(const report::Report& report, Api& exporter) {
+std::string html_with_additions(const report::Report& report, client::ExporterClient& exporter) {
   const auto window = report::replay_window(report);
-  const auto lines =
-      exporter.get_text("/api/v1/recording?from=" + std::to_string(to_ms(window.from)) +
-                            "&to=" + std::to_string(to_ms(window.to)) +
-                            "&step=" + std::to_string(window.step.count()),
-                        kReportPatience);
+  const auto lines = exporter.recording({window.from, window.to, window.step}, kReportPatience);
   const auto replay = report::replay_with(report::page_folder(), lines ? *lines : "");
   return report::to_html(report, replay ? &*replay : nullptr);
 }
@@ -45,7 +41,7 @@ void mark_interrupted(report::Report& report) {
     one.sentence = "cannot tell: the run was interrupted";
   }
   if (report::result_of(report) == RunResult::failed) return;
-  report.result = RunResult::cannot_tell;
+  report::set_result(report, RunResult::cannot_tell);
   report.summary = "This report ends before the cluster was seen to heal.";
 }
 
@@ -90,8 +86,7 @@ std::string run_html(const RunEnd& run, Session* session) {
   if (run.report->checks || run.code == kInterrupted) {
     return html_with_additions(*run.report, session->exporter());
   }
-  auto page = session->exporter().get_text("/api/v1/reports/" + run.report->id + "?format=html",
-                                           kReportPatience);
+  auto page = session->exporter().report_text(run.report->id, kReportPatience, "html");
   return page && !page->empty() ? std::move(page).value() : report::to_html(*run.report);
 }
 

@@ -19,7 +19,7 @@ namespace faultline::cli {
 
 /// Why the steady state of the scenario does not hold in that state of the exporter; empty if it
 /// does. chaosd decides that again when the run begins. Pure.
-[[nodiscard]] std::string why_not_steady(const Scenario& scenario, const nlohmann::json& state);
+[[nodiscard]] std::string why_not_steady(const Scenario& scenario, const ClusterSnapshot& state);
 
 /// Which nodes the exporter waits for; empty: none, or it does not say.
 [[nodiscard]] std::string why_not_caught_up(Session& session);

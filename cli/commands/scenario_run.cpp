@@ -5,13 +5,13 @@
 
 #include "cli/application/trial.hpp"
 #include "cli/commands/consent.hpp"
-#include "cli/commands/flags.hpp"
 #include "cli/commands/run_files.hpp"
 #include "cli/commands/run_preview.hpp"
 #include "cli/faults/node_ids.hpp"
-#include "cli/view/json_at.hpp"
 #include "cli/view/plan_text.hpp"
 #include "cli/view/words.hpp"
+#include "common/base/printable.hpp"
+#include "common/cluster/measured.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
 #include "common/report/tables.hpp"
@@ -21,9 +21,8 @@ namespace faultline::cli {
 namespace {
 
 using namespace std::chrono_literals;
-using nlohmann::json;
+using api::ExperimentState;
 
-constexpr const char* kExperiments = "/api/chaos/v1/experiments";
 constexpr std::chrono::seconds kRevertMargin{60};  ///< A drain cannot be called back.
 constexpr std::chrono::minutes kReportMost{15};    ///< A report ends ten minutes after its faults.
 constexpr std::chrono::seconds kReportBegins{15};  ///< The exporter learns of a run within seconds.
@@ -39,45 +38,41 @@ RunEnd failed(RunEnd result, ExitCode code, std::string trouble) {
 
 /// The part of the steady state that a cluster may be too small for. chaosd checks all of it when a
 /// run begins.
-Status check_node_counts(const Scenario& scenario, const json& state) {
-  const auto needed = number_at(scenario.order, "steady_state/nodes_up").value_or(0);
-  const auto up = number_at(state, "cluster/nodes_up").value_or(0);
+Status check_node_counts(const Scenario& scenario, const ClusterSnapshot& state) {
+  const auto needed = scenario.steady_state().nodes_up.value_or(0);
+  const auto up = state.cluster.nodes_up;
   if (up < needed) {
-    const auto advice = std::ssize(list_at(state, "nodes")) < needed
+    const auto advice = std::ssize(state.nodes) < needed
                             ? "try `faultline demo --nodes " + std::to_string(needed) + "`"
                             : "see `faultline status`";
     return Error{ErrorCode::conflict, "it needs " + counted(needed, "node") + " up, not " +
                                           std::to_string(up) + "; " + advice};
   }
-  const auto spare = number_at(scenario.order, "steady_state/can_lose_nodes");
-  if (number_at(state, "verdict/can_lose_nodes") >= spare) return kDone;
+  const auto spare = scenario.steady_state().can_lose_nodes;
+  if (state.verdict.can_lose_nodes >= spare) return kDone;
   return Error{ErrorCode::conflict, "it needs a cluster that is known to survive the loss of " +
                                         counted(spare.value_or(0), "node") +
                                         "; see `faultline status`"};
 }
 
 /// For who asks only whether it is possible: a forecast waits for signs of life, for seconds.
-constexpr const char* kNoForecast = "?forecast=0";
+constexpr bool kNoForecast = false;
 
-Result<json> plans_from(Session& session, const Scenario& scenario, const std::string& query) {
-  auto plans = session.chaosd().post("/api/chaos/v1/experiment-plans" + query, scenario.order,
-                                     kPlanPatience);
+Result<client::Received<api::ExperimentPlan>> plans_from(Session& session, const Scenario& scenario,
+                                                         bool with_forecast = true) {
+  auto plans = session.chaosd().plan_experiment(scenario.order, with_forecast);
   if (plans) return plans;
   return in_terms_of_file(scenario, plans.error());
 }
 
 }  // namespace
 
-Result<json> ScenarioRunner::plan(const Scenario& scenario) {
-  return plans_from(session_, scenario, "");
+Result<client::Received<api::ExperimentPlan>> ScenarioRunner::plan(const Scenario& scenario) {
+  return plans_from(session_, scenario);
 }
 
 Status ScenarioRunner::check(const Scenario& scenario) {
-  json faults = json::array();
-  for (const auto& step : list_at(scenario.order, "steps")) {
-    for (const auto& fault : list_at(step, "faults")) faults.push_back(fault);
-  }
-  if (auto ids = await_node_ids(session_, faults, &interrupt_); !ids) return ids;
+  if (auto ids = await_node_ids(session_, scenario.order, &interrupt_); !ids) return ids;
   const auto plans = plans_from(session_, scenario, kNoForecast);
   // A target that is down now may be up at its turn.
   if (!plans && plans.error().code != ErrorCode::conflict) return plans.error();
@@ -85,94 +80,67 @@ Status ScenarioRunner::check(const Scenario& scenario) {
 }
 
 Status ScenarioRunner::check_now(const Scenario& scenario) {
-  const auto state = session_.exporter().get("/api/v1/state");
+  const auto state = session_.exporter().state();
   if (!state) return state.error();
   if (auto enough = check_node_counts(scenario, *state); !enough) return enough;
   const auto plans = plans_from(session_, scenario, kNoForecast);
   if (!plans) return plans.error();
-  for (const auto& step : list_at(*plans, "steps")) {
-    const auto why = refusal_of(at(step, "plan"));
-    if (!why.empty()) return Error{ErrorCode::conflict, why};
+  for (const auto& step : plans->steps) {
+    if (step.plan && is_refused(*step.plan)) {
+      return Error{ErrorCode::conflict, refusal_text(*step.plan)};
+    }
   }
   if (auto alone = check_alone(); !alone) return alone;
   return check_expectations(scenario);
 }
 
 Status ScenarioRunner::check_expectations(const Scenario& scenario) {
-  const auto state = session_.exporter().get("/api/v1/state");
+  const auto state = session_.exporter().state();
   if (!state) return state.error();
-  const auto& sources = list_at(*state, "sources");
-  const auto has_source = [&](std::string_view name) {
-    return std::any_of(sources.begin(), sources.end(),
-                       [&](const json& source) { return text_at(source, "name") == name; });
-  };
-  if (!has_source("containers")) {
+  if (std::ranges::count(state->sources, "containers", &SourceHealth::name) == 0) {
     return Error{ErrorCode::unavailable,
                  "this exporter does not report faults; start it with --chaosd.address, or "
                  "use `faultline up --containers`"};
   }
-  const json& expect = at(scenario.order, "expect");
-  const auto refuse = [&](const std::string& name, const std::string& what) {
-    if (has_source("probe")) {
-      return Error{ErrorCode::unavailable,
-                   name +
-                       " cannot be checked yet: the probe has not begun to write; try again, "
-                       "or see `faultline doctor`"};
-    }
-    return in_terms_of_file(scenario,
-                            {ErrorCode::invalid,
-                             name + " cannot be checked: there " + what +
-                                 "; add --probe to `faultline up`, or --collector.probe to "
-                                 "the exporter",
-                             "/expect/" + name});
-  };
-  const bool has_probe = is_true_at(*state, "ledger/on");
-  if (expect.contains("writes_lost") && !has_probe) {
-    return refuse("writes_lost", "is no ledger of writes");
+  const Measured measured = measured_in(*state);
+  const auto* need = unmet_need(scenario.experiment.expect, measured);
+  if (need == nullptr) return kDone;
+  const std::string name = need->name;
+  if (measured.probe_enabled) {
+    return Error{ErrorCode::unavailable,
+                 name +
+                     " cannot be checked yet: the probe has not begun to write; try again, "
+                     "or see `faultline doctor`"};
   }
-  for (const char* name : {"stale_reads", "p99_ms", "writes_failed_percent"}) {
-    if (expect.contains(name) && !has_probe) return refuse(name, "is no probe that writes");
-  }
-  if (expect.contains("clients_back_within_s") && !has_probe && !has_source("metrics")) {
-    return refuse("clients_back_within_s", "are no client figures");
-  }
-  return kDone;
+  const auto sentence = name + " cannot be checked: " + need->lack +
+                        "; add --probe to `faultline up`, or --collector.probe to the exporter";
+  return in_terms_of_file(scenario, {ErrorCode::invalid, sentence, "/expect/" + name});
 }
 
 Status ScenarioRunner::check_alone() {
-  const auto open = session_.chaosd().get(kExperiments);
+  const auto open = session_.chaosd().open_experiments();
   if (!open) return open.error();
-  for (const auto& one : list_at(*open, "experiments")) {
-    const auto state = text_at(one, "state");
-    if (state != "running" && state != "stopping") continue;
-    return Error{ErrorCode::conflict, "experiment " + text_at(one, "id") + " (" +
-                                          text_at(one, "name") + ") is " + state +
+  for (const auto& one : open->experiments) {
+    if (one.state != ExperimentState::running && one.state != ExperimentState::stopping) continue;
+    return Error{ErrorCode::conflict, "experiment " + one.id + " (" + one.name + ") is " +
+                                          one.state.spelling +
                                           "; wait until it ends, or stop it with `faultline heal`"};
   }
   return kDone;
 }
 
-Status ScenarioRunner::agree(const Scenario& scenario, const json& plans) const {
-  const auto accepted = [&](const json& risk) {
-    const auto kind = text_at(risk, "kind");
-    const auto& all = scenario.accept;
-    return kind == "lease_loss" || kind == "under_replication" ||
-           std::find(all.begin(), all.end(), kind) != all.end();
-  };
-  const bool all = std::all_of(plans.begin(), plans.end(), [&](const json& plan) {
-    const json& risks = list_at(plan, "risks");
-    return std::all_of(risks.begin(), risks.end(), accepted);
-  });
-  if (all || options_.yes) return kDone;
+Status ScenarioRunner::agree(const Scenario& scenario, const std::vector<api::Plan>& plans) const {
+  const auto by_scenario = [&](const auto& plan) { return is_accepted(plan, scenario.accept); };
+  if (options_.yes || std::ranges::all_of(plans, by_scenario)) return kDone;
   return consent(plans, session_.paint(), interrupt_,
                  "add `accept` to " + scenario.path + ", or --yes, to run it all the same");
 }
 
-Result<json> ScenarioRunner::await_steady(const Scenario& scenario) {
+Result<client::Received<ClusterSnapshot>> ScenarioRunner::await_steady(const Scenario& scenario) {
   if (auto alone = check_alone(); !alone) return alone.error();
   const SteadyTime deadline = from_now(options_.steady_timeout);
   for (bool waiting = false; !interrupt_.seen(); interrupt_.wait(1s)) {
-    auto state = session_.exporter().get("/api/v1/state");
+    auto state = session_.exporter().state();
     const auto why = state ? why_not_steady(scenario, *state) : state.error().message;
     if (why.empty()) return state;
     if (is_past(deadline)) {
@@ -183,9 +151,11 @@ Result<json> ScenarioRunner::await_steady(const Scenario& scenario) {
   return Error{ErrorCode::conflict, "interrupted"};
 }
 
-Result<json> ScenarioRunner::begin(const Scenario& scenario, const application::Trial& trial) {
+Result<client::Received<api::ExperimentRecord>> ScenarioRunner::begin(
+    const Scenario& scenario, const application::Trial& trial) {
   if (auto alone = check_alone(); !alone) return alone.error();
-  json order = scenario.order;
+  auto order = scenario.order;
+  bool has_accepted = false;
   const SteadyTime deadline = from_now(options_.steady_timeout);
   bool waiting = false;
   while (true) {
@@ -195,20 +165,20 @@ Result<json> ScenarioRunner::begin(const Scenario& scenario, const application::
       interrupt_.wait(1s);
       continue;
     }
-    auto created = session_.chaosd().post(kExperiments, order, kPlanPatience);
+    auto created = session_.chaosd().create_experiment(order);
     if (created) return created;
     const Error error = in_terms_of_file(scenario, created.error());
-    const json problem = session_.chaosd().last_problem();
-    const bool wants_consent = text_at(problem, "code") == "plan_not_accepted";
+    const auto to_accept = session_.chaosd().plans_to_accept();
     // An exporter that has just started does not know yet which node has a role.
     const auto& field = created.error().field;
     const bool not_steady = error.code == ErrorCode::conflict &&
                             (field.starts_with("/steady_state") || field.ends_with("/select/role"));
-    if (!wants_consent && !not_steady) return error;
-    if (is_past(deadline) && (not_steady || order.contains("accept_plan"))) return error;
-    if (wants_consent) {
-      if (auto agreed = agree(scenario, list_at(problem, "plans")); !agreed) return agreed.error();
-      order["accept_plan"] = text_at(problem, "plan_hash");
+    if (!to_accept && !not_steady) return error;
+    if (is_past(deadline) && (not_steady || has_accepted)) return error;
+    if (to_accept) {
+      if (auto agreed = agree(scenario, to_accept->plans); !agreed) return agreed.error();
+      client::accept_plan(order, to_accept->plan_hash);
+      has_accepted = true;
       continue;
     }
     if (!std::exchange(waiting, true)) session_.say("Waiting: " + created.error().message);
@@ -217,7 +187,7 @@ Result<json> ScenarioRunner::begin(const Scenario& scenario, const application::
 }
 
 RunEnd ScenarioRunner::run(const Scenario& scenario) {
-  session_.say("Running " + scenario.path + ": " + text_at(scenario.order, "name"));
+  session_.say("Running " + scenario.path + ": " + scenario.experiment.name);
   auto access = options_.sql;
   Status ready = kDone;
   if (!scenario.application.empty()) {
@@ -262,16 +232,16 @@ RunEnd ScenarioRunner::run_faults(const Scenario& scenario, application::Trial& 
   }
   trial.watch();
   const SteadyTime began = from_now(0s);
-  RunWatch watch{session_.chaosd(), interrupt_, *created, [this](const json& event) {
-                   const auto time = from_ms(number_at(event, "at_ms").value_or(0));
-                   session_.say(clock_text(time) + "  " + text_at(event, "sentence"));
-                 }};
+  const auto say = [this](WallTime at, const std::string& sentence) {
+    session_.say(clock_text(at) + "  " + printable(sentence));
+  };
+  RunWatch watch{session_.chaosd(), interrupt_, *created, say};
   const auto outcome = watch.until_over(from_now(longest_run(*created) + kRevertMargin));
   switch (outcome.end) {
     case RunWatch::End::interrupted:
       trial.interrupt();
-      result = revert(result, text_at(*created, "id"), watch);
-      return with_report_so_far(result, text_at(*created, "id") + ".1", trial);
+      result = revert(result, created->id, watch);
+      return with_report_so_far(result, created->id + ".1", trial);
     case RunWatch::End::late:
       return failed(result, kNotReverted,
                     "a fault may not be reverted" +
@@ -286,7 +256,7 @@ RunEnd ScenarioRunner::run_faults(const Scenario& scenario, application::Trial& 
 RunEnd ScenarioRunner::revert(RunEnd result, const std::string& id, RunWatch& watch) {
   interrupt_.reset();
   session_.say("Interrupted: reverting every fault");
-  if (const auto asked = session_.chaosd().remove(std::string{kExperiments} + "/" + id); !asked) {
+  if (const auto asked = session_.chaosd().stop_experiment(id); !asked) {
     return failed(result, kNotReverted,
                   asked.error().message + "; each fault stays until its deadline");
   }
@@ -303,17 +273,16 @@ RunEnd ScenarioRunner::revert(RunEnd result, const std::string& id, RunWatch& wa
                 "`faultline status`");
 }
 
-RunEnd ScenarioRunner::conclude(RunEnd result, const json& experiment, milliseconds took,
+RunEnd ScenarioRunner::conclude(RunEnd result, const api::Experiment& experiment, milliseconds took,
                                 application::Trial& trial) {
-  const auto state = text_at(experiment, "last_run/state");
-  const auto reason = text_at(experiment, "last_run/reason");
-  if (at(experiment, "last_run").is_null()) {
-    return failed(result, kCouldNotRun, "it did not run: " + text_at(experiment, "reason"));
+  if (!experiment.last_run) {
+    return failed(result, kCouldNotRun, "it did not run: " + experiment.reason);
   }
-  if (state == "refused") return failed(result, kCouldNotRun, "the run was refused: " + reason);
-  const auto number = number_at(experiment, "last_run/number").value_or(1);
+  const api::ExperimentRun& last = *experiment.last_run;
+  const auto ending = "the run was " + last.state.spelling + ": " + last.reason;
+  if (last.state == ExperimentState::refused) return failed(result, kCouldNotRun, ending);
   session_.say("Waiting until the cluster has healed");
-  const auto id = text_at(experiment, "id") + "." + std::to_string(number);
+  const auto id = experiment.id + "." + std::to_string(std::max<std::int64_t>(last.number, 1));
   auto report = await_report(id);
   if (!report && interrupt_.seen()) {
     trial.interrupt();
@@ -321,7 +290,7 @@ RunEnd ScenarioRunner::conclude(RunEnd result, const json& experiment, milliseco
                               id, trial);
   }
   if (!report) {
-    const auto from = from_ms(number_at(experiment, "last_run/started_at_ms").value_or(0));
+    const auto from = last.started_at.value_or(WallTime{});
     const auto sentence = "nothing is known of the whole run, from +0 s to " +
                           report::offset_text(took) + ": " + report.error().message;
     result.unseen = {{from, from + took, UnseenPart::everything, sentence}};
@@ -336,7 +305,7 @@ RunEnd ScenarioRunner::conclude(RunEnd result, const json& experiment, milliseco
     return failed(result, kInterrupted, "interrupted; every fault is reverted");
   }
   if (said == RunResult::failed) return failed(result, kNo, "");
-  if (state != "done") return failed(result, kCouldNotRun, "the run was " + state + ": " + reason);
+  if (last.state != ExperimentState::done) return failed(result, kCouldNotRun, ending);
   if (said != RunResult::passed && said != RunResult::nothing_checked) result.code = kCouldNotRun;
   return result;
 }
@@ -347,7 +316,7 @@ RunEnd ScenarioRunner::with_report_so_far(RunEnd result, const std::string& id,
   const SteadyTime deadline = from_now(3s);
   interrupt_.reset();
   while (!interrupt_.is_repeated() && !is_past(deadline)) {
-    const auto text = session_.exporter().get_text("/api/v1/reports/" + id, 3s);
+    const auto text = session_.exporter().report_text(id, 3s);
     auto report = text ? report::read_report(*text) : text.error();
     const auto has_ended = [](const auto& fault) { return !is_open(fault.state); };
     if (!report || report->faults.empty() || !std::ranges::all_of(report->faults, has_ended)) {
@@ -368,7 +337,7 @@ Result<report::Report> ScenarioRunner::await_report(const std::string& id) {
   SteadyTime back_by = from_now(options_.exporter_timeout);
   SteadyTime known_by = from_now(kReportBegins);
   for (bool away = false; !interrupt_.seen() && !is_past(deadline); interrupt_.wait(1s)) {
-    const auto text = session_.exporter().get_text("/api/v1/reports/" + id, kReportPatience);
+    const auto text = session_.exporter().report_text(id, kReportPatience);
     if (!text && text.error().code != ErrorCode::not_found) {
       if (is_past(back_by)) return text.error();
       if (!std::exchange(away, true)) session_.say("Waiting: " + text.error().message);

@@ -28,7 +28,7 @@ struct RunEnd {
   std::vector<Unseen> unseen = {};          ///< The report's; the whole run if there is none.
   std::vector<report::Check> checks = {};   ///< The report has them too.
   bool is_skipped = false;                  ///< `trouble` says why.
-  std::optional<nlohmann::json> plan = {};  ///< Of a dry run.
+  std::optional<nlohmann::json> plan = {};  ///< Of a dry run, as chaosd sent it.
 };
 
 /// The exporter makes a report on request, which may take seconds.
@@ -48,8 +48,8 @@ class ScenarioRunner {
   ScenarioRunner(Session& session, Interrupt& interrupt, Options options)
       : session_(session), interrupt_(interrupt), options_(std::move(options)) {}
 
-  /// Its ExperimentPlan (schema/chaos-api.yaml): every step as it would run now. Breaks nothing.
-  [[nodiscard]] Result<nlohmann::json> plan(const Scenario& scenario);
+  /// Every step as it would run now. Breaks nothing.
+  [[nodiscard]] Result<client::Received<api::ExperimentPlan>> plan(const Scenario& scenario);
   /// Whether chaosd knows every target and kind of fault. Breaks nothing.
   [[nodiscard]] Status check(const Scenario& scenario);
   /// The same, and whether it could begin as things are now.
@@ -62,15 +62,14 @@ class ScenarioRunner {
   /// Fails with `conflict` while another experiment runs.
   [[nodiscard]] Status check_alone();
   /// The exporter's state, once the workload and the checks may begin.
-  [[nodiscard]] Result<nlohmann::json> await_steady(const Scenario& scenario);
+  [[nodiscard]] Result<client::Received<ClusterSnapshot>> await_steady(const Scenario& scenario);
   [[nodiscard]] RunEnd run_faults(const Scenario& scenario, application::Trial& trial);
-  /// The new ExperimentRecord (schema/chaos-api.yaml).
-  [[nodiscard]] Result<nlohmann::json> begin(const Scenario& scenario,
-                                             const application::Trial& trial);
-  [[nodiscard]] Status agree(const Scenario& scenario, const nlohmann::json& plans) const;
+  [[nodiscard]] Result<client::Received<api::ExperimentRecord>> begin(
+      const Scenario& scenario, const application::Trial& trial);
+  [[nodiscard]] Status agree(const Scenario& scenario, const std::vector<api::Plan>& plans) const;
   /// After Ctrl-C.
   [[nodiscard]] RunEnd revert(RunEnd result, const std::string& id, RunWatch& watch);
-  [[nodiscard]] RunEnd conclude(RunEnd result, const nlohmann::json& experiment, milliseconds took,
+  [[nodiscard]] RunEnd conclude(RunEnd result, const api::Experiment& experiment, milliseconds took,
                                 application::Trial& trial);
   /// After Ctrl-C: adds the open report, if the exporter has one in time.
   [[nodiscard]] RunEnd with_report_so_far(RunEnd result, const std::string& id,

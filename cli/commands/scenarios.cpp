@@ -1,51 +1,53 @@
+#include <optional>
 #include <string>
 #include <vector>
-
-#include <nlohmann/json.hpp>
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/scenario_run.hpp"
 #include "cli/program/program.hpp"
 #include "cli/scenario/scenario_library.hpp"
-#include "cli/view/json_at.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/url_secrets.hpp"
+#include "common/wire/json_write.hpp"
 
 namespace faultline::cli {
 
 namespace {
 
-using nlohmann::json;
+struct ScenarioEntry {
+  std::string name;
+  std::string file;
+  std::string title = {};
+  std::optional<bool> can_run = {};  ///< Empty unless both daemons answer.
+  std::string reason = {};
+  FAULTLINE_FIELDS(name, file, title, can_run, reason);
+};
 
-/// Without the file and the line, which are of no use in a list of shipped scenarios.
-std::string without_place(const std::string& message, const std::string& path) {
-  if (!message.starts_with(path + ":")) return message;
-  return message.substr(message.find(' ', path.size()) + 1);
-}
-
-/// A line of the list. `can_run` is null unless both daemons answer.
-json scenario_entry(const ShippedScenario& shipped, ScenarioRunner* runner) {
-  json entry{{"name", shipped.name},
-             {"file", shipped.path},
-             {"title", ""},
-             {"can_run", nullptr},
-             {"reason", ""}};
-  const auto scenario = read_scenario(shipped.path);
-  if (scenario) entry["title"] = text_at(scenario->order, "name");
+ScenarioEntry scenario_entry(const ShippedScenario& shipped, ScenarioRunner* runner) {
+  ScenarioEntry entry{shipped.name, shipped.path};
+  // The file and the line are of no use in a list of shipped scenarios.
+  const auto scenario = read_scenario(shipped.path, ErrorPlace::hidden);
+  if (scenario) entry.title = scenario->experiment.name;
   if (scenario && runner == nullptr) return entry;
   const Status can = scenario ? runner->check_now(*scenario) : scenario.error();
-  entry["can_run"] = can.has_value();
-  if (!can) entry["reason"] = without_secrets(without_place(can.error().message, shipped.path));
+  entry.can_run = can.has_value();
+  if (!can) entry.reason = without_secrets(can.error().message);
   return entry;
 }
 
-std::string scenarios_text(const json& entries, Paint paint) {
+Status check_both_daemons(Session& session) {
+  if (const auto state = session.exporter().state(); !state) return state.error();
+  if (const auto offered = session.chaosd().capabilities(); !offered) return offered.error();
+  return kDone;
+}
+
+std::string scenarios_text(const std::vector<ScenarioEntry>& entries, Paint paint) {
   std::vector<std::vector<Cell>> rows{{{"SCENARIO"}, {"TITLE"}, {"RUNS HERE"}}};
   for (const auto& entry : entries) {
     Cell answer{"cannot tell", Tone::faint};
-    if (is_true_at(entry, "can_run")) answer = {"yes", Tone::good};
-    if (at(entry, "can_run") == false) answer = {"no: " + text_at(entry, "reason"), Tone::warning};
-    rows.push_back({{text_at(entry, "name"), Tone::strong}, {text_at(entry, "title")}, answer});
+    if (entry.can_run == true) answer = {"yes", Tone::good};
+    if (entry.can_run == false) answer = {"no: " + printable(entry.reason), Tone::warning};
+    rows.push_back({{printable(entry.name), Tone::strong}, {entry.title}, answer});
   }
   return table(rows, paint);
 }
@@ -53,12 +55,11 @@ std::string scenarios_text(const json& entries, Paint paint) {
 int list_scenarios(Session& session) {
   const auto library = shipped_scenarios(Installation::of_this_program());
   if (!library) return fail(kCouldNotRun, library.error().message);
-  auto asked = session.exporter().get("/api/v1/state");
-  if (asked) asked = session.chaosd().get("/api/chaos/v1/capabilities");
+  const auto asked = check_both_daemons(session);
   const std::string trouble = asked ? "" : printable(without_secrets(asked.error().message));
   Interrupt interrupt;
   ScenarioRunner runner{session, interrupt, {}};
-  json entries = json::array();
+  std::vector<ScenarioEntry> entries;
   for (const auto& shipped : *library) {
     if (interrupt.seen()) return kInterrupted;
     entries.push_back(scenario_entry(shipped, asked ? &runner : nullptr));
@@ -68,7 +69,7 @@ int list_scenarios(Session& session) {
             : "Cannot tell which can run: " + trouble +
                   ".\nFaults need `faultline demo` or `faultline up --containers`.";
   session.print(scenarios_text(entries, session.paint()) + "\n" + last + "\n",
-                {{"scenarios", entries}, {"trouble", trouble}});
+                {{"scenarios", wire::to_json(entries)}, {"trouble", trouble}});
   return kOk;
 }
 

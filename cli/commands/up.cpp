@@ -2,8 +2,6 @@
 #include <string>
 #include <vector>
 
-#include <nlohmann/json.hpp>
-
 #include "cli/commands/commands.hpp"
 #include "cli/commands/direct_flags.hpp"
 #include "cli/commands/launch_flags.hpp"
@@ -13,7 +11,6 @@
 #include "cli/launch/left_faults.hpp"
 #include "cli/launch/readiness.hpp"
 #include "cli/program/program.hpp"
-#include "cli/view/json_at.hpp"
 #include "common/base/standard_output.hpp"
 
 namespace faultline::cli {
@@ -91,7 +88,8 @@ void say_what_is_seen(launch::Supervisor& supervisor, int exporter_port) {
   launch::LocalClient client;
   std::string line;
   const auto is_read = [&] {
-    line = launch::first_sight(client.ask(exporter_port, "/api/v1/state"));
+    const auto state = client.exporter(exporter_port).state();
+    if (state) line = launch::first_sight(*state);
     return !line.empty();
   };
   if (!supervisor.supervise(is_read, std::chrono::steady_clock::now() + std::chrono::minutes{1})) {

@@ -6,11 +6,14 @@
 
 #include "cli/client/node_choice.hpp"
 #include "cli/doctor/checks.hpp"
+#include "cli/faults/target_choice.hpp"
 #include "cli/scenario/scenario_schema.hpp"
-#include "cli/view/json_at.hpp"
-#include "cli/view/status_text.hpp"
 #include "cli/view/words.hpp"
+#include "common/api/codec.hpp"
 #include "common/base/number.hpp"
+#include "common/wire/json_at.hpp"
+#include "common/wire/json_write.hpp"
+#include "common/wire/member_json.hpp"
 
 namespace faultline::cli {
 
@@ -20,9 +23,10 @@ using nlohmann::json;
 
 Error invalid(std::string message) { return {ErrorCode::invalid, std::move(message)}; }
 
-Status check_kind(const std::string& kind, const json& capabilities) {
+Status check_kind(const std::string& kind, const api::Capabilities& capabilities) {
   std::vector<std::string> kinds;
-  for (const auto& fault : list_at(capabilities, "faults")) kinds.push_back(text_at(fault, "kind"));
+  kinds.reserve(capabilities.faults.size());
+  for (const auto& fault : capabilities.faults) kinds.push_back(fault.kind.spelling);
   if (std::find(kinds.begin(), kinds.end(), kind) != kinds.end()) return kDone;
   const auto close = suggestion(kind, kinds);
   return invalid("unknown kind of fault " + kind +
@@ -31,7 +35,7 @@ Status check_kind(const std::string& kind, const json& capabilities) {
 
 /// The node id if the name is one; else the name itself, since chaosd knows more of the nodes'
 /// addresses than its list of targets shows.
-Result<json> target_named(const std::string& name, const json& targets) {
+Result<json> target_named(const std::string& name, const std::vector<api::Target>& targets) {
   const auto named = named_targets(targets);
   const auto found = find_named(named, name);
   if (!found && found.error().code == ErrorCode::conflict) return invalid(found.error().message);
@@ -47,7 +51,8 @@ json parameter_value(const std::string& text) {
   return contains(text, ",") ? json(split_commas(text)) : json(text);
 }
 
-Result<json> targets_named(const std::vector<std::string>& names, const json& targets) {
+Result<json> targets_named(const std::vector<std::string>& names,
+                           const std::vector<api::Target>& targets) {
   if (auto plain = check_no_urls(names); !plain) return plain.error();
   json list = json::array();
   for (const auto& name : names) {
@@ -62,7 +67,7 @@ Result<json> targets_named(const std::vector<std::string>& names, const json& ta
 std::vector<std::string> parameter_names() {
   const json schema = json::parse(scenario_schema());
   std::vector<std::string> names;
-  for (const auto& [name, rule] : at(schema, "$defs/FaultRequest/properties").items()) {
+  for (const auto& [name, rule] : wire::at(schema, "$defs/FaultRequest/properties").items()) {
     const bool has_argument = name == "kind" || name == "target" || name == "node_id" ||
                               name == "select" || name == "duration_s";
     if (!has_argument) names.push_back(name);
@@ -70,9 +75,12 @@ std::vector<std::string> parameter_names() {
   return names;
 }
 
-Result<json> common_fields(const FaultWish& wish, const json& targets) {
+Result<json> common_fields(const FaultWish& wish, const std::vector<api::Target>& targets) {
   const auto known = wish.parameters.empty() ? std::vector<std::string>{} : parameter_names();
-  json fault{{"kind", wish.kind}, {"duration_s", (wish.duration.count() + 999) / 1000}};
+  api::FaultRequest request;
+  request.kind.spelling = wish.kind;
+  request.duration = std::chrono::ceil<std::chrono::seconds>(wish.duration);
+  json fault = api::encode(request);
   for (const auto& parameter : wish.parameters) {
     const auto equals = parameter.find('=');
     if (equals == 0 || equals == std::string::npos) {
@@ -97,7 +105,8 @@ Result<json> common_fields(const FaultWish& wish, const json& targets) {
 
 }  // namespace
 
-Result<json> fault_order(const FaultWish& wish, const json& capabilities, const json& targets) {
+Result<json> fault_order(const FaultWish& wish, const api::Capabilities& capabilities,
+                         const std::vector<api::Target>& targets) {
   if (auto known = check_kind(wish.kind, capabilities); !known) return known.error();
   const auto fields = common_fields(wish, targets);
   if (!fields) return fields.error();
@@ -111,27 +120,26 @@ Result<json> fault_order(const FaultWish& wish, const json& capabilities, const 
   json faults = json::array();
   for (const json& target : *named) {
     json fault = *fields;
-    fault[target.is_string() ? "target" : "node_id"] = target;
+    fault[target.is_string() ? wire::key_of<&api::FaultRequest::target>()
+                             : wire::key_of<&api::FaultRequest::node_id>()] = target;
     faults.push_back(std::move(fault));
   }
   if (selects) {
-    json select{{"mode", wish.role.empty() ? "all" : "one"}};
-    if (!wish.locality.empty()) select["locality"] = wish.locality;
-    if (!wish.role.empty()) select["role"] = wish.role;
-    if (!wish.table.empty()) select["table"] = wish.table;
+    TargetSelector select{wish.role.empty() ? "all" : "one", wish.role, wish.table};
+    if (!wish.locality.empty()) select.locality = wire::RawJson{wire::dump(wish.locality)};
     json fault = *fields;
-    fault["select"] = std::move(select);
+    fault[wire::key_of<&TargetChoice::select>()] = wire::to_json(select);
     faults.push_back(std::move(fault));
   }
-  return json{{"faults", std::move(faults)}};
+  return json{{wire::key_of<&TargetChoices::faults>(), std::move(faults)}};
 }
 
-Error unknown_target(const std::string& name, const json& targets) {
+Error unknown_target(const std::string& name, const std::vector<api::Target>& targets) {
   std::vector<std::string> shown;
   std::vector<std::string> names;
   for (const auto& target : targets) {
-    shown.push_back(target_name(target));
-    names.push_back(text_at(target, "name"));
+    shown.push_back(target_name(target.node_id, target.name));
+    names.push_back(target.name);
   }
   if (names.empty()) {
     return invalid(std::string{"chaosd has no targets; "} + kHowToGetTargets);

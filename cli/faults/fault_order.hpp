@@ -5,6 +5,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "common/api/chaos_status.hpp"
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
 
@@ -25,11 +26,12 @@ struct FaultWish {
 /// answers: which kinds there are, and which parameters each one takes, only chaosd knows.
 /// Fails with `invalid`. Pure.
 [[nodiscard]] Result<nlohmann::json> fault_order(const FaultWish& wish,
-                                                 const nlohmann::json& capabilities,
-                                                 const nlohmann::json& targets);
+                                                 const api::Capabilities& capabilities,
+                                                 const std::vector<api::Target>& targets);
 
 /// What to say when chaosd has no target of this name.
-[[nodiscard]] Error unknown_target(const std::string& name, const nlohmann::json& targets);
+[[nodiscard]] Error unknown_target(const std::string& name,
+                                   const std::vector<api::Target>& targets);
 
 /// chaosd's complaint about a field of that order, in terms of the flags.
 [[nodiscard]] Error in_terms_of_flags(Error error);

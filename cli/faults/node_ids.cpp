@@ -10,11 +10,12 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/client/node_choice.hpp"
-#include "cli/view/json_at.hpp"
+#include "cli/faults/target_choice.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/poll/wakeup.hpp"
+#include "common/wire/json_lenient.hpp"
 
 namespace faultline::cli {
 
@@ -34,31 +35,38 @@ std::vector<std::string> running_without_id(const std::vector<NamedNode>& target
 }
 
 /// Every name and id by which the fault means a target.
-std::vector<std::string> names_in_fault(const json& fault) {
-  std::vector<std::string> names;
-  const auto take = [&](const json& one) {
-    if (one.is_string()) names.push_back(one.get<std::string>());
-    if (one.is_number_integer()) names.push_back(one.dump());
-  };
-  take(at(fault, "target"));
-  take(at(fault, "node_id"));
-  for (const char* list : {"peers", "select/names", "select/node_ids"}) {
-    for (const auto& one : list_at(fault, list)) take(one);
+std::vector<std::string> names_in_fault(const TargetChoice& fault) {
+  const auto select = fault.select.value_or(TargetSelector{});
+  auto names = select.names;
+  for (const NodeId id : select.node_ids) names.push_back(std::to_string(id.value));
+  if (fault.target) names.push_back(*fault.target);
+  if (fault.node_id) names.push_back(std::to_string(fault.node_id->value));
+  for (const auto& peer : fault.peers) {
+    const json value = json::parse(peer.json_text);
+    names.push_back(value.is_string() ? value.get<std::string>() : peer.json_text);
   }
   return names;
 }
 
+std::vector<TargetChoice> faults_in_order(const json& order) {
+  auto [faults, steps] = wire::read_leniently<TargetChoices>(order, wire::Texts::verbatim);
+  for (const auto& step : steps) {
+    faults.insert(faults.end(), step.faults.begin(), step.faults.end());
+  }
+  return faults;
+}
+
 }  // namespace
 
-MissingIds missing_ids(const json& faults, const json& targets) {
+MissingIds missing_ids(const json& order, const std::vector<api::Target>& targets) {
   const auto named = named_targets(targets);
   if (running_without_id(named).empty()) return MissingIds::harmless;
   const bool knows_none = std::ranges::none_of(named, [](const auto& one) { return !!one.id; });
   auto worst = MissingIds::harmless;
-  for (const auto& fault : faults) {
-    const bool is_for_each = at(fault, "select").is_null() && names_in_fault(fault).empty();
-    if (is_for_each || !at(fault, "select/locality").is_null() ||
-        !at(fault, "select/role").is_null()) {
+  for (const auto& fault : faults_in_order(order)) {
+    const auto& select = fault.select;
+    const bool is_for_each = !select && names_in_fault(fault).empty();
+    if (is_for_each || (select && (select->locality || !select->role.empty()))) {
       if (knows_none) return MissingIds::needed;
       worst = MissingIds::may_matter;
     }
@@ -71,19 +79,19 @@ MissingIds missing_ids(const json& faults, const json& targets) {
   return worst;
 }
 
-Status await_node_ids(Session& session, const json& faults, const Interrupt* interrupt) {
+Status await_node_ids(Session& session, const json& order, const Interrupt* interrupt) {
   const auto deadline = std::chrono::steady_clock::now() + kNodeIdsPatience;
   poll::Wakeup never;
   for (bool is_said = false; interrupt == nullptr || !interrupt->seen();) {
-    const auto answer = session.chaosd().get("/api/chaos/v1/targets");
+    const auto answer = session.chaosd().targets();
     if (!answer) return answer.error();
-    const auto& targets = list_at(*answer, "targets");
-    const auto missing = missing_ids(faults, targets);
+    const auto& targets = answer->targets;
+    const auto missing = missing_ids(order, targets);
     if (missing == MissingIds::harmless) return kDone;
-    const auto capabilities = session.chaosd().get("/api/chaos/v1/capabilities");
+    const auto capabilities = session.chaosd().capabilities();
     if (!capabilities) return capabilities.error();
     // The guard is off if chaosd has no exporter, from which the ids would come.
-    const bool is_alone = text_at(*capabilities, "guard") == "off";
+    const bool is_alone = capabilities->guard == api::GuardMode::off;
     const auto unknown =
         "chaosd does not know the node id of " + listed(running_without_id(named_targets(targets)));
     if (is_alone || std::chrono::steady_clock::now() > deadline) {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <vector>
+
 #include <nlohmann/json_fwd.hpp>
 
 #include "cli/client/interrupt.hpp"
@@ -16,12 +18,13 @@ enum class MissingIds {
   needed       ///< It cannot be told which target is meant.
 };
 
-/// `faults` and `targets` are lists as in schema/chaos-api.yaml. Pure.
-[[nodiscard]] MissingIds missing_ids(const nlohmann::json& faults, const nlohmann::json& targets);
+/// `order` is that of faults or of an experiment. Pure.
+[[nodiscard]] MissingIds missing_ids(const nlohmann::json& order,
+                                     const std::vector<api::Target>& targets);
 
-/// Waits for some seconds until chaosd knows the ids that `faults` depend on. Fails with
+/// Waits for some seconds until chaosd knows the ids that the order depends on. Fails with
 /// `unavailable` if they are still needed then, or after Ctrl-C.
-[[nodiscard]] Status await_node_ids(Session& session, const nlohmann::json& faults,
+[[nodiscard]] Status await_node_ids(Session& session, const nlohmann::json& order,
                                     const Interrupt* interrupt = nullptr);
 
 }  // namespace faultline::cli

@@ -2,9 +2,6 @@
 
 #include <algorithm>
 
-#include <nlohmann/json.hpp>
-
-#include "cli/view/json_at.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 #include "exporter/cluster_config.hpp"
@@ -20,10 +17,7 @@ Status check_cluster(const std::vector<std::string>& arguments, const Variables&
     const bool is_ours = name.starts_with("FAULTLINE_CHAOSD_");
     return is_ours ? std::nullopt : variables(name.c_str());
   });
-  if (read.exit_code) {  // "faultline: " and a line end around the sentence.
-    const auto begin = read.text.find(' ') + 1;
-    return Error{ErrorCode::invalid, read.text.substr(begin, read.text.find('\n') - begin)};
-  }
+  if (read.exit_code) return Error{ErrorCode::invalid, read.error};
   if (!options.given("url") && !options.given("cockroach.sql")) {
     return Error{ErrorCode::invalid,
                  "name the cluster with --url postgresql://USER@HOST:26257, --containers or "
@@ -61,17 +55,13 @@ void give_cluster(Child& exporter, const std::vector<std::string>& arguments) {
   }
 }
 
-std::string first_sight(const nlohmann::json& state) {
-  for (const auto& source : list_at(state, "sources")) {
-    if (text_at(source, "name") != "gossip") continue;
-    const auto nodes = std::ssize(list_at(state, "nodes"));
-    if (is_true_at(source, "ok") && nodes > 0) return "It sees " + counted(nodes, "node") + ".";
-    const auto error = text_at(source, "error");
-    const bool was_tried = !at(source, "took_ms").is_null();
-    if (was_tried && !error.empty())
-      return "It cannot read the cluster, and keeps trying: " + error;
-  }
-  return "";
+std::string first_sight(const ClusterSnapshot& state) {
+  const auto gossip = std::ranges::find(state.sources, "gossip", &SourceHealth::name);
+  if (gossip == state.sources.end()) return "";
+  const auto nodes = std::ssize(state.nodes);
+  if (gossip->ok && nodes > 0) return "It sees " + counted(nodes, "node") + ".";
+  const bool has_failed = gossip->took_ms && !gossip->error.empty();
+  return has_failed ? "It cannot read the cluster, and keeps trying: " + gossip->error : "";
 }
 
 }  // namespace faultline::cli::launch

@@ -3,10 +3,9 @@
 #include <string>
 #include <vector>
 
-#include <nlohmann/json_fwd.hpp>
-
 #include "cli/launch/child.hpp"
 #include "cli/launch/folders.hpp"
+#include "common/cluster/snapshot.hpp"
 
 namespace faultline::cli::launch {
 
@@ -23,6 +22,6 @@ void give_cluster(Child& exporter, const std::vector<std::string>& arguments);
 
 /// Of the exporter's state: a line on the cluster, or on why it cannot be read. Empty while neither
 /// is known. Pure.
-[[nodiscard]] std::string first_sight(const nlohmann::json& state);
+[[nodiscard]] std::string first_sight(const ClusterSnapshot& state);
 
 }  // namespace faultline::cli::launch

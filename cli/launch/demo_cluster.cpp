@@ -5,11 +5,8 @@
 #include <cstdint>
 #include <filesystem>
 
-#include <nlohmann/json.hpp>
-
 #include "cli/launch/folders.hpp"
 #include "cli/launch/readiness.hpp"
-#include "cli/view/json_at.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::cli::launch {
@@ -83,7 +80,8 @@ Child hurry_of(const DemoCluster& cluster) {
 /// The folder may be the user's: nothing is removed unless a demo has run in it.
 Status forget_earlier_cluster(const DemoCluster& cluster) {
   std::vector<std::string> paths;
-  for (const char* name : {"/chaosd", "/chaosd.log", "/exporter.log", "/caddy.log"}) {
+  for (const char* name :
+       {"/chaosd", "/chaosd.log", "/exporter.log", "/caddy.log", "/reservations"}) {
     paths.push_back(cluster.folder + name);
   }
   for (int number = 1; number <= cluster.nodes_count; ++number) {
@@ -159,12 +157,12 @@ std::vector<std::string> DemoCluster::chaosd_arguments() const {
   return {"--runtime=process", "--process.file=" + folder + kProcessFile};
 }
 
-bool DemoCluster::is_shown_in(const nlohmann::json& state) const {
+bool DemoCluster::is_shown_in(const ClusterSnapshot& state) const {
   // A node that has just joined is listed before its address is known.
-  return nodes_count == std::ranges::count_if(list_at(state, "nodes"), [](const auto& one) {
-           return is_true_at(one, "is_live") && !text_at(one, "sql_address").empty() &&
-                  text_at(one, "process/state") == "reachable" &&
-                  text_at(one, "container_state") == "running";
+  return nodes_count == std::ranges::count_if(state.nodes, [](const NodeView& one) {
+           return one.is_live == true && !one.sql_address.empty() &&
+                  one.process.state == ProcessState::reachable &&
+                  one.container.state == ContainerState::running;
          });
 }
 

@@ -4,9 +4,8 @@
 #include <string>
 #include <vector>
 
-#include <nlohmann/json_fwd.hpp>
-
 #include "cli/launch/supervisor.hpp"
+#include "common/cluster/snapshot.hpp"
 
 namespace faultline::cli::launch {
 
@@ -26,7 +25,7 @@ struct DemoCluster {
   [[nodiscard]] std::vector<std::string> exporter_arguments() const;
   [[nodiscard]] std::vector<std::string> chaosd_arguments() const;
   /// Whether the exporter's state has all of every node. Pure.
-  [[nodiscard]] bool is_shown_in(const nlohmann::json& state) const;
+  [[nodiscard]] bool is_shown_in(const ClusterSnapshot& state) const;
 
   /// Starts a new cluster with the database bank. `beside` starts what needs only the first node.
   [[nodiscard]] Status start(Supervisor& supervisor, const std::function<Status()>& beside) const;

@@ -1,18 +1,13 @@
 #include "cli/launch/readiness.hpp"
 
 #include <filesystem>
-#include <utility>
-
-#include <nlohmann/json.hpp>
 
 #include "cli/launch/folders.hpp"
 #include "cli/program/settings.hpp"
-#include "cli/view/json_at.hpp"
 #include "common/base/log.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
-#include "common/wire/json_read.hpp"
 
 namespace faultline::cli::launch {
 
@@ -41,14 +36,13 @@ bool LocalClient::answers(int port, const std::string& path) {
   return response && response->status == 200;
 }
 
-nlohmann::json LocalClient::ask(int port, const std::string& path, const std::string& method,
-                                const std::string& token) {
-  net::HttpRequest request{on_loopback(port), method, path};
-  if (!token.empty()) request.headers.emplace_back("Authorization", "Bearer " + token);
-  const auto response = client_.call(request, local_deadline());
-  if (!response || response->status / 100 != 2) return nullptr;
-  auto document = wire::parse_json(response->body);
-  return document ? std::move(document).value() : nlohmann::json{};
+client::ExporterClient LocalClient::exporter(int port) { return {{on_loopback(port)}, book_}; }
+
+client::ChaosClient LocalClient::chaosd(const Wiring& wiring) {
+  to_chaosd_.emplace("chaosd", "--chaosd", net::HttpService{on_loopback(wiring.chaosd_port)},
+                     book_);
+  to_chaosd_->use_token(Secret{wiring.operator_token});
+  return client::ChaosClient{*to_chaosd_};
 }
 
 Status await_daemons(Supervisor& supervisor, const Wiring& wiring) {
@@ -66,17 +60,18 @@ Status await_daemons(Supervisor& supervisor, const Wiring& wiring) {
 
 void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, Haste haste) {
   LocalClient client;
+  auto exporter = client.exporter(exporter_port);
   std::string title;
   const auto has_settled = [&] {
-    const auto state = client.ask(exporter_port, "/api/v1/state");
-    const bool is_broken = !list_at(state, "faults").empty();
-    title = is_broken ? "" : text_at(state, "judgement/headline/title");
-    if (is_broken || (text_at(state, "judgement/headline/code") == "all_well" &&
-                      number_at(state, "verdict/can_lose_nodes") > 0)) {
-      return true;
-    }
+    const auto state = exporter.state();
+    title.clear();
+    if (!state) return false;
+    if (!state->faults.empty()) return true;
+    const Headline& headline = state->judgement.headline;
+    title = headline.title;
+    if (headline.code == HeadlineCode::all_well && state->verdict.can_lose_nodes > 0) return true;
     if (haste == Haste::asks_for_ranges) {
-      (void)client.ask(exporter_port, "/api/v1/impact?nodes=1&wait_ms=250");
+      (void)exporter.ask(api::ImpactRequest{{NodeId{1}}}, {milliseconds{250}});
     }
     return false;
   };

@@ -1,11 +1,12 @@
 #pragma once
 
+#include <optional>
 #include <string>
-
-#include <nlohmann/json_fwd.hpp>
 
 #include "cli/launch/supervisor.hpp"
 #include "cli/launch/wiring.hpp"
+#include "common/client/chaos_client.hpp"
+#include "common/client/exporter_client.hpp"
 #include "common/net/http_call.hpp"
 
 namespace faultline::cli::launch {
@@ -15,14 +16,14 @@ class LocalClient {
  public:
   /// Whether the status is 200.
   [[nodiscard]] bool answers(int port, const std::string& path);
-  /// Null without an answer of success. `token` is for chaosd.
-  [[nodiscard]] nlohmann::json ask(int port, const std::string& path,
-                                   const std::string& method = "GET",
-                                   const std::string& token = {});
+  /// This outlives what these two return.
+  [[nodiscard]] client::ExporterClient exporter(int port);
+  [[nodiscard]] client::ChaosClient chaosd(const Wiring& wiring);
 
  private:
   net::AddressBook book_;
   net::HttpClient client_{book_};
+  std::optional<client::Connection> to_chaosd_;
 };
 
 /// Waits until chaosd, if there is one, the exporter and the page answer.

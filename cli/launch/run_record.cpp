@@ -1,13 +1,12 @@
 #include "cli/launch/run_record.hpp"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
-
-#include <nlohmann/json.hpp>
 
 #include "cli/launch/folders.hpp"
 #include "common/base/text.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 
@@ -15,42 +14,56 @@ namespace faultline::cli::launch {
 
 namespace {
 
-ProcessId process_id_in(const nlohmann::json& object) {
-  return {static_cast<pid_t>(wire::number_at(object, "pid").value_or(0)),
-          wire::number_at(object, "started").value_or(0)};
-}
+struct StoredId {
+  std::int64_t pid = 0;
+  std::int64_t started = 0;
+  FAULTLINE_FIELDS(pid, started);
+
+  [[nodiscard]] ProcessId id() const { return {static_cast<pid_t>(pid), started}; }
+};
+
+struct StoredProcess : StoredId {
+  using Extends = StoredId;
+  std::string name;
+  milliseconds grace{0};
+  FAULTLINE_FIELDS(name, grace);
+};
+
+/// The file. It has the supervisor under the name of its command.
+struct StoredRun {
+  std::int64_t port = 0;
+  std::string folder;
+  std::string boot;
+  std::optional<StoredId> demo = {};
+  std::optional<StoredId> up = {};
+  std::vector<StoredProcess> processes = {};
+  static constexpr std::array kLeftOutIfEmpty{"demo", "up"};
+  FAULTLINE_FIELDS(port, folder, boot, demo, up, processes);
+};
 
 }  // namespace
 
 Status write_run_record(const std::string& path, const RunRecord& record) {
-  auto processes = nlohmann::json::array();
+  StoredRun stored{record.port, record.folder, boot_of_machine()};
+  auto& supervisor = record.command == "up" ? stored.up : stored.demo;
+  supervisor = StoredId{record.supervisor.pid, record.supervisor.started};
   for (const auto& one : record.processes) {
-    processes.push_back({{"name", one.name},
-                         {"pid", one.id.pid},
-                         {"started", one.id.started},
-                         {"grace_ms", one.grace.count()}});
+    stored.processes.push_back({{one.id.pid, one.id.started}, one.name, one.grace});
   }
-  const nlohmann::json document{
-      {"port", record.port},
-      {"folder", record.folder},
-      {"boot", boot_of_machine()},
-      {record.command, {{"pid", record.supervisor.pid}, {"started", record.supervisor.started}}},
-      {"processes", processes}};
-  return write_private_file(path, wire::dump(document) + "\n");
+  return write_private_file(path, wire::dump(wire::to_json(stored)) + "\n");
 }
 
 std::optional<RunRecord> read_run_record(const std::string& path) {
   const auto document = wire::parse_json(read_own_file(path).value_or(""));
   if (!document || !document->is_object()) return std::nullopt;
-  const auto boot = wire::text_at(*document, "boot");
-  if (!boot.empty() && boot != boot_of_machine()) return std::nullopt;
-  RunRecord record{document->contains("up") ? "up" : "demo",
-                   static_cast<int>(wire::number_at(*document, "port").value_or(0)),
-                   wire::text_at(*document, "folder")};
-  record.supervisor = process_id_in(wire::at(*document, record.command));
-  for (const auto& one : wire::list_at(*document, "processes")) {
-    record.processes.push_back({wire::text_at(one, "name"), process_id_in(one),
-                                milliseconds{wire::number_at(one, "grace_ms").value_or(0)}});
+  const auto stored = wire::read_leniently<StoredRun>(*document, wire::Texts::verbatim);
+  if (!stored.boot.empty() && stored.boot != boot_of_machine()) return std::nullopt;
+  RunRecord record{stored.up ? "up" : "demo", static_cast<int>(stored.port), stored.folder};
+  if (const auto& supervisor = stored.up ? stored.up : stored.demo) {
+    record.supervisor = supervisor->id();
+  }
+  for (const auto& one : stored.processes) {
+    record.processes.push_back({one.name, one.id(), one.grace});
   }
   return record;
 }

@@ -14,7 +14,6 @@
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/input/text.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::cli {
@@ -90,8 +89,8 @@ Status add_trust(net::HttpService& service, const Settings& settings) {
 }  // namespace
 
 Session::Session(const Settings& settings, net::HttpService exporter, net::HttpService chaosd)
-    : exporter_("the exporter", "--exporter", std::move(exporter), book_),
-      chaosd_("chaosd", "--chaosd", std::move(chaosd), book_),
+    : exporter_(std::move(exporter), book_),
+      to_chaosd_("chaosd", "--chaosd", std::move(chaosd), book_),
       cluster_(exporter_),
       paint_{terminal_has_colours()},
       wants_json_(settings.output == "json"),
@@ -114,7 +113,7 @@ Result<std::unique_ptr<Session>> Session::create(const Settings& settings) {
   }
   std::unique_ptr<Session> session{
       new Session(settings, std::move(exporter).value(), std::move(chaosd).value())};
-  session->chaosd_.use_token(std::move(token).value());
+  session->to_chaosd_.use_token(std::move(token).value());
   return session;
 }
 
@@ -132,10 +131,9 @@ ExitCode exit_code_of(const Error& error) {
   return is_input ? kUsage : kCouldNotRun;
 }
 
-ExitCode exit_code_of_answer(const nlohmann::json& document) {
-  const auto word = wire::text_at(document, "answer");
-  if (word == "yes") return kOk;
-  return word == "no" ? kNo : kCouldNotRun;
+ExitCode exit_code_of_answer(const Advice& advice) {
+  if (advice.answer == AdviceAnswer::yes) return kOk;
+  return advice.answer == AdviceAnswer::no ? kNo : kCouldNotRun;
 }
 
 int final_exit_code(int code) {

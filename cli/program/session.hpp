@@ -5,10 +5,11 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "cli/client/api.hpp"
 #include "cli/client/exporter_source.hpp"
 #include "cli/program/settings.hpp"
 #include "cli/view/table.hpp"
+#include "common/client/chaos_client.hpp"
+#include "common/client/exporter_client.hpp"
 
 namespace faultline::cli {
 
@@ -29,8 +30,8 @@ class Session {
   [[nodiscard]] static Result<std::unique_ptr<Session>> create(const Settings& settings);
 
   [[nodiscard]] ClusterSource& cluster() { return cluster_; }
-  [[nodiscard]] Api& exporter() { return exporter_; }
-  [[nodiscard]] Api& chaosd() { return chaosd_; }
+  [[nodiscard]] client::ExporterClient& exporter() { return exporter_; }
+  [[nodiscard]] client::ChaosClient& chaosd() { return chaosd_; }
   [[nodiscard]] net::AddressBook& book() { return book_; }
   [[nodiscard]] Paint paint() const { return paint_; }
   [[nodiscard]] bool wants_json() const { return wants_json_; }
@@ -46,8 +47,9 @@ class Session {
   Session(const Settings& settings, net::HttpService exporter, net::HttpService chaosd);
 
   net::AddressBook book_;
-  Api exporter_;
-  Api chaosd_;
+  client::ExporterClient exporter_;
+  client::Connection to_chaosd_;
+  client::ChaosClient chaosd_{to_chaosd_};
   ExporterSource cluster_;
   Paint paint_;
   bool wants_json_ = false;
@@ -56,8 +58,8 @@ class Session {
 
 /// kUsage for invalid input, else kCouldNotRun.
 [[nodiscard]] ExitCode exit_code_of(const Error& error);
-/// By the field `answer`: yes, no, or anything else.
-[[nodiscard]] ExitCode exit_code_of_answer(const nlohmann::json& document);
+/// kOk for yes, kNo for no, else kCouldNotRun.
+[[nodiscard]] ExitCode exit_code_of_answer(const Advice& advice);
 /// What the program ends with: never kOk if its output could not be written.
 [[nodiscard]] int final_exit_code(int code);
 /// Writes the error to stderr and returns its exit code.

@@ -7,9 +7,10 @@
 #include "cli/scenario/scenario_schema.hpp"
 #include "cli/scenario/scenario_values.hpp"
 #include "cli/scenario/schema_check.hpp"
-#include "cli/view/json_at.hpp"
+#include "common/api/codec.hpp"
 #include "common/base/number.hpp"
 #include "common/base/text.hpp"
+#include "common/wire/json_lenient.hpp"
 
 namespace faultline::cli {
 
@@ -24,6 +25,11 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kFields{
      {"method", "steps"},
      {"expect", "expect"},
      {"abort", "abort"}}};
+
+struct WrittenConsent {
+  std::vector<std::string> accept;
+  FAULTLINE_FIELDS(accept);
+};
 
 /// Of the value, or of the closest one around it.
 int line_of(input::Yaml value, std::string_view pointer) {
@@ -49,15 +55,17 @@ int line_of(input::Yaml value, std::string_view pointer) {
 Error at_line(const Scenario& scenario, const std::string& pointer, std::string what) {
   constexpr std::size_t kEndBytes = 400;  // The sentence may repeat a value of any length.
   if (what.size() > 2 * kEndBytes) what.replace(kEndBytes, what.size() - 2 * kEndBytes, "…");
+  if (scenario.error_place == ErrorPlace::hidden) return {ErrorCode::invalid, what};
   return {ErrorCode::invalid,
           scenario.path + ":" + std::to_string(line_of(scenario.written, pointer)) + ": " + what};
 }
 
 }  // namespace
 
-Result<Scenario> read_scenario(const std::string& path) {
+Result<Scenario> read_scenario(const std::string& path, ErrorPlace place) {
   Scenario scenario;
   scenario.path = path;
+  scenario.error_place = place;
   const auto root = input::read_yaml(path);
   if (!root) return Error{ErrorCode::invalid, "scenario " + path + ": " + root.error().message};
   scenario.written = *root;
@@ -67,9 +75,11 @@ Result<Scenario> read_scenario(const std::string& path) {
     return at_line(scenario, mistake->pointer, mistake->sentence);
   }
   for (const auto& [key, field] : kFields) {
-    if (read.contains(std::string{key})) scenario.order[std::string{field}] = at(read, key);
+    const auto part = read.find(key);
+    if (part != read.end()) scenario.order[std::string{field}] = *part;
   }
-  scenario.accept = list_at(read, "accept").get<std::vector<std::string>>();
+  scenario.experiment = api::decode<api::ExperimentOrder>(scenario.order);
+  scenario.accept = wire::read_leniently<WrittenConsent>(read, wire::Texts::verbatim).accept;
   std::error_code ignored;
   const auto folder = std::filesystem::absolute(path, ignored).parent_path();
   auto own = application::read_definition(*root, read, folder);

@@ -6,22 +6,33 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/application/definition.hpp"
+#include "common/api/experiments.hpp"
 #include "common/base/result.hpp"
 #include "common/input/yaml.hpp"
 
 namespace faultline::cli {
 
+/// Whether an error about a value begins with "FILE:LINE: ".
+enum class ErrorPlace : bool { shown, hidden };
+
 /// A file as in schema/scenario.schema.json.
 struct Scenario {
   std::string path;
-  nlohmann::json order;             ///< An ExperimentOrder of schema/chaos-api.yaml.
+  nlohmann::json order;             ///< What is sent to chaosd.
+  api::ExperimentOrder experiment;  ///< The same for reading, with printable texts.
   std::vector<std::string> accept;  ///< Risks of a plan that it accepts.
   input::Yaml written;              ///< For the line of each value.
   application::Definition application = {};
+  ErrorPlace error_place = ErrorPlace::shown;
+
+  [[nodiscard]] SteadyState steady_state() const {
+    return experiment.steady_state.value_or(SteadyState{});
+  }
 };
 
 /// Fails with `invalid`, the file, the line and what would do.
-[[nodiscard]] Result<Scenario> read_scenario(const std::string& path);
+[[nodiscard]] Result<Scenario> read_scenario(const std::string& path,
+                                             ErrorPlace place = ErrorPlace::shown);
 
 /// Whether its programs and certificates are there, and may be run. Fails as `read_scenario` does.
 [[nodiscard]] Status check_application(const Scenario& scenario, bool may_run_commands);

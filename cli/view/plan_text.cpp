@@ -1,85 +1,75 @@
 #include "cli/view/plan_text.hpp"
 
-#include <algorithm>
-
-#include <nlohmann/json.hpp>
-
-#include "cli/view/json_at.hpp"
-#include "cli/view/status_text.hpp"
+#include "cli/view/words.hpp"
 
 namespace faultline::cli {
 
-using nlohmann::json;
-
 namespace {
 
-/// A cluster is made to lose leases and replicas for a while.
-bool is_danger(const json& risk) {
-  const auto kind = text_at(risk, "kind");
-  return kind != "lease_loss" && kind != "under_replication";
-}
-
-bool is_judged(const json& plan) {
-  const auto& risks = list_at(plan, "risks");
-  return !at(plan, "forecast").is_null() &&
-         std::none_of(risks.begin(), risks.end(),
-                      [](const json& risk) { return text_at(risk, "kind") == "unknown_impact"; });
+void append_part(std::string& text, const char* joint, const std::string& part) {
+  text += (text.empty() ? "" : joint) + part;
 }
 
 }  // namespace
 
-std::string plan_text(const json& plan, Paint paint) {
+std::string plan_text(const api::Plan& plan, bool asks_first, Paint paint) {
   std::string text;
-  for (const auto& target : list_at(plan, "targets")) {
-    text += text_at(target, "kind") + " " + target_name(target) + ", which is " +
-            text_at(target, "state") + "\n";
+  for (const auto& one : plan.targets) {
+    text += one.kind.spelling + " " + target_name(one.node_id, one.target) + ", which is " +
+            one.state.spelling + "\n";
   }
-  for (const auto& risk : list_at(plan, "risks")) {
-    text +=
-        "  " + paint(is_danger(risk) ? Tone::bad : Tone::plain, text_at(risk, "sentence")) + "\n";
+  for (const auto& risk : plan.risks) {
+    text += "  " + paint(risk.needs_acceptance ? Tone::bad : Tone::plain, risk.sentence) + "\n";
   }
-  if (const auto forecast = text_at(plan, "forecast/sentence"); !forecast.empty()) {
-    text += "  " + forecast + "\n";
+  if (plan.forecast && !plan.forecast->sentence.empty()) {
+    text += "  " + plan.forecast->sentence + "\n";
   }
-  const auto verdict = text_at(plan, "guard/verdict");
-  if (verdict == "refuse") return text + "chaosd refuses this: " + refusal_of(plan) + "\n";
-  if (needs_consent(plan)) {
-    return text + (is_judged(plan) ? "" : "Cannot tell whether this is safe. ") +
-           "This needs your consent before it is injected.\n";
+  const auto& verdict = plan.guard.verdict;
+  if (verdict == api::GuardVerdict::refuse) {
+    return text + "chaosd refuses this: " + refusal_text(plan) + "\n";
   }
-  const auto caution = caution_of(plan);
-  return text + (caution.empty() ? "Nothing speaks against it." : caution) + "\n";
+  if (!verdict.known()) {
+    text += "chaosd's verdict is \"" + verdict.spelling + "\", which this release does not know.\n";
+  }
+  if (asks_first) {
+    if (plan.answer == ImpactAnswer::cannot_tell) text += "Cannot tell whether this is safe. ";
+    return text + "This needs your consent before it is injected.\n";
+  }
+  if (plan.answer != ImpactAnswer::yes) return text + caution_text(plan) + "\n";
+  return text + "Nothing speaks against it.\n";
 }
 
-std::string caution_of(const json& plan) {
-  if (is_judged(plan) && dangers_of(plan).empty()) return "";
-  return std::string{is_judged(plan) ? "This is not safe" : "Cannot tell whether this is safe"} +
-         ", and chaosd does not ask: its guard is " + text_at(plan, "guard/mode") +
+std::string step_title(const api::ExpandedStep& step, std::size_t number) {
+  std::string parts;
+  for (const auto& fault : step.faults) {
+    append_part(parts, " and ", fault.kind.spelling + " for " + duration_text(fault.duration));
+  }
+  if (step.wait.count() > 0) append_part(parts, ", then ", "wait " + duration_text(step.wait));
+  if (step.until) append_part(parts, ", then ", "wait until " + *step.until);
+  if (step.until && step.timeout) parts += ", at most " + duration_text(*step.timeout);
+  const auto turn = step.turn.empty() ? "" : " (" + step.turn + ")";
+  return "Step " + std::to_string(number) + turn + ": " + parts;
+}
+
+std::string caution_text(const api::Plan& plan) {
+  const std::string answer =
+      plan.answer == ImpactAnswer::no ? "This is not safe" : "Cannot tell whether this is safe";
+  return answer + ", and chaosd does not ask: its guard is " + plan.guard.mode.spelling +
          ". Start chaosd with --exporter.address and --guard=enforce, as `faultline up "
          "--containers` does.";
 }
 
-bool needs_consent(const json& plan) {
-  const auto& risks = list_at(plan, "risks");
-  return text_at(plan, "guard/verdict") == "needs_acceptance" ||
-         std::any_of(risks.begin(), risks.end(),
-                     [](const json& risk) { return text_at(risk, "kind") == "quorum_loss"; });
-}
-
-std::string dangers_of(const json& plan) {
+std::string dangers_text(const api::Plan& plan) {
   std::string dangers;
-  for (const auto& risk : list_at(plan, "risks")) {
-    if (is_danger(risk)) dangers += (dangers.empty() ? "" : "; ") + text_at(risk, "sentence");
+  for (const auto& risk : plan.risks) {
+    if (risk.needs_acceptance) append_part(dangers, "; ", risk.sentence);
   }
   return dangers;
 }
 
-std::string refusal_of(const json& plan) {
-  if (text_at(plan, "guard/verdict") != "refuse") return "";
+std::string refusal_text(const api::Plan& plan) {
   std::string reasons;
-  for (const auto& reason : list_at(plan, "guard/reasons")) {
-    if (reason.is_string()) reasons += (reasons.empty() ? "" : "; ") + text_at(reason, "");
-  }
+  for (const auto& reason : plan.guard.reasons) append_part(reasons, "; ", reason);
   return reasons.empty() ? "it gives no reason" : reasons;
 }
 

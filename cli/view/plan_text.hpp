@@ -1,24 +1,25 @@
 #pragma once
 
+#include <cstddef>
 #include <string>
 
-#include <nlohmann/json_fwd.hpp>
-
 #include "cli/view/table.hpp"
+#include "common/api/experiments.hpp"
+#include "common/api/plan.hpp"
 
 namespace faultline::cli {
 
-// `plan` is a Plan of schema/chaos-api.yaml. Pure.
+// All pure.
 
-/// What would be broken, and what that would do.
-[[nodiscard]] std::string plan_text(const nlohmann::json& plan, Paint paint);
-/// Whether somebody must agree first: chaosd asks for it, or ranges would lose quorum.
-[[nodiscard]] bool needs_consent(const nlohmann::json& plan);
-/// For a plan that needs no consent: that it is not known to be safe. Empty if it is.
-[[nodiscard]] std::string caution_of(const nlohmann::json& plan);
-/// What speaks against it, for somebody who must agree.
-[[nodiscard]] std::string dangers_of(const nlohmann::json& plan);
-/// Why chaosd would refuse it; empty when it would not.
-[[nodiscard]] std::string refusal_of(const nlohmann::json& plan);
+/// What would be broken, and what that would do. `asks_first`: the user must consent to it.
+[[nodiscard]] std::string plan_text(const api::Plan& plan, bool asks_first, Paint paint);
+/// "Step 2 (n3): kill for 30 s, then wait 10 s".
+[[nodiscard]] std::string step_title(const api::ExpandedStep& step, std::size_t number);
+/// For a plan whose answer is not yes, and that needs no consent.
+[[nodiscard]] std::string caution_text(const api::Plan& plan);
+/// The risks that need acceptance.
+[[nodiscard]] std::string dangers_text(const api::Plan& plan);
+/// The reasons for which chaosd refuses a plan.
+[[nodiscard]] std::string refusal_text(const api::Plan& plan);
 
 }  // namespace faultline::cli

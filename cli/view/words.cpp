@@ -45,6 +45,10 @@ std::string clock_text(WallTime time) {
   return {text.data(), std::strftime(text.data(), text.size(), "%H:%M:%S", &local)};
 }
 
+std::string target_name(std::optional<NodeId> id, const std::string& name) {
+  return id ? node_name(*id) + " (" + name + ")" : name;
+}
+
 std::vector<std::string> split_commas(std::string_view text) {
   std::vector<std::string> parts;
   while (!text.empty()) {

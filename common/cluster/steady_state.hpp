@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include "common/cluster/names.hpp"
 
 namespace faultline {
 
@@ -12,6 +13,7 @@ struct SteadyState {
   std::optional<std::int64_t> can_lose_nodes;          ///< At least.
   std::optional<std::int64_t> ranges_without_quorum;   ///< At most.
   std::optional<std::int64_t> ranges_underreplicated;  ///< At most.
+  FAULTLINE_FIELDS(nodes_up, can_lose_nodes, ranges_without_quorum, ranges_underreplicated);
 };
 
 /// Empty: it holds. What `wanted` leaves out is not checked; what is unknown `now` does not hold.

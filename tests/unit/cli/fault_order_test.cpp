@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/api/codec.hpp"
 #include "tests/unit/cli/fixture.hpp"
 
 namespace faultline::cli {
@@ -11,8 +12,15 @@ namespace {
 using nlohmann::json;
 using testing::HasSubstr;
 
-const json kTargets = json::parse(
-    R"([{"name": "crdb-1", "node_id": 1}, {"name": "crdb-2", "node_id": 2}, {"name": "n3", "node_id": 7}])");
+api::Target target_of_node(const std::string& name, std::int64_t id) {
+  api::Target target;
+  target.name = name;
+  target.node_id = NodeId{id};
+  return target;
+}
+
+const std::vector kTargets{target_of_node("crdb-1", 1), target_of_node("crdb-2", 2),
+                           target_of_node("n3", 7)};
 
 FaultWish kill(std::vector<std::string> targets) {
   FaultWish wish;
@@ -23,7 +31,8 @@ FaultWish kill(std::vector<std::string> targets) {
 }
 
 Result<json> order(const FaultWish& wish) {
-  return fault_order(wish, fixture("chaos-capabilities.json"), kTargets);
+  return fault_order(wish, api::decode<api::Capabilities>(fixture("chaos-capabilities.json")),
+                     kTargets);
 }
 
 TEST(FaultOrder, ANameWinsOverANodeId) {
@@ -71,6 +80,15 @@ TEST(FaultOrder, InvalidInputSaysWhatThereIs) {
   wish = kill({"n1"});
   wish.role = "gateway";
   EXPECT_EQ(order(wish).error().code, ErrorCode::invalid);
+}
+
+TEST(FaultOrder, AKindThatOnlyANewerChaosdKnowsIsOrdered) {
+  auto offered = fixture("chaos-capabilities.json");
+  offered["faults"][0]["kind"] = "clock.skew";
+  auto wish = kill({"n1"});
+  wish.kind = "clock.skew";
+  const auto body = fault_order(wish, api::decode<api::Capabilities>(offered), kTargets);
+  EXPECT_EQ(body.value()["faults"][0]["kind"], "clock.skew");
 }
 
 TEST(FaultOrder, ComplaintsAboutFieldsNameTheFlag) {

@@ -1,4 +1,5 @@
-#include "cli/view/manifests.hpp"
+#include "cli/faults/manifests.hpp"
+#include "common/api/codec.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
@@ -13,8 +14,9 @@ TEST(Manifests, AreYamlInWhichTextsStayTexts) {
                     {"spec",
                      {{"loss", {{"loss", "30"}}},
                       {"selector", {{"pods", {{"no", {"crdb-1"}}, {"a-b", json::array()}}}}}}}};
-  const json plan{{"targets", {{{"manifests", {object, {{"kind", "PodChaos"}}}}}}}};
-  EXPECT_EQ(manifests_text(plan),
+  api::Plan plan;
+  plan.targets.emplace_back().manifests = {{object.dump()}, {R"({"kind": "PodChaos"})"}};
+  EXPECT_EQ(manifests_text(api::decode<api::Plan>(api::encode(plan))),
             "kind: \"NetworkChaos\"\n"
             "spec:\n"
             "  loss:\n"
@@ -28,7 +30,9 @@ TEST(Manifests, AreYamlInWhichTextsStayTexts) {
 }
 
 TEST(Manifests, APlanForDockerHasNone) {
-  EXPECT_EQ(manifests_text({{"targets", {{{"kind", "kill"}}}}}), "");
+  api::Plan plan;
+  plan.targets.emplace_back();
+  EXPECT_EQ(manifests_text(plan), "");
 }
 
 }  // namespace

@@ -13,8 +13,12 @@ constexpr const char* kAllIds = R"([{"name": "a", "state": "running", "node_id":
                                     {"name": "init", "state": "exited"}])";
 
 MissingIds missing_for(const char* fault, const char* targets) {
-  return missing_ids(nlohmann::json::array({nlohmann::json::parse(fault)}),
-                     nlohmann::json::parse(targets));
+  using nlohmann::json;
+  const auto list = api::decode<api::TargetList>({{"targets", json::parse(targets)}});
+  const json order{{"faults", json::array({json::parse(fault)})}};
+  const auto missing = missing_ids(order, list.targets);
+  EXPECT_EQ(missing_ids({{"steps", json::array({order})}}, list.targets), missing);
+  return missing;
 }
 
 TEST(NodeIds, AnUnknownIdIsAMistakeOnlyOnceEveryRunningTargetHasOne) {

@@ -1,11 +1,9 @@
-#include "cli/view/manifests.hpp"
+#include "cli/faults/manifests.hpp"
 
 #include <algorithm>
 #include <array>
 
 #include <nlohmann/json.hpp>
-
-#include "cli/view/json_at.hpp"
 
 namespace faultline::cli {
 
@@ -25,7 +23,7 @@ std::string key_text(const std::string& key) {
 }
 
 /// All but an object is written as in JSON, which YAML reads as well.
-void write(const json& object, std::size_t depth, std::string& text) {
+void append_yaml(const json& object, std::size_t depth, std::string& text) {
   for (const auto& [key, value] : object.items()) {
     text += std::string(2 * depth, ' ') + key_text(key) + ":";
     if (!value.is_object() || value.empty()) {
@@ -33,18 +31,18 @@ void write(const json& object, std::size_t depth, std::string& text) {
       continue;
     }
     text += "\n";
-    write(value, depth + 1, text);
+    append_yaml(value, depth + 1, text);
   }
 }
 
 }  // namespace
 
-std::string manifests_text(const json& plan) {
+std::string manifests_text(const api::Plan& plan) {
   std::string text;
-  for (const auto& target : list_at(plan, "targets")) {
-    for (const auto& object : list_at(target, "manifests")) {
+  for (const auto& target : plan.targets) {
+    for (const auto& object : target.manifests) {
       if (!text.empty()) text += "---\n";
-      write(object, 0, text);
+      append_yaml(json::parse(object.json_text), 0, text);
     }
   }
   return text;
