@@ -14,13 +14,14 @@
 namespace faultline {
 
 /// Something that chaosd may touch: a container with the opt-in label, or a local
-/// process of the demo. Written by chaosd only.
-struct TargetView {
-  bool operator==(const TargetView&) const = default;
+/// process of the demo. Written by chaosd only. Clients read it as api::Target.
+template <class Runtime, class State>
+struct BasicTarget {
+  bool operator==(const BasicTarget&) const = default;
   std::string name;          ///< Unique within one chaosd.
   std::string container_id;  ///< Full container id; "process:<name>" for a local process.
-  RuntimeKind runtime = RuntimeKind::docker;
-  ContainerState state = ContainerState::unknown;
+  Runtime runtime = {};
+  State state = ContainerState::unknown;
   std::optional<WallTime> state_since;
   std::vector<std::string> addresses;  ///< "host" or "host:port" it may advertise itself as.
   std::optional<NodeId>
@@ -29,6 +30,7 @@ struct TargetView {
   static constexpr std::array kLeftOutIfEmpty{"reason"};
   FAULTLINE_FIELDS(name, container_id, runtime, state, state_since, addresses, node_id, reason);
 };
+using TargetView = BasicTarget<RuntimeKind, ContainerState>;
 
 /// Which experiment began a fault. Runs and steps count from 1.
 struct ExperimentMark {
@@ -48,11 +50,13 @@ struct FaultForecast {
   bool operator==(const FaultForecast&) const = default;
 };
 
-/// A fault, from the request to the undoing. Written by chaosd only.
-struct FaultView {
+/// A fault, from the request to the undoing. Written by chaosd only. Clients read it as
+/// api::Fault, which can hold the kinds and states of a newer chaosd.
+template <class Kind, class State>
+struct BasicFault {
   FaultId id;
-  FaultKind kind = FaultKind::stop;
-  FaultState state = FaultState::queued;
+  Kind kind = {};
+  State state = {};
   std::string target;  ///< Name of the target.
   std::string detail;  ///< Its parameters, for people: "from n2, n3; received"; may be empty.
   std::optional<NodeId> node_id;
@@ -71,8 +75,9 @@ struct FaultView {
                                               "degraded", "peers",      "simulated"};
   FAULTLINE_FIELDS(id, kind, state, target, detail, node_id, reason, created_at, active_at,
                    expires_at, ended_at, overdue, experiment, forecast, degraded, peers, simulated);
-  bool operator==(const FaultView&) const = default;
+  bool operator==(const BasicFault&) const = default;
 };
+using FaultView = BasicFault<FaultKind, FaultState>;
 
 /// What a run must keep for its experiment to pass. Empty: not asked for.
 struct Expectations {

@@ -26,9 +26,14 @@ inline constexpr std::string_view kUnit<std::chrono::seconds> = "_s";
 template <class T>
 inline constexpr std::string_view kUnit<std::optional<T>> = kUnit<T>;
 
-/// Calls `on_field` with the name in JSON and the value of each field.
+/// Calls `on_field` with the name in JSON and the value of each field. A struct that names its base
+/// class `Extends` has the fields of that as well.
 template <class T, class OnField>
 void each_field(T& item, const OnField& on_field) {
+  if constexpr (requires { typename T::Extends; }) {
+    using Base = typename T::Extends;
+    each_field<std::conditional_t<std::is_const_v<T>, const Base, Base>>(item, on_field);
+  }
   std::string_view names = T::kFields;
   const auto visit = [&](auto& field) {
     using Field = std::remove_cvref_t<decltype(field)>;

@@ -28,7 +28,16 @@ bool is_too_deep(std::string_view text) {
   return depth > kDepthMax;
 }
 
-/// Also 30.0, as a program writes the result of a division.
+/// `byte` counts from 1.
+std::string where_and_why(std::string_view text, std::size_t byte) {
+  const auto line = 1 + std::ranges::count(text.substr(0, byte - 1), '\n');
+  const bool is_utf8 = text.find('\0') == std::string_view::npos && valid_utf8(text) == text;
+  return (line > 1 ? ", in line " + std::to_string(line) : "") +
+         (is_utf8 ? "" : ": it is not in UTF-8");
+}
+
+}  // namespace
+
 bool is_whole_number(const json& item) {
   constexpr double kExactMost = 0x1p53;
   if (item.is_number_float()) {
@@ -39,16 +48,6 @@ bool is_whole_number(const json& item) {
          (!item.is_number_unsigned() ||
           item.get<std::uint64_t>() <= std::numeric_limits<std::int64_t>::max());
 }
-
-/// `byte` counts from 1.
-std::string where_and_why(std::string_view text, std::size_t byte) {
-  const auto line = 1 + std::ranges::count(text.substr(0, byte - 1), '\n');
-  const bool is_utf8 = text.find('\0') == std::string_view::npos && valid_utf8(text) == text;
-  return (line > 1 ? ", in line " + std::to_string(line) : "") +
-         (is_utf8 ? "" : ": it is not in UTF-8");
-}
-
-}  // namespace
 
 Result<json> parse_json(std::string_view text) {
   if (is_too_deep(text)) return Error{ErrorCode::malformed, "the JSON is nested too deeply"};

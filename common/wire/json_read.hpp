@@ -19,6 +19,9 @@ namespace faultline::wire {
 /// Parses a whole document; `malformed` says where it broke. Never throws.
 [[nodiscard]] Result<nlohmann::json> parse_json(std::string_view text);
 
+/// Of 64 bits. Also 30.0, as a program writes the result of a division.
+[[nodiscard]] bool is_whole_number(const nlohmann::json& item);
+
 /// Reads fields out of one object and remembers the first that is wrong, so that
 /// a caller reads them all and checks once. Not json.value(name, fallback): on a
 /// wrong type that throws, and a client's mistake would come back as our 500.
@@ -117,6 +120,10 @@ class ObjectReader {
       std::string spelled;
       read(item, name, spelled);
       to = parsed<T>(name, spelled, parse_enum<T>, names_in_words<T>());
+    } else if constexpr (requires { to.spelling; }) {
+      typename T::Known known{};
+      read(item, name, known);
+      to = known;
     } else {  // An id.
       read(item, name, to.value);
     }

@@ -18,7 +18,9 @@ namespace faultline::wire {
 template <class T>
 [[nodiscard]] nlohmann::json to_json(const T& value) {
   using nlohmann::json;
-  if constexpr (requires { T::kIsRow; }) {
+  if constexpr (requires { value.json_text; }) {
+    return json::parse(value.json_text, nullptr, false);
+  } else if constexpr (requires { T::kIsRow; }) {
     json row = json::array();
     each_field(value, [&](const auto&, const auto& field) { row.push_back(to_json(field)); });
     return row;
@@ -26,7 +28,8 @@ template <class T>
     json object = json::object();
     each_field(value, [&](const std::string& name, const auto& field) {
       json part = to_json(field);
-      const bool is_empty = part.is_null() || part == "";
+      bool is_empty = part.is_null() || part == "";
+      if constexpr (requires { T::kLeavesOutEmptyLists; }) is_empty = is_empty || part.empty();
       if (!is_empty || !is_left_out_if_empty<T>(name)) object[name] = std::move(part);
     });
     if constexpr (requires { T::kVersion; }) object["v"] = T::kVersion;
@@ -53,6 +56,8 @@ template <class T>
     return value.count();
   } else if constexpr (requires { value.value; }) {  // An id.
     return value.value;
+  } else if constexpr (requires { value.spelling; }) {
+    return value.spelling;
   } else if constexpr (std::is_enum_v<T>) {
     return to_string(value);
   } else {

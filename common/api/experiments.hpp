@@ -1,0 +1,119 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/api/faults.hpp"
+#include "common/api/plan.hpp"
+#include "common/cluster/steady_state.hpp"
+
+namespace faultline::api {
+
+// chaosd's documents about experiments. schema/chaos-api.yaml documents each field.
+
+/// The first three are not over yet. `scheduled`: the next run of the experiment is not due yet.
+/// `stopping`: its faults are being undone. `stopped`: on request. `aborted`: by itself, with the
+/// reason. `refused`: nothing was done, with the reason.
+FAULTLINE_ENUM(ExperimentState, scheduled, running, stopping, done, stopped, aborted, refused);
+[[nodiscard]] constexpr bool is_over(ExperimentState state) {
+  return state > ExperimentState::stopping;
+}
+
+struct ExperimentStep {
+  std::optional<std::string> for_each;
+  std::vector<wire::AsWritten<FaultRequest>> faults;
+  std::chrono::seconds wait{0};
+  std::optional<std::string> until;
+  std::optional<std::chrono::seconds> timeout;
+  FAULTLINE_FIELDS(for_each, faults, wait, until, timeout);
+};
+
+/// For reading an order. It is sent as the user wrote it, so that chaosd can name a mistake.
+struct ExperimentOrder {
+  std::string name;
+  std::string hypothesis;
+  std::vector<ExperimentStep> steps;
+  std::optional<SteadyState> steady_state;
+  Expectations expect;
+  std::optional<wire::RawJson> schedule;
+  std::optional<wire::RawJson> abort;
+  std::optional<std::string> accept_plan;
+  FAULTLINE_FIELDS(name, hypothesis, steps, steady_state, expect, schedule, abort, accept_plan);
+};
+
+/// A step as it runs: one for each turn of `for_each`.
+struct ExpandedStep {
+  std::int64_t written_as = 0;  ///< From 1.
+  std::string turn;
+  std::vector<wire::AsWritten<FaultRequest>> faults;
+  std::chrono::seconds wait{0};
+  std::optional<std::string> until;
+  std::optional<std::chrono::seconds> timeout;
+  std::chrono::seconds longest{0};
+  FAULTLINE_FIELDS(written_as, turn, faults, wait, until, timeout, longest);
+};
+
+struct PlannedStep : ExpandedStep {
+  using Extends = ExpandedStep;
+  std::optional<Plan> plan;
+  FAULTLINE_FIELDS(plan);
+};
+
+struct ExperimentPlan {
+  std::string plan_hash;
+  std::vector<PlannedStep> steps;
+  FAULTLINE_FIELDS(plan_hash, steps);
+};
+
+struct ExperimentRun {
+  std::int64_t number = 0;
+  wire::OpenEnum<ExperimentState> state;
+  std::string reason;
+  std::optional<WallTime> started_at;
+  std::optional<WallTime> ended_at;
+  std::int64_t step = 0;  ///< From 1.
+  FAULTLINE_FIELDS(number, state, reason, started_at, ended_at, step);
+};
+
+struct RunRecord : ExperimentRun {
+  using Extends = ExperimentRun;
+  std::vector<Fault> records;
+  FAULTLINE_FIELDS(records);
+};
+
+struct Experiment {
+  std::string id;
+  std::string name;
+  std::string desired;
+  wire::OpenEnum<ExperimentState> state;
+  std::string reason;
+  WallTime created_at;
+  std::optional<WallTime> ended_at;
+  std::optional<WallTime> next_run_at;
+  std::int64_t runs_total = 0;
+  std::int64_t runs_missed = 0;
+  std::int64_t steps_total = 0;
+  Expectations expect;
+  std::optional<ExperimentRun> last_run;
+  FAULTLINE_FIELDS(id, name, desired, state, reason, created_at, ended_at, next_run_at, runs_total,
+                   runs_missed, steps_total, expect, last_run);
+};
+
+struct ExperimentRecord : Experiment {
+  using Extends = Experiment;
+  wire::RawJson definition = {};
+  std::vector<ExpandedStep> steps = {};  ///< An earlier chaosd sends none.
+  std::vector<std::optional<std::string>> accepted_plans = {};
+  std::vector<RunRecord> runs = {};
+  FAULTLINE_FIELDS(definition, steps, accepted_plans, runs);
+};
+
+struct ExperimentList {
+  std::vector<Experiment> experiments;
+  FAULTLINE_FIELDS(experiments);
+};
+
+}  // namespace faultline::api

@@ -1,0 +1,80 @@
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/api/plan.hpp"
+#include "common/cluster/fault.hpp"
+#include "common/wire/values.hpp"
+
+namespace faultline::api {
+
+// chaosd's documents about faults. schema/chaos-api.yaml documents each field.
+
+/// The fields that a fault of any kind has. Its selector and the parameters of its kind stand
+/// beside them as the user wrote them, and only chaosd reads those.
+struct FaultRequest {
+  wire::OpenEnum<FaultKind> kind;
+  std::optional<std::string> target = {};
+  std::optional<NodeId> node_id = {};
+  std::chrono::seconds duration{0};
+  std::optional<std::chrono::seconds> grace = {};
+  static constexpr std::array kLeftOutIfEmpty{"target", "node_id", "grace_s"};
+  FAULTLINE_FIELDS(kind, target, node_id, duration, grace);
+};
+
+using Fault = BasicFault<wire::OpenEnum<FaultKind>, wire::OpenEnum<FaultState>>;
+
+/// A fault in a state that this release does not know may still need undoing.
+[[nodiscard]] inline bool is_open(const wire::OpenEnum<FaultState>& state) {
+  return faultline::is_open(state.known().value_or(FaultState::active));
+}
+
+/// What the exporter reported while a fault was in effect. An empty optional is unknown.
+struct Outcome {
+  std::optional<std::int64_t> ranges_unavailable;
+  std::optional<std::int64_t> under_replicated;
+  std::optional<std::int64_t> can_lose_nodes;
+  std::vector<wire::OpenEnum<VerdictState>> verdicts;
+  milliseconds watched{0};
+  milliseconds unwatched{0};
+  std::string blind;
+  std::vector<FaultId> together_with;
+  FAULTLINE_FIELDS(ranges_unavailable, under_replicated, can_lose_nodes, verdicts, watched,
+                   unwatched, blind, together_with);
+};
+
+/// A fault with what was expected of it and what became of it.
+struct FaultRecord : Fault {
+  using Extends = Fault;
+  std::optional<KeptForecast> forecast;  ///< Takes the place of the fault's shorter one.
+  std::optional<Outcome> outcome;
+  std::optional<std::string> score;
+  static constexpr std::array kLeftOutIfEmpty{"detail", "experiment", "degraded", "peers",
+                                              "simulated"};
+  FAULTLINE_FIELDS(forecast, outcome, score);
+};
+
+struct FaultList {
+  std::vector<Fault> faults;
+  FAULTLINE_FIELDS(faults);
+};
+
+struct FaultPage : FaultList {
+  using Extends = FaultList;
+  std::optional<std::string> next_cursor;
+  FAULTLINE_FIELDS(next_cursor);
+};
+
+/// The answer to a list of faults, or to a fault with a selector.
+struct Injected : FaultList {
+  using Extends = FaultList;
+  std::optional<std::string> plan_hash;
+  FAULTLINE_FIELDS(plan_hash);
+};
+
+}  // namespace faultline::api

@@ -1,0 +1,29 @@
+#include "common/api/plan.hpp"
+
+#include <algorithm>
+
+namespace faultline::api {
+
+/// A cluster is made to lose leases and replicas for a while. Every other risk needs acceptance,
+/// also one that this release does not know. A lost quorum is a no. A majority of nodes is one only
+/// if the impact is known, and yes needs a forecast without any such risk.
+ImpactAnswer assess_risks(std::vector<PlannedRisk>& risks, bool has_forecast) {
+  bool is_known = has_forecast;
+  for (auto& risk : risks) {
+    const Risk kind = risk.kind.known().value_or(Risk::unknown_impact);
+    risk.needs_acceptance = kind != Risk::lease_loss && kind != Risk::under_replication;
+    is_known = is_known && kind != Risk::unknown_impact;
+  }
+  const auto loses_quorum = [](const PlannedRisk& risk) { return risk.kind == Risk::quorum_loss; };
+  if (std::ranges::any_of(risks, loses_quorum)) return ImpactAnswer::no;
+  if (!is_known) return ImpactAnswer::cannot_tell;
+  return std::ranges::any_of(risks, &PlannedRisk::needs_acceptance) ? ImpactAnswer::no
+                                                                    : ImpactAnswer::yes;
+}
+
+void Plan::fill_missing_fields() {
+  if (answer.spelling.empty()) answer = assess_risks(risks, forecast.has_value());
+  if (!answer.known()) answer = ImpactAnswer::cannot_tell;
+}
+
+}  // namespace faultline::api

@@ -1,0 +1,139 @@
+#include "common/client/connection.hpp"
+
+#include <algorithm>
+
+#include "common/base/text.hpp"
+#include "common/wire/json_read.hpp"
+#include "common/wire/json_write.hpp"
+
+namespace faultline::client {
+
+namespace {
+
+using nlohmann::json;
+
+constexpr std::size_t kAnswerMost = 256U << 20U;
+
+ErrorCode code_of(int status) {
+  switch (status) {
+    case 400: return ErrorCode::malformed;
+    case 401: return ErrorCode::unauthorized;
+    case 403: return ErrorCode::forbidden;
+    case 404: return ErrorCode::not_found;
+    case 409: return ErrorCode::conflict;
+    case 422: return ErrorCode::invalid;
+    case 501: return ErrorCode::unsupported;
+    case 502:
+    case 503:
+    case 504: return ErrorCode::unavailable;
+    default: return ErrorCode::upstream;
+  }
+}
+
+bool asks_for_login(const net::HttpResponse& response) {
+  const auto challenge = response.headers.find("www-authenticate");
+  return response.status == 401 && challenge != response.headers.end() &&
+         lower(challenge->second).starts_with("basic");
+}
+
+}  // namespace
+
+Result<json> Connection::post(const std::string& path, const json& body, milliseconds limit) {
+  return call("POST", path, body.is_null() ? "" : wire::dump(body), limit);
+}
+
+Result<std::string> Connection::get_text(const std::string& path, milliseconds limit) {
+  return send("GET", path, "", limit);
+}
+
+Result<json> Connection::call(const std::string& method, const std::string& path, std::string body,
+                              milliseconds limit) {
+  const auto answer = send(method, path, std::move(body), limit);
+  if (!answer) return answer.error();
+  auto document = wire::parse_json(*answer);
+  if (document && document->is_object()) return document;
+  return another_program();
+}
+
+Error Connection::another_program(const std::string& detail) const {
+  return {ErrorCode::upstream,
+          "what answers at " + service_.shown + " is not " + name_ + detail + "; set " + flag_};
+}
+
+Result<std::string> Connection::send(const std::string& method, const std::string& path,
+                                     std::string body, milliseconds limit) {
+  last_failure_ = {};
+  const auto deadline = std::chrono::steady_clock::now() + limit;
+  auto request = service_.request(path);
+  request.response_limit = kAnswerMost;
+  request.method = method;
+  // Caddy adds the operator's token for requests that no foreign web page can send.
+  request.headers.emplace_back("X-Faultline", "1");
+  if (!body.empty()) request.headers.emplace_back("Content-Type", "application/json");
+  request.body = std::move(body);
+  const bool with_token = !token_.empty() && !proxy_wants_login_;
+  auto first = request;
+  if (with_token) {
+    std::erase_if(first.headers, [](const auto& one) { return one.first == "Authorization"; });
+    first.headers.emplace_back("Authorization", "Bearer " + token_.current().reveal());
+  }
+  auto response = client_.call(first, deadline);
+  if (with_token && service_.has_login() && response && asks_for_login(*response)) {
+    proxy_wants_login_ = true;
+    response = client_.call(request, deadline);
+  }
+  if (!response) {
+    last_failure_.no_answer = response.error();
+    return no_answer(response.error());
+  }
+  if (response->status >= 200 && response->status <= 299) return std::move(response->body);
+  last_failure_.status = response->status;
+  return asks_for_login(*response) ? login_problem() : problem(*response);
+}
+
+Error Connection::no_answer(const Error& cause) const {
+  const std::string where = " at " + service_.shown + " (" + cause.message + "); ";
+  if (service_.is_https && cause.code == ErrorCode::upstream) {
+    return {cause.code, "cannot connect to " + name_ + where + "check " + flag_ +
+                            ", --ca-file, --cert-file and --key-file"};
+  }
+  return {cause.code, name_ + " does not answer" + where +
+                          "start it with `faultline demo` or `faultline up`, or set " + flag_};
+}
+
+Error Connection::login_problem() const {
+  const std::string what = service_.has_login()
+                               ? " rejects the login of " + service_.user + "; check "
+                               : " asks for a login; give ";
+  return {ErrorCode::unauthorized, name_ + " at " + service_.shown + what + flag_ + "-user and " +
+                                       flag_ + "-password-file, or the login in the URL"};
+}
+
+Error Connection::problem(const net::HttpResponse& response) {
+  if (auto read = received<api::Problem>(wire::parse_json(response.body))) {
+    last_failure_.problem = std::move(*read);
+  }
+  const api::Problem& refusal = last_failure_.problem;
+  std::string detail = refusal.detail;
+  if (detail.empty()) {
+    detail = "status " + std::to_string(response.status);
+    if (response.status != 401) return another_program(" (" + detail + ")");
+  }
+  Error error{code_of(response.status), name_ + ": " + detail};
+  if (!refusal.errors.empty()) {
+    error.message = detail;  // It is about the input, whoever noticed.
+    error.field = refusal.errors.front().pointer;
+  }
+  if (refusal.code == api::kPlanNotAccepted) {
+    error.message = "the cluster has changed since the plan was shown; run the command again";
+  }
+  if (error.code == ErrorCode::unauthorized) {
+    error.message += proxy_wants_login_
+                         ? "; behind a login the proxy must add the token (FAULTLINE_CHAOS_TOKEN)"
+                         : "; give the file of a valid token with --token-file";
+  }
+  error.message = token_.current().redact(error.message);
+  return error;
+}
+
+}  // namespace faultline::client
