@@ -187,7 +187,7 @@ paths:
         "409":
           description: |
             The target has a conflicting fault (which is named) or is not running, node ids are unknown, or the plan must be
-            accepted. In the last case `code` is plan_not_accepted, and `plan` is included.
+            accepted. In the last case `code` is plan_not_accepted, and `plan` is included (see PlanNotAccepted).
           content:
             application/problem+json:
               schema:
@@ -232,8 +232,9 @@ paths:
                 plan_hash: 5f0c1d6f9f9b4b0f8a3e0c6a54c1d2e3
                 targets:
                   - {kind: kill, target: crdb-2, container_id: 4c01db0b339c, node_id: 2, state: running, obstacle: ""}
+                answer: "no"
                 risks:
-                  - {kind: quorum_loss, ranges: 14, sentence: 14 ranges would lose quorum}
+                  - {kind: quorum_loss, ranges: 14, sentence: 14 ranges would lose quorum, needs_acceptance: true}
                 guard: {mode: enforce, verdict: needs_acceptance, reasons: [14 ranges would lose quorum]}
                 forecast:
                   ranges_total: 65
@@ -1158,6 +1159,12 @@ components:
         plan_hash:
           type: string
           description: Covers the kinds, targets, broken nodes and the risks that must be accepted.
+        answer:
+          type: string
+          enum: ["yes", "no", cannot_tell]
+          description: >-
+            Whether the plan is safe, whatever the guard's mode is; `guard` says whether it is allowed.
+            It is yes only with a forecast and without a risk that needs acceptance. Earlier releases do not send it.
         targets:
           type: array
           items:
@@ -1170,7 +1177,7 @@ components:
               node_id: {type: [integer, "null"]}
               state: {type: string}
               obstacle: {type: string, description: "Why the fault is not possible now. Empty if it is."}
-              manifests: {type: array, items: {type: object}, description: "In Kubernetes: the objects of Chaos Mesh that chaosd would create."}
+              manifests: {type: array, items: {type: object, additionalProperties: true}, description: "In Kubernetes: the objects of Chaos Mesh that chaosd would create."}
         risks:
           type: array
           items:
@@ -1180,6 +1187,7 @@ components:
               kind: {type: string, enum: [lease_loss, under_replication, quorum_loss, majority_of_nodes, unknown_impact]}
               ranges: {type: [integer, "null"]}
               sentence: {type: string}
+              needs_acceptance: {type: boolean, description: "Whether a guard that enforces asks for acceptance because of this risk. Earlier releases do not send it."}
         guard:
           type: object
           required: [mode, verdict, reasons]
@@ -1202,6 +1210,15 @@ components:
         system_ranges: {type: array, items: {type: string}}
         can_lose_nodes_after: {type: [integer, "null"]}
         sentence: {type: string}
+    PlanNotAccepted:
+      description: The problem with the code `plan_not_accepted`.
+      allOf:
+        - {$ref: "#/components/schemas/Problem"}
+        - type: object
+          properties:
+            plan: {$ref: "#/components/schemas/Plan"}
+            plan_hash: {type: string, description: "Of an experiment: covers the plans of all steps."}
+            plans: {type: array, items: {$ref: "#/components/schemas/Plan"}, description: "Of an experiment: one for each step with faults."}
     PlanNote:
       type: object
       required: [plan_hash, verdict, accepted, lease_lost, quorum_lost, under_replicated, sentence]
@@ -1253,7 +1270,7 @@ components:
     Expectations:
       type: object
       additionalProperties: false
-      description: "What every run must keep. The exporter's report of the run judges it. Null: not expected."
+      description: "What every run must keep. The exporter's report of the run judges it. Null: not expected. One that needs the probe is refused with 422 while the probe is off, and, without a schedule, with 409 until it has begun to write."
       properties:
         ranges_without_quorum: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: "At most, at any time."}
         writes_lost: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At most; of the writes that were acknowledged to the exporter's probe.}
@@ -1450,7 +1467,7 @@ components:
         lever_engaged: {type: boolean, description: New faults are refused.}
         runtime: {type: string, enum: [docker, process, kubernetes]}
         runtime_ok: {type: boolean}
-        runtime_detail: {type: string, description: Its version, or why it does not respond.}
+        runtime_detail: {type: string, description: "Its version, or why it does not respond."}
         hosts:
           type: array
           description: Docker hosts with names. runtime_ok is true while at least one of them responds.
@@ -1460,7 +1477,7 @@ components:
             properties:
               name: {type: string}
               ok: {type: boolean}
-              detail: {type: string, description: Its version, or why it does not respond.}
+              detail: {type: string, description: "Its version, or why it does not respond."}
         max_duration_s: {type: integer}
         faults:
           type: array
@@ -1479,7 +1496,7 @@ components:
       properties:
         boot: {type: string, description: One run of chaosd. seq starts again with each one.}
         seq: {type: integer}
-        gap: {type: boolean, description: Events after the given seq are missing, because they are too old or from another boot.}
+        gap: {type: boolean, description: "Events after the given seq are missing, because they are too old or from another boot."}
         events: {type: array, items: {$ref: "#/components/schemas/Event"}}
         targets: {type: array, items: {$ref: "#/components/schemas/Target"}}
         faults:

@@ -12,6 +12,7 @@
 #include "chaosd/experiments/conditions.hpp"
 #include "chaosd/experiments/schedule.hpp"
 #include "chaosd/experiments/steps.hpp"
+#include "common/api/experiments.hpp"
 #include "common/cluster/fault.hpp"
 
 namespace faultline::chaos {
@@ -28,13 +29,8 @@ struct ExperimentSpec {
   Expectations expect = {};                      ///< The reports of its runs judge them.
 };
 
-/// The first three are not over yet. `scheduled`: the next run of the experiment is not due yet.
-/// `stopping`: its faults are being undone. `stopped`: on request. `aborted`: by itself, with the
-/// reason. `refused`: nothing was done, with the reason.
-FAULTLINE_ENUM(ExperimentState, scheduled, running, stopping, done, stopped, aborted, refused);
-[[nodiscard]] constexpr bool is_over(ExperimentState state) {
-  return state > ExperimentState::stopping;
-}
+using api::ExperimentState;
+using api::is_over;
 
 /// One execution of the steps, or an attempt.
 struct ExperimentRun {

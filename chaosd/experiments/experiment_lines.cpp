@@ -6,8 +6,7 @@
 
 #include "chaosd/store/durable_file.hpp"
 #include "chaosd/store/line_version.hpp"
-#include "common/wire/chaos_json.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 
@@ -106,6 +105,13 @@ Status apply_state(const json& object, Experiment& experiment) {
   return kDone;
 }
 
+/// A line has one of the two.
+struct ExperimentLineHead {
+  std::optional<StoredId> asked;
+  StoredId now;
+  FAULTLINE_FIELDS(asked, now);
+};
+
 enum class LineKind : std::uint8_t { known, corrupt, newer };
 
 /// A line of an experiment that has a right checksum and cannot be read is of a newer version.
@@ -178,7 +184,8 @@ ExperimentFile read_experiment_file(std::string_view text, const ReadExperiment&
       file.corrupt_lines += 1;
       continue;
     }
-    auto id = wire::text_at(*document, document->contains("asked") ? "asked/id" : "now/id");
+    const auto head = wire::read_leniently<ExperimentLineHead>(*document, wire::Texts::verbatim);
+    auto id = head.asked.value_or(head.now).id;
     const auto kind = !id.empty() && newer.contains(id)
                           ? LineKind::newer
                           : read_entry(*document, id, read, file.experiments);

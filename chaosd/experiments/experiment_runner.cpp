@@ -228,7 +228,7 @@ bool ExperimentRunner::waits_for_evidence(Experiment& experiment, Rest rest, con
   constexpr std::chrono::seconds kWaitMost{90};
   const SteadyTime now = clock_.now().steady;
   rest.held_since = rest.held_since.value_or(now);
-  const bool may_pass = plan.forecast && awaits_raft_gauges(*plan.forecast);
+  const bool may_pass = plan.awaits_raft_gauges;
   if (!may_pass || now - *rest.held_since >= kWaitMost) return false;
   experiment.runs.back().step -= 1;
   progress_of(experiment).rest = rest;

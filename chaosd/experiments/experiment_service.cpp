@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "chaosd/store/digest.hpp"
+#include "common/cluster/measured.hpp"
 
 namespace faultline::chaos {
 
@@ -25,6 +26,12 @@ Error not_judged(const std::string& expectation) {
           expectation +
               " cannot be judged: the exporter does not measure clients; start it with "
               "--collector.probe, or leave it out",
+          "/expect/" + expectation};
+}
+
+Error not_judged_yet(const std::string& expectation) {
+  return {ErrorCode::conflict,
+          expectation + " cannot be judged yet: the probe has not begun to write; try again",
           "/expect/" + expectation};
 }
 
@@ -90,13 +97,7 @@ Status ExperimentService::check_conditions(const ExperimentSpec& spec) const {
 /// Whether the steady state holds, and the expectations can be judged. The steady state of a
 /// scheduled run is checked when it begins.
 Status ExperimentService::check_cluster(const ExperimentSpec& spec) const {
-  const auto& expect = spec.expect;
-  const char* const of_probe = expect.writes_lost             ? "writes_lost"
-                               : expect.stale_reads           ? "stale_reads"
-                               : expect.p99                   ? "p99_ms"
-                               : expect.writes_failed_percent ? "writes_failed_percent"
-                                                              : nullptr;
-  if (!spec.steady_state && of_probe == nullptr && !expect.clients_back_within) return kDone;
+  if (!spec.steady_state && unmet_need(spec.expect, Measured{}) == nullptr) return kDone;
   if (sources_.exporter == nullptr) {
     if (!spec.steady_state) return kDone;  // An exporter may watch chaosd all the same.
     return Error{ErrorCode::invalid,
@@ -104,9 +105,9 @@ Status ExperimentService::check_cluster(const ExperimentSpec& spec) const {
                  "/steady_state"};
   }
   const auto state = sources_.exporter->state();
-  if (state && of_probe != nullptr && !state->has_ledger) return not_judged(of_probe);
-  if (state && expect.clients_back_within && !state->has_clients) {
-    return not_judged("clients_back_within_s");
+  if (const auto* need = state ? unmet_need(spec.expect, state->measured) : nullptr) {
+    if (!state->measured.probe_enabled) return not_judged(need->name);
+    if (!spec.schedule) return not_judged_yet(need->name);
   }
   if (!spec.steady_state || spec.schedule) return kDone;
   const std::string why = why_not_steady(*spec.steady_state, state);

@@ -1,28 +1,32 @@
 #pragma once
 
-#include <nlohmann/json_fwd.hpp>
-
 #include "chaosd/experiments/experiment_service.hpp"
 #include "chaosd/http/request.hpp"
 #include "chaosd/service/guard.hpp"
+#include "common/api/chaos_status.hpp"
 
 namespace faultline::chaos {
 
-// As in schema/chaos-api.yaml.
+// What chaosd keeps, as the documents that its clients read. All pure.
 
-/// "Plan".
-[[nodiscard]] nlohmann::json to_json(const Plan& plan, GuardMode mode);
-/// The plan that is kept with a fault, "PlanNote"; null when it was injected without one.
-[[nodiscard]] nlohmann::json to_json(const std::optional<PlanNote>& plan);
-/// "FaultRecord": the fault with its forecast and outcome.
-[[nodiscard]] nlohmann::json to_json(const FaultRecord& record, WallTime now);
-/// "Experiment": without what was asked for and without records.
-[[nodiscard]] nlohmann::json to_json(const Experiment& experiment);
-/// "ExperimentRecord": all of it.
-[[nodiscard]] nlohmann::json to_detailed_json(const Experiment& experiment);
-/// "ExperimentPlan". `body`: the request.
-[[nodiscard]] nlohmann::json to_json(const ExperimentAdmission& planned, std::string_view body,
-                                     GuardMode mode);
+[[nodiscard]] api::Target document_of(const TargetView& target);
+[[nodiscard]] api::Fault document_of(const FaultView& fault);
+[[nodiscard]] api::FaultRecord document_of(const FaultRecord& record, WallTime now);
+[[nodiscard]] api::Plan document_of(const Plan& plan, GuardMode mode);
+[[nodiscard]] api::FaultPlan kept_plan_of(const FaultRecord& record);
+[[nodiscard]] api::Experiment document_of(const Experiment& experiment);
+[[nodiscard]] api::ExperimentRecord record_of(const Experiment& experiment);
+/// `body`: the request.
+[[nodiscard]] api::ExperimentPlan document_of(const ExperimentAdmission& planned,
+                                              std::string_view body, GuardMode mode);
+
+template <class T>
+[[nodiscard]] auto documents_of(const std::vector<T>& all) {
+  std::vector<decltype(document_of(all.front()))> documents;
+  documents.reserve(all.size());
+  for (const T& one : all) documents.push_back(document_of(one));
+  return documents;
+}
 
 // 409 with the plan, or that of each step, and what would do. `given` is the hash that did not fit.
 [[nodiscard]] Reply not_accepted_reply(const Plan& plan, GuardMode mode,

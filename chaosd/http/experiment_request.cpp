@@ -7,7 +7,6 @@
 #include "chaosd/http/fault_request.hpp"
 #include "common/base/number.hpp"
 #include "common/base/utf8.hpp"
-#include "common/wire/json_at.hpp"
 
 namespace faultline::chaos {
 
@@ -201,7 +200,7 @@ Result<ExperimentSpec> read_experiment(std::string_view body) {
   const auto document = wire::parse_json(body);
   if (!document) return document.error();
   for (const std::string key : {"workload", "checks"}) {
-    if (wire::at(*document, key).is_null()) continue;
+    if (BodyReader{*document, ""}.member(key.c_str()) == nullptr) continue;
     return Error{ErrorCode::invalid,
                  "a scenario with " + key +
                      " runs only with `faultline run`: chaosd never runs your commands, SQL or "
@@ -221,7 +220,9 @@ Result<ExperimentSpec> read_experiment(std::string_view body) {
   if (characters_in(spec.hypothesis) > kHypothesisMax) {
     reader.fail("hypothesis", "is too long; use at most 500 characters");
   }
-  spec.accept_plan = reader.maybe_text("accept_plan");
+  api::Acceptance acceptance;
+  reader.read_fields(acceptance);
+  spec.accept_plan = acceptance.accept_plan;
   spec.steps = reader.objects("steps", kStepsMax, read_step);
   if (reader.member("abort") != nullptr) {
     spec.abort = reader.objects("abort", kConditionsMax, read_condition);

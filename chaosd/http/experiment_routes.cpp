@@ -4,17 +4,16 @@
 #include "chaosd/http/documents.hpp"
 #include "chaosd/http/experiment_request.hpp"
 #include "chaosd/http/reply.hpp"
+#include "common/api/codec.hpp"
 
 namespace faultline::chaos {
 
 namespace {
 
-using nlohmann::json;
-
 constexpr const char* kExperiments = "/api/chaos/v1/experiments";
 
 Reply accepted_reply(const Experiment& experiment) {
-  Reply reply = json_reply(202, to_detailed_json(experiment), describe(experiment));
+  Reply reply = json_reply(202, api::encode(record_of(experiment)), describe(experiment));
   reply.headers.emplace_back("Location", std::string{kExperiments} + "/" + experiment.id);
   return reply;
 }
@@ -50,23 +49,21 @@ void plan_experiment(const Call& call, const Responder& respond) {
   answer_later(call, respond, [&parts = call.parts, spec = *spec, body, with_forecast] {
     const auto planned = parts.experiments.plan(spec, with_forecast);
     if (!planned) return error_reply(planned.error());
-    return json_reply(200, to_json(*planned, body, parts.guard.mode()), "plans " + planned->hash);
+    return json_reply(200, api::encode(document_of(*planned, body, parts.guard.mode())),
+                      "plans " + planned->hash);
   });
 }
 
 Reply list(const Call& call) {
   const auto open_only = call.open_only();
   if (!open_only) return error_reply(open_only.error());
-  json all = json::array();
-  for (const auto& experiment : call.parts.experiments.list(*open_only)) {
-    all.push_back(to_json(experiment));
-  }
-  return json_reply(200, {{"experiments", all}});
+  const api::ExperimentList all{documents_of(call.parts.experiments.list(*open_only))};
+  return json_reply(200, api::encode(all));
 }
 
 Reply get(const Call& call) {
   const auto found = call.parts.experiments.find(call.id);
-  return found ? json_reply(200, to_detailed_json(*found)) : error_reply(found.error());
+  return found ? json_reply(200, api::encode(record_of(*found))) : error_reply(found.error());
 }
 
 Reply stop(const Call& call) {

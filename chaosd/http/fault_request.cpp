@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "chaosd/http/body_reader.hpp"
+#include "common/api/faults.hpp"
 #include "common/base/number.hpp"
 #include "common/base/text.hpp"
 #include "common/input/text.hpp"
@@ -136,12 +137,15 @@ Result<Selector> read_selector(const json& object, const std::string& path) {
 
 Result<FaultRequest> read_fault_request(const json& object, const std::string& path) {
   BodyReader reader{object, path};
+  api::FaultRequest given;
+  reader.read_fields(given);
+  if (reader.error()) return *reader.error();
   FaultRequest request;
-  request.kind = reader.get<FaultKind>("kind");
-  request.target = reader.maybe_text("target");
-  if (const auto node = reader.maybe_integer("node_id")) request.node_id = NodeId{*node};
-  request.duration_s = reader.integer("duration_s");
-  request.grace_s = reader.maybe_integer("grace_s");
+  request.kind = *given.kind.known();
+  request.target = given.target;
+  request.node_id = given.node_id;
+  request.duration_s = given.duration.count();
+  if (given.grace) request.grace_s = given.grace->count();
   request.params.direction = reader.maybe_text("direction");
   request.params.on_restart = reader.maybe_text("on_restart");
   request.params.path = reader.maybe_text("path");
@@ -164,7 +168,9 @@ Result<InjectOrder> read_inject_order(std::string_view body) {
   if (!document) return document.error();
   BodyReader reader{*document, ""};
   InjectOrder order;
-  order.accept_plan = reader.maybe_text("accept_plan");
+  api::Acceptance acceptance;
+  reader.read_fields(acceptance);
+  order.accept_plan = acceptance.accept_plan;
   const json* const list = reader.member("faults");
   order.as_list = list != nullptr;
   if (list != nullptr && (!list->is_array() || list->empty() || list->size() > kFaultsMax)) {

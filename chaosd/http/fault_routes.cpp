@@ -4,28 +4,20 @@
 #include "chaosd/http/documents.hpp"
 #include "chaosd/http/fault_request.hpp"
 #include "chaosd/http/reply.hpp"
+#include "common/api/codec.hpp"
 #include "common/base/number.hpp"
-#include "common/wire/chaos_json.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::chaos {
 
 namespace {
 
-using nlohmann::json;
-
 constexpr const char* kFaults = "/api/chaos/v1/faults";
-
-json to_json(const std::vector<FaultView>& faults) {
-  json list = json::array();
-  for (const auto& fault : faults) list.push_back(wire::to_json(fault));
-  return list;
-}
 
 std::string sentence_of(const FaultView& fault) { return fault.id.value + ": " + describe(fault); }
 
 Reply fault_reply(const FaultView& fault) {
-  Reply reply = json_reply(202, wire::to_json(fault), sentence_of(fault));
+  Reply reply = json_reply(202, api::encode(document_of(fault)), sentence_of(fault));
   reply.headers.emplace_back("Location", std::string{kFaults} + "/" + fault.id.value);
   return reply;
 }
@@ -81,8 +73,8 @@ Reply list_faults(const Call& call) {
     more = page.size() == most;
     if (!more) page.push_back(faults[at]);
   }
-  return json_reply(200, {{"faults", to_json(page)},
-                          {"next_cursor", more ? json(cursor_of(page.back())) : json(nullptr)}});
+  const auto cursor = more ? std::optional{cursor_of(page.back())} : std::nullopt;
+  return json_reply(200, api::encode(api::FaultPage{{documents_of(page)}, cursor}));
 }
 
 /// What was selected or listed as a list, one fault as itself.
@@ -91,10 +83,9 @@ Reply injection_reply(const InjectOrder& order, const Injection& injection) {
   if (!order.as_list && !order.faults.front().select) return fault_reply(faults.front());
   std::string sentence;
   for (const auto& fault : faults) sentence += (sentence.empty() ? "" : ", ") + sentence_of(fault);
-  const auto& hash = injection.plan.hash;
-  Reply reply = json_reply(
-      202, {{"faults", to_json(faults)}, {"plan_hash", hash.empty() ? json(nullptr) : json(hash)}},
-      sentence);
+  api::Injected injected{{documents_of(faults)}, std::nullopt};
+  if (!injection.plan.hash.empty()) injected.plan_hash = injection.plan.hash;
+  Reply reply = json_reply(202, api::encode(injected), sentence);
   reply.headers.emplace_back("Location", kFaults);
   return reply;
 }
@@ -116,7 +107,7 @@ void plan_faults(const Call& call, const Responder& respond) {
   answer_later(call, respond, [&guard = call.parts.guard, order = *order] {
     const auto plan = guard.plan(order);
     if (!plan) return error_reply(plan.error());
-    return json_reply(200, to_json(*plan, guard.mode()),
+    return json_reply(200, api::encode(document_of(*plan, guard.mode())),
                       "plan " + plan->hash + ": " + std::string{to_string(plan->verdict)});
   });
 }
@@ -124,13 +115,13 @@ void plan_faults(const Call& call, const Responder& respond) {
 Reply get_fault(const Call& call) {
   const auto fault = call.parts.service.fault({call.id});
   if (!fault) return error_reply(fault.error());
-  return json_reply(200, to_json(*fault, call.parts.service.now()));
+  return json_reply(200, api::encode(document_of(*fault, call.parts.service.now())));
 }
 
 Reply get_plan(const Call& call) {
   const auto fault = call.parts.service.fault({call.id});
   if (!fault) return error_reply(fault.error());
-  return json_reply(200, {{"fault_id", call.id}, {"plan", to_json(fault->plan)}});
+  return json_reply(200, api::encode(kept_plan_of(*fault)));
 }
 
 Reply undo_fault(const Call& call) {
@@ -144,7 +135,7 @@ Reply heal_all(const Call& call) {
   const auto stopped = call.parts.experiments.stop_all(reason);
   const auto faults = call.parts.service.heal(reason);
   if (!stopped) return error_reply(stopped.error());
-  return json_reply(202, {{"faults", to_json(faults)}},
+  return json_reply(202, api::encode(api::FaultList{documents_of(faults)}),
                     std::to_string(faults.size()) + " faults are being undone");
 }
 
@@ -168,9 +159,9 @@ Reply original_start(const Call& call) {
   const auto outcome = call.parts.service.start(*name);
   if (!outcome) return renamed(outcome.error());
   const auto& fault = outcome->fault;
-  return json_reply(202,
-                    {{"target", wire::to_json(outcome->target)},
-                     {"fault", fault ? wire::to_json(*fault) : json(nullptr)}},
+  api::StartedTarget started{document_of(outcome->target), std::nullopt};
+  if (fault) started.fault = document_of(*fault);
+  return json_reply(202, api::encode(started),
                     fault ? sentence_of(*fault) : outcome->target.name + " is being started");
 }
 

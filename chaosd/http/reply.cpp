@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/api/codec.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::chaos {
@@ -32,16 +33,6 @@ const char* title_of(int status) {
   }
 }
 
-Reply problem(int status, const std::string& code, const std::string& detail, const json& errors) {
-  json body{{"type", "urn:faultline:problem:" + code},
-            {"title", title_of(status)},
-            {"status", status},
-            {"detail", detail},
-            {"code", code}};
-  if (!errors.empty()) body["errors"] = errors;
-  return {status, wire::dump(body), "application/problem+json", {}, detail};
-}
-
 }  // namespace
 
 int http_status(ErrorCode code) {
@@ -65,10 +56,9 @@ int http_status(ErrorCode code) {
 Reply error_reply(const Error& error) {
   const bool is_ours = error.code == ErrorCode::internal;
   const std::string detail = is_ours ? "internal error, see the log" : error.message;
-  json errors = json::array();
-  if (!error.field.empty()) errors.push_back({{"pointer", error.field}, {"detail", detail}});
-  Reply reply =
-      problem(http_status(error.code), std::string{to_string(error.code)}, detail, errors);
+  auto problem = problem_of(http_status(error.code), std::string{to_string(error.code)}, detail);
+  if (!error.field.empty()) problem.errors.push_back({.pointer = error.field, .detail = detail});
+  Reply reply = problem_reply(problem, api::encode(problem));
   if (error.code == ErrorCode::unauthorized) {
     reply.headers.emplace_back("WWW-Authenticate", "Bearer realm=\"faultline-chaosd\"");
   }
@@ -76,7 +66,24 @@ Reply error_reply(const Error& error) {
 }
 
 Reply problem_reply(int status, const std::string& code, const std::string& detail) {
-  return problem(status, code, detail, json::array());
+  const auto problem = problem_of(status, code, detail);
+  return problem_reply(problem, api::encode(problem));
+}
+
+api::Problem problem_of(int status, const std::string& code, const std::string& detail) {
+  return {.type = "urn:faultline:problem:" + code,
+          .title = title_of(status),
+          .status = status,
+          .detail = detail,
+          .code = code};
+}
+
+Reply problem_reply(const api::Problem& problem, const json& body) {
+  return {static_cast<int>(problem.status),
+          wire::dump(body),
+          "application/problem+json",
+          {},
+          problem.detail};
 }
 
 void say_try_again(Reply& reply) { reply.headers.emplace_back("Retry-After", "1"); }
@@ -86,7 +93,9 @@ void add_request_id(Reply& reply, const std::string& id) {
   if (reply.content_type != "application/problem+json") return;
   json body = json::parse(reply.body, nullptr, false);
   if (!body.is_object()) return;
-  body["request_id"] = id;
+  auto problem = api::decode<api::Problem>(body, wire::Texts::verbatim);
+  problem.request_id = id;
+  body.update(api::encode(problem));
   reply.body = wire::dump(body);
 }
 

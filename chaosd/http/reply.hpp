@@ -5,6 +5,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "chaosd/http/request.hpp"
+#include "common/api/problem.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::chaos {
@@ -16,6 +17,10 @@ namespace faultline::chaos {
 [[nodiscard]] Reply error_reply(const Error& error);
 /// For the few statuses that are about HTTP itself and no error code of ours.
 [[nodiscard]] Reply problem_reply(int status, const std::string& code, const std::string& detail);
+[[nodiscard]] api::Problem problem_of(int status, const std::string& code,
+                                      const std::string& detail);
+/// `body` is the JSON of `problem`, or of a document that extends it.
+[[nodiscard]] Reply problem_reply(const api::Problem& problem, const nlohmann::json& body);
 /// In a second, by a header.
 void say_try_again(Reply& reply);
 /// As a header, and in the body of a problem, so that a caller can name the line of the log.

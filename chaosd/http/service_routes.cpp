@@ -2,32 +2,28 @@
 #include "chaosd/http/openapi.hpp"
 #include "chaosd/http/reply.hpp"
 #include "chaosd/metrics/page.hpp"
+#include "common/api/codec.hpp"
 #include "common/base/utf8.hpp"
 #include "common/wire/json_read.hpp"
-#include "common/wire/json_write.hpp"
 
 namespace faultline::chaos {
 
 namespace {
 
-using nlohmann::json;
-
 constexpr std::size_t kReasonMax = 300;
 
-json to_json(const LeverState& lever) {
-  return {{"engaged", lever.engaged}, {"reason", lever.reason}, {"since_ms", to_ms(lever.since)}};
+Reply get_lever(const Call& call) {
+  return json_reply(200, api::encode(call.parts.service.lever()));
 }
-
-Reply get_lever(const Call& call) { return json_reply(200, to_json(call.parts.service.lever())); }
 
 Reply move_lever(const Call& call) {
   ChaosService& service = call.parts.service;
   const auto document = wire::parse_json(call.request.body);
   if (!document) return error_reply(document.error());
-  wire::ObjectReader reader{*document, ""};
-  const bool engaged = reader.boolean("engaged");
-  const std::string reason = reader.text("reason");
-  if (reader.error()) return error_reply(*reader.error());
+  const auto order = wire::read<api::LeverOrder>(*document);
+  if (!order) return error_reply(order.error());
+  const bool engaged = order->engaged;
+  const std::string& reason = order->reason;
   if (reason.empty() || characters_in(reason) > kReasonMax) {
     return error_reply({ErrorCode::invalid,
                         "reason is empty or too long; say in 1 to 300 characters why", "/reason"});
@@ -38,7 +34,7 @@ Reply move_lever(const Call& call) {
     if (engaged) error.message = "engaged, but only until chaosd ends: " + error.message;
     return error_reply(error);
   }
-  return json_reply(200, to_json(service.lever()),
+  return json_reply(200, api::encode(service.lever()),
                     std::string{"the lever is "} + (engaged ? "engaged" : "released"));
 }
 

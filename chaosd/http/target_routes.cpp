@@ -4,7 +4,7 @@
 #include "chaosd/http/api.hpp"
 #include "chaosd/http/documents.hpp"
 #include "chaosd/http/reply.hpp"
-#include "common/wire/chaos_json.hpp"
+#include "common/api/codec.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::chaos {
@@ -13,49 +13,34 @@ namespace {
 
 using nlohmann::json;
 
-std::string_view word_for(Support support) {
-  switch (support) {
-    case Support::supported: return "supported";
-    case Support::degraded: return "degraded";
-    case Support::unsupported: return "unsupported";
-  }
-  return "";
-}
-
 Reply get_capabilities(const Call& call) {
   const ApiParts& parts = call.parts;
   const Capabilities capabilities = parts.service.capabilities();
-  json faults = json::array();
+  api::Capabilities document{.runtime = capabilities.runtime,
+                             .runtime_ok = capabilities.health.ok,
+                             .runtime_detail = capabilities.health.detail,
+                             .max_duration = capabilities.max_duration,
+                             .mode = std::string{to_string(parts.service.mode())},
+                             .guard = parts.guard.mode(),
+                             .lever_engaged = parts.service.lever().engaged};
   for (const auto& fault : capabilities.faults) {
-    faults.push_back({{"kind", to_string(fault.kind)},
-                      {"support", word_for(fault.support)},
-                      {"reason", fault.reason}});
-    if (fault.simulated) faults.back()["simulated"] = true;
+    api::FaultSupport one{.kind = fault.kind, .support = fault.support, .reason = fault.reason};
+    if (fault.simulated) one.simulated = true;
     for (const auto& [path, why] : fault.without) {
-      faults.back()["paths_unsupported"].push_back(to_string(path));
+      one.paths_unsupported.emplace_back(to_string(path));
     }
+    document.faults.push_back(std::move(one));
   }
-  json hosts = json::array();
   for (const auto& [name, health] : capabilities.hosts) {
-    hosts.push_back({{"name", name}, {"ok", health.ok}, {"detail", health.detail}});
+    document.hosts.push_back({.name = name, .ok = health.ok, .detail = health.detail});
   }
-  return json_reply(200, {{"runtime", to_string(capabilities.runtime)},
-                          {"hosts", hosts},
-                          {"runtime_ok", capabilities.health.ok},
-                          {"runtime_detail", capabilities.health.detail},
-                          {"max_duration_s", capabilities.max_duration.count()},
-                          {"faults", faults},
-                          {"mode", to_string(parts.service.mode())},
-                          {"guard", to_string(parts.guard.mode())},
-                          {"lever_engaged", parts.service.lever().engaged}});
+  return json_reply(200, api::encode(document));
 }
 
 Reply list_targets(const Call& call) {
   const auto targets = call.parts.service.targets();
   if (!targets) return error_reply(targets.error());
-  json list = json::array();
-  for (const auto& target : *targets) list.push_back(wire::to_json(target));
-  return json_reply(200, {{"targets", list}});
+  return json_reply(200, api::encode(api::TargetList{documents_of(*targets)}));
 }
 
 Reply list_audit(const Call& call) {
@@ -78,40 +63,18 @@ Reply list_audit(const Call& call) {
 
 constexpr std::int64_t kWaitMaxMs = 30'000;
 
-const char* word_for(ChaosEvent::Kind kind) {
-  switch (kind) {
-    case ChaosEvent::Kind::target_state: return "target_state";
-    case ChaosEvent::Kind::fault_state: return "fault_state";
-    case ChaosEvent::Kind::experiment_state: return "experiment_state";
-  }
-  FAULTLINE_ENSURE(false, "every kind has a name");
-}
-
-json to_json(const ChaosEvent& event) {
-  return {{"seq", event.seq},
-          {"at_ms", to_ms(event.at)},
-          {"kind", word_for(event.kind)},
-          {"target", event.target},
-          {"node_id", wire::or_null(event.node_id)},
-          {"fault_id", event.fault_id ? json(event.fault_id->value) : json(nullptr)},
-          {"experiment_id", wire::or_null(event.experiment_id)},
-          {"state", event.state},
-          {"sentence", event.sentence}};
-}
-
 /// Everything as of now, which may be a little newer than the batch, never older.
-json to_json(const FeedBatch& batch, const ChaosService& service,
-             const ExperimentService& experiments) {
-  json events = json::array();
-  for (const auto& event : batch.events) events.push_back(to_json(event));
-  json targets = json::array();
-  for (const auto& target : service.known_targets()) targets.push_back(wire::to_json(target));
-  json faults = json::array();
-  for (const auto& fault : service.recent_faults()) faults.push_back(wire::to_json(fault));
-  json recent = json::array();
-  json next = json::array();
+api::Events events_of(const FeedBatch& batch, const ChaosService& service,
+                      const ExperimentService& experiments) {
+  api::Events document;
+  document.boot = batch.boot;
+  document.seq = batch.seq;
+  document.gap = batch.gap;
+  document.events = batch.events;
+  document.targets = documents_of(service.known_targets());
+  document.faults = documents_of(service.recent_faults());
   for (const auto& experiment : experiments.recent()) {
-    recent.push_back(to_json(experiment));
+    document.experiments.push_back(document_of(experiment));
     const auto* run = experiment.current();
     if (run == nullptr || run->state != ExperimentState::running) continue;
     // The first step is still to come while the guard plans it.
@@ -119,14 +82,12 @@ json to_json(const FeedBatch& batch, const ChaosService& service,
     for (auto step = run->records.empty() ? 0 : run->step + 1; step < steps.size(); ++step) {
       const auto drafts = service.resolve(order_of(steps[step]));
       for (const auto& draft : drafts ? *drafts : std::vector<Draft>{}) {
-        if (const auto node = draft.record.view.node_id) next.push_back(node->value);
+        if (const auto node = draft.record.view.node_id) document.next_node_ids.push_back(*node);
       }
       if (step > run->step && !steps[step].faults.empty()) break;
     }
   }
-  return {{"boot", batch.boot},    {"seq", batch.seq},     {"gap", batch.gap},
-          {"events", events},      {"targets", targets},   {"faults", faults},
-          {"experiments", recent}, {"next_node_ids", next}};
+  return document;
 }
 
 void answer_events(const Call& call, const Responder& respond) {
@@ -141,12 +102,12 @@ void answer_events(const Call& call, const Responder& respond) {
   if (const auto boot = call.query.find("boot"); boot != call.query.end()) {
     query.boot = boot->second;
   }
-  const auto accepted =
-      parts.feed.poll(query, parts.clock.now().steady,
-                      [&service = parts.service, &experiments = parts.experiments,
-                       respond](const FeedBatch& batch) {
-                        respond(json_reply(200, to_json(batch, service, experiments)));
-                      });
+  const auto accepted = parts.feed.poll(
+      query, parts.clock.now().steady,
+      [&service = parts.service, &experiments = parts.experiments,
+       respond](const FeedBatch& batch) {
+        respond(json_reply(200, api::encode(events_of(batch, service, experiments))));
+      });
   if (accepted) return;
   Reply reply = error_reply(accepted.error());
   say_try_again(reply);

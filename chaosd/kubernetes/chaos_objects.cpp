@@ -184,7 +184,8 @@ Result<HoldReport> ChaosObjects::hold(const HoldOrder& order, Deadline deadline)
   if (auto valid = can_be_marked(order.fault); !valid) return valid.error();
   for (std::size_t i = 0; i < std::get<Manifests>(order.what).objects.size(); ++i) {
     if (auto made = create(order, i, deadline); !made) {
-      const auto& [code, message, field] = made.error();
+      const ErrorCode code = made.error().code;
+      const std::string& message = made.error().message;
       const bool is_refusal = code == ErrorCode::forbidden || code == ErrorCode::invalid;
       // Then nothing was created that would have to be removed.
       return is_refusal && i == 0 ? Error{ErrorCode::unsupported, message} : made.error();

@@ -12,7 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "chaosd/process/pidfd.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/json_lenient.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::chaos {
@@ -20,6 +20,15 @@ namespace faultline::chaos {
 namespace {
 
 using nlohmann::json;
+
+struct SimulatorAnswer {
+  bool ok = false;
+  std::string error;
+  bool held = false;
+  std::int64_t met = 0;
+  std::vector<FaultId> faults;
+  FAULTLINE_FIELDS(ok, error, held, met, faults);
+};
 
 std::string control_address(const ProcessSpec& spec) {
   const auto found = std::ranges::find_if(
@@ -30,8 +39,8 @@ std::string control_address(const ProcessSpec& spec) {
 /// One request on the node's control port; simulator/host/README.md has the protocol. `not_found`:
 /// the node does not run or does not listen, so it holds nothing. `conflict`: it is paused; with
 /// `for_later` the request is sent all the same, and read when the node runs again.
-Result<json> ask_simulator(const ProcessSpec& spec, json request, Deadline deadline,
-                           bool for_later = false) {
+Result<SimulatorAnswer> ask_simulator(const ProcessSpec& spec, json request, Deadline deadline,
+                                      bool for_later = false) {
   const auto process = Pidfd::of(spec);
   if (!process) return Error{ErrorCode::unavailable, spec.name + ": " + process.error().message};
   if (!*process) return Error{ErrorCode::not_found, spec.name + " is not running"};
@@ -54,15 +63,15 @@ Result<json> ask_simulator(const ProcessSpec& spec, json request, Deadline deadl
     return Error{ErrorCode::unavailable,
                  spec.name + " does not answer at " + address + ": " + node.error().message()};
   }
-  json answer = json::parse(line, nullptr, false);
-  if (wire::is_true_at(answer, "ok")) return answer;
-  return Error{ErrorCode::unsupported,
-               spec.name + " refuses to simulate it: " + wire::text_at(answer, "error")};
+  auto answer = wire::read_leniently<SimulatorAnswer>(json::parse(line, nullptr, false),
+                                                      wire::Texts::verbatim);
+  if (answer.ok) return answer;
+  return Error{ErrorCode::unsupported, spec.name + " refuses to simulate it: " + answer.error};
 }
 
-HoldReport report_in(const json& answer) {
-  return {.rules = wire::is_true_at(answer, "held") ? 1 : 0,
-          .met = wire::number_at(answer, "met").value_or(0),
+HoldReport report_in(const SimulatorAnswer& answer) {
+  return {.rules = answer.held ? 1 : 0,
+          .met = answer.met,
           .owned = true,
           .note = "no message of the simulated node has matched it"};
 }
@@ -137,7 +146,7 @@ Result<HoldReport> SimulatorHolds::renew(const FaultId& fault, Deadline deadline
   Error missing{ErrorCode::not_found, "no simulated node has it"};
   for (const auto& [id, spec] : nodes_) {
     const auto answer = ask_simulator(spec, {{"verb", "renew"}, {"fault", fault.value}}, deadline);
-    if (answer && wire::is_true_at(*answer, "held")) return report_in(*answer);
+    if (answer && answer->held) return report_in(*answer);
     // A node may end because of its fault just as it is asked, and that does not end the fault.
     if (answer || (answer.error().code == ErrorCode::not_found && !own_exit_code(spec))) continue;
     missing = {ErrorCode::unavailable, answer.error().message};
@@ -161,9 +170,7 @@ Result<std::vector<Hold>> SimulatorHolds::all(Deadline deadline) {
   for (const auto& [id, spec] : nodes_) {
     const auto answer = ask_simulator(spec, {{"verb", "holds"}}, deadline);
     if (!answer) continue;
-    for (const json& fault : wire::list_at(*answer, "faults")) {
-      if (fault.is_string()) holds.push_back({FaultId{fault.get<std::string>()}, id});
-    }
+    for (const FaultId& fault : answer->faults) holds.push_back({fault, id});
   }
   return holds;
 }

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "chaosd/runtime/net_rules.hpp"
+#include "common/api/chaos_status.hpp"
 #include "common/cluster/states.hpp"
 
 namespace faultline::chaos {
@@ -32,8 +33,7 @@ enum class Ability : std::uint8_t {
 /// What a machine cannot do, and why: tried, not guessed.
 using MissingAbilities = std::map<Ability, std::string>;
 
-/// degraded: it works, with the restriction that the reason names.
-enum class Support : std::uint8_t { supported, degraded, unsupported };
+using api::Support;
 
 /// Whether one kind of fault is possible.
 struct FaultSupport {

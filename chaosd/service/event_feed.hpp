@@ -10,24 +10,14 @@
 #include <string>
 #include <vector>
 
+#include "common/api/chaos_status.hpp"
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::chaos {
 
-struct ChaosEvent {
-  enum class Kind { target_state, fault_state, experiment_state };
-  std::int64_t seq = 0;  ///< Set by the feed.
-  WallTime at;
-  Kind kind = Kind::target_state;
-  std::string target;
-  std::optional<NodeId> node_id;
-  std::optional<FaultId> fault_id;
-  std::string state;  ///< Of the target, the fault or the experiment, as on the wire.
-  std::string sentence;
-  std::optional<std::string> experiment_id = {};  ///< Also set for the faults of an experiment.
-};
+using ChaosEvent = api::Event;
 
 struct FeedBatch {
   std::string boot;

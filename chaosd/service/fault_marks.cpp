@@ -72,7 +72,8 @@ void FaultWorker::end_when_confirmed(Job& job) {
   const bool late = now >= *job.progress.confirm_until;
   const auto over = guard_->confirm_over(job.record.view.node_id, late);
   if (over) return end(job, FaultState::reverted, "");
-  const auto& [code, message, field] = over.error();
+  const ErrorCode code = over.error().code;
+  const std::string& message = over.error().message;
   if (code == ErrorCode::unsupported || (code != ErrorCode::conflict && late)) {
     return end(job, FaultState::reverted, "not confirmed by the database: " + message);
   }

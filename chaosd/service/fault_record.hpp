@@ -8,22 +8,18 @@
 
 #include "chaosd/faults/fault.hpp"
 #include "chaosd/service/chaos_clock.hpp"
+#include "common/api/plan.hpp"
 #include "common/cluster/fault.hpp"
 
 namespace faultline::chaos {
 
 /// The plan under which a fault was injected, as it is kept with the fault.
-struct PlanNote {
+struct PlanNote : api::KeptForecast {
+  using Extends = api::KeptForecast;
   std::string hash;
   std::string verdict;    ///< "allow", "needs_acceptance".
   bool accepted = false;  ///< Its risks were accepted by the hash.
-  // The forecast; empty: unknown.
-  std::optional<std::int64_t> lease_lost;
-  std::optional<std::int64_t> quorum_lost;
-  std::optional<std::int64_t> under_replicated;
-  std::string sentence;
-  std::optional<std::int64_t> quorum_lost_already = {};  ///< When it was planned.
-  std::optional<std::int64_t> can_lose_nodes_after = {};
+  FAULTLINE_FIELDS(hash, verdict, accepted);
 
   /// Ranges without quorum that the forecast expects, with those that had none before.
   [[nodiscard]] std::int64_t quorum_lost_in_all() const {
@@ -43,6 +39,8 @@ struct Outcome {
   std::vector<FaultId> together_with;              ///< Faults that were open at the same time.
   bool complete = false;                           ///< Looked at after its end: nothing is added.
   std::string grade = {};                          ///< The report's word for the forecast.
+  FAULTLINE_FIELDS(ranges_unavailable, under_replicated, can_lose_nodes, verdicts, watched, blind,
+                   together_with, complete, grade);
 };
 
 /// A fault with everything that undoing it needs after a crash; one line of the journal.

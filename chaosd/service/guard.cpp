@@ -8,18 +8,8 @@ namespace faultline::chaos {
 namespace {
 
 PlanNote note_of(const Plan& plan, bool accepted) {
-  PlanNote note;
-  note.hash = plan.hash;
-  note.verdict = to_string(plan.verdict);
-  note.accepted = accepted;
-  if (!plan.forecast) return note;
-  note.lease_lost = plan.forecast->lease_lost;
-  note.quorum_lost = plan.forecast->quorum_lost;
-  note.can_lose_nodes_after = plan.forecast->can_lose_nodes_after;
-  note.quorum_lost_already = plan.forecast->quorum_lost_already;
-  note.under_replicated = plan.forecast->under_replicated;
-  note.sentence = plan.forecast->sentence;
-  return note;
+  return {plan.forecast.value_or(api::Forecast{}), plan.hash, std::string{to_string(plan.verdict)},
+          accepted};
 }
 
 }  // namespace
@@ -161,7 +151,7 @@ Result<Injection> Guard::inject(const InjectOrder& asked) {
     if (mode_ == GuardMode::enforce) {
       ticket = GuardTicket{clock_.now().steady, {}};
       if (accepted) {
-        for (const auto& risk : injection.plan.risks) ticket->accepted.insert(risk.kind);
+        for (const auto& risk : injection.plan.risks) ticket->accepted.insert(*risk.kind.known());
       }
     }
   }

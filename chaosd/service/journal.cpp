@@ -8,8 +8,7 @@
 #include "chaosd/store/drop_ended.hpp"
 #include "chaosd/store/line_version.hpp"
 #include "common/base/descriptor.hpp"
-#include "common/wire/chaos_json.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 
@@ -19,70 +18,18 @@ namespace {
 
 using nlohmann::json;
 
-json to_json(const std::optional<PlanNote>& plan) {
-  if (!plan) return nullptr;
-  return {{"hash", plan->hash},
-          {"verdict", plan->verdict},
-          {"accepted", plan->accepted},
-          {"lease_lost", wire::or_null(plan->lease_lost)},
-          {"quorum_lost", wire::or_null(plan->quorum_lost)},
-          {"under_replicated", wire::or_null(plan->under_replicated)},
-          {"sentence", plan->sentence},
-          {"quorum_lost_already", wire::or_null(plan->quorum_lost_already)},
-          {"can_lose_nodes_after", wire::or_null(plan->can_lose_nodes_after)}};
-}
+/// What is read of any line, also of a newer version's.
+struct JournalHead {
+  StoredId fault;
+  FAULTLINE_FIELDS(fault);
+};
 
-/// Without a readable plan the record can still be undone.
-std::optional<PlanNote> plan_of(const json& plan) {
-  wire::ObjectReader reader{plan, ""};
-  PlanNote note{reader.text("hash"),
-                reader.text("verdict"),
-                reader.boolean("accepted"),
-                reader.maybe_integer("lease_lost"),
-                reader.maybe_integer("quorum_lost"),
-                reader.maybe_integer("under_replicated"),
-                reader.text("sentence"),
-                reader.maybe_integer("quorum_lost_already"),
-                reader.maybe_integer("can_lose_nodes_after")};
-  if (reader.error()) return std::nullopt;
-  return note;
-}
-
-json to_json(const std::optional<Outcome>& outcome) {
-  if (!outcome) return nullptr;
-  json verdicts = json::array();
-  for (const auto verdict : outcome->verdicts) verdicts.push_back(to_string(verdict));
-  json together = json::array();
-  for (const auto& id : outcome->together_with) together.push_back(id.value);
-  return {{"ranges_unavailable", wire::or_null(outcome->ranges_unavailable)},
-          {"under_replicated", wire::or_null(outcome->under_replicated)},
-          {"can_lose_nodes", wire::or_null(outcome->can_lose_nodes)},
-          {"verdicts", verdicts},
-          {"watched_ms", outcome->watched.count()},
-          {"blind", outcome->blind},
-          {"together_with", together},
-          {"complete", outcome->complete},
-          {"grade", outcome->grade}};
-}
-
-/// Without a readable outcome the record can still be undone.
-std::optional<Outcome> outcome_of(const json& seen) {
-  wire::ObjectReader reader{seen, ""};
-  Outcome outcome;
-  outcome.ranges_unavailable = reader.maybe_integer("ranges_unavailable");
-  outcome.under_replicated = reader.maybe_integer("under_replicated");
-  outcome.can_lose_nodes = reader.maybe_integer("can_lose_nodes");
-  for (const auto& word : reader.texts_or_empty("verdicts")) {
-    if (const auto verdict = parse_enum<VerdictState>(word)) outcome.verdicts.push_back(*verdict);
-  }
-  outcome.watched = milliseconds{reader.integer("watched_ms")};
-  outcome.blind = reader.text("blind");
-  for (auto& id : reader.texts_or_empty("together_with")) outcome.together_with.push_back({id});
-  outcome.complete = reader.boolean("complete");
-  outcome.grade = reader.text_or("grade", "");
-  if (reader.error()) return std::nullopt;
-  return outcome;
-}
+/// The parts of a line without which the fault can still be undone.
+struct JournalNotes {
+  std::optional<PlanNote> plan;
+  std::optional<Outcome> outcome;
+  FAULTLINE_FIELDS(plan, outcome);
+};
 
 json to_json(const FaultParams& params) {
   json peers = json::array();
@@ -124,8 +71,8 @@ Result<FaultParams> read_params(const json& object) {
 json to_json(const FaultRecord& record) {
   return {{"v", kLineVersion},
           {"fault", wire::to_json(record.view)},
-          {"plan", to_json(record.plan)},
-          {"outcome", to_json(record.outcome)},
+          {"plan", wire::to_json(record.plan)},
+          {"outcome", wire::to_json(record.outcome)},
           {"target_id", record.target_id},
           {"instance", record.instance},
           {"touched_instance", record.touched_instance},
@@ -153,8 +100,9 @@ Result<FaultRecord> from_json(const json& object) {
   record.deadline.since_boot = milliseconds{reader.integer("deadline_since_boot_ms")};
   record.saved = reader.text_or("saved", "");
   if (reader.error()) return *reader.error();
-  record.plan = plan_of(object.value("plan", json()));
-  record.outcome = outcome_of(object.value("outcome", json()));
+  auto notes = wire::read_leniently<JournalNotes>(object, wire::Texts::verbatim);
+  record.plan = std::move(notes.plan);
+  record.outcome = std::move(notes.outcome);
   auto params = read_params(object);
   if (!params) return params.error();
   record.params = std::move(params).value();
@@ -171,7 +119,8 @@ class JournalReader {
       return;
     }
     const bool is_known = has_known_version(*document);
-    const std::string id = wire::text_at(*document, "fault/id");
+    const std::string id =
+        wire::read_leniently<JournalHead>(*document, wire::Texts::verbatim).fault.id;
     auto record = from_json(*document);
     if (is_known && record) return keep(id, std::move(record).value());
     if (is_known && id.empty()) {

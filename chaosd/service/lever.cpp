@@ -1,6 +1,7 @@
 #include "chaosd/service/lever.hpp"
 
 #include "chaosd/store/durable_file.hpp"
+#include "common/api/codec.hpp"
 #include "common/base/read_file.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
@@ -19,11 +20,8 @@ LeverState Lever::read(const std::string& directory, WallTime now) {
   if (!text && text.error().code == ErrorCode::not_found) return {false, "", now};
   const LeverState unreadable{true, path + " cannot be read, so the lever counts as engaged", now};
   if (!text) return unreadable;
-  const auto document = wire::parse_json(*text);
-  if (!document) return unreadable;
-  wire::ObjectReader reader{*document, ""};
-  LeverState state{reader.boolean("engaged"), reader.text("reason"), reader.time("since_ms")};
-  return reader.error() ? unreadable : state;
+  const auto state = wire::read_document<LeverState>(*text);
+  return state ? *state : unreadable;
 }
 
 LeverState Lever::state() const {
@@ -33,10 +31,7 @@ LeverState Lever::state() const {
 
 Status Lever::write(const LeverState& state) const {
   DurableFile file{lever_file(directory_)};
-  return file.replace(wire::dump({{"engaged", state.engaged},
-                                  {"reason", state.reason},
-                                  {"since_ms", to_ms(state.since)}}) +
-                      "\n");
+  return file.replace(wire::dump(api::encode(state)) + "\n");
 }
 
 Status Lever::set(bool engaged, const std::string& reason) {

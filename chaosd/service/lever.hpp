@@ -4,16 +4,13 @@
 #include <string>
 
 #include "chaosd/service/chaos_clock.hpp"
+#include "common/api/chaos_status.hpp"
 #include "common/base/log.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::chaos {
 
-struct LeverState {
-  bool engaged = false;
-  std::string reason;  ///< Of the last change.
-  WallTime since;
-};
+using LeverState = api::Lever;
 
 /// The safety lever: while it is engaged, no new fault is accepted. Survives a restart, in
 /// `state-dir/lever.json`; if that cannot be read, the lever counts as engaged. Any thread.

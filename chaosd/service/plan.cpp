@@ -13,8 +13,15 @@ std::string ranges_text(std::int64_t count) {
   return std::to_string(count) + (count == 1 ? " range" : " ranges");
 }
 
-bool needs_acceptance(const PlannedRisk& risk) {
-  return risk.kind != Risk::lease_loss && risk.kind != Risk::under_replication;
+api::Forecast forecast_of(const Impact& impact) {
+  return {{.lease_lost = impact.lease_lost,
+           .quorum_lost = impact.quorum_lost,
+           .under_replicated = impact.under_replicated,
+           .sentence = impact.sentence,
+           .quorum_lost_already = impact.quorum_lost_already,
+           .can_lose_nodes_after = impact.can_lose_nodes_after},
+          impact.ranges_total,
+          impact.system_ranges};
 }
 
 std::string quorum_sentence(const Impact& impact) {
@@ -22,6 +29,9 @@ std::string quorum_sentence(const Impact& impact) {
   if (!impact.system_ranges.empty()) {
     text += ", among them ranges that the cluster itself needs:";
     for (const auto& name : impact.system_ranges) text += " " + name;
+  }
+  for (const auto& reason : impact.reasons) {
+    if (reason.code == ReasonCode::reserved) text += " (" + reason.sentence + ")";
   }
   return text + "; reads and writes to them hang until quorum is back";
 }
@@ -82,7 +92,7 @@ std::string fingerprint(const PlanInput& input, const Plan& plan) {
   }
   for (const auto& risk : plan.risks) {
     // The others change with every lease that moves, and need no acceptance.
-    if (needs_acceptance(risk)) lines.insert("risk " + std::string{to_string(risk.kind)});
+    if (risk.needs_acceptance) lines.insert("risk " + risk.kind.spelling);
     if (risk.kind == Risk::quorum_loss && !plan.forecast->system_ranges.empty()) {
       lines.insert("risk of system ranges");
     }
@@ -102,7 +112,7 @@ void judge(const PlanInput& input, Plan& plan) {
     return;
   }
   for (const auto& risk : plan.risks) {
-    if (needs_acceptance(risk)) plan.reasons.push_back(risk.sentence);
+    if (risk.needs_acceptance) plan.reasons.push_back(risk.sentence);
   }
   if (input.mode != GuardMode::enforce) {
     plan.reasons.push_back("--guard is " + std::string{to_string(input.mode)} +
@@ -144,8 +154,9 @@ Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
   const bool all_nodes_known =
       std::ranges::all_of(input.targets, [](const auto& one) { return one.node_id.has_value(); });
   if (all_nodes_known && impact && impact->valid) {
-    plan.forecast = *impact;
+    plan.forecast = forecast_of(*impact);
     plan.forecast->sentence.insert(0, condition_of(input));
+    plan.awaits_raft_gauges = awaits_raft_gauges(*impact);
     add_ranges(plan.risks, *impact);
   }
   const std::size_t broken = nodes_of(input).size();
@@ -158,6 +169,7 @@ Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
     plan.risks.push_back({Risk::unknown_impact, std::nullopt,
                           "the impact is not known: " + unknown_reason(input, impact)});
   }
+  plan.answer = api::assess_risks(plan.risks, plan.forecast.has_value());
   judge(input, plan);
   plan.hash = short_hash(fingerprint(input, plan));
   return plan;
@@ -166,7 +178,7 @@ Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
 std::string new_risks(const Plan& plan, const std::set<Risk>& accepted) {
   std::string text;
   for (const auto& risk : plan.risks) {
-    if (!needs_acceptance(risk) || accepted.contains(risk.kind)) continue;
+    if (!risk.needs_acceptance || accepted.contains(*risk.kind.known())) continue;
     text += (text.empty() ? "" : "; ") + risk.sentence;
   }
   return text;

@@ -10,19 +10,15 @@
 
 #include "chaosd/runtime/pod.hpp"
 #include "chaosd/service/exporter_client.hpp"
+#include "common/api/plan.hpp"
 #include "common/cluster/states.hpp"
 
 namespace faultline::chaos {
 
-/// What a fault may do beyond what is intended. Spelled as on the wire.
-FAULTLINE_ENUM(Risk, lease_loss, under_replication, quorum_loss, majority_of_nodes, unknown_impact);
-
-FAULTLINE_ENUM(GuardVerdict, allow, needs_acceptance, refuse);
-
-/// What the guard does with a plan that needs acceptance and was not accepted.
-/// `off`: there are no plans. `warn`: the fault is injected, and the plan is recorded with it.
-/// `enforce`: the fault is refused.
-FAULTLINE_ENUM(GuardMode, off, warn, enforce);
+using api::GuardMode;
+using api::GuardVerdict;
+using api::PlannedRisk;
+using api::Risk;
 
 struct PlannedTarget {
   FaultKind kind = FaultKind::stop;
@@ -34,12 +30,6 @@ struct PlannedTarget {
   std::string details = {};        ///< The fault's parameters; part of the hash.
   std::set<NodeId> cut_from = {};  ///< Of a partition; empty when one of them is not known.
   Manifests manifests = {};        ///< What another engine would be asked to create.
-};
-
-struct PlannedRisk {
-  Risk kind = Risk::unknown_impact;
-  std::optional<std::int64_t> ranges;  ///< How many; empty if it is not about ranges.
-  std::string sentence;
 };
 
 /// What is known when a plan is made.
@@ -61,8 +51,10 @@ struct Plan {
   std::vector<PlannedTarget> targets;
   std::vector<PlannedRisk> risks;
   GuardVerdict verdict = GuardVerdict::allow;
-  std::vector<std::string> reasons;  ///< Of the verdict; sentences.
-  std::optional<Impact> forecast;    ///< Empty when it is not known.
+  std::vector<std::string> reasons;                 ///< Of the verdict; sentences.
+  std::optional<api::Forecast> forecast;            ///< Empty when it is not known.
+  ImpactAnswer answer = ImpactAnswer::cannot_tell;  ///< Whether it is safe.
+  bool awaits_raft_gauges = false;  ///< Its only doubt is whether a node has caught up.
 };
 
 /// The nodes that would be broken: the targets and those with an open fault.

@@ -1,10 +1,21 @@
 #include "chaosd/store/audit_check.hpp"
 
 #include "chaosd/store/digest.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::chaos {
+
+namespace {
+
+/// What chains an entry to the one before it.
+struct AuditLink {
+  std::optional<std::int64_t> seq;
+  std::string prev;
+  FAULTLINE_FIELDS(seq, prev);
+};
+
+}  // namespace
 
 void AuditCheck::follow(std::string_view text, const std::string& path) {
   // A last line without its end was cut short by a crash, or is being written.
@@ -18,7 +29,8 @@ void AuditCheck::follow(std::string_view text, const std::string& path) {
 
 void AuditCheck::follow_line(std::string_view line, const std::string& place) {
   const auto entry = wire::parse_json(line);
-  const auto seq = entry ? wire::number_at(*entry, "seq") : std::nullopt;
+  const auto [seq, prev] =
+      entry ? wire::read_leniently<AuditLink>(*entry, wire::Texts::verbatim) : AuditLink{};
   if (!seq || *seq < 1) {
     if (unreadable_.empty()) unreadable_ = place + " cannot be read";
     return;
@@ -26,7 +38,7 @@ void AuditCheck::follow_line(std::string_view line, const std::string& place) {
   if (!entry->contains("prev")) {
     without_hash_ += 1;
     fail(unreadable_);
-  } else if (entries_ > 0 && wire::text_at(*entry, "prev") != sha256_hex(last_line_)) {
+  } else if (entries_ > 0 && prev != sha256_hex(last_line_)) {
     fail(place + " does not follow the line before it");
   }
   if (entries_ > 0 && *seq - 1 != last_seq_) {

@@ -1,6 +1,6 @@
 #include "exporter/sources/containers.hpp"
 
-#include "common/wire/chaos_json.hpp"
+#include "common/client/chaos_feed.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::sources {
@@ -28,14 +28,12 @@ Result<ChaosView> ContainersSource::read(Deadline deadline) {
   if (answer->body != body_) {
     const auto document = wire::parse_json(answer->body);
     if (!document) return Error{ErrorCode::upstream, "chaosd: " + document.error().message};
-    auto view = wire::read_chaos_view(*document);
+    auto view = client::read_chaos_feed(*document);
     if (!view) return Error{ErrorCode::upstream, "chaosd: " + view.error().message};
-    view_ = std::move(view).value();
+    view_ = *view;
     body_ = answer->body;
-    const auto next =
-        wire::ObjectReader{*document, ""}.get<std::optional<std::vector<NodeId>>>("next_node_ids");
     const std::lock_guard lock(mutex_);
-    next_nodes_ = next.value_or(std::vector<NodeId>{});
+    next_nodes_ = std::move(view->next_nodes);
   }
   seq_ = view_.seq;
   return view_;

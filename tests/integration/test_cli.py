@@ -169,6 +169,14 @@ def test_an_expectation_that_cannot_be_checked_is_refused_before_anything_is_bro
     assert stand.api.faults() == []
 
 
+@pytest.mark.parametrize("name, limit", [("writes_lost", 0), ("stale_reads", 0), ("p99_ms", 50), ("writes_failed_percent", 1)])
+def test_chaosd_itself_refuses_an_expectation_that_needs_the_probe(stand, name, limit):
+    steps = [{"faults": [{"kind": "pause", "target": "crdb-2", "duration_s": 5}]}]
+    answer = stand.api.post("experiments", {"name": "x", "steps": steps, "expect": {name: limit}})
+    assert answer.status == 422 and answer.json["errors"][0]["pointer"] == f"/expect/{name}", answer
+    assert stand.api.faults() == []
+
+
 @pytest.mark.parametrize("arguments", [["can-i", "stop", "n1"], ["status"], ["heal"], ["fault", "kill", "n1", "--for=1s"]])
 def test_a_daemon_that_is_away_is_named_with_its_flag(arguments, tmp_path):
     done = Cli(tmp_path).run(*arguments, code="could_not_run")

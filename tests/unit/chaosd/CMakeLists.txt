@@ -2,6 +2,7 @@ faultline_test(unit_chaosd LABEL unit
   SOURCES
     access_test.cpp api_test.cpp chaos_service_test.cpp event_feed_test.cpp experiment_api_test.cpp exporter_client_test.cpp fault_point_throw.cpp
     fault_worker_test.cpp http_server_test.cpp metrics_test.cpp request_reader_test.cpp sanitizer_options.cpp
+    router_test.cpp
   LINKS faultline_chaosd)
 
 # Lives of chaosd stepped by hand, and what is computed.
@@ -15,6 +16,7 @@ faultline_test(unit_chaosd_life LABEL unit ONE_THREAD
     overlap_test.cpp plan_test.cpp pod_fault_test.cpp steady_state_test.cpp
     fault_ending_test.cpp random_life_test.cpp
     selection_test.cpp several_hosts_test.cpp target_board_test.cpp vigil_test.cpp
+    documents_schema_test.cpp documents_test.cpp
   LINKS faultline_chaosd)
 
 faultline_test(unit_chaosd_runtime LABEL unit

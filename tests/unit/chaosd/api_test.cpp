@@ -8,7 +8,9 @@
 #include <gmock/gmock.h>
 
 #include "common/base/read_file.hpp"
-#include "common/wire/chaos_json.hpp"
+#include "common/client/chaos_feed.hpp"
+#include "common/wire/json_read.hpp"
+#include "common/wire/json_write.hpp"
 #include "tests/unit/chaosd/api_under_test.hpp"
 
 namespace faultline::chaos {
@@ -333,7 +335,7 @@ TEST_F(FeedApi, TheAnswerIsWhatTheExporterReads) {
   life->inject(FaultKind::kill, "n1");
   life->work();
   const auto body = json_of(call("GET", "/api/chaos/v1/events"));
-  const auto view = wire::read_chaos_view(body);
+  const auto view = client::read_chaos_feed(body);
   ASSERT_TRUE(view) << view.error().message;
   EXPECT_EQ(view->boot, "run1");
   EXPECT_EQ(view->targets.size(), 3U);

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "chaosd/http/documents.hpp"
+#include "common/api/codec.hpp"
 #include "tests/unit/chaosd/experiment_under_test.hpp"
 
 namespace faultline::chaos {
@@ -196,7 +197,7 @@ TEST_F(ExperimentSteps, ZonesOfTheSameNameInTwoRegionsAreTwo) {
   const auto text = body(R"({"wait_s":1},)" + std::string{kEachZone});
   const auto planned = service->plan(read_experiment(text).value());
   ASSERT_TRUE(planned) << planned.error().message;
-  const auto steps = to_json(*planned, text, GuardMode::enforce)["steps"];
+  const auto steps = api::encode(document_of(*planned, text, GuardMode::enforce))["steps"];
   std::vector<std::string> turns;
   for (const auto& step : steps) turns.push_back(step["turn"]);
   EXPECT_THAT(turns,

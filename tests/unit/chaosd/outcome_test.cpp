@@ -57,7 +57,7 @@ FaultRecord scored() {
   record.view.state = FaultState::reverted;
   record.view.active_at = from_ms(1'000'000);
   record.view.ended_at = from_ms(1'060'000);
-  record.plan = PlanNote{"h", "allow", false, 20, 0, 39, "said", 0, 0};
+  record.plan = PlanNote{{20, 0, 39, "said", 0, 0}, "h", "allow", false};
   record.outcome.emplace();
   record.outcome->ranges_unavailable = 0;
   record.outcome->watched = 59s;

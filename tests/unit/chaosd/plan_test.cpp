@@ -23,7 +23,7 @@ PlanInput kill_of_n2() {
 
 std::vector<Risk> risks_of(const Plan& plan) {
   std::vector<Risk> kinds;
-  for (const auto& risk : plan.risks) kinds.push_back(risk.kind);
+  for (const auto& risk : plan.risks) kinds.push_back(*risk.kind.known());
   return kinds;
 }
 
@@ -38,9 +38,9 @@ TEST(Plan, OfAFaultThatOnlyHindersANodeSaysThatItIsTheWorstCase) {
   auto input = kill_of_n2();
   auto impact = FakeExporter::harmless();
   impact.sentence = "Killing n2 takes quorum from no ranges";
-  EXPECT_EQ(make_plan(input, impact).forecast.value_or(Impact{}).sentence, impact.sentence);
+  EXPECT_EQ(make_plan(input, impact).forecast.value_or(api::Forecast{}).sentence, impact.sentence);
   input.targets.front().kind = FaultKind::net_loss;
-  EXPECT_EQ(make_plan(input, impact).forecast.value_or(Impact{}).sentence,
+  EXPECT_EQ(make_plan(input, impact).forecast.value_or(api::Forecast{}).sentence,
             "If the node fails because of it: " + impact.sentence);
 }
 

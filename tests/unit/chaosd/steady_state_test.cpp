@@ -61,16 +61,24 @@ TEST_F(Beginning, AnExpectationThatCannotBeJudgedIsRefused) {
   const std::string expect = R"("expect":{"writes_lost":0,"clients_back_within_s":20})";
   EXPECT_EQ(ask(two_steps(expect)).error().field, "/expect/writes_lost");
   ClusterState measured = FakeExporter::calm();
-  measured.has_ledger = true;
+  measured.measured.ledger = true;
   exporter.state_answer = measured;
   const auto refused = ask(two_steps(expect));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::invalid);
   EXPECT_EQ(refused.error().field, "/expect/clients_back_within_s");
   EXPECT_THAT(refused.error().message, HasSubstr("--collector.probe"));
-  measured.has_clients = true;
+  measured.measured.clients = true;
   exporter.state_answer = measured;
   create(two_steps(expect));
+}
+
+TEST_F(Beginning, OnlyAScheduleIsAcceptedBeforeTheProbeHasBegunToWrite) {
+  ClusterState starting = FakeExporter::calm();
+  starting.measured.probe_enabled = true;
+  exporter.state_answer = starting;
+  EXPECT_EQ(ask(two_steps(R"("expect":{"p99_ms":50})")).error().code, ErrorCode::conflict);
+  create(two_steps(R"("expect":{"p99_ms":50},"schedule":{"every_s":60})"));
 }
 
 TEST_F(Beginning, AScheduledRunIsRefusedWhileTheSteadyStateDoesNotHold) {

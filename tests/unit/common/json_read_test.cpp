@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "common/wire/chaos_json.hpp"
+#include "common/wire/json_write.hpp"
 
 namespace faultline::wire {
 namespace {
