@@ -3,18 +3,24 @@ import type { Plan } from '../src/api/chaos_api';
 import type { Draft } from '../src/view/catalogue';
 import { planWords } from '../src/view/plan';
 
-function wordsWith(risks: Plan['risks']) {
+function wordsWith(answer: string | null, risks: Plan['risks'] = []) {
   const plan: Plan = {
     plan_hash: 'h',
+    ...(answer !== null && { answer: answer as 'yes' }),
     targets: [],
     risks,
-    guard: { verdict: risks.length > 0 ? 'needs_acceptance' : 'allow', reasons: [] },
+    guard: {
+      mode: 'enforce',
+      verdict: risks.length > 0 ? 'needs_acceptance' : 'allow',
+      reasons: [],
+    },
     forecast: {
       ranges_total: 65,
       lease_lost: 20,
       quorum_lost: 0,
       quorum_lost_already: 0,
       under_replicated: 65,
+      system_ranges: [],
       can_lose_nodes_after: 0,
       sentence: 'every range keeps its quorum',
     },
@@ -23,9 +29,21 @@ function wordsWith(risks: Plan['risks']) {
 }
 
 test('a plan is not called safe while a node is catching up', () => {
-  expect(wordsWith([]).title).toBe('No table would lose its majority');
+  expect(wordsWith('yes').title).toBe('No table would lose its majority');
   const sentence = 'n2 is still catching up';
-  const words = wordsWith([{ kind: 'unknown_impact', ranges: null, sentence }]);
+  const words = wordsWith('cannot_tell', [{ kind: 'unknown_impact', ranges: null, sentence }]);
   expect(words.title).toBe('Cannot tell whether this is safe');
   expect(words.text).toContain(sentence);
+});
+
+test("the answer is chaosd's, with the risks that need acceptance as its reasons", () => {
+  const words = wordsWith('no', [
+    { kind: 'lease_loss', ranges: 20, sentence: '20 leases move', needs_acceptance: false },
+    { kind: 'majority_of_nodes', ranges: null, sentence: '3 of 5 nodes', needs_acceptance: true },
+  ]);
+  expect(words).toMatchObject({ title: 'Not safe now', brief: '3 of 5 nodes.', tone: 'risk' });
+});
+
+test.each([null, 'probably'])('the answer %s is not taken for yes', (answer) => {
+  expect(wordsWith(answer).title).toBe('Cannot tell whether this is safe');
 });

@@ -3,7 +3,7 @@ import { count } from './format';
 
 /** A number that a fault takes. The limits are chaosd's; a test compares them with its schema. */
 export interface Field {
-  name: string;
+  name: keyof FaultOrder;
   /** Before the input. */
   label: string;
   unit: string;
@@ -15,7 +15,7 @@ export interface Field {
 
 /** A parameter with some values, and their texts. The first is chaosd's default. */
 export interface Choice {
-  name: string;
+  name: keyof FaultOrder;
   label: string;
   options: Record<string, string>;
 }
@@ -38,7 +38,7 @@ export interface FaultEntry {
 }
 
 const field = (
-  name: string,
+  name: keyof FaultOrder,
   label: string,
   unit: string,
   [min, max]: [number, number],
@@ -179,8 +179,10 @@ export function orderOf(draft: Draft, allNodes: number[]): FaultOrder | null {
   if (draft.role !== null) order.select = { ...draft.role, mode: 'one' };
   else if (draft.nodes.length > 1) order.select = { node_ids: draft.nodes, mode: 'all' };
   else order.node_id = first as number;
-  for (const one of fields) if (valueOf(draft, one) !== null) order[one.name] = valueOf(draft, one);
-  for (const { name } of choices) if (draft.fields[name]) order[name] = draft.fields[name];
+  for (const one of fields)
+    if (valueOf(draft, one) !== null) Object.assign(order, { [one.name]: valueOf(draft, one) });
+  for (const { name } of choices)
+    if (draft.fields[name]) Object.assign(order, { [name]: draft.fields[name] });
   const others = allNodes.filter((id) => !draft.nodes.includes(id));
   const peers = draft.peers.filter((id) => others.includes(id));
   if (hasPeers && peers.length > 0) order['peers'] = peers;

@@ -34,7 +34,7 @@ export function planWords(
     };
   if (planned.state === 'refused')
     return { title: 'Not possible', text: capital(planned.sentence), tone: 'none', ready: false };
-  const { guard, forecast, risks, targets } = planned.plan;
+  const { answer, guard, forecast, risks, targets } = planned.plan;
   const obstacle = targets.find((target) => target.obstacle !== '')?.obstacle;
   if (guard.verdict === 'refuse' || obstacle)
     return {
@@ -54,17 +54,20 @@ export function planWords(
       ready: true,
     };
   }
-  // As when a node is still catching up: the counts alone would look safe.
-  const doubt = risks.find(({ kind }) => kind === 'unknown_impact' || kind === 'quorum_loss');
-  if (doubt && forecast.quorum_lost === 0)
+  const loses = forecast.quorum_lost > 0;
+  // Only chaosd's yes is one: the counts look safe also while a node is still catching up.
+  if (answer !== 'yes' && !loses) {
+    const doubts = risks
+      .filter((risk) => risk.needs_acceptance !== false)
+      .map((risk) => stop(risk.sentence));
     return {
-      title: doubt.kind === 'quorum_loss' ? 'Not safe now' : 'Cannot tell whether this is safe',
-      text: `${stop(doubt.sentence)} ${reverted}`,
-      brief: stop(doubt.sentence),
+      title: answer === 'no' ? 'Not safe now' : 'Cannot tell whether this is safe',
+      text: [...doubts, reverted].join(' '),
+      brief: doubts.join(' '),
       tone: 'risk',
       ready: true,
     };
-  const loses = forecast.quorum_lost > 0;
+  }
   const lost =
     tables.length > 0 ? `${list(tables, 3)} would be unavailable` : 'Ranges would lose quorum';
   // chaosd plans a slow node as a lost one.

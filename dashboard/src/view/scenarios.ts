@@ -6,7 +6,7 @@ import { isOpenEnded, lengthOf } from './expectations';
 export interface Scenario {
   title: string;
   teaches: string;
-  order: ExperimentOrder;
+  order: ExperimentOrder & { workload?: unknown; checks?: unknown };
 }
 
 /** Those that ship with Faultline; see scripts/scenarios.mjs. */
@@ -19,7 +19,7 @@ export function whyNotHere({ order }: Scenario, capabilities: Capabilities | nul
   }
   const kinds = new Set(order.steps.flatMap((step) => step.faults ?? []).map(({ kind }) => kind));
   const missing = capabilities?.faults.find(
-    (one) => one.support === 'unsupported' && kinds.has(one.kind as never),
+    (one) => one.support === 'unsupported' && kinds.has(one.kind),
   );
   return missing?.reason ?? null;
 }

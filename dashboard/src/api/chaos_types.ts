@@ -1,0 +1,656 @@
+// Generated from schema/chaos-api.yaml by `npm run types`. Do not edit.
+
+export type ChaosDocument =
+  Acceptance | Capabilities | ExperimentList | ExperimentRecord | PlanNotAccepted;
+/**
+ * net.*: affects CockroachDB's ports (26257 and the advertised ones) in the target's own network, but not loopback, the console
+ * or Faultline's own containers. Rules follow containers that get another address. partition: blocks traffic between the
+ * target and its peers. isolate: blocks traffic with everyone. loss: drops a percentage of packets. latency (see path) and
+ * bandwidth: affect what the target sends.
+ * cpu.throttle, memory.pressure: lower the container's limits.
+ * disk.fill: fills the volume of the store. If the node stops meanwhile, it is started again.
+ * disk.slow, disk.stall: limit the container's I/O on the disk of its store; stall blocks it. CockroachDB stops by itself when a
+ * sync takes 20 s. The fault then stays open until its deadline, and the node is started again.
+ *
+ */
+export type FaultKind =
+  | 'stop'
+  | 'kill'
+  | 'pause'
+  | 'restart'
+  | 'net.partition'
+  | 'net.isolate'
+  | 'net.loss'
+  | 'net.latency'
+  | 'net.bandwidth'
+  | 'cpu.throttle'
+  | 'memory.pressure'
+  | 'disk.fill'
+  | 'disk.slow'
+  | 'disk.stall';
+/**
+ * scheduled: waits for the next run. stopping: its faults are being reverted. stopped: on request. aborted: ended early, see the
+ * reason. refused: did not start, see the reason. An experiment with a schedule is done when the schedule ends, whatever the
+ * results of its runs.
+ *
+ */
+export type ExperimentState =
+  'scheduled' | 'running' | 'stopping' | 'done' | 'stopped' | 'aborted' | 'refused';
+export type ExperimentRecord = Experiment & {
+  /**
+   * The request. Null: not readable by this version of chaosd.
+   */
+  definition: ExperimentOrder | null;
+  /**
+   * Of the current or last run; before the first one, as they were planned.
+   */
+  steps?: ExpandedStep[];
+  /**
+   * The hash of each step's accepted plan. Null: no acceptance was needed.
+   */
+  accepted_plans: (string | null)[];
+  /**
+   * The last 20, oldest first.
+   */
+  runs: (ExperimentRun & {
+    /**
+     * One per step and target.
+     */
+    records: Fault[];
+  })[];
+};
+/**
+ * active: its effect is proven. failed: it had no effect, or was reverted at once. revert_failed: chaosd keeps trying to revert
+ * it.
+ *
+ */
+export type FaultState =
+  'queued' | 'injecting' | 'active' | 'reverting' | 'reverted' | 'failed' | 'revert_failed';
+/**
+ * The problem with the code `plan_not_accepted`.
+ */
+export type PlanNotAccepted = Problem & {
+  plan?: Plan;
+  /**
+   * Of an experiment: covers the plans of all steps.
+   */
+  plan_hash?: string;
+  /**
+   * Of an experiment: one for each step with faults.
+   */
+  plans?: Plan[];
+};
+
+export interface Acceptance {
+  /**
+   * plan_hash of the accepted plan.
+   */
+  accept_plan?: string | null;
+}
+export interface Capabilities {
+  mode: 'normal' | 'heal-only' | 'read-only';
+  guard: 'off' | 'warn' | 'enforce';
+  /**
+   * New faults are refused.
+   */
+  lever_engaged: boolean;
+  runtime: 'docker' | 'process' | 'kubernetes';
+  runtime_ok: boolean;
+  /**
+   * Its version, or why it does not respond.
+   */
+  runtime_detail: string;
+  /**
+   * Docker hosts with names. runtime_ok is true while at least one of them responds.
+   */
+  hosts: {
+    name: string;
+    ok: boolean;
+    /**
+     * Its version, or why it does not respond.
+     */
+    detail: string;
+  }[];
+  max_duration_s: number;
+  faults: {
+    kind: FaultKind;
+    support: 'supported' | 'degraded' | 'unsupported';
+    reason: string;
+    /**
+     * True: it is possible on simulated nodes only, which act as if they had it. Otherwise omitted.
+     */
+    simulated?: boolean;
+    /**
+     * net.latency, if degraded: the values of path that are not possible here.
+     */
+    paths_unsupported?: ('all' | 'sql')[];
+  }[];
+}
+export interface ExperimentList {
+  experiments: Experiment[];
+}
+export interface Experiment {
+  id: string;
+  name: string;
+  /**
+   * The requested state.
+   */
+  desired: 'on' | 'off';
+  state: ExperimentState;
+  reason: string;
+  created_at_ms: number;
+  ended_at_ms: number | null;
+  next_run_at_ms: number | null;
+  runs_total: number;
+  /**
+   * Runs that were skipped because they were late.
+   */
+  runs_missed: number;
+  /**
+   * With for_each expanded, as is the step of a run.
+   */
+  steps_total: number;
+  expect: Expectations;
+  last_run: ExperimentRun | null;
+}
+/**
+ * What every run must keep. The exporter's report of the run judges it. Null: not expected. One that needs the probe is refused with 422 while the probe is off, and, without a schedule, with 409 until it has begun to write.
+ */
+export interface Expectations {
+  /**
+   * At most, at any time.
+   */
+  ranges_without_quorum?: number | null;
+  /**
+   * At most; of the writes that were acknowledged to the exporter's probe.
+   */
+  writes_lost?: number | null;
+  /**
+   * At most; of the probe's reads of a write that another node had acknowledged.
+   */
+  stale_reads?: number | null;
+  /**
+   * After the first fault, clients are back at 80 percent of their rate before.
+   */
+  clients_back_within_s?: number | null;
+  /**
+   * After the last fault has ended, all ranges have all replicas and the cluster is called available. That includes the 30 s in which a node that has returned is suspect.
+   */
+  healed_within_s?: number | null;
+  /**
+   * At most, in every second from the first fault to the end of the report; of the probe's writes that succeed.
+   */
+  p99_ms?: number | null;
+  /**
+   * At most; of the probe's writes from the first fault to the end of the report, through the nodes that a load balancer would use.
+   */
+  writes_failed_percent?: number | null;
+}
+export interface ExperimentRun {
+  /**
+   * Starts at 1.
+   */
+  number: number;
+  state: ExperimentState;
+  /**
+   * Why it has ended early; while it runs, what its step waits for.
+   */
+  reason: string;
+  started_at_ms: number;
+  ended_at_ms: number | null;
+  /**
+   * The current or last step, from 1.
+   */
+  step: number;
+}
+/**
+ * The faults and pauses of one run can take at most 24 hours. It can have at most 1000 faults.
+ */
+export interface ExperimentOrder {
+  name: string;
+  /**
+   * The expected result.
+   */
+  hypothesis?: string | null;
+  /**
+   * @minItems 1
+   * @maxItems 16
+   */
+  steps: ExperimentStep[];
+  /**
+   * The default is one run, now.
+   */
+  schedule?: Schedule | null;
+  /**
+   * @minItems 1
+   * @maxItems 8
+   */
+  abort?: AbortCondition[] | null;
+  steady_state?: SteadyState | null;
+  expect?: Expectations | null;
+  /**
+   * plan_hash of the accepted plans.
+   */
+  accept_plan?: string | null;
+}
+/**
+ * Its faults, then wait_s, then until. It needs at least one of the three.
+ */
+export interface ExperimentStep {
+  /**
+   * Repeats the step for every node or zone of the cluster, one after the other. Its faults then name no target. Needs the exporter.
+   */
+  for_each?: 'node' | 'zone' | null;
+  /**
+   * @minItems 1
+   * @maxItems 16
+   */
+  faults?: FaultRequest[] | null;
+  /**
+   * The pause after the last fault of the step has ended. Abort conditions still apply. The default is 0.
+   */
+  wait_s?: number | null;
+  /**
+   * After the faults and the pause, the step lasts until the cluster has been healed for 10 s. Needs the exporter.
+   */
+  until?: 'healed' | null;
+  /**
+   * For until. The run is aborted if the cluster has not healed in this time. The default is 600.
+   */
+  timeout_s?: number | null;
+}
+/**
+ * Exactly one of target, node_id and select is required, except in a step with for_each. Containers started with --rm do not support faults that may end them:
+ * stop, kill, restart, memory.pressure and disk.* (409). Targets that share the network of the host or of another container do
+ * not support net.* (501). Limits must be below the machine's capacity.
+ *
+ */
+export interface FaultRequest {
+  kind: FaultKind;
+  /**
+   * Name of the target, or any name of its node: id (n3), container, pod, host or host:port. An ambiguous name is refused.
+   */
+  target?: string | null;
+  /**
+   * CockroachDB's node id. Needs the exporter.
+   */
+  node_id?: number | null;
+  select?: Selector | null;
+  /**
+   * The fault is reverted after this time; at most max_duration_s of the capabilities. For a restart, the node must run again by then.
+   */
+  duration_s: number;
+  /**
+   * Only for stop and restart. The time from SIGTERM to SIGKILL, less than duration_s. The default is 30 or half of duration_s, whichever is less.
+   */
+  grace_s?: number | null;
+  /**
+   * Names of targets, or node ids. Required for net.partition. net.loss, net.latency and net.bandwidth affect all peers by
+   * default. Not for other kinds.
+   *
+   */
+  peers?: (string | number)[] | null;
+  /**
+   * in: what the target receives; out: what it sends. The default is both for net.partition and net.isolate, and in for
+   * net.loss. net.latency and net.bandwidth only support out.
+   *
+   */
+  direction?: 'both' | 'in' | 'out' | null;
+  /**
+   * net.loss: 1 to 100 percent of the packets. cpu.throttle: percent of one CPU.
+   */
+  percent?: number | null;
+  /**
+   * net.latency: added to a round trip. With path sql at most 5000, including jitter_ms.
+   */
+  latency_ms?: number | null;
+  /**
+   * net.latency. The default is 0.
+   */
+  jitter_ms?: number | null;
+  /**
+   * Only for net.latency. all (default): everything that the target sends, or only to `peers`. Needs a kernel with netem.
+   * sql: new connections of SQL clients, through a relay in the target's network. Works on any kernel. Clients are all except
+   * other targets and Faultline's own containers. CockroachDB then sees the target's own address as the client's. Existing
+   * connections are not delayed. Relayed connections are closed when the fault ends.
+   *
+   */
+  path?: 'all' | 'sql' | null;
+  /**
+   * net.bandwidth, in 1000 bits per second.
+   */
+  rate_kbit?: number | null;
+  /**
+   * memory.pressure. The memory that the target can use in addition to its use at the start. Above it, the kernel may kill the node.
+   */
+  headroom_mb?: number | null;
+  /**
+   * disk.fill. The space that stays free on the volume, in 1024 * 1024 bytes, including root's reserve. At least 10240 if the
+   * volume is on the Docker Engine's own disk or is only a folder of a disk.
+   *
+   */
+  leave_mb?: number | null;
+  /**
+   * disk.slow, in 1024 bytes per second. At least one of the three limits is required.
+   */
+  read_kb_s?: number | null;
+  /**
+   * disk.slow, in 1024 bytes per second.
+   */
+  write_kb_s?: number | null;
+  /**
+   * disk.slow, reads per second, and the same number of writes.
+   */
+  iops?: number | null;
+  /**
+   * For net.*, disk.slow and disk.stall, when the target restarts. end (default): the fault ends. reapply: it is injected
+   * again. ignore: it stays open without an effect.
+   *
+   */
+  on_restart?: 'end' | 'reapply' | 'ignore' | null;
+}
+/**
+ * Targets that match all given criteria. At least one of names, node_ids, labels, locality and role is required. No match is an
+ * error. The same seed selects the same of these targets.
+ *
+ */
+export interface Selector {
+  /**
+   * @minItems 1
+   * @maxItems 256
+   */
+  names?: string[] | null;
+  /**
+   * @minItems 1
+   * @maxItems 256
+   */
+  node_ids?: number[] | null;
+  /**
+   * Labels of the container with their exact values.
+   */
+  labels?: {
+    [k: string]: string;
+  } | null;
+  /**
+   * Locality tiers that the node must have, as a list or separated by commas.
+   */
+  locality?: string | string[] | null;
+  /**
+   * most_leases: the match with the most leases. gateway: the node that the exporter currently reads from. leaseholder: nodes
+   * with leases of `table`; mode one selects the one with the most, then the lowest node id. If the exporter does not know, the
+   * response is 409.
+   *
+   */
+  role?: 'most_leases' | 'gateway' | 'leaseholder' | null;
+  /**
+   * For the role leaseholder: database.table or database.schema.table with at most 1000 ranges. Quote names that contain dots.
+   */
+  table?: string | null;
+  /**
+   * Except for `all`, only running targets are selected.
+   */
+  mode: 'one' | 'all' | 'random' | 'percent';
+  /**
+   * For mode random.
+   */
+  count?: number | null;
+  /**
+   * For mode percent, rounded up.
+   */
+  percent?: number | null;
+  seed?: number | null;
+}
+/**
+ * The first run starts at once, or as soon as `not_before_ms` and `window` allow. The next one follows after `every_s`, or when the
+ * window opens. A run only starts if it can end within the window and before `not_after_ms`. A run that is more than 30 seconds
+ * late is counted as missed and skipped.
+ *
+ */
+export interface Schedule {
+  /**
+   * At least the duration of one run.
+   */
+  every_s: number;
+  /**
+   * The number of runs, including refused ones. The default is no limit.
+   */
+  times?: number | null;
+  not_before_ms?: number | null;
+  not_after_ms?: number | null;
+  window?: {
+    from: string;
+    to: string;
+    /**
+     * The default is every day.
+     *
+     * @minItems 1
+     */
+    days?: ('mon' | 'tue' | 'wed' | 'thu' | 'fri' | 'sat' | 'sun')[] | null;
+  } | null;
+}
+/**
+ * Exactly one of verdict, ranges_unavailable and promql. The run is aborted when the condition is met for `for_s`.
+ */
+export interface AbortCondition {
+  /**
+   * The exporter's verdict is this or worse. Settling does not count.
+   */
+  verdict?: 'degraded' | 'unavailable' | 'unreachable' | null;
+  /**
+   * At least this number of ranges without quorum, by the exporter's worst valid value.
+   */
+  ranges_unavailable?: number | null;
+  /**
+   * Needs --prometheus.address. Works like the expression of an alert rule: the condition is met if the result has any series.
+   * Use absent() to detect missing series.
+   *
+   */
+  promql?: string | null;
+  /**
+   * The default is 0: at the first check.
+   */
+  for_s?: number | null;
+}
+/**
+ * What the exporter must report before a run begins. Without it, or with null, nothing is checked. An experiment without a
+ * schedule is refused with 409 while it does not hold; a scheduled run is then recorded as `refused`.
+ *
+ */
+export interface SteadyState {
+  /**
+   * At least.
+   */
+  nodes_up?: number | null;
+  /**
+   * At least this number of nodes can fail without a loss of quorum.
+   */
+  can_lose_nodes?: number | null;
+  /**
+   * At most.
+   */
+  ranges_without_quorum?: number | null;
+  /**
+   * At most.
+   */
+  ranges_underreplicated?: number | null;
+}
+/**
+ * A step as it runs. One with for_each becomes one of these for each node or zone.
+ */
+export interface ExpandedStep {
+  /**
+   * The step of the request that it comes from, from 1.
+   */
+  written_as: number;
+  /**
+   * The node (n3) or the zone (region=eu,zone=a) of for_each; else empty.
+   */
+  turn: string;
+  /**
+   * With their targets. Empty if the step only waits.
+   */
+  faults: FaultRequest[];
+  wait_s: number;
+  until: 'healed' | null;
+  timeout_s: number | null;
+  /**
+   * Its longest fault, wait_s and timeout_s together.
+   */
+  longest_s: number;
+}
+export interface Fault {
+  id: string;
+  kind: FaultKind;
+  state: FaultState;
+  target: string;
+  /**
+   * The parameters as text. Omitted if there are none.
+   */
+  detail?: string;
+  node_id: number | null;
+  /**
+   * The reason for the state. Starts with "injected_unverified" if the fault was injected but had no effect, or only a part of it. Ends with
+   * ": undone" if it was reverted because another node failed and both together would lose quorum.
+   *
+   */
+  reason: string;
+  created_at_ms: number;
+  active_at_ms: number | null;
+  expires_at_ms: number;
+  ended_at_ms: number | null;
+  /**
+   * More than two seconds past its deadline and not reverted.
+   */
+  overdue: boolean;
+  /**
+   * What this machine cannot do of it. Omitted if it is done in full.
+   */
+  degraded?: string;
+  /**
+   * The targets that a network fault names. Omitted if it names none.
+   */
+  peers?: string[];
+  /**
+   * True: the simulator acts as if it had this fault. Otherwise omitted.
+   */
+  simulated?: boolean;
+  experiment?: ExperimentMark;
+  /**
+   * What its plan expected. Omitted if there was none.
+   */
+  forecast?: FaultForecast | null;
+}
+/**
+ * The experiment that injected it. Runs and steps count from 1.
+ */
+export interface ExperimentMark {
+  id: string;
+  run: number;
+  step: number;
+}
+/**
+ * The number of ranges that lose their quorum, their lease or a replica. Null: unknown.
+ */
+export interface FaultForecast {
+  quorum_lost: number;
+  lease_lost: number | null;
+  under_replicated: number | null;
+}
+/**
+ * RFC 9457.
+ */
+export interface Problem {
+  /**
+   * As in X-Request-Id, the log and the audit log.
+   */
+  request_id?: string;
+  type: string;
+  title: string;
+  status: number;
+  detail: string;
+  code:
+    | 'malformed'
+    | 'invalid'
+    | 'unauthorized'
+    | 'forbidden'
+    | 'not_found'
+    | 'method_not_allowed'
+    | 'conflict'
+    | 'plan_not_accepted'
+    | 'too_large'
+    | 'unsupported_media_type'
+    | 'unsupported'
+    | 'unavailable'
+    | 'timeout'
+    | 'upstream'
+    | 'internal';
+  errors?: {
+    /**
+     * JSON pointer into the body, or / and the name of a parameter.
+     */
+    pointer: string;
+    detail: string;
+  }[];
+}
+export interface Plan {
+  /**
+   * Covers the kinds, targets, broken nodes and the risks that must be accepted.
+   */
+  plan_hash: string;
+  /**
+   * Whether the plan is safe, whatever the guard's mode is; `guard` says whether it is allowed. It is yes only with a forecast and without a risk that needs acceptance. Earlier releases do not send it.
+   */
+  answer?: 'yes' | 'no' | 'cannot_tell';
+  targets: {
+    kind: FaultKind;
+    target: string;
+    container_id: string;
+    node_id: number | null;
+    state: string;
+    /**
+     * Why the fault is not possible now. Empty if it is.
+     */
+    obstacle: string;
+    /**
+     * In Kubernetes: the objects of Chaos Mesh that chaosd would create.
+     */
+    manifests?: {
+      [k: string]: unknown;
+    }[];
+  }[];
+  risks: {
+    kind:
+      'lease_loss' | 'under_replication' | 'quorum_loss' | 'majority_of_nodes' | 'unknown_impact';
+    ranges: number | null;
+    sentence: string;
+    /**
+     * Whether a guard that enforces asks for acceptance because of this risk. Earlier releases do not send it.
+     */
+    needs_acceptance?: boolean;
+  }[];
+  guard: {
+    mode: 'off' | 'warn' | 'enforce';
+    verdict: 'allow' | 'needs_acceptance' | 'refuse';
+    reasons: string[];
+  };
+  /**
+   * The exporter's forecast for these nodes together with those that are already down. Null: unknown.
+   */
+  forecast: Forecast | null;
+}
+export interface Forecast {
+  ranges_total: number;
+  /**
+   * Null: unknown for some node.
+   */
+  lease_lost: number | null;
+  /**
+   * Ranges that would lose quorum.
+   */
+  quorum_lost: number;
+  quorum_lost_already: number;
+  under_replicated: number;
+  system_ranges: string[];
+  can_lose_nodes_after: number | null;
+  sentence: string;
+}
