@@ -121,6 +121,9 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
   add_web_flags(options, to, listen);
   add_collector_flags(options, to.collect);
   add_recorder_flags(options, to.recorder);
+  options.add("reservations.dir", to.reservations_dir,
+              "Directory in which reservations survive a restart; default: reservations in "
+              "--recorder.dir, if that is set");
   options.add("log.level", to.log.level, "Least severity to log",
               is_one_of({"debug", "info", "warn", "error"}));
   options.add("log.format", to.log.format, "How log lines look", is_one_of({"logfmt", "json"}));
@@ -131,6 +134,9 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
                                              " addresses; use one, or :8095 for all addresses"});
   }
   to.listen_address = listen.front();
+  if (to.reservations_dir.empty() && !to.recorder.dir.empty()) {
+    to.reservations_dir = to.recorder.dir + "/reservations";
+  }
   if (options.given("probe.interval")) {
     std::fputs("--probe.interval is deprecated; use --probe.rate\n", stderr);
     // The rate wins, unless it is only a variable and the interval is a flag.

@@ -64,6 +64,7 @@ struct Config {
   std::string web_config_file;  ///< TLS and logins; empty: neither.
   bool enable_lifecycle = false;
   recorder::RecorderOptions recorder;
+  std::string reservations_dir;  ///< Empty: they do not survive a restart.
   LogOptions log;
 };
 

@@ -94,7 +94,7 @@ int main(int argc, char** argv) {
   // From the clusters to their boards.
   if (auto names = net::use_names_file(config.names_file); !names) return complain(names.error());
   net::AddressBook book;
-  const exporter::Shared shared{book, clock, config.collect};
+  const exporter::Shared shared{book, clock, config.collect, config.reservations_dir};
   exporter::WatchedCluster main_cluster{"", config.main, shared};
   exporter::Targets targets{config.targets_file, shared, make_logger("exporter.targets")};
 

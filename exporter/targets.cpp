@@ -4,8 +4,8 @@
 
 namespace faultline::exporter {
 
-Targets::Targets(std::string file, const Shared& shared, Logger log)
-    : file_(std::move(file)), shared_(shared), log_(std::move(log)) {}
+Targets::Targets(std::string file, Shared shared, Logger log)
+    : file_(std::move(file)), shared_(std::move(shared)), log_(std::move(log)) {}
 
 void Targets::set(const TargetConfigs& configs) {
   const std::lock_guard change(changing_);
@@ -18,7 +18,8 @@ void Targets::set(const TargetConfigs& configs) {
       next.insert(*old);
       continue;
     }
-    next.emplace(name, std::make_shared<WatchedCluster>(name, config, shared_));
+    const auto* replaced = old == clusters_.end() ? nullptr : old->second.get();
+    next.emplace(name, std::make_shared<WatchedCluster>(name, config, shared_, replaced));
     next.at(name)->start();
     log_->info("target watched target={} boot={}", name, next.at(name)->boot());
   }

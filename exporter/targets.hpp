@@ -16,8 +16,8 @@ namespace faultline::exporter {
 /// The clusters of the targets file, each watched on its own. Any thread.
 class Targets {
  public:
-  /// `shared` outlives this; an empty `file`: no targets, ever.
-  Targets(std::string file, const Shared& shared, Logger log);
+  /// What `shared` refers to outlives this; an empty `file`: no targets, ever.
+  Targets(std::string file, Shared shared, Logger log);
 
   /// Starts those that are new or that are described otherwise now, and ends those that are
   /// gone; the others keep their history. Does not wait.

@@ -52,6 +52,19 @@ test('the countdown stands beside the headline, outside of the heading', async (
   expect(screen.getByTestId('next').textContent).toMatch(/^n2 starts again\s+in 16 s$/);
 });
 
+test('a reservation shows its nodes, its holder as text, and the time left', async () => {
+  const snapshot = healthySnapshot();
+  const now = snapshot.timestamp;
+  snapshot.reservations = [
+    { id: 'r-1', nodes: [3], holder: '<i>ops</i>@host', since_ms: now, until_ms: now + 30_000 },
+  ];
+  open(snapshot);
+  await tick();
+  expect(screen.getByRole('list', { name: 'Reservations' }).textContent).toMatch(
+    /n3 is reserved\s+by\s+<i>ops<\/i>@host\s+30 s left · r-1/,
+  );
+});
+
 test('an expectation that could not be checked does not look like a pass', async () => {
   const check = { name: 'writes_lost', expected: 0, actual: null, met: null } as const;
   const expected = {

@@ -122,6 +122,8 @@ inline constexpr Metric kCatalogue[] = {
     {"faultline_connectivity_cut_pairs", Kind::gauge, "",
      "Pairs of nodes that answer the exporter and cannot connect to each other; absent when "
      "unknown."},
+    {"faultline_node_reserved", Kind::gauge, "node_id,holder",
+     "1 for each node that is reserved for maintenance, and each holder who has reserved it."},
     {"faultline_fault_active", Kind::gauge, "kind,target,node_id",
      "1 for each fault that is in effect and within its deadline; node_id may be empty.",
      "containers"},

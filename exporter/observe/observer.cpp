@@ -69,6 +69,9 @@ SteadyTime Observer::step() {
 
   basis.boot = boot_;
   board_.set_basis(std::make_shared<const ImpactBasis>(std::move(basis)));
+  if (wiring_.follow_reservations) {
+    snapshot.reservations = wiring_.follow_reservations(*board_.basis());
+  }
   const auto now = clock_.steady();
   // At rest a page arrives every ten seconds. Its look publishes, so that no other is needed.
   const auto leeway = at_rest(snapshot, fast) ? kLeewayAtRest : milliseconds{0};
@@ -153,7 +156,8 @@ bool Observer::is_calm(const ClusterSnapshot& snapshot, bool fast) {
 bool Observer::at_rest(const ClusterSnapshot& snapshot, bool fast) {
   const bool heals = snapshot.healing.state != HealingState::healed &&
                      snapshot.healing.state != HealingState::unknown;
-  return !fast && !heals && snapshot.verdict.state == VerdictState::available && !snapshot.ledger;
+  return !fast && !heals && snapshot.verdict.state == VerdictState::available && !snapshot.ledger &&
+         snapshot.reservations.empty();
 }
 
 EventCounts Observer::event_counts() const {

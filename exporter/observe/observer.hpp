@@ -33,6 +33,8 @@ class Observer {
     std::vector<poll::Pace*> of_replicas = {};
     /// Told after each look whether the cluster is well and nothing happens.
     std::function<void(bool)> set_calm = {};
+    /// Told of each look; returns the reservations that remain after it.
+    std::function<std::vector<Reservation>(const ImpactBasis&)> follow_reservations = {};
   };
 
   /// References outlive this. `boot` names this run of the exporter; `news` wakes the thread when

@@ -17,6 +17,8 @@
 #include <boost/beast/http.hpp>
 #include <boost/beast/websocket/rfc6455.hpp>
 
+#include "common/net/allowed_host.hpp"
+
 namespace faultline::stream {
 
 namespace asio = boost::asio;
@@ -36,6 +38,16 @@ constexpr milliseconds kEvidenceMost{8000};
 constexpr milliseconds kEvidenceMostOfOurs{300};
 constexpr std::chrono::seconds kUploadTime{120};
 constexpr long kUploadsMax = 2;
+/// How long a change of the reservations waits for its turn: as long as any waits for evidence.
+constexpr std::chrono::seconds kTurnMost{30};
+
+Reply foreign_origin() {
+  return problem(403, "forbidden", "this Origin is not allowed; add it with --web.allow-origin");
+}
+
+Reply too_many_waiting() {
+  return problem(503, "busy", "too many requests are waiting; try again later");
+}
 
 std::string_view to_view(beast::string_view text) { return {text.data(), text.size()}; }
 
@@ -109,19 +121,40 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     }
     if (path == kJudgementPath && request.method() == http::verb::post) return receive(page);
     if (Routes::is_history(path)) return serve_aside(page);
+    if (Routes::is_reservation(path) && !only_reads()) return change_reservations(page);
     Reply reply = context_.routes.answer(page);
     reply.is_pending ? serve_soon() : answer(std::move(reply));
   }
 
+  [[nodiscard]] bool has_body() const {
+    return parser_->chunked() || parser_->content_length().value_or(0) > 0;
+  }
+
+  [[nodiscard]] bool only_reads() const {
+    const auto method = parser_->get().method();
+    return method == http::verb::get || method == http::verb::head;
+  }
+
   void answer(Reply reply) {
-    const auto& request = parser_->get();
-    // Such a body was not read, so what follows it cannot be found.
-    const bool has_body = parser_->chunked() || parser_->content_length().value_or(0) > 0;
-    const bool readable =
-        request.method() == http::verb::get || request.method() == http::verb::head;
-    if (has_body && readable)
+    if (has_body() && only_reads())
       reply = problem(400, "body", "this page does not accept a request body");
-    send(std::move(reply), request.keep_alive() && !has_body && readable);
+    // Such a body was not read, so what follows it cannot be found.
+    send(std::move(reply), parser_->get().keep_alive() && !has_body() && only_reads());
+  }
+
+  void change_reservations(const Request& page) {
+    if (!is_origin_allowed(page)) return refuse(foreign_origin());
+    if (has_body() && page.query.empty() && page.method == "POST") {
+      return refuse(problem(
+          400, "body", "the body is not read; use parameters, as ?nodes=3&duration_ms=600000"));
+    }
+    if (answer_on(context_.reservations, page)) return;
+    const bool may_wait = std::chrono::steady_clock::now() - waiting_.since < kTurnMost;
+    may_wait ? serve_soon() : refuse(too_many_waiting());
+  }
+
+  [[nodiscard]] bool is_origin_allowed(const Request& page) const {
+    return net::origin_allowed(origin(), page.host, context_.options.allowed_origins);
   }
 
   void serve_soon() {
@@ -134,10 +167,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   /// Reads the body, which is a recording, and has it judged.
   void receive(Request page) {
     drain_most_ = SIZE_MAX;  // A browser reads no refusal before it has sent everything.
-    if (!origin_allowed(origin(), page.host, context_.options.allowed_origins)) {
-      return refuse(
-          problem(403, "forbidden", "this Origin is not allowed; add it with --web.allow-origin"));
-    }
+    if (!is_origin_allowed(page)) return refuse(foreign_origin());
     if (parser_->content_length().value_or(0) > kUploadMax) return refuse(upload_too_large());
     if (context_.uploads.use_count() > kUploadsMax) {
       return refuse(problem(503, "busy", "other recordings are being judged; try again later"));
@@ -164,12 +194,17 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
 
   /// Minutes of frames take longer to put together than a new frame may wait.
   void serve_aside(const Request& page) {
+    if (!answer_on(context_.history, page)) refuse(too_many_waiting());
+  }
+
+  /// False: too much is waiting there.
+  [[nodiscard]] bool answer_on(Aside& aside, const Request& page) {
     const auto reply = std::make_shared<Reply>();
     // What `page` looks at stays until this session has answered.
-    const bool taken = context_.history.run(
-        [&routes = context_.routes, reply, page] { *reply = routes.answer(page); },
-        [self = shared_from_this(), reply] { self->answer(std::move(*reply)); });
-    if (!taken) refuse(problem(503, "busy", "too many requests are waiting; try again later"));
+    return aside.run([&routes = context_.routes, reply, page] { *reply = routes.answer(page); },
+                     [self = shared_from_this(), reply] {
+                       reply->is_pending ? self->serve_soon() : self->answer(std::move(*reply));
+                     });
   }
 
   void upgrade() {

@@ -54,9 +54,10 @@ struct HttpContext {
   Routes& routes;
   Hub& hub;
   const Renewed<Web>& web;
-  // Two, because a report may take seconds, and a login of Prometheus must not wait for it.
-  Aside logins;   ///< Some 50 ms each.
-  Aside history;  ///< Recordings and reports.
+  // Apart, because a report may take seconds, and a login of Prometheus must not wait for it.
+  Aside logins;        ///< Some 50 ms each.
+  Aside history;       ///< Recordings and reports.
+  Aside reservations;  ///< Their changes, which wait for the disk.
   /// Each recording that is being sent or judged holds a copy.
   std::shared_ptr<const int> uploads = std::make_shared<const int>();
 };

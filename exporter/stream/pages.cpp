@@ -24,6 +24,7 @@ int status_of(ErrorCode code) {
   switch (code) {
     case ErrorCode::forbidden: return 403;
     case ErrorCode::not_found: return 404;
+    case ErrorCode::conflict: return 409;
     case ErrorCode::unsupported: return 426;  // Of an upgrade.
     case ErrorCode::unavailable: return 503;
     default: return 400;

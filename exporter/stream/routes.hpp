@@ -37,6 +37,9 @@ class Routes {
   /// Whether a page is made from the recording, which takes too long for the server's thread. Any
   /// thread may answer it.
   [[nodiscard]] static bool is_history(std::string_view path);
+  /// Whether a page is about reservations, whose changes wait for the disk. Any thread may answer
+  /// it.
+  [[nodiscard]] static bool is_reservation(std::string_view path);
   /// Whether a request under this name may read the stream and the API: a page of another site
   /// could otherwise read them by DNS rebinding. Prometheus uses any name for the other pages.
   [[nodiscard]] bool is_host_allowed(std::string_view path, std::string_view host) const;
@@ -52,6 +55,7 @@ class Routes {
   [[nodiscard]] Reply metrics(Query& query) const;
   [[nodiscard]] Reply state(Cluster& cluster, std::string_view if_none_match);
   [[nodiscard]] Reply history(std::string_view path, Query& query) const;
+  [[nodiscard]] Reply reservations(const Request& request) const;
   [[nodiscard]] Reply reload(std::string_view method) const;
   [[nodiscard]] Reply ready() const;
   [[nodiscard]] Reply landing() const;

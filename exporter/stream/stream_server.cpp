@@ -195,7 +195,7 @@ class StreamServer::Impl {
   Routes routes_;
   Renewed<Web> web_;       // The server's thread, once it runs.
   bool with_tls_ = false;  // As at the start.
-  HttpContext context_{options_, routes_, hub_, web_, Aside{io_}, Aside{io_}};
+  HttpContext context_{options_, routes_, hub_, web_, Aside{io_}, Aside{io_}, Aside{io_}};
   const ConnectionSlot open_ = std::make_shared<const int>();
   tcp::acceptor acceptor_{io_};
   asio::steady_timer pause_{io_};

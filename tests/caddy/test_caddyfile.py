@@ -269,7 +269,7 @@ def test_without_a_token_none_is_made_up(start_site, chaosd_stub):
     assert "Authorization" not in chaosd_stub.last()[2]
 
 
-def over_tls(port, path, headers=None):
+def over_tls(port, path, headers=None, method="GET"):
     # Caddy signs for a name of this machine itself; whom to trust is not the question here.
     context = ssl._create_unverified_context()
 
@@ -277,7 +277,7 @@ def over_tls(port, path, headers=None):
         # It listens a moment before its certificate is there.
         try:
             connection = http.client.HTTPSConnection("localhost", port, timeout=30, context=context)
-            connection.request("GET", path, headers=headers or {})
+            connection.request(method, path, headers=headers or {})
             return connection
         except ssl.SSLError:
             return None
@@ -299,6 +299,20 @@ def test_over_https_with_a_password_the_token_is_lent(start_site, chaosd_stub):
     assert over_tls(site.port, "/api/chaos/v1/targets")[0] == 401
     assert over_tls(site.port, "/api/chaos/v1/targets", basic("ops", "s3cret"))[0] == 200
     assert chaosd_stub.last()[2].get_all("Authorization") == ["Bearer the-operators"]
+
+
+def test_over_https_reserving_and_releasing_need_a_password(start_site, chaosd_stub):
+    # This stub takes every method.
+    public = {"FAULTLINE_SITE_ADDRESS": "https://localhost:{port}", "FAULTLINE_EXPORTER": chaosd_stub.address}
+    bare = start_site(**public)
+    assert over_tls(bare.port, "/api/v1/reservations")[0] == 200
+    guarded = start_site(**public, FAULTLINE_USER="ops", FAULTLINE_PASSWORD_HASH=PASSWORD_HASH)
+    for method, path in (("POST", "/api/v1/reservations?nodes=1"), ("DELETE", "/api/v1/reservations/r-1")):
+        status, _, body = over_tls(bare.port, path, method=method)
+        assert status == 403 and "read-only" in json.loads(body)["detail"]
+        assert over_tls(guarded.port, path, method=method)[0] == 401
+        assert over_tls(guarded.port, path, basic("ops", "s3cret"), method)[0] in (200, 202)
+        assert chaosd_stub.last()[:2] == (method, path)
 
 
 def test_an_alert_finds_its_runbook_and_a_browser_shows_it(site):

@@ -115,6 +115,8 @@ def test_the_cli_logs_in_with_a_password_from_a_url_a_file_or_a_variable(cleanup
         plain, FAULTLINE_EXPORTER_USER="alice", FAULTLINE_EXPORTER_PASSWORD=PASSWORD
     )
 
+    assert wire.call(daemon.url + "/api/v1/reservations?nodes=1", "POST").status == 401
+    assert wire.call(daemon.url + "/api/v1/reservations/r-1", "DELETE").status == 401
     assert "asks for a login; give --exporter-user" in faultline("status", plain, code=3)
     said = faultline("status", f"--exporter=http://alice:hunter2@{daemon.address}", code=3)
     assert "rejects the login of alice" in said and "hunter2" not in said

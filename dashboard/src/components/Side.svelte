@@ -8,6 +8,7 @@
   import LessonCard from './LessonCard.svelte';
   import NodePanel from './NodePanel.svelte';
   import ReportsPanel from './ReportsPanel.svelte';
+  import Reservations from './Reservations.svelte';
   import ScenariosPanel from './ScenariosPanel.svelte';
   import Story from './Story.svelte';
 
@@ -88,7 +89,7 @@
       {:else if panel === 'scenarios'}<ScenariosPanel />
       {:else if panel === 'reports'}<ReportsPanel />
       {:else if panel === 'help'}<HelpPanel />
-      {:else}<Story />{/if}
+      {:else}<Reservations /><Story />{/if}
     </div>
     {#if offline}
       <a class="button" href="#report">Back to the report</a>

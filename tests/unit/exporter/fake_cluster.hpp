@@ -13,6 +13,7 @@ struct FakeCluster final : Cluster {
   explicit FakeCluster(std::string run = "b-test") : boot_(std::move(run)) {}
 
   observe::SnapshotBoard& board() override { return board_; }
+  questions::Reservations& reservations() override { return reservations_; }
   const std::string& boot() const override { return boot_; }
   std::string render_metrics(const Collect& collect) const override {
     return (collect.empty() ? "all" : collect.front()) + " of " + boot_;
@@ -33,6 +34,8 @@ struct FakeCluster final : Cluster {
  private:
   observe::SnapshotBoard board_;
   std::string boot_;
+  SystemClock clock_;
+  questions::Reservations reservations_{nullptr, clock_, make_logger("test")};
 };
 
 }  // namespace faultline::stream
