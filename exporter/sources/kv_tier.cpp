@@ -23,13 +23,16 @@ Status KvGate::pass(GatewaySession& session, Deadline deadline) {
     return kDone;
   }
   const std::lock_guard lock(mutex_);
-  retry_at_ = clock_.steady() + retry_;
-  retry_ = std::min(retry_ * 2, kRetryMax);
+  // Tiers that asked at the same time have met one failure.
+  if (clock_.steady() >= retry_at_) {
+    retry_at_ = clock_.steady() + retry_;
+    retry_ = std::min(retry_ * 2, kRetryMax);
+  }
   // Who does not get in at all learns nothing about the layer.
   why_ = rows.error();
   if (why_.code != ErrorCode::unauthorized) {
-    why_ = {ErrorCode::unavailable,
-            "off while the key-value layer does not answer: " + rows.error().message};
+    why_.code = ErrorCode::unavailable;
+    why_.message.insert(0, "off while the key-value layer does not answer: ");
   }
   return why_;
 }
