@@ -2,9 +2,6 @@
 
 #include <optional>
 
-#include <nlohmann/json.hpp>
-
-#include "cli/view/json_at.hpp"
 #include "cli/view/report_text.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
@@ -21,10 +18,6 @@ std::string spelled(State state) {
 
 std::string known(const std::optional<std::int64_t>& number, const char* otherwise = "unknown") {
   return number ? std::to_string(*number) : otherwise;
-}
-
-std::string with_node(const std::string& name, std::optional<NodeId> id) {
-  return id ? node_name(*id) + " (" + name + ")" : name;
 }
 
 Tone tone_of(const Headline& headline) {
@@ -82,12 +75,27 @@ std::string faults_text(const ClusterSnapshot& state, Paint paint) {
   for (const auto& fault : state.faults) {
     if (fault.ended_at) continue;
     rows.push_back({{spelled(fault.kind) + (fault.detail.empty() ? "" : " " + fault.detail)},
-                    {with_node(fault.target, fault.node_id)},
+                    {target_name(fault.node_id, fault.target)},
                     {spelled(fault.state),
                      fault.state == FaultState::revert_failed ? Tone::bad : Tone::warning},
                     fault.overdue ? Cell{"overdue", Tone::bad}
                                   : Cell{duration_text(fault.expires_at - state.at)},
                     {fault.id.value, Tone::faint}});
+  }
+  return rows.size() > 1 ? "\n" + table(rows, paint) : "";
+}
+
+std::string reserved_nodes(const Reservation& reservation) {
+  return reservation.nodes.empty() ? "unknown nodes" : node_names(reservation.nodes);
+}
+
+std::string reservations_text(const ClusterSnapshot& state, Paint paint) {
+  std::vector<std::vector<Cell>> rows{{{"RESERVED"}, {"BY"}, {"ENDS IN"}, {"ID"}}};
+  for (const auto& one : state.reservations) {
+    rows.push_back({{reserved_nodes(one), Tone::warning},
+                    {one.holder},
+                    {duration_text(one.until - state.at)},
+                    {one.id, Tone::faint}});
   }
   return rows.size() > 1 ? "\n" + table(rows, paint) : "";
 }
@@ -111,7 +119,7 @@ std::string status_text(const ClusterSnapshot& state, Paint paint) {
   if (!headline.text.empty()) text += printable(headline.text) + "\n";
   for (const auto& harm : harm_of(state)) text += paint(Tone::bad, harm) + "\n";
   text += summary(state) + "\n" + nodes_text(state, paint) + faults_text(state, paint) +
-          old_sources(state, paint);
+          reservations_text(state, paint) + old_sources(state, paint);
   const auto& incident = state.judgement.incident;
   return incident ? text + "\n" + incident_text(*incident, paint) : text;
 }
@@ -125,9 +133,10 @@ std::vector<std::string> status_facts(const ClusterSnapshot& state) {
                     ", container " + spelled(node.container.state));
   }
   for (const auto& fault : state.faults) {
-    facts.push_back(spelled(fault.kind) + " of " + with_node(fault.target, fault.node_id) + " (" +
+    facts.push_back(spelled(fault.kind) + " of " + target_name(fault.node_id, fault.target) + " (" +
                     fault.id.value + ") is " + spelled(fault.state));
   }
+  for (const auto& one : state.reservations) facts.push_back("reserved: " + reservation_text(one));
   if (const auto& incident = state.judgement.incident; incident && incident->closed_at) {
     facts.push_back("incident " + incident->id + " is over: " + incident->title);
   }
@@ -135,16 +144,14 @@ std::vector<std::string> status_facts(const ClusterSnapshot& state) {
   return facts;
 }
 
+std::string reservation_text(const Reservation& reservation) {
+  return printable(reserved_nodes(reservation) + " for " + reservation.holder + " (" +
+                   reservation.id + ")");
+}
+
 std::string lost_writes_text(std::int64_t lost) {
   return report::count(lost, "acknowledged write", "acknowledged writes") + " of the probe " +
          (lost == 1 ? "was lost" : "were lost");
-}
-
-std::string target_name(const nlohmann::json& fault_or_target) {
-  const auto id = number_at(fault_or_target, "node_id");
-  auto name = text_at(fault_or_target, "target");
-  if (name.empty()) name = text_at(fault_or_target, "name");
-  return with_node(name, id ? std::optional{NodeId{*id}} : std::nullopt);
 }
 
 }  // namespace faultline::cli

@@ -4,8 +4,6 @@
 #include <string>
 #include <vector>
 
-#include <nlohmann/json_fwd.hpp>
-
 #include "cli/view/table.hpp"
 #include "common/cluster/snapshot.hpp"
 
@@ -23,7 +21,7 @@ namespace faultline::cli {
 /// "222 acknowledged writes of the probe were lost".
 [[nodiscard]] std::string lost_writes_text(std::int64_t lost);
 
-/// "n3 (crdb-3)", or the target's name alone when its node is unknown.
-[[nodiscard]] std::string target_name(const nlohmann::json& fault_or_target);
+/// "n3 for ops@host (r-4f09c2d1e7a8)".
+[[nodiscard]] std::string reservation_text(const Reservation& reservation);
 
 }  // namespace faultline::cli

@@ -1,0 +1,210 @@
+"""A yes that is reserved is given to nobody else, and `--wait` gets a yes that is due."""
+
+import contextlib
+import json
+import re
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+
+import jsonschema
+import pytest
+
+import picture
+import truth
+import wire
+from cluster import BIN, ROOT, Cluster, exporter, until
+from faultline_cli import faultline
+from local import parts
+from watched import Watched
+
+ROUTE = "/api/v1/reservations"
+PATIENTLY = ("--wait=50s", "--stable=0s")
+
+
+def assert_valid(document):
+    """Each part against the schema that it refers to."""
+    schema = (ROOT / "schema/reservations.schema.json").read_text()
+    jsonschema.validate(document, json.loads(re.sub(r'"\$ref": "\w[^"]*"', '"type": "object"', schema)))
+    for one in filter(None, document.get("reservations", [document.get("reservation")])):
+        picture.assert_valid(one, "Reservation")
+    return document
+
+
+def reserve(daemon, query, **more):
+    return wire.call(f"{daemon.url}{ROUTE}?duration_ms=600000&wait_ms=25000&{query}", "POST", **more)
+
+
+def listed(daemon, query=""):
+    return assert_valid(wire.call(f"{daemon.url}{ROUTE}?{query}").json)["reservations"]
+
+
+def answer(daemon, query):
+    """As soon as it is a yes or a no."""
+    url = f"{daemon.url}/api/v1/impact?{query}"
+    return until(lambda: {wire.call(url).json.get("answer")} & {"yes", "no"}, 90, "it tells").pop()
+
+
+def run(stand, *words, code=0):
+    return faultline(*words, code=code, FAULTLINE_EXPORTER=stand.exporter.url)
+
+
+@contextlib.contextmanager
+def waiting(*words):
+    argv = [BIN / "faultline", "can-i", "stop", *words, "--wait=3m"]
+    with subprocess.Popen(argv, stdout=subprocess.PIPE, text=True, env={}) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
+def await_line(process, part):
+    assert any(part in line for line in process.stdout), f"it ended without saying {part}"
+
+
+@pytest.fixture(scope="module")
+def watched(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("reservations")
+    with Watched(folder, exporter_extra=[f"--recorder.dir={folder}/recording"]) as running:
+        picture.await_settled(running)
+        yield running
+
+
+@pytest.fixture
+def stand(watched):
+    for node in (1, 2):
+        run(watched, "can-i", "stop", str(node), *PATIENTLY)
+    assert listed(watched.exporter) == []
+    yield watched
+    for one in listed(watched.exporter):
+        run(watched, "release", one["id"])
+
+
+def test_of_twenty_simultaneous_reservations_those_for_one_node_get_a_yes(stand):
+    nodes = [1 + turn % 3 for turn in range(20)]
+    with ThreadPoolExecutor(20) as together:
+        answers = list(together.map(lambda n: reserve(stand.exporter, f"nodes={n}").json, nodes))
+    [winner] = {one["nodes"][0] for one in listed(stand.exporter)}
+    for node, one in zip(nodes, answers, strict=True):
+        assert_valid(one)
+        assert one["impact"]["answer"] == ("yes" if node == winner else "no"), one
+        assert bool(one["reservation"]) == one["kept"] == (node == winner), one
+
+
+def test_it_is_shown_and_binds_the_guard_but_is_no_outage(stand):
+    node, holder = truth.node_ids(stand.cluster.nodes)[3], 'ops & "café" <1+1>'
+    said = run(stand, "can-i", "stop", str(node), "--reserve=2h", f"--holder={holder}", *PATIENTLY)
+    assert f"Reserved n{node} for {holder} (r-" in said and "cannot be kept" not in said
+    picture.state_when(stand.exporter, lambda now: now["reservations"] and picture.settled(now), 60, "it is shown in a healthy cluster")
+    assert re.search(rf"RESERVED .*\nn{node} +{re.escape(holder)} ", run(stand, "status"))
+    assert wire.metrics(stand.exporter).value("faultline_node_reserved", node_id=node, holder=holder) == 1
+    until(lambda: wire.metrics(stand.exporter).value("faultline_survives", level="node"), 60, "no survival alert")
+
+    def guard(number):
+        order = {"kind": "pause", "target": stand.cluster.node(number).name, "duration_s": 5}
+        return stand.api.post("plans", order).json["guard"]
+
+    until(lambda: guard(3)["verdict"] == "allow", 60, "a fault on that node is allowed")
+    assert guard(1)["verdict"] == "needs_acceptance"
+    until(lambda: f"reserved by {holder}" in " ".join(guard(1)["reasons"]), 60, "the guard says why")
+    assert "has no reservation of" in run(stand, "release", f"n{node}", code=2)
+    assert "Released" in run(stand, "release", f"n{node}", f"--holder={holder}")
+    assert listed(stand.exporter) == []
+
+
+def test_of_two_who_wait_the_second_gets_its_turn_after_the_first(stand):
+    flags = ("--reserve=10m", "--stable=1s", f"--exporter={stand.exporter.url}")
+    with waiting("n1", *flags) as one, waiting("n2", *flags) as other:
+        [held] = until(lambda: listed(stand.exporter), 90, "one has its yes")
+        first, second = (one, other) if held["nodes"] == [1] else (other, one)
+        assert first.wait(60) == 0
+        await_line(second, f"is reserved by {held['holder']} ")
+        run(stand, "release", str(held["nodes"][0]))
+        assert second.wait(90) == 0
+    assert [one["nodes"] for one in listed(stand.exporter)] == [[3 - held["nodes"][0]]]
+
+
+@pytest.mark.parametrize(
+    ("words", "cause"),
+    [
+        ("can-i stop n1 --reserve=0s", "from 1 s to 24 h"),
+        ("can-i stop n1 --reserve=25h", "from 1 s to 24 h"),
+        ("can-i stop n1 --holder=ops", "--reserve"),
+        ("can-i stop n1 --reserve=1m --holder=" + "x" * 201, "200 bytes"),
+        ("can-i stop n1 --reserve=1m --wait=5m --url=postgresql://root@{}", "only an exporter"),
+        ("release r-0123", "no reservation r-0123"),
+    ],
+    ids=lambda text: text[:40],
+)
+def test_a_mistake_is_one_sentence(watched, words, cause):
+    said = run(watched, *words.format(watched.cluster.node(1).address).split(), code=2)
+    assert cause in said and said.count("\n") == 1
+
+
+def test_the_routes_refuse_other_sites_and_invalid_requests(stand):
+    daemon = stand.exporter
+    held = until(lambda: reserve(daemon, "nodes=1").json["reservation"], 60, "it is reserved")
+    its_url = f"{daemon.url}{ROUTE}/{held['id']}"
+    for headers in ({"Origin": "https://other.example"}, {"Origin": "null"}, {"Host": "other.example"}):
+        wire.problem(reserve(daemon, "nodes=1", headers=headers), 403)
+        wire.problem(wire.call(its_url, "DELETE", headers=headers), 403)
+    for query in ("", "nodes=9", "nodes=1&holder=" + "x" * 201):
+        wire.problem(reserve(daemon, query), 400)
+    for query in ("nodes=1", "nodes=1&duration_ms=86400001"):
+        wire.problem(wire.call(f"{daemon.url}{ROUTE}?{query}", "POST"), 400)
+    wire.problem(wire.call(its_url), 405)
+    wire.problem(wire.call(its_url + "0", "DELETE"), 404)
+    assert listed(daemon, "nodes=1&duration_ms=1000") == [held]
+
+
+def test_each_target_has_its_own_and_keeps_them_through_a_reload(stand, tmp_path):
+    def write_targets(number):
+        entry = {"cockroach.sql": stand.cluster.node(number).address}
+        (tmp_path / "targets.yml").write_text(json.dumps({"targets": {"a": entry}}))
+
+    write_targets(1)
+    flags = [f"--targets.file={tmp_path}/targets.yml", "--web.enable-lifecycle"]
+    daemon = exporter(tmp_path, stand.cluster.nodes, extra=flags).start()
+    try:
+        until(lambda: reserve(daemon, "nodes=3&target=a").json.get("reservation"), 90, "reserved")
+        write_targets(2)
+        assert wire.call(daemon.url + "/-/reload", "POST").status == 200
+        assert answer(daemon, "nodes=1&target=a") == "no"
+        said = faultline("can-i", "stop", "n1", "--reserve=1s", *PATIENTLY, f"--exporter={daemon.url}")
+        assert "cannot be kept if the exporter restarts: it has no --reservations.dir" in said
+        until(lambda: not listed(daemon), 30, "its time is over")
+    finally:
+        daemon.stop()
+
+
+def test_it_outlasts_the_exporter_and_ends_with_the_restart_of_its_node(stand):
+    ids = truth.node_ids(stand.cluster.nodes)
+    run(stand, "can-i", "stop", str(ids[3]), "--reserve=10m", *PATIENTLY)
+    stand.exporter.kill()
+    stand.exporter.start()
+    assert answer(stand.exporter, f"nodes={ids[1]}") == "no"
+    stand.cluster.kill(3)
+    stand.cluster.restart(3)
+    until(lambda: not listed(stand.exporter), 120, "the reservation ends")
+
+
+def test_a_node_that_is_cut_off_may_stop_also_if_it_is_the_one_that_is_asked(stand):
+    node, name = stand.cluster.node(3), f"n{truth.node_ids(stand.cluster.nodes)[3]}"
+    stand.api.post_accepting({"kind": "net.isolate", "target": node.name, "duration_s": 300})
+    try:
+        picture.state_when(stand.exporter, lambda now: len(now["connectivity"]["cuts"]) == 2, 90, "the cut shows")
+        run(stand, "can-i", "stop", name, *PATIENTLY)
+        faultline("can-i", "stop", name, *PATIENTLY, f"--cockroach.sql={node.address}")
+    finally:
+        stand.api.post("heal")
+
+
+def test_a_node_that_has_not_joined_yet_is_waited_for(tmp_path):
+    with contextlib.closing(Cluster(tmp_path)) as cluster:
+        cluster.restart(1)
+        cluster.restart(2)
+        parts.initialise(cluster.node(1))
+        with waiting("n3", "--stable=0s", f"--cockroach.sql={cluster.node(1).address}") as asking:
+            await_line(asking, "nodes may still be joining (unknown node n3")
+            cluster.restart(3)
+            assert asking.wait(180) == 0
