@@ -19,6 +19,7 @@
 #include "exporter/sources/placement.hpp"
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/report.hpp"
+#include "tests/unit/exporter/sql_error.hpp"
 
 namespace faultline::oracle {
 
@@ -155,7 +156,7 @@ class NodeSession final : public sql::Session {
     }
     if (statement == PlacementSource::kReplicasStatement) return sql::Rows{};
     if (statement == PlacementSource::kSettingStatement) return sql::Rows{{"5m0s"}};
-    const Error late{ErrorCode::upstream, "57014: query execution canceled"};
+    const Error late = test::sql_error("57014: query execution canceled");
     if (statement == sources::KvGate::kCanary) {
       if (!read(node, model::kLivenessRange, "none")) return late;
       return sql::Rows{};

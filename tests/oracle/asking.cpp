@@ -10,12 +10,6 @@
 
 namespace faultline::oracle {
 
-namespace {
-
-constexpr milliseconds kAnswerWithin{8'000};  ///< As GET /api/v1/impact.
-
-}  // namespace
-
 void Asking::ask() {
   // A question to an exporter that is dead or frozen is asked when it is back.
   if (over_ || stage_.now() < question_.at || stage_.exporter() == nullptr) return;

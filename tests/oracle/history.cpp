@@ -196,6 +196,30 @@ History make_loaded_history(std::uint64_t seed) {
   return history;
 }
 
+History make_history_of_two_operators(std::uint64_t seed) {
+  using sim::cluster::Release;
+  Dice dice{seed ^ 0x2095U};
+  History history;
+  history.seed = seed;
+  history.release = dice.one_of({Release::v23_1, Release::v24_3, Release::v25_4});
+  history.hosts = dice.one_of({3, 3, 4, 5});
+  history.one_address = dice.one_in(5);
+  if (dice.one_in(2)) history.snapshot_takes = dice.seconds(1, 3);
+  const auto order = dice.order(history.hosts);
+  milliseconds at = kFirstQuestion;
+  for (const int host : {order[0], order[1]}) {
+    history.restarts.push_back({at, host, dice.seconds(0, 15), dice.seconds(1, 18)});
+    if (dice.one_in(2)) at += dice.seconds(0, 6);
+  }
+  if (dice.one_in(4)) return history;
+  const auto what =
+      dice.one_of({exporter_killed, exporter_killed, exporter_frozen, clock_forward, clock_back});
+  const bool jumps = what == clock_forward || what == clock_back;
+  history.happenings.push_back({what, kFirstQuestion + dice.seconds(1, 12),
+                                jumps ? milliseconds{3'600'000} : dice.seconds(1, 4)});
+  return history;
+}
+
 milliseconds end_of(const Happening& happening) {
   const bool jumps = happening.what == clock_back || happening.what == clock_forward;
   return jumps ? happening.at : happening.at + happening.lasts;
@@ -231,6 +255,11 @@ std::string describe(const History& history) {
     text += "  " + time_text(each.at) + " can-i stop host";
     for (const int host : each.hosts) text += " " + std::to_string(host);
     text += "\n";
+  }
+  for (const auto& each : history.restarts) {
+    text += "  " + time_text(each.at) + " reserve host " + std::to_string(each.host) +
+            ", stop it at yes " + time_text(each.hesitates) + " for " +
+            time_text(each.down).substr(1) + "\n";
   }
   if (!history.expect) return text;
   const auto& expect = *history.expect;

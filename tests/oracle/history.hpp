@@ -38,6 +38,15 @@ struct Question {
   std::vector<int> hosts;
 };
 
+/// An operator asks `can-i stop --reserve` from `at` on until it says yes, and then restarts a
+/// host.
+struct Restart {
+  milliseconds at{0};
+  int host = 0;
+  milliseconds hesitates{0};  ///< Between the yes and the stop.
+  milliseconds down{0};
+};
+
 /// A cluster, and what happens to it. All of it follows from the seed.
 struct History {
   std::uint64_t seed = 0;
@@ -55,6 +64,7 @@ struct History {
   milliseconds scan_takes{0};  ///< A read of the descriptors.
   std::vector<Happening> happenings;
   std::vector<Question> questions;
+  std::vector<Restart> restarts;
   /// Not empty: the faults of chaosd are one run of an experiment, and the probe is on.
   std::optional<Expectations> expect;
   std::optional<milliseconds> run_begins;  ///< Empty: with its first fault.
@@ -68,6 +78,9 @@ struct History {
 [[nodiscard]] History make_sly_history(std::uint64_t seed);
 /// A cluster with data and load, in which a node returns after long and somebody asks about others.
 [[nodiscard]] History make_loaded_history(std::uint64_t seed);
+/// Two operators who know nothing of each other restart a node each, while the exporter has
+/// mishaps.
+[[nodiscard]] History make_history_of_two_operators(std::uint64_t seed);
 [[nodiscard]] std::string describe(const History& history);
 /// "+3.5 s".
 [[nodiscard]] std::string time_text(milliseconds time);

@@ -12,6 +12,7 @@
 
 #include "common/base/number.hpp"
 #include "tests/oracle/asking.hpp"
+#include "tests/oracle/operator.hpp"
 #include "tests/oracle/run_checks.hpp"
 
 namespace faultline::oracle {
@@ -55,10 +56,14 @@ Findings play(const History& history) {
   std::vector<Asking> askings;
   askings.reserve(history.questions.size());
   for (const auto& question : history.questions) askings.emplace_back(history, question, stage);
+  std::vector<Operator> operators;
+  operators.reserve(history.restarts.size());
+  for (const auto& restart : history.restarts) operators.emplace_back(restart, stage);
   milliseconds last{0};
   for (const auto& each : history.happenings) last = std::max(last, end_of(each));
   std::optional<report::Report> run;
   const auto goes_on = [&] {
+    if (!std::ranges::all_of(operators, &Operator::is_done)) return true;
     if (!history.expect) return !std::ranges::all_of(askings, &Asking::is_over);
     return !run && stage.now() < last + kRunEndsWithin;
   };
@@ -67,6 +72,7 @@ Findings play(const History& history) {
     for (auto& each : askings) each.ask();
     stage.observe();
     for (auto& each : askings) each.listen(findings);
+    for (auto& each : operators) each.act(findings);
     if (history.expect) run = closed_report(stage);
   }
   check_stories(history, stage, findings);
@@ -98,6 +104,8 @@ std::vector<std::string> must_occur() {
   all.insert(all.end(),
              {"slow scan", "rebalancing", "tables compared", "asked while a follower lags",
               "asked while a zone wants more", "can-i yes, in a calm under load"});
+  all.insert(all.end(), {"reserved stop", "reserved stop, after the exporter's restart",
+                         "an operator waits for another"});
   all.insert(all.end(), kNames<Mishap>.begin(), kNames<Mishap>.end());
   for (const std::string name :
        {"ranges_without_quorum", "writes_lost", "clients_back_within_s", "healed_within_s"}) {
@@ -126,6 +134,7 @@ TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
     check(make_history(seed));
     if (seed % 5 == 0) check(make_loaded_history(seed));
     if (seed % 10 == 0) check(make_sly_history(seed));
+    if (seed % 10 == 1) check(make_history_of_two_operators(seed));
   }
   for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());
   if (histories < kUsual) return;
@@ -147,6 +156,18 @@ TEST(Oracle, BehindOneAddressARunCannotTellWhileNoNodeCanRenewItsRecord) {
   EXPECT_TRUE(hidden.counts.contains("harmless run, unseen behind one address"));
   history.one_address = false;
   EXPECT_TRUE(play(history).counts.contains("run passed"));
+}
+
+TEST(Oracle, ANodeThatIsCutOffMayStopAndNoOtherMay) {
+  using namespace std::chrono_literals;
+  for (int host = 1; host <= 3; ++host) {
+    History history;
+    history.happenings = {{Mishap::isolate, 10s, 60s, host}};
+    history.questions = {{22s, {host}}, {30s, {host}}, {30s, {(host % 3) + 1}}};
+    auto findings = play(history);
+    EXPECT_EQ(findings.broken, std::vector<std::string>{}) << host;
+    EXPECT_EQ(findings.counts["can-i yes"], 2) << host;
+  }
 }
 
 /// Each was found among 10,000.

@@ -8,6 +8,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/unit/exporter/sql_error.hpp"
+
 namespace faultline::oracle {
 
 namespace {
@@ -80,7 +82,7 @@ class ProbedTable::Session final : public sql::AsyncSession {
     if (statement_ == "SELECT 1" || begins("CREATE ") || (is_upkeep && table_.exists_)) {
       outcome_->rows = sql::Rows{};
     } else if (!table_.exists_) {
-      outcome_->rows = Error{ErrorCode::upstream, "42P01: relation does not exist"};
+      outcome_->rows = test::sql_error("42P01: relation does not exist");
     } else if (begins("UPSERT ")) {
       upsert(node);
     } else if (begins("SELECT node_id, slot, seq FROM ")) {

@@ -108,7 +108,7 @@ void Stage::start_exporter() {
   exporter_ = std::make_unique<Exporter>(
       "b-" + std::to_string(++boots_),
       Exporter::Surroundings{way_, clock_, std::move(seeds), has_chaosd ? &chaosd_ : nullptr,
-                             history_.expect ? &table_ : nullptr, keep});
+                             history_.expect ? &table_ : nullptr, keep, reservations_});
   if (!history_.records_to_disk) recorded_from_ = published_.size();
   if (history_.expect) judge::read_into(exporter_->judge(), judge::lines_of(recording()));
 }

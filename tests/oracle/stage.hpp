@@ -8,6 +8,7 @@
 
 #include "tests/oracle/exporter.hpp"
 #include "tests/oracle/recorded.hpp"
+#include "tests/oracle/stored_reservations.hpp"
 
 namespace faultline::oracle {
 
@@ -37,6 +38,7 @@ class Stage {
   /// Of a time of the world.
   [[nodiscard]] milliseconds since_start(model::Time time) const;
   [[nodiscard]] const World& world() const { return world_; }
+  [[nodiscard]] World& world() { return world_; }
   [[nodiscard]] const MachineClock& clock() const { return clock_; }
   [[nodiscard]] const ProbedTable& table() const { return table_; }
   /// Null: it is dead or frozen.
@@ -67,6 +69,7 @@ class Stage {
   std::vector<Moment> moments_;
   std::vector<Published> published_;
   std::size_t recorded_from_ = 0;  ///< In `published_`.
+  std::shared_ptr<StoredReservations> reservations_ = std::make_shared<StoredReservations>();
   int boots_ = 0;
   bool frozen_ = false;
   std::unique_ptr<Exporter> exporter_;
