@@ -3,11 +3,11 @@
 #include <csignal>
 #include <cstdio>
 #include <ctime>
-#include <fstream>
 
 #include <unistd.h>
 
 #include "common/base/read_file.hpp"
+#include "common/base/write_file.hpp"
 
 namespace faultline::nethold {
 
@@ -112,11 +112,7 @@ int Holder::run(std::unique_ptr<Held> held) {
 }
 
 Status write_rules(const chaos::NetRules& rules, const std::string& inbox) {
-  const std::string unfinished = inbox + "/new";
-  std::ofstream file{unfinished, std::ios::trunc};
-  file << chaos::to_word(rules);
-  file.close();
-  if (file && std::rename(unfinished.c_str(), (inbox + "/rules").c_str()) == 0) return kDone;
+  if (replace_file(inbox + "/rules", chaos::to_word(rules))) return kDone;
   return Error{ErrorCode::upstream, "the rules cannot be written to " + inbox};
 }
 

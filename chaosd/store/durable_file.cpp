@@ -14,6 +14,7 @@
 
 #include "chaosd/store/saved_lines.hpp"
 #include "common/base/read_file.hpp"
+#include "common/base/write_file.hpp"
 
 namespace faultline::chaos {
 
@@ -28,27 +29,10 @@ std::string checksum(std::string_view text) {
   return hex.data();
 }
 
-Status write_all(const Descriptor& file, std::string_view text, const std::string& path) {
-  while (!text.empty()) {
-    const auto written = ::write(file.get(), text.data(), text.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) return file_error("cannot write", path);
-    text.remove_prefix(static_cast<std::size_t>(written));
-  }
+Status write_and_flush(const Descriptor& file, std::string_view text, const std::string& path) {
+  if (!write_all(file, text)) return file_error("cannot write", path);
   if (::fsync(file.get()) != 0) return file_error("cannot flush", path);
   return kDone;
-}
-
-Result<Descriptor> replace_file(const std::string& path, std::string_view text) {
-  const std::string fresh = path + ".new";
-  Descriptor file{::open(fresh.c_str(), O_CREAT | O_TRUNC | O_WRONLY | O_APPEND | O_CLOEXEC, 0600)};
-  if (!file) return file_error("cannot create", fresh);
-  if (auto written = write_all(file, text, fresh); !written) {
-    ::unlink(fresh.c_str());  // It may be what fills the disk.
-    return written.error();
-  }
-  if (::rename(fresh.c_str(), path.c_str()) != 0) return file_error("cannot rename", fresh);
-  return file;
 }
 
 /// Makes a rename in this folder durable.
@@ -111,7 +95,7 @@ Status DurableFile::append(std::string_view lines) {
   if (!file_) {
     if (auto opened = open_old(); !opened) return opened;
   }
-  const auto written = write_all(file_, lines, path_);
+  const auto written = write_and_flush(file_, lines, path_);
   if (!written) {
     if (::ftruncate(file_.get(), size_) != 0) return file_error("cannot repair", path_);
     return written.error();
@@ -139,7 +123,7 @@ Status DurableFile::open_old() {
 
 Status DurableFile::replace(std::string_view lines) {
   const std::string text = newer_lines_ + std::string{lines};
-  auto file = replace_file(path_, text);
+  auto file = replace_file(path_, text, {.is_private = true, .is_flushed = true});
   // A long text would otherwise have to be replaced again at once.
   compact_above_ = std::max(kCompactAbove, 2 * static_cast<std::int64_t>(text.size()));
   if (!file) return file.error();

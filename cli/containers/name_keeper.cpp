@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
-#include <fstream>
 #include <memory>
 #include <utility>
 
 #include "cli/containers/wiring.hpp"
 #include "common/base/percent_encode.hpp"
 #include "common/base/text.hpp"
+#include "common/base/write_file.hpp"
 #include "common/poll/wakeup.hpp"
 #include "common/wire/json_at.hpp"
 
@@ -74,13 +74,7 @@ Status NameKeeper::refresh(const std::stop_token& stop) {
   const std::string text =
       "# Kept by `faultline up`: the nodes' containers.\n" + names_file_text(found_, *present);
   if (text == written_) return kDone;
-  const std::string draft = path_ + ".new";
-  std::ofstream file{draft, std::ios::trunc};
-  file << text;
-  file.close();
-  if (!file || std::rename(draft.c_str(), path_.c_str()) != 0) {
-    return Error{ErrorCode::unavailable, "cannot write " + path_ + "; is the disk full?"};
-  }
+  if (const auto file = replace_file(path_, text); !file) return file.error();
   written_ = text;
   return kDone;
 }

@@ -12,6 +12,7 @@
 
 #include "common/base/descriptor.hpp"
 #include "common/base/read_file.hpp"
+#include "common/base/write_file.hpp"
 
 namespace faultline::cli::launch {
 
@@ -70,16 +71,8 @@ Status make_own_folder(const std::string& path) {
 }
 
 Status write_private_file(const std::string& path, const std::string& text) {
-  std::string fresh = path + ".XXXXXX";
-  const Descriptor file{mkostemp(fresh.data(), O_CLOEXEC)};
-  if (file) errno = ENOSPC;  // What a short write means.
-  if (file && write(file.get(), text.data(), text.size()) == std::ssize(text) &&
-      std::rename(fresh.c_str(), path.c_str()) == 0) {
-    return kDone;
-  }
-  const Error error{ErrorCode::unavailable, "cannot write " + path + ": " + std::strerror(errno)};
-  if (file) unlink(fresh.c_str());
-  return error;
+  const auto file = replace_file(path, text, {.is_private = true, .has_other_writers = true});
+  return file ? Status{kDone} : file.error();
 }
 
 std::optional<std::string> read_own_file(const std::string& path) {

@@ -13,6 +13,7 @@
 
 #include "common/base/descriptor.hpp"
 #include "common/base/read_file.hpp"
+#include "common/base/write_file.hpp"
 #include "common/recording/gzip.hpp"
 
 namespace faultline::reports {
@@ -46,25 +47,6 @@ std::string name_of(const report::Entry& entry) {
 bool is_of_newer_version(const std::string& path) {
   const auto bytes = read_file(path);
   return bytes && recording::gunzip(*bytes, kReportMax).whole && !read(*bytes);
-}
-
-/// Renamed when it is on the disk, so that a crash leaves no half report. False with errno.
-bool write_whole(const std::string& path, std::string_view bytes) {
-  const auto part = path + ".part";
-  const Descriptor file{::open(part.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666)};
-  if (!file) return false;
-  while (!bytes.empty()) {
-    const auto written = ::write(file.get(), bytes.data(), bytes.size());
-    if (written < 0) break;
-    bytes.remove_prefix(static_cast<std::size_t>(written));
-  }
-  if (bytes.empty() && ::fsync(file.get()) == 0 && std::rename(part.c_str(), path.c_str()) == 0) {
-    return true;
-  }
-  const int error = errno;
-  ::unlink(part.c_str());
-  errno = error;
-  return false;
 }
 
 }  // namespace
@@ -148,7 +130,8 @@ Status Shelf::store(Kept& item) const {
     std::error_code error;
     fs::create_directories(folder_, error);
     if (error) return Error{ErrorCode::unavailable, error.message()};
-    if (!write_whole(path, item.bytes)) return Error{ErrorCode::unavailable, std::strerror(errno)};
+    const auto file = replace_file(path, item.bytes, {.is_flushed = true});
+    if (!file) return file.error();
     std::string{}.swap(item.bytes);
   }
   item.waits = false;
