@@ -110,14 +110,7 @@ Status AccessControl::check_source(const HttpRequestIn& request) const {
   if (!net::host_is_allowed(*request.host, rules_.hosts)) {
     return Error{ErrorCode::forbidden, "this Host is not allowed; add it with --web.allow-host"};
   }
-  if (!request.origin) return kDone;
-  const std::string origin = lower(*request.origin);
-  // The page that was served under this very Host.
-  const std::string host = lower(*request.host);
-  if (origin == "http://" + host || origin == "https://" + host) return kDone;
-  for (const auto& allowed : rules_.origins) {
-    if (origin == lower(allowed)) return kDone;
-  }
+  if (net::origin_allowed(request.origin, *request.host, rules_.origins)) return kDone;
   return Error{
       ErrorCode::forbidden,
       "requests from pages of this Origin are not allowed; add it with --web.allow-origin"};

@@ -4,6 +4,8 @@
 
 #include <strings.h>
 
+#include "common/base/text.hpp"
+
 namespace faultline::net {
 
 std::string_view without_port(std::string_view host) {
@@ -29,6 +31,22 @@ bool host_is_allowed(std::string_view host, const std::vector<std::string>& allo
   if (is(name, "localhost") || name == "127.0.0.1" || name == "[::1]") return true;
   return std::any_of(allowed.begin(), allowed.end(),
                      [&](const std::string& known) { return is(known, host) || is(known, name); });
+}
+
+bool origin_allowed(std::optional<std::string_view> origin, std::string_view host,
+                    const std::vector<std::string>& allowed) {
+  if (!origin) return true;
+  const std::string page = lower(*origin);
+  if (std::ranges::any_of(allowed, [&](const auto& one) { return lower(one) == page; })) {
+    return true;
+  }
+  const bool is_https = page.starts_with("https://");
+  if (host.empty() || (!is_https && !page.starts_with("http://"))) return false;
+  // Either may leave the scheme's own port out.
+  const auto with_port = [&](const std::string& name) {
+    return without_port(name) == name ? name + (is_https ? ":443" : ":80") : name;
+  };
+  return with_port(page.substr(page.find("//") + 2)) == with_port(lower(host));
 }
 
 }  // namespace faultline::net

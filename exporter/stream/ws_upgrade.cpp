@@ -7,6 +7,7 @@
 #include <openssl/sha.h>
 
 #include "common/base/text.hpp"
+#include "common/net/allowed_host.hpp"
 
 namespace faultline::stream {
 
@@ -14,16 +15,6 @@ namespace {
 
 constexpr std::string_view kV1 = "faultline.v1";
 constexpr std::size_t kKeySize = 24;  // 16 random bytes in base64.
-
-/// host:port with the scheme's own port written out, so that ":80" said and
-/// unsaid compare equal.
-std::string authority(std::string_view host, std::string_view scheme) {
-  std::string whole = lower(host);
-  const auto colon = whole.rfind(':');
-  const bool has_port = colon != std::string::npos && whole.find(']', colon) == std::string::npos;
-  if (!has_port) whole += scheme == "https" || scheme == "wss" ? ":443" : ":80";
-  return whole;
-}
 
 std::string accept_key(std::string_view key) {
   const std::string salted = std::string{key} + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -36,21 +27,9 @@ std::string accept_key(std::string_view key) {
 
 }  // namespace
 
-bool origin_allowed(std::optional<std::string_view> origin, std::string_view host,
-                    const std::vector<std::string>& allowed) {
-  if (!origin) return true;
-  const std::string wanted = lower(*origin);
-  const auto same = [&](const std::string& one) { return lower(one) == wanted; };
-  if (std::any_of(allowed.begin(), allowed.end(), same)) return true;
-  const auto end = wanted.find("://");
-  if (end == std::string::npos || host.empty()) return false;  // "null" and other oddities.
-  const std::string scheme = wanted.substr(0, end);
-  return authority(std::string_view{wanted}.substr(end + 3), scheme) == authority(host, scheme);
-}
-
 Result<Protocol> judge_upgrade(const UpgradeRequest& request,
                                const std::vector<std::string>& allowed_origins) {
-  if (!origin_allowed(request.origin, request.host, allowed_origins)) {
+  if (!net::origin_allowed(request.origin, request.host, allowed_origins)) {
     return Error{ErrorCode::forbidden, "this Origin is not allowed; add it with --web.allow-origin",
                  "Origin"};
   }

@@ -25,12 +25,6 @@ struct UpgradeRequest {
   std::string_view subprotocols;  ///< Comma-separated, all headers joined.
 };
 
-/// Whether a page from `origin` may connect: it is ours (its host[:port] is the one
-/// asked for) or on the list. Only browsers send an Origin, and only they can be
-/// used by a stranger's page; who sends none is not held up.
-[[nodiscard]] bool origin_allowed(std::optional<std::string_view> origin, std::string_view host,
-                                  const std::vector<std::string>& allowed);
-
 /// Fails with `malformed` (key), `unsupported` (version), `forbidden` (origin) or
 /// `invalid` (only subprotocols that we do not speak).
 [[nodiscard]] Result<Protocol> judge_upgrade(const UpgradeRequest& request,

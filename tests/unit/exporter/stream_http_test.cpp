@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/net/allowed_host.hpp"
 #include "common/recording/gzip.hpp"
 #include "exporter/stream/question_pages.hpp"
 #include "exporter/stream/routes.hpp"
@@ -13,31 +14,31 @@ namespace faultline::stream {
 namespace {
 
 TEST(Origin, WhoSendsNoneIsNoBrowserAndMayConnect) {
-  EXPECT_TRUE(origin_allowed(std::nullopt, "localhost:8088", {}));
+  EXPECT_TRUE(net::origin_allowed(std::nullopt, "localhost:8088", {}));
 }
 
 TEST(Origin, AllowedWhenItsHostIsTheOneAskedFor) {
-  EXPECT_TRUE(origin_allowed("http://localhost:8088", "localhost:8088", {}));
-  EXPECT_TRUE(origin_allowed("https://Example.com", "example.com", {}));
-  EXPECT_TRUE(origin_allowed("http://example.com", "example.com:80", {}));
-  EXPECT_TRUE(origin_allowed("https://[::1]:8088", "[::1]:8088", {}));
-  EXPECT_TRUE(origin_allowed("http://[::1]", "[::1]", {}));
+  EXPECT_TRUE(net::origin_allowed("http://localhost:8088", "localhost:8088", {}));
+  EXPECT_TRUE(net::origin_allowed("https://Example.com", "example.com", {}));
+  EXPECT_TRUE(net::origin_allowed("http://example.com", "example.com:80", {}));
+  EXPECT_TRUE(net::origin_allowed("https://[::1]:8088", "[::1]:8088", {}));
+  EXPECT_TRUE(net::origin_allowed("http://[::1]", "[::1]", {}));
 }
 
 TEST(Origin, RefusedWhenAnythingOfItDiffers) {
-  EXPECT_FALSE(origin_allowed("http://localhost:8089", "localhost:8088", {}));
-  EXPECT_FALSE(origin_allowed("http://evil.example", "localhost:8088", {}));
-  EXPECT_FALSE(origin_allowed("http://localhost:8088.evil.example", "localhost:8088", {}));
-  EXPECT_FALSE(origin_allowed("https://example.com", "example.com:80", {}));
-  EXPECT_FALSE(origin_allowed("null", "localhost:8088", {}));
-  EXPECT_FALSE(origin_allowed("", "", {}));
-  EXPECT_FALSE(origin_allowed("http://", "", {}));
+  EXPECT_FALSE(net::origin_allowed("http://localhost:8089", "localhost:8088", {}));
+  EXPECT_FALSE(net::origin_allowed("http://evil.example", "localhost:8088", {}));
+  EXPECT_FALSE(net::origin_allowed("http://localhost:8088.evil.example", "localhost:8088", {}));
+  EXPECT_FALSE(net::origin_allowed("https://example.com", "example.com:80", {}));
+  EXPECT_FALSE(net::origin_allowed("null", "localhost:8088", {}));
+  EXPECT_FALSE(net::origin_allowed("", "", {}));
+  EXPECT_FALSE(net::origin_allowed("http://", "", {}));
 }
 
 TEST(Origin, AllowedWhenItIsOnTheList) {
   const std::vector<std::string> allowed{"https://faultline.example"};
-  EXPECT_TRUE(origin_allowed("https://faultline.example", "localhost:8088", allowed));
-  EXPECT_FALSE(origin_allowed("http://faultline.example", "localhost:8088", allowed));
+  EXPECT_TRUE(net::origin_allowed("https://faultline.example", "localhost:8088", allowed));
+  EXPECT_FALSE(net::origin_allowed("http://faultline.example", "localhost:8088", allowed));
 }
 
 UpgradeRequest good_upgrade() {
