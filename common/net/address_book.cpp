@@ -13,19 +13,19 @@ namespace faultline::net {
 
 namespace {
 
-constexpr auto kRefresh = std::chrono::seconds{10};
+constexpr std::ptrdiff_t kLookupsAtOnceMax = 8;
 
 bool is_port(std::string_view text) { return parse_integer<std::uint16_t>(text).value_or(0) > 0; }
 
-/// Numeric addresses, IPv4 first; on failure `error` says why.
-std::vector<std::string> look_up(const std::string& host, std::string& error) {
+/// Numeric addresses, IPv4 first.
+Result<AddressBook::Addresses> look_up(const std::string& host) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* list = nullptr;
   if (const int code = ::getaddrinfo(host.c_str(), nullptr, &hints, &list); code != 0) {
-    if (host == "localhost") return {"127.0.0.1"};  // Also without /etc/hosts (RFC 6761).
-    error = ::gai_strerror(code);
-    return {};
+    // Also without /etc/hosts (RFC 6761).
+    if (host == "localhost") return AddressBook::Addresses{"127.0.0.1"};
+    return Error{ErrorCode::unavailable, ::gai_strerror(code)};
   }
   std::vector<std::string> v4;
   std::vector<std::string> v6;
@@ -39,7 +39,7 @@ std::vector<std::string> look_up(const std::string& host, std::string& error) {
   }
   ::freeaddrinfo(list);
   v4.insert(v4.end(), v6.begin(), v6.end());
-  if (v4.empty()) error = "the name has no address";
+  if (v4.empty()) return Error{ErrorCode::unavailable, "the name has no address"};
   return v4;
 }
 
@@ -85,50 +85,100 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
   return Endpoint{std::string{host}, std::string{port}, {}};
 }
 
-Result<std::vector<std::string>> AddressBook::resolve(const std::string& host, Deadline deadline) {
+AddressBook::AddressBook() : AddressBook(Options{look_up}) {}
+
+AddressBook::~AddressBook() {
+  // All at once, so that none begins a lookup while another is joined.
+  for (auto& thread : threads_) thread.request_stop();
+}
+
+Result<AddressBook::Addresses> AddressBook::resolve(const std::string& host, Deadline deadline) {
   if (is_numeric(host)) return std::vector<std::string>{host};
   if (const auto address = address_in_names_file(host)) {
     if (!address->empty()) return std::vector<std::string>{*address};
     return Error{ErrorCode::unavailable, host + " has no address that can be reached from here"};
   }
   std::unique_lock lock(mutex_);
-  entries_.try_emplace(host);
-  if (!thread_.joinable()) thread_ = std::jthread{[this](const std::stop_token& s) { run(s); }};
-  changed_.notify_all();
-  changed_.wait_until(lock, deadline, [&] { return entries_[host].looked_up; });
-  const Entry& entry = entries_[host];
-  if (!entry.addresses.empty()) return entry.addresses;
+  const auto now = std::chrono::steady_clock::now();
+  Entry& entry = entries_[host];
+  entry.keep_until = now + options_.forget_after;
+  if (entry.next_lookup <= now && !entry.is_being_looked_up) wake_a_thread(now);
+  ++entry.callers_waiting;
+  if (deadline > now) changed_.wait_until(lock, deadline, [&] { return entry.looked_up; });
+  --entry.callers_waiting;
   if (!entry.looked_up) return Error{ErrorCode::timeout, "looking up " + host + " takes too long"};
-  return Error{ErrorCode::unavailable, "cannot look up " + host + ": " + entry.error};
+  if (entry.addresses.empty()) {
+    return Error{ErrorCode::unavailable, "cannot look up " + host + ": " + entry.error};
+  }
+  auto addresses = entry.addresses;
+  for (const auto& address : entry.silent) {
+    if (std::erase(addresses, address) > 0) addresses.push_back(address);
+  }
+  return addresses;
+}
+
+void AddressBook::try_last(const std::string& host, const std::string& address) {
+  const std::lock_guard lock(mutex_);
+  const auto name = entries_.find(host);
+  if (name == entries_.end()) return;
+  Entry& entry = name->second;
+  std::erase_if(entry.silent, [&](const std::string& one) {
+    return one == address || std::ranges::count(entry.addresses, one) == 0;
+  });
+  entry.silent.push_back(address);
+}
+
+void AddressBook::wake_a_thread(SteadyTime now) {
+  changed_.notify_all();
+  const auto is_due = [&](const auto& name) { return name.second.next_lookup <= now; };
+  const auto threads = std::ssize(threads_);
+  if (threads < kLookupsAtOnceMax && threads < std::ranges::count_if(entries_, is_due)) {
+    threads_.emplace_back([this](const std::stop_token& stop) { run(stop); });
+  }
+}
+
+AddressBook::Entries::iterator AddressBook::next_due() {
+  const auto first = std::ranges::min_element(entries_, {}, [](const auto& name) {
+    return name.second.is_being_looked_up ? SteadyTime::max() : name.second.next_lookup;
+  });
+  return first == entries_.end() || first->second.is_being_looked_up ? entries_.end() : first;
+}
+
+void AddressBook::store(Entries::iterator name, Result<Addresses> found) {
+  const auto now = std::chrono::steady_clock::now();
+  Entry& entry = name->second;
+  entry.looked_up = true;
+  entry.is_being_looked_up = false;
+  entry.next_lookup = now + options_.refresh_every;
+  if (found) {
+    entry.addresses = std::move(found).value();
+    entry.keep_until = now + options_.forget_after;
+  } else {
+    entry.error = found.error().message;
+    if (now > entry.keep_until && entry.callers_waiting == 0) entries_.erase(name);
+  }
+  changed_.notify_all();
 }
 
 void AddressBook::run(const std::stop_token& stop) {
   std::unique_lock lock(mutex_);
   while (!stop.stop_requested()) {
     const auto now = std::chrono::steady_clock::now();
-    const auto due =
-        std::min_element(entries_.begin(), entries_.end(), [](const auto& one, const auto& other) {
-          return one.second.next_lookup < other.second.next_lookup;
-        });
-    const auto next = due == entries_.end() ? now + kRefresh : due->second.next_lookup;
+    const auto due = next_due();
+    const auto next =
+        due == entries_.end() ? now + options_.refresh_every : due->second.next_lookup;
     if (next > now) {
       changed_.wait_until(lock, stop, next, [&] {
-        return std::any_of(entries_.begin(), entries_.end(),
-                           [](const auto& item) { return !item.second.looked_up; });
+        const auto first = next_due();
+        return first != entries_.end() && first->second.next_lookup < next;
       });
       continue;
     }
-    const std::string host = due->first;
+    due->second.is_being_looked_up = true;  // So no other thread erases it.
     lock.unlock();  // The lookup may take long; the book stays readable meanwhile.
-    std::string error;
-    auto addresses = look_up(host, error);
+    auto found = options_.look_up(due->first);
     lock.lock();
-    Entry& entry = entries_[host];
-    if (!addresses.empty()) entry.addresses = std::move(addresses);
-    entry.error = error;
-    entry.looked_up = true;
-    entry.next_lookup = std::chrono::steady_clock::now() + kRefresh;
-    changed_.notify_all();
+    store(due, std::move(found));
   }
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <condition_variable>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <stop_token>
@@ -30,34 +31,56 @@ struct Endpoint {
 /// Fails with `invalid` and a sentence that says what is expected.
 [[nodiscard]] Result<Endpoint> parse_endpoint(std::string_view text);
 
-/// Looks up the addresses of names, on a thread of its own, which starts with the first name:
-/// getaddrinfo has no deadline, and a DNS server may take long to answer for a stopped container.
-/// Keeps the last good answer. Any thread.
+/// Looks up the addresses of names on threads of its own, as many as there are lookups at once and
+/// at most eight: getaddrinfo has no deadline, and a DNS server may take long to answer for a
+/// stopped container. Keeps the last good answer. Any thread.
 class AddressBook {
  public:
-  AddressBook() = default;
+  using Addresses = std::vector<std::string>;  ///< Numeric, and at least one.
+  struct Options {
+    std::function<Result<Addresses>(const std::string& host)> look_up;
+    milliseconds refresh_every{10'000};
+    /// A name that has neither resolved nor been asked for in this time is gone.
+    milliseconds forget_after{600'000};
+  };
+
+  AddressBook();  ///< With the system's resolver.
+  explicit AddressBook(Options options) : options_(std::move(options)) {}
+  ~AddressBook();
   AddressBook(const AddressBook&) = delete;
   AddressBook& operator=(const AddressBook&) = delete;
 
   /// The numeric addresses of `host`: at once if it is numeric or known, else
-  /// after the first lookup, or an error at `deadline`.
-  [[nodiscard]] Result<std::vector<std::string>> resolve(const std::string& host,
-                                                         Deadline deadline);
+  /// after the first lookup, or `timeout` at `deadline`.
+  [[nodiscard]] Result<Addresses> resolve(const std::string& host, Deadline deadline);
+  /// Puts an address that did not answer behind the others of its name.
+  void try_last(const std::string& host, const std::string& address);
 
  private:
   struct Entry {
-    std::vector<std::string> addresses;
+    Addresses addresses;
+    Addresses silent;  ///< Those of them that did not answer, the latest last.
     std::string error;
     bool looked_up = false;  ///< Successfully or not.
+    bool is_being_looked_up = false;
+    int callers_waiting = 0;
     SteadyTime next_lookup{};
+    SteadyTime keep_until{};
   };
+  using Entries = std::map<std::string, Entry>;
+
+  // These three are called with the mutex held.
+  void wake_a_thread(SteadyTime now);
+  [[nodiscard]] Entries::iterator next_due();
+  void store(Entries::iterator name, Result<Addresses> found);
 
   void run(const std::stop_token& stop);
 
-  std::mutex mutex_;  // Guards entries_.
+  const Options options_;
+  std::mutex mutex_;  // Guards entries_ and threads_.
   std::condition_variable_any changed_;
-  std::map<std::string, Entry> entries_;
-  std::jthread thread_;  // Last: stops and joins before the rest is destroyed.
+  Entries entries_;
+  std::vector<std::jthread> threads_;  // Last: they stop and join before the rest is destroyed.
 };
 
 }  // namespace faultline::net

@@ -58,7 +58,8 @@ class BodyText {
 struct Calls::Running {
   Call call;
   SteadyTime began;
-  SteadyTime dialled;  ///< Later than `began` if an old connection was of no use.
+  SteadyTime
+      dialled;  ///< Later than `began` after a lookup, or if an old connection was of no use.
   std::unique_ptr<Exchange> exchange;
   BodyText text;
 };
@@ -76,7 +77,7 @@ void Calls::run(Deadline until, const std::function<bool()>& is_enough) {
     events.clear();
     for (const auto& item : running_) {
       events.push_back(item->exchange->event());
-      wake = std::min(wake, due_at(*item));
+      wake = std::min({wake, due_at(*item), item->exchange->advance_at()});
     }
     events.push_back({client_.stop_, POLLIN, 0});
     const bool enough = is_enough && is_enough();
@@ -84,7 +85,9 @@ void Calls::run(Deadline until, const std::function<bool()>& is_enough) {
     ::poll(events.data(), events.size(), enough ? 0 : poll_ms(wake));
     now = std::chrono::steady_clock::now();
     for (std::size_t i = 0; i < running_.size(); ++i) {
-      if (events[i].revents != 0) running_[i]->exchange->advance(until);
+      Exchange& exchange = *running_[i]->exchange;
+      if (exchange.is_resolving()) running_[i]->dialled = now;
+      if (events[i].revents != 0 || now >= exchange.advance_at()) exchange.advance();
       if (settle(*running_[i], now, until)) running_[i].reset();
     }
     std::erase(running_, nullptr);
@@ -119,8 +122,8 @@ SteadyTime Calls::begin_waiting(SteadyTime now, Deadline until) {
     if (item.call.on_text) item.call.request.headers.emplace_back("Accept-Encoding", "gzip");
     item.began = now;
     item.exchange = client_.begin(item.call.request);
-    item.exchange->advance(until);
-    item.dialled = std::chrono::steady_clock::now();  // After the name was looked up.
+    item.exchange->advance();
+    item.dialled = std::chrono::steady_clock::now();
     next_turn = std::min(next_turn, now + pace_.patience);
   }
   return waiting_.empty() ? until : next_turn;
@@ -143,7 +146,7 @@ bool Calls::settle(Running& item, SteadyTime now, Deadline until) {
     // The peer has closed the old connection, or does not answer on it.
     exchange = std::make_unique<Exchange>(client_.book(), request);
     item.dialled = now;
-    exchange->advance(until);
+    exchange->advance();
   } else if (is_due && !exchange->is_over()) {
     exchange->give_up();
   }

@@ -1,5 +1,6 @@
 #include "common/net/exchange.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
@@ -17,6 +18,7 @@ namespace {
 
 constexpr std::size_t kReadAtOnce = 16U << 10U;
 constexpr int kReadsInARow = 4;
+constexpr milliseconds kLookupPauseMax{20};
 
 std::string request_text(const HttpRequest& request) {
   std::string text;
@@ -42,7 +44,9 @@ Error broken(const std::string& endpoint, int code) {
   if (code == EPIPE || code == ECONNRESET) {
     return {ErrorCode::unavailable, endpoint + " closed the connection"};
   }
-  return {ErrorCode::unavailable, endpoint + ": " + std::strerror(code)};
+  return {.code = ErrorCode::unavailable,
+          .message = endpoint + ": " + std::strerror(code),
+          .cause = code == EACCES ? ErrorCause::socket_denied : ErrorCause::other};
 }
 
 /// `host` is numeric.
@@ -92,12 +96,12 @@ void set_options(int socket) {
 Exchange::Exchange(AddressBook& book, HttpRequest request)
     : book_(book), request_(std::move(request)), parser_(request_.response_limit) {}
 
-void Exchange::advance(Deadline deadline) {
+void Exchange::advance() {
   for (int reads = 0; !is_over();) {
     if (step_ == Step::receive && ++reads > kReadsInARow) return;
     const auto went = [&]() -> Result<bool> {
       switch (step_) {
-        case Step::resolve: return resolve(deadline);
+        case Step::resolve: return resolve();
         case Step::connect: return connect();
         case Step::handshake: return handshake();
         case Step::send: return send();
@@ -111,9 +115,17 @@ void Exchange::advance(Deadline deadline) {
   }
 }
 
+SteadyTime Exchange::advance_at() const {
+  if (is_resolving()) return asked_book_at_ + lookup_pause_;
+  return is_connecting() && addresses_ ? addresses_->leave_at() : SteadyTime::max();
+}
+
 void Exchange::give_up() {
   if (step_ == Step::connect) {
+    if (addresses_) addresses_->mark_silent();
     error_ = not_connected(ETIMEDOUT);
+  } else if (is_resolving() && !to_.host.empty()) {
+    error_ = Error{ErrorCode::timeout, "looking up " + to_.host + " takes too long"};
   } else {
     error_ =
         Error{ErrorCode::timeout, "no answer from " + request_.endpoint + " before the deadline"};
@@ -128,19 +140,21 @@ void Exchange::reuse(HttpRequest request) {
   is_reused_ = true;
 }
 
-Result<bool> Exchange::resolve(Deadline deadline) {
+Result<bool> Exchange::resolve() {
   const auto to = parse_endpoint(request_.endpoint);
   if (!to) return to.error();
+  to_ = *to;
   if (to->is_unix()) {
-    const auto address = unix_address(to->path);
-    if (!address) return address.error();
-    addresses_.push_back(*address);
+    if (const auto address = unix_address(to->path); !address) return address.error();
   } else {
-    const auto numeric = book_.resolve(to->host, deadline);
-    if (!numeric) return numeric.error();
-    for (auto it = numeric->rbegin(); it != numeric->rend(); ++it) {
-      addresses_.push_back(tcp_address(*it, static_cast<std::uint16_t>(std::stoi(to->port))));
+    asked_book_at_ = std::chrono::steady_clock::now();
+    auto numeric = book_.resolve(to->host, asked_book_at_);
+    if (!numeric && numeric.error().code == ErrorCode::timeout) {
+      lookup_pause_ = std::min(lookup_pause_ + milliseconds{1}, kLookupPauseMax);
+      return false;
     }
+    if (!numeric) return numeric.error();
+    addresses_.emplace(book_, to->host, std::move(numeric).value());
   }
   if (request_.tls) {
     auto session = TlsSession::create(request_.tls, request_.endpoint, to->host);
@@ -157,25 +171,34 @@ Error Exchange::not_connected(int code) const {
   return {ErrorCode::unavailable, "cannot connect to " + request_.endpoint + " in time"};
 }
 
-Result<bool> Exchange::connect() {
-  int code = 0;
-  if (socket_.get() >= 0) {  // Begun before.
-    socklen_t size = sizeof code;
-    ::getsockopt(socket_.get(), SOL_SOCKET, SO_ERROR, &code, &size);
+int Exchange::begin_connect() {
+  const auto [address, length] =
+      addresses_
+          ? tcp_address(addresses_->address(), static_cast<std::uint16_t>(std::stoi(to_.port)))
+          : unix_address(to_.path).value();
+  socket_ = Descriptor{::socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
+  if (!socket_) return errno;
+  events_ = POLLOUT;
+  const auto* const to = reinterpret_cast<const sockaddr*>(&address);
+  return ::connect(socket_.get(), to, length) == 0 ? 0 : errno;
+}
+
+int Exchange::connect_state() {
+  if (auto ready = event(); ::poll(&ready, 1, 0) <= 0) {
+    if (std::chrono::steady_clock::now() < advance_at()) return EINPROGRESS;
+    addresses_->mark_silent();
+    return ETIMEDOUT;
   }
-  while (socket_.get() < 0 || code != 0) {
-    if (addresses_.empty()) return not_connected(code);
-    const auto [address, length] = addresses_.back();
-    addresses_.pop_back();
-    socket_ =
-        Descriptor{::socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
-    code = 0;
-    if (socket_.get() < 0) return not_connected(errno);
-    if (::connect(socket_.get(), reinterpret_cast<const sockaddr*>(&address), length) == 0) break;
-    code = errno;
-    if (code != EINPROGRESS) continue;
-    events_ = POLLOUT;
-    return false;
+  int code = 0;
+  socklen_t size = sizeof code;
+  ::getsockopt(socket_.get(), SOL_SOCKET, SO_ERROR, &code, &size);
+  return code;
+}
+
+Result<bool> Exchange::connect() {
+  for (int code = socket_ ? connect_state() : begin_connect(); code != 0; code = begin_connect()) {
+    if (code == EINPROGRESS) return false;
+    if (!addresses_ || !addresses_->next()) return not_connected(code);
   }
   set_options(socket_.get());
   step_ = tls_ ? Step::handshake : Step::send;

@@ -4,9 +4,9 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "common/base/descriptor.hpp"
+#include "common/net/address_fallback.hpp"
 #include "common/net/http_call.hpp"
 #include "common/net/tls_session.hpp"
 
@@ -15,18 +15,20 @@
 
 namespace faultline::net {
 
-/// One connection with one request at a time. Never waits: the caller polls for `event` and then
-/// calls `advance`. One thread.
+/// One connection with one request at a time. Never waits: the caller polls for `event`, until
+/// `advance_at` at most, and then calls `advance`. One thread.
 class Exchange {
  public:
   /// Connects at the first `advance`. `book` outlives this.
   Exchange(AddressBook& book, HttpRequest request);
 
   /// Does what can be done without waiting, and returns soon even if the peer sends without end.
-  void advance(Deadline deadline);
+  void advance();
   [[nodiscard]] pollfd event() const { return {socket_.get(), events_, 0}; }
+  [[nodiscard]] SteadyTime advance_at() const;
 
   [[nodiscard]] bool is_over() const { return error_.has_value() || step_ == Step::over; }
+  [[nodiscard]] bool is_resolving() const { return step_ == Step::resolve; }
   [[nodiscard]] bool is_connecting() const { return step_ == Step::connect; }
   [[nodiscard]] const std::optional<Error>& error() const { return error_; }
   [[nodiscard]] HttpParser& parser() { return parser_; }
@@ -42,8 +44,11 @@ class Exchange {
   enum class Step : std::uint8_t { resolve, connect, handshake, send, receive, over };
 
   /// True: the next step can begin. False: it has to wait.
-  [[nodiscard]] Result<bool> resolve(Deadline deadline);
+  [[nodiscard]] Result<bool> resolve();
   [[nodiscard]] Result<bool> connect();
+  /// Both return 0 if it is connected, else EINPROGRESS or why it has failed.
+  [[nodiscard]] int begin_connect();
+  [[nodiscard]] int connect_state();
   [[nodiscard]] Error not_connected(int code) const;
   [[nodiscard]] Result<bool> handshake();
   [[nodiscard]] Result<bool> send();
@@ -56,7 +61,10 @@ class Exchange {
   AddressBook& book_;
   HttpRequest request_;
   Step step_ = Step::resolve;
-  std::vector<std::pair<sockaddr_storage, socklen_t>> addresses_;  ///< To try, the last one first.
+  Endpoint to_;
+  milliseconds lookup_pause_{0};  ///< Grows while the first lookup of the name goes on.
+  SteadyTime asked_book_at_;
+  std::optional<AddressFallback> addresses_;  ///< Empty for a unix socket.
   Descriptor socket_;
   short events_ = 0;
   std::unique_ptr<TlsSession> tls_;

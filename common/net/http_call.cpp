@@ -21,10 +21,10 @@ void drive(Exchange& exchange, Deadline deadline, const std::stop_token& stop, c
   const Descriptor wakeup{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   const std::stop_callback on_stop{stop, [&] { (void)!::eventfd_write(wakeup.get(), 1); }};
   for (;;) {
-    exchange.advance(deadline);
+    exchange.advance();
     if (done() || exchange.is_over() || stop.stop_requested() || Clock::now() >= deadline) return;
     std::array events{exchange.event(), pollfd{wakeup.get(), POLLIN, 0}};
-    ::poll(events.data(), events.size(), poll_ms(deadline));
+    ::poll(events.data(), events.size(), poll_ms(std::min(deadline, exchange.advance_at())));
   }
 }
 
