@@ -29,31 +29,6 @@ bool changes_something(const std::string& method) {
   return method != "GET" && method != "HEAD" && method != "OPTIONS";
 }
 
-std::vector<std::string_view> segments_of(std::string_view path) {
-  std::vector<std::string_view> segments;
-  for (std::size_t begin = 1; begin <= path.size();) {
-    const auto end = std::min(path.find('/', begin), path.size());
-    segments.push_back(path.substr(begin, end - begin));
-    begin = end + 1;
-  }
-  return segments;
-}
-
-/// Whether the path is the route's; gives what stands for "{id}".
-bool matches(const Route& route, std::string_view path, std::string_view& id) {
-  const auto wanted = segments_of(route.path);
-  const auto given = segments_of(path);
-  if (wanted.size() != given.size() || !path.starts_with('/')) return false;
-  for (std::size_t i = 0; i < wanted.size(); ++i) {
-    if (wanted[i] == "{id}" && !given[i].empty()) {
-      id = given[i];
-    } else if (wanted[i] != given[i]) {
-      return false;
-    }
-  }
-  return true;
-}
-
 bool is_json(const HttpRequestIn& request) {
   if (!request.content_type) return false;
   std::string type = lower(request.content_type->substr(0, request.content_type->find(';')));
@@ -115,25 +90,22 @@ Api::Api(ApiParts parts, AccessRules rules) : parts_(std::move(parts)), access_(
        {fault_routes(), experiment_routes(), target_routes(), service_routes()}) {
     routes_.insert(routes_.end(), some.begin(), some.end());
   }
+  for (const auto& route : routes_) router_.add(route.method, route.path);
 }
 
 const Route* Api::find(const HttpRequestIn& request, Call& call, Reply& refusal) const {
-  std::string allowed;
-  for (const auto& route : routes_) {
-    std::string_view id;
-    if (!matches(route, request.path, id)) continue;
-    if (route.method != request.method) {
-      allowed += (allowed.empty() ? "" : ", ") + route.method;
-      continue;
-    }
-    auto decoded = percent_decode(id, false);
+  // The server leaves the body out of the reply to HEAD.
+  const std::string method = request.method == "HEAD" ? "GET" : request.method;
+  if (const auto match = router_.find(method, request.path)) {
+    auto decoded = percent_decode(match->id, false);
     if (!decoded) {
       refusal = error_reply(decoded.error());
       return nullptr;
     }
     call.id = std::move(decoded).value();
-    return &route;
+    return &routes_.at(match->route);
   }
+  const std::string allowed = router_.allowed_methods(request.path);
   if (allowed.empty()) {
     refusal = error_reply(
         {ErrorCode::not_found, "nothing is served at this path; see /api/chaos/v1/openapi.yaml"});

@@ -12,6 +12,7 @@
 #include "chaosd/http/idempotency.hpp"
 #include "chaosd/http/request.hpp"
 #include "chaosd/http/request_counts.hpp"
+#include "chaosd/http/router.hpp"
 #include "chaosd/service/chaos_clock.hpp"
 #include "chaosd/service/chaos_service.hpp"
 #include "chaosd/service/event_feed.hpp"
@@ -118,6 +119,7 @@ class Api {
   mutable RequestCounts counts_;
   mutable std::atomic<std::int64_t> next_request_ = 1;
   std::vector<Route> routes_;
+  Router router_;
 };
 
 }  // namespace faultline::chaos

@@ -66,12 +66,15 @@ class Client {
     if (has_read_) return {};
     auto result = reader_.read(bytes);
     has_read_ = !std::holds_alternative<std::monostate>(result);
+    const auto* const request = std::get_if<HttpRequestIn>(&result);
+    is_head_ = request != nullptr && request->method == "HEAD";
     return result;
   }
   /// Whether that was all: the reply has left, or the client has.
   bool send(const Reply& reply) {
     if (std::exchange(replied_, true)) return true;
     unsent_ = serialize(reply);
+    if (is_head_) unsent_.resize(unsent_.size() - reply.body.size());
     return send_rest();
   }
   bool send_rest() {
@@ -92,6 +95,7 @@ class Client {
   const std::shared_ptr<void> place_;
   RequestReader reader_;
   bool has_read_ = false;  ///< The request, or that it is none.
+  bool is_head_ = false;
   bool replied_ = false;
   std::string unsent_;
 };
@@ -191,8 +195,9 @@ class Door final : public Http::Handler {
   Door(const Api& api, std::shared_ptr<Clients> clients, Logger log)
       : api_(&api), clients_(std::move(clients)), log_(std::move(log)) {}
 
-  void onRequest(const Http::Request& /*request*/, Http::ResponseWriter /*writer*/) override {
-    FAULTLINE_ENSURE(false, "Pistache's parser is given no bytes");
+  /// Pistache requires it, but `onInput` takes the bytes that would lead here (decision 20).
+  void onRequest(const Http::Request& /*request*/, Http::ResponseWriter writer) override {
+    writer.send(Http::Code::Internal_Server_Error);
   }
 
  private:
@@ -223,9 +228,7 @@ void Door::onInput(const char* bytes, std::size_t size, const std::shared_ptr<Tc
   ReadResult result = client->read({bytes, size});
   if (std::holds_alternative<std::monostate>(result)) return;
   auto* const request = std::get_if<HttpRequestIn>(&result);
-  const bool is_head = request != nullptr && request->method == "HEAD";
-  const Responder respond = [client, is_head, clients = clients_](Reply reply) {
-    if (is_head) reply.body.clear();
+  const Responder respond = [client, clients = clients_](const Reply& reply) {
     if (!client->send(reply)) clients->send_slowly(client);
   };
   try {
