@@ -51,8 +51,10 @@ struct Collectors::Impl {
   }
 
   /// `is_for_outages`: the session must still be there when nobody can log in.
-  sql::SessionFactory dial(milliseconds statement_timeout, bool is_for_outages = false) {
+  sql::SessionFactory dial(milliseconds statement_timeout, sql::AnswerLimits limits,
+                           bool is_for_outages = false) {
     auto options = options_with(statement_timeout);
+    options.limits = limits;
     options.is_replaced_by_owner = is_for_outages;
     return system_cluster.sessions(options, links.book, stop);
   }
@@ -61,6 +63,7 @@ struct Collectors::Impl {
   sql::AsyncFactory dial_async(milliseconds statement_timeout) {
     auto options = options_with(statement_timeout);
     options.read_only = false;
+    options.limits = sql::kSmallAnswers;
     return [this, options](const std::string& address) {
       return std::make_unique<sql::PqxxSession>(address, options, links.book, stop);
     };
@@ -68,7 +71,8 @@ struct Collectors::Impl {
 
   sources::GatewaySession session(const std::string& owner, milliseconds statement,
                                   milliseconds attempt, bool is_witness = false) {
-    return {owner, links.roster, dial(statement, is_witness), attempt, is_witness};
+    const auto limits = is_witness ? sql::kSmallAnswers : sql::AnswerLimits{};
+    return {owner, links.roster, dial(statement, limits, is_witness), attempt, is_witness};
   }
 
   void leave_draining_nodes(const sources::ProcessPart& processes) {
@@ -91,7 +95,8 @@ struct Collectors::Impl {
 
   std::atomic<SteadyTime> next_hurry{};
   std::atomic<SteadyTime> next_gauges{};
-  sources::MetricsSource metrics_source{links.roster, nodes, dial(kQuickStatement), links.clock,
+  sources::MetricsSource metrics_source{links.roster, nodes,
+                                        dial(kQuickStatement, sql::kSmallAnswers), links.clock,
                                         shared.is_unwatched};
   Collector<sources::MetricsPart> metrics{shared, "metrics", metrics_source, kMetrics};
 
@@ -110,7 +115,8 @@ struct Collectors::Impl {
       [this](const sources::ProcessPart& part) { leave_draining_nodes(part); }};
   Collector<sources::ProcessPart> process{shared, "process", process_source, kProcess};
 
-  sources::RollCall roll_source{links.roster, dial(sources::RollCall::kPatience), links.clock,
+  sources::RollCall roll_source{links.roster,
+                                dial(sources::RollCall::kPatience, sql::kSmallAnswers), links.clock,
                                 kRollCallsAtOnce};
   Collector<sources::RollCallPart> roll_call{shared,    "gossip", roll_source,
                                              kRollCall, true,     "roll_call"};

@@ -63,10 +63,9 @@ std::string denial_in(const sql::Rows& rows) {
 
 /// Whether every node would say the same: the statement or the login is wrong.
 bool is_same_everywhere(const Error& error) {
-  const auto state = std::string_view{error.message}.substr(0, 2);
   constexpr std::array<std::string_view, 5> kClasses{"0A", "22", "25", "3D", "42"};
   return error.code == ErrorCode::too_large || sql::is_login_refused(error) ||
-         (error.code == ErrorCode::upstream && std::ranges::count(kClasses, state) > 0);
+         std::ranges::count(kClasses, error.sqlstate.error_class()) > 0;
 }
 
 }  // namespace
@@ -82,7 +81,8 @@ bool is_expected(const std::string& value, const Expected& expected) {
   return number && number == exact_number(value);
 }
 
-Attempt judge_rows(const sql::Rows& rows, const std::optional<Expected>& expected) {
+Attempt judge_rows(const sql::Rows& rows, const std::optional<Expected>& expected,
+                   bool has_only_boolean_columns) {
   Attempt attempt{Attempt::End::passed, "returned " + counted(std::ssize(rows), "row")};
   for (const auto& row : rows) {
     std::string line;
@@ -92,6 +92,9 @@ Attempt judge_rows(const sql::Rows& rows, const std::optional<Expected>& expecte
   const bool is_one = rows.size() == 1 && rows.front().size() == 1;
   if (is_one) attempt.sentence = "returned " + shown_value(rows.front().front());
   if (!expected) {
+    if (rows.empty() && has_only_boolean_columns) {
+      return {Attempt::End::wrong, "returned 0 rows, not true"};
+    }
     const auto denial = denial_in(rows);
     if (denial.empty()) return attempt;
     return {Attempt::End::wrong, "returned " + denial, attempt.output};
@@ -116,15 +119,15 @@ SqlCheck::SqlCheck(const Check& check, const SqlAccess& access, net::AddressBook
 
 Attempt SqlCheck::attempt(milliseconds timeout) {
   options_.statement_timeout = timeout;
-  const auto rows = ask_nodes(std::chrono::steady_clock::now() + timeout);
-  if (rows) return judge_rows(*rows, check_.equals);
-  const Error& error = rows.error();
+  const auto judged = ask_nodes(std::chrono::steady_clock::now() + timeout);
+  if (judged) return *judged;
+  const Error& error = judged.error();
   return {Attempt::End::failed, error.code == ErrorCode::timeout
                                     ? "got no answer within " + report::duration(timeout)
                                     : "got an error: " + error.message};
 }
 
-Result<sql::Rows> SqlCheck::ask_nodes(Deadline deadline) {
+Result<Attempt> SqlCheck::ask_nodes(Deadline deadline) {
   constexpr std::size_t kAtOnceMost = 3;
   constexpr std::chrono::seconds kHeadStart{2};
   std::vector<Asked> asked;
@@ -148,7 +151,8 @@ Result<sql::Rows> SqlCheck::ask_nodes(Deadline deadline) {
       if (!answer) continue;
       if (*answer || is_same_everywhere(answer->error())) {
         first_ = one.node;
-        return std::move(*answer);
+        if (!*answer) return answer->error();
+        return judge_rows(**answer, check_.equals, one.session->has_only_boolean_columns());
       }
       // What a server said tells more than that another is away.
       if (!error || error->code == ErrorCode::unavailable) error = answer->error();

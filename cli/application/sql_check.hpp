@@ -14,8 +14,9 @@ namespace faultline::cli::application {
 
 /// Numbers are compared by their exact value: 1000000 is 1000000.00 and 1E+6. Pure.
 [[nodiscard]] bool is_expected(const std::string& value, const Expected& expected);
-/// What the answer means for the check. Pure.
-[[nodiscard]] Attempt judge_rows(const sql::Rows& rows, const std::optional<Expected>& expected);
+/// What the answer means for the check. A condition that no row has met is not true. Pure.
+[[nodiscard]] Attempt judge_rows(const sql::Rows& rows, const std::optional<Expected>& expected,
+                                 bool has_only_boolean_columns = false);
 
 /// Asks the node that answered last. If that one fails or is slow, it asks the next as well, and
 /// the first answer counts; the statement only reads. One thread at a time.
@@ -33,7 +34,7 @@ class SqlCheck {
     std::unique_ptr<sql::PqxxSession> session;
   };
 
-  [[nodiscard]] Result<sql::Rows> ask_nodes(Deadline deadline);
+  [[nodiscard]] Result<Attempt> ask_nodes(Deadline deadline);
   /// False: cancelled.
   [[nodiscard]] bool wait(const std::vector<Asked>& asked) const;
 

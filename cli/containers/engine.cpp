@@ -88,7 +88,7 @@ Result<EngineAddress> find_engine(net::AddressBook& book) {
   if (!engine) return engine;
   const auto pinged = engine->client(book).page("/_ping", engine_deadline());
   if (pinged) return engine;
-  const bool is_denied = contains(lower(pinged.error().message), "permission denied");
+  const bool is_denied = pinged.error().cause == ErrorCause::socket_denied;
   return Error{ErrorCode::unavailable,
                pinged.error().message + (is_denied ? "; run this as a user in the group docker"
                                                    : "; start Docker, or set DOCKER_HOST")};

@@ -43,6 +43,7 @@ enum class ErrorCause : std::uint8_t {
   turned_away,       ///< The server refused the login for another reason, such as too many clients.
   internals_closed,  ///< The session may not use crdb_internal, whatever its privileges.
   virtual_cluster,   ///< Only the system virtual cluster runs the statement.
+  no_other_node,     ///< Nothing was asked: other sessions have all the nodes.
 };
 
 /// The five characters by which an SQL server names an error; the first two are its class.

@@ -18,7 +18,7 @@ std::vector<SourceHealth> sources_of(const Readings& readings, WallTime now) {
     const auto& health = reading->health;
     const bool stale = !health.read_at || now - *health.read_at > age_max;
     sources.push_back({name, health.ok, health.error, health.gateway, health.read_at,
-                       health.took_ms, stale, health.off});
+                       health.took_ms, stale, health.off, health.cause});
   });
   return sources;
 }

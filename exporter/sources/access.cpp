@@ -43,25 +43,17 @@ std::string deed_of(const std::string& statement) {
   return "read " + table_of(statement);
 }
 
-}  // namespace
-
-std::string first_line(std::string_view words) {
-  words = words.substr(0, words.find('\n'));
-  for (const std::string_view prefix : {"ERROR:  ", "FATAL:  ", "ERROR: ", "FATAL: "}) {
-    if (words.starts_with(prefix)) words.remove_prefix(prefix.size());
-  }
-  return std::string{words};
-}
-
-Error explain_refusal(const Refusal& refusal) {
+Error refusal_in_our_words(const Refusal& refusal) {
   const auto message = first_line(refusal.message);
   if (refusal.sqlstate == "42501" && contains(message, "is restricted")) {
-    return {ErrorCode::forbidden,
-            "crdb_internal and system are closed to this session, although it asks for "
-            "allow_unsafe_internals=true: run ALTER ROLE " +
+    return {.code = ErrorCode::forbidden,
+            .message =
+                "crdb_internal and system are closed to this session, although it asks for "
+                "allow_unsafe_internals=true: run ALTER ROLE " +
                 identifier(refusal.user) +
                 " SET allow_unsafe_internals = on, and on v26.2 and later look at the cluster "
-                "setting sql.override.allow_unsafe_internals.enabled"};
+                "setting sql.override.allow_unsafe_internals.enabled",
+            .cause = ErrorCause::internals_closed};
   }
   if (refusal.sqlstate == "42501") {
     return {ErrorCode::forbidden,
@@ -69,7 +61,9 @@ Error explain_refusal(const Refusal& refusal) {
                 grant_for(refusal.statement, message, refusal.user, refusal.version)};
   }
   if (contains(message, "within a virtual cluster") || contains(message, "in multi-tenancy mode")) {
-    return {ErrorCode::upstream, kInVirtualCluster};
+    return {.code = ErrorCode::upstream,
+            .message = kInVirtualCluster,
+            .cause = ErrorCause::virtual_cluster};
   }
   if (is_throttled(message)) {
     return {ErrorCode::upstream,
@@ -86,6 +80,20 @@ Error explain_refusal(const Refusal& refusal) {
   return {ErrorCode::upstream, refusal.sqlstate + ": " + message.substr(0, kShown)};
 }
 
-bool is_virtual_cluster(const Error& error) { return error.message == kInVirtualCluster; }
+}  // namespace
+
+std::string first_line(std::string_view words) {
+  words = words.substr(0, words.find('\n'));
+  for (const std::string_view prefix : {"ERROR:  ", "FATAL:  ", "ERROR: ", "FATAL: "}) {
+    if (words.starts_with(prefix)) words.remove_prefix(prefix.size());
+  }
+  return std::string{words};
+}
+
+Error explain_refusal(const Refusal& refusal) {
+  auto error = refusal_in_our_words(refusal);
+  error.sqlstate = SqlState{refusal.sqlstate};
+  return error;
+}
 
 }  // namespace faultline::sql

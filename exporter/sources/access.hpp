@@ -25,9 +25,6 @@ struct Refusal {
 /// `upstream` for everything else, which keeps its SQLSTATE in front. Pure.
 [[nodiscard]] Error explain_refusal(const Refusal& refusal);
 
-/// Whether it is what `explain_refusal` says of a statement that a virtual cluster does not run.
-[[nodiscard]] bool is_virtual_cluster(const Error& error);
-
 /// The first line of a message of libpq, without its "ERROR:  ".
 [[nodiscard]] std::string first_line(std::string_view words);
 

@@ -2,9 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <exception>
-
-#include <pqxx/strconv>
 
 #include "common/base/number.hpp"
 #include "common/config/options.hpp"
@@ -30,15 +27,7 @@ std::optional<bool> parse_boolean(std::string_view text) {
   return std::nullopt;
 }
 
-std::optional<std::int64_t> parse_count(std::string_view text) {
-  try {
-    std::int64_t count = 0;
-    pqxx::from_string(std::string{text}.c_str(), count);
-    return count;
-  } catch (const std::exception&) {  // Its type differs between libpqxx 6 and 7.
-    return std::nullopt;
-  }
-}
+std::optional<std::int64_t> parse_count(std::string_view text) { return parse_integer(text); }
 
 }  // namespace
 

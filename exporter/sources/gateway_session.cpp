@@ -38,7 +38,8 @@ GatewaySession::~GatewaySession() = default;
 Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline deadline,
                                         Deadline with_login) {
   // While the other session asks the only node there is, what that node said is still the news.
-  Error last = failed_.value_or(Error{ErrorCode::unavailable, kNoOtherNode});
+  Error last = failed_.value_or(Error{
+      .code = ErrorCode::unavailable, .message = kNoOtherNode, .cause = ErrorCause::no_other_node});
   const auto members = order();
   renew(deadline);
   const auto may_answer = [&](const Member& member) {

@@ -91,8 +91,8 @@ class KvTier final : public poll::Source<Part> {
     off_.clear();
     if (!breaker_.closed(clock_.steady())) return stay_off(breaker_.why());
     if (const auto passed = gate_.pass(session_, deadline); !passed) {
-      if (passed.error().code == ErrorCode::unauthorized) return passed.error();
-      return stay_off(passed.error().message);
+      if (passed.error().code != ErrorCode::unauthorized) off_ = passed.error().message;
+      return passed.error();
     }
     auto part = source_.read(deadline);
     if (part) {

@@ -25,10 +25,6 @@ namespace faultline::sql {
 
 namespace {
 
-constexpr const char* kLoginRefused = "login refused: ";
-constexpr const char* kTurnedAway = "the server refused the connection: ";
-constexpr const char* kClosedByServer = "server closed the connection unexpectedly";
-
 bool file_exists(const std::string& path) {
   std::error_code ignored;
   return std::filesystem::exists(path, ignored);
@@ -85,6 +81,18 @@ std::string certificate_advice(const Login& login) {
   return files.empty() ? given : listed(files) + " of " + given;
 }
 
+/// libpq gives no SQLSTATE for a failed login, only its own words or the server's.
+ErrorCause cause_of_lost_connection(const std::string& what) {
+  if (contains(what, "server closed the connection unexpectedly")) {
+    return ErrorCause::closed_by_server;
+  }
+  if (contains(what, "not accepting clients")) return ErrorCause::draining;
+  if (mentions(what, std::array{"target tenant", "cluster identifier", "RoutingFailed"})) {
+    return ErrorCause::no_such_cluster;
+  }
+  return ErrorCause::other;
+}
+
 /// `what` is one line of libpq's. The sentence is without the address.
 Error cause_of_failed_login(const std::string& what, const Login& login) {
   const bool by_url = login.tls.contains("sslmode");
@@ -122,15 +130,17 @@ Error cause_of_failed_login(const std::string& what, const Login& login) {
     }
   }
   if (mentions(what, std::array{"password", "authentication", "role \"", "login"})) {
-    return denied(kLoginRefused + what + "; check " +
-                  (by_url ? "the user and the password or certificate of the URL"
-                          : "--cockroach.user, --cockroach.password-file and "
-                            "--cockroach.certs-dir"));
+    auto error = denied("login refused: " + what + "; check " +
+                        (by_url ? "the user and the password or certificate of the URL"
+                                : "--cockroach.user, --cockroach.password-file and "
+                                  "--cockroach.certs-dir"));
+    error.cause = ErrorCause::login_refused;
+    return error;
   }
   if (mentions(what, std::array{"certificate", "private key", "host name", "alert"})) {
     return denied("certificate problem: " + what + "; check " + certificate_advice(login));
   }
-  return {ErrorCode::unavailable, what};
+  return {.code = ErrorCode::unavailable, .message = what, .cause = cause_of_lost_connection(what)};
 }
 
 }  // namespace
@@ -217,7 +227,8 @@ Error explain_login(const std::string& words, const std::string& address, const 
   const bool is_from_server =
       contains(words, "FATAL:  " + what) || contains(words, "ERROR:  " + what);
   if (error.code == ErrorCode::unavailable && failed != std::string::npos && is_from_server) {
-    error.message.insert(0, kTurnedAway);
+    error.message.insert(0, "the server refused the connection: ");
+    if (error.cause == ErrorCause::other) error.cause = ErrorCause::turned_away;
   }
   // Only what others said can hold it: a password such as "root" does not garble our own words.
   if (const auto at = error.message.find(what); at != std::string::npos) {
@@ -227,16 +238,15 @@ Error explain_login(const std::string& words, const std::string& address, const 
   return error;
 }
 
-bool is_turned_away(const std::string& message) { return contains(message, kTurnedAway); }
-
-bool is_closed_by_server(const std::string& message) { return contains(message, kClosedByServer); }
+bool is_turned_away(ErrorCause cause) {
+  return cause == ErrorCause::turned_away || cause == ErrorCause::draining ||
+         cause == ErrorCause::no_such_cluster;
+}
 
 bool may_another_node_accept(const Error& error) {
-  return contains(error.message, "not accepting clients") || is_closed_by_server(error.message);
+  return error.cause == ErrorCause::draining || error.cause == ErrorCause::closed_by_server;
 }
 
-bool is_login_refused(const Error& error) {
-  return error.code == ErrorCode::unauthorized && contains(error.message, kLoginRefused);
-}
+bool is_login_refused(const Error& error) { return error.cause == ErrorCause::login_refused; }
 
 }  // namespace faultline::sql

@@ -57,11 +57,8 @@ struct Credentials {
 [[nodiscard]] Error explain_login(const std::string& words, const std::string& address,
                                   const Login& login);
 
-/// Whether the message says that the server refused a login for a reason of its own, such as a
-/// drain or too many clients.
-[[nodiscard]] bool is_turned_away(const std::string& message);
-/// Whether it says that the server closed the connection without giving a reason.
-[[nodiscard]] bool is_closed_by_server(const std::string& message);
+/// Whether the server refused a login for a reason of its own, such as a drain or too many clients.
+[[nodiscard]] bool is_turned_away(ErrorCause cause);
 /// Whether a login that failed so may work on the next node of a load balancer.
 [[nodiscard]] bool may_another_node_accept(const Error& error);
 

@@ -165,6 +165,7 @@ Status MetricsSource::ask_identity(const std::string& sql, Deadline deadline) {
   if (!known.session) known.session = dial_(sql);
   const auto rows = known.session->query(kRuntimeStatement, deadline);
   known.late = !rows && rows.error().code == ErrorCode::timeout;
+  known.is_awaited = known.late;
   known.refused = rows ? "" : rows.error().message;
   if (!rows) return rows.error();
   auto found = parse_runtime_info(sql, *rows);
@@ -226,11 +227,12 @@ void MetricsSource::read_over_sql(const std::vector<Member>& members,
     if (member.sql.empty()) continue;
     auto& known = known_.at(member.sql);
     const bool has_page = is_good(member.http) || (known.identity && is_good(known.identity->http));
-    const bool can_tell = known.identity || known.generation != 0 || late.contains(member.sql);
+    const bool can_tell =
+        known.identity || known.generation != 0 || (known.is_awaited && !known.late);
     const bool is_only_way = all_fail && member.answering != Answering::ready;
     if (can_tell && (!has_page || is_only_way) && member.answering != Answering::silent) {
       asked.insert(member.sql);
-    } else {
+    } else if (!known.late) {  // A login that has just begun goes on in the next read.
       known.session.reset();
       known.generation = 0;
     }
@@ -265,7 +267,9 @@ Result<NodeVars> MetricsSource::over_sql(const std::string& sql, Deadline deadli
   if (!known.session) known.session = dial_(sql);
   const auto rows = known.session->query(kGaugesStatement, deadline);
   const auto generation = known.session->generation();
-  known.late = !rows && rows.error().code == ErrorCode::timeout && generation == 0;
+  const bool timed_out = !rows && rows.error().code == ErrorCode::timeout;
+  known.is_awaited = timed_out && !known.identity;
+  known.late = timed_out && (generation == 0 || known.is_awaited);
   if (!rows) return rows.error();
   if (!known.identity || known.generation != generation) {
     if (const auto asked = ask_identity(sql, deadline); !asked) return asked.error();

@@ -73,6 +73,8 @@ class MetricsSource final : public poll::Source<MetricsPart> {
     std::unique_ptr<sql::Session> session;
     std::int64_t generation = 0;  ///< Of the session, when it said who it is.
     bool late = false;            ///< The last try ended before it was connected.
+    /// It has neither said who it is nor refused to, so its login goes on in every read.
+    bool is_awaited = false;
   };
 
   /// Whether the page gave its gauges when it was last asked, or has not been asked.

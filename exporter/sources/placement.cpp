@@ -146,8 +146,7 @@ Result<PlacementPart> PlacementSource::read(Deadline deadline) {
   const bool are_many = guessed >= kManyRanges || were_many_;
   const auto began = clock_.steady();
   auto part = read_descriptors(kStatement, are_many, deadline);
-  if (!part && part.error().code == ErrorCode::forbidden &&
-      contains(part.error().message, "closed")) {
+  if (!part && part.error().cause == ErrorCause::internals_closed) {
     // The supported statement needs the same privilege and costs more, so it only helps where
     // crdb_internal is closed.
     if (const auto other = sql::placement_without_internals(session_.server_version())) {
@@ -158,8 +157,7 @@ Result<PlacementPart> PlacementSource::read(Deadline deadline) {
     if (are_many) return stay_off();
     were_many_ = true;
   }
-  if (!part &&
-      (part.error().code == ErrorCode::timeout || part.error().message.starts_with("57014"))) {
+  if (!part && sql::is_late(part.error())) {
     extra_time_ = std::clamp(4 * extra_time_, kSlowRead, kLongRead);
   }
   // A failed read is tried again at the usual pace.

@@ -12,6 +12,7 @@
 #include "common/base/ensure.hpp"
 #include "exporter/sources/access.hpp"
 #include "exporter/sources/keys.hpp"
+#include "exporter/sources/pqxx_connection.hpp"
 
 #include <linux/tcp.h>
 #include <netinet/in.h>
@@ -35,85 +36,32 @@ Row copy_cells(const PGresult* result) {
   return row;
 }
 
+bool are_all_boolean(const PGresult* result) {
+  constexpr Oid kBoolean = 16;
+  const int columns = ::PQnfields(result);
+  for (int i = 0; i < columns; ++i) {
+    if (::PQftype(result, i) != kBoolean) return false;
+  }
+  return columns > 0;
+}
+
 std::string text_of(const char* text) { return text == nullptr ? "" : text; }
 
 }  // namespace
 
-std::string check_session_setting(const std::string& text) {
-  constexpr auto kWhatWillDo =
-      "use name=value of letters, digits and _.-:/ as statement_timeout=5s";
-  const auto equals = text.find('=');
-  const auto plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           std::string_view{"_.-:/"}.find(c) != std::string_view::npos;
-  };
-  if (equals == 0 || equals == std::string::npos || equals + 1 == text.size()) return kWhatWillDo;
-  const auto name = text.substr(0, equals);
-  const auto value = text.substr(equals + 1);
-  const bool good = std::all_of(name.begin(), name.end(), plain) &&
-                    std::all_of(value.begin(), value.end(), plain);
-  return good ? "" : kWhatWillDo;
-}
-
-Parameters session_parameters(const SessionOptions& options, const net::Endpoint& to,
-                              const std::string& numeric) {
-  const bool is_users = !options.users_database.empty();
-  // v26.1 closes crdb_internal by default; older servers ignore what they do not know. Ours come
-  // after those of a URL, which was written for an application, and so take precedence.
-  // With follower reads, which a role may have, now() lies seconds back and nothing can be written.
-  auto startup = options.login.options +
-                 " -c statement_timeout=" + std::to_string(options.statement_timeout.count()) +
-                 " -c allow_unsafe_internals=true" +
-                 (is_users ? "" : " -c default_transaction_use_follower_reads=off") +
-                 " -c default_transaction_read_only=" + (options.read_only ? "on" : "off");
-  for (const auto& setting : options.settings) startup += " -c " + setting;
-  // libpq looks names up without a deadline, so it gets the number; the name stays
-  // for the certificate.
-  return {{"host", to.host},
-          {"hostaddr", numeric},
-          {"port", to.port},
-          {"dbname", is_users ? options.users_database : "system"},
-          {"application_name", is_users ? "faultline-run" : "faultline-exporter"},
-          {"gssencmode", "disable"},
-          {"keepalives", "1"},
-          {"keepalives_idle", "2"},
-          {"keepalives_interval", "1"},
-          {"keepalives_count", "3"},
-          {"tcp_user_timeout", "3000"},
-          {"options", startup.substr(startup.find_first_not_of(' '))}};
-}
-
-/// Connection and statements are libpq's, as libpqxx has neither deadlines nor limits: it reads an
-/// answer as a whole, however large.
-class PqxxSession::Connection {
- public:
+struct PqxxSession::Connection {
   /// Begins to connect and returns at once.
-  Connection(Credentials credentials, Parameters parameters)
-      : key_copy_(std::move(credentials.key_copy)) {
-    parameters.merge(credentials.parameters);
-    std::vector<const char*> names;
-    std::vector<const char*> values;
-    for (const auto& [name, value] : parameters) {
-      names.push_back(name.c_str());
-      values.push_back(value.c_str());
-    }
-    names.push_back(nullptr);
-    values.push_back(nullptr);
-    pg_.reset(::PQconnectStartParams(names.data(), values.data(), 0));
-    ::PQsetNoticeReceiver(
-        pg(), [](void*, const PGresult*) {}, nullptr);
-  }
-  [[nodiscard]] PGconn* pg() const { return pg_.get(); }
+  explicit Connection(Credentials credentials)
+      : key_copy(std::move(credentials.key_copy)), client(credentials.parameters) {}
+  [[nodiscard]] PGconn* pg() const { return client.handle(); }
 
   std::optional<OpenConnections::Entry> entry;  ///< From the end of the login.
   std::uint64_t received = 0;                   ///< By the kernel, when it was last asked.
   std::uint64_t received_before = 0;            ///< The same, when the current statement was sent.
   bool was_heard = false;
   const std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
-
- private:
-  Descriptor key_copy_;
-  std::unique_ptr<PGconn, decltype(&::PQfinish)> pg_{nullptr, &::PQfinish};
+  Descriptor key_copy;
+  PqxxConnection client;
 };
 
 namespace {
@@ -146,11 +94,14 @@ Error PqxxSession::lost() const {
   return explain_login(what, address_, options_.login);
 }
 
-Error PqxxSession::refused(const std::string& sqlstate, const std::string& what) const {
+Error PqxxSession::refused(const std::string& sqlstate, const std::string& words) const {
+  if (sqlstate.empty()) return lost();  // It is libpq that reports a lost connection.
+  const auto what = sources::without_values(words, sqlstate);
   auto error = explain_refusal({sqlstate, what, statement_, options_.login.user,
                                 parse_server_version(version_), options_.statement_timeout});
   if (!options_.users_database.empty()) {
-    error = {ErrorCode::upstream, sqlstate + ": " + first_line(what)};
+    error.code = ErrorCode::upstream;
+    error.message = sqlstate + ": " + first_line(what);
   }
   error.message = options_.login.password.current().redact(std::move(error.message));
   return error;
@@ -158,7 +109,9 @@ Error PqxxSession::refused(const std::string& sqlstate, const std::string& what)
 
 /// Also a single row that does not end, which libpq would collect.
 Status PqxxSession::check_size() {
-  connection_->received = bytes_received(::PQsocket(connection_->pg()));
+  // A socket that libpq has closed reports 0.
+  connection_->received =
+      std::max(connection_->received, bytes_received(::PQsocket(connection_->pg())));
   if (connection_->received - connection_->received_before <= options_.limits.bytes) return kDone;
   return Error{ErrorCode::too_large, "the answer of " + address_ + " is over the limit of " +
                                          std::to_string(options_.limits.bytes >> 20U) + " MB"};
@@ -210,6 +163,7 @@ void PqxxSession::start(const std::string& statement, Deadline deadline) {
   started_ = std::chrono::steady_clock::now();
   logins_ = 0;
   has_rows_ = false;
+  has_only_boolean_columns_ = false;
   statement_ = statement;
   deadline_ = deadline;
   phase_ = Phase::looking_up;
@@ -260,6 +214,7 @@ bool PqxxSession::can_go_on(const Result<Rows>& ended) const {
   constexpr std::chrono::seconds kLoginMax{60};
   const bool is_silent = !ended && ended.error().code == ErrorCode::timeout && waits_for_login(pg);
   if (is_silent) return std::chrono::steady_clock::now() - connection_->began < kLoginMax;
+  if (connection_->client.is_answer_pending()) return false;
   // Some errors, such as 57P01, end the session. After a timeout the answer may still arrive.
   return ::PQstatus(pg) == CONNECTION_OK && ::PQtransactionStatus(pg) == PQTRANS_IDLE;
 }
@@ -268,7 +223,11 @@ PqxxSession::Ended PqxxSession::advance() {
   while (std::chrono::steady_clock::now() < deadline_) {
     const auto before = phase_;
     const bool on_socket = phase_ == Phase::connecting || phase_ == Phase::answering;
-    if (on_socket && !std::exchange(was_woken_, false) && !is_ready()) return std::nullopt;
+    if (on_socket && !std::exchange(was_woken_, false) && !is_ready()) {
+      if (std::chrono::steady_clock::now() < leave_address_at()) return std::nullopt;
+      addresses_->mark_silent();
+      return addresses_->next() ? dial() : std::nullopt;
+    }
     Ended ended;
     switch (phase_) {
       case Phase::idle: FAULTLINE_ENSURE(false, "a statement was started");
@@ -281,6 +240,7 @@ PqxxSession::Ended PqxxSession::advance() {
     if (before == Phase::looking_up && phase_ == before) return std::nullopt;
     if (before == Phase::sending) return std::nullopt;  // The answer is not there yet.
   }
+  if (phase_ == Phase::connecting && !was_heard()) addresses_->mark_silent();
   return Error{ErrorCode::timeout, phase_ == Phase::looking_up
                                        ? "looking up " + address_ + " takes too long"
                                        : "no answer from " + address_ + " before the deadline"};
@@ -292,20 +252,42 @@ PqxxSession::Ended PqxxSession::look_up() {
   const auto numeric = book_.resolve(to->host, std::chrono::steady_clock::now());
   if (!numeric && numeric.error().code == ErrorCode::timeout) return std::nullopt;
   if (!numeric) return numeric.error();
-  connection_ = std::make_unique<Connection>(credentials_of(options_.login),
-                                             session_parameters(options_, *to, numeric->front()));
+  addresses_.emplace(book_, to->host, *numeric);
+  ++logins_;
+  return dial();
+}
+
+PqxxSession::Ended PqxxSession::dial() {
   phase_ = Phase::connecting;
   events_ = POLLOUT;
-  ++logins_;
-  if (::PQstatus(connection_->pg()) == CONNECTION_BAD) return lost();
-  return std::nullopt;
+  const auto to = net::parse_endpoint(address_).value();
+  do {
+    auto credentials = credentials_of(options_.login);
+    for (const auto& [name, value] : session_parameters(options_, to, addresses_->address())) {
+      credentials.parameters[name] = value;
+    }
+    connection_ = std::make_unique<Connection>(std::move(credentials));
+    if (::PQstatus(connection_->pg()) != CONNECTION_BAD) return std::nullopt;
+  } while (addresses_->next());
+  return lost();
+}
+
+SteadyTime PqxxSession::leave_address_at() const {
+  const bool is_dialling =
+      connection_ && !was_heard() && ::PQstatus(connection_->pg()) == CONNECTION_STARTED;
+  return is_dialling ? addresses_->leave_at() : SteadyTime::max();
 }
 
 PqxxSession::Ended PqxxSession::connect() {
   PGconn* const pg = connection_->pg();
   if (events_ == POLLIN) connection_->was_heard = true;
   const auto next = ::PQconnectPoll(pg);
-  if (next == PGRES_POLLING_FAILED || ::PQstatus(pg) == CONNECTION_BAD) return lost();
+  if (next == PGRES_POLLING_FAILED || ::PQstatus(pg) == CONNECTION_BAD) {
+    auto error = lost();
+    if (was_heard() || !addresses_->next()) return error;
+    // An address without a route, as that of IPv6 often is, says less than this one did.
+    return dial() ? Ended{std::move(error)} : std::nullopt;
+  }
   if (auto fits = check_size(); !fits) return fits.error();
   events_ = next == PGRES_POLLING_READING ? POLLIN : POLLOUT;
   if (next != PGRES_POLLING_OK) return std::nullopt;
@@ -327,8 +309,12 @@ PqxxSession::Ended PqxxSession::send() {
   if (statement_.empty()) return Rows{};
   PGconn* const pg = connection_->pg();
   connection_->received_before = connection_->received;
-  if (::PQsendQuery(pg, statement_.c_str()) == 0) return lost();
-  ::PQsetSingleRowMode(pg);
+  if (on_row_ == nullptr && !options_.limits.rows && connection_->client.can_send()) {
+    if (!connection_->client.send(statement_)) return lost();
+  } else {
+    if (::PQsendQuery(pg, statement_.c_str()) == 0) return lost();
+    ::PQsetSingleRowMode(pg);
+  }
   sent_ = true;
   phase_ = Phase::answering;
   events_ = POLLIN;
@@ -336,9 +322,30 @@ PqxxSession::Ended PqxxSession::send() {
 }
 
 PqxxSession::Ended PqxxSession::receive() {
-  PGconn* const pg = connection_->pg();
-  if (::PQconsumeInput(pg) == 0) return lost();
+  if (connection_->client.is_answer_pending()) return receive_whole();
+  if (::PQconsumeInput(connection_->pg()) == 0) return lost();
   if (auto fits = check_size(); !fits) return fits.error();
+  return take_single_rows();
+}
+
+PqxxSession::Ended PqxxSession::receive_whole() {
+  auto answer = connection_->client.receive();
+  if (auto fits = check_size(); !fits) return fits.error();
+  if (!answer) return std::nullopt;
+  if (*answer) {
+    rows_ = std::move(*answer).value();
+    has_rows_ = !rows_.empty();
+  } else {
+    const std::string sqlstate{answer->error().sqlstate.text()};
+    if (sqlstate.empty()) return lost();
+    error_ = refused(sqlstate, answer->error().message);
+  }
+  // libpqxx would wait for ReadyForQuery before the next statement, without a deadline.
+  return take_single_rows();
+}
+
+PqxxSession::Ended PqxxSession::take_single_rows() {
+  PGconn* const pg = connection_->pg();
   while (::PQisBusy(pg) == 0) {
     const std::unique_ptr<PGresult, decltype(&::PQclear)> result{::PQgetResult(pg), &::PQclear};
     if (!result && error_) return *error_;
@@ -351,16 +358,16 @@ PqxxSession::Ended PqxxSession::receive() {
     } else if (status == PGRES_SINGLE_TUPLE) {
       if (rows_.size() == options_.limits.rows) {
         return Error{ErrorCode::too_large, "the answer of " + address_ + " is over the limit of " +
-                                               std::to_string(options_.limits.rows) + " rows"};
+                                               std::to_string(rows_.size()) + " rows"};
       }
       rows_.push_back(copy_cells(result.get()));
     } else if (status == PGRES_FATAL_ERROR || status == PGRES_BAD_RESPONSE) {
       const auto sqlstate = text_of(::PQresultErrorField(result.get(), PG_DIAG_SQLSTATE));
-      // Without a state it is libpq that reports a lost connection.
-      error_ = sqlstate.empty()
-                   ? lost()
-                   : refused(sqlstate, sources::without_values(::PQresultErrorMessage(result.get()),
-                                                               sqlstate));
+      error_ = refused(sqlstate, ::PQresultErrorMessage(result.get()));
+    } else if (status == PGRES_TUPLES_OK) {
+      has_only_boolean_columns_ = are_all_boolean(result.get());
+    } else if (status == PGRES_COPY_OUT || status == PGRES_COPY_IN || status == PGRES_COPY_BOTH) {
+      return Error{ErrorCode::unsupported, "COPY is not supported; use SELECT"};
     }
   }
   return std::nullopt;
@@ -382,7 +389,7 @@ AsyncSession::Wait PqxxSession::waits_for() const {
 bool PqxxSession::wait() {
   const auto [socket, events] = waits_for();
   std::array<pollfd, 2> waits{pollfd{socket, events, 0}, pollfd{stop_.descriptor(), POLLIN, 0}};
-  (void)::poll(waits.data(), waits.size(), poll_ms(deadline_));
+  (void)::poll(waits.data(), waits.size(), poll_ms(std::min(deadline_, leave_address_at())));
   was_woken_ = waits[0].revents != 0;
   return waits[1].revents == 0;
 }

@@ -11,12 +11,12 @@
 namespace faultline::sources {
 
 WriteEnd judge_write(const Error& error) {
-  // "SQLSTATE: message" is the server's own no; everything else is silence.
+  // An SQLSTATE is the server's own no; everything else is silence.
   // A privilege is looked for before anything is done. What is called unauthorized may have
   // been a session that broke under the statement.
   if (error.code == ErrorCode::forbidden) return WriteEnd::refused;
   if (error.code != ErrorCode::upstream) return WriteEnd::ambiguous;
-  const auto state = std::string_view{error.message}.substr(0, 5);
+  const auto state = error.sqlstate.text();
   // Classes in which nothing was done: wrong statement, data, rights, names, state of the
   // session; and a transaction that must be tried again because it was rolled back, or that was
   // one too many for the licence or for server.max_open_transactions_per_gateway.

@@ -21,29 +21,23 @@ static_assert(kDigits.size() == ProbeTable::kParts);
 constexpr auto kBeforeParts = "('0')";
 constexpr auto kAfterParts = "('g')";
 
-bool is_late(const Error& error) {
-  return error.code == ErrorCode::timeout || error.message.starts_with("57014");
-}
-
 }  // namespace
 
 const std::string ProbeTable::kDatabase{sql::kProbeDatabase};
 const std::string ProbeTable::kName = kDatabase + ".public.ledger";
 
-bool is_gone(const Error& error) {
-  if (error.code != ErrorCode::upstream) return false;
-  return error.message.starts_with("42P01") || error.message.starts_with("3D000");
-}
+bool is_gone(const Error& error) { return error.sqlstate == "42P01" || error.sqlstate == "3D000"; }
 
 std::string hindrance_of(const Error& error) {
   if (error.code == ErrorCode::timeout || error.code == ErrorCode::unavailable) return "";
+  if (error.code != ErrorCode::upstream || error.cause == ErrorCause::virtual_cluster) {
+    return error.message;
+  }
   // No answer in time, an unknown outcome, a range without quorum (XXUUU before it
   // had a state of its own), a node that shuts down. Recorded, all of them.
   constexpr std::array<std::string_view, 6> kTrouble{"57014", "40003", "58C00",
                                                      "XXUUU", "57P01", "57P03"};
-  const auto state = error.code == ErrorCode::upstream
-                         ? std::string_view{error.message}.substr(0, 5)
-                         : std::string_view{};
+  const auto state = error.sqlstate.text();
   if (std::find(kTrouble.begin(), kTrouble.end(), state) != kTrouble.end()) return "";
   if (is_gone(error)) {
     return "its table " + ProbeTable::kName + " is missing and will be created again";
@@ -124,7 +118,7 @@ void ProbeTable::ended(Step step, const Result<sql::Rows>& rows) {
   };
   // Each try of SPLIT or SCATTER does some more.
   const auto may_try_again = [&] {
-    return !rows && is_late(rows.error()) && ++tries_ < kLateTriesMax;
+    return !rows && sql::is_late(rows.error()) && ++tries_ < kLateTriesMax;
   };
   switch (step) {
     case Step::look:

@@ -17,6 +17,11 @@ using Rows = std::vector<Row>;
 /// Takes a row as it arrives. An error ends the statement.
 using OnRow = std::function<Status(const Row&)>;
 
+/// Whether a statement ran out of time: ours, or the server's statement_timeout.
+[[nodiscard]] inline bool is_late(const Error& error) {
+  return error.code == ErrorCode::timeout || error.sqlstate == "57014";
+}
+
 /// What the sources know of a database. One thread uses a session.
 class Session {
  public:
@@ -24,7 +29,7 @@ class Session {
   /// Ends by `deadline` whatever the peer does. Errors: `timeout`, `unavailable`
   /// (the session is gone, the next call dials again), `unauthorized` (no login),
   /// `forbidden` (a privilege is missing), `upstream` (the server said no for another
-  /// reason; "SQLSTATE: message").
+  /// reason). The last two have an SQLSTATE.
   [[nodiscard]] virtual Result<Rows> query(const std::string& statement, Deadline deadline) = 0;
   /// The same for an answer that is too large to keep.
   [[nodiscard]] virtual Status scan(const std::string& statement, Deadline deadline,

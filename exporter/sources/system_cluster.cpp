@@ -15,18 +15,14 @@ namespace {
 
 /// An error of a session in the system virtual cluster, for a user who has not asked for that one.
 Error said_in_system_cluster(Error error, bool logged_in) {
-  // A node or a proxy that has no such cluster calls it a tenant or a cluster.
-  const bool not_routed =
-      error.code == ErrorCode::unavailable &&
-      (contains(error.message, "target tenant") || contains(error.message, "cluster identifier") ||
-       contains(error.message, "RoutingFailed"));
+  const bool not_routed = error.cause == ErrorCause::no_such_cluster;
   if (!logged_in && (not_routed || error.code == ErrorCode::unauthorized)) {
-    return {
-        ErrorCode::unauthorized,
+    error.code = ErrorCode::unauthorized;
+    error.message =
         "this is a virtual cluster, and only the system virtual cluster shows the nodes: create "
         "the user there too (options=-ccluster=system); CockroachDB Cloud Basic and Standard "
         "have none for users and cannot be watched (" +
-            error.message + ")"};
+        error.message + ")";
   }
   if (error.code == ErrorCode::forbidden)
     error.message.insert(0, "in the system virtual cluster, ");
@@ -51,7 +47,7 @@ class SystemCluster::Following final : public Session {
   [[nodiscard]] Result<Rows> query(const std::string& statement, Deadline deadline) override {
     if (!needed_) {
       auto rows = as_given_->query(statement, deadline);
-      if (rows || !is_virtual_cluster(rows.error())) return rows;
+      if (rows || rows.error().cause != ErrorCause::virtual_cluster) return rows;
       needed_ = true;
     }
     as_given_.reset();

@@ -9,6 +9,7 @@
 
 #include "exporter/sources/node_http.hpp"
 #include "exporter/sources/sql_session.hpp"
+#include "tests/unit/exporter/sql_error.hpp"
 
 namespace faultline::test {
 
@@ -17,7 +18,7 @@ inline Deadline soon() { return std::chrono::steady_clock::now() + std::chrono::
 /// Answers statements from a table; what is not in it is an SQL error.
 struct FakeDatabase {
   std::map<std::string, sql::Rows> tables;
-  Error error{ErrorCode::upstream, "42501: no"};
+  Error error = test::sql_error("42501: no");
   std::vector<std::string> asked;
   std::int64_t generation = 1;
 

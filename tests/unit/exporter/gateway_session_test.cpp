@@ -7,6 +7,8 @@
 
 #include <gmock/gmock.h>
 
+#include "tests/unit/exporter/sql_error.hpp"
+
 namespace faultline::sources {
 namespace {
 
@@ -81,7 +83,7 @@ TEST_F(Gateway, AllSilentIsAnErrorAndTheLastOneIsTriedLast) {
 }
 
 TEST_F(Gateway, AnErrorOfTheServerIsNotRepeatedElsewhereInTheSameRead) {
-  net.broken["a:1"] = {ErrorCode::upstream, "57014: canceled"};
+  net.broken["a:1"] = test::sql_error("57014: canceled");
   EXPECT_FALSE(ask());
   EXPECT_THAT(net.asked, ElementsAre("a:1"));
   EXPECT_TRUE(ask()) << "the next read asks another";

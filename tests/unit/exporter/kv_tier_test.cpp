@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "tests/unit/exporter/sql_error.hpp"
 #include "tests/unit/exporter/stepped_clock.hpp"
 
 namespace faultline::sources {
@@ -71,7 +72,7 @@ TEST_F(Tier, ReadsAtRestNeedNoCanaryUntilOneFails) {
 }
 
 TEST_F(Tier, IsOffWhileTheCanaryFailsAndItIsAskedLessAndLess) {
-  canary_error = Error{ErrorCode::upstream, "57014: too long"};
+  canary_error = test::sql_error("57014: too long");
   for (int second = 0; second < 300; ++second) {
     const auto part = read();
     ASSERT_FALSE(part);

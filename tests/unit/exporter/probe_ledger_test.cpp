@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/unit/exporter/probed_database.hpp"
+#include "tests/unit/exporter/sql_error.hpp"
 
 namespace faultline::sources {
 namespace {
@@ -181,7 +182,7 @@ TEST_F(LedgerTest, ARowSoOldThatAnotherExporterMayDeleteItIsNoLossAndNoLongerPro
 }
 
 TEST(JudgeWrite, OnlyAClearNoIsARefusal) {
-  const auto end = [](const char* text) { return judge_write({ErrorCode::upstream, text}); };
+  const auto end = [](const char* text) { return judge_write(test::sql_error(text)); };
   EXPECT_EQ(end("42P01: relation does not exist"), WriteEnd::refused);
   EXPECT_EQ(end("25006: read-only"), WriteEnd::refused);
   EXPECT_EQ(end("40001: restart transaction"), WriteEnd::refused);

@@ -8,6 +8,7 @@
 
 #include "exporter/observe/client_load.hpp"
 #include "tests/unit/exporter/probe_under_test.hpp"
+#include "tests/unit/exporter/sql_error.hpp"
 
 namespace faultline::sources {
 namespace {
@@ -108,7 +109,7 @@ TEST_F(ProbeProofTest, AMissingTableIsALossAlsoIfItCannotBeCreatedAgain) {
 
 TEST_F(ProbeProofTest, OneNodeThatDoesNotKnowTheTableIsNoLoss) {
   run(seconds{10});
-  const Error unknown{ErrorCode::upstream, "42P01: no such relation"};
+  const Error unknown = test::sql_error("42P01: no such relation");
   database.refuses = {{"b:1 SELECT", unknown}, {"b:1 UPSERT", unknown}};
   run(seconds{2});
   database.refuses.clear();

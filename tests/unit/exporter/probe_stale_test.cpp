@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/unit/exporter/probe_under_test.hpp"
+#include "tests/unit/exporter/sql_error.hpp"
 
 namespace faultline::sources {
 namespace {
@@ -57,7 +58,7 @@ TEST_F(ProbeStaleTest, AllNodesThatAreBehindForSomeSecondsLoseNothing) {
 }
 
 TEST_F(ProbeStaleTest, ANodeThatTakesNoWritesAndAnswersReadsIsChecked) {
-  database.refuses = {{"b:1 UPSERT", {ErrorCode::upstream, "57014: canceled"}}};
+  database.refuses = {{"b:1 UPSERT", test::sql_error("57014: canceled")}};
   database.old_copies["b:1"] = database.rows;
   run(seconds{15});
   EXPECT_GT(stale_through(2), 0);

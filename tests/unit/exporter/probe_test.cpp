@@ -4,6 +4,7 @@
 
 #include "exporter/observe/opinions.hpp"
 #include "tests/unit/exporter/probe_under_test.hpp"
+#include "tests/unit/exporter/sql_error.hpp"
 
 namespace faultline::sources {
 namespace {
@@ -116,7 +117,7 @@ TEST_F(ProbeTest, TheRangesAreScatteredOnceMoreWhenTheLastOfSeveralNodesHasJoine
 
 TEST_F(ProbeTest, ATableThatExistsIsScatteredButNotWhileWritesFail) {
   database.has_database = database.exists = true;
-  database.refuses = {{"UPSERT", {ErrorCode::upstream, "57014: canceled"}}};
+  database.refuses = {{"UPSERT", test::sql_error("57014: canceled")}};
   run(seconds{10});
   EXPECT_EQ(database.count("SCATTER"), 0);
   database.refuses.clear();
@@ -126,21 +127,21 @@ TEST_F(ProbeTest, ATableThatExistsIsScatteredButNotWhileWritesFail) {
 
 TEST_F(ProbeTest, ATableThatMayShareRangesWithOthersIsNeverScattered) {
   database.has_database = database.exists = true;
-  database.refuses = {{"ALTER", {ErrorCode::upstream, "0A000: unsupported"}}};
+  database.refuses = {{"ALTER", test::sql_error("0A000: unsupported")}};
   run(seconds{20});
   EXPECT_EQ(database.count("SPLIT"), 2) << "at the start, and when it is time to scatter";
   EXPECT_EQ(database.count("SCATTER"), 0);
 }
 
 TEST_F(ProbeTest, AClusterThatRefusesToSplitTheTableIsProbedAllTheSame) {
-  database.refuses = {{"ALTER", {ErrorCode::upstream, "0A000: unsupported"}}};
+  database.refuses = {{"ALTER", test::sql_error("0A000: unsupported")}};
   warm_up();
   EXPECT_EQ(stats(1, ProbeOperation::write).ok, true);
   EXPECT_EQ(probe.latest().health.error, "");
 }
 
 TEST_F(ProbeTest, AFailureToCreateTheTableIsReportedAndTriedAgain) {
-  database.refuses = {{"CREATE", {ErrorCode::upstream, "XX000: internal error"}}};
+  database.refuses = {{"CREATE", test::sql_error("XX000: internal error")}};
   warm_up();
   EXPECT_THAT(probe.latest().health.error, HasSubstr("cannot create faultline_probe"));
   EXPECT_EQ(stats(1, ProbeOperation::select).ok, true);
@@ -190,7 +191,7 @@ TEST_F(ProbeTest, ANodeThatCannotBeReachedFailsAloneAndItsWritesAreNotAmbiguous)
 
 TEST_F(ProbeTest, AWriteWithoutAnAnswerIsAmbiguousAndResolvedByReadingBack) {
   warm_up();
-  database.refuses = {{"UPSERT", {ErrorCode::upstream, "57014: canceled"}}};
+  database.refuses = {{"UPSERT", test::sql_error("57014: canceled")}};
   run(seconds{1});
   database.refuses.clear();
   run(seconds{1});
@@ -234,10 +235,10 @@ TEST_F(ProbeTest, ATableThatIsDroppedIsCreatedAgainAndWhatWasInItIsLost) {
 TEST_F(ProbeTest, ARefusedLoginOrAMissingPrivilegeSaysNothingAboutTheCluster) {
   warm_up();
   for (const char* verb : {"SELECT", "UPSERT"}) {
-    for (const Error& error : {Error{ErrorCode::unauthorized, "login refused; check x"},
-                               Error{ErrorCode::forbidden, "may not; run GRANT x"},
-                               Error{ErrorCode::upstream, "42703: no such column"},
-                               Error{ErrorCode::upstream, "XX000: internal error"}}) {
+    for (const Error& error :
+         {Error{ErrorCode::unauthorized, "login refused; check x"},
+          Error{ErrorCode::forbidden, "may not; run GRANT x"},
+          test::sql_error("42703: no such column"), test::sql_error("XX000: internal error")}) {
       database.refuses = {{"UPSERT", error}, {verb, error}};
       run(seconds{40});
       EXPECT_EQ(stats(1, ProbeOperation::write).ok, false) << verb;
@@ -275,11 +276,11 @@ TEST_F(ProbeTest, NodesThatCannotBeReachedAreNoReasonToCallRangesUnavailable) {
 
 TEST_F(ProbeTest, AfterAHindranceTheHoldBeginsAgain) {
   warm_up();
-  database.refuses = {{"UPSERT", {ErrorCode::upstream, "57014: canceled"}}};
+  database.refuses = {{"UPSERT", test::sql_error("57014: canceled")}};
   run(seconds{10});
   database.refuses = {{"UPSERT", {ErrorCode::forbidden, "may not"}}};
   run(seconds{2});
-  database.refuses = {{"UPSERT", {ErrorCode::upstream, "57014: canceled"}}};
+  database.refuses = {{"UPSERT", test::sql_error("57014: canceled")}};
   run(seconds{10});
   EXPECT_FALSE(opinion().valid);
   run(seconds{15});
@@ -289,13 +290,12 @@ TEST_F(ProbeTest, AfterAHindranceTheHoldBeginsAgain) {
 TEST(Hindrance, IsWhatSaysNothingOfTheCluster) {
   for (const char* trouble : {"57014: timeout", "40003: ambiguous", "58C00: lost quorum",
                               "XXUUU: lost quorum", "57P01: shutting down"}) {
-    EXPECT_EQ(hindrance_of({ErrorCode::upstream, trouble}), "") << trouble;
+    EXPECT_EQ(hindrance_of(test::sql_error(trouble)), "") << trouble;
   }
   EXPECT_EQ(hindrance_of({ErrorCode::timeout, "no answer"}), "");
   EXPECT_EQ(hindrance_of({ErrorCode::unavailable, "the connection broke"}), "");
-  EXPECT_THAT(hindrance_of({ErrorCode::upstream, "3D000: no database"}),
-              HasSubstr("created again"));
-  EXPECT_THAT(hindrance_of({ErrorCode::upstream, "42703: no column"}), HasSubstr("Drop it"));
+  EXPECT_THAT(hindrance_of(test::sql_error("3D000: no database")), HasSubstr("created again"));
+  EXPECT_THAT(hindrance_of(test::sql_error("42703: no column")), HasSubstr("Drop it"));
   EXPECT_EQ(hindrance_of({ErrorCode::unauthorized, "login refused"}), "login refused");
 }
 

@@ -13,6 +13,7 @@
 #include <gtest/gtest.h>
 
 #include "exporter/sources/session_pool.hpp"
+#include "tests/unit/exporter/sql_error.hpp"
 
 namespace faultline::sources::probed {
 
@@ -67,12 +68,12 @@ struct ProbedDatabase {
       has_database = true;
     }
     const bool about_table = statement.find("ledger") != std::string::npos;
-    if (about_table && !has_database) return Error{ErrorCode::upstream, "3D000: no database"};
+    if (about_table && !has_database) return test::sql_error("3D000: no database");
     if (statement.starts_with("CREATE TABLE")) exists = true;
-    if (about_table && !exists) return Error{ErrorCode::upstream, "42P01: no such relation"};
+    if (about_table && !exists) return test::sql_error("42P01: no such relation");
     if (verb == "UPSERT" && lands_late) {
       late.push_back(statement);
-      return Error{ErrorCode::upstream, "40003: result is ambiguous"};
+      return test::sql_error("40003: result is ambiguous");
     }
     if (verb == "UPSERT") return upsert(statement);
     if (verb != "SELECT" || statement.starts_with("SELECT 1")) return sql::Rows{};

@@ -122,7 +122,8 @@ struct ClosedSession final : sql::Session {
     if (statement.find("SHOW CLUSTER RANGES") != std::string::npos) {
       return sql::Rows{{"7", "1,2,3", "/Table/3"}};
     }
-    return Error{ErrorCode::forbidden, "closed"};
+    return Error{
+        .code = ErrorCode::forbidden, .message = "closed", .cause = ErrorCause::internals_closed};
   }
   std::int64_t generation() const override { return 1; }
   std::string server_version() const override { return version; }
