@@ -284,6 +284,7 @@ void visit_fields(const ClusterSnapshot&, const Visit& field) {
   field("experiments", &ClusterSnapshot::experiments);
   field("outage", &ClusterSnapshot::outage);
   field("outlook", &ClusterSnapshot::outlook, kCanWait);
+  field("reservations", &ClusterSnapshot::reservations);
   // It follows from the snapshots that are sent.
   field("judgement", &ClusterSnapshot::judgement, kCanWait);
 }

@@ -8,6 +8,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/result.hpp"
 #include "common/cluster/fault.hpp"
 #include "common/cluster/judgement.hpp"
 #include "common/cluster/probe.hpp"
@@ -223,7 +224,19 @@ struct SourceHealth {
   std::optional<WallTime> read_at;  ///< Last good read.
   std::optional<double> took_ms;    ///< Duration of the last read, good or not.
   bool stale = false;
-  std::string off = {};  ///< Why it is not asked at present; empty when it is.
+  std::string off = {};                  ///< Why it is not asked at present; empty when it is.
+  ErrorCause cause = ErrorCause::other;  ///< Of `error`. It is not part of the JSON.
+};
+
+/// A yes that is kept for its holder: until it ends, its nodes count as gone in other questions.
+struct Reservation {
+  std::string id;
+  std::vector<NodeId> nodes;
+  std::string holder;  ///< As the client gave it: text, and no proof of identity.
+  WallTime since;
+  WallTime until;  ///< It ends earlier if its nodes have restarted and caught up.
+  FAULTLINE_FIELDS(id, nodes, holder, since, until);
+  bool operator==(const Reservation&) const = default;
 };
 
 struct ClusterSnapshot {
@@ -248,8 +261,9 @@ struct ClusterSnapshot {
   Healing healing;
   std::vector<ExperimentView> experiments;  ///< Those that run, or ended in the last minute.
   Outage outage;
-  std::vector<Outlook> outlook;  ///< By time.
-  Judgement judgement;           ///< Written by common/judge.
+  std::vector<Outlook> outlook;                ///< By time.
+  Judgement judgement;                         ///< Written by common/judge.
+  std::vector<Reservation> reservations = {};  ///< Oldest first.
 };
 
 using SnapshotPtr = std::shared_ptr<const ClusterSnapshot>;

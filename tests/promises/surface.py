@@ -57,7 +57,8 @@ def of_help(command: list[str]) -> Iterator[Item]:
 
 
 def of_exporter_routes(root: pathlib.Path) -> Iterator[Item]:
-    source = "".join(path.read_text() for path in sorted(root.glob("exporter/stream/*pp")))
+    paths = [*root.glob("exporter/stream/*pp"), *root.glob("common/api/*.hpp")]
+    source = "".join(path.read_text() for path in sorted(paths))
     yield from each("route exporter", ["/", "/metrics", *re.findall(r'Path = "(/[^"]+)"', source)])
     yield from each("parameter exporter", re.findall(r'query\.\w+\(\s*"([\w\[\]]+)"', source))
 

@@ -87,6 +87,10 @@ export interface Snapshot {
    * By time; empty without descriptors, and while chaosd does not answer.
    */
   outlook?: Outlook[];
+  /**
+   * Nodes that somebody is about to stop, oldest first. They count as gone in questions, and not in the verdict.
+   */
+  reservations?: Reservation[];
   judgement?: Judgement;
 }
 export interface Cluster {
@@ -897,6 +901,25 @@ export interface Outlook {
    * With a voter missing, quorum or not.
    */
   ranges_underreplicated: number;
+}
+/**
+ * A yes that is kept for its holder.
+ */
+export interface Reservation {
+  id: string;
+  /**
+   * Empty: it was stored and cannot be read, so no answer is yes until it ends.
+   */
+  nodes: number[];
+  /**
+   * As the client gave it; no proof of identity.
+   */
+  holder: string;
+  since_ms: number;
+  /**
+   * It ends earlier if its nodes have restarted and caught up, or if it is released.
+   */
+  until_ms: number;
 }
 /**
  * Recordings of earlier releases do not have it.
