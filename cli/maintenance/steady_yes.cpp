@@ -11,6 +11,8 @@ namespace faultline::cli {
 namespace {
 
 constexpr milliseconds kAskEvery{1'000};
+/// Beside a node that is cut off, a liveness check takes over a second.
+constexpr milliseconds kConfirmingTakes{3'000};
 constexpr milliseconds kRepeatAfter{30'000};
 
 }  // namespace
@@ -26,7 +28,8 @@ bool SteadyYes::is_decisive(SteadyTime asked) const {
 
 milliseconds SteadyYes::patience(SteadyTime now) const {
   // A limit that is too short for any evidence still gets one whole question.
-  return !answer_ ? milliseconds::max() : std::max(limit_ - waited(now), kAskEvery);
+  if (!answer_) return milliseconds::max();
+  return std::max(limit_ - waited(now), yes_since_ ? kConfirmingTakes : kAskEvery);
 }
 
 milliseconds SteadyYes::pause(SteadyTime now) const {
@@ -64,7 +67,9 @@ std::string SteadyYes::hear(CanIAnswer answer, SteadyTime asked, SteadyTime now)
     yes_since_ = word == AdviceAnswer::yes ? std::optional{yes_since_.value_or(now)} : std::nullopt;
     is_over_ = yes_since_ && is_decisive(asked);
   }
-  if (is_late && !is_over_) end_at_limit(asked);
+  // The yes has become old enough during this question, so one more decides.
+  const bool needs_one_more = !is_cut && yes_since_ && is_decisive(now);
+  if (is_late && !is_over_ && !needs_one_more) end_at_limit(asked);
   if (is_over_) return "";
 
   const auto line = yes_since_

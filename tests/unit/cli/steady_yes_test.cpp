@@ -53,6 +53,20 @@ TEST(SteadyYes, AtTheLimitTheLastAnswerCountsAndAYoungYesIsUnknown) {
   EXPECT_THAT(young.wait.answer().reason, HasSubstr("yes for only 2 s of 10 s"));
 }
 
+TEST(SteadyYes, AYesThatBecomesOldEnoughDuringTheLastQuestionGetsOneMore) {
+  const auto at = [](int ms) { return SteadyTime{milliseconds{ms}}; };
+  for (const auto last : {AdviceAnswer::yes, AdviceAnswer::no}) {
+    Waited waited{3, 2, "nyy"};
+    auto answer = waited.wait.answer();
+    EXPECT_FALSE(waited.wait.is_decisive(at(2'500)));
+    waited.wait.hear(answer, at(2'500), at(3'500));
+    EXPECT_EQ(waited.end(), "goes on");
+    answer.answer = last;
+    waited.wait.hear(answer, at(3'500), at(4'500));
+    EXPECT_EQ(waited.end(), to_string(last));
+  }
+}
+
 TEST(SteadyYes, SaysWhatItWaitsForWhenThatChanges) {
   EXPECT_THAT(Waited(60, 2, "nnnuyyy").lines,
               ElementsAre("[0 s] Waiting: it is no.", "[3 s] Waiting: it is unknown.",
