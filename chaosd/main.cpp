@@ -152,7 +152,7 @@ int serve(const ChaosdConfig& config, const Signals& signals) {
   TargetBoard board{config.runtime, feed, made->hosts()};
   auto watches = make_watches(*made, board, ledger, clock);
   net::HttpClient client{book};
-  ExporterClient exporter_client{config.exporter.value_or(net::HttpService{}), client, clock};
+  HttpExporter exporter_client{config.exporter.value_or(net::HttpService{}), book, clock};
   Exporter* const exporter = config.exporter ? &exporter_client : nullptr;
   PrometheusQueries prometheus{config.prometheus.value_or(net::HttpService{}), client, clock};
   Lever lever{config.state_dir, clock};

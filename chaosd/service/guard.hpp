@@ -20,7 +20,7 @@ struct Injection {
 };
 
 /// Plans every fault before it is injected, and decides whether it may be. Asks the exporter, so
-/// that a call may block for ExporterClient::kImpactLimit and twice kEvidenceLimit, and for
+/// that a call may block for HttpExporter::kImpactLimit and twice kEvidenceLimit, and for
 /// kLeaseholdersLimit if a selection needs it: called from the PlanDesk, the fault workers and the
 /// ExperimentRunner, never from a thread of the HTTP server. Any of these threads.
 class Guard {
