@@ -24,14 +24,18 @@ PATIENTLY = ("--wait=50s", "--stable=0s")
 def assert_valid(document):
     """Each part against the schema that it refers to."""
     schema = (ROOT / "schema/reservations.schema.json").read_text()
-    jsonschema.validate(document, json.loads(re.sub(r'"\$ref": "\w[^"]*"', '"type": "object"', schema)))
+    jsonschema.validate(
+        document, json.loads(re.sub(r'"\$ref": "\w[^"]*"', '"type": "object"', schema))
+    )
     for one in filter(None, document.get("reservations", [document.get("reservation")])):
         picture.assert_valid(one, "Reservation")
     return document
 
 
 def reserve(daemon, query, **more):
-    return wire.call(f"{daemon.url}{ROUTE}?duration_ms=600000&wait_ms=25000&{query}", "POST", **more)
+    return wire.call(
+        f"{daemon.url}{ROUTE}?duration_ms=600000&wait_ms=25000&{query}", "POST", **more
+    )
 
 
 def listed(daemon, query=""):
@@ -95,10 +99,22 @@ def test_it_is_shown_and_binds_the_guard_but_is_no_outage(stand):
     node, holder = truth.node_ids(stand.cluster.nodes)[3], 'ops & "café" <1+1>'
     said = run(stand, "can-i", "stop", str(node), "--reserve=2h", f"--holder={holder}", *PATIENTLY)
     assert f"Reserved n{node} for {holder} (r-" in said and "cannot be kept" not in said
-    picture.state_when(stand.exporter, lambda now: now["reservations"] and picture.settled(now), 60, "it is shown in a healthy cluster")
+    picture.state_when(
+        stand.exporter,
+        lambda now: now["reservations"] and picture.settled(now),
+        60,
+        "it is shown in a healthy cluster",
+    )
     assert re.search(rf"RESERVED .*\nn{node} +{re.escape(holder)} ", run(stand, "status"))
-    assert wire.metrics(stand.exporter).value("faultline_node_reserved", node_id=node, holder=holder) == 1
-    until(lambda: wire.metrics(stand.exporter).value("faultline_survives", level="node"), 60, "no survival alert")
+    assert (
+        wire.metrics(stand.exporter).value("faultline_node_reserved", node_id=node, holder=holder)
+        == 1
+    )
+    until(
+        lambda: wire.metrics(stand.exporter).value("faultline_survives", level="node"),
+        60,
+        "no survival alert",
+    )
 
     def guard(number):
         order = {"kind": "pause", "target": stand.cluster.node(number).name, "duration_s": 5}
@@ -106,7 +122,9 @@ def test_it_is_shown_and_binds_the_guard_but_is_no_outage(stand):
 
     until(lambda: guard(3)["verdict"] == "allow", 60, "a fault on that node is allowed")
     assert guard(1)["verdict"] == "needs_acceptance"
-    until(lambda: f"reserved by {holder}" in " ".join(guard(1)["reasons"]), 60, "the guard says why")
+    until(
+        lambda: f"reserved by {holder}" in " ".join(guard(1)["reasons"]), 60, "the guard says why"
+    )
     assert "has no reservation of" in run(stand, "release", f"n{node}", code=2)
     assert "Released" in run(stand, "release", f"n{node}", f"--holder={holder}")
     assert listed(stand.exporter) == []
@@ -145,7 +163,11 @@ def test_the_routes_refuse_other_sites_and_invalid_requests(stand):
     daemon = stand.exporter
     held = until(lambda: reserve(daemon, "nodes=1").json["reservation"], 60, "it is reserved")
     its_url = f"{daemon.url}{ROUTE}/{held['id']}"
-    for headers in ({"Origin": "https://other.example"}, {"Origin": "null"}, {"Host": "other.example"}):
+    for headers in (
+        {"Origin": "https://other.example"},
+        {"Origin": "null"},
+        {"Host": "other.example"},
+    ):
         wire.problem(reserve(daemon, "nodes=1", headers=headers), 403)
         wire.problem(wire.call(its_url, "DELETE", headers=headers), 403)
     for query in ("", "nodes=9", "nodes=1&holder=" + "x" * 201):
@@ -170,7 +192,9 @@ def test_each_target_has_its_own_and_keeps_them_through_a_reload(stand, tmp_path
         write_targets(2)
         assert wire.call(daemon.url + "/-/reload", "POST").status == 200
         assert answer(daemon, "nodes=1&target=a") == "no"
-        said = faultline("can-i", "stop", "n1", "--reserve=1s", *PATIENTLY, f"--exporter={daemon.url}")
+        said = faultline(
+            "can-i", "stop", "n1", "--reserve=1s", *PATIENTLY, f"--exporter={daemon.url}"
+        )
         assert "cannot be kept if the exporter restarts: it has no --reservations.dir" in said
         until(lambda: not listed(daemon), 30, "its time is over")
     finally:
@@ -192,7 +216,9 @@ def test_a_node_that_is_cut_off_may_stop_also_if_it_is_the_one_that_is_asked(sta
     node, name = stand.cluster.node(3), f"n{truth.node_ids(stand.cluster.nodes)[3]}"
     stand.api.post_accepting({"kind": "net.isolate", "target": node.name, "duration_s": 300})
     try:
-        picture.state_when(stand.exporter, lambda now: len(now["connectivity"]["cuts"]) == 2, 90, "the cut shows")
+        picture.state_when(
+            stand.exporter, lambda now: len(now["connectivity"]["cuts"]) == 2, 90, "the cut shows"
+        )
         run(stand, "can-i", "stop", name, *PATIENTLY)
         faultline("can-i", "stop", name, *PATIENTLY, f"--cockroach.sql={node.address}")
     finally:
