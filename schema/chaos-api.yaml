@@ -470,6 +470,7 @@ paths:
           description: |
             A step is not possible now (a target has an open fault or is not running, or the lever is engaged), the steady state does
             not hold, too many experiments are open, or plans must be accepted. In the last case `code` is plan_not_accepted, with `plan_hash` and `plans`.
+            Also if an expectation of an experiment without a schedule needs the probe, which has not begun to write; if the probe is off, that is 422.
           content:
             application/problem+json:
               schema:
@@ -1270,7 +1271,7 @@ components:
     Expectations:
       type: object
       additionalProperties: false
-      description: "What every run must keep. The exporter's report of the run judges it. Null: not expected. One that needs the probe is refused with 422 while the probe is off, and, without a schedule, with 409 until it has begun to write."
+      description: "What every run must keep. The exporter's report of the run judges it. Null: not expected."
       properties:
         ranges_without_quorum: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: "At most, at any time."}
         writes_lost: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At most; of the writes that were acknowledged to the exporter's probe.}

@@ -154,7 +154,7 @@ export interface Experiment {
   last_run: ExperimentRun | null;
 }
 /**
- * What every run must keep. The exporter's report of the run judges it. Null: not expected. One that needs the probe is refused with 422 while the probe is off, and, without a schedule, with 409 until it has begun to write.
+ * What every run must keep. The exporter's report of the run judges it. Null: not expected.
  */
 export interface Expectations {
   /**
