@@ -13,9 +13,10 @@ faultline_library(faultline_cli
     commands/advice.cpp commands/can_i.cpp commands/completion.cpp commands/consent.cpp
     commands/demo.cpp commands/direct_flags.cpp commands/doctor.cpp commands/fault.cpp
     commands/flags.cpp commands/heal.cpp commands/helper_image.cpp commands/launch_flags.cpp
-    commands/manual.cpp commands/plan.cpp commands/reports.cpp commands/reverting.cpp
-    commands/run.cpp commands/run_files.cpp commands/run_preview.cpp commands/scenario_run.cpp
-    commands/scenarios.cpp commands/status.cpp commands/up.cpp
+    commands/manual.cpp commands/plan.cpp commands/release.cpp commands/reports.cpp
+    commands/reverting.cpp commands/rolling_restart.cpp commands/run.cpp commands/run_files.cpp
+    commands/run_preview.cpp commands/scenario_run.cpp commands/scenarios.cpp commands/status.cpp
+    commands/up.cpp
     containers/attached.cpp containers/container.cpp containers/discovery.cpp containers/engine.cpp
     containers/helper_image.cpp containers/name_keeper.cpp containers/wiring.cpp
     doctor/checks.cpp doctor/from_here.cpp doctor/grants.cpp doctor/range_checks.cpp
@@ -24,17 +25,17 @@ faultline_library(faultline_cli
     launch/child.cpp launch/cluster_access.cpp launch/demo_cluster.cpp launch/folders.cpp
     launch/left_faults.cpp launch/ports.cpp launch/process_id.cpp launch/readiness.cpp
     launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp launch/wiring.cpp
-    maintenance/steady_yes.cpp maintenance/stop_answer.cpp
+    maintenance/holder.cpp maintenance/joining_nodes.cpp maintenance/steady_yes.cpp
+    maintenance/stop_answer.cpp
     program/guide.cpp program/installation.cpp program/program.cpp program/session.cpp
     program/settings.cpp
+    restart/placeholders.cpp restart/restart_process.cpp restart/restart_tracker.cpp
+    restart/rolling_restart.cpp
     scenario/scenario_file.cpp scenario/scenario_library.cpp scenario/scenario_values.cpp
     scenario/schema_check.cpp
     view/advice_text.cpp view/fault_text.cpp view/live_text.cpp view/plan_text.cpp
-    view/report_text.cpp view/status_text.cpp view/table.cpp view/words.cpp
+    view/report_text.cpp view/restart_text.cpp view/status_text.cpp view/table.cpp view/words.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/scenario_schema.cpp
-    commands/release.cpp maintenance/holder.cpp maintenance/joining_nodes.cpp
-    commands/rolling_restart.cpp view/restart_text.cpp
-    restart/placeholders.cpp restart/restart_process.cpp restart/restart_tracker.cpp restart/rolling_restart.cpp
   LINKS faultline_common faultline_exporter chaosd_engine)
 
 faultline_program(cli OUTPUT faultline SOURCES main.cpp LINKS faultline_cli)

@@ -1,4 +1,5 @@
 import pytest
+
 from check_includes import problems_of
 
 
