@@ -3,17 +3,19 @@
 #include <nlohmann/json.hpp>
 
 #include "common/wire/json_write.hpp"
+#include "common/wire/member_json.hpp"
 
 namespace faultline::cli {
 
 client::Received<ClusterSnapshot> with_judgement(client::Received<ClusterSnapshot> state,
                                                  judge::Judge& judge) {
-  if (state.document.contains("judgement")) return state;
+  if (state.document.contains(wire::key_of<&ClusterSnapshot::judgement>())) return state;
   judge.see(state);
-  state.document["judgement"] = wire::to_json(state.judgement);
+  state.document[wire::key_of<&ClusterSnapshot::judgement>()] = wire::to_json(state.judgement);
   for (std::size_t i = 0; i < state.nodes.size(); ++i) {
-    auto& node = state.document["nodes"][i];
-    if (node.is_object()) node["status"] = wire::to_json(state.nodes[i].status);
+    auto& node = state.document[wire::key_of<&ClusterSnapshot::nodes>()][i];
+    if (node.is_object())
+      node[wire::key_of<&NodeView::status>()] = wire::to_json(state.nodes[i].status);
   }
   return state;
 }
