@@ -76,10 +76,7 @@ Result<std::unique_ptr<DirectSource>> DirectFlags::source(
   config::Options options{"faultline", ""};
   exporter::add_cluster_flags(options, cluster);
   const auto read = options.read(given_, variable_named);
-  if (read.exit_code) {  // "faultline: " and a line end around the sentence.
-    const auto begin = read.text.find(' ') + 1;
-    return Error{ErrorCode::invalid, read.text.substr(begin, read.text.find('\n') - begin)};
-  }
+  if (read.exit_code) return Error{ErrorCode::invalid, read.error};
   const auto& flags = exporter::cluster_flags();
   const bool any = std::any_of(flags.begin(), flags.end(), [&](const auto& flag) {
     // COCKROACH_URL may be set for other programs.
