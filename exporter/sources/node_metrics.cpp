@@ -245,7 +245,9 @@ void MetricsSource::read_over_sql(const std::vector<Member>& members,
     const auto now = std::chrono::steady_clock::now();
     if (now >= deadline) break;
     const bool was_late = late.contains(*next);
-    auto vars = over_sql(*next, was_late ? deadline : std::min(deadline, now + kIdentifyBudget));
+    const bool is_alone = all_fail && asked.size() == 1;  // As behind a load balancer.
+    auto vars = over_sql(
+        *next, was_late || is_alone ? deadline : std::min(deadline, now + kIdentifyBudget));
     last_read_over_sql_ = *next;
     NodeMetrics page{{}, {}, {}, clock_.wall()};
     auto& known = known_.at(*next);

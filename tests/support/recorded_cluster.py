@@ -8,6 +8,7 @@ import contextlib
 import csv
 import dataclasses
 import datetime
+import functools
 import gzip
 import pathlib
 import re
@@ -49,6 +50,11 @@ QUORUM_LOST = State("quorum-lost", running=(1,), leases=(0, 22, 13), quorum=Fals
 
 class RefusedError(Exception):
     """An error of the server: its SQLSTATE and its message."""
+
+
+@functools.lru_cache(maxsize=8)
+def gauges_of(page):
+    return re.findall(r'^(\w+)(?:\{store="(\d+)"\})? (\S+)$', page, flags=re.MULTILINE)
 
 
 def timestamp(seconds):
@@ -161,7 +167,7 @@ class RecordedCluster:
         self.version = next(
             row["value"] for row in self.rows("node_build_info", 1) if row["field"] == "Build"
         )
-        self.statements, self.ports, self.expired_at = [], {}, {}
+        self.statements, self.ports, self.expired_at, self.unpacked = [], {}, {}, {}
         self.become(state)
 
     def address(self, node):
@@ -202,8 +208,12 @@ class RecordedCluster:
 
     def page(self, node, url):
         if url.path == "/_status/vars":
-            packed = (RECORDED / f"{self.state.pages}-n{node}.prom.gz").read_bytes()
-            return 200, self.moved_here(gzip.decompress(packed).decode())
+            name = f"{self.state.pages}-n{node}.prom.gz"
+            if name not in self.unpacked:  # Unpacking takes longer than a node would.
+                self.unpacked[name] = self.moved_here(
+                    gzip.decompress((RECORDED / name).read_bytes()).decode()
+                )
+            return 200, self.unpacked[name]
         if url.path != "/health":
             return 404, ""
         if "ready=1" in url.query and not self.state.quorum:
@@ -213,8 +223,7 @@ class RecordedCluster:
     def rows(self, table, node):
         """The tables about the node that is asked were recorded of n1."""
         if table == "node_metrics":  # The same gauges as on the page.
-            page = self.page(node, urlsplit("/_status/vars"))[1]
-            gauges = re.findall(r'^(\w+)(?:\{store="(\d+)"\})? (\S+)$', page, flags=re.MULTILINE)
+            gauges = gauges_of(self.page(node, urlsplit("/_status/vars"))[1])
             return [
                 {"store_id": store or None, "name": name.replace("_", "."), "value": value}
                 for name, store, value in gauges
@@ -227,6 +236,8 @@ class RecordedCluster:
         return [row for row in rows if self.with_solo or row.get("table_name") != "solo"]
 
     def as_of_now(self, row):
+        if "value" in row:  # One of thousands of gauges, which have no times.
+            return list(row.values())
         node = int(row.get("node_id", 0))
         expires_at = self.expired_at.get(node, time.time() + 7)
         changes = {
