@@ -36,8 +36,9 @@ ReservationRecord unread_record(const std::string& id, const std::filesystem::pa
 
 bool is_plausible(const ReservationRecord& record, const std::string& id) {
   const auto& stored = record.reservation;
-  return stored.id == id && stored.nodes.size() == record.started.size() &&
-         WallTime{} <= stored.since && stored.since < stored.until;
+  return record.v == ReservationRecord{}.v && stored.id == id &&
+         stored.nodes.size() == record.started.size() && WallTime{} <= stored.since &&
+         stored.since < stored.until;
 }
 
 ReservationRecord record_in(const std::filesystem::path& path) {

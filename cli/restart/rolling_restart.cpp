@@ -233,15 +233,13 @@ void RollingRestart::run_commands() {
 
 RollingRestart::Step RollingRestart::see_batch_back() {
   if (const auto away = tracker_.in_stage(RestartStage::restarting); !away.empty()) {
-    return Obstacle{node_names(away) + (away.size() == 1 ? " has" : " have") +
-                        " not come back with a new start time",
+    return Obstacle{nodes_with_verb(away, "has", "have") + " not come back with a new start time",
                     RestartResult::failed};
   }
   const auto behind = tracker_.in_stage(RestartStage::catching_up);
   if (behind.empty()) return std::nullopt;
-  return Obstacle{catching_up_.empty()
-                      ? node_names(behind) + (behind.size() == 1 ? " is" : " are") + " not ready"
-                      : catching_up_};
+  return Obstacle{catching_up_.empty() ? nodes_with_verb(behind, "is", "are") + " not ready"
+                                       : catching_up_};
 }
 
 void RollingRestart::release() {

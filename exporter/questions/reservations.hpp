@@ -17,7 +17,8 @@ namespace faultline::questions {
 struct ReservationRecord {
   Reservation reservation;        ///< Without nodes: it was stored, and cannot be read.
   std::vector<WallTime> started;  ///< When each node had last started, by its own clock.
-  FAULTLINE_FIELDS(reservation, started);
+  std::int64_t v = 1;             ///< The version of its stored format.
+  FAULTLINE_FIELDS(reservation, started, v);
 };
 
 /// Where reservations survive a restart of the exporter. Any thread.
