@@ -1,14 +1,11 @@
 # Pistache's async.h names a member that does not exist, in a template that is never used. Compilers from Clang 19 and GCC 15 on
-# refuse that, so they get a copy of the header with the right name.
-if((CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 19) OR
-   (CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 15))
-  find_file(PISTACHE_ASYNC_H pistache/async.h HINTS ${PISTACHE_INCLUDE_DIRS} REQUIRED)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PISTACHE_ASYNC_H})
-  file(READ ${PISTACHE_ASYNC_H} header)
-  string(REGEX REPLACE "this->chain_(;[ \n]*core->state = State::Fulfilled;[ \n]*for \\(const auto& req : chainCore)" "chainCore\\1"
-    header "${header}")
-  set(corrected ${PROJECT_BINARY_DIR}/corrected/pistache/async.h)
-  file(WRITE ${corrected}.new "${header}")
-  file(COPY_FILE ${corrected}.new ${corrected} ONLY_IF_DIFFERENT)
-  set_property(TARGET PkgConfig::PISTACHE PROPERTY INTERFACE_INCLUDE_DIRECTORIES ${PROJECT_BINARY_DIR}/corrected ${PISTACHE_INCLUDE_DIRS})
-endif()
+# refuse that, and so does clang-tidy whatever the compiler is. All get a copy of the header with the right name.
+find_file(PISTACHE_ASYNC_H pistache/async.h HINTS ${PISTACHE_INCLUDE_DIRS} REQUIRED)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PISTACHE_ASYNC_H})
+file(READ ${PISTACHE_ASYNC_H} header)
+string(REGEX REPLACE "this->chain_(;[ \n]*core->state = State::Fulfilled;[ \n]*for \\(const auto& req : chainCore)" "chainCore\\1"
+  header "${header}")
+set(corrected ${PROJECT_BINARY_DIR}/corrected/pistache/async.h)
+file(WRITE ${corrected}.new "${header}")
+file(COPY_FILE ${corrected}.new ${corrected} ONLY_IF_DIFFERENT)
+set_property(TARGET PkgConfig::PISTACHE PROPERTY INTERFACE_INCLUDE_DIRECTORIES ${PROJECT_BINARY_DIR}/corrected ${PISTACHE_INCLUDE_DIRS})
