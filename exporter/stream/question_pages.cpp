@@ -105,16 +105,16 @@ ClusterPage question_page(std::string_view path) {
 }
 
 Reply reserve_page(const Subject& subject, Query& query) {
-  using Request = api::ReserveRequest;
-  Request request{asked_nodes(query, subject.cluster->board().latest().get()),
-                  milliseconds{query.number("duration_ms", 0, Request::kDurationMin.count(),
-                                            Request::kDurationMax.count())},
+  using Reserve = api::ReserveRequest;
+  Reserve request{asked_nodes(query, subject.cluster->board().latest().get()),
+                  milliseconds{query.number("duration_ms", 0, Reserve::kDurationMin.count(),
+                                            Reserve::kDurationMax.count())},
                   query.one("holder").value_or("")};
   if (request.duration.count() == 0) {
     query.fail("duration_ms", "is missing; say for how long, as duration_ms=600000");
   }
-  if (request.holder.size() > Request::kHolderBytesMax) {
-    query.fail("holder", "is too long; use at most " + counted(Request::kHolderBytesMax, "byte"));
+  if (request.holder.size() > Reserve::kHolderBytesMax) {
+    query.fail("holder", "is too long; use at most " + counted(Reserve::kHolderBytesMax, "byte"));
   }
   if (trimmed(request.holder).empty()) request.holder = "unknown";
   return reply_to(request, subject, query);
