@@ -93,14 +93,14 @@ class Cluster:
     """On ports of this machine, or with a `network` (network.py) each node in its own. `profile`: the release that the
     simulator plays, `parts.PROFILE` unless given. `stores`: of each node."""
 
-    def __init__(self, directory, nodes=3, time_scale=None, profile=None, network=None, stores=1):
+    def __init__(self, directory, nodes=3, time_scale=None, profile=None, network=None, stores=1, localities=LOCALITIES):
         self.directory = pathlib.Path(directory)
         self.directory.mkdir(parents=True, exist_ok=True)
         self.network = network
         ports = [26257] * nodes + [8080] * nodes if network else free_ports(2 * nodes)
         scale, played = (time_scale, profile or parts.PROFILE) if is_simulated() else (None, None)
         self.nodes = parts.plan_nodes(cockroach_binary(), self.directory, ports[:nodes], ports[nodes:],
-                                      LOCALITIES[:nodes], scale, played, network.hosts if network else None, stores)
+                                      localities[:nodes], scale, played, network.hosts if network else None, stores)
         self._children = {}
 
     def _launch(self, node):

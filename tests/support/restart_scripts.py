@@ -3,9 +3,10 @@
 import shlex
 
 import truth
+from cluster import Cluster
 
 
-def write_restart_scripts(cluster, down_s=0):
+def write_restart_scripts(cluster: Cluster, down_s: int = 0) -> list[str]:
     """Returns the command, with {id}. Each script drains its node, starts it in the background,
     and appends the node's id to the file `restarted`."""
     rows = truth.ask(cluster.node(1), "SELECT address, node_id FROM crdb_internal.gossip_nodes")

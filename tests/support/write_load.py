@@ -21,7 +21,7 @@ def connect(address, timeout="1s"):
 class WriteLoad:
     """Each table has the column `id`."""
 
-    def __init__(self, addresses, tables):
+    def __init__(self, addresses: list[str], tables: list[str]) -> None:
         self.addresses = addresses
         self.written = {table: set() for table in tables}  # The seconds in which it took a write.
         self.ending = threading.Event()
