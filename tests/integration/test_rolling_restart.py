@@ -20,7 +20,11 @@ def cluster(tmp_path_factory):
     cluster = Cluster(tmp_path_factory.mktemp("cluster"))
     try:
         first = cluster.start().node(1)
-        until(lambda: {len(each) for each in truth.placement(first).values()} == {3}, 180, "three replicas")
+        until(
+            lambda: {len(each) for each in truth.placement(first).values()} == {3},
+            180,
+            "three replicas",
+        )
         cluster.command = write_restart_scripts(cluster)
         yield cluster
     finally:
@@ -34,7 +38,14 @@ def argv(cluster, *words):
 
 
 def restart(cluster, *words, code):
-    done = subprocess.run(argv(cluster, *words), stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=900, check=False)
+    done = subprocess.run(
+        argv(cluster, *words),
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        timeout=900,
+        check=False,
+    )
     assert done.returncode == code, done.stdout + done.stderr
     return done
 
@@ -75,7 +86,11 @@ def test_a_command_ends_at_its_deadline_with_its_children(cluster, tmp_path):
     script = f"trap '' TERM; sleep 900 & echo $! >{tmp_path}/pid; wait"
     said = restart(cluster, "n2", "--yes", "--command-timeout=5s", "--", "sh", "-c", script, code=1)
     assert "the command for n2 did not end within 5 s" in said.stdout
-    until(lambda: not any(command_line(int((tmp_path / "pid").read_text()))), 30, "its child has ended")
+    until(
+        lambda: not any(command_line(int((tmp_path / "pid").read_text()))),
+        30,
+        "its child has ended",
+    )
 
 
 def test_it_goes_on_after_ctrl_c_and_kill_and_restarts_the_node_of_its_url(cluster, tmp_path):
@@ -84,17 +99,34 @@ def test_it_goes_on_after_ctrl_c_and_kill_and_restarts_the_node_of_its_url(clust
     flags = ["--yes"]
     for count, (number, code) in enumerate([(signal.SIGINT, 130), (signal.SIGKILL, -9)], 1):
         pids = [node.pid for node in cluster.nodes]
-        run = Process("restart", argv(cluster, *flags, "--", *cluster.command), tmp_path / f"{count}.log")
+        run = Process(
+            "restart", argv(cluster, *flags, "--", *cluster.command), tmp_path / f"{count}.log"
+        )
         try:
-            until(lambda run=run, count=count: run.must_run() or len(log.read_text().split()) == count, 300, "a command runs")
+            until(
+                lambda run=run, count=count: (
+                    run.must_run() or len(log.read_text().split()) == count
+                ),
+                300,
+                "a command runs",
+            )
             run.signal(number)
             assert run.wait(120) and run.exit_code == code, run.log.read_text()
         finally:
             run.kill()
         assert "There is no exporter" in run.log.read_text()
         flags = ["--yes", *re.search(r"--started-before \S+Z", run.log.read_text())[0].split()]
-        until(lambda pids=pids: [node.pid for node in cluster.nodes] != pids and all(node.ready() for node in cluster.nodes), 120, "the command was not cut short")
-    summary = json.loads(restart(cluster, *flags, "--output=json", "--", *cluster.command, code=0).stdout)
+        until(
+            lambda pids=pids: (
+                [node.pid for node in cluster.nodes] != pids
+                and all(node.ready() for node in cluster.nodes)
+            ),
+            120,
+            "the command was not cut short",
+        )
+    summary = json.loads(
+        restart(cluster, *flags, "--output=json", "--", *cluster.command, code=0).stdout
+    )
     assert sorted(log.read_text().split()) == ["1", "2", "3"]
     assert [node["stage"] for node in summary["nodes"]] == ["restarted"] * 3
     [last] = [node for node in summary["nodes"] if node["batch"]]
