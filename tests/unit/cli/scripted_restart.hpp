@@ -22,6 +22,8 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
       added.started_at = from_ms(id);
     }
   }
+  ScriptedRestart(const ScriptedRestart&) = delete;
+  ScriptedRestart& operator=(const ScriptedRestart&) = delete;
 
   NodeView& node(int id) { return snapshot.nodes.at(static_cast<std::size_t>(id) - 1); }
   void after(int seconds, std::function<void()> event) {
