@@ -70,22 +70,22 @@ FromHere look_from_here(const ClusterSnapshot& state, net::AddressBook& book,
   FromHere seen;
   net::HttpClient client{book};
   std::vector<std::int64_t> ids;
-  std::vector<net::HttpRequest> requests;
+  std::vector<net::HttpRequest> greetings;
   for (const auto& node : state.nodes) {
     const auto address = node.http_address.value_or("");
     if (address.empty() || node.liveness.state == Liveness::decommissioned) continue;
     ids.push_back(node.id.value);
     // Any reaction will do, as it is not known whether the port wants TLS.
-    requests.push_back({.endpoint = address, .greeting = "GET /health HTTP/1.0\r\n\r\n"});
+    greetings.push_back({.endpoint = address, .greeting = "GET /health HTTP/1.0\r\n\r\n"});
   }
-  const auto answers = client.call_all(requests, std::chrono::steady_clock::now() + kReachMost);
+  const auto answers = client.call_all(greetings, std::chrono::steady_clock::now() + kReachMost);
   const SystemClock clock;
   sources::NodeHttp nodes{book, certs_dir, clock};
   const auto deadline = std::chrono::steady_clock::now() + kPageMost;
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (!answers[i]) seen.unreachable[ids[i]] = answers[i].error().message;
     if (!answers[i] || seen.licence_seconds) continue;
-    const auto request = nodes.request(requests[i].endpoint, "/_status/vars", kPageLimit);
+    const auto request = nodes.request(greetings[i].endpoint, "/_status/vars", kPageLimit);
     if (!request) continue;
     const auto page = client.call(*request, deadline);
     if (page && page->status == 200) seen.licence_seconds = licence_in(page->body);
