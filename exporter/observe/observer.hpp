@@ -33,7 +33,7 @@ class Observer {
     std::vector<poll::Pace*> of_replicas = {};
     /// Told after each look whether the cluster is well and nothing happens.
     std::function<void(bool)> set_calm = {};
-    /// Told of each look; returns the reservations that remain after it.
+    /// Called with each new state of the cluster. Returns the reservations that have not ended.
     std::function<std::vector<Reservation>(const ImpactBasis&)> follow_reservations = {};
   };
 

@@ -41,8 +41,8 @@ inline constexpr std::size_t kImpactRangesMax = 200;
 
 /// Adds whether it can be done. No: some range has no quorum even if all nodes in doubt are up.
 /// Yes: every range has one on the nodes that have shown life since the question, and liveness
-/// records and descriptors are as new. Between the two it cannot be told, and is `pending` unless
-/// waiting cannot make it a yes. Pure.
+/// records and descriptors are newer than the question too. Otherwise the answer is `cannot_tell`,
+/// with `pending` set if waiting could still turn it into a yes. Pure.
 [[nodiscard]] Impact with_answer(Impact impact, const ImpactBasis& basis,
                                  const ImpactQuestion& question);
 /// Whether a sign of life must show that the node reaches its peers: one that has just been cut off
