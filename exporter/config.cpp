@@ -40,7 +40,7 @@ void add_web_flags(config::Options& options, Config& to, std::vector<std::string
       "addresses and the hosts of --web.allow-origin always may",
       is_host("exporter:8095"));
   options.add("web.page-url", to.page_url,
-              "Address of the page, to which / links; default: the first --web.allow-origin",
+              "Address of the web UI, to which / links; default: the first --web.allow-origin",
               [](const std::string& url) -> std::string {
                 if (url.starts_with("http://") || url.starts_with("https://")) return "";
                 return "use a URL, such as http://localhost:8088";
@@ -124,7 +124,7 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
   options.add("reservations.dir", to.reservations_dir,
               "Directory in which reservations survive a restart; default: reservations in "
               "--recorder.dir, if that is set");
-  options.add("log.level", to.log.level, "Least severity to log",
+  options.add("log.level", to.log.level, "Log only messages of this severity or higher",
               is_one_of({"debug", "info", "warn", "error"}));
   options.add("log.format", to.log.format, "How log lines look", is_one_of({"logfmt", "json"}));
   if (const auto code = options.parse(argc, argv)) return *code;

@@ -1264,22 +1264,22 @@ components:
         What the exporter must report before a run begins. Without it, or with null, nothing is checked. An experiment without a
         schedule is refused with 409 while it does not hold; a scheduled run is then recorded as `refused`.
       properties:
-        nodes_up: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At least.}
+        nodes_up: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At least this many nodes are up.}
         can_lose_nodes: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: "At least this number of nodes can fail without a loss of quorum."}
-        ranges_without_quorum: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At most.}
-        ranges_underreplicated: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At most.}
+        ranges_without_quorum: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At most this many ranges have no quorum.}
+        ranges_underreplicated: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At most this many ranges are under-replicated.}
     Expectations:
       type: object
       additionalProperties: false
       description: "What every run must keep. The exporter's report of the run judges it. Null: not expected."
       properties:
-        ranges_without_quorum: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: "At most, at any time."}
-        writes_lost: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At most; of the writes that were acknowledged to the exporter's probe.}
-        stale_reads: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At most; of the probe's reads of a write that another node had acknowledged.}
-        clients_back_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "After the first fault, clients are back at 80 percent of their rate before."}
+        ranges_without_quorum: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: The number of ranges that may be without quorum at any one time.}
+        writes_lost: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: The number of the probe's acknowledged writes that may be lost.}
+        stale_reads: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: The number of the probe's reads that may miss a write which another node had acknowledged.}
+        clients_back_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The time from the first fault until clients are back at 80 percent of their earlier rate."}
         healed_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "After the last fault has ended, all ranges have all replicas and the cluster is called available. That includes the 30 s in which a node that has returned is suspect."}
-        p99_ms: {type: [integer, "null"], minimum: 1, maximum: 3600000, description: "At most, in every second from the first fault to the end of the report; of the probe's writes that succeed."}
-        writes_failed_percent: {type: [number, "null"], minimum: 0, maximum: 100, description: "At most; of the probe's writes from the first fault to the end of the report, through the nodes that a load balancer would use."}
+        p99_ms: {type: [integer, "null"], minimum: 1, maximum: 3600000, description: "The p99 latency of the probe's successful writes, in the worst second from the first fault to the end of the report."}
+        writes_failed_percent: {type: [number, "null"], minimum: 0, maximum: 100, description: "The share of the probe's writes that may fail from the first fault to the end of the report. Only nodes that a load balancer would use count."}
     ExperimentStep:
       type: object
       additionalProperties: false

@@ -43,15 +43,16 @@ void add_restart_plan(Program& program) {
         return print_advice(session, *flags, api::RestartPlanRequest{flags->max_parallel},
                             restart_plan_text);
       });
-  command.add_option("--max-parallel", flags->max_parallel, "At most so many nodes in a batch")
+  command
+      .add_option("--max-parallel", flags->max_parallel, "The maximum number of nodes in a batch")
       ->type_name("N")
       ->check(CLI::Range(1, 1'000'000).description(""));
   flags->direct.add_to(command);
   command.footer(
       std::string{
-          "Exit code 0: every node that is up is in a batch. 1: some cannot stop even "
-          "alone. 3: unknown.\n"
-          "Replicas move: ask `faultline can-i stop NODES --wait 10m` before each batch.\n"} +
+          "It exits with 0 if every node that is up is in a batch, with 1 if a node cannot be\n"
+          "stopped even alone, and with 3 if it cannot tell.\n"
+          "Replicas move, so ask `faultline can-i stop NODES --wait 10m` before each batch.\n"} +
       kAdviceSource +
       "--output json: {batches: [{nodes: [1, 4], addresses, hosts, zone}], answer, reason} and "
       "more, as\nin schema/advice.schema.json.");
@@ -66,19 +67,21 @@ void add_survival(Program& program) {
                                            flags->databases};
         return print_advice(session, *flags, request, survival_text);
       });
-  command.add_option("--require", flags->require, "The loss that the exit code is about")
+  command
+      .add_option("--require", flags->require,
+                  "Exit with 1 unless every database survives this loss")
       ->type_name("{node,zone,region}")
       ->check(CLI::IsMember({"node", "zone", "region"}).description(""));
   command.add_option("--database", flags->databases, "Only this database; can be repeated")
       ->type_name("NAME")
       ->allow_extra_args(false);
   flags->direct.add_to(command);
-  command.footer(
-      std::string{"Exit code 0: it is known, and with --require each database survives that loss.\n"
-                  "1: one does not. 3: unknown.\n"} +
-      kAdviceSource +
-      "--output json: {answer: yes|no|unknown, reason, databases} and more, as in\n"
-      "schema/advice.schema.json.");
+  command.footer(std::string{"It exits with 1 if a database would not survive the loss that "
+                             "--require names, with 3 if\n"
+                             "it cannot tell, and otherwise with 0.\n"} +
+                 kAdviceSource +
+                 "--output json: {answer: yes|no|unknown, reason, databases} and more, as in\n"
+                 "schema/advice.schema.json.");
 }
 
 }  // namespace faultline::cli

@@ -171,7 +171,7 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
       ->delimiter(',');
   question->direct.add_to(command);
   add_list(command, "--locality", question->locality, "TIER",
-           "All nodes with these tiers, as zone=b");
+           "All nodes in this locality, such as zone=b");
   auto* wait = add_duration(command, "--wait", question->wait,
                             "Ask until the answer has been yes for --stable, at most this long");
   add_duration(command, "--stable", question->stable, "With --wait: how long yes must hold")
@@ -183,7 +183,8 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
                                "After a yes, the nodes count as gone for others until they have "
                                "restarted, at most this long");
   command
-      .add_option("--holder", question->holder, "With --reserve: in whose name; default: user@host")
+      .add_option("--holder", question->holder,
+                  "Who holds the reservation; the default is user@host")
       ->type_name("NAME")
       ->needs(reserve);
   question->reserve_flag = reserve;
@@ -194,8 +195,8 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
 
 void add_can_i(Program& program) {
   const std::string of_stop =
-      "Exit code 0: yes. 1: no. 3: unknown.\n"
-      "Yes needs a sign of life, newer than the question, from every node that it relies on.\n"
+      "It exits with 0 for yes, with 1 for no, and with 3 if it cannot tell. Every node that a\n"
+      "yes depends on must pass a liveness check after you ask.\n"
       "The answer comes from a running faultline-exporter (--exporter) or, with --url or a\n"
       "--cockroach flag, from the cluster itself, which takes longer with many ranges.\n"
       "--output json: {answer: yes|no|unknown, reason, wait_for, note, impact}, where impact is as "
@@ -208,8 +209,9 @@ void add_can_i(Program& program) {
   add_question(program, group, "drain", "The same as stop").footer(of_stop);
   add_question(program, group, "decommission", "Say whether the other nodes can hold every replica")
       .footer(
-          "Exit code 0: yes. 1: no. 3: unknown.\n"
-          "It goes by the number of nodes and their free space, and lists what it cannot know.\n"
+          "It exits with 0 for yes, with 1 for no, and with 3 if it cannot tell. The answer is\n"
+          "based on the number of nodes and their free space, and lists what Faultline cannot "
+          "know.\n"
           "--output json: {answer: yes|no|unknown, reason, wait_for, note, cannot_know} and more,\n"
           "as in schema/advice.schema.json.");
 }

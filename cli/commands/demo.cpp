@@ -172,10 +172,10 @@ void add_demo(Program& program) {
   add_port_flag(command, "sql-port", flags->sql_port);
   add_port_flag(command, "http-port", flags->http_port);
   command.footer(
-      "Starts simulated CockroachDB nodes, the exporter, chaosd and the page on this machine. It\n"
-      "needs neither root nor Docker. Other commands find it without flags. A daemon that dies is\n"
-      "started again; a node is not.\n"
-      "Exit code 0: stopped. 1: it could not start.");
+      "This starts simulated CockroachDB nodes, the exporter, chaosd and the web UI on this\n"
+      "machine, where other commands find them without flags. It needs neither root nor Docker.\n"
+      "A daemon that dies is restarted, but a node is not.\n"
+      "It exits with 0 when you stop it, and with 1 if it could not start.");
 }
 
 }  // namespace faultline::cli

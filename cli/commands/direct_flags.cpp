@@ -52,7 +52,7 @@ void DirectFlags::add_to(CLI::App& command) {
   command
       .add_option_function<std::string>(
           "--timeout", [this](const std::string& text) { timeout_text_ = text; },
-          "How long to wait for what the answer needs")
+          "How long to wait for data from the cluster")
       ->group(heading)
       ->type_name("DURATION")
       ->default_str(kUsualTimeout);

@@ -91,9 +91,9 @@ void add_doctor(Program& program) {
       [flags](Session& session) { return examine(session, *flags); });
   flags->add_to(command);
   command.footer(
-      "Of the daemons: that they know of each other, the guard, the probe, the kinds of fault.\n"
-      "With --url or a --cockroach flag the cluster itself is asked, and no daemon.\n"
-      "Exit code 0: no problem. 1: at least one.\n"
+      "It checks that the daemons reach each other, whether the guard and the probe are on, and\n"
+      "which kinds of fault work. With --url or a --cockroach flag, it checks only the cluster.\n"
+      "It exits with 1 if it finds a problem, and otherwise with 0.\n"
       "--output json: {checks: [{result: ok|warning|problem, sentence, advice}]}.");
 }
 

@@ -104,10 +104,10 @@ void add_fault(Program& program) {
   command.add_flag("--yes", request->yes, "Do not ask, even if ranges lose their quorum");
   command.add_flag("--wait", request->wait, "Wait until the fault is reverted");
   command.footer(
-      "Returns when the fault is in effect. chaosd reverts it at its deadline. Ctrl-C before the\n"
-      "command returns reverts it at once.\n"
-      "Exit code 1: the fault could not be injected, or had no effect. 3: refused. 4: the fault\n"
-      "may not be reverted.\n"
+      "The command returns once the fault is active, and chaosd reverts the fault at its\n"
+      "deadline. If you press Ctrl-C before the command returns, it is reverted at once.\n"
+      "It exits with 1 if the fault could not be injected or had no effect, with 3 if it was\n"
+      "refused, and with 4 if reverting it could not be confirmed.\n"
       "--output json: {faults: [FaultRecord]} as in schema/chaos-api.yaml.");
 }
 

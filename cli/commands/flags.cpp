@@ -32,13 +32,13 @@ void add_fault_flags(CLI::App& command, FaultWish& wish) {
                   "Nodes by id (n3), container or pod (crdb-3), host, or host:port")
       ->delimiter(',');
   add_list(command, "--locality", wish.locality, "TIER",
-           "Every target with these tiers, as zone=b");
+           "Every target in this locality, such as zone=b");
   command.add_option("--role", wish.role, "The target with this role, such as most_leases")
       ->type_name("ROLE");
   command.add_option("--table", wish.table, "Table of --role leaseholder, as bank.public.accounts")
       ->type_name("TABLE");
   add_duration(command, "--for", wish.duration,
-               "How long; chaosd reverts the fault then, whatever happens to this command")
+               "How long the fault lasts; chaosd reverts it even if this command is killed")
       ->required();
   command
       .add_option("--set", wish.parameters,

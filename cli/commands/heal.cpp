@@ -59,9 +59,10 @@ void add_heal(Program& program) {
       "ID", [id](const std::string& given) { *id = given; },
       "Only this fault; `faultline status` shows the ids");
   command.footer(
-      "Without ID, running experiments and their schedules are stopped, too. With the ID of a\n"
-      "fault of an experiment, that run is aborted.\n"
-      "Exit code 0: it is reverted. 2: there is no such fault. 4: something may not be reverted.\n"
+      "Without an ID, this also stops running scenarios and their schedules. If the fault that\n"
+      "you name belongs to a scenario, that run is aborted.\n"
+      "It exits with 0 once the faults are reverted, with 2 if there is no such fault, and with\n"
+      "4 if a fault may still be active.\n"
       "--output json: {faults: [FaultRecord]} as in schema/chaos-api.yaml.");
 }
 

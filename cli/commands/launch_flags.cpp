@@ -35,7 +35,7 @@ void LaunchFlags::add_to(CLI::App& command, const std::string& dir_help) {
   add_port_flag(command, "exporter-port", exporter_port);
   add_port_flag(command, "chaosd-port", chaosd_port);
   add_checked_flag(command, "bind",
-                   "Where the page listens. 0.0.0.0 is for a container: there is no login",
+                   "Address of the web UI. It has no login, so use 0.0.0.0 only in a container",
                    "127.0.0.1 or 0.0.0.0",
                    [this](const std::string& host) {
                      page_port.host = host;
@@ -44,7 +44,8 @@ void LaunchFlags::add_to(CLI::App& command, const std::string& dir_help) {
       .type_name("ADDRESS")
       ->default_str(launch::kLoopback);
   command.add_option("--dir", dir, dir_help)->type_name("FOLDER");
-  command.add_option("--page", page, "Folder of the built page, instead of the installed one")
+  command
+      .add_option("--page", page, "Folder with a build of the web UI, instead of the installed one")
       ->type_name("FOLDER");
 }
 

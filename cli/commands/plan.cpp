@@ -43,7 +43,8 @@ void add_plan(Program& program) {
       ->type_name("FORMAT")
       ->check(CLI::IsMember({"chaos-mesh"}));
   command.footer(
-      "Exit code 0: `faultline fault` would do it at once. 1: it would ask first, or be refused.\n"
+      "It exits with 0 if `faultline fault` would inject the fault at once, and with 1 if that\n"
+      "command would ask for confirmation or be refused.\n"
       "--output json: a Plan as in schema/chaos-api.yaml.");
 }
 

@@ -76,11 +76,12 @@ void add_release(Program& program) {
                   "Its id, which `faultline status` shows, or a node that you have reserved")
       ->required();
   command
-      .add_option("--holder", flags->holder, "With a node: whose reservations; default: user@host")
+      .add_option("--holder", flags->holder,
+                  "Whose reservation of the node to end; the default is user@host")
       ->type_name("NAME");
   command.footer(
       "A reservation of several nodes ends for all of them.\n"
-      "Exit code 0: it is released. 2: there is no such reservation, or it has ended.\n"
+      "It exits with 2 if there is no such reservation, or if it has already ended.\n"
       "--output json: {reservations: [Reservation]} as in schema/reservations.schema.json.");
 }
 

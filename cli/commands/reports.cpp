@@ -133,7 +133,8 @@ void add_report(Program& program) {
                               [wish](Session& session) { return show_report(session, *wish); });
   command.add_option("FILE", wish->file, "A recording, or a report as JSON")->required();
   command
-      .add_option("--id", wish->id, "Of which fault (f-…) or run (e-….1); the last one otherwise")
+      .add_option("--id", wish->id,
+                  "The fault (f-…) or run (e-….1) to report on; the default is the last one")
       ->type_name("ID");
   command.add_option("--format", wish->format, "json, md, junit or html, instead of a short text")
       ->type_name("FORMAT");

@@ -201,7 +201,7 @@ void add_rolling_restart(Program& program) {
   command.add_option("NODE", flags->nodes, "Only these nodes, by id (n3), container or address")
       ->delimiter(',');
   add_list(command, "--locality", flags->locality, "TIER",
-           "Only nodes with these tiers, as zone=b");
+           "Only nodes in this locality, such as zone=b");
   command
       .add_option("--max-parallel", flags->options.max_parallel,
                   "Restart at most this many nodes together")

@@ -190,19 +190,20 @@ int run_all(Session& session, const RunRequest& request) {
 
 void add_run(Program& program) {
   const auto request = std::make_shared<RunRequest>();
-  auto& command = program.add("run", "Run scenarios, and say whether the cluster kept its promise",
+  auto& command = program.add("run", "Run scenarios, and say whether their expectations were met",
                               [request](Session& session) { return run_all(session, *request); });
   command
       .add_option("FILE", request->files,
                   "Scenarios: files, or names from `faultline scenarios`, as lose-one-node")
       ->required();
   command
-      .add_option("--report", request->report,
-                  "Write the report, of several runs the worst, as one HTML file")
+      .add_option("--report", request->report, "Write the report of the worst run as one HTML file")
       ->type_name("FILE");
   command.add_option("--junit", request->junit, "Write the results as JUnit XML")
       ->type_name("FILE");
-  command.add_option("--repeat", request->repeat, "Run each one so often; the worst run counts")
+  command
+      .add_option("--repeat", request->repeat,
+                  "Run each scenario this many times; the worst result counts")
       ->type_name("N")
       ->check(CLI::Range(1, 1000));
   command.add_flag("--yes", request->options.yes, "Do not ask, even if ranges lose their quorum");
@@ -215,12 +216,14 @@ void add_run(Program& program) {
   add_duration(command, "--steady-timeout", request->options.steady_timeout,
                "How long to wait for the steady state before a run (60s)");
   add_duration(command, "--exporter-timeout", request->options.exporter_timeout,
-               "How long to wait for an exporter that is away after a run (60s)");
+               "How long to wait for an unreachable exporter after a run (60s)");
   request->cluster.add_cluster_to(command, "For the SQL of the workload and the checks");
   command.footer(
-      "Ctrl-C reverts every fault and waits for it. The files are written however it ends.\n"
-      "Exit code 0: all expectations and checks are met, or there are none. 1: one is not.\n"
-      "2: invalid file. 3: cannot tell, or could not run. 4: a fault may not be reverted.\n"
+      "Ctrl-C reverts every fault and waits for that. The files are written however the run\n"
+      "ends.\n"
+      "It exits with 0 if all expectations and checks are met or there are none, with 1 if one\n"
+      "is not met, with 2 for invalid input, with 3 if it cannot tell or could not run, and\n"
+      "with 4 if a fault may still be active.\n"
       "--output json: {runs: [{scenario, exit_code, result, trouble, unseen, report}]}, as in\n"
       "schema/report.schema.json; with a workload or checks also checks, with --dry-run plan.");
   program.on_failure(command, [request, &command](ExitCode code, const std::string& why) {

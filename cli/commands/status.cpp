@@ -119,7 +119,7 @@ void add_status(Program& program) {
   command.add_flag("--watch", *watch,
                    "Keep it up to date until Ctrl-C; in a pipe, a line per change");
   command.footer(
-      "Exit code 1 if acknowledged writes were lost; else 0, whatever the cluster's health.\n"
+      "It exits with 1 if acknowledged writes were lost. An unhealthy cluster still gives 0.\n"
       "--output json: a Snapshot as in schema/stream.schema.json; with --watch one per line.");
 }
 

@@ -177,17 +177,20 @@ void add_up(Program& program) {
   command.add_flag("--probe", flags->probe,
                    "Measure what clients see: write and read through every node, in a database "
                    "of its own");
-  command.add_flag("--no-probe", flags->no_probe, "Write nothing; with containers the probe is on")
+  command
+      .add_flag("--no-probe", flags->no_probe,
+                "Turn off the test writes, which are on by default with containers")
       ->excludes("--probe");
   flags->containers.add_to(command);
-  flags->shared.add_to(command,
-                       "Keep reports, logs and open faults there; default "
-                       "~/.local/state/faultline/up");
+  flags->shared.add_to(
+      command, "Keep reports, logs and active faults there; default ~/.local/state/faultline/up");
   command.footer(
-      "Starts the exporter and the page on this machine. Other commands find them without flags.\n"
-      "With --containers or --compose-project it starts chaosd too, for those containers only.\n"
-      "A daemon that dies is started again. Reports are kept for the next start.\n"
-      "Exit code 0: stopped. 3: it could not start. 4: a fault may not be reverted.");
+      "This starts the exporter and the web UI on this machine, where other commands find them\n"
+      "without flags. With --containers or --compose-project it also starts chaosd, for those\n"
+      "containers only. A daemon that dies is restarted, and reports are kept for the next\n"
+      "start.\n"
+      "It exits with 0 when you stop it, with 3 if it could not start, and with 4 if a fault\n"
+      "may still be active.");
 }
 
 }  // namespace faultline::cli

@@ -158,19 +158,19 @@ export interface Experiment {
  */
 export interface Expectations {
   /**
-   * At most, at any time.
+   * The number of ranges that may be without quorum at any one time.
    */
   ranges_without_quorum?: number | null;
   /**
-   * At most; of the writes that were acknowledged to the exporter's probe.
+   * The number of the probe's acknowledged writes that may be lost.
    */
   writes_lost?: number | null;
   /**
-   * At most; of the probe's reads of a write that another node had acknowledged.
+   * The number of the probe's reads that may miss a write which another node had acknowledged.
    */
   stale_reads?: number | null;
   /**
-   * After the first fault, clients are back at 80 percent of their rate before.
+   * The time from the first fault until clients are back at 80 percent of their earlier rate.
    */
   clients_back_within_s?: number | null;
   /**
@@ -178,11 +178,11 @@ export interface Expectations {
    */
   healed_within_s?: number | null;
   /**
-   * At most, in every second from the first fault to the end of the report; of the probe's writes that succeed.
+   * The p99 latency of the probe's successful writes, in the worst second from the first fault to the end of the report.
    */
   p99_ms?: number | null;
   /**
-   * At most; of the probe's writes from the first fault to the end of the report, through the nodes that a load balancer would use.
+   * The share of the probe's writes that may fail from the first fault to the end of the report. Only nodes that a load balancer would use count.
    */
   writes_failed_percent?: number | null;
 }
@@ -458,7 +458,7 @@ export interface AbortCondition {
  */
 export interface SteadyState {
   /**
-   * At least.
+   * At least this many nodes are up.
    */
   nodes_up?: number | null;
   /**
@@ -466,11 +466,11 @@ export interface SteadyState {
    */
   can_lose_nodes?: number | null;
   /**
-   * At most.
+   * At most this many ranges have no quorum.
    */
   ranges_without_quorum?: number | null;
   /**
-   * At most.
+   * At most this many ranges are under-replicated.
    */
   ranges_underreplicated?: number | null;
 }
