@@ -22,7 +22,7 @@ PRECOMPILE_FROM = 3
 def configure() -> str:
     if (CONFIGURED / "build.ninja").exists():
         return run("ninja", "-C", CONFIGURED, "build.ninja")
-    return run("cmake", "--preset", "dev", "-B", CONFIGURED)
+    return run("cmake", "--preset", "dev", "-B", CONFIGURED, "-DCMAKE_UNITY_BUILD=OFF")
 
 
 def compiler_flags() -> list[str]:
