@@ -1,6 +1,7 @@
 #include "common/judge/node_status.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace faultline::judge {
 
@@ -101,6 +102,28 @@ NodeStatus status_of(const NodeView& node, const ClusterSnapshot& snapshot) {
   status.gone = node.up == false || (!node.up && given_up && !settling);
   status.unsure = !status.gone && (!node.up || status.code == NodeCode::cut_off);
   return status;
+}
+
+void UntouchedNodes::keep_live(ClusterSnapshot& snapshot) {
+  const auto before = std::exchange(started_at_, {});
+  for (auto& node : snapshot.nodes) {
+    auto& status = node.status;
+    const bool only_expired =
+        node.process.state == ProcessState::reachable && status.code != NodeCode::cut_off;
+    if (status.ours || (status.gone && !only_expired)) continue;
+    const auto known = before.find(node.id);
+    const bool ran_on = known != before.end() && known->second == node.started_at;
+    if (ran_on && status.code == NodeCode::back) status.code = NodeCode::live;
+    if (ran_on || status.code == NodeCode::live) started_at_[node.id] = node.started_at;
+  }
+}
+
+std::set<NodeId> nodes_out_of_reach(const ClusterSnapshot& snapshot) {
+  std::set<NodeId> nodes;
+  for (const auto& node : snapshot.nodes) {
+    if (node.status.gone || node.status.code == NodeCode::cut_off) nodes.insert(node.id);
+  }
+  return nodes;
 }
 
 }  // namespace faultline::judge
