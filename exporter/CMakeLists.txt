@@ -23,7 +23,7 @@ faultline_library(faultline_exporter_observe
     questions/ask.cpp questions/batches.cpp questions/decommission.cpp questions/evidence.cpp questions/impact.cpp questions/impact_answer.cpp
     questions/impact_words.cpp questions/restart_plan.cpp questions/survival.cpp questions/survival_answer.cpp sources/balancers.cpp
     sources/pqxx_connection.cpp sources/session_options.cpp
-    questions/reservations.cpp
+    questions/reservations.cpp sources/lease_watch.cpp observe/contents.cpp
   LINKS faultline_common PkgConfig::PQXX)
 
 faultline_library(faultline_exporter

@@ -153,13 +153,23 @@ struct Collectors::Impl {
        links.clock, [&news = links.news] { news.ring(); }},
       make_logger(logs + ".probe")};
 
-  sources::GatewaySession lease_session =
-      session("leaseholders", kLeaseStatement, sources::LeaseholderDesk::kBudget);
+  /// A node that is cut off accepts the statement, and lets it time out.
+  sources::Roster lease_gateways{{}, {}};
+  sources::GatewaySession lease_session{"leaseholders", lease_gateways, dial(kLeaseStatement, {}),
+                                        sources::LeaseholderDesk::kBudget, false};
   sources::LeaseholdersSource lease_source{lease_session, kv_gate};
   sources::LeaseholderDesk lease_desk{
-      [this](const auto& table, Deadline deadline) { return lease_source.read(table, deadline); },
+      [this](const sources::LeaseSubject& subject, Deadline deadline) {
+        return read_leases(subject, deadline);
+      },
       links.clock};
   sources::LeaseWatch lease_watch{lease_desk, links.clock};
+
+  Result<sources::LeaseholdersPart> read_leases(const sources::LeaseSubject& subject,
+                                                Deadline deadline) {
+    lease_gateways.set(links.roster.majority());
+    return std::visit([&](const auto& one) { return lease_source.read(one, deadline); }, subject);
+  }
 };
 
 Collectors::Collectors(const ClusterConfig& cluster, const CollectorConfig& collect, Links links,
@@ -211,6 +221,10 @@ std::optional<sources::LeaseholderDesk::Answer> Collectors::leaseholders(
 
 sources::RangeLeasesPtr Collectors::range_leases(bool read) {
   return impl_->lease_watch.latest(read);
+}
+
+void Collectors::follow_ranges(const sources::FollowedRanges& ranges) {
+  impl_->lease_watch.follow(ranges);
 }
 
 void Collectors::call_roll(SteadyTime asked) { impl_->roll_source.want(asked); }

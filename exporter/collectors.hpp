@@ -7,7 +7,7 @@
 
 #include "exporter/config.hpp"
 #include "exporter/observe/observer.hpp"
-#include "exporter/sources/leaseholder_desk.hpp"
+#include "exporter/sources/lease_watch.hpp"
 
 namespace faultline::exporter {
 
@@ -42,6 +42,8 @@ class Collectors {
       const sources::TableName& table);
   /// The leaseholders of all ranges, as LeaseWatch has them. One thread.
   [[nodiscard]] sources::RangeLeasesPtr range_leases(bool read);
+  /// The same thread.
+  void follow_ranges(const sources::FollowedRanges& ranges);
   /// Has processes, gossip and whatever else `basis` (or null) lacks for a question of that time
   /// read at once, a few times a second at most. The caller watches from now on. Any thread.
   void read_again(const observe::ImpactBasis* basis, SteadyTime asked);

@@ -56,6 +56,9 @@ class WatchedCluster final : public stream::Cluster {
   [[nodiscard]] sources::RangeLeasesPtr range_leases(bool read) override {
     return collectors_.range_leases(read);
   }
+  void follow_ranges(const sources::FollowedRanges& ranges) override {
+    collectors_.follow_ranges(ranges);
+  }
 
  private:
   const ClusterConfig config_;

@@ -52,10 +52,10 @@ std::optional<WallTime> time_of_snapshot(const json& fields) {
   return from_ms(time.get<std::int64_t>());
 }
 
-std::optional<ClientRequest> parse_request(std::string_view spelled) {
-  if (spelled == "resync") return ClientRequest::resync;
-  if (spelled == "ping") return ClientRequest::ping;
-  if (spelled == "subscribe") return ClientRequest::subscribe_ranges;
+std::optional<ClientRequest::Kind> parse_request(std::string_view spelled) {
+  if (spelled == "resync") return ClientRequest::Kind::resync;
+  if (spelled == "ping") return ClientRequest::Kind::ping;
+  if (spelled == "subscribe") return ClientRequest::Kind::subscribe_ranges;
   return std::nullopt;
 }
 
@@ -140,13 +140,14 @@ Result<ClientRequest> read_client_request(std::string_view text) {
   if (!document) return document.error();
   if (!document->is_object()) return Error{ErrorCode::invalid, "a message must be an object"};
   ObjectReader reader{*document, ""};
-  const auto request =
-      reader.choice<ClientRequest>("type", parse_request, "resync, ping or subscribe");
-  const bool subscribes = request == ClientRequest::subscribe_ranges && reader.boolean("ranges");
+  using Kind = ClientRequest::Kind;
+  ClientRequest request{reader.choice<Kind>("type", parse_request, "resync, ping or subscribe")};
+  if (request.kind == Kind::subscribe_ranges) {
+    if (!reader.boolean("ranges")) request.kind = Kind::unsubscribe_ranges;
+    request.follow = reader.maybe_integer("follow");
+  }
   if (reader.error()) return *reader.error();
-  return request == ClientRequest::subscribe_ranges && !subscribes
-             ? ClientRequest::unsubscribe_ranges
-             : request;
+  return request;
 }
 
 }  // namespace faultline::wire

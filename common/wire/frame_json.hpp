@@ -70,10 +70,15 @@ struct SnapshotStamp {
 [[nodiscard]] std::optional<SnapshotStamp> read_stamp(const nlohmann::json& snapshot);
 
 /// What a client may say.
-enum class ClientRequest : std::uint8_t { resync, ping, subscribe_ranges, unsubscribe_ranges };
+struct ClientRequest {
+  enum class Kind : std::uint8_t { resync, ping, subscribe_ranges, unsubscribe_ranges };
+  Kind kind = Kind::resync;
+  std::optional<std::int64_t> follow = {};  ///< The range whose leaseholder a subscriber shows.
+};
 
-/// {"type":"resync"}, {"type":"ping"}, or {"type":"subscribe","ranges":true} (false ends it); other
-/// fields are ignored. Fails with `malformed` or `invalid` and the field.
+/// {"type":"resync"}, {"type":"ping"}, or {"type":"subscribe","ranges":true} (false ends it) with
+/// an optional "follow"; other fields are ignored. Fails with `malformed` or `invalid` and the
+/// field.
 [[nodiscard]] Result<ClientRequest> read_client_request(std::string_view text);
 
 }  // namespace faultline::wire

@@ -5,6 +5,7 @@
 
 #include "common/base/ensure.hpp"
 #include "common/cluster/fields.hpp"
+#include "common/judge/node_status.hpp"
 #include "exporter/observe/connectivity.hpp"
 #include "exporter/observe/log_events.hpp"
 
@@ -95,6 +96,7 @@ void Observer::publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> event
   }
   link_causes(events, container_events_);
   judge_.see(snapshot);
+  roster_.set_out_of_reach(judge::nodes_out_of_reach(snapshot));
   for (const auto& event : events) {
     judge_.hear(event);
     log_->info("event id={} seq={} kind={} fault={} sentence='{}'", event.id, snapshot.seq,

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "common/judge/node_status.hpp"
+
 namespace faultline::observe {
 
 namespace {
@@ -35,7 +37,8 @@ class Listing {
     if (groups_.ranges() <= kRangesListed) {
       for (const auto& range : groups_.named()) {
         const auto& view = into.ranges.emplace_back(view_of(range));
-        if (view.leaseholder) ++(*entry_of(range.table).leases)[*view.leaseholder];
+        auto& counts = entry_of(range.table).leases;
+        if (view.leaseholder && counts) ++(*counts)[*view.leaseholder];
       }
     }
     for (const auto& table : basis_.placement->users_tables()) {
@@ -73,7 +76,7 @@ class Listing {
       const auto& node = seating_.nodes()[slot];
       if (node && replicas[slot] > 0) into.replicas[*node] += replicas[slot];
     }
-    if (leases_ != nullptr && !into.leases) into.leases.emplace();
+    if (leases_ != nullptr && leases_->read_at && !into.leases) into.leases.emplace();
   }
 
   /// Sorted.
@@ -137,6 +140,23 @@ Ranges list_ranges(const ImpactBasis* basis, const sources::RangeLeases* leases,
   ranges.reason = doubt(*basis, listing.stores_known(), now);
   listing.write(ranges);
   return ranges;
+}
+
+sources::FollowedRanges followed_ranges(const sources::RangeIds& wanted,
+                                        const std::vector<RangeView>& listed,
+                                        const ClusterSnapshot& snapshot) {
+  const auto away = judge::nodes_out_of_reach(snapshot);
+  const auto is_away = [&](NodeId node) { return away.contains(node); };
+  sources::FollowedRanges followed;
+  for (const auto& range : listed) {
+    if (!wanted.contains(range.id) || range.state == RangeState::unavailable) continue;
+    // A node that is cut off counts as up until its liveness record has expired.
+    if (2 * std::ranges::count_if(range.voters, is_away) >= std::ssize(range.voters)) continue;
+    followed.all.insert(range.id);
+    if (!range.leaseholder || is_away(*range.leaseholder)) followed.unled.insert(range.id);
+    if (followed.all.size() == sources::FollowedRanges::kMax) break;
+  }
+  return followed;
 }
 
 bool same_ranges(const ImpactBasis& a, const ImpactBasis& b) {

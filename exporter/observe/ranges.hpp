@@ -1,11 +1,12 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 #include "common/cluster/ranges.hpp"
 #include "common/cluster/table_leases.hpp"
 #include "exporter/observe/impact_basis.hpp"
-#include "exporter/sources/leaseholder_desk.hpp"
+#include "exporter/sources/lease_watch.hpp"
 
 namespace faultline::observe {
 
@@ -15,6 +16,11 @@ inline constexpr std::int64_t kRangesListed = 2'000;
 /// Where all ranges are, each judged as the headline judges it. Both may be null. Pure.
 [[nodiscard]] Ranges list_ranges(const ImpactBasis* basis, const sources::RangeLeases* leases,
                                  WallTime now);
+
+/// Those of `wanted` that can be asked for their leaseholder. Pure.
+[[nodiscard]] sources::FollowedRanges followed_ranges(const sources::RangeIds& wanted,
+                                                      const std::vector<RangeView>& listed,
+                                                      const ClusterSnapshot& snapshot);
 
 /// Whether `list_ranges` gives the same for both, but for what depends on leases and on the time.
 [[nodiscard]] bool same_ranges(const ImpactBasis& a, const ImpactBasis& b);

@@ -1,13 +1,21 @@
 #include "exporter/sources/leaseholder_desk.hpp"
 
-#include <algorithm>
 #include <utility>
+#include <variant>
 
 namespace faultline::sources {
 
-std::optional<LeaseholderDesk::Answer> LeaseholderDesk::ask(const TableName& table) {
+namespace {
+
+std::string subject_key(const LeaseSubject& subject) {
+  return std::visit([](const auto& one) { return in_sql(one); }, subject);
+}
+
+}  // namespace
+
+std::optional<LeaseholderDesk::Answer> LeaseholderDesk::ask(const LeaseSubject& subject) {
   const std::lock_guard lock(mutex_);
-  const auto name = in_sql(table);
+  const auto name = subject_key(subject);
   const auto now = clock_.steady();
   auto found = entries_.find(name);
   if (found == entries_.end()) {
@@ -18,10 +26,13 @@ std::optional<LeaseholderDesk::Answer> LeaseholderDesk::ask(const TableName& tab
                                             " tables are being read; try again in a second"},
           clock_.wall()};
     }
-    found = entries_.emplace(name, Entry{table, {}, {}, {}}).first;
+    found = entries_.emplace(name, Entry{subject, {}, {}, {}}).first;
   }
   Entry& entry = found->second;
-  if (entry.read_at && now - *entry.read_at < kFresh) return entry.answer;
+  if (entry.read_at && now - *entry.read_at < kFresh) {
+    if (std::holds_alternative<RangeIds>(subject)) entry.read_at.reset();
+    return entry.answer;
+  }
   if (!entry.asked_at) {
     entry.asked_at = now;
     if (is_started_ && !thread_.joinable()) {
@@ -52,17 +63,17 @@ LeaseholderDesk::Entry* LeaseholderDesk::next() {
 }
 
 bool LeaseholderDesk::step() {
-  TableName table;
+  LeaseSubject subject;
   {
     const std::lock_guard lock(mutex_);
     const Entry* const entry = next();
     if (entry == nullptr) return false;
-    table = entry->table;
+    subject = entry->subject;
   }
-  auto part = read_(table, clock_.steady() + kBudget);
+  auto part = read_(subject, clock_.steady() + kBudget);
   const std::lock_guard lock(mutex_);
   // It is there still: one that is asked for is not forgotten.
-  Entry& entry = entries_.at(in_sql(table));
+  Entry& entry = entries_.at(subject_key(subject));
   entry.asked_at.reset();
   entry.read_at = clock_.steady();
   entry.answer = Answer{std::move(part), clock_.wall()};
@@ -86,22 +97,6 @@ void LeaseholderDesk::run(const std::stop_token& stop) {
     std::unique_lock lock(mutex_);
     asked_.wait(lock, stop, [this] { return next() != nullptr; });
   }
-}
-
-RangeLeasesPtr LeaseWatch::latest(bool read) {
-  const auto now = clock_.steady();
-  // Without an answer they are being read: the next call has them.
-  if (auto answer = read && now >= due_ ? desk_.ask(kEveryTable) : std::nullopt) {
-    due_ = now + kAfterFailure;
-    if (answer->part) {
-      auto& part = *answer->part;
-      due_ = now + std::max(kPauseLeast, part.ranges * kPerRange);
-      last_ = std::make_shared<const RangeLeases>(RangeLeases{std::move(part.holders), answer->at});
-      taken_at_ = now;
-    }
-  }
-  if (last_ && now - taken_at_ >= kAgeMax) last_.reset();
-  return last_;
 }
 
 }  // namespace faultline::sources

@@ -3,7 +3,6 @@
 #include <condition_variable>
 #include <functional>
 #include <map>
-#include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -19,7 +18,7 @@ namespace faultline::sources {
 /// table, however often one asks. `ask` from any thread; `step` from one.
 class LeaseholderDesk {
  public:
-  using Read = std::function<Result<LeaseholdersPart>(const TableName&, Deadline)>;
+  using Read = std::function<Result<LeaseholdersPart>(const LeaseSubject&, Deadline)>;
   struct Answer {
     Result<LeaseholdersPart> part;
     WallTime at;
@@ -32,8 +31,9 @@ class LeaseholderDesk {
   /// `clock` and what `read` works with outlive this.
   LeaseholderDesk(Read read, const Clock& clock) : read_(std::move(read)), clock_(clock) {}
 
-  /// Empty: it is being read.
-  [[nodiscard]] std::optional<Answer> ask(const TableName& table);
+  /// Empty: it is being read. An answer about single ranges is given once, and the caller limits
+  /// how often it asks.
+  [[nodiscard]] std::optional<Answer> ask(const LeaseSubject& subject);
   /// Reads what was asked for longest; whether there was anything.
   bool step();
 
@@ -44,7 +44,7 @@ class LeaseholderDesk {
 
  private:
   struct Entry {
-    TableName table;
+    LeaseSubject subject;
     std::optional<SteadyTime> asked_at;  ///< Until the answer is read.
     std::optional<SteadyTime> read_at;
     std::optional<Answer> answer;
@@ -60,37 +60,6 @@ class LeaseholderDesk {
   std::condition_variable_any asked_;
   std::map<std::string, Entry> entries_;  ///< By in_sql().
   std::jthread thread_;                   // Last: ends before the rest goes.
-};
-
-/// Which store holds the lease of each range, as far as the ranges say.
-struct RangeLeases {
-  std::map<std::int64_t, StoreId> holders;
-  WallTime read_at;
-};
-using RangeLeasesPtr = std::shared_ptr<const RangeLeases>;
-
-/// The leaseholders of all ranges, read through a desk for as long as someone asks: the more there
-/// are, the less often, so that the cluster is never asked for more than 50 leases a second. One
-/// thread.
-class LeaseWatch {
- public:
-  static constexpr milliseconds kPauseLeast{2'000};
-  static constexpr milliseconds kPerRange{20};
-  static constexpr milliseconds kAfterFailure{10'000};
-  static constexpr milliseconds kAgeMax{60'000};  ///< After that, leases are unknown.
-
-  /// Both outlive this.
-  LeaseWatch(LeaseholderDesk& desk, const Clock& clock) : desk_(desk), clock_(clock) {}
-
-  /// The last ones; null: unknown. With `read`, they are read again when it is time.
-  [[nodiscard]] RangeLeasesPtr latest(bool read);
-
- private:
-  LeaseholderDesk& desk_;
-  const Clock& clock_;
-  SteadyTime due_ = SteadyTime::min();  ///< The next read.
-  SteadyTime taken_at_;
-  RangeLeasesPtr last_;
 };
 
 }  // namespace faultline::sources

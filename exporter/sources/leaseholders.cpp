@@ -48,6 +48,12 @@ Result<std::string> take_part(std::string_view& left) {
   return part;
 }
 
+/// The optimizer applies the filter before the view asks for leases. Up to v22.2, SHOW RANGES FROM
+/// TABLE is such a filter of the same view.
+std::string leases_statement(const std::string& ids) {
+  return "SELECT range_id, lease_holder FROM crdb_internal.ranges WHERE range_id IN (" + ids + ")";
+}
+
 }  // namespace
 
 Result<TableName> parse_table_name(std::string_view text) {
@@ -74,6 +80,12 @@ Result<TableName> parse_table_name(std::string_view text) {
 std::string in_sql(const TableName& name) {
   return sql::quoted_identifier(name.database) + "." + sql::quoted_identifier(name.schema) + "." +
          sql::quoted_identifier(name.table);
+}
+
+std::string in_sql(const RangeIds& ranges) {
+  std::string ids;
+  for (const auto id : ranges) ids += (ids.empty() ? "" : ", ") + std::to_string(id);
+  return ids;
 }
 
 std::string to_string(const TableName& name) {
@@ -113,10 +125,15 @@ Result<LeaseholdersPart> LeaseholdersSource::read(const TableName& table, Deadli
   if (!part || rows->empty() || rows->front().size() > 1) return part;
   std::string ids;  // The parser has found them to be numbers, and few enough.
   for (const auto& row : *rows) ids += (ids.empty() ? "" : ", ") + row.front().value_or("");
-  const auto leases = session_.query_here(
-      "SELECT range_id, lease_holder FROM crdb_internal.ranges WHERE range_id IN (" + ids + ")",
-      deadline);
+  const auto leases = session_.query_here(leases_statement(ids), deadline);
   return leases ? parse_leaseholders(*leases) : leases.error();
+}
+
+Result<LeaseholdersPart> LeaseholdersSource::read(const RangeIds& ranges, Deadline deadline) {
+  const auto rows = session_.query(leases_statement(in_sql(ranges)), deadline);
+  if (!rows) return rows.error();
+  gate_.answered();
+  return parse_leaseholders(*rows);
 }
 
 }  // namespace faultline::sources

@@ -1,8 +1,10 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
+#include <variant>
 
 #include "exporter/sources/gateway_session.hpp"
 #include "exporter/sources/kv_tier.hpp"
@@ -28,6 +30,13 @@ struct TableName {
 /// In place of a table's name: all ranges of the cluster.
 inline const TableName kEveryTable{};
 
+using RangeIds = std::set<std::int64_t>;
+/// Whose leaseholders are asked for.
+using LeaseSubject = std::variant<TableName, RangeIds>;
+
+/// The ids as a list in SQL.
+[[nodiscard]] std::string in_sql(const RangeIds& ranges);
+
 /// Which store holds the lease of each range. Ranges that do not say are missing in `holders`.
 struct LeaseholdersPart {
   std::map<std::int64_t, StoreId> holders;  ///< By range.
@@ -48,6 +57,9 @@ class LeaseholdersSource {
   /// Both outlive this.
   LeaseholdersSource(GatewaySession& session, KvGate& gate) : session_(session), gate_(gate) {}
   [[nodiscard]] Result<LeaseholdersPart> read(const TableName& table, Deadline deadline);
+  /// Asks no other range, so it is answered while others have no quorum. It does not wait for the
+  /// canary, which pauses for up to 30 s after an outage.
+  [[nodiscard]] Result<LeaseholdersPart> read(const RangeIds& ranges, Deadline deadline);
 
  private:
   GatewaySession& session_;

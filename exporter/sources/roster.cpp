@@ -25,6 +25,22 @@ std::vector<Member> Roster::members() const {
   return members_;
 }
 
+void Roster::set_out_of_reach(std::set<NodeId> nodes) {
+  const std::lock_guard lock(mutex_);
+  out_of_reach_ = std::move(nodes);
+}
+
+std::vector<Member> Roster::majority() const {
+  const std::lock_guard lock(mutex_);
+  auto found = members_;
+  std::erase_if(found,
+                [&](const Member& one) { return one.id && out_of_reach_.contains(*one.id); });
+  const bool can_be_asked = std::ranges::any_of(found, [](const Member& one) {
+    return !one.sql.empty() && one.answering != Answering::silent;
+  });
+  return can_be_asked ? found : members_;
+}
+
 std::vector<Member> Roster::gateways(const std::optional<std::string>& owner) const {
   const std::lock_guard lock(mutex_);
   const bool are_known =

@@ -4,6 +4,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,11 @@ class Roster {
   bool set(std::vector<Member> members);
   [[nodiscard]] std::vector<Member> members() const;
 
+  /// The nodes that are gone, or cut off from the majority.
+  void set_out_of_reach(std::set<NodeId> nodes);
+  /// The other members; all of them if none of those can be asked.
+  [[nodiscard]] std::vector<Member> majority() const;
+
   /// Members with an SQL address, those that answer best first. With an owner,
   /// without those that other owners hold, so that two witnesses are two nodes. An address of no
   /// node, as a load balancer has, is open to all, and two that share an address may stay until
@@ -43,8 +49,9 @@ class Roster {
   void hold(const std::string& owner, const std::string& address);
 
  private:
-  mutable std::mutex mutex_;  // Guards both.
+  mutable std::mutex mutex_;  // Guards the rest.
   std::vector<Member> members_;
+  std::set<NodeId> out_of_reach_;
   std::map<std::string, std::string> held_;  ///< Owner to address.
 };
 

@@ -32,6 +32,8 @@ class Cluster : public questions::Cluster {
   /// The leaseholders of all ranges, as far as is known now; null: not at all. With `read`, they
   /// are read again soon after. The server's thread only.
   [[nodiscard]] virtual sources::RangeLeasesPtr range_leases(bool read) = 0;
+  /// Keeps the leaseholders of these current, for as long as it is called. The same thread.
+  virtual void follow_ranges(const sources::FollowedRanges& ranges) = 0;
 };
 
 using Targets = std::map<std::string, std::shared_ptr<Cluster>>;

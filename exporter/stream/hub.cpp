@@ -67,11 +67,24 @@ void Hub::broadcast() {
 
 bool Hub::update_ranges() {
   if (!current_) return false;
+  follow_ranges();
   // Leases cost the cluster a question each: only for who looks.
   const bool read = ranges_.may_read_leases() && has_range_watchers();
   return ranges_.update({cluster_.board().basis(), cluster_.range_leases(read)},
                         {cluster_.boot(), current_->seq()}, current_->at(),
                         std::chrono::steady_clock::now());
+}
+
+void Hub::follow_ranges() {
+  sources::RangeIds wanted;
+  for (const auto& client : clients_) {
+    if (const auto range = client->followed_range()) wanted.insert(*range);
+  }
+  const auto latest = wanted.empty() ? nullptr : cluster_.board().latest();
+  const auto followed = latest ? observe::followed_ranges(wanted, ranges_.listed(), *latest)
+                               : sources::FollowedRanges{};
+  awaits_leaseholder_ = !followed.unled.empty();
+  cluster_.follow_ranges(followed);
 }
 
 const RangesNews& Hub::ranges() {
@@ -211,7 +224,8 @@ void Hub::remove_gone() {
 void Hub::await_tick() {
   ticking_ = true;
   const auto shortest = std::min(options_.heartbeat, options_.write_max) / 4;
-  timer_.expires_after(std::clamp(shortest, milliseconds{5}, milliseconds{1000}));
+  const milliseconds longest{awaits_leaseholder_ ? 200 : 1000};
+  timer_.expires_after(std::clamp(shortest, milliseconds{5}, longest));
   timer_.async_wait([this](const boost::system::error_code& error) {
     if (error) return;
     tick();
@@ -228,6 +242,7 @@ void Hub::tick() {
   remove_gone();
   if (!clients_.empty() && now - quiet_since_ >= options_.heartbeat) return begin_round(false);
   // At rest snapshots are rare, and leases are read in between.
+  awaits_leaseholder_ = false;
   if (!has_range_watchers() || !update_ranges()) return;
   if (recorder_ != nullptr && ranges_.moved()) {
     recorder_->add(current_->at(), payload_of(ranges_.change()), {}, false);

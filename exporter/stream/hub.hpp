@@ -68,6 +68,7 @@ class Hub {
   };
   void broadcast();
   [[nodiscard]] bool update_ranges();
+  void follow_ranges();
   void record_passed(const News& news, const Publication* before, bool ranges_changed);
   void record(const Publication& publication, bool ranges_changed,
               const std::vector<ClusterEvent>& events);
@@ -96,7 +97,8 @@ class Hub {
   Round round_;
   SteadyTime quiet_since_;
   boost::asio::steady_timer timer_;
-  bool ticking_ = false;  // Only while there are clients.
+  bool awaits_leaseholder_ = false;  // Of a range that a client follows.
+  bool ticking_ = false;             // Only while there are clients.
 };
 
 }  // namespace faultline::stream

@@ -21,9 +21,10 @@ bool RangesNews::update(Basis basis, wire::FrameHead head, WallTime at, SteadyTi
   if (!basis.cluster || (updated_at_ && now - *updated_at_ < every_)) return false;
   auto doubt = observe::doubt(*basis.cluster, true, at);
   if (is_same(basis, doubt)) return false;
-  const auto listed = observe::list_ranges(basis.cluster.get(), basis.leases.get(), at);
+  auto listed = observe::list_ranges(basis.cluster.get(), basis.leases.get(), at);
   may_read_leases_ = listed.total && *listed.total <= sources::LeaseholdersSource::kRangesMax;
   json ranges = wire::to_json(listed);
+  listed_ = may_read_leases_ ? std::move(listed.ranges) : std::vector<RangeView>{};
   basis_ = std::move(basis);
   doubt_ = std::move(doubt);
   moved_ = !wire::same_but_times(ranges_, ranges);

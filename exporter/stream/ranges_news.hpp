@@ -3,6 +3,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 
@@ -33,6 +34,8 @@ class RangesNews {
   [[nodiscard]] bool moved() const { return moved_; }
   /// The number of ranges is known, and small enough to ask for their leaseholders.
   [[nodiscard]] bool may_read_leases() const { return may_read_leases_; }
+  /// As of the last update; empty unless `may_read_leases`.
+  [[nodiscard]] const std::vector<RangeView>& listed() const { return listed_; }
 
   /// Whether the ranges were ever listed.
   [[nodiscard]] bool known() const { return !ranges_.is_null(); }
@@ -48,6 +51,7 @@ class RangesNews {
   wire::FrameHead head_;
   std::string doubt_;  ///< What makes the basis uncertain; depends on the time.
   nlohmann::json ranges_;
+  std::vector<RangeView> listed_;
   std::optional<SteadyTime> updated_at_;
   bool moved_ = false;
   bool may_read_leases_ = false;

@@ -161,14 +161,19 @@ void WsClient::handle_text(const std::string& text) {
   }
   const auto request = wire::read_client_request(text);
   if (!request) return close(encode_close(CloseCode::policy, request.error().message));
-  switch (*request) {
-    case wire::ClientRequest::ping: return offer_news(hub_.heartbeat());
-    case wire::ClientRequest::subscribe_ranges: return watch_ranges();
-    case wire::ClientRequest::unsubscribe_ranges: watches_ranges_ = false; return;
-    case wire::ClientRequest::resync: break;
+  switch (request->kind) {
+    case wire::ClientRequest::Kind::ping: return offer_news(hub_.heartbeat());
+    case wire::ClientRequest::Kind::subscribe_ranges: return subscribe(request->follow);
+    case wire::ClientRequest::Kind::unsubscribe_ranges: watches_ranges_ = false; return;
+    case wire::ClientRequest::Kind::resync: break;
   }
   if (const Publication* current = hub_.current()) offer_whole(*current);
   if (watches_ranges_) watch_ranges();
+}
+
+void WsClient::subscribe(std::optional<std::int64_t> follow) {
+  const bool follows_another = std::exchange(followed_range_, follow) != follow;
+  if (!watches_ranges_ || !follows_another) watch_ranges();
 }
 
 void WsClient::watch_ranges() {

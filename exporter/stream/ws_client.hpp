@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -45,6 +46,9 @@ class WsClient : public std::enable_shared_from_this<WsClient> {
   void look_after(SteadyTime now);
   [[nodiscard]] bool gone() const { return !socket_.is_open(); }
   [[nodiscard]] bool watches_ranges() const { return watches_ranges_ && !gone(); }
+  [[nodiscard]] std::optional<std::int64_t> followed_range() const {
+    return watches_ranges() ? followed_range_ : std::nullopt;
+  }
 
  private:
   void flush();
@@ -52,6 +56,7 @@ class WsClient : public std::enable_shared_from_this<WsClient> {
   void read();
   void handle(const ClientMessage& message);
   void handle_text(const std::string& text);
+  void subscribe(std::optional<std::int64_t> follow);
   void watch_ranges();
   void drop(std::string_view why);  ///< It cannot keep up.
   void hang_up();
@@ -61,6 +66,7 @@ class WsClient : public std::enable_shared_from_this<WsClient> {
   Protocol protocol_;
   bool awaiting_room_ = false;
   bool watches_ranges_ = false;
+  std::optional<std::int64_t> followed_range_;
   Hub& hub_;
   FrameReader reader_{kMessageMax};
   Outbox outbox_;

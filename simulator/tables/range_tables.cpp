@@ -38,10 +38,11 @@ Row range_row(Node& node, const Descriptor& each, bool names) {
 }
 
 // The view asks every leaseholder. It hangs while a node is paused, even if that node has no
-// leases any more, as recorded from 22.1.
+// leases any more, as recorded from 22.1. SHOW RANGES FROM TABLE, which filters the same view,
+// answered meanwhile.
 std::optional<SqlError> wait_for_silent_peers(Engine& engine, const cluster::Profile& profile,
                                               const Context& context) {
-  if (profile.ranges_with_errors()) return std::nullopt;
+  if (profile.ranges_with_errors() || !context.range_ids.empty()) return std::nullopt;
   const auto end =
       engine.wait_until(patience_of(context), [](Node& node) { return !node.has_silent_peer(); });
   if (end != cluster::WaitEnd::answered) return wait_error(end);

@@ -26,10 +26,14 @@ struct FakeCluster final : Cluster {
     if (read) ++lease_reads;
     return leases;
   }
+  void follow_ranges(const sources::FollowedRanges& ranges) override {
+    followed = ranges.all.empty() ? 0 : *ranges.all.begin();
+  }
 
   bool tls = false;
   sources::RangeLeasesPtr leases;
   std::atomic<int> lease_reads{0};
+  std::atomic<std::int64_t> followed{0};
 
  private:
   observe::SnapshotBoard board_;

@@ -4,7 +4,7 @@
 
 #include "exporter/observe/ranges.hpp"
 #include "exporter/sources/dialect.hpp"
-#include "exporter/sources/leaseholder_desk.hpp"
+#include "exporter/sources/lease_watch.hpp"
 #include "tests/unit/exporter/stepped_clock.hpp"
 
 namespace faultline::sources {
@@ -62,8 +62,8 @@ TEST(Leaseholders, OfRangesThatDoNotReportThemAreLeftOut) {
 /// A desk whose read says what the test wants, and is stepped by hand.
 struct Desk : testing::Test {
   LeaseholderDesk make() {
-    return LeaseholderDesk{[this](const TableName& table, Deadline) {
-                             reads.push_back(table.table);
+    return LeaseholderDesk{[this](const LeaseSubject& subject, Deadline) {
+                             reads.push_back(std::get<TableName>(subject).table);
                              return answer;
                            },
                            clock};
@@ -102,7 +102,7 @@ TEST_F(Desk, AnAnswerAgesAndAFailureIsAnAnswerToo) {
 TEST_F(Desk, WhatIsAskedForLongestIsReadFirstAndThereIsAnEndToIt) {
   auto desk = make();
   for (std::size_t i = 0; i < LeaseholderDesk::kTablesMax; ++i) {
-    EXPECT_FALSE(desk.ask({"app", "public", std::to_string(99 - i)}));
+    EXPECT_FALSE(desk.ask(TableName{"app", "public", std::to_string(99 - i)}));
     clock.advance(milliseconds{1});
   }
   ASSERT_TRUE(desk.ask(kv));

@@ -1,4 +1,6 @@
+#include <chrono>
 #include <set>
+#include <thread>
 
 #include <gtest/gtest.h>
 
@@ -57,6 +59,14 @@ TEST(StreamRanges, GoToThoseWhoSubscribedAndLeasesAreReadWhileSomeoneAsks) {
   const auto whole = json::parse(peer.read_frame("ranges"));
   EXPECT_TRUE(whole.at("whole"));
   EXPECT_EQ(whole.at("ranges"), page);
+
+  // Following a range does not send all of them again.
+  peer.say(R"({"type":"subscribe","ranges":true,"follow":7})");
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{30};
+  while (cluster.followed != 7 && std::chrono::steady_clock::now() < deadline) {
+    std::this_thread::sleep_for(milliseconds{10});
+  }
+  EXPECT_EQ(cluster.followed, 7);
 
   board.set_basis(one_range({1}));
   board.publish(share(sample_snapshot(2)), {});

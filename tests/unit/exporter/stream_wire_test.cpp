@@ -113,13 +113,15 @@ TEST(Frames, BytesThatAreNoUtf8BecomeReplacementsNotAnException) {
 }
 
 TEST(ClientRequests, ResyncAndPingAreUnderstoodWithWhateverElseIsSaid) {
-  EXPECT_EQ(read_client_request(R"({"type":"resync"})").value(), ClientRequest::resync);
-  EXPECT_EQ(read_client_request(R"({"type":"ping","n":[1]})").value(), ClientRequest::ping);
-  EXPECT_EQ(read_client_request(R"({"type":"subscribe","ranges":true})").value(),
-            ClientRequest::subscribe_ranges);
-  EXPECT_EQ(read_client_request(R"({"type":"subscribe","ranges":false})").value(),
-            ClientRequest::unsubscribe_ranges);
+  EXPECT_EQ(read_client_request(R"({"type":"resync"})").value().kind, ClientRequest::Kind::resync);
+  EXPECT_EQ(read_client_request(R"({"type":"ping","n":[1]})").value().kind,
+            ClientRequest::Kind::ping);
+  EXPECT_EQ(read_client_request(R"({"type":"subscribe","ranges":true})").value().kind,
+            ClientRequest::Kind::subscribe_ranges);
+  EXPECT_EQ(read_client_request(R"({"type":"subscribe","ranges":false})").value().kind,
+            ClientRequest::Kind::unsubscribe_ranges);
   EXPECT_FALSE(read_client_request(R"({"type":"subscribe"})"));
+  EXPECT_FALSE(read_client_request(R"({"type":"subscribe","ranges":true,"follow":"7 OR 1"})"));
 }
 
 TEST(ClientRequests, AnythingElseIsAnErrorThatSaysWhy) {
