@@ -93,11 +93,22 @@ test('an expectation that could not be checked does not look like a pass', async
         id: 'e-1.1',
         result: 'cannot_tell',
         expectations: [{ ...check, state: 'cannot_tell', sentence: 'Not read back' }],
+        phases: [
+          {
+            code: 'caught_up',
+            state: 'not_seen',
+            after_ms: null,
+            name: 'Caught up',
+            text: 'not seen',
+            meaning: '',
+          },
+        ],
       });
     }),
   );
   await tick();
   expect(screen.getByTestId('result').textContent).toBe('Cannot tell');
+  expect(screen.getByTestId('phases').textContent).toBe('Caught up: not seen');
   expect(
     within(screen.getByTestId('checks')).getByRole('img', { name: 'Cannot tell' }).textContent,
   ).toBe('?');
@@ -226,3 +237,14 @@ test.each(['story', 'break', 'node', 'scenarios', 'reports', 'help', 'ask'] as c
     expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
   },
 );
+
+test('the first screen explains its words, and every mark after one click', async () => {
+  open(healthySnapshot());
+  await tick();
+  const meaning = (name: string) => screen.getByText(`${name}:`).nextElementSibling?.textContent;
+  expect(meaning('Leaseholder')).toBe('the replica that leads.');
+  button('All words and marks').click();
+  await tick();
+  for (const name of ['Gateway', 'p99', 'Under-replicated', '★', '◐', '!', '↻ Back', 'Amber'])
+    expect(meaning(name)).toMatch(/\w+ \w+/);
+});

@@ -1,11 +1,10 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
   import { keysFor, toggleFullScreen } from '../state/keys';
-  import { kGlossary } from '../view/words';
+  import Legend from './Legend.svelte';
 
   const desk = useDesk();
   const kTheme = { auto: 'as the system', light: 'light', dark: 'dark' };
-  const kWords = ['range', 'replica', 'leaseholder', 'quorum', 'liveness'] as const;
 
   function openFile(event: Event & { currentTarget: HTMLInputElement }): void {
     const file = event.currentTarget.files?.[0];
@@ -55,13 +54,7 @@
     <dd>{key.does}</dd>
   {/each}
 </dl>
-<h2>Words</h2>
-<dl>
-  {#each kWords as word (word)}
-    <dt>{word}</dt>
-    <dd>{kGlossary[word]}</dd>
-  {/each}
-</dl>
+<Legend />
 
 <style>
   h2:not(:first-child) {

@@ -51,7 +51,7 @@
     aria-expanded={expanded}
     {onclick}
   >
-    <span class="plate">
+    <span class="plate" title="{status.word}: {status.meaning}">
       <b>n{id}</b>
       <span
         >{#if shape !== 'dense'}<span aria-hidden="true">{status.sign}</span>{/if}

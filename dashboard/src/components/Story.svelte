@@ -90,6 +90,7 @@
     {scene.snapshot.judgement
       ? 'Nothing has happened so far.'
       : 'There is no story without a judgement.'}
+    {#if desk.hasLesson && desk.showsMap && desk.whyNoFaults === null}Click a node to break it.{/if}
   </p>
 {/if}
 {#if cuts && scene && hasSides}

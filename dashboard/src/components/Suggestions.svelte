@@ -4,6 +4,7 @@
   import { lengthOf } from '../view/expectations';
   import { duration } from '../view/format';
   import { inOrder, kScenarios, whyNotHere } from '../view/scenarios';
+  import Legend from './Legend.svelte';
 
   /** Where to begin, for a reader who has never broken anything. Each opens its plan first. */
   const desk = useDesk();
@@ -13,15 +14,6 @@
     { kind: 'pause', name: 'Pause a node', then: 'it looks alive' },
   ];
   const possible = $derived(kTries.filter(({ kind }) => desk.faults.supports(kind)));
-
-  const kWords = {
-    Node: 'one database server',
-    Range: 'a table, or a slice of a large one',
-    Replica: 'one copy of a range',
-    Leaseholder: 'the replica that leads',
-    Quorum: 'a majority of the replicas, 2 of 3',
-    Probe: 'a test client that writes through every node',
-  };
 
   const kScenariosMax = 4;
   const scenarios = $derived(
@@ -39,15 +31,7 @@
 </script>
 
 {#if desk.hasLesson && desk.preferences.lesson}
-  <h2>Words on this page</h2>
-  <dl>
-    {#each Object.entries(kWords) as [word, meaning] (word)}
-      <div>
-        <dt>{word}:</dt>
-        <dd>{meaning}.</dd>
-      </div>
-    {/each}
-  </dl>
+  <Legend brief />
 {:else if desk.whyNoFaults === null && possible.length > 0}
   <h2>Good to try</h2>
   {#if desk.hasLesson}
@@ -73,16 +57,6 @@
 <style>
   h2 {
     margin-top: 0.4rem;
-  }
-  dl > div {
-    padding: 0.15em 0;
-  }
-  dt,
-  dd {
-    display: inline;
-  }
-  dt {
-    font-weight: 700;
   }
   button {
     display: flex;

@@ -43,15 +43,14 @@
         ? 3
         : Math.ceil(Math.min(most, tables.length) / 2)}
   >
-    {#each shown as { name, short, state, sign, word, tone } (name)}
-      {@const more = state === 'degraded' ? ', but a copy is missing' : ''}
-      <label class={[state, { marked: marked.has(name) }]} title="{name}: {word}{more}">
+    {#each shown as { name, short, state, sign, word, meaning, tone } (name)}
+      <label class={[state, { marked: marked.has(name) }]} title="{name}: {meaning}">
         <input
           type="radio"
           name="followed"
           value={name}
           data-state={state}
-          aria-label="{name}: {word}{more}"
+          aria-label="{name}: {meaning}"
           checked={name === table?.name}
           onclick={() => desk.show({ follow: name })}
         />

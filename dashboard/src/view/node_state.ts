@@ -1,29 +1,36 @@
 import type { Fault, Node, NodeStatus, Snapshot, Target } from '../stream/types';
 import { isOpen } from './words';
 
-const kWords: Record<NodeStatus['code'], [sign: string, word: string]> = {
-  live: ['', 'Live'],
-  back: ['↻', 'Back'],
-  starting: ['↻', 'Starting'],
-  restarting: ['↻', 'Restarts'],
-  draining: ['↓', 'Draining'],
-  leaving: ['↓', 'Leaving'],
-  silent: ['?', 'Silent'],
-  paused: ['‖', 'Paused'],
-  down: ['✕', 'Down'],
-  cut_off: ['✕', 'Cut off'],
-  suspect: ['?', 'Suspect'],
-  dead: ['✕', 'Dead'],
-  decommissioned: ['–', 'Decommissioned'],
-  unknown: ['?', 'Unknown'],
-};
+export const kNodeWords: Record<NodeStatus['code'], [sign: string, word: string, meaning: string]> =
+  {
+    live: ['', 'Live', 'it runs, and the cluster counts on it'],
+    back: [
+      '↻',
+      'Back',
+      'it was away a moment ago and serves again; the cluster still prefers other nodes',
+    ],
+    starting: ['↻', 'Starting', 'it runs, and has not joined the others yet'],
+    restarting: ['↻', 'Restarts', 'its container is being started again'],
+    draining: ['↓', 'Draining', 'it hands its clients and leases over before it stops'],
+    leaving: ['↓', 'Leaving', 'its replicas move to other nodes for good'],
+    silent: ['?', 'Silent', 'it accepts connections and does not answer'],
+    paused: ['‖', 'Paused', 'its process is frozen'],
+    down: ['✕', 'Down', 'its process has ended'],
+    cut_off: ['✕', 'Cut off', 'it runs, but does not reach most other nodes'],
+    suspect: ['?', 'Suspect', 'it has not renewed its liveness record'],
+    dead: ['✕', 'Dead', 'it has been away for so long that its replicas are replaced'],
+    decommissioned: ['–', 'Decommissioned', 'it has left the cluster for good'],
+    unknown: ['?', 'Unknown', 'nothing current is known of it'],
+  };
 
 /** Of an earlier release, which gave none. */
 const kNoStatus: NodeStatus = { code: 'unknown', gone: false, unsure: true, ours: false };
 
-export function stateOf({ status = kNoStatus }: Node): NodeStatus & { sign: string; word: string } {
-  const [sign, word] = kWords[status.code];
-  return { ...status, sign, word };
+export function stateOf({
+  status = kNoStatus,
+}: Node): NodeStatus & { sign: string; word: string; meaning: string } {
+  const [sign, word, meaning] = kNodeWords[status.code];
+  return { ...status, sign, word, meaning };
 }
 
 /** The nodes whose replicas do not count. */

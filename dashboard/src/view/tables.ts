@@ -11,15 +11,34 @@ export interface TableLook {
   state: 'available' | 'degraded' | 'one_side' | 'unavailable' | 'unknown';
   sign: string;
   word: string;
+  meaning: string;
   tone: Tone;
 }
 
-const kLooks: Record<TableLook['state'], Pick<TableLook, 'sign' | 'word' | 'tone'>> = {
-  available: { sign: '✓', word: 'available', tone: 'none' },
-  degraded: { sign: '!', word: 'available', tone: 'risk' },
-  one_side: { sign: '◐', word: 'on one side', tone: 'risk' },
-  unavailable: { sign: '✕', word: 'unavailable', tone: 'hurt' },
-  unknown: { sign: '?', word: 'not known', tone: 'none' },
+export const kTableLooks: Record<
+  TableLook['state'],
+  Pick<TableLook, 'sign' | 'word' | 'meaning' | 'tone'>
+> = {
+  available: { sign: '✓', word: 'available', meaning: 'available', tone: 'none' },
+  degraded: {
+    sign: '!',
+    word: 'available',
+    meaning: 'available, but a copy is missing',
+    tone: 'risk',
+  },
+  one_side: {
+    sign: '◐',
+    word: 'on one side',
+    meaning: 'available only on the larger side of a partition',
+    tone: 'risk',
+  },
+  unavailable: {
+    sign: '✕',
+    word: 'unavailable',
+    meaning: 'unavailable, because a range has no quorum',
+    tone: 'hurt',
+  },
+  unknown: { sign: '?', word: 'not known', meaning: 'not known', tone: 'none' },
 };
 const kWorstFirst: Range['state'][] = ['unavailable', 'underreplicated', 'moving', 'healthy'];
 const kProbe = 'faultline_probe.';
@@ -53,7 +72,7 @@ export function looksOf(snapshot: Snapshot, ranges: Ranges | null): TableLook[] 
     const { name } = table;
     const short = databases.size === 1 ? name.slice(name.indexOf('.') + 1) : name;
     const state = stateOf(table, snapshot, ranges);
-    return { name, short, state, ...kLooks[state] };
+    return { name, short, state, ...kTableLooks[state] };
   });
 }
 
