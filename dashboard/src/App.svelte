@@ -22,7 +22,7 @@
   interface Props {
     desk: Desk;
     /** null: there is no server, only a recording. */
-    feed: Pick<ClusterFeed, 'start' | 'stop' | 'retryNow'> | null;
+    feed: Pick<ClusterFeed, 'start' | 'stop' | 'retryNow' | 'follow'> | null;
   }
   const { desk, feed }: Props = $props();
   const { replay } = untrack(() => setDesk(desk));
@@ -32,6 +32,7 @@
     feed?.start();
     return () => feed?.stop();
   });
+  $effect(() => feed?.follow(desk.fitsMap && !desk.isPast ? desk.followed.range?.id : undefined));
   $effect(() => {
     const timer = setInterval(() => desk.tick(), replay.playing ? kReplayTickMs : kTickMs);
     return () => clearInterval(timer);

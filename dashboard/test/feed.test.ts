@@ -58,6 +58,17 @@ describe('ClusterFeed', () => {
     expect(last().sent).toEqual([subscribe]);
   });
 
+  test('names the followed range after hello, and once for each change', () => {
+    const { feed, last } = start();
+    feed.follow(7);
+    expect(last().sent).toEqual([]);
+    last().deliver(frameOf('hello'));
+    for (const range of [7, 8, 8, undefined]) feed.follow(range);
+    const following = (follow: number) =>
+      JSON.stringify({ type: 'subscribe', ranges: true, follow });
+    expect(last().sent).toEqual([following(7), following(8), subscribe]);
+  });
+
   test('requests a resync after a missed delta and ignores deltas until the snapshot arrives', () => {
     const { heard, last } = start();
     last().deliver(frameOf('hello'));

@@ -178,4 +178,4 @@ export function deskWith(snapshot: Snapshot | null, fetcher?: typeof fetch) {
   return { desk, clock };
 }
 
-export const idleFeed = { start: () => {}, stop: () => {}, retryNow: () => {} };
+export const idleFeed = { start: () => {}, stop: () => {}, retryNow: () => {}, follow: () => {} };

@@ -95,6 +95,26 @@ test('a partition is explained, and can be healed, while the leaseholder is not 
   expect(page.action).toEqual({ does: 'heal' });
 });
 
+test('it offers no button while the plan of its fault is made', async () => {
+  const { lesson } = await open(false);
+  const ordered = lesson.act({ does: 'kill', node: 2 });
+  expect(lesson.page.button).toBe('Wait a moment…');
+  await ordered;
+  expect(lesson.page.button).toBe('Next: kill n2');
+});
+
+test('it ends with the first snapshot in which the clients of every node succeed', async () => {
+  const { desk, lesson } = await open(true);
+  await lesson.act({ does: 'heal' });
+  const failing = { code: 'some_fail', failed_share: 0.5, left_out: false } as const;
+  desk.listener.snapshot(
+    five((it) => Object.assign(it.nodes[4]?.status ?? {}, { clients_now: failing }), 1),
+  );
+  expect(lesson.page.action).toBeNull();
+  desk.listener.snapshot(five((it) => (it.verdict.state = 'degraded'), 2));
+  expect(lesson.page.action).toEqual({ does: 'finish' });
+});
+
 test('closing it ends its faults', async () => {
   const { desk, orders } = await inSecondStep();
   desk.closeLesson();

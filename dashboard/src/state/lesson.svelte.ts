@@ -112,8 +112,8 @@ export class Lesson {
     this.#busy = text;
     const place = await this.#pickCut();
     if (visit !== this.#visit) return;
-    this.#busy = null;
     if (!place) {
+      this.#busy = null;
       this.#problem = 'No part of this cluster can be cut off while a table goes on in the rest.';
       return;
     }
@@ -164,12 +164,15 @@ export class Lesson {
     };
     const isWanted = () => visit === this.#visit;
     const asks = followed.snapshot?.cluster.simulated !== true;
+    // The plan can take some seconds: it waits for nodes that have just returned.
+    const planning = (this.#busy ??= `${title}: first its effect is worked out.`);
     await faults.planAndInject(title, order, { asks, isWanted }, () => {
       if (!isWanted()) return;
       this.#step = step;
       this.#hit = [...this.#hit, ...nodes];
       void this.#until(`${title}…`, () => this.#own.length >= this.#hit.length);
     });
+    if (isWanted() && this.#busy === planning) this.#busy = null;
   }
 
   /** false: it took too long, or the lesson was left. */

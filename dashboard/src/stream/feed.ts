@@ -59,6 +59,8 @@ export class ClusterFeed {
   #snapshot: Snapshot | null = null;
   #ranges: Ranges | null = null;
   #wantsRanges = true;
+  #isGreeted = false;
+  #follow: number | undefined;
   #heartbeatMs = kHeartbeatMsDefault;
   #failures = 0;
   #retryTimer: ReturnType<typeof setTimeout> | undefined;
@@ -89,6 +91,13 @@ export class ClusterFeed {
     this.#connect();
   }
 
+  /** The exporter keeps the leaseholder of this range current, also while other ranges hang. */
+  follow(range: number | undefined): void {
+    if (range === this.#follow) return;
+    this.#follow = range;
+    if (this.#isGreeted) this.#subscribe();
+  }
+
   #connect(): void {
     this.#retryTimer = undefined;
     this.#snapshot = null;
@@ -116,6 +125,7 @@ export class ClusterFeed {
   #take(frame: Frame): void {
     switch (frame.type) {
       case 'hello':
+        this.#isGreeted = true;
         this.#heartbeatMs = frame.heartbeat_ms;
         this.#expectFrame();
         this.#listener.status({ phase: 'live' });
@@ -135,9 +145,10 @@ export class ClusterFeed {
     }
   }
 
-  /** The answer is a frame with all ranges. */
+  /** The answer is a frame with all ranges, unless only the followed range is new. */
   #subscribe(): void {
-    if (this.#wantsRanges) this.#socket?.send(JSON.stringify({ type: 'subscribe', ranges: true }));
+    const request = { type: 'subscribe', ranges: true, follow: this.#follow };
+    if (this.#wantsRanges) this.#socket?.send(JSON.stringify(request));
   }
 
   #patch(delta: DeltaFrame): void {
@@ -191,6 +202,7 @@ export class ClusterFeed {
     this.#resyncTimer = undefined;
     const socket = this.#socket;
     this.#socket = null;
+    this.#isGreeted = false;
     if (!socket) return;
     // Does not wait for the closing handshake, which a dead peer never completes.
     socket.onmessage = null;

@@ -1,5 +1,6 @@
 import type { Snapshot } from '../stream/types';
 import { count, nodeNames, plural } from './format';
+import { clientsAt, membersOf } from './map';
 import { tallyOf, type TableLook } from './tables';
 import { isOpen } from './words';
 import type { Write } from './write';
@@ -67,7 +68,7 @@ function follow({ table, isWhole, snapshot }: Seen, { voters, leaseholder, outco
 function oneDown({ table, hit }: Seen, { leaseholder, outcome, answering, voters }: Write): Page {
   const dead = nodeNames(hit);
   if (leaseholder === null || outcome !== 'commits' || answering.length === voters.length) {
-    const text = `${dead} was the leaseholder. Writes to ${table.short} wait until another copy has taken over, which takes some seconds.`;
+    const text = `${dead} was the leaseholder. The other two copies keep ${table.short} available, but one of them must take over first. That takes some seconds, and writes wait for it.`;
     return waiting(text, 'for the star ★ to appear on another node.');
   }
   return {
@@ -110,7 +111,7 @@ function cutOff({ table, tables, writes, hit }: Seen): Page {
       watch: 'the counts.',
       ...next,
     };
-  // It does not wait for the star: while ranges are unavailable, leases may not be readable.
+  // It does not wait for the star: a load balancer may lead the exporter to the smaller side.
   return {
     text: `Every node runs, but the network is cut. ${goes} has ${share} and goes on. ${stops} has no majority and misses those writes, so it refuses rather than answer with old data.`,
     watch:
@@ -121,9 +122,13 @@ function cutOff({ table, tables, writes, hit }: Seen): Page {
   };
 }
 
-function healed({ table, isWhole, snapshot }: Seen, { outcome, leaseholder }: Write): Page {
-  if (!isWhole || outcome !== 'commits' || leaseholder === null)
-    return waiting('The nodes find each other again.', 'for the count to be 3 of 3.');
+/** It does not wait for the verdict, which follows the nodes' gauges up to 10 s later. */
+function healed({ table, snapshot }: Seen, { outcome, leaseholder }: Write): Page {
+  const isHurt = snapshot.nodes.some((node) => clientsAt(node, snapshot).state === 'hurt');
+  const commits = outcome === 'commits' && leaseholder !== null && table.state === 'available';
+  const isAway = membersOf(snapshot).some((node) => node.status?.gone);
+  if (snapshot.faults.some(isOpen) || isAway || !commits || isHurt)
+    return waiting('The nodes find each other again.', 'the count, and the clients of each node.');
   const { lost = null, read_back: checked = null } = snapshot.ledger ?? {};
   const proof =
     lost === null || !checked

@@ -35,6 +35,9 @@ export function writesOf(
   order: number[],
 ): Write[] {
   const gone = goneNodes(snapshot);
+  const reconnecting = snapshot.nodes
+    .filter((node) => node.status?.code === 'cut_off')
+    .map((node) => node.node_id);
   const voters = order.filter((id) => votersOf(range).includes(id));
   const sides = snapshot.judgement?.partition?.sides ?? [null];
   const reaches = sides.map((side) =>
@@ -52,9 +55,10 @@ export function writesOf(
     const outcome = judged && holds ? judged[column] : 'unsure';
     const leaseholder =
       outcome === 'waits' ? null : (answering.find((id) => id === range.leaseholder) ?? null);
+    const entries = side ? reach : reach.filter((id) => !reconnecting.includes(id));
     const gateway =
-      reach.find((id) => !range.replicas.includes(id)) ??
-      reach.find((id) => id !== leaseholder) ??
+      entries.find((id) => !range.replicas.includes(id)) ??
+      entries.find((id) => id !== leaseholder) ??
       leaseholder;
     return { side, reach, voters, answering, leaseholder, gateway, outcome };
   });

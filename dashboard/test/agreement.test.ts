@@ -1,0 +1,43 @@
+// Figures of different ages stand on one screen, and must not contradict each other.
+import { expect, test } from 'vitest';
+import type { Snapshot } from '../src/stream/types';
+import { butOf } from '../src/view/map';
+import { figuresOf } from '../src/view/numbers';
+import { writesOf } from '../src/view/write';
+import { node } from './fixtures';
+import { accounts, five, split } from './map_scenes';
+import { sceneOf } from './scenes';
+
+const noteOf = (id: string, snapshot: Snapshot, ranges = accounts()) =>
+  figuresOf({ ...sceneOf([snapshot]), ranges }).find((one) => one.id === id)?.note;
+const writes = (snapshot: Snapshot, ranges = accounts()) =>
+  ranges.ranges.flatMap((range) => writesOf(snapshot, ranges, range, [1, 2, 3, 4, 5]));
+const n1CutOff = () =>
+  five((it) => (node(it, 1).status = { code: 'cut_off', gone: false, unsure: true, ours: true }));
+
+test('missing replicas that the map does not show are those of the last count', () => {
+  const snapshot = five((it) => (it.ranges_underreplicated = 1));
+  expect(noteOf('ranges', snapshot)).toBe('at the last count');
+  expect(noteOf('ranges', snapshot, accounts({ state: 'underreplicated' }))).toBe('');
+});
+
+test('the margin says what it counts on', () => {
+  const returned = five((it) =>
+    Object.assign(it, { healing: { catch_up: { state: 'checking' } } }),
+  );
+  expect(noteOf('margin', five())).toBe('');
+  expect(noteOf('margin', returned)).toBe('once all have caught up');
+  expect(noteOf('margin', n1CutOff())).toBe('without the cut');
+});
+
+test('a write does not enter through a node that is still reconnecting', () => {
+  expect(writes(n1CutOff())[0]?.gateway).toBe(5);
+});
+
+test('a side is not said to have failing clients in a second in which none fails', () => {
+  const snapshot = five(split);
+  const [large = {}] = snapshot.judgement?.partition?.sides ?? [];
+  Object.assign(large, { state: 'partly', clients: { failed_share: 0 } });
+  const ranges = accounts({ state: 'underreplicated' });
+  expect(writes(snapshot, ranges).map((write) => butOf(write, ranges))).toEqual(['', '']);
+});
