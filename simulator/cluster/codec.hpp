@@ -6,7 +6,7 @@
 
 namespace faultline::sim::cluster {
 
-// JSON conversions for messages and the store. Include only in .cpp files.
+// JSON conversions for rows, gossiped values and the store. Include only in .cpp files.
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Ballot, round, node)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Descriptor, range, start_key, start_pretty, end_key, end_pretty,
@@ -18,29 +18,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RangeState, descriptor, lease, rows)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Change, sets_lease, lease, sets_descriptor, descriptor, puts,
                                    erases)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Copy, promised, accepted, index, state)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ConditionalPut, key, value, expect)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KvRequest, id, from, range, op, prefix, keys, puts, erases,
-                                   amount, target)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KvReply, id, range, status, hint, rows, conflict_key, actual,
-                                   number, store)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeDescriptor, node, address, sql_address, http_address,
                                    locality, started_at, build_tag, server_version)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StoreDescriptor, store, node, ranges, leases)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Prepare, range, ballot, against, index)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Promise, range, ballot, promised, granted, copy)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Accept, range, ballot, index, whole, change, state,
-                                   snapshot_takes)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Accepted, range, ballot, promised, index, granted,
-                                   awaits_snapshot)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TakeLease, range, sequence)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DropReplica, range, generation)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Info, key, value, written_at, ttl)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(GossipInfos, infos)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Ping, sent_at, reply, stores)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Hello, node, cluster_id, address)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(JoinRequest, address, token)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(JoinReply, node, store, cluster_id)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DrainNode, node)
 
 /// The value in `text`; nothing if it is invalid. Does not throw.
 template <class T>

@@ -10,8 +10,8 @@
 
 namespace faultline::sim::cluster {
 
-// The messages between nodes. Each is one JSON object in a length-prefixed frame. A message with an
-// invalid field is ignored as a whole.
+// The messages between nodes. Each is one length-prefixed frame with its index in `Message` and its
+// fields in order. They are never stored. Whoever changes them also changes kPeerMagic.
 
 struct Prepare {
   RangeNumber range = 0;

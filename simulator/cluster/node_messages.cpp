@@ -221,14 +221,14 @@ void Node::committed(const Copy& copy, const Change* change) {
   } else {
     for (const auto& [key, value] : change->puts) publish(key, value);
   }
-  const std::string text = encode_descriptor(copy.state.descriptor);
-  if (range == kMetaRange) gossip_.add("first-range", text, now_);
+  if (range == kMetaRange)
+    gossip_.add("first-range", encode_descriptor(copy.state.descriptor), now_);
   if (change == nullptr || !change->sets_descriptor) return;
   router_.learn(copy.state.descriptor);
   KvRequest request;
   request.range = kMetaRange;
   request.op = KvOp::write;
-  request.puts = {{row_key("meta2", range), text, "*"}};
+  request.puts = {{row_key("meta2", range), encode_descriptor(copy.state.descriptor), "*"}};
   router_.call(request, {});
 }
 

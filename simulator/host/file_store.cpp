@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "common/base/log.hpp"
 #include "simulator/cluster/codec.hpp"
 
 namespace faultline::sim::host {
@@ -30,6 +31,22 @@ json identity_line(const cluster::SavedStore& saved) {
           {"node", saved.node},
           {"store", saved.store},
           {"cluster", saved.cluster_id}};
+}
+
+// Every write makes one on each replica. Building it as a JSON tree would cost more than the write.
+std::string change_line(const Copy& copy, const Change& change) {
+  using cluster::to_text;
+  static const std::string kNoLease = to_text(cluster::Lease{});
+  static const std::string kNoDescriptor = to_text(cluster::Descriptor{});
+  return fmt::format(R"({{"t":"change","range":{},"index":{},"promised":{{"round":{},"node":{}}},)"
+                     R"("accepted":{{"round":{},"node":{}}},"change":{{"sets_lease":{},"lease":{},)"
+                     R"("sets_descriptor":{},"descriptor":{},"puts":{},"erases":{}}}}})"
+                     "\n",
+                     copy.state.descriptor.range, copy.index, copy.promised.round,
+                     copy.promised.node, copy.accepted.round, copy.accepted.node, change.sets_lease,
+                     change.sets_lease ? to_text(change.lease) : kNoLease, change.sets_descriptor,
+                     change.sets_descriptor ? to_text(change.descriptor) : kNoDescriptor,
+                     to_text(change.puts), to_text(change.erases));
 }
 
 void apply(cluster::RangeState& state, const Change& change) {
@@ -164,12 +181,7 @@ void FileStore::save_change(const Copy& copy, const Change& change) {
   // The change may replace the descriptor that identifies the line.
   kept.state.descriptor = copy.state.descriptor;
   apply(kept.state, change);
-  append(dump({{"t", "change"},
-               {"range", range},
-               {"promised", copy.promised},
-               {"accepted", copy.accepted},
-               {"index", copy.index},
-               {"change", change}}));
+  append(change_line(copy, change));
 }
 
 void FileStore::drop_copy(RangeNumber range) {

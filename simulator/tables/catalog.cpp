@@ -98,6 +98,13 @@ sql::Table* ClusterCatalog::show_ranges(std::string_view name) {
 }
 
 UserTable* ClusterCatalog::user_table(std::string_view database, std::string_view name) const {
+  {
+    // Tables are neither dropped nor renamed.
+    const std::lock_guard lock(mutex_);
+    for (const auto& [id, table] : user_) {
+      if (table->is_named(database, name)) return table.get();
+    }
+  }
   const auto infos =
       engine_.with([](Node& node) { return node.gossip().list("table/", cluster::wall_now()); });
   const std::lock_guard lock(mutex_);

@@ -59,6 +59,9 @@ class UserTable final : public sql::Table {
   bool is_writable() const override { return true; }
   SqlResult<bool> change(const Context& context,
                          const std::vector<sql::RowChange>& changes) override;
+  [[nodiscard]] bool is_named(std::string_view database, std::string_view name) const {
+    return record_.database == database && record_.schema.name == name;
+  }
 
  private:
   using Requests = std::map<cluster::RangeNumber, cluster::KvRequest>;

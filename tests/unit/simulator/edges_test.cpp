@@ -51,6 +51,19 @@ TEST(Message, InvalidMessagesAreRefused) {
   }
 }
 
+TEST(Message, OneThatIsCutShortOrTooLongIsRefused) {
+  const auto whole = cluster::encode(cluster::Promise{-1, {1ULL << 63U, 2}, {}, true, copy_of(9)});
+  const auto read = std::get<cluster::Promise>(cluster::decode(whole).value());
+  EXPECT_EQ(read.range, -1);
+  EXPECT_EQ(read.ballot.round, 1ULL << 63U);
+  EXPECT_EQ(read.copy.state.rows, copy_of(9).state.rows);
+  for (std::size_t size = 0; size < whole.size(); ++size) {
+    EXPECT_FALSE(cluster::decode(whole.substr(0, size))) << size;
+  }
+  EXPECT_FALSE(cluster::decode(whole + "x"));
+  EXPECT_FALSE(cluster::decode("\x02\xff\xff\xff\xff\x7f")) << "a list of billions";
+}
+
 TEST(Message, EveryFieldSurvivesTheWire) {
   cluster::KvRequest request;
   request.id = 7;
