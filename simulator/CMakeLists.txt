@@ -3,7 +3,7 @@ faultline_library(faultline_sim_cluster STEPS_MUCH
     cluster/allocator.cpp cluster/allocator_leases.cpp cluster/allocator_scatter.cpp cluster/engine.cpp cluster/gauges.cpp cluster/gossip.cpp cluster/heartbeat.cpp
     cluster/layout.cpp cluster/message.cpp cluster/node.cpp cluster/node_messages.cpp cluster/node_stores.cpp cluster/node_work.cpp
     cluster/profile.cpp cluster/replica.cpp cluster/replica_breaker.cpp cluster/replica_lease.cpp cluster/replica_load.cpp cluster/report.cpp cluster/router.cpp
-    cluster/rpc_link.cpp cluster/zone.cpp
+    cluster/rpc_link.cpp cluster/zone.cpp cluster/allocator_placement.cpp
   LINKS faultline_common)
 
 faultline_library(faultline_sim_sql
@@ -16,6 +16,7 @@ faultline_library(faultline_sim_sql
     tables/access.cpp tables/catalog.cpp tables/catalog_ranges.cpp tables/catalog_roles.cpp tables/catalog_zones.cpp
     tables/gossip_tables.cpp tables/kv_tables.cpp tables/local_tables.cpp tables/range_tables.cpp tables/roles.cpp tables/schemas.cpp
     tables/settings.cpp tables/show_ranges.cpp tables/user_table.cpp tables/virtual_table.cpp
+    sql/functions.cpp sql/real_server.cpp
   LINKS faultline_sim_cluster)
 
 faultline_library(faultline_sim

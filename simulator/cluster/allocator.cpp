@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <limits>
 #include <set>
 #include <utility>
 
@@ -50,6 +49,7 @@ void Allocator::refresh() {
       next.ranges = stores_[id].ranges;
       next.leases = stores_[id].leases;
     }
+    if (stores_[id] != next) settled_.clear();
     stores_[id] = next;
   }
   seen_ = std::move(heard);
@@ -58,6 +58,7 @@ void Allocator::refresh() {
 void Allocator::step(bool draining, bool is_hurried) {
   const Time now = host_.now();
   if (now < std::min({replicate_at_, lease_at_, scan_at_})) return;
+  is_hurried_ = is_hurried;
   refresh();
   if (draining) {
     if (now >= lease_at_) {
@@ -95,55 +96,8 @@ void Allocator::step(bool draining, bool is_hurried) {
   }
 }
 
-bool Allocator::can_take(const StoreLoad& load) const {
-  return load.live && !load.draining && !load.leaving &&
-         (load.node == host_.self() || host_.reachable(load.node));
-}
-
-const StoreLoad* Allocator::lightest(const Descriptor& range, NodeNumber leaves,
-                                     const Zone& zone) const {
-  const StoreLoad* best = nullptr;
-  for (const auto& [id, load] : stores_) {
-    const StoreNumber taken = range.store_on(load.node);
-    if (!can_take(load) || !host_.in_zone(load.node, zone)) continue;
-    if (taken == id || (taken != 0 && load.node != leaves)) continue;
-    if (best != nullptr && load.ranges >= best->ranges) continue;
-    if (serves_shares(range, zone, leaves, load)) best = &load;
-  }
-  return best;
-}
-
-std::int64_t Allocator::lacking(const Descriptor& range, const Zone& zone, NodeNumber leaves,
-                                const StoreLoad* joins) const {
-  std::int64_t sum = 0;
-  for (const auto& [tier, wanted] : zone.shares) {
-    std::int64_t there = joins != nullptr && has_tier(joins->locality, tier) ? 1 : 0;
-    for (const NodeNumber node : range.replicas) {
-      const StoreLoad* load = store_on(range, node);
-      if (node != leaves && load != nullptr && has_tier(load->locality, tier)) ++there;
-    }
-    sum += std::max<std::int64_t>(wanted - there, 0);
-  }
-  return sum;
-}
-
-bool Allocator::serves_shares(const Descriptor& range, const Zone& zone, NodeNumber leaves,
-                              const StoreLoad& joins) const {
-  const auto before = lacking(range, zone, leaves);
-  return before == 0 || lacking(range, zone, leaves, &joins) < before;
-}
-
-const StoreLoad* Allocator::heaviest(const Descriptor& range, const Zone& zone) const {
-  const auto rank = [&](const StoreLoad& load) {
-    return std::pair{-lacking(range, zone, load.node), load.ranges};
-  };
-  const StoreLoad* best = nullptr;
-  for (const NodeNumber node : range.replicas) {
-    const StoreLoad* load = store_on(range, node);
-    if (node == host_.self() || load == nullptr) continue;
-    if (best == nullptr || rank(*load) > rank(*best)) best = load;
-  }
-  return best;
+bool Allocator::can_take(const StoreLoad& load) {
+  return load.live && !load.draining && !load.leaving && load.reachable;
 }
 
 NodeNumber Allocator::misplaced(const std::vector<NodeNumber>& replicas, const Zone& zone) const {
@@ -165,8 +119,18 @@ std::int64_t Allocator::needed(const Replica& replica, const Zone& zone) const {
 
 std::optional<Allocator::Choice> Allocator::choose(const Replica& replica) {
   const Descriptor& range = replica.descriptor();
+  std::pair state{range.generation, host_.zone(range.range)};
+  const auto known = settled_.find(range.range);
+  if (known != settled_.end() && known->second == state) return std::nullopt;
+  auto choice = choose_in(replica, state.second);
+  if (!choice) settled_[range.range] = std::move(state);
+  return choice;
+}
+
+std::optional<Allocator::Choice> Allocator::choose_in(const Replica& replica,
+                                                      const Zone& zone) const {
+  const Descriptor& range = replica.descriptor();
   const auto size = static_cast<std::int64_t>(range.replicas.size());
-  const Zone zone = host_.zone(range.range);
   const auto needed = this->needed(replica, zone);
   const NodeNumber stray = misplaced(range.replicas, zone);
   const StoreLoad* dead = nullptr;
@@ -180,22 +144,22 @@ std::optional<Allocator::Choice> Allocator::choose(const Replica& replica) {
   const char* why = dead != nullptr ? "range under-replicated" : kDecommissioning;
   Choice choice{range, nullptr, nullptr, ""};
   if (size < needed) {
-    choice.added = lightest(range, 0, zone);
+    choice.added = best_target(range, 0, zone);
     choice.reason = "range under-replicated";
   }
   if (choice.added == nullptr && gone != nullptr && size <= needed) {
     choice.removed = gone;
-    choice.added = lightest(range, gone->node, zone);
+    choice.added = best_target(range, gone->node, zone);
     choice.reason = why;
     if (choice.added == nullptr) return std::nullopt;
   }
   const bool is_uneven = size > 1 && lacking(range, zone) > 0;
   if (choice.added == nullptr && (stray != 0 || is_uneven) && size <= needed) {
-    choice.added = lightest(range, 0, zone);
+    choice.added = best_target(range, 0, zone);
     choice.reason = "rebalance";
   }
   if (size > needed) {
-    const StoreLoad* spare = stray != 0 ? store_on(range, stray) : heaviest(range, zone);
+    const StoreLoad* spare = stray != 0 ? store_on(range, stray) : least_needed(range, zone);
     choice.removed = gone != nullptr ? gone : spare;
     const bool leaves = choice.removed == leaving && leaving != nullptr && dead == nullptr;
     choice.reason = leaves ? kDecommissioning : "range over-replicated";
@@ -206,28 +170,6 @@ std::optional<Allocator::Choice> Allocator::choose(const Replica& replica) {
   if (choice.removed != nullptr) choice.next.remove(choice.removed->node);
   if (choice.added != nullptr) choice.next.place(choice.added->node, choice.added->store);
   return choice;
-}
-
-// To another node, or to another store of the same node.
-std::optional<Allocator::Choice> Allocator::rebalance(const Descriptor& range,
-                                                      const Zone& zone) const {
-  std::optional<Choice> best;
-  std::int64_t most = 4;
-  auto fewest = std::numeric_limits<std::int64_t>::max();
-  for (const auto& [id, load] : stores_) fewest = std::min(fewest, load.ranges);
-  for (const NodeNumber node : range.replicas) {
-    const StoreLoad* from = store_on(range, node);
-    if (from == nullptr || !from->live || from->ranges - fewest <= most) continue;
-    const StoreLoad* to = lightest(range, node, zone);
-    if (to == nullptr || from->ranges - to->ranges <= most) continue;
-    if (node == host_.self() && to->node != node) continue;
-    most = from->ranges - to->ranges;
-    best = Choice{range, to, from, "rebalance"};
-  }
-  if (!best) return best;
-  best->next.remove(best->removed->node);
-  best->next.place(best->added->node, best->added->store);
-  return best;
 }
 
 bool Allocator::replicate(Replica& replica, bool quick_only) {
@@ -242,19 +184,24 @@ bool Allocator::replicate(Replica& replica, bool quick_only) {
   }
   // As recorded: a new cluster replicates quickly; later, one range moves every 1-3 s.
   const bool leaving = choice->reason == kDecommissioning;
-  const bool quick = !leaving && (choice->removed == nullptr || choice->added == nullptr);
+  const bool is_move = choice->removed != nullptr && choice->added != nullptr;
+  const bool quick = !leaving && (!is_move || (is_hurried_ && choice->adds_diversity));
   if (!quick && quick_only) return false;
   if (!replica.change_replicas(choice->next)) return false;
   // As recorded with five nodes: decommissioning moves about one replica per second.
   const double least = leaving ? 3.0 : 1.0;
   const double spread = leaving ? 3.0 : 2.0;
-  if (!quick) repair_at_ = host_.now() + host_.timing().of(least + spread * host_.random());
+  if (!quick) {
+    const double pause = least + spread * host_.random();
+    repair_at_ = host_.now() + host_.timing().of(is_hurried_ ? pause / kHurriedChanges : pause);
+  }
   count_change(*choice, here);
   log_change(*choice, here);
   return true;
 }
 
 void Allocator::count_change(const Choice& choice, StoreNumber here) {
+  settled_.clear();
   if (choice.added != nullptr) {
     ++stores_[choice.added->store].ranges;
     gauges_.add("range.adds", here, choice.removed != nullptr ? 2 : 1);
@@ -331,7 +278,7 @@ void Allocator::scan() {
     }
     if (replica.serves()) {
       const Descriptor& range = replica.descriptor();
-      if (gone != 0 && lightest(range, gone, host_.zone(range.range)) == nullptr) {
+      if (gone != 0 && best_target(range, gone, host_.zone(range.range)) == nullptr) {
         const StoreNumber here = range.store_on(host_.self());
         ++purgatory_[here];
         gauges_.add("queue.replicate.process.failure", here);

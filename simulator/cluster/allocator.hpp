@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "simulator/cluster/gauges.hpp"
@@ -23,6 +24,8 @@ struct StoreLoad {
   bool draining = false;
   bool leaving = false;  ///< Its node is being decommissioned.
   std::string locality;
+  bool reachable = false;
+  bool operator==(const StoreLoad&) const = default;
 };
 
 /// The number of nodes with a store that `counts` accepts.
@@ -36,7 +39,6 @@ class AllocatorHost {
   [[nodiscard]] virtual const Timing& timing() const = 0;
   [[nodiscard]] virtual NodeNumber self() const = 0;
   [[nodiscard]] virtual bool live(NodeNumber node) const = 0;
-  [[nodiscard]] virtual bool reachable(NodeNumber node) const = 0;
   [[nodiscard]] virtual double random() = 0;
   [[nodiscard]] virtual std::map<RangeNumber, std::unique_ptr<Replica>>& replicas() = 0;
   [[nodiscard]] virtual std::vector<StoreLoad> stores() const = 0;
@@ -78,16 +80,22 @@ class Allocator {
     const StoreLoad* added = nullptr;
     const StoreLoad* removed = nullptr;
     std::string reason;
+    bool adds_diversity = false;
   };
   void refresh();
   bool replicate(Replica& replica, bool quick_only);
+  /// The next change of the range's replicas, if it needs one.
   [[nodiscard]] std::optional<Choice> choose(const Replica& replica);
+  [[nodiscard]] std::optional<Choice> choose_in(const Replica& replica, const Zone& zone) const;
+  /// How far the store is from the range's replicas, without the one on `leaves`.
+  [[nodiscard]] std::int64_t diversity(const Descriptor& range, NodeNumber leaves,
+                                       const StoreLoad& candidate) const;
   [[nodiscard]] std::optional<Choice> rebalance(const Descriptor& range, const Zone& zone) const;
-  /// The live store with the fewest ranges that may get a replica of this range. A node that has
+  /// The live store that is the best place for a new replica of this range. A node that has
   /// one is excluded, except `leaves`, whose replica will be removed. Null: no store.
-  [[nodiscard]] const StoreLoad* lightest(const Descriptor& range, NodeNumber leaves,
-                                          const Zone& zone) const;
-  [[nodiscard]] bool can_take(const StoreLoad& load) const;
+  [[nodiscard]] const StoreLoad* best_target(const Descriptor& range, NodeNumber leaves,
+                                             const Zone& zone) const;
+  [[nodiscard]] static bool can_take(const StoreLoad& load);
   /// A replica that violates the zone configuration, on other nodes first; 0: none.
   [[nodiscard]] NodeNumber misplaced(const std::vector<NodeNumber>& replicas,
                                      const Zone& zone) const;
@@ -98,8 +106,8 @@ class Allocator {
   /// While a share lacks a replica, a new one must go there.
   [[nodiscard]] bool serves_shares(const Descriptor& range, const Zone& zone, NodeNumber leaves,
                                    const StoreLoad& joins) const;
-  /// Of the range's stores on other nodes that the shares need least, the one with the most ranges.
-  [[nodiscard]] const StoreLoad* heaviest(const Descriptor& range, const Zone& zone) const;
+  /// Of the range's stores on other nodes, the one whose replica is the best to remove.
+  [[nodiscard]] const StoreLoad* least_needed(const Descriptor& range, const Zone& zone) const;
   /// Nodes that are neither dead nor leaving. They determine the number of replicas.
   [[nodiscard]] std::int64_t staying() const;
   /// The store with the fewest leases among those that may take this one; null: none.
@@ -127,6 +135,9 @@ class Allocator {
   std::map<StoreNumber, StoreLoad> stores_;
   std::map<StoreNumber, StoreLoad>
       seen_;  ///< As last gossiped. Own estimates are used until it changes.
+  /// Ranges that need no change with that generation and zone, while the stores stay the same.
+  std::map<RangeNumber, std::pair<std::int64_t, Zone>> settled_;
+  bool is_hurried_ = false;
   Time replicate_at_ = 0, repair_at_ = 0, lease_at_ = 0, scan_at_ = 0;
   RangeNumber turn_ = 0, scan_turn_ = 0;
   std::map<StoreNumber, std::int64_t> purgatory_;

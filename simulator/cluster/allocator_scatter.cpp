@@ -35,8 +35,8 @@ bool Allocator::step_scatter(Replica& replica, bool& has_moved) {
   return false;
 }
 
-// Any replica to any store. Nothing moves if the store may not have it, if the replica is the
-// leaseholder's, or while a replica is down.
+// Any replica to any store. Nothing moves if the store may not have it, if that costs diversity,
+// if the replica is the leaseholder's, or while a replica is down.
 std::optional<Allocator::Choice> Allocator::random_move(const Descriptor& range) {
   const auto any_of = [this](const auto& all) {
     return std::next(all.begin(),
@@ -52,6 +52,7 @@ std::optional<Allocator::Choice> Allocator::random_move(const Descriptor& range)
   const bool may_have = range.store_on(to.node) == 0 && can_take(to) &&
                         host_.in_zone(to.node, zone) && serves_shares(range, zone, from->node, to);
   if (!may_have || from->node == host_.self()) return std::nullopt;
+  if (diversity(range, from->node, to) < diversity(range, from->node, *from)) return std::nullopt;
   Choice choice{range, &to, from, "rebalance"};
   choice.next.remove(from->node);
   choice.next.place(to.node, to.store);

@@ -152,7 +152,13 @@ void Node::step(Time now) {
   if (phase_ == Phase::serving || phase_ == Phase::draining) {
     step_store_ids();
     const double hurried_until = std::strtod(setting("crdbsim.hurry.until", "0").c_str(), nullptr);
-    allocator_.step(phase_ == Phase::draining, static_cast<double>(now_) / 1e9 < hurried_until);
+    const bool is_hurried = static_cast<double>(now_) / 1e9 < hurried_until;
+    if (is_hurried) {
+      // Gossip and gauges keep up with the replicas.
+      store_at_ = std::min(store_at_, now_ + timing_.of(0.1));
+      metrics_at_ = std::min(metrics_at_, now_ + timing_.of(0.5));
+    }
+    allocator_.step(phase_ == Phase::draining, is_hurried);
     step_traffic();
     step_load();
     step_users();

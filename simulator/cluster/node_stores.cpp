@@ -186,6 +186,7 @@ std::vector<StoreLoad> Node::stores() const {
     StoreLoad load;
     load.store = store;
     load.node = node;
+    load.reachable = reachable(node);
     load.draining = record->second.draining;
     load.leaving = record->second.membership == "decommissioning";
     load.dead = record->second.expiration + dead_after - timing_.liveness_ttl() <= now_;

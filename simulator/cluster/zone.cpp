@@ -26,4 +26,17 @@ bool has_tier(std::string_view locality, std::string_view tier) {
   return false;
 }
 
+std::int64_t diversity_score(std::string_view one, std::string_view other) {
+  const auto take_value = [](std::string_view& rest) {
+    const auto tier = rest.substr(0, rest.find(','));
+    rest.remove_prefix(std::min(tier.size() + 1, rest.size()));
+    return tier.substr(tier.find('=') + 1);
+  };
+  std::int64_t tiers = 0, shared = 0;
+  for (; !one.empty() && !other.empty(); ++tiers) {
+    if (take_value(one) == take_value(other) && shared == tiers) ++shared;
+  }
+  return kDiversityMax * (tiers + 1 - shared) / (tiers + 1);
+}
+
 }  // namespace faultline::sim::cluster

@@ -18,6 +18,7 @@ struct Zone {
   std::vector<std::string> constraints;  ///< Tiers that every replica's locality must have.
   /// Per-replica constraints: how many replicas must be on nodes with that tier.
   std::map<std::string, std::int64_t> shares = {};
+  bool operator==(const Zone&) const = default;
 };
 
 /// In place of a range's number, for RANGE default.
@@ -28,5 +29,11 @@ constexpr RangeNumber kDefaultZone = 0;
 /// Whether a node with that locality ("region=eu,zone=a") may have a replica.
 [[nodiscard]] bool allows(const Zone& zone, const std::string& locality);
 [[nodiscard]] bool has_tier(std::string_view locality, std::string_view tier);
+
+/// Divisible by any likely number of tiers, so that sums of scores compare exactly.
+constexpr std::int64_t kDiversityMax = 5040;
+/// How far apart two nodes with these localities are: the share of the tiers from the first one
+/// whose values differ. As in CockroachDB, the node itself is a last tier.
+[[nodiscard]] std::int64_t diversity_score(std::string_view one, std::string_view other);
 
 }  // namespace faultline::sim::cluster

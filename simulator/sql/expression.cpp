@@ -1,12 +1,11 @@
-#include <poll.h>
-
 #include <algorithm>
 #include <array>
-#include <chrono>
 
 #include "simulator/sql/datum.hpp"
 #include "simulator/sql/execute.hpp"
 #include "simulator/sql/failure.hpp"
+#include "simulator/sql/functions.hpp"
+#include "simulator/sql/real_server.hpp"
 #include "simulator/sql/types.hpp"
 
 namespace faultline::sim::sql {
@@ -23,77 +22,6 @@ Bound bound(Type type, Run run) {
 
 Bound constant(Value value, Type type) {
   return bound(type, [value = std::move(value)](const Row&) { return value; });
-}
-
-// Functions.
-
-using Arguments = std::vector<Value>;
-
-Value pg_sleep(const Runtime& runtime, const Arguments& values) {
-  const auto until = std::chrono::steady_clock::now() +
-                     std::chrono::duration_cast<std::chrono::microseconds>(
-                         std::chrono::duration<double>(std::min(std::get<double>(values[0]), 1e6)));
-  // Short waits, so that a deadline or a cancel ends it soon.
-  while (std::chrono::steady_clock::now() < until) {
-    check_patience(runtime.context);
-    (void)::poll(nullptr, 0, 10);
-  }
-  return true;
-}
-
-Value array_to_string(const Runtime&, const Arguments& values) {
-  std::string text;
-  bool first = true;
-  for (const Value& element : elements(values[0])) {
-    if (is_null(element)) continue;
-    if (!first) text += std::get<std::string>(values[1]);
-    first = false;
-    text += to_text(element, Type::text);
-  }
-  return text;
-}
-
-Value array_length(const Runtime&, const Arguments& values) {
-  const auto count = static_cast<std::int64_t>(elements(values[0]).size());
-  return count == 0 ? Value(Null{}) : Value(count);
-}
-
-Value array_position(const Runtime&, const Arguments& values) {
-  const std::vector<Value> all = elements(values[0]);
-  const auto found = std::find(all.begin(), all.end(), values[1]);
-  return found == all.end() ? Value(Null{}) : Value(std::int64_t{found - all.begin() + 1});
-}
-
-struct Function {
-  std::string_view name;
-  std::vector<Type> parameters;  ///< int8_array: an array of any kind.
-  Type result;
-  Value (*run)(const Runtime&, const Arguments&);
-};
-
-const std::vector<Function>& functions() {
-  static const std::vector<Function> kFunctions{
-      {"now",
-       {},
-       Type::timestamptz,
-       [](const Runtime& runtime, const Arguments&) -> Value { return runtime.now; }},
-      {"version",
-       {},
-       Type::text,
-       [](const Runtime& runtime, const Arguments&) -> Value {
-         return runtime.catalog.identity().version;
-       }},
-      {"crdb_internal.node_id",
-       {},
-       Type::int8,
-       [](const Runtime& runtime, const Arguments&) -> Value {
-         return runtime.catalog.identity().node_id;
-       }},
-      {"pg_sleep", {Type::float8}, Type::boolean, pg_sleep},
-      {"array_to_string", {Type::int8_array, Type::text}, Type::text, array_to_string},
-      {"array_length", {Type::int8_array, Type::int8}, Type::int8, array_length},
-      {"array_position", {Type::int8_array, Type::int8}, Type::int8, array_position}};
-  return kFunctions;
 }
 
 bool takes(Type parameter, Type given) {
@@ -164,6 +92,8 @@ class Binder {
       }
       found = at;
     }
+    if (!found && real_server_has(NameKind::value, expr.path.back()))
+      throw unsupported(expr.path.back());
     if (!found) throw undefined_column(written(expr.path));
     return {fields_[*found], [at = *found](const Row& row) { return row[at]; }};
   }
@@ -174,12 +104,13 @@ class Binder {
   }
 
   // A literal takes the type of the other side.
-  std::pair<Bound, Bound> pair(const Expr& left, const Expr& right) {
+  std::pair<Bound, Bound> pair(const Expr& left, const Expr& right, bool is_sum) {
     if (is_literal(left) && !is_literal(right)) {
       Bound second = bind(right);
       return {bind(left, second.field.type), std::move(second)};
     }
     Bound first = bind(left);
+    if (is_sum && is_moment(first.field.type)) throw unsupported("INTERVAL");
     Bound second = bind(right, first.field.type);
     return {std::move(first), std::move(second)};
   }
@@ -188,7 +119,7 @@ class Binder {
     const std::string& op = expr.text;
     if (op == "and" || op == "or") return logic(expr);
     if (op == "->" || op == "->>") return member(expr);
-    auto [left, right] = pair(expr.children[0], expr.children[1]);
+    auto [left, right] = pair(expr.children[0], expr.children[1], op == "+" || op == "-");
     if (op == "+" || op == "-" || op == "*" || op == "%") {
       return bind_arithmetic(op[0], std::move(left), std::move(right));
     }
@@ -198,7 +129,7 @@ class Binder {
     const bool comparable = takes(one, other) || takes(other, one) ||
                             (is_number(one) && is_number(other)) ||
                             (is_moment(one) && is_moment(other));
-    if (op == "like" ? !texts : !comparable) {
+    if (op == "like" || op.ends_with('~') ? !texts : !comparable) {
       throw failure("22023", "unsupported comparison operator: <" + short_name(one) + "> " + op +
                                  " <" + short_name(other) + ">");
     }
@@ -220,6 +151,10 @@ class Binder {
 
   static bool holds(const std::string& op, const Value& left, const Value& right) {
     if (op == "like") return like(std::get<std::string>(left), std::get<std::string>(right));
+    if (op.ends_with('~')) {
+      return matches_regex(std::get<std::string>(left), std::get<std::string>(right)) ==
+             (op == "~");
+    }
     const int side = order(left, right);
     if (side == 0) return op == "=" || op == "<=" || op == ">=";
     return op == "<>" || op[0] == (side < 0 ? '<' : '>');
@@ -266,6 +201,7 @@ class Binder {
   Bound member(const Expr& expr) {
     Bound document = bind(expr.children[0], Type::jsonb);
     Bound key = bind(expr.children[1], Type::text);
+    if (key.field.type == Type::int8) throw unsupported("elements of JSON arrays");
     if (!takes(Type::jsonb, document.field.type) || !takes(Type::text, key.field.type)) {
       throw failure("22023", "unsupported binary operator: <" + short_name(document.field.type) +
                                  "> " + expr.text + " <" + short_name(key.field.type) + ">");
@@ -314,9 +250,7 @@ class Binder {
 
   Bound call(const Expr& expr) {
     const std::string name = written(expr.path);
-    const auto& known = functions();
-    const auto function = std::ranges::find(known, name, &Function::name);
-    if (function == known.end()) throw undefined_function(name);
+    const Function* function = &function_named(name);
     const std::vector<Type>& parameters = function->parameters;
     std::vector<Run> arguments;
     std::string given;

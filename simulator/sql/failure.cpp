@@ -94,6 +94,8 @@ Failure unsupported(std::string_view what) {
                               " (this simulated node supports a subset of SQL)");
 }
 
+Failure unsupported_catalog_query() { return unsupported("this query of pg_catalog"); }
+
 void check_patience(const Context& context) {
   if (context.cancelled != nullptr && context.cancelled->load()) {
     throw located("57014", "query execution canceled", "cancel_checker.go", 67, "init");

@@ -25,6 +25,7 @@ struct Failure {
 [[nodiscard]] Failure unparsable(std::string_view text, std::string_view type,
                                  std::string_view reason);
 [[nodiscard]] Failure unsupported(std::string_view what);
+[[nodiscard]] Failure unsupported_catalog_query();
 
 /// Throws when the statement's deadline has passed or it was cancelled.
 void check_patience(const Context& context);

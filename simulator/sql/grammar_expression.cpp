@@ -2,6 +2,7 @@
 
 #include "simulator/sql/failure.hpp"
 #include "simulator/sql/grammar.hpp"
+#include "simulator/sql/real_server.hpp"
 #include "simulator/sql/types.hpp"
 
 namespace faultline::sim::sql {
@@ -42,10 +43,16 @@ Expr Grammar::negation() {
 
 Expr Grammar::comparison() {
   Expr left = sum();
-  for (const std::string_view symbol : {"=", "<>", "!=", "<=", ">=", "<", ">"}) {
+  for (const std::string_view symbol : {"=", "<>", "!=", "<=", ">=", "<", ">", "~", "!~"}) {
     if (take_symbol(symbol)) {
       return operation(symbol == "!=" ? "<>" : std::string(symbol), std::move(left), sum());
     }
+  }
+  if (sees_symbol("(", 1) && take_word("operator")) {
+    need_symbol("(");
+    need_word("pg_catalog");
+    for (const std::string_view symbol : {".", "~", ")"}) need_symbol(symbol);
+    return operation("~", std::move(left), sum());
   }
   if (take_word("is")) {
     Expr made{ExprKind::is_null};
@@ -162,12 +169,15 @@ Expr Grammar::primary() {
       throw failure("54001", "statement has too many operators");
     }
   }
+  if (take_word("collate") && dotted_name().back() != "default") throw unsupported("COLLATE");
   return made;
 }
 
 Type Grammar::type_name() {
   const std::string name = identifier();
   const auto type = type_from_name(name);
+  if (!type && (sees_symbol(".") || sees_symbol("("))) fail();
+  if (!type && real_server_has(NameKind::type, name)) throw unsupported("the type " + name);
   if (!type) throw failure("42704", "type \"" + name + "\" does not exist");
   return *type;
 }

@@ -133,6 +133,7 @@ CreateTable Grammar::create_table() {
 }
 
 void Grammar::column_definition(TableSchema& table) {
+  if (sees_word("constraint") || sees_word("foreign") || sees_word("index", 1)) fail();
   Column column;
   column.name = identifier();
   column.type = type_name();
@@ -178,6 +179,7 @@ Statement Grammar::alter() {
 void Grammar::zone_setting(ZoneChange& made) {
   const std::string name = setting_name();
   need_symbol("=");
+  if (sees_word("copy")) fail();
   const std::string value = setting_value();
   if (name == "num_replicas") {
     std::int64_t count = 0;

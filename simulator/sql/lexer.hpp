@@ -13,6 +13,7 @@ enum class TokenKind : std::uint8_t {
   number,
   string,  ///< 'text', unescaped.
   symbol,  ///< An operator or punctuation, the longest that matches.
+  other,   ///< A constant or a placeholder that the simulator does not read: 1e5, $1.
   end,
 };
 

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 
 #include "simulator/sql/failure.hpp"
 #include "simulator/sql/grammar.hpp"
+#include "simulator/sql/real_server.hpp"
 #include "simulator/sql/text.hpp"
 
 namespace faultline::sim::sql {
@@ -20,12 +22,12 @@ constexpr auto kReserved = std::to_array<std::string_view>(
 
 // SQL that a real server knows and the simulator does not.
 constexpr auto kUnsupported = std::to_array<std::string_view>(
-    {"+",      "-",        "*",       "/",       "%",         "^",         "||",
-     "~",      "any",      "array",   "between", "case",      "cast",      "conflict",
-     "delete", "distinct", "drop",    "except",  "exists",    "explain",   "filter",
-     "for",    "full",     "having",  "ilike",   "interval",  "intersect", "natural",
-     "offset", "over",     "prepare", "reset",   "returning", "right",     "savepoint",
-     "start",  "truncate", "union",   "update",  "using",     "with"});
+    {"+",         "-",        "*",         "/",       "%",        "^",        "||",      "~",
+     "any",       "array",    "between",   "case",    "cast",     "conflict", "delete",  "distinct",
+     "drop",      "except",   "exists",    "explain", "filter",   "for",      "full",    "having",
+     "ilike",     "interval", "intersect", "natural", "offset",   "over",     "prepare", "reset",
+     "returning", "right",    "savepoint", "start",   "truncate", "union",    "update",  "using",
+     "with",      "isnull",   "notnull",   "only"});
 
 template <class List>
 bool has(const List& list, const std::string& text) {
@@ -43,9 +45,27 @@ Grammar::Deeper::Deeper(Grammar& grammar) : grammar_(grammar) {
 
 void Grammar::fail() const {
   const Token& token = peek();
-  const bool plain = token.kind == TokenKind::word || token.kind == TokenKind::symbol;
-  if (plain && has(kUnsupported, token.text)) throw unsupported(raised(token.text));
-  throw syntax_error(sql_, token.position);
+  const auto is_border = [this](std::size_t at) {
+    return tokens_[at].kind == TokenKind::end ||
+           (tokens_[at].kind == TokenKind::symbol && tokens_[at].text == ";");
+  };
+  std::size_t begin = at_, end = at_;
+  while (begin > 0 && !is_border(begin - 1)) --begin;
+  while (!is_border(end)) ++end;
+  const auto whole = std::span(tokens_).subspan(begin, end - begin);
+  if (whole.empty() || is_surely_malformed(whole)) throw syntax_error(sql_, token.position);
+  // The user of a command of psql has not seen its query.
+  if (std::ranges::count(whole, "pg_catalog", &Token::text) > 0) throw unsupported_catalog_query();
+  if (token.kind == TokenKind::word && (at_ == begin || has(kUnsupported, token.text))) {
+    throw unsupported(raised(token.text));
+  }
+  std::string what = whole[0].kind == TokenKind::word ? raised(whole[0].text) : "query";
+  const bool has_topic = what == "SHOW" || what == "CREATE" || what == "ALTER";
+  if (has_topic && whole.size() > 1) what += " " + raised(whole[1].text);
+  if (has_topic && at_ == begin + 1) throw unsupported(what);
+  const bool is_named = at_ < end && token.kind != TokenKind::string && !what.starts_with("SHOW");
+  throw unsupported("this " + what +
+                    (is_named ? ", at or near \"" + token.text + '"' : " statement"));
 }
 
 const Token& Grammar::peek(std::size_t ahead) const {
@@ -109,7 +129,7 @@ std::string Grammar::setting_name() {
 }
 
 std::string Grammar::setting_value() {
-  if (at_end() || peek().kind == TokenKind::symbol) fail();
+  if (at_end() || peek().kind == TokenKind::symbol || peek().kind == TokenKind::other) fail();
   return tokens_[at_++].text;
 }
 

@@ -30,6 +30,10 @@ bool is_aggregate(const Expr& expr) {
   return name == "count" || name == "sum" || name == "min" || name == "max";
 }
 
+bool has_aggregate(const Expr& expr) {
+  return is_aggregate(expr) || std::ranges::any_of(expr.children, has_aggregate);
+}
+
 Value aggregate(const std::string& name, const std::function<Value(const Row&)>& argument,
                 Type type, Group rows) {
   std::int64_t count = 0;
@@ -56,7 +60,9 @@ class Selection {
       return is_aggregate(item.expr);
     });
     for (const Expr& key : select.group_by) {
-      group_by_.push_back(key.kind == ExprKind::number ? select.items[position(key)].expr : key);
+      group_by_.push_back(key.kind == ExprKind::number
+                              ? select.items[position(key, select.items.size())].expr
+                              : key);
     }
     for (const Select::Item& item : select.items) add_item(item);
     width_ = items_.size();
@@ -94,10 +100,10 @@ class Selection {
   }
 
  private:
-  [[nodiscard]] std::size_t position(const Expr& expr) const {
+  [[nodiscard]] static std::size_t position(const Expr& expr, std::size_t count) {
     const Value number = from_text(expr.text, Type::int8);
     const auto at = static_cast<std::size_t>(std::get<std::int64_t>(number)) - 1;
-    if (at < select_.items.size()) return at;
+    if (at < count) return at;
     throw failure("42P10", "position " + expr.text + " is not in select list");
   }
 
@@ -122,6 +128,9 @@ class Selection {
       const bool columns = key.kind == ExprKind::column && expr.kind == ExprKind::column;
       return key == expr || (columns && key.path.back() == expr.path.back());
     });
+    if (has_aggregate(expr) || (grouped_ && !is_key && expr.kind != ExprKind::column)) {
+      throw unsupported("aggregates other than a plain count, sum, min or max");
+    }
     if (grouped_ && !is_key) {
       throw failure(
           "42803", "column \"" + written(expr.path) +
@@ -153,7 +162,7 @@ class Selection {
 
   // By position, by the name of an item, or by any expression over the source.
   std::size_t order_column(const Expr& expr) {
-    if (expr.kind == ExprKind::number) return position(expr);
+    if (expr.kind == ExprKind::number) return position(expr, width_);
     for (std::size_t at = 0; at < width_; ++at) {
       if (expr.kind == ExprKind::column && expr.path.size() == 1 &&
           items_[at].field.name == expr.path[0]) {
@@ -210,6 +219,17 @@ class Selection {
 
 }  // namespace
 
-Outcome execute(Runtime& runtime, const Select& select) { return Selection(runtime, select).run(); }
+Outcome execute(Runtime& runtime, const Select& select) {
+  try {
+    return Selection(runtime, select).run();
+  } catch (const Failure& thrown) {
+    // These tables have only some of their columns.
+    const bool reads_catalog = std::ranges::any_of(select.from, [](const Source& source) {
+      return !source.path.empty() && source.path.back().starts_with("pg_");
+    });
+    if (reads_catalog && thrown.error.sqlstate == "42703") throw unsupported_catalog_query();
+    throw;
+  }
+}
 
 }  // namespace faultline::sim::sql

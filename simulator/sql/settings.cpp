@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "simulator/sql/failure.hpp"
+#include "simulator/sql/real_server.hpp"
 #include "simulator/sql/text.hpp"
 
 namespace faultline::sim::sql {
@@ -94,6 +95,7 @@ std::optional<std::string> Settings::get(std::string_view name) const {
 
 void Settings::set(const std::string& name, const std::string& value) {
   if (!values_.contains(name)) {
+    if (real_server_has(NameKind::variable, name)) throw unsupported("SET " + name);
     throw located(failure("42704", "unrecognized configuration parameter \"" + name + "\""),
                   "vars.go", 2166, "getSessionVar");
   }

@@ -1,5 +1,7 @@
 #include "simulator/sql/execute.hpp"
 #include "simulator/sql/failure.hpp"
+#include "simulator/sql/real_server.hpp"
+#include "simulator/sql/text.hpp"
 
 namespace faultline::sim::sql {
 namespace {
@@ -33,6 +35,8 @@ Relation ranges(Runtime& runtime, const Show& show) {
   std::string name;
   if (show.topic == Show::Topic::ranges) {
     const Located found = locate(runtime, show.path);
+    if (found.database == "system" || found.schema != "public")
+      throw unsupported("SHOW RANGES of a system table");
     name = found.database + "." + found.name;
   }
   for (const std::string& option : show.options) name += "?" + option;
@@ -68,6 +72,10 @@ const char* tag_of(Show::Topic topic) {
 Relation relation(Runtime& runtime, const Show& show) {
   switch (show.topic) {
     case Show::Topic::variable:
+      if (!runtime.settings.get(show.name) && (real_server_has(NameKind::show_topic, show.name) ||
+                                               real_server_has(NameKind::variable, show.name))) {
+        throw unsupported("SHOW " + raised(show.name));
+      }
       return one_value(
           show.name, runtime.settings.get(show.name),
           failure("42704", "unrecognized configuration parameter \"" + show.name + "\""));

@@ -5,6 +5,7 @@
 #include "simulator/sql/datum.hpp"
 #include "simulator/sql/execute.hpp"
 #include "simulator/sql/failure.hpp"
+#include "simulator/sql/real_server.hpp"
 
 namespace faultline::sim::sql {
 namespace {
@@ -36,6 +37,10 @@ Located find(const Runtime& runtime, const std::vector<std::string>& path) {
       throw undefined_table(written(path));
     }
     return located(runtime, path[0], path[1], path[2], true);
+  }
+  if (path.size() == 1 && path[0].starts_with("pg_")) {
+    Located in_catalog = located(runtime, database, "pg_catalog", path[0], false);
+    if (in_catalog.table != nullptr) return in_catalog;
   }
   if (path.size() == 1) return located(runtime, database, "public", path[0], false);
   const bool internal = path[0] == "crdb_internal";
@@ -164,8 +169,13 @@ std::string written(const std::vector<std::string>& path) {
 
 Located locate(const Runtime& runtime, const std::vector<std::string>& path) {
   Located found = find(runtime, path);
-  if (found.table == nullptr) throw undefined_table(written(path));
-  return found;
+  if (found.table != nullptr) return found;
+  const bool is_in_schema = path.size() == 3 && path[1] != "public";
+  for (const std::string& name :
+       {written(path), (is_in_schema ? path[1] : found.database) + "." + found.name}) {
+    if (real_server_has(NameKind::table, name)) throw unsupported("the table " + name);
+  }
+  throw undefined_table(written(path));
 }
 
 Relation relation(Runtime& runtime, const std::vector<Source>& from,

@@ -5,6 +5,7 @@
 
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/report.hpp"
+#include "simulator/sql/functions.hpp"
 #include "simulator/tables/user_table.hpp"
 #include "simulator/tables/virtual_table.hpp"
 
@@ -165,20 +166,41 @@ bool has_parents(const Row& entry, std::int64_t database, std::int64_t schema) {
   return std::get<std::int64_t>(entry[0]) == database && std::get<std::int64_t>(entry[1]) == schema;
 }
 
+// The columns that the exporter reads, and psql for its lists. Owners are as in SHOW DATABASES.
 void add_pg_catalog(const TableMaker& maker) {
-  add_pg_table(maker, "pg_database", "oid int8, datname name", [](const Row& entry, std::int64_t) {
-    return has_parents(entry, 0, 0) ? Row{entry[3], entry[2]} : Row{};
-  });
-  add_pg_table(maker, "pg_namespace", "oid int8, nspname name",
-               [](const Row& entry, std::int64_t database) {
-                 return has_parents(entry, database, 0) ? Row{entry[3], entry[2]} : Row{};
+  static constexpr std::int64_t kOnlyOid = 0;
+  add_pg_table(maker, "pg_database",
+               "oid int8, datname name, datdba int8, encoding int8, datcollate text, datctype "
+               "text, dattablespace int8, datacl text[]?",
+               [](const Row& entry, std::int64_t) {
+                 if (!has_parents(entry, 0, 0)) return Row{};
+                 const auto owner =
+                     std::get<std::string>(entry[2]) == "system" ? sql::kNodeOid : sql::kRootOid;
+                 const std::string locale = "en_US.utf8";
+                 return Row{entry[3], entry[2], owner,    sql::kUtf8Encoding,
+                            locale,   locale,   kOnlyOid, sql::Null{}};
                });
-  add_pg_table(maker, "pg_class", "oid int8, relname name, relnamespace int8, relkind text",
+  add_pg_table(maker, "pg_namespace", "oid int8, nspname name, nspowner int8, nspacl text[]?",
                [](const Row& entry, std::int64_t database) {
-                 return has_parents(entry, database, database + 1)
-                            ? Row{entry[3], entry[2], entry[1], std::string("r")}
-                            : Row{};
+                 if (!has_parents(entry, database, 0)) return Row{};
+                 return Row{entry[3], entry[2], sql::kRootOid, sql::Null{}};
                });
+  add_pg_table(maker, "pg_class",
+               "oid int8, relname name, relnamespace int8, relkind text, relowner int8, relam "
+               "int8, relpersistence text",
+               [](const Row& entry, std::int64_t database) {
+                 if (!has_parents(entry, database, database + 1)) return Row{};
+                 return Row{entry[3],      entry[2], entry[1],        std::string("r"),
+                            sql::kRootOid, kOnlyOid, std::string("p")};
+               });
+  const auto add_one_row = [&](const char* table, const char* columns, const std::string& name) {
+    maker.add(Guard::everyone, make_schema("pg_catalog", table, 0, columns),
+              [name](const Context&) -> Rows {
+                return std::vector<Row>{Row{kOnlyOid, name}};
+              });
+  };
+  add_one_row("pg_am", "oid int8, amname name", "prefix");
+  add_one_row("pg_tablespace", "oid int8, spcname name", "pg_default");
 }
 
 }  // namespace

@@ -25,5 +25,16 @@ TEST(Hurry, ReplicatesANewClusterAtOnceAndEndsByItself) {
   EXPECT_GT(ranges_with_one_replica(-1), 0);
 }
 
+TEST(Hurry, TheGaugesKeepUp) {
+  SmallCluster cluster(3);
+  cluster.node(1).hear("setting/crdbsim.hurry.until", std::to_string(cluster.now() / kSecond + 10));
+  cluster.run(7);
+  // Without the hurry they would still be those of the start.
+  for (int node = 1; node <= 3; ++node) {
+    EXPECT_EQ(metric_sum(cluster.node(node), "replicas"), 44) << node;
+    EXPECT_EQ(metric_sum(cluster.node(node), "ranges.underreplicated"), 0) << node;
+  }
+}
+
 }  // namespace
 }  // namespace faultline::sim::cluster

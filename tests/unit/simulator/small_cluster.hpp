@@ -55,8 +55,11 @@ inline double metric_sum(const Node& node, const std::string& name) {
 class SmallCluster {
  public:
   explicit SmallCluster(int count, std::uint64_t seed = 77, Release release = Release::v22_1,
-                        int stores = 1)
-      : seed_(seed), release_(release), stores_per_node_(stores) {
+                        int stores = 1, std::vector<std::string> localities = {})
+      : seed_(seed),
+        release_(release),
+        stores_per_node_(stores),
+        localities_(std::move(localities)) {
     for (int i = 1; i <= count; ++i) start(i);
     run(0.5);
     nodes_.at(1)->bootstrap("test-cluster", now_);
@@ -75,7 +78,8 @@ class SmallCluster {
     config.address = address(i);
     config.sql_address = config.address;
     config.http_address = "http" + std::to_string(i);
-    config.locality = "zone=z" + std::to_string(i);
+    config.locality = localities_.empty() ? "zone=z" + std::to_string(i)
+                                          : localities_.at(static_cast<std::size_t>(i - 1));
     config.join = {address(1), address(2), address(3)};
     config.profile = &profile(release_);
     config.seed = static_cast<std::uint64_t>(i) + seed_;
@@ -156,8 +160,8 @@ class SmallCluster {
       held[node->self()] = static_cast<int>(node->allocator().leases_held());
     return held;
   }
-  /// Ranges with exactly `size` replicas, as the first node that has them says.
-  std::map<std::size_t, int> sizes() {
+  /// The newest descriptor that any node has of each range.
+  std::map<RangeNumber, Descriptor> descriptors() {
     std::map<RangeNumber, Descriptor> newest;
     for (auto& [i, node] : nodes_) {
       for (auto& [range, replica] : node->replicas()) {
@@ -165,8 +169,12 @@ class SmallCluster {
         if (replica->descriptor().generation >= known.generation) known = replica->descriptor();
       }
     }
+    return newest;
+  }
+  /// How many ranges have each number of replicas.
+  std::map<std::size_t, int> sizes() {
     std::map<std::size_t, int> counts;
-    for (auto& [range, descriptor] : newest) ++counts[descriptor.replicas.size()];
+    for (auto& [range, descriptor] : descriptors()) ++counts[descriptor.replicas.size()];
     return counts;
   }
 
@@ -203,6 +211,7 @@ class SmallCluster {
   std::uint64_t seed_;
   Release release_;
   int stores_per_node_;
+  std::vector<std::string> localities_;  ///< Of each node; empty: each has a zone of its own.
   std::map<std::pair<int, int>, MemoryStore> stores_;
   std::map<int, std::unique_ptr<Node>> nodes_;
   std::set<int> paused_;
