@@ -36,6 +36,7 @@ faultline_library(faultline_cli
     view/advice_text.cpp view/fault_text.cpp view/live_text.cpp view/plan_text.cpp
     view/report_text.cpp view/restart_text.cpp view/status_text.cpp view/table.cpp view/words.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/scenario_schema.cpp
+    launch/demo_advice.cpp
   LINKS faultline_common faultline_exporter chaosd_engine)
 
 faultline_program(cli OUTPUT faultline SOURCES main.cpp LINKS faultline_cli)

@@ -5,6 +5,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/launch_flags.hpp"
+#include "cli/launch/demo_advice.hpp"
 #include "cli/launch/demo_cluster.hpp"
 #include "cli/launch/folders.hpp"
 #include "cli/launch/readiness.hpp"
@@ -73,13 +74,8 @@ std::string demo_tour(const launch::DemoCluster& cluster, const launch::Wiring& 
          " SIMULATED CockroachDB nodes; n1 is crdb-1, and so on. The database bank has " +
          std::to_string(launch::bank_tables_count()) +
          " tables\n"
-         "  with three replicas each. When the page says that the cluster can lose a node:\n"
-         "    1. Kill n2. Some seconds later the cluster notices. No range loses its quorum.\n"
-         "    2. Kill n3. Ranges with two of three replicas on n2 and n3 lose their quorum.\n"
-         "    3. Start n2. Quorum is back in seconds. Every fault also ends at its deadline.\n"
-         "  Ask:      " +
-         command + " can-i stop n2 n3\n  Try:      " + command +
-         (has_five ? " run lose-one-node --report report.html" : " scenarios") +
+         "  with three replicas each.\n  Try:      " +
+         command + (has_five ? " run lose-one-node --report report.html" : " scenarios") +
          "\n  psql:     psql postgresql://root@" + launch::on_loopback(cluster.sql_port) +
          "/bank\n  Metrics:  http://" + launch::on_loopback(wiring.exporter_port) +
          "/metrics\n  Logs:     " + wiring.folder + "/*.log\n";
@@ -113,11 +109,15 @@ Status run_demo(DemoFlags& flags) {
   if (!status) return supervisor.interrupt().seen() ? kDone : status;
 
   supervisor.announce();
-  print_out(fmt::format(
-      "\nFaultline is up after {:.1f} s:   {}\n\n{}\n{}Ctrl-C stops everything.\n",
-      launch::seconds_since(began), run.page_url(),
-      demo_tour(cluster, *wiring, launch::command_for(run, installation)), flags.shared.warning()));
-  launch::say_when_well(supervisor, wiring->exporter_port, began, launch::Haste::asks_for_ranges);
+  const auto command = launch::command_for(run, installation);
+  print_out(
+      fmt::format("\nFaultline is up after {:.1f} s:   {}\n\n{}\n{}Ctrl-C stops everything.\n",
+                  launch::seconds_since(began), run.page_url(),
+                  demo_tour(cluster, *wiring, command), flags.shared.warning()));
+  launch::say_when_well(supervisor, wiring->exporter_port, began, launch::Haste::asks_for_ranges,
+                        [&](const Ranges& ranges) {
+                          return launch::demo_advice(ranges, cluster.nodes_count, command);
+                        });
   supervisor.supervise([] { return false; });
   // Its faults end with its nodes.
   supervisor.tell("cleaning up");
@@ -144,7 +144,7 @@ Status stop_demo(const DemoFlags& flags) {
     print_out("demo: nothing runs\n");
     return kDone;
   }
-  run->supervisor.send(SIGTERM);
+  (void)run->supervisor.send(SIGTERM);
   if (!run->supervisor.ends_within(std::chrono::seconds{20})) run->supervisor.kill();
   if (!launch::run_in(wanted.folder)) return kDone;
   // Opening the folder ends what remains in it.

@@ -18,7 +18,6 @@ constexpr std::array kBankTables{"accounts", "transfers", "customers",       "br
                                  "ledgers",  "loans",     "payments",        "statements", "audit",
                                  "rates",    "sessions",  "standing_orders", "currencies", "holds"};
 constexpr const char* kProcessFile = "/processes.yaml";
-constexpr int kTwoRegionsNodesMax = 5;
 
 std::string sql_address_of(const DemoCluster& cluster, int number) {
   return on_loopback(cluster.sql_port + number - 1);

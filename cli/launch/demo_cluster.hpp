@@ -9,6 +9,8 @@
 
 namespace faultline::cli::launch {
 
+inline constexpr int kTwoRegionsNodesMax = 5;
+
 /// The simulated nodes of the demo. They are counted from 1, and node n is crdb-n.
 struct DemoCluster {
   std::string program;  ///< crdbsim.

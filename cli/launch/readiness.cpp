@@ -58,10 +58,18 @@ Status await_daemons(Supervisor& supervisor, const Wiring& wiring) {
   return status;
 }
 
-void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, Haste haste) {
+void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, Haste haste,
+                   const Preface& preface) {
   LocalClient client;
   auto exporter = client.exporter(exporter_port);
   std::string title;
+  const auto print_preface = [&] {
+    if (!preface) return true;
+    const auto ranges = exporter.ranges();
+    const auto text = ranges ? preface(*ranges) : std::nullopt;
+    if (text) print_out(*text);
+    return text.has_value();
+  };
   const auto has_settled = [&] {
     const auto state = exporter.state();
     title.clear();
@@ -69,7 +77,9 @@ void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, 
     if (!state->faults.empty()) return true;
     const Headline& headline = state->judgement.headline;
     title = headline.title;
-    if (headline.code == HeadlineCode::all_well && state->verdict.can_lose_nodes > 0) return true;
+    const bool is_well =
+        headline.code == HeadlineCode::all_well && state->verdict.can_lose_nodes > 0;
+    if (is_well && print_preface()) return true;
     if (haste == Haste::asks_for_ranges) {
       (void)exporter.ask(api::ImpactRequest{{NodeId{1}}}, {milliseconds{250}});
     }

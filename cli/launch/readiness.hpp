@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -33,9 +34,13 @@ class LocalClient {
 /// fault would do. That is load, which only a simulated cluster gets for the sake of a line.
 enum class Haste { none, asks_for_ranges };
 
+/// What to print before the headline; nothing if the ranges must still move.
+using Preface = std::function<std::optional<std::string>(const Ranges&)>;
+
 /// Prints the judge's headline once all is well and a node can fail, or whatever it is after two
 /// minutes. Whoever injects a fault meanwhile does not wait for this line, and gets none.
-void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, Haste haste);
+void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, Haste haste,
+                   const Preface& preface = {});
 
 [[nodiscard]] double seconds_since(SteadyTime began);
 

@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import re
 import signal
 import socket
 
@@ -67,16 +68,17 @@ def test_the_tour_works_without_flags_and_ctrl_c_leaves_nothing(launch):
     status = demo.run(BIN / "faultline", "status")
     assert "crdb-5" in status.stdout, status
 
-    for number in (2, 3):
+    first, second = map(int, re.findall(r"Kill n(\d+)", demo.said()))
+    for number in (first, second):
         assert demo.state()["ranges_unavailable"] in (0, None)
         # The second costs some ranges their quorum; that is what this is about.
         body = {"kind": "kill", "node_id": number, "duration_s": 120}
         assert wire.Chaos(demo.url).post_accepting(body).status == 202
         await_process(demo, number, "unreachable")
     until(lambda: demo.state()["ranges_unavailable"], 30, "the headline counts ranges")
-    assert wire.call(f"{demo.url}/api/chaos/node/start?name=crdb-2", "POST").status == 202
+    assert wire.call(f"{demo.url}/api/chaos/node/start?name=crdb-{first}", "POST").status == 202
     until(lambda: demo.state()["ranges_unavailable"] == 0, 60, "quorum is back")
-    assert node(demo, 3)["container_state"] == "exited", "the demo does not start a node again"
+    assert node(demo, second)["container_state"] == "exited", "the demo does not start a node again"
 
     folder, family = demo.state_folder(), demo.family()
     assert folder.parent == demo.temporary

@@ -9,6 +9,7 @@ faultline_test(unit_cli LABEL unit
     sql_check_test.cpp
     own_documents_test.cpp
     placeholders_test.cpp rolling_restart_test.cpp joining_nodes_test.cpp
+    demo_advice_test.cpp
   LINKS faultline_cli)
 
 add_test(NAME scenario_schema COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tools/scenario_schema --check)
