@@ -24,7 +24,7 @@ cockroachdb:
   podLabels: {}
 
 exporter:
-  image: faultline-exporter:0.1.0
+  image: faultline-exporter:0.2.0
   # More flags, such as --collector.probe for a small load of writes that shows what clients experience.
   args: []
   # With chaosd: size of the volume for reports and recordings, of the class chaosd.storageClassName.
@@ -37,7 +37,7 @@ exporter:
 # Breaks nodes on request, through Chaos Mesh. Only use it where an outage is acceptable.
 chaosd:
   enabled: false
-  image: faultline-chaosd:0.1.0
+  image: faultline-chaosd:0.2.0
   # Pods are targets if their StatefulSet, CrdbCluster or namespace has this label with the value "true".
   label: io.faultline.target
   # Adds a ClusterRole to read Kubernetes' nodes, so that disk faults are refused on machines other than amd64.
@@ -58,7 +58,7 @@ page:
   # With chaosd it is also on if `host` is not localhost, or `service.type` is not ClusterIP.
   # For a login of your own, set FAULTLINE_USER and FAULTLINE_PASSWORD_HASH in `extraEnv`.
   login: false
-  image: faultline-page:0.1.0
+  image: faultline-page:0.2.0
   # host:port under which browsers open it. The default suits `kubectl port-forward`.
   host: localhost:8088
   resources:

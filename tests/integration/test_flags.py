@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from cluster import BIN, HOST, cockroach_binary, free_ports, is_simulated
+from cluster import BIN, HOST, ROOT, cockroach_binary, free_ports, is_simulated
 
 EXPORTER, CHAOSD = "faultline-exporter", "faultline-chaosd"
 
@@ -17,7 +17,8 @@ def run(program, *flags, env=None, timeout=10):
 
 @pytest.mark.parametrize("program", [EXPORTER, CHAOSD])
 def test_version_and_help(program):
-    assert run(program, "--version").stdout.strip() == f"{program} 0.1.0"
+    version = subprocess.check_output([ROOT / "tools/version"], text=True).strip()
+    assert run(program, "--version").stdout.strip() == f"{program} {version}"
     shown = run(program, "--help").stdout
     assert "--web.listen-address" in shown and "FAULTLINE_WEB_LISTEN_ADDRESS" in shown
 
