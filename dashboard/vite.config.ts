@@ -1,6 +1,7 @@
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { svelteTesting } from '@testing-library/svelte/vite';
 import { defineConfig } from 'vitest/config';
+import { licencesPlugin } from './scripts/licences.mjs';
 import { scenariosPlugin } from './scripts/scenarios.mjs';
 import { streamSchemaPlugin } from './scripts/stream_schema.mjs';
 
@@ -11,7 +12,7 @@ const chaosd = process.env['FAULTLINE_DEV_CHAOSD'] ?? 'http://127.0.0.1:8096';
 export default defineConfig({
   // Relative addresses, so that the page also works under a sub-path.
   base: './',
-  plugins: [svelte(), svelteTesting(), scenariosPlugin(), streamSchemaPlugin()],
+  plugins: [svelte(), svelteTesting(), scenariosPlugin(), streamSchemaPlugin(), licencesPlugin()],
   build: {
     target: 'es2022',
     // The first versions with light-dark().
