@@ -70,7 +70,6 @@ FENCES = {
     "boost/beast": ["common/net", "chaosd/http/request_reader", "exporter/stream", "simulator", "bench", "tests"],
     "boost/asio": ["common/net", "chaosd/http/request_reader", "chaosd/nethold/relay", "chaosd/process/simulator_holds", "exporter/stream", "exporter/main.cpp", "simulator", "bench", "tests"],
     "nlohmann/": ["common/wire", "common/api/codec", "common/client", "common/judge/recorded", "common/recording", "common/report", "chaosd/http", "chaosd/docker", "chaosd/kubernetes", "chaosd/faults/chaos_mesh", "chaosd/process/simulator_holds", "chaosd/service/journal", "simulator", "bench", "tests", "exporter/stream", "cli"],
-    "nftables/": ["chaosd/nethold"],
     "netlink/": ["chaosd/nethold"],
     "yaml.h": ["common/input"],
     "CLI/": ["common/config", "exporter/config", "chaosd/config", "simulator/main.cpp", "simulator/config", "bench", "cli", "tests/unit/cli"],

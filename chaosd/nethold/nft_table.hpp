@@ -1,22 +1,21 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "chaosd/nethold/netlink.hpp"
 #include "chaosd/nethold/ruleset.hpp"
-
-struct nft_ctx;
 
 namespace faultline::nethold {
 
-/// Our nftables table in this network namespace, through libnftables. Never changes another table.
+/// Our nftables table in this network namespace. Never changes another table.
 /// From 5.12 on the kernel removes the table with this object's netlink socket, so when the process
 /// ends.
 class NftTable {
  public:
-  /// `unavailable` if the library has no context.
+  /// Fails if the kernel has no netlink for netfilter.
   [[nodiscard]] static Result<NftTable> create(Marks marks);
 
   /// Installs the chains and reads them back. `upstream`: the kernel's error.
@@ -36,13 +35,12 @@ class NftTable {
   [[nodiscard]] bool owned() const { return owned_; }
 
  private:
-  using Context = std::unique_ptr<nft_ctx, void (*)(nft_ctx*)>;
-  NftTable(Context context, Marks marks) : context_(std::move(context)), marks_(std::move(marks)) {}
-  [[nodiscard]] Result<std::string> run(const std::string& commands);
+  NftTable(netlink::Socket socket, Marks marks)
+      : socket_(std::move(socket)), marks_(std::move(marks)) {}
   /// Checks that the kernel has as many rules as these chains.
   [[nodiscard]] Status check(const std::vector<Chain>& chains);
 
-  Context context_;
+  netlink::Socket socket_;
   Marks marks_;
   int rules_ = 0;
   bool owned_ = true;

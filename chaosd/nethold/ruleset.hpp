@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "chaosd/runtime/net_rules.hpp"
@@ -19,10 +18,35 @@ struct Marks {
 /// `invalid` if it is not the id of a fault.
 [[nodiscard]] Result<Marks> marks_of(const std::string& fault_id);
 
+/// What happens to the packets that meet all of its conditions.
+struct Rule {
+  enum class Family : std::uint8_t { any, ipv4, ipv6 };
+  enum class Side : std::uint8_t { destination, source };
+  enum class Action : std::uint8_t {
+    pass,      ///< The rest of the chain does not apply. Only these packets are not counted.
+    drop,      //
+    lose,      ///< Drops `argument` percent of them.
+    classify,  ///< Gives them the priority `argument`.
+    redirect,  ///< To the local port `argument`.
+  };
+
+  bool loopback_only = false;
+  std::uint32_t mark = 0;  ///< 0: any.
+  Family family = Family::any;
+  std::vector<std::string> peers = {};   ///< Addresses of that family; empty: any.
+  std::vector<std::int64_t> ports = {};  ///< Of TCP, and of UDP unless it redirects; empty: any.
+  Side ports_side = Side::destination;
+  Action action = Action::pass;
+  std::uint32_t argument = 0;
+  bool operator==(const Rule&) const = default;
+};
+
 /// A chain of our table.
 struct Chain {
   std::string name;
-  std::string lines;  ///< Between its braces.
+  bool incoming = false;    ///< It sees what the target receives; otherwise what it sends.
+  bool translates = false;  ///< It sees the first packet of a connection, and may redirect it.
+  std::vector<Rule> rules = {};
 };
 
 /// The chains that drop packets, or give them the priority of our queue.
@@ -39,13 +63,7 @@ inline constexpr const char* kClientsChain = "clients";
 [[nodiscard]] std::vector<Chain> relay_chains(const chaos::NetRules& rules, std::uint16_t port,
                                               bool ipv6);
 
-/// The nftables commands for a table with these chains, as one transaction. `owned`: the kernel
-/// removes the table when the process that made it ends.
-[[nodiscard]] std::string table_of(const Marks& marks, const std::vector<Chain>& chains,
-                                   bool owned);
-/// Counts our rules in such a text, or in the kernel's listing of the table.
-[[nodiscard]] int count_rules(std::string_view text);
-/// Packets that matched the rules, from the listing of the counter; -1: there is none.
-[[nodiscard]] std::int64_t packets_in(const std::string& listing);
+/// How many of their rules act on packets.
+[[nodiscard]] int count_rules(const std::vector<Chain>& chains);
 
 }  // namespace faultline::nethold

@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "chaosd/nethold/holder.hpp"
+#include "chaosd/nethold/netlink.hpp"
 #include "chaosd/nethold/ruleset.hpp"
 #include "chaosd/nethold/shaper.hpp"
 #include "tests/unit/chaosd/temporary_folder.hpp"
@@ -12,8 +13,6 @@ using namespace std::chrono_literals;
 using chaos::NetDirection;
 using chaos::NetEffect;
 using chaos::NetRules;
-using ::testing::HasSubstr;
-using ::testing::Not;
 
 NetRules partition() {
   NetRules rules;
@@ -23,10 +22,6 @@ NetRules partition() {
 }
 
 Marks marks() { return *marks_of("f-6b042173e3f7-1"); }
-
-std::string ruleset(const NetRules& rules, bool owned = true) {
-  return table_of(marks(), packet_chains(marks(), rules), owned);
-}
 
 TEST(NetholdRate, WhatMayGoAtOnceIsLittleOfTenSecondsAndNoLessThanAPacket) {
   for (const std::uint64_t kbit : {64U, 256U, 1000U, 8000U, 1'000'000U}) {
@@ -53,62 +48,64 @@ TEST(NetholdMarks, AnIdThatCouldBeACommandIsRefused) {
   EXPECT_FALSE(marks_of(std::string(49, 'a')));
 }
 
+// What the kernel makes of the rules is in tests/integration/test_nethold.py.
 TEST(NetholdRuleset, MatchesBothDirectionsOfAConnectionInBothChains) {
-  const auto text = ruleset(partition());
-  for (const char* rule : {"ip saddr { 10.0.0.2 } meta l4proto { tcp, udp } th dport { 26257, "
-                           "26258 } counter name \"met\" drop",
-                           "ip saddr { 10.0.0.2 } meta l4proto { tcp, udp } th sport { 26257, "
-                           "26258 } counter name \"met\" drop",
-                           "ip daddr { 10.0.0.2 } meta l4proto { tcp, udp } th dport { 26257, "
-                           "26258 } counter name \"met\" drop",
-                           "ip daddr { 10.0.0.2 } meta l4proto { tcp, udp } th sport { 26257, "
-                           "26258 } counter name \"met\" drop",
-                           "ip6 saddr { fd00::2 }", "ip6 daddr { fd00::2 }",
-                           "iifname \"lo\" return", "oifname \"lo\" return", "flags owner;"}) {
-    EXPECT_THAT(text, HasSubstr(rule));
+  std::vector<Rule> expected{{.loopback_only = true}};
+  for (const auto& [family, peer] :
+       {std::pair{Rule::Family::ipv4, "10.0.0.2"}, std::pair{Rule::Family::ipv6, "fd00::2"}}) {
+    for (const auto side : {Rule::Side::destination, Rule::Side::source}) {
+      expected.push_back({.family = family,
+                          .peers = {peer},
+                          .ports = {26257, 26258},
+                          .ports_side = side,
+                          .action = Rule::Action::drop});
+    }
   }
-  EXPECT_EQ(count_rules(text), 8);
+  const auto chains = packet_chains(marks(), partition());
+  for (const auto& chain : chains) EXPECT_EQ(chain.rules, expected);
+  EXPECT_EQ(count_rules(chains), 8);
 }
 
 TEST(NetholdRuleset, OneWayHasOneChain) {
   auto rules = partition();
-  rules.direction = NetDirection::in;
-  EXPECT_THAT(ruleset(rules), Not(HasSubstr("hook output")));
-  rules.direction = NetDirection::out;
-  const auto text = ruleset(rules);
-  EXPECT_THAT(text, Not(HasSubstr("hook input")));
-  EXPECT_EQ(count_rules(text), 4);
+  for (const auto direction : {NetDirection::in, NetDirection::out}) {
+    rules.direction = direction;
+    const auto chains = packet_chains(marks(), rules);
+    ASSERT_EQ(chains.size(), 1U);
+    EXPECT_EQ(chains[0].incoming, direction == NetDirection::in);
+    EXPECT_EQ(count_rules(chains), 4);
+  }
 }
 
 TEST(NetholdRuleset, WithoutPeersTheExemptAreLetThroughFirst) {
   NetRules rules;
   rules.ports = {26257};
-  rules.exempt = {"172.18.0.1", "172.18.0.9", "172.18.0.9"};
-  const auto text = ruleset(rules);
-  const auto exempt = text.find("ip saddr { 172.18.0.1, 172.18.0.9 } return");
-  ASSERT_NE(exempt, std::string::npos);
-  EXPECT_LT(exempt, text.find(" drop"));
-  EXPECT_EQ(count_rules(text), 4);
+  rules.exempt = {"172.18.0.1", "172.18.0.9"};
+  const auto chains = packet_chains(marks(), rules);
+  EXPECT_EQ(chains.at(0).rules.at(1), (Rule{.family = Rule::Family::ipv4, .peers = rules.exempt}));
+  EXPECT_EQ(chains.at(0).rules.at(2), (Rule{.ports = {26257}, .action = Rule::Action::drop}));
+  EXPECT_EQ(count_rules(chains), 4);
 }
 
 TEST(NetholdRuleset, LossDropsAShareAndRateGivesThePriorityOfTheClass) {
   auto rules = partition();
+  const auto last = [&] { return packet_chains(marks(), rules).back().rules.back(); };
   rules.effect = NetEffect::loss;
   rules.percent = 30;
-  EXPECT_THAT(ruleset(rules), HasSubstr("numgen random mod 100 < 30 drop"));
+  EXPECT_EQ(last().action, Rule::Action::lose);
+  EXPECT_EQ(last().argument, 30U);
   rules.effect = NetEffect::rate;
-  EXPECT_THAT(ruleset(rules), Not(HasSubstr("drop")));
-  EXPECT_THAT(ruleset(rules), HasSubstr("meta priority set "));
+  EXPECT_EQ(last().action, Rule::Action::classify);
+  EXPECT_EQ(last().argument, marks().major * 0x10000 + 1);
 }
 
 TEST(NetholdRuleset, WithoutAnyPeerLeftThereIsNoRuleAndTheChainsStay) {
   NetRules rules;
   rules.ports = {26257};
   rules.no_peers = true;
-  const auto text = ruleset(rules);
-  EXPECT_EQ(count_rules(text), 0);
-  EXPECT_THAT(text, HasSubstr("chain received {"));
-  EXPECT_THAT(text, HasSubstr("chain sent {"));
+  const auto chains = packet_chains(marks(), rules);
+  EXPECT_EQ(count_rules(chains), 0);
+  EXPECT_EQ(chains.size(), 2U);
 }
 
 TEST(NetholdInbox, RulesArePutAndReadAsAWholeAndNoneAreNoRules) {
@@ -128,38 +125,34 @@ TEST(NetholdRelayRules, RedirectNewClientsExceptExemptOnesAndLoopback) {
   rules.effect = NetEffect::relay;
   rules.ports = {26257, 26258};
   rules.exempt = {"10.0.0.2", "fd00::2"};
-  const auto text = table_of(marks(), relay_chains(rules, 40001, true), true);
-  const auto lead =
-      text.find("    tcp dport { 26257, 26258 } counter name \"met\" redirect to :40001\n");
-  ASSERT_NE(lead, std::string::npos) << text;
-  for (const char* first : {"type nat hook prerouting priority -100;", "iifname \"lo\" return",
-                            "ip saddr { 10.0.0.2 } return", "ip6 saddr { fd00::2 } return"}) {
-    EXPECT_LT(text.find(first), lead) << first;
-  }
-  EXPECT_THAT(text, HasSubstr("flags owner;"));
-  EXPECT_THAT(text, HasSubstr("    meta mark 16390138 tcp dport { 26257, 26258 } counter"));
-  EXPECT_THAT(text, Not(HasSubstr("flush")));
-  EXPECT_EQ(count_rules(text), 2);
+  const auto chains = relay_chains(rules, 40001, true);
+  Rule lead{.ports = rules.ports, .action = Rule::Action::redirect, .argument = 40001};
+  EXPECT_THAT(
+      chains.at(0).rules,
+      ::testing::ElementsAre(Rule{.loopback_only = true},
+                             Rule{.family = Rule::Family::ipv4, .peers = {"10.0.0.2"}},
+                             Rule{.family = Rule::Family::ipv6, .peers = {"fd00::2"}}, lead));
+  lead.mark = kWitnessMark;
+  EXPECT_THAT(chains.at(1).rules, ::testing::ElementsAre(lead));
+  EXPECT_EQ(count_rules(chains), 2);
 }
 
 TEST(NetholdRelayRules, Ipv6ClientsAreNotRedirectedToARelayWithoutIpv6) {
   NetRules rules;
   rules.ports = {26257};
-  const auto text = table_of(marks(), relay_chains(rules, 40001, false), true);
-  EXPECT_THAT(text, HasSubstr("    meta nfproto ipv4 tcp dport { 26257 }"));
-  EXPECT_THAT(text, Not(HasSubstr("    tcp dport")));
-}
-
-TEST(NetholdRuleset, NeverFlushesAnything) {
-  for (const bool owned : {true, false}) {
-    EXPECT_THAT(ruleset(partition(), owned), Not(HasSubstr("flush")));
+  for (const auto& chain : relay_chains(rules, 40001, false)) {
+    EXPECT_EQ(chain.rules.back().family, Rule::Family::ipv4);
   }
-  EXPECT_THAT(ruleset(partition(), false), Not(HasSubstr("owner")));
 }
 
-TEST(NetholdListing, TheCounterIsReadAndItsAbsenceIsNotZero) {
-  EXPECT_EQ(packets_in("table inet x {\n\tcounter met {\n\t\tpackets 17 bytes 1020\n\t}\n}"), 17);
-  EXPECT_EQ(packets_in("table inet x {\n}"), -1);
+TEST(NetholdNetlink, AnAttributeIsFoundBehindPaddingAndOneThatIsCutOffIsNot) {
+  const auto all = netlink::raw(1, "abcde") + netlink::nested(2, netlink::raw(3, "four"));
+  EXPECT_EQ(netlink::content_of(1, all), "abcde");
+  EXPECT_EQ(netlink::content_of(3, netlink::content_of(2, all)), "four");
+  EXPECT_EQ(netlink::content_of(3, all), "");
+  for (std::size_t size = 0; size < all.size(); ++size) {
+    EXPECT_EQ(netlink::content_of(2, std::string_view{all}.substr(0, size)), "");
+  }
 }
 
 TEST(NetholdLease, EndsAtTheDeadlineHoweverOftenItIsRenewed) {

@@ -1,0 +1,102 @@
+"""faultline-nethold against the kernel, in a network namespace of the test's own.
+
+`nft` decodes what the helper has encoded, so it is an independent check of every rule."""
+
+import contextlib
+import re
+import signal
+import socket
+import subprocess
+
+import pytest
+
+import network
+from cluster import BIN, until
+from local.processes import Process
+
+pytestmark = pytest.mark.skipif(bool(network.why_not()), reason=str(network.why_not()))
+
+PEER = "10.77.0.1"
+COUNTED = 'counter name "met"'
+
+
+@pytest.fixture
+def hold(tmp_path):
+    def start(rules):
+        argv = [BIN / "faultline-nethold", "hold", "--fault=f-1", f"--rules={rules}"]
+        argv += ["--deadline-ms=600000", "--lease-ms=600000"]
+        helper = Process("nethold", argv, tmp_path / "nethold.log")
+        stack.callback(helper.stop, grace=0)
+        assert until(helper.log.read_text, 60, "the helper answers").startswith("held ")
+        return helper
+
+    with contextlib.closing(network.Network(1)), contextlib.ExitStack() as stack:
+        yield start
+
+
+def ruleset():
+    return " ".join(subprocess.check_output(["nft", "list", "ruleset"], text=True).split())
+
+
+def dropped_of(count, port=26257):
+    """The kernel tells a sender that a rule has dropped its packet."""
+    dropped = 0
+    with socket.socket(type=socket.SOCK_DGRAM) as sender:
+        for _ in range(count):
+            try:
+                sender.sendto(b"x", (PEER, port))
+            except PermissionError:
+                dropped += 1
+    return dropped
+
+
+def test_a_partition_has_both_families_and_both_ends_of_a_connection(hold):
+    hold(f"effect=drop,peer={PEER},peer=10.77.0.2,peer=fd00::2,peer=fd00:0::2,port=80,port=26257")
+    for hook, device, side in (("input", "iifname", "saddr"), ("output", "oifname", "daddr")):
+        rules = " ".join(
+            f"{peers} meta l4proto {{ tcp, udp }} th {end} {{ 80, 26257 }} {COUNTED} drop"
+            for peers in (f"ip {side} {{ {PEER}, 10.77.0.2 }}", f"ip6 {side} fd00::2")
+            for end in ("dport", "sport")
+        )
+        head = f'type filter hook {hook} priority raw; policy accept; {device} "lo" return'
+        assert f"{{ {head} {rules} }}" in ruleset()
+
+
+@pytest.mark.parametrize("end", [signal.SIGKILL, signal.SIGTERM])
+def test_its_table_and_no_other_ends_with_the_helper(hold, end):
+    subprocess.run(["nft", "add", "table", "inet", "other"], check=True)
+    before = ruleset()
+    helper = hold("effect=drop,port=26257")
+    assert (dropped_of(300), dropped_of(5, port=8080)) == (300, 0)
+    helper.signal(signal.SIGUSR1)
+    until(lambda: " met=300 " in helper.log.read_text(), 60, "the packets are counted")
+    helper.signal(end)
+    until(lambda: dropped_of(1) == 0, 60, "packets pass")
+    until(lambda: ruleset() == before, 60, "only the other table is left")
+
+
+# The bounds are more than seven standard deviations from the mean.
+@pytest.mark.parametrize(
+    ("percent", "least", "most"), [(1, 100, 300), (30, 5500, 6500), (100, 20_000, 20_000)]
+)
+def test_loss_drops_its_share_without_the_optional_module_numgen(hold, percent, least, most):
+    hold(f"effect=loss,percent={percent},port=26257")
+    assert least <= dropped_of(20_000) <= most
+    assert "numgen" not in ruleset()
+
+
+def test_a_relay_gets_new_clients_that_are_not_exempt(hold):
+    hold(f"effect=relay,delay-ms=1,port=26257,exempt={PEER}")
+    lead = rf"(meta nfproto ipv4 )?tcp dport 26257 {COUNTED} redirect to :\d+ }}"
+    for hook, first in (
+        ("prerouting", f'iifname "lo" return ip saddr {PEER} return'),
+        ("output", "meta mark 0x00fa17fa"),
+    ):
+        chain = f"type nat hook {hook} priority (dstnat|-100); policy accept; {first} {lead}"
+        assert re.search(chain, ruleset())
+
+
+def test_more_addresses_than_fit_in_one_message_all_arrive(hold):
+    addresses = {f"fd00::{number:x}" for number in range(1, 3000)}
+    hold("effect=drop,port=26257," + ",".join(f"exempt={one}" for one in addresses))
+    assert set(re.findall(r"fd00::\w+", ruleset())) == addresses
