@@ -41,3 +41,7 @@ test('a side is not said to have failing clients in a second in which none fails
   const ranges = accounts({ state: 'underreplicated' });
   expect(writes(snapshot, ranges).map((write) => butOf(write, ranges))).toEqual(['', '']);
 });
+
+test('a write is not said to lack a majority once most replicas answer again', () => {
+  expect(writes(five(), accounts({ state: 'unavailable' }))[0]?.outcome).toBe('unsure');
+});

@@ -115,6 +115,13 @@ test('it ends with the first snapshot in which the clients of every node succeed
   expect(lesson.page.action).toEqual({ does: 'finish' });
 });
 
+test('it asks again if ending one of its faults fails', async () => {
+  const { desk, lesson, orders } = await inSecondStep();
+  vi.spyOn(desk.faults, 'undo').mockResolvedValueOnce(false);
+  await lesson.act({ does: 'heal' });
+  await vi.waitFor(() => expect(orders.at(-1)).toBe('DELETE faults/f-2'), 20_000);
+});
+
 test('closing it ends its faults', async () => {
   const { desk, orders } = await inSecondStep();
   desk.closeLesson();

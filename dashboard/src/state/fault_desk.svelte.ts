@@ -199,8 +199,8 @@ export class FaultDesk {
     this.#question = null;
   }
 
-  async undo(fault: Pick<Fault, 'id'>): Promise<void> {
-    await this.order('Ending the fault', () => this.#api.undo(fault.id));
+  async undo(fault: Pick<Fault, 'id'>): Promise<boolean> {
+    return this.order('Ending the fault', () => this.#api.undo(fault.id));
   }
 
   async start(target: string): Promise<void> {

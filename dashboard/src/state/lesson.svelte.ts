@@ -11,6 +11,7 @@ import type { Followed } from './followed.svelte';
 /** Time to read. A node that is down for longer counts as dead, and its replicas are replaced. */
 const kFaultS = 300;
 const kWaitMsMax = 120_000;
+const kEndTriesMax = 5;
 const kLookEveryMs = 200;
 
 interface Parts {
@@ -101,8 +102,16 @@ export class Lesson {
   }
 
   #undo(): void {
-    for (const fault of this.#own) void this.#parts.faults.undo(fault);
+    for (const fault of this.#own) void this.#end(fault);
     this.#hit = [];
+  }
+
+  /** The next step waits for it, so a request that got lost is sent again. */
+  async #end(fault: Fault): Promise<void> {
+    for (let tries = 0; tries < kEndTriesMax; tries += 1) {
+      if (await this.#parts.faults.undo(fault)) return;
+      await new Promise((resolve) => setTimeout(resolve, kLookEveryMs * 2 ** tries));
+    }
   }
 
   async #cut(): Promise<void> {
@@ -184,7 +193,8 @@ export class Lesson {
       if (visit !== this.#visit) return false;
     }
     this.#busy = null;
-    if (!isDone()) this.#problem = 'The cluster did not get there within two minutes.';
+    if (!isDone())
+      this.#problem = 'The cluster did not get there within two minutes. Try “Heal everything”.';
     return isDone();
   }
 }

@@ -41,8 +41,8 @@ export const kLegend: Record<string, Entry[]> = {
     ['Dashed arrow', 'no answer (✕), or not known (?)'],
     ['Jagged line', 'a partition'],
     [
-      'Clients, 2 ms',
-      'the probe’s writes through that node, or else its statements, and their median time',
+      'People',
+      'the clients of that node, with their median time or the share of their writes that fail',
     ],
     ['▾', 'opens the faults for that node or region'],
   ],

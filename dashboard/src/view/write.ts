@@ -21,9 +21,10 @@ export interface Write {
 }
 
 /** The ranges arrive apart from the snapshot, and can be a moment behind it. */
-function isCurrent(range: Range, ranges: Ranges, snapshot: Snapshot, isWhole: boolean): boolean {
-  if (range.state === 'unavailable') return true;
-  const agrees = isWhole || range.state === 'underreplicated';
+function isCurrent(range: Range, ranges: Ranges, snapshot: Snapshot, reached: number): boolean {
+  const voters = votersOf(range).length;
+  if (range.state === 'unavailable') return 2 * reached <= voters;
+  const agrees = reached === voters || range.state === 'underreplicated';
   return agrees && ranges.reason === '' && !snapshot.outage?.tables.includes(range.table);
 }
 
@@ -43,7 +44,7 @@ export function writesOf(
   const reaches = sides.map((side) =>
     order.filter((id) => (side ? side.nodes.includes(id) : !gone.has(id))),
   );
-  const isWhole = voters.every((id) => reaches[0]?.includes(id));
+  const reached = voters.filter((id) => reaches[0]?.includes(id)).length;
   const column = range.state === 'unavailable' ? 'without_quorum' : 'with_quorum';
   const writes = sides.map((side, index): Write => {
     const reach = reaches[index] ?? [];
@@ -51,7 +52,7 @@ export function writesOf(
     const judged = snapshot.judgement?.writes?.[index];
     // What waits in either case does not depend on the age of the ranges.
     const holds =
-      judged?.with_quorum === judged?.without_quorum || isCurrent(range, ranges, snapshot, isWhole);
+      judged?.with_quorum === judged?.without_quorum || isCurrent(range, ranges, snapshot, reached);
     const outcome = judged && holds ? judged[column] : 'unsure';
     const leaseholder =
       outcome === 'waits' ? null : (answering.find((id) => id === range.leaseholder) ?? null);
