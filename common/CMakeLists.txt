@@ -15,16 +15,18 @@ faultline_library(faultline_common
     judge/consistency.cpp judge/node_clients.cpp judge/partition.cpp
     judge/inquiry.cpp judge/judge.cpp judge/next.cpp judge/node_status.cpp judge/proof.cpp judge/recorded.cpp
     judge/sample.cpp judge/series.cpp judge/story.cpp judge/titles.cpp judge/window.cpp judge/words.cpp wire/snapshot_read.cpp
+    judge/other_causes.cpp judge/phases.cpp
     report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp
     net/address_book.cpp net/allowed_host.cpp net/calls.cpp net/exchange.cpp net/http_call.cpp net/http_parser.cpp net/tls_session.cpp
     net/inflater.cpp net/names_file.cpp net/tls_trust.cpp
     wire/activity_json.cpp wire/frame_json.cpp wire/json_at.cpp wire/json_read.cpp wire/snapshot_diff.cpp
     base/standard_output.cpp
     cluster/identity.cpp
+    judge/all_clients.cpp judge/description.cpp judge/reconnection.cpp
     base/write_file.cpp
     wire/json_lenient.cpp api/chaos_codecs.cpp client/connection.cpp
     api/plan.cpp client/chaos_client.cpp client/chaos_feed.cpp cluster/measured.cpp
-    api/exporter_codecs.cpp client/exporter_client.cpp base/read_time.cpp
+    api/exporter_codecs.cpp client/exporter_client.cpp base/read_time.cpp base/process_id.cpp
   LINKS
     OpenSSL::SSL ZLIB::ZLIB spdlog::spdlog nlohmann_json::nlohmann_json CLI11::CLI11
     Threads::Threads)

@@ -36,6 +36,16 @@ std::vector<std::string> harm_of(const ClusterSnapshot& state) {
   return all;
 }
 
+/// "40 % of the probe's writes fail, all in region us"; empty: none fails. `watch` prints every
+/// change, so it leaves out the share.
+std::string failing_text(const Judgement& judged, bool with_share) {
+  const auto all = judged.all_clients.value_or(AllClientsNow{judged.clients.failed_share, ""});
+  if (all.failed_share.value_or(0) <= 0) return "";
+  return (with_share ? report::percent(*all.failed_share) : "some") + " of " +
+         (judged.clients.source == ClientSource::probe ? "the probe's writes" : "the statements") +
+         " fail" + (all.where.empty() ? "" : ", " + printable(all.where));
+}
+
 std::string summary(const ClusterSnapshot& state) {
   const Judgement& judged = state.judgement;
   return std::to_string(state.cluster.nodes_up) + " of " +
@@ -118,6 +128,9 @@ std::string status_text(const ClusterSnapshot& state, Paint paint) {
   std::string text = paint(tone_of(headline), headline.title) + "\n";
   if (!headline.text.empty()) text += printable(headline.text) + "\n";
   for (const auto& harm : harm_of(state)) text += paint(Tone::bad, harm) + "\n";
+  if (const auto failing = failing_text(state.judgement, true); !failing.empty()) {
+    text += paint(Tone::bad, failing) + "\n";
+  }
   text += summary(state) + "\n" + nodes_text(state, paint) + faults_text(state, paint) +
           reservations_text(state, paint) + old_sources(state, paint);
   const auto& incident = state.judgement.incident;
@@ -127,6 +140,8 @@ std::string status_text(const ClusterSnapshot& state, Paint paint) {
 std::vector<std::string> status_facts(const ClusterSnapshot& state) {
   auto facts = harm_of(state);
   facts.insert(facts.begin(), state.judgement.headline.title);
+  const auto failing = failing_text(state.judgement, false);
+  if (state.judgement.partition && !failing.empty()) facts.push_back(failing);
   for (const auto& node : state.nodes) {
     facts.push_back(node_name(node.id) + " is " + spelled(node.status.code) + "; liveness " +
                     spelled(node.liveness.state) + ", process " + spelled(node.process.state) +

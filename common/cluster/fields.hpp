@@ -214,6 +214,7 @@ void visit_fields(const ClusterInfo&, const Visit& field) {
   field("nodes_expected", &ClusterInfo::nodes_expected);
   field("nodes_up", &ClusterInfo::nodes_up);
   field("missing_stores", &ClusterInfo::missing_stores);
+  field("contents", &ClusterInfo::contents);
 }
 
 template <class Visit>

@@ -38,8 +38,9 @@ struct NodeStatus {
   bool unsure = true;  ///< It does not answer, and the cluster has not decided that it is down.
   bool ours = false;   ///< A fault is open on it.
   std::optional<ClientsOfNode> clients = {};
-  static constexpr std::array kLeftOutIfEmpty{"clients"};
-  FAULTLINE_FIELDS(code, gone, unsure, ours, clients);
+  std::optional<ClientsOfNode> clients_now = {};  ///< Their part of the judgement's `all_clients`.
+  static constexpr std::array kLeftOutIfEmpty{"clients", "clients_now"};
+  FAULTLINE_FIELDS(code, gone, unsure, ours, clients, clients_now);
   bool operator==(const NodeStatus&) const = default;
 };
 
@@ -92,6 +93,34 @@ struct ClientsNow {
   std::optional<double> p99_ms;
   FAULTLINE_FIELDS(source, failed_share, rate, p99_ms);
   bool operator==(const ClientsNow&) const = default;
+};
+
+/// The same period with the clients of nodes that are cut off, whom no load balancer can move.
+struct AllClientsNow {
+  std::optional<double> failed_share;
+  std::string where;  ///< "all in region us", "except n2", or empty.
+  FAULTLINE_FIELDS(failed_share, where);
+  bool operator==(const AllClientsNow&) const = default;
+};
+
+/// How long clients of the nodes on one side of a partition failed, in the whole incident.
+struct SideAffected {
+  std::vector<NodeId> nodes;
+  std::string where;  ///< "in region us", "on n5", "in the majority".
+  milliseconds affected{0};
+  FAULTLINE_FIELDS(nodes, where, affected);
+  bool operator==(const SideAffected&) const = default;
+};
+
+/// `AllClientsNow` over an incident with a partition.
+struct AllClients {
+  milliseconds affected{0};  ///< How long some failed.
+  double failed_share = 0;   ///< The median of that time.
+  double failed_share_max = 0;
+  std::vector<SideAffected> sides;  ///< The longest first.
+  std::string sentence;             ///< "28 s in region us, 5 s in region eu".
+  FAULTLINE_FIELDS(affected, failed_share, failed_share_max, sides, sentence);
+  bool operator==(const AllClients&) const = default;
 };
 
 /// What becomes of the probe's writes through the nodes of a side: all, some or none succeed.
@@ -173,6 +202,22 @@ struct Expectation {
 /// What the expectations of a run come to. `open`: it is not over.
 FAULTLINE_ENUM(RunResult, open, passed, failed, cannot_tell, nothing_checked);
 
+FAULTLINE_ENUM(PhaseCode, noticed, clients_back, node_back, caught_up, trusted_again);
+/// `not_needed`: there was nothing to recover from. `not_reached`: the report ends before it.
+FAULTLINE_ENUM(PhaseState, reached, not_needed, not_yet, not_reached, not_seen);
+
+/// A step of the recovery from an incident.
+struct RecoveryPhase {
+  PhaseCode code = PhaseCode::noticed;
+  PhaseState state = PhaseState::not_seen;
+  std::optional<milliseconds> after;  ///< The start of the incident; only if it is reached.
+  std::string name;                   ///< "Clients back".
+  std::string text;                   ///< "+4.2 s", "not seen".
+  std::string meaning;                ///< What it stands for, or why it has no time.
+  FAULTLINE_FIELDS(code, state, after, name, text, meaning);
+  bool operator==(const RecoveryPhase&) const = default;
+};
+
 /// Faults that overlap in time and what followed, or trouble without a fault. The numbers are those
 /// of its report.
 struct IncidentView {
@@ -198,10 +243,13 @@ struct IncidentView {
   std::optional<std::int64_t> reads_checked = {};
   std::optional<std::int64_t> stale_reads = {};     ///< Empty also while no read has been checked.
   std::optional<std::int64_t> writes_checked = {};  ///< Acknowledged, once all were read back.
+  std::optional<std::vector<RecoveryPhase>> phases = {};
+  std::optional<AllClients> all_clients = {};  ///< Empty: there was no partition.
+  static constexpr std::array kLeftOutIfEmpty{"phases", "all_clients"};
   FAULTLINE_FIELDS(id, has_report, started_at, healed_at, closed_at, title, summary,
                    clients_affected, clients_back, failed_share_max, p99_before_ms, without_quorum,
                    without_quorum_max, writes_lost, at_least, result, expectations, unseen, story,
-                   reads_checked, stale_reads, writes_checked);
+                   reads_checked, stale_reads, writes_checked, all_clients, phases);
   bool operator==(const IncidentView&) const = default;
 };
 
@@ -223,10 +271,11 @@ struct Judgement {
   /// One for each side of `partition`, or else one.
   std::optional<std::vector<WriteOutcomes>> writes = {};
   std::optional<Availability> tables_with_quorum = {};  ///< The others are unavailable.
+  std::optional<AllClientsNow> all_clients = {};
   static constexpr std::array kLeftOutIfEmpty{"healed", "not_healed", "writes",
-                                              "tables_with_quorum"};
+                                              "tables_with_quorum", "all_clients"};
   FAULTLINE_FIELDS(headline, clients, ranges_without_quorum, at_least, partitioned, next, incident,
-                   partition, healed, not_healed, writes, tables_with_quorum);
+                   partition, healed, not_healed, writes, tables_with_quorum, all_clients);
   bool operator==(const Judgement&) const = default;
 };
 

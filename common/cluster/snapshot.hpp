@@ -207,6 +207,17 @@ struct MissingStore {
   std::optional<NodeId> node;  ///< Empty: it is not known whose it was.
 };
 
+/// The user's tables, by the descriptors.
+struct Contents {
+  std::optional<std::int64_t> tables;        ///< Empty: not all names are known.
+  std::optional<std::int64_t> databases;     ///< That have tables.
+  std::string database;                      ///< Its name, if there is just one.
+  std::optional<std::int64_t> replicas_min;  ///< Of a range of these tables, voting or not.
+  std::optional<std::int64_t> replicas_max;
+  FAULTLINE_FIELDS(tables, databases, database, replicas_min, replicas_max);
+  bool operator==(const Contents&) const = default;
+};
+
 struct ClusterInfo {
   std::optional<std::string> cluster_id;
   std::optional<std::string> version;
@@ -214,6 +225,7 @@ struct ClusterInfo {
   std::int64_t nodes_expected = 0;
   std::int64_t nodes_up = 0;
   std::vector<MissingStore> missing_stores = {};
+  Contents contents = {};
 };
 
 struct SourceHealth {

@@ -33,6 +33,9 @@ struct Balanced {
   Load load;
   std::optional<double> expected;
   double ours = 0;  ///< So much of either may be the exporter's.
+
+  /// Statements that wait do not fail: they are missing.
+  [[nodiscard]] bool some_wait() const { return expected > 0 && load.rate < kBackAt * *expected; }
 };
 
 Balanced balanced(const LoadRow& row, const Baseline& before) {
@@ -55,12 +58,63 @@ std::optional<double> failed_share(const Balanced& now, double failed_before) {
   if (load.rate <= now.ours && !now.expected) return std::nullopt;
   const double errors = load.rate > 0 ? load.errors / load.rate - failed_before : 0;
   double failed = errors;
-  // Statements that wait do not fail: they are missing.
-  if (now.expected > 0 && load.rate < kBackAt * *now.expected) {
+  if (now.some_wait()) {
     if (*now.expected - load.succeeded() <= now.ours) return std::nullopt;
     failed = std::max(errors, 1 - load.succeeded() / *now.expected);
   }
   return failed < kNoticeable ? 0 : round_to(std::min(failed, 1.0), 3);
+}
+
+/// One node has so few statements in a period that one may be missing by chance. So they count as
+/// waiting exactly if they do in the sum.
+std::optional<double> share_of_node(const NodeLoad& node, const Baseline& before, bool some_wait) {
+  const auto& load = node.load;
+  std::optional<double> failed;
+  if (load.rate > 0) failed = load.errors / load.rate - before.failed;
+  const auto expected = before.nodes.find(node.node_id);
+  if (some_wait && expected != before.nodes.end() && expected->second > 0 &&
+      load.rate < kBackAt * expected->second) {
+    failed = std::max(failed.value_or(0), 1 - load.succeeded() / expected->second);
+  }
+  return failed ? std::optional{round_to(std::clamp(*failed, 0.0, 1.0), 3)} : std::nullopt;
+}
+
+/// Returns the share that failed behind one load balancer, and writes each node's part of it.
+std::optional<double> share_out(const LoadRow& row, const Baseline& before,
+                                std::map<NodeId, NodeShare>& nodes) {
+  const auto sum = balanced(row, before);
+  const auto share = failed_share(sum, before.failed);
+  for (const auto& node : row.nodes) {
+    const bool counted = row.source != ClientSource::probe || !is_avoided(node, row.nodes);
+    auto own = share_of_node(node, before, share && sum.some_wait());
+    if (own && counted && share == 0) own = 0;
+    nodes[node.node_id] = {own, counted};
+  }
+  return share;
+}
+
+/// Each node stands for as many clients as any other, however few of its writes end in a period.
+std::optional<double> share_of_sides(const LoadRow& row, const Baseline& before,
+                                     std::map<NodeId, NodeShare>& nodes) {
+  for (auto& [id, node] : nodes) node.counted = false;
+  double failed = 0;
+  double counted = 0;
+  bool is_known = true;
+  for (const auto& side : row.sides) {
+    LoadRow own{row.source, row.from, row.at, {}, {}};
+    for (const auto& [id, serving, load] : row.nodes) {
+      if (std::ranges::count(side.nodes, id) == 0) continue;
+      own.nodes.push_back({id, serving || !side.majority, load});
+    }
+    const auto share = share_out(own, before, nodes);
+    for (const auto& node : own.nodes) {
+      if (!nodes.at(node.node_id).counted) continue;
+      is_known = is_known && share.has_value();
+      failed += share.value_or(0);
+      ++counted;
+    }
+  }
+  return is_known && counted > 0 ? std::optional{round_to(failed / counted, 3)} : std::nullopt;
 }
 
 /// A period with more than the probe's rate has caught up on writes that had to wait, which no
@@ -113,12 +167,23 @@ Baseline baseline_of(const std::vector<const Sample*>& before) {
 ClientRow compare(const LoadRow& row, const Baseline& baseline) {
   const auto now = balanced(row, baseline);
   const auto seconds = static_cast<double>((row.at - row.from).count()) / 1'000;
-  return {row.from,
-          row.at,
-          {row.source, failed_share(now, baseline.failed), round_to(now.load.succeeded(), 1),
-           rounded(row.total.p99_ms)},
-          std::llround(now.load.rate * seconds),
-          std::llround(now.load.errors * seconds)};
+  ClientRow clients{row.from,
+                    row.at,
+                    {row.source, failed_share(now, baseline.failed),
+                     round_to(now.load.succeeded(), 1), rounded(row.total.p99_ms)},
+                    std::llround(now.load.rate * seconds),
+                    std::llround(now.load.errors * seconds)};
+  clients.all_failed_share = share_out(row, baseline, clients.nodes);
+  if (!row.sides.empty()) clients.all_failed_share = share_of_sides(row, baseline, clients.nodes);
+  clients.sides = row.sides;
+  return clients;
+}
+
+bool ClientRow::fails_on(const std::vector<NodeId>& some) const {
+  return std::ranges::any_of(some, [&](NodeId id) {
+    const auto node = nodes.find(id);
+    return node != nodes.end() && node->second.counted && node->second.failed > 0;
+  });
 }
 
 void Dips::add(const ClientRow& row) {

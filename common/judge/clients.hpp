@@ -37,6 +37,12 @@ struct Baseline {
 /// nodes counted no more than the exporter's own statements.
 [[nodiscard]] Baseline baseline_of(const std::vector<const Sample*>& before);
 
+/// One node's part of the failures of a period.
+struct NodeShare {
+  std::optional<double> failed;
+  bool counted = true;  ///< False: a load balancer would send its clients to another node.
+};
+
 /// What clients did in one period, compared with the time before.
 struct ClientRow {
   WallTime from;
@@ -44,7 +50,13 @@ struct ClientRow {
   ClientsNow figures;
   std::int64_t tried = 0;   ///< Statements, as they were counted.
   std::int64_t failed = 0;  ///< Of these.
+  /// With the clients of nodes that are cut off. Without sides it is that of `figures`.
+  std::optional<double> all_failed_share = {};
+  std::map<NodeId, NodeShare> nodes = {};
+  std::vector<ClientSide> sides = {};
 
+  /// Whether clients of one of these nodes fail, and are counted.
+  [[nodiscard]] bool fails_on(const std::vector<NodeId>& some) const;
   [[nodiscard]] bool is_below() const { return figures.failed_share > 1 - kBackAt; }
 };
 /// The probe writes through every node; writes through one that a load balancer would avoid are

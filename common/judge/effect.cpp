@@ -50,6 +50,7 @@ void Effect::add_loss(const Sample& sample) {
 }
 
 void Effect::add(const ClientRow& row) {
+  all_clients.add(row);
   p99_max_ms = std::max(p99_max_ms, row.figures.p99_ms);
   if (!row.figures.p99_ms) without_p99 += row.at - row.from;
   tried += row.tried;

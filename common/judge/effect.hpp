@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 
+#include "common/judge/all_clients.hpp"
 #include "common/judge/clients.hpp"
 
 namespace faultline::judge {
@@ -41,6 +42,7 @@ class Effect {
   std::int64_t tables_max = 0;                 ///< At the same time.
   milliseconds tables_unavailable_longest{0};  ///< Without a break.
   std::set<std::string> system;
+  AllClientsMeter all_clients;
 
  private:
   void add_loss(const Sample& sample);

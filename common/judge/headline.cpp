@@ -6,6 +6,7 @@
 
 #include "common/base/text.hpp"
 #include "common/judge/clients.hpp"
+#include "common/judge/description.hpp"
 #include "common/judge/node_status.hpp"
 #include "common/judge/words.hpp"
 #include "common/report/sentences.hpp"
@@ -22,6 +23,7 @@ struct Facts {
   const ClusterSnapshot& snapshot;
   const Sample& sample;
   const Headline& shown;
+  const Reconnection& reconnection;
   ClientSource source = ClientSource::none;
   bool failing = false;
   std::vector<NodeId> nodes = {};  ///< That are gone or do not answer.
@@ -130,7 +132,7 @@ Found leases_move(const Facts& facts) {
                   hurts ? Tone::hurt : Tone::risk,
                   true,
                   capital(facts.who) + ": clients may wait",
-                  "Ranges wait for their leaseholder until another node has taken over its leases.",
+                  "A range that has lost its leaseholder waits until another node takes the lease.",
                   facts.nodes};
 }
 
@@ -147,6 +149,39 @@ Found one_side_writes(const Facts& facts) {
                   capital(cut_off) + " cut off: only " + larger.name + " can write",
                   partition->sentence,
                   facts.nodes};
+}
+
+Found nodes_reconnect(const Facts& facts) {
+  if (facts.reconnection.awaited().empty()) return std::nullopt;
+  const auto& nodes = facts.reconnection.nodes();
+  const bool commits = facts.snapshot.judgement.tables_with_quorum == Availability::one_side;
+  return Headline{
+      facts.failing ? Code::clients_fail : Code::node_down,
+      facts.failing ? Tone::hurt : Tone::risk,
+      true,
+      capital(subject_of(nodes, facts.snapshot.nodes).with("is", "are")) + " reconnecting",
+      std::string{"The cut has ended. "} + (commits ? "The majority goes on. " : "") +
+          "A node counts as cut off until it is seen to work again.",
+      nodes};
+}
+
+/// The verdict still goes by the gauges.
+Found gauges_show_old_cut(const Facts& facts) {
+  const auto& nodes = facts.reconnection.nodes();
+  const auto& judgement = facts.snapshot.judgement;
+  const bool lags = !facts.snapshot.connectivity.cuts.empty() || !facts.sample.without_quorum;
+  if (nodes.empty() || !lags || !facts.nodes.empty() || judgement.ranges_without_quorum != 0 ||
+      judgement.tables_with_quorum != Availability::available) {
+    return std::nullopt;
+  }
+  const auto who = capital(subject_of(nodes, facts.snapshot.nodes).with("is", "are"));
+  return Headline{
+      Code::replicas_missing,
+      Tone::risk,
+      true,
+      who + " back; every table is available",
+      "The nodes' metrics do not show that yet. Another node may not be safe to stop now.",
+      nodes};
 }
 
 Found clients_have_errors(const Facts& facts) {
@@ -269,14 +304,9 @@ Found all_is_well(const Facts& facts) {
                     facts.verdict(), {}};
   }
   const std::string any = margin == 1 ? "one node" : report::with_commas(*margin) + " nodes";
-  const auto& ledger = facts.sample.ledger;
-  std::string text = facts.verdict();
-  if (ledger && ledger->read_back > 0) {
-    // It knows nothing of what was lost before the exporter started.
-    const auto& since = ledger->checked_from;
-    text += " The probe has found every write that it read back" +
-            (since ? " since " + report::date_and_time(*since) : "") + ".";
-  }
+  std::string text = description_of(facts.snapshot);
+  // Without a remark, the verdict only repeats the title.
+  if (contains(facts.snapshot.verdict.sentence, ";")) text += " " + facts.verdict();
   return Headline{
       Code::all_well,
       Tone::none,
@@ -287,11 +317,29 @@ Found all_is_well(const Facts& facts) {
 }
 
 /// The first that applies.
-constexpr std::array kRules{no_node_answers,     quorum_is_lost,       quorum_is_suspected,
-                            reads_were_stale,    one_side_writes,      leases_move,
-                            clients_have_errors, node_is_down,         is_not_known,
-                            nodes_catch_up,      replicas_are_missing, fault_is_open,
-                            scenario_runs,       node_is_leaving,      all_is_well};
+constexpr std::array kRules{
+    no_node_answers, quorum_is_lost, quorum_is_suspected,  reads_were_stale, one_side_writes,
+    nodes_reconnect, leases_move,    clients_have_errors,  node_is_down,     gauges_show_old_cut,
+    is_not_known,    nodes_catch_up, replicas_are_missing, fault_is_open,    scenario_runs,
+    node_is_leaving, all_is_well};
+
+/// The figures beside a headline that is held are already those of `now`.
+Headline as_held(Headline held, const Headline& now, const Facts& facts) {
+  const auto& computed = facts.snapshot.verdict.computed;
+  const bool has_quorum =
+      facts.sample.without_quorum.value_or(computed.ranges_unavailable.value_or(1)) == 0;
+  const bool still_down = held.code <= Code::leases_moving && held.nodes == facts.nodes;
+  if (held.code > now.code && held.code >= Code::node_down && has_quorum && !still_down) {
+    held.text = "That was a moment ago. The latest readings are better; checking that this lasts.";
+  }
+  const auto claim = held.title.find("every table is available");
+  if (claim != std::string::npos && held.code == Code::replicas_missing &&
+      !facts.snapshot.judgement.ranges_without_quorum) {
+    held.title = held.title.substr(0, claim) + "checking quorum";
+    held.unsure = true;
+  }
+  return held;
+}
 
 /// A loss does not heal, so it comes first for good, and must not hide what happens `now`.
 Headline with_loss(Headline now, const Sample& sample) {
@@ -312,10 +360,12 @@ Headline with_loss(Headline now, const Sample& sample) {
 }  // namespace
 
 Headline Headlines::next(const ClusterSnapshot& snapshot, const Sample& sample,
-                         const ClientsNow& clients) {
+                         const Reconnection& reconnection) {
+  const auto source = snapshot.judgement.clients.source;
+  const auto failed = snapshot.judgement.all_clients->failed_share;
   // Some statements of an application always fail.
-  const double normal = clients.source == ClientSource::probe ? 0 : 1 - kBackAt;
-  Facts facts{snapshot, sample, shown_, clients.source, clients.failed_share > normal};
+  const double normal = source == ClientSource::probe ? 0 : 1 - kBackAt;
+  Facts facts{snapshot, sample, shown_, reconnection, source, failed > normal};
   name_nodes(facts);
   Found found;
   for (const auto rule : kRules) found = found ? found : rule(facts);
@@ -323,15 +373,18 @@ Headline Headlines::next(const ClusterSnapshot& snapshot, const Sample& sample,
   // Each was true until the next came. Not knowing anything yet is no bad news.
   if (!recent_.empty()) recent_.back().until = sample.at;
   std::erase_if(recent_, [&](const Candidate& old) {
+    // What follows the end of a cut has evidence of its own.
+    if (old.of_cut && !reconnection.nodes().empty()) return true;
     return !knows_ || old.until > sample.at || sample.at - old.until >= kGoodNewsAfter;
   });
   knows_ = knows_ || found->code != Code::not_known;
   const auto weight = std::ssize(found->nodes) + sample.without_quorum.value_or(0);
-  recent_.push_back({*found, weight, sample.at});
+  const bool is_cut = sample.partition || !reconnection.awaited().empty();
+  recent_.push_back({*found, weight, sample.at, is_cut && found->code <= Code::clients_fail});
   shown_ = std::max_element(recent_.rbegin(), recent_.rend(), [](const auto& a, const auto& b) {
              return std::tie(a.headline.code, a.weight) < std::tie(b.headline.code, b.weight);
            })->headline;
-  return with_loss(shown_, sample);
+  return with_loss(as_held(shown_, *found, facts), sample);
 }
 
 }  // namespace faultline::judge

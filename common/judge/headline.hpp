@@ -2,6 +2,7 @@
 
 #include <deque>
 
+#include "common/judge/reconnection.hpp"
 #include "common/judge/sample.hpp"
 
 namespace faultline::judge {
@@ -9,14 +10,16 @@ namespace faultline::judge {
 /// Bad news comes at once, and good news waits: the headline is the worst of the last seconds.
 class Headlines {
  public:
-  /// Needs the status of the nodes.
-  Headline next(const ClusterSnapshot& snapshot, const Sample& sample, const ClientsNow& clients);
+  /// Needs the status of the nodes, and what the judgement says of clients and tables.
+  Headline next(const ClusterSnapshot& snapshot, const Sample& sample,
+                const Reconnection& reconnection);
 
  private:
   struct Candidate {
     Headline headline;
     std::int64_t weight = 0;  ///< Among those of one code, more is worse.
     WallTime until;
+    bool of_cut = false;  ///< It says that nodes are cut off, or reconnect.
   };
   std::deque<Candidate> recent_;
   Headline shown_;

@@ -6,12 +6,14 @@
 #include <map>
 #include <utility>
 
+#include "common/judge/all_clients.hpp"
 #include "common/judge/headline.hpp"
 #include "common/judge/inquiry.hpp"
 #include "common/judge/next.hpp"
 #include "common/judge/node_clients.hpp"
 #include "common/judge/node_status.hpp"
 #include "common/judge/partition.hpp"
+#include "common/judge/reconnection.hpp"
 #include "common/judge/words.hpp"
 
 namespace faultline::judge {
@@ -64,6 +66,8 @@ class Judge::State {
   std::optional<IncidentView> incident_;
   Headlines headlines_;
   PartitionMeter partitions_;
+  Reconnection reconnection_;
+  UntouchedNodes untouched_;
   ClientsOfNodes node_clients_;
 };
 
@@ -87,6 +91,9 @@ Sample Judge::State::take_sample(const ClusterSnapshot& snapshot, const Sides& s
   if (!sample.load) clients_.reset();
   // Each period counts once.
   if (clients_ && sample.load->at <= clients_->at) sample.load.reset();
+  if (sample.load && sample.load->source == ClientSource::probe) {
+    sample.load->sides = client_sides(sides.empty() ? reconnection_.sides() : sides, snapshot);
+  }
   hold_blip(sample, snapshot);
   return sample;
 }
@@ -210,6 +217,8 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   for (auto& node : snapshot.nodes) node.status = status_of(node, snapshot);
   const Sides sides = sides_of(snapshot);
   mark_cut_off(snapshot, sides);
+  reconnection_.follow(snapshot, sides);
+  untouched_.keep_live(snapshot);
   Sample sample = take_sample(snapshot, sides);
   sample.partition = partitions_.next(snapshot, sample, sides);
   const Now now{sample.at, shift_};
@@ -233,9 +242,10 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   put_away();
 
   Judgement& judgement = snapshot.judgement;
-  judgement.clients = clients_ ? clients_->figures : ClientsNow{};
-  node_clients_.judge(snapshot);
-  judgement.headline = headlines_.next(snapshot, sample, judgement.clients);
+  const ClientRow clients = clients_.value_or(ClientRow{});
+  judgement.clients = clients.figures;
+  node_clients_.judge(snapshot, clients);
+  judgement.all_clients = all_clients_now(clients, snapshot.nodes);
   const bool suspected = sample.quorum == Quorum::suspected;
   judgement.ranges_without_quorum = suspected ? 1 : sample.without_quorum;
   judgement.at_least = suspected || sample.at_least;
@@ -243,6 +253,8 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   judgement.partition = sample.partition;
   judgement.writes = write_outcomes(snapshot);
   judgement.tables_with_quorum = availability_by(*judgement.writes);
+  reconnection_.keep_known(snapshot, sample);
+  judgement.headline = headlines_.next(snapshot, sample, reconnection_);
   judgement.not_healed = why_not_healed(sample, snapshot);
   judgement.healed = judgement.not_healed.empty();
   judgement.next = expected_next(snapshot);

@@ -19,6 +19,13 @@ ClientsCode code_of_clients(const NodeView& node, bool measured, std::optional<d
   return *failed > 0 ? ClientsCode::some_fail : ClientsCode::succeed;
 }
 
+ClientsOfNode clients_of_node(const NodeView& node, bool measured, const NodeShare& share) {
+  const auto code = code_of_clients(node, measured, share.failed);
+  const bool suffer =
+      code == ClientsCode::wait || code == ClientsCode::some_fail || code == ClientsCode::all_fail;
+  return {code, share.failed, suffer && !share.counted};
+}
+
 }  // namespace
 
 std::optional<double> ClientsOfNodes::failed_share(NodeId node, const ClientLoad& load) {
@@ -40,16 +47,16 @@ std::optional<double> ClientsOfNodes::failed_share(NodeId node, const ClientLoad
   return sum.rate > 0 ? std::optional{round_to(sum.errors / sum.rate, 3)} : std::nullopt;
 }
 
-void ClientsOfNodes::judge(ClusterSnapshot& snapshot) {
+void ClientsOfNodes::judge(ClusterSnapshot& snapshot, const ClientRow& row) {
   const auto source = snapshot.judgement.clients.source;
   for (auto& node : snapshot.nodes) {
     const auto& load = source == ClientSource::cluster ? node.traffic : node.clients;
-    const auto failed = failed_share(node.id, load);
-    const auto code = code_of_clients(node, load.valid, failed);
-    const bool suffer = code == ClientsCode::wait || code == ClientsCode::some_fail ||
-                        code == ClientsCode::all_fail;
-    node.status.clients = ClientsOfNode{
-        code, failed, suffer && source == ClientSource::probe && is_avoided(node, snapshot.nodes)};
+    const bool counted = source != ClientSource::probe || !is_avoided(node, snapshot.nodes);
+    node.status.clients = clients_of_node(node, load.valid, {failed_share(node.id, load), counted});
+    const auto now = row.nodes.find(node.id);
+    const bool measured = now != row.nodes.end();
+    node.status.clients_now =
+        clients_of_node(node, measured, measured ? now->second : NodeShare{{}, counted});
   }
 }
 

@@ -5,16 +5,17 @@
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
+#include "common/judge/clients.hpp"
 
 namespace faultline::judge {
 
-/// Says what the clients of each node go through. One period has too few of their statements, so
-/// that the share that fails would flicker: it is that of the last seconds.
+/// Says what the clients of each node go through: in the period of the cluster's figures, and
+/// in the last seconds, which is steadier.
 class ClientsOfNodes {
  public:
   /// Once for each snapshot. Needs the status of the nodes and the judgement's clients, and writes
-  /// the `clients` of each status.
-  void judge(ClusterSnapshot& snapshot);
+  /// the `clients` and `clients_now` of each status. `row`: the last period.
+  void judge(ClusterSnapshot& snapshot, const ClientRow& row);
 
  private:
   struct Period {

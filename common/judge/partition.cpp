@@ -21,14 +21,6 @@ using CutPairs = std::set<std::pair<NodeId, NodeId>>;
 /// A statement that hangs fails after 2 s, so one period alone may show nothing.
 constexpr std::size_t kPeriodsOfState = 3;
 
-bool can_be_on_a_side(const NodeView& node) {
-  const auto code = node.status.code;
-  const auto process = node.process.state;
-  return code != NodeCode::down && code != NodeCode::paused && code != NodeCode::restarting &&
-         code != NodeCode::decommissioned && process != ProcessState::unreachable &&
-         process != ProcessState::unresponsive;
-}
-
 /// A fault that is proven counts at once, and one way counts as both: a connection needs both.
 void add_cuts_of_faults(const ClusterSnapshot& snapshot, CutPairs& cuts) {
   for (const auto& fault : snapshot.faults) {
@@ -50,23 +42,15 @@ void add_cuts_of_faults(const ClusterSnapshot& snapshot, CutPairs& cuts) {
 /// fault has ended. So a cut counts when it has lasted, and outlasted the faults.
 void add_measured_cuts(const ClusterSnapshot& snapshot, CutPairs& cuts) {
   constexpr std::chrono::seconds kLasted{10};
-  constexpr std::chrono::seconds kOutlasted{20};
   const bool just_ended = std::ranges::any_of(snapshot.faults, [&](const FaultView& fault) {
     const bool ending = fault.state == FaultState::reverting ||
-                        (fault.ended_at && snapshot.at - *fault.ended_at < kOutlasted);
+                        (fault.ended_at && snapshot.at - *fault.ended_at < kGaugesShowCutFor);
     return cuts_connections(fault) && fault.active_at && ending;
   });
   if (just_ended) return;
   for (const auto& cut : snapshot.connectivity.cuts) {
     if (snapshot.at - cut.since >= kLasted) cuts.insert(std::minmax(cut.a, cut.b));
   }
-}
-
-bool is_majority(const std::vector<NodeId>& side, const ClusterSnapshot& snapshot) {
-  const auto members = std::ranges::count_if(snapshot.nodes, [](const NodeView& node) {
-    return node.status.code != NodeCode::decommissioned;
-  });
-  return std::ssize(side) * 2 > members;
 }
 
 /// With leader leases a minority goes on with the ranges of which it has most replicas. "Instead of
@@ -111,6 +95,21 @@ bool quorum_is_certain(const ClusterSnapshot& snapshot) {
 
 }  // namespace
 
+bool can_be_on_a_side(const NodeView& node) {
+  const auto code = node.status.code;
+  const auto process = node.process.state;
+  return code != NodeCode::down && code != NodeCode::paused && code != NodeCode::restarting &&
+         code != NodeCode::decommissioned && process != ProcessState::unreachable &&
+         process != ProcessState::unresponsive;
+}
+
+bool is_majority(const std::vector<NodeId>& side, const ClusterSnapshot& snapshot) {
+  const auto members = std::ranges::count_if(snapshot.nodes, [](const NodeView& node) {
+    return node.status.code != NodeCode::decommissioned;
+  });
+  return std::ssize(side) * 2 > members;
+}
+
 Sides sides_of(const ClusterSnapshot& snapshot) {
   CutPairs cuts;
   add_cuts_of_faults(snapshot, cuts);
@@ -137,13 +136,16 @@ bool names_as_peer(const FaultView& fault, const NodeView& node) {
   return fault.peers && std::ranges::count(*fault.peers, node.container.name.value_or("")) > 0;
 }
 
+void mark_cut_off(NodeView& node) {
+  node.status.code = NodeCode::cut_off;
+  node.status.unsure = !node.status.gone;
+}
+
 void mark_cut_off(ClusterSnapshot& snapshot, const Sides& sides) {
   for (const auto& side : sides) {
     if (is_majority(side, snapshot)) continue;
     for (auto& node : snapshot.nodes) {
-      if (std::ranges::find(side, node.id) == side.end()) continue;
-      node.status.code = NodeCode::cut_off;
-      node.status.unsure = !node.status.gone;
+      if (std::ranges::find(side, node.id) != side.end()) mark_cut_off(node);
     }
   }
 }

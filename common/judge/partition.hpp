@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -13,12 +14,21 @@ namespace faultline::judge {
 
 using Sides = std::vector<std::vector<NodeId>>;
 
+/// After its end, at most.
+inline constexpr std::chrono::seconds kGaugesShowCutFor{20};
+
+/// It runs and answers. Needs its status.
+[[nodiscard]] bool can_be_on_a_side(const NodeView& node);
+/// More than half of the cluster's nodes.
+[[nodiscard]] bool is_majority(const std::vector<NodeId>& side, const ClusterSnapshot& snapshot);
+
 /// The sides into which the nodes that run are split, the largest first. Empty: they are not split,
 /// or some nodes of one side do not reach each other either. Needs the status of the nodes. Pure.
 [[nodiscard]] Sides sides_of(const ClusterSnapshot& snapshot);
 
 [[nodiscard]] bool names_as_peer(const FaultView& fault, const NodeView& node);
 
+void mark_cut_off(NodeView& node);
 /// Sets the status of the nodes on a side without a majority.
 void mark_cut_off(ClusterSnapshot& snapshot, const Sides& sides);
 

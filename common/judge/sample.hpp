@@ -29,6 +29,12 @@ struct NodeLoad {
   bool serving = true;  ///< A load balancer would send clients to it.
   Load load;
 };
+/// The nodes on one side of a partition, whose clients cannot go to another side.
+struct ClientSide {
+  std::vector<NodeId> nodes;
+  std::string where;  ///< As in `SideAffected`.
+  bool majority = false;
+};
 /// What clients did during one period.
 struct LoadRow {
   ClientSource source = ClientSource::none;
@@ -36,6 +42,7 @@ struct LoadRow {
   WallTime at;
   Load total;
   std::vector<NodeLoad> nodes;
+  std::vector<ClientSide> sides = {};  ///< Set by the judge, for the probe's writes.
 };
 
 /// What is known of quorum. `settling`: the nodes answer, and do not agree yet. `suspected`: writes
@@ -60,6 +67,7 @@ struct Sample {
   std::map<NodeId, NodeCode> gone;  ///< Without those that are decommissioned.
   std::vector<NodeId> up;           ///< Beyond doubt.
   bool has_stray = false;           ///< A node answers and is not live, and no fault explains that.
+  std::map<NodeId, NodeCode> out_of_service;  ///< Of `not_live`, those that are not back yet.
   bool none_live = false;
   Outage outage;
   CatchUp catch_up;

@@ -48,9 +48,12 @@ void Charts::add(const Sample& sample, bool after_gap) {
 
 void Charts::add(const ClientRow& row) {
   const bool after_gap = row.from - rate_.until > std::chrono::seconds{2};
-  auto percent = row.figures.failed_share;
-  if (percent) percent = round_to(*percent * 100, 1);
-  failed_.add(row.from, row.at, percent, after_gap);
+  const auto in_percent = [](const std::optional<double>& share) {
+    return share ? std::optional{round_to(*share * 100, 1)} : std::nullopt;
+  };
+  failed_.add(row.from, row.at, in_percent(row.figures.failed_share), after_gap);
+  failed_all_.add(row.from, row.at, in_percent(row.all_failed_share), after_gap);
+  had_sides_ = had_sides_ || !row.sides.empty();
   rate_.add(row.from, row.at, row.figures.rate, after_gap);
   latency_.add(row.from, row.at, row.figures.p99_ms, after_gap);
 }
@@ -60,6 +63,7 @@ std::vector<report::Series> Charts::series() const {
   for (const Line* line : {&failed_, &rate_, &latency_, &quorum_, &replicas_, &nodes_}) {
     if (!line->series.points.empty()) all.push_back(thinned(line->series));
   }
+  if (had_sides_) all.push_back(thinned(failed_all_.series));
   return all;
 }
 

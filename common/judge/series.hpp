@@ -25,12 +25,14 @@ class Charts {
   };
 
   Line failed_{{"failed", "%", {}}};
+  Line failed_all_{{"failed_all", "%", {}}};
   Line rate_{{"rate", "per second", {}}};
   Line latency_{{"p99", "ms", {}}};
   Line quorum_{{"ranges_without_quorum", "ranges", {}}};
   Line replicas_{{"ranges_underreplicated", "ranges", {}}};
   Line nodes_{{"nodes_not_live", "nodes", {}}};
   Count judged_;
+  bool had_sides_ = false;
 };
 
 }  // namespace faultline::judge

@@ -101,8 +101,10 @@ struct Clients {
   std::optional<double> p99_before_ms;
   std::optional<double> p99_max_ms;
   std::vector<NodeClients> nodes;
+  std::optional<AllClients> all = {};  ///< Empty: there was no partition.
+  static constexpr std::array kLeftOutIfEmpty{"all"};
   FAULTLINE_FIELDS(source, failed_share, failed_share_max, affected, rate_before, p99_before_ms,
-                   p99_max_ms, nodes);
+                   p99_max_ms, nodes, all);
 };
 
 struct Ranges {
@@ -211,13 +213,14 @@ struct Report {
   std::optional<Reads> reads;         ///< Empty: none was checked.
   std::vector<Partition> partitions;  ///< By their start.
   std::optional<std::vector<Check>> checks = {};
+  std::optional<std::vector<RecoveryPhase>> phases = {};
   static constexpr std::array kLeftOutIfEmpty{"result", "checks", "closed_at_ms", "unseen",
-                                              "story",  "reads",  "partitions"};
+                                              "story",  "reads",  "partitions",   "phases"};
   static constexpr int kVersion = 1;
   FAULTLINE_FIELDS(id, title, summary, state, reason, outcome, cluster, from, to, started_at,
                    healed_at, experiment, faults, times, clients, ranges, writes, expectations,
                    series, events, notes, result, closed_at, unseen, story, reads, partitions,
-                   checks);
+                   checks, phases);
 };
 
 /// Also of a report of an earlier release, which only has `outcome`.

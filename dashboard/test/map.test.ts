@@ -39,13 +39,12 @@ describe('the large number of writes that fail', () => {
     return [`${clients?.value} ${clients?.unit}`, clients?.note, duration?.note];
   };
 
-  test('is that of a side which is worse off than the sum', () => {
+  test('is that of all clients, with where they fail', () => {
     const snapshot = five(split);
-    const [, small] = snapshot.judgement?.partition?.sides ?? [];
-    Object.assign(snapshot.judgement?.clients ?? {}, { failed_share: 0.1 });
-    expect(shown(snapshot)[0]).toBe('10 %');
-    Object.assign(small?.clients ?? {}, { failed_share: 1 });
-    expect(shown(snapshot).slice(0, 2)).toEqual(['100 %', 'in region us']);
+    const all_clients = { failed_share: 0.4, where: 'all in region us' };
+    Object.assign(snapshot.judgement ?? {}, { all_clients });
+    expect(shown(snapshot).slice(0, 2)).toEqual(['40 %', 'all in region us']);
+    expect(sceneOf([snapshot]).history.column('failing').at(-1)).toBe(40);
   });
 
   test('says that it leaves out the waiting clients of a paused node', () => {
@@ -205,6 +204,14 @@ describe('the brief story', () => {
     expect(brief.join(' ')).toBe(
       'fault_began quorum_lost fault_began quorum_lost clients_fail quorum_back clients_back replicas_back',
     );
+  });
+
+  test('keeps a node that is gone without a fault', () => {
+    const lines = told(...kKill, ...kKill).map((one) => ({
+      ...one,
+      nodes: one.code === 'node_gone' ? [1] : [2],
+    }));
+    expect(briefOf(lines).map((one) => one.code)).toContain('node_gone');
   });
 
   test('never leaves out a lost write, however long ago', () => {

@@ -97,6 +97,16 @@ describe('the five numbers', () => {
     ]);
   });
 
+  test('after a partition the duration is that of each side', () => {
+    const sides = [
+      { nodes: [3], where: 'in region us', affected_ms: 28_000 },
+      { nodes: [1, 2], where: 'in region eu', affected_ms: 5_000 },
+    ];
+    const scene = sceneOf([at(0)]);
+    Object.assign(scene, { incident: { started_at_ms: kZero, all_clients: { sides } } });
+    expect(numbers(scene)[3]).toBe('Probe writes failed for: 28 s in region us, 5 s in region eu');
+  });
+
   test('without the probe they say where they come from', () => {
     const off = at(0, (it) => (it.judgement.clients.source = 'cluster'));
     expect(numbers(sceneOf([off]))[0]).toBe('Statements: 100 per second, by the nodes’ metrics');

@@ -155,6 +155,7 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Op
 //  5 snapshot   All of it together, with sources and faults. Above
 //  6 load       What clients do and experience. client_load.cpp
 //  7 outage     Which tables are unavailable, now and when faults have ended. outage.cpp
+//               How many there are. contents.cpp
 //  8 healing    When all ranges will have all replicas again. healing.cpp, healing_words.cpp
 
 Assembled assemble(const Readings& readings, const Memory& before, const Seeds& seeds,
@@ -176,6 +177,9 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
 
   auto basis = basis_of(nodes, opinions, readings);
   basis.followers = std::move(caught_up.followers);
+  auto contents =
+      count_contents(before.contents, snapshot.ranges_total ? basis.placement : nullptr);
+  snapshot.cluster.contents = contents.contents;
   snapshot.outage = outage_of(snapshot, basis);
   snapshot.outlook = outlook_of(snapshot, basis);
   auto plan = plan_healing(snapshot, basis, inventory.time_until_store_dead);
@@ -184,7 +188,7 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
       with_catch_up(forecast_healing(snapshot, std::move(plan), pace), opinions.catch_up);
   return {std::move(snapshot),
           {before.previous, std::move(inventory), std::move(nodes.kept), std::move(opinions.kept),
-           std::move(load), std::move(pace), std::move(caught_up.kept)},
+           std::move(load), std::move(pace), std::move(caught_up.kept), std::move(contents)},
           std::move(basis),
           opinions.descriptors_wanted};
 }

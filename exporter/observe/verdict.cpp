@@ -120,6 +120,14 @@ std::int64_t nodes_to_spare(const Opinions& opinions) {
   return std::max<std::int64_t>(0, spare - std::max<std::int64_t>(1, std::ssize(catch_up.nodes)));
 }
 
+/// The ranges at risk need not all depend on the same node.
+std::string next_loss_text(const Quorum& quorum) {
+  const auto most = counted(quorum.lost_with_one_max, "range");
+  return quorum.lost_with_one_max == quorum.at_risk
+             ? most
+             : "at most " + most + " (" + std::to_string(quorum.at_risk) + " are at risk)";
+}
+
 /// Quorum everywhere: is anything missing?
 Finding from_health(const NodeCounts& nodes, const Opinions& opinions) {
   const auto under = opinions.underreplicated.value_or(0);
@@ -141,7 +149,7 @@ Finding from_health(const NodeCounts& nodes, const Opinions& opinions) {
   if (can_lose == 0) {
     // Also with all nodes up: ranges that are still being copied have too few voters.
     return {VerdictState::degraded, "Available, but one more node lost would take quorum from " +
-                                        counted(opinions.quorum->at_risk, "range")};
+                                        next_loss_text(*opinions.quorum)};
   }
   Finding finding{state, "Available, can lose " + counted(can_lose, "more node")};
   if (under > 0) finding.add(counted(under, "range") + " under-replicated");

@@ -10,8 +10,8 @@ export function failingOf(load: ClientLoad | undefined): number | null {
   return load?.valid && load.rate && load.errors !== null ? (100 * load.errors) / load.rate : null;
 }
 
-/** The same of the whole cluster. */
+/** The same of the whole cluster. Earlier releases counted only behind a load balancer. */
 export function failingNow({ judgement }: Snapshot): number | null {
-  const share = judgement?.clients.failed_share ?? null;
+  const share = (judgement?.all_clients ?? judgement?.clients)?.failed_share ?? null;
   return share === null ? null : 100 * share;
 }

@@ -106,6 +106,7 @@ export interface Cluster {
    * The nodes run crdbsim.
    */
   simulated: boolean;
+  contents?: Contents;
   /**
    * Those that are known; it takes the range descriptors to find them.
    */
@@ -118,6 +119,28 @@ export interface Cluster {
    * Of these, nodes that count as up (see Node.up); while less than 15 s of doubt would cost the quorum, nodes in doubt are included.
    */
   nodes_up: number;
+}
+/**
+ * The user's tables, by the range descriptors.
+ */
+export interface Contents {
+  /**
+   * null: not all of their names are known.
+   */
+  tables: number | null;
+  /**
+   * Those with tables.
+   */
+  databases: number | null;
+  /**
+   * Its name, if there is just one.
+   */
+  database: string;
+  /**
+   * Of a range of these tables that is not being moved, voting or not.
+   */
+  replicas_min: number | null;
+  replicas_max: number | null;
 }
 /**
  * A store that holds replicas, and that no running node has.
@@ -400,9 +423,10 @@ export interface NodeStatus {
    */
   ours: boolean;
   clients?: ClientsOfNode;
+  clients_now?: ClientsOfNode;
 }
 /**
- * What the clients of one node went through in the last 4 seconds, from the same source as the judgement's clients.
+ * What the clients of one node went through in the last 4 seconds, from the same source as the judgement's clients. As clients_now: their part of the judgement's all_clients, in its period.
  */
 export interface ClientsOfNode {
   /**
@@ -963,8 +987,9 @@ export interface Judgement {
    * One for each side of partition, in their order; without sides, one for the whole cluster.
    */
   writes?: WriteOutcomes[];
+  all_clients?: AllClientsNow;
   /**
-   * The availability of each table that has no range without quorum. one_side: only through the majority of a partition.
+   * The availability of each table that has no range without quorum. one_side: only through the majority of a partition, also until the other nodes are back after its end.
    */
   tables_with_quorum?: 'available' | 'one_side' | 'unknown';
 }
@@ -1106,6 +1131,10 @@ export interface Incident {
   expectations: Check[];
   unseen: Unseen[];
   /**
+   * Always the same five. Absent without a fault, and in what earlier releases stored.
+   */
+  phases?: RecoveryPhase[];
+  /**
    * Lines are only appended, at most 200.
    */
   story: StoryLine[];
@@ -1117,6 +1146,7 @@ export interface Incident {
    * null also while no read has been checked.
    */
   stale_reads?: number | null;
+  all_clients?: AllClients;
   /**
    * The probe's acknowledged writes; null until all of them have been read back.
    */
@@ -1159,6 +1189,62 @@ export interface Unseen {
   to_ms: number;
   what: 'everything' | 'quorum' | 'clients' | 'writes';
   sentence: string;
+}
+/**
+ * A step of the recovery. noticed is the first time that it happened, the others are the last.
+ */
+export interface RecoveryPhase {
+  code: 'noticed' | 'clients_back' | 'node_back' | 'caught_up' | 'trusted_again';
+  /**
+   * not_needed: there was nothing to recover from; not_reached: the report ends before it.
+   */
+  state: 'reached' | 'not_needed' | 'not_yet' | 'not_reached' | 'not_seen';
+  /**
+   * After started_at_ms; null unless it is reached.
+   */
+  after_ms: number | null;
+  name: string;
+  /**
+   * The time, or the state in words.
+   */
+  text: string;
+  /**
+   * What it stands for, or why it has no time.
+   */
+  meaning: string;
+}
+/**
+ * The probe's writes on all sides, in an incident with a partition. The other figures of clients leave out nodes that a load balancer would avoid.
+ */
+export interface AllClients {
+  /**
+   * How long some failed.
+   */
+  affected_ms: number;
+  /**
+   * The median of that time, from 0 to 1.
+   */
+  failed_share: number;
+  failed_share_max: number;
+  /**
+   * The longest first; at most 20.
+   */
+  sides: SideAffected[];
+  /**
+   * Such as "28 s in region us, 5 s in region eu".
+   */
+  sentence: string;
+}
+/**
+ * How long writes through the nodes of one side failed, in the whole incident.
+ */
+export interface SideAffected {
+  nodes: number[];
+  /**
+   * Such as "in region us" or "on n5".
+   */
+  where: string;
+  affected_ms: number;
 }
 /**
  * The nodes that run are split into sides. The counts are the probe's, since since_ms; null while it is off.
@@ -1223,6 +1309,19 @@ export interface WriteOutcomes {
    * To a range that is listed as unavailable.
    */
   without_quorum: 'commits' | 'waits' | 'unsure';
+}
+/**
+ * The period of clients, with the probe's writes on every side of a partition: no load balancer moves clients across it.
+ */
+export interface AllClientsNow {
+  /**
+   * Failed or not served, from 0 to 1.
+   */
+  failed_share: number | null;
+  /**
+   * Such as "all in region us" or "except n2"; may be empty.
+   */
+  where: string;
 }
 /**
  * Turns the snapshot with seq == base_seq into the one with seq: `set` and each entry of `nodes` are merge patches (as RFC 7396, except that null is a value, unknown, and never removes a member) of the top level and of the node with that id; nodes in `removed_nodes` are removed. A client whose snapshot is not base_seq sends {"type":"resync"} and gets a snapshot.

@@ -65,7 +65,8 @@ interface Clients {
 
 /** What the judge says of a node's clients: the probe's writes through it, or else its statements. */
 export function clientsAt(node: Node, snapshot: Snapshot): Clients {
-  const { code = 'unknown', failed_share: failed = null } = node.status?.clients ?? {};
+  const { code = 'unknown', failed_share: failed = null } =
+    node.status?.clients_now ?? node.status?.clients ?? {};
   const what = snapshot.judgement?.clients.source === 'cluster' ? 'queries' : 'writes';
   const share = percent(100 * (failed ?? 0));
   const words: Record<ClientsOfNode['code'], [Clients['state'], text: string, short: string]> = {
@@ -128,7 +129,8 @@ export function captionOf(
 
 /** Why the clients of a side fail although it can write to the followed table; else empty. */
 export function butOf({ side, outcome }: Write, ranges: Ranges | null): string {
-  if (outcome !== 'commits' || side?.state !== 'partly') return '';
+  if (outcome !== 'commits' || side?.state !== 'partly' || side.clients.failed_share === 0)
+    return '';
   return ranges?.tables.some((table) => table.unavailable > 0)
     ? 'Its clients fail on other data, with most copies across the cut'
     : 'Its clients also use other data, and some of those writes fail';

@@ -38,22 +38,20 @@ function clients(scene: Scene): Figure {
       unit: rate === null ? '' : 'per second',
       tone: 'none',
     };
-  const worse = snapshot.judgement?.partition?.sides
-    .map((side) => ({ name: side.name, failing: 100 * (side.clients.failed_share ?? 0) }))
-    .findLast((side) => side.failing > (failing ?? 0));
-  const shown = worse?.failing ?? failing;
   return {
     ...base,
-    note: worse ? `in ${worse.name}` : leftOut(snapshot) || base.note,
+    note: (snapshot.judgement?.all_clients?.where ?? leftOut(snapshot)) || base.note,
     label: `${name} that fail`,
-    value: percent(shown, ''),
-    unit: shown === null ? '' : '%',
-    tone: shown ? 'hurt' : 'none',
+    value: percent(failing, ''),
+    unit: failing === null ? '' : '%',
+    tone: failing ? 'hurt' : 'none',
   };
 }
 
 function leftOut({ nodes }: Snapshot): string {
-  const ids = nodes.filter((node) => node.status?.clients?.left_out).map((node) => node.node_id);
+  const ids = nodes
+    .filter(({ status }) => (status?.clients_now ?? status?.clients)?.left_out)
+    .map((node) => node.node_id);
   return ids.length > 0 ? `except ${placeNames(nodes, ids)}` : '';
 }
 
@@ -77,10 +75,11 @@ function milliseconds(ms: number): string {
   return count(ms < 10 ? Math.round(ms * 10) / 10 : Math.round(ms));
 }
 
-function ranges({ snapshot }: Scene): Figure {
+function ranges({ snapshot, ranges: listed }: Scene): Figure {
   const lost = snapshot.judgement?.ranges_without_quorum ?? null;
   const missing = snapshot.ranges_underreplicated ?? 0;
   const total = snapshot.ranges_total === null ? '' : `of ${count(snapshot.ranges_total)}`;
+  const isOnMap = listed?.tables.some((table) => table.underreplicated > 0) ?? true;
   if (lost === 0 && missing > 0)
     return {
       id: 'ranges',
@@ -89,7 +88,7 @@ function ranges({ snapshot }: Scene): Figure {
       value: count(missing),
       unit: total,
       tone: 'risk',
-      note: '',
+      note: isOnMap ? '' : 'at the last count',
     };
   return {
     id: 'ranges',
@@ -116,7 +115,9 @@ function tablesWithout(outage: Outage | undefined): string {
 
 function affected(scene: Scene): Figure {
   const { incident, snapshot, now } = scene;
-  const ms = incident?.clients_affected_ms ?? null;
+  const [worst, ...others] = incident?.all_clients?.sides ?? [];
+  const elsewhere = others.map((side) => `${spent(side.affected_ms).join(' ')} ${side.where}`);
+  const ms = worst?.affected_ms ?? incident?.clients_affected_ms ?? null;
   const [value = kUnknown, unit = ''] = ms === null ? [] : spent(ms);
   const when = incident ? ago(now - incident.started_at_ms) : 'no incident so far';
   return {
@@ -125,9 +126,10 @@ function affected(scene: Scene): Figure {
     term: 'clients',
     value,
     least: ms !== null && incident?.at_least === true,
-    unit,
+    unit: worst ? `${unit} ${worst.where}` : unit,
     tone: ms && isActive(scene) && failingNow(snapshot) ? 'hurt' : 'none',
-    note: isActive(scene) || !snapshot.judgement ? leftOut(snapshot) : when,
+    note:
+      elsewhere.join(', ') || (isActive(scene) || !snapshot.judgement ? leftOut(snapshot) : when),
   };
 }
 
@@ -149,8 +151,16 @@ function margin({ snapshot }: Scene): Figure {
     value: count(nodes),
     unit: nodes === null ? '' : nodes === 1 ? 'node' : 'nodes',
     tone: nodes === 0 ? 'risk' : 'none',
-    note: nodes === null ? 'not known now' : '',
+    note: nodes === null ? 'not known now' : nodes > 0 ? provisoOf(snapshot) : '',
   };
+}
+
+/** The margin counts on nodes that were just cut off, and on those that are catching up. */
+function provisoOf({ nodes, healing }: Snapshot): string {
+  if (nodes.some(({ status }) => status?.unsure && status.code === 'cut_off'))
+    return 'without the cut';
+  const state = healing?.catch_up?.state;
+  return state === 'checking' || state === 'behind' ? 'once all have caught up' : '';
 }
 
 /** Before anything is known: the places are there already. */

@@ -83,7 +83,7 @@ export const kGlossary = {
   margin: 'This number of nodes can fail, whichever they are, and every range keeps its quorum.',
   clients: 'How long some statements failed, in the current or the last incident.',
   probe:
-    'Measured by the exporter, which writes to a table of its own through every node all the time. It says nothing of your tables. Nodes that do not answer do not count, because a load balancer avoids them.',
+    'Measured by the exporter, which writes to a table of its own through every node all the time. It says nothing of your tables. Nodes that do not answer do not count, because a load balancer avoids them. Nodes that are cut off do count.',
   cluster:
     'All SQL statements, as the nodes count them. Turn on the probe (--collector.probe) for writes only.',
 } as const;

@@ -73,6 +73,19 @@ TEST(StatusText, TheIncidentHasTheJudgesNumbers) {
   EXPECT_THAT(status_text(state, Paint{}), ContainsRegex("affected for +at least 21 s\n"));
 }
 
+TEST(StatusText, APartitionHasTheFiguresOfAllClients) {
+  auto state = killed_state();
+  state.judgement.clients = {ClientSource::probe, 0, {}, {}};
+  state.judgement.all_clients = {0.4, "all in region us"};
+  state.judgement.partition.emplace();
+  state.judgement.incident.emplace().all_clients.emplace().sentence = "28 s in region us";
+  const auto text = status_text(state, Paint{});
+  EXPECT_THAT(text, HasSubstr("40 % of the probe's writes fail, all in region us\n"));
+  EXPECT_THAT(text, ContainsRegex("clients affected for +28 s in region us\n"));
+  EXPECT_THAT(status_facts(state),
+              testing::Contains("some of the probe's writes fail, all in region us"));
+}
+
 TEST(StatusText, AFaultThatHasEndedIsNotOpen) {
   auto state = killed_state();
   state.faults[0].ended_at = state.at;

@@ -4,6 +4,7 @@
 
 #include <gmock/gmock.h>
 
+#include "exporter/observe/contents.hpp"
 #include "exporter/observe/outage.hpp"
 #include "exporter/observe/ranges.hpp"
 #include "exporter/questions/survival.hpp"
@@ -61,6 +62,19 @@ struct SharedRanges : testing::Test {
   sources::PlacementSource source{session};
   test::LaidOut cluster = test::LaidOut::in_zones(4, 4);
 };
+
+TEST_F(SharedRanges, TheUsersTablesAreCountedOnlyIfAllHaveNames) {
+  name(106, 100, "big");
+  name(107, 100, "small");
+  name(108, 102, "probe");
+  read({"/Table/106", "/Table/106/1/5", "/Table/108"}, "/Table/106/1/5");
+  const auto counted = count_contents({}, cluster.basis().placement);
+  EXPECT_EQ(counted.contents, (Contents{2, 1, "a", 1, 3}));
+  cluster.part.names_known = sources::NamesKnown::visible;
+  EXPECT_EQ(count_contents(counted, cluster.basis().placement).contents,
+            (Contents{{}, {}, "", 1, 3}));
+  EXPECT_EQ(count_contents(counted, nullptr).contents, Contents{});
+}
 
 TEST_F(SharedRanges, EveryTableOfARangeCountsAndTheRangeOnce) {
   name(106, 100, "big");

@@ -28,7 +28,8 @@ struct Given {
   void lose(std::int64_t nodes_lost) {
     nodes.answering = nodes.up = nodes.may_be_up = opinions.up = 3 - nodes_lost;
     opinions.underreplicated = 66;
-    opinions.quorum = Quorum{.ranges = 66, .underreplicated = 66, .at_risk = 66};
+    opinions.quorum =
+        Quorum{.ranges = 66, .underreplicated = 66, .at_risk = 66, .lost_with_one_max = 66};
   }
   void claim(GaugeClaim claim) {
     opinions.claim = claim;
@@ -48,6 +49,10 @@ struct Case {
 const Case kCases[] = {
     {"NothingRead", [](Given& given) { given.nodes = {}; }, VerdictState::unknown,
      "Nothing read yet"},
+    {"RangesAtRiskDependOnDifferentNodes",
+     [](Given& given) { given.opinions.quorum = Quorum{.at_risk = 22, .lost_with_one_max = 12}; },
+     VerdictState::degraded,
+     "Available, but one more node lost would take quorum from at most 12 ranges (22 are at risk)"},
     {"AllWell", [](Given&) {}, VerdictState::available, "Available, can lose 1 more node"},
     {"OneLost", [](Given& given) { given.lose(1); }, VerdictState::degraded,
      "Available, but one more node lost would take quorum from 66 ranges"},
