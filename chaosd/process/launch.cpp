@@ -103,7 +103,10 @@ bool write_pid(const LaunchPlan& plan, const char* pid_file) {
       ::dup2(output, 2) < 0) {
     fail(kept, Step::output);
   }
-  ::syscall(SYS_close_range, 3U, ~0U, CLOSE_RANGE_CLOEXEC);
+  if (::syscall(SYS_close_range, 3U, ~0U, CLOSE_RANGE_CLOEXEC) != 0) {
+    constexpr int kFilesMost = 65'536;  // Before Linux 5.11, and where the call is denied.
+    for (int file = 3; file < kFilesMost; ++file) ::fcntl(file, F_SETFD, FD_CLOEXEC);
+  }
   if (!write_pid(plan, spec.pid_file.c_str())) fail(kept, Step::pid_file);
   ::execvpe(plan.argv.front(), plan.argv.data(), plan.envp.data());
   fail(kept, Step::execute);

@@ -1,6 +1,7 @@
 #include "chaosd/process/pidfd.hpp"
 
 #include <cerrno>
+#include <csignal>
 #include <cstring>
 #include <ctime>
 #include <utility>
@@ -52,7 +53,7 @@ Result<std::optional<Pidfd>> Pidfd::of(const ProcessSpec& spec) {
   // Debian 12's libc has no wrappers for these two.
   const auto number = static_cast<int>(::syscall(SYS_pidfd_open, *pid, 0));
   if (number < 0 && errno == ESRCH) return std::optional<Pidfd>{};
-  if (number < 0) {
+  if (number < 0 && errno != ENOSYS && errno != EPERM && errno != EACCES) {
     return Error{ErrorCode::unavailable,
                  "cannot open process " + std::to_string(*pid) + ": " + std::strerror(errno)};
   }
@@ -60,17 +61,17 @@ Result<std::optional<Pidfd>> Pidfd::of(const ProcessSpec& spec) {
   // Only now, with the process held, is what /proc says about this pid about it.
   const auto stat = read_stat(*pid);
   const auto command = read_command(*pid);
-  if (held.wait_end(std::chrono::steady_clock::now())) return std::optional<Pidfd>{};
+  if (stat) held.stat_ = *stat;
+  const bool has_ended = held.file_ || stat ? held.wait_end(std::chrono::steady_clock::now())
+                                            : ::kill(*pid, 0) != 0 && errno == ESRCH;
+  if (has_ended) return std::optional<Pidfd>{};
   if (!stat) return stat.error();  // Also `not_found`: it runs, and /proc hides it from us.
   if (!command) return command.error();
-  if (is_command_of(*command, spec.argv)) {
-    held.stat_ = *stat;
-    return std::optional<Pidfd>{std::move(held)};
-  }
+  if (is_command_of(*command, spec.argv)) return std::optional<Pidfd>{std::move(held)};
   // A program that we are starting is a copy of ours for a moment.
   const auto ours = read_command(::getpid());
   if (!ours) return ours.error();
-  if (*command == *ours || command->empty() || is_younger_than(*stat, spec.pid_file)) {
+  if (is_command_of(*command, *ours) || command->empty() || is_younger_than(*stat, spec.pid_file)) {
     return std::optional<Pidfd>{};
   }
   return Error{ErrorCode::conflict, "process " + std::to_string(*pid) + " of " + spec.pid_file +
@@ -79,14 +80,16 @@ Result<std::optional<Pidfd>> Pidfd::of(const ProcessSpec& spec) {
 }
 
 Status Pidfd::send(int signal) const {
-  if (::syscall(SYS_pidfd_send_signal, get(), signal, nullptr, 0) == 0 || errno == ESRCH) {
+  if (file_ &&
+      (::syscall(SYS_pidfd_send_signal, get(), signal, nullptr, 0) == 0 || errno == ESRCH)) {
     return kDone;
   }
-  const auto code = errno == EPERM ? ErrorCode::forbidden : ErrorCode::upstream;
-  return Error{code, "cannot signal process " + std::to_string(pid_) + ": " + std::strerror(errno)};
+  // EPERM may be about this call or about the process; kill() tells them apart.
+  return id().send(signal);
 }
 
 bool Pidfd::wait_end(Deadline deadline) const {
+  if (!file_) return id().ends_within(milliseconds{poll_ms(deadline)});
   for (;;) {
     pollfd wait{get(), POLLIN, 0};
     if (::poll(&wait, 1, poll_ms(deadline)) > 0) return true;

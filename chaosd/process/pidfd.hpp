@@ -11,7 +11,8 @@
 namespace faultline::chaos {
 
 /// A hold on one process: while it is open the pid may be used again, yet signals
-/// through it reach that one process or none.
+/// through it reach that one process or none. Where the pidfd calls are missing or denied, it is a
+/// ProcessId, which checks the start time right before each signal.
 class Pidfd {
  public:
   /// The process that the pid file of `spec` names. Empty: it has ended, or never ran. `conflict`:
@@ -19,6 +20,7 @@ class Pidfd {
   /// differ. Any other error: it could not be checked, so it may be running.
   [[nodiscard]] static Result<std::optional<Pidfd>> of(const ProcessSpec& spec);
 
+  /// Readable when the process has ended; negative without a pidfd.
   [[nodiscard]] int get() const { return file_.get(); }
   [[nodiscard]] pid_t pid() const { return pid_; }
   [[nodiscard]] const ProcStat& stat() const { return stat_; }
@@ -30,6 +32,9 @@ class Pidfd {
 
  private:
   Pidfd(int number, pid_t pid) : file_(number), pid_(pid) {}
+  [[nodiscard]] ProcessId id() const {
+    return {pid_, static_cast<std::int64_t>(stat_.start_ticks)};
+  }
 
   Descriptor file_;
   pid_t pid_;

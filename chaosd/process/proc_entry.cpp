@@ -12,10 +12,6 @@ namespace faultline::chaos {
 
 namespace {
 
-std::string entry_of(pid_t pid, const char* file) {
-  return "/proc/" + std::to_string(pid) + "/" + file;
-}
-
 std::string_view file_name(std::string_view path) {
   return path.substr(path.rfind('/') + 1);  // npos + 1 is 0.
 }
@@ -33,32 +29,8 @@ std::string missing_in(const std::vector<std::string>& others,
 
 }  // namespace
 
-std::optional<ProcStat> parse_stat(std::string_view text) {
-  const auto name_end = text.rfind(')');
-  if (name_end == std::string_view::npos || name_end + 2 >= text.size()) return std::nullopt;
-  std::string_view rest = text.substr(name_end + 2);  // Begins with field 3, the state.
-  ProcStat stat{rest.front(), 0};
-  constexpr int kFieldsBefore22 = 19;
-  for (int i = 0; i < kFieldsBefore22; ++i) {
-    const auto blank = rest.find(' ');
-    if (blank == std::string_view::npos) return std::nullopt;
-    rest.remove_prefix(blank + 1);
-  }
-  const auto [end, error] =
-      std::from_chars(rest.data(), rest.data() + rest.size(), stat.start_ticks);
-  if (error != std::errc{}) return std::nullopt;
-  return stat;
-}
-
-Result<ProcStat> read_stat(pid_t pid) {
-  const auto text = read_file(entry_of(pid, "stat"));
-  if (!text) return text.error();
-  if (const auto stat = parse_stat(*text)) return *stat;
-  return Error{ErrorCode::upstream, "cannot understand " + entry_of(pid, "stat")};
-}
-
 Result<std::vector<std::string>> read_command(pid_t pid) {
-  const auto text = read_file(entry_of(pid, "cmdline"));
+  const auto text = read_file("/proc/" + std::to_string(pid) + "/cmdline");
   if (!text) return text.error();
   std::vector<std::string> words;
   for (std::size_t at = 0; at < text->size();) {

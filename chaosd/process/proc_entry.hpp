@@ -9,32 +9,17 @@
 #include <sys/types.h>
 
 #include "common/base/clock.hpp"
+#include "common/base/process_id.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::chaos {
 
-/// What /proc/<pid>/stat says of a process.
-struct ProcStat {
-  char state = '?';               ///< R S D run, T is stopped, Z X are over.
-  std::uint64_t start_ticks = 0;  ///< Since boot: with the pid it names one process.
-  auto operator<=>(const ProcStat&) const = default;
-};
-
-/// Nothing when the text is not such a line. The name in it may hold anything,
-/// blanks and parentheses included.
-[[nodiscard]] std::optional<ProcStat> parse_stat(std::string_view text);
-
 // These fail with `not_found` only when there is no such process, or no such file. Any other
 // error means that it could not be checked: the process may well be running.
-[[nodiscard]] Result<ProcStat> read_stat(pid_t pid);
 [[nodiscard]] Result<std::vector<std::string>> read_command(pid_t pid);
 /// `not_found` also when there is no process id in the file.
 [[nodiscard]] Result<pid_t> read_pid_file(const std::string& path);
 [[nodiscard]] Result<pid_t> parse_pid(std::string_view text);
-
-[[nodiscard]] constexpr bool is_over(const ProcStat& stat) {
-  return stat.state == 'Z' || stat.state == 'X';
-}
 
 /// Whether a command line is that of `argv`. A pid is used again sooner or later, and
 /// another node's command differs in its arguments only, so all of them must agree.

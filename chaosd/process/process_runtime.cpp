@@ -292,7 +292,8 @@ Status ProcessRuntime::wait_for_change(Deadline deadline, const std::stop_token&
     for (const auto& process : held) ends.push_back(process.get());
     const bool at_rest = std::ranges::all_of(
         seen_, [](const Seen& one) { return one.state == ContainerState::running; });
-    const auto next = now() + (at_rest ? kLookAtRest : kLook);
+    const bool ends_wake = std::ranges::all_of(ends, [](int end) { return end >= 0; });
+    const auto next = now() + (at_rest && ends_wake ? kLookAtRest : kLook);
     (void)wakeup_.wait(stop, std::min<SteadyTime>(deadline, next), ends);
   }
   return kDone;

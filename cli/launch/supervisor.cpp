@@ -72,8 +72,8 @@ void Supervisor::stop(const std::string& name) {
   if (one == nullptr) return;
   if (const auto id = one->pid == 0 ? std::nullopt : ProcessId::of(one->pid)) {
     const auto deadline = steady_now() + one->child.grace;
-    id->send(SIGCONT);
-    id->send(SIGTERM);
+    (void)id->send(SIGCONT);
+    (void)id->send(SIGTERM);
     while (id->is_running() && !interrupt_.seen() && steady_now() < deadline) {
       interrupt_.wait(kWhileWaiting);
     }

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <csignal>
 #include <fstream>
 
 #include <unistd.h>
@@ -68,6 +69,22 @@ TEST(ProcEntry, OnlyWhatIsNotThereIsNotFound) {
   EXPECT_EQ(codes(kNone, folder.path() + "/none"), Codes(3, ErrorCode::not_found));
   const FewDescriptors none{0};
   EXPECT_EQ(codes(::getpid(), file), Codes(3, ErrorCode::unavailable));
+}
+
+TEST(ProcEntry, AProcessIsOverWithItsLastThread) {
+  EXPECT_EQ(parse_stat(kStat)->threads, 9);
+  EXPECT_FALSE(is_over(ProcStat{'Z', 1, 2}));
+  EXPECT_TRUE(is_over(ProcStat{'Z', 1, 1}));
+}
+
+TEST(ProcEntry, WithoutAPidfdAReusedPidGetsNoSignalAndUnknownIsNotEnded) {
+  const auto self = ProcessId::of(::getpid()).value();
+  const ProcessId earlier{self.pid, self.started - 1};
+  EXPECT_TRUE(earlier.send(SIGKILL));
+  EXPECT_TRUE(earlier.ends_within({}));
+  const FewDescriptors none{0};
+  EXPECT_FALSE(self.ends_within({}));
+  EXPECT_FALSE(self.send(0));
 }
 
 TEST(ProcEntry, ADifferenceNamesTheFlagsThatDiffer) {
