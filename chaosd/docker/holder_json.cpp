@@ -121,8 +121,12 @@ json create_body(const HolderSpec& spec) {
               {"AutoRemove", true},
               // What it says is read from there, whatever the Engine's default is.
               {"LogConfig", {{"Type", "json-file"}, {"Config", {{"max-size", "1m"}}}}}}}};
-  // A process may enter a cgroup of version 2 only from where it can see both.
-  if (!spec.cgroup.empty() || spec.sees_processes) body["HostConfig"]["CgroupnsMode"] = "host";
+  if (!spec.cgroup.empty() || spec.sees_processes) {
+    // A process may enter a cgroup of version 2 only from where it can see both.
+    body["HostConfig"]["CgroupnsMode"] = "host";
+    // With userns-remap, a container's root may neither change a cgroup nor see these processes.
+    body["HostConfig"]["UsernsMode"] = "host";
+  }
   if (spec.sees_processes) body["HostConfig"]["PidMode"] = "host";
   return body;
 }

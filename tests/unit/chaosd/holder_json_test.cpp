@@ -92,6 +92,19 @@ TEST(HolderJson, GatewaysAndAddressesAreThoseOfEveryNetwork) {
   EXPECT_THAT(in_networks({}, {"Gateway"}), IsEmpty());
 }
 
+TEST(HolderUsers, OnlyAHelperOfDiskLimitsLeavesARemappedUserNamespace) {
+  const auto mode_of = [](const HolderSpec& spec) {
+    return create_body(spec)["HostConfig"].value("UsernsMode", "");
+  };
+  HolderSpec spec;
+  EXPECT_EQ(mode_of(spec), "");
+  spec.cgroup = "/sys/fs/cgroup/docker/1";
+  EXPECT_EQ(mode_of(spec), "host");
+  spec.cgroup.clear();
+  spec.sees_processes = true;
+  EXPECT_EQ(mode_of(spec), "host");
+}
+
 TEST(HolderProbe, SaysWhichAbilityIsMissingAndWhy) {
   const auto missing = read_probe(
       {"probe nft yes", "probe owner no too old", "probe delay no this kernel has no netem"});
