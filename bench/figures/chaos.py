@@ -26,13 +26,17 @@ class Engine(http.client.HTTPConnection):
     def __init__(self, host):
         super().__init__("localhost")
         self.path = host.removeprefix("unix://")
+        self.request("GET", "/_ping")
+        answer = self.getresponse()
+        answer.read()
+        self.prefix = f"/v{answer.headers['Api-Version']}"
 
     def connect(self):
         self.sock = socket.socket(socket.AF_UNIX)
         self.sock.connect(self.path)
 
     def ask(self, method, path):
-        self.request(method, path)
+        self.request(method, self.prefix + path)
         answer = self.getresponse()
         body = answer.read()
         assert answer.status < 300, body

@@ -54,18 +54,38 @@ Result<net::HttpResponse> DockerEngine::checked(Result<net::HttpResponse> answer
   return named({ErrorCode::upstream, "the answer 404 there is not from a Docker Engine"});
 }
 
-net::HttpRequest DockerEngine::request(std::string method, std::string target) const {
-  return {
-      .endpoint = endpoint_, .method = std::move(method), .target = std::move(target), .tls = tls_};
+Result<net::HttpResponse> DockerEngine::ping(Deadline deadline) {
+  auto answer = send({.endpoint = endpoint_, .target = "/_ping", .tls = tls_}, deadline);
+  if (!answer || answer->status != 200) return answer;
+  const auto version = answer->headers.find("api-version");
+  const bool is_usable = version != answer->headers.end() && check_engine(version->second, "");
+  prefix_ = is_usable ? "/v" + version->second : "";
+  return answer;
 }
 
-Result<net::HttpResponse> DockerEngine::call(std::string method, std::string target,
+net::HttpRequest DockerEngine::request(std::string method, const std::string& target) const {
+  return {.endpoint = endpoint_,
+          .method = std::move(method),
+          .target = prefix_.value_or("") + target,
+          .tls = tls_};
+}
+
+Result<net::HttpResponse> DockerEngine::call(std::string method, const std::string& target,
                                              Deadline deadline, const nlohmann::json& body) {
-  auto message = request(std::move(method), std::move(target));
+  if (!prefix_) {
+    if (const auto pinged = ping(deadline); !pinged) return pinged.error();
+  }
+  auto message = request(std::move(method), target);
   if (!body.is_null()) {
     message.headers.emplace_back("Content-Type", "application/json");
     message.body = body.dump();
   }
+  auto answer = send(message, deadline);
+  if (!answer || answer->status != 400) return answer;
+  // After an upgrade or a downgrade, the Engine may refuse the version. It has then done nothing.
+  const auto before = prefix_;
+  if (!ping(deadline) || prefix_ == before) return answer;
+  message.target = prefix_.value_or("") + target;
   return send(message, deadline);
 }
 

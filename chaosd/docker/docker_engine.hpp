@@ -2,6 +2,7 @@
 
 #include <initializer_list>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,7 +29,7 @@ struct HostAccess {
   bool always = false;       ///< For the watch, which asks even while the gate is closed.
 };
 
-/// Requests to one Docker Engine. Paths have no API version, so that every Engine uses its own.
+/// Requests to one Docker Engine. Paths get the API version that the Engine reports as its own.
 /// One caller at a time.
 class DockerEngine {
  public:
@@ -44,9 +45,12 @@ class DockerEngine {
   /// The error with the name of the host.
   [[nodiscard]] Error named(const Error& error) const;
 
-  [[nodiscard]] net::HttpRequest request(std::string method, std::string target) const;
+  /// GET /_ping, which tells the API version. The first call() does this by itself.
+  [[nodiscard]] Result<net::HttpResponse> ping(Deadline deadline);
+  /// With the version of the last ping.
+  [[nodiscard]] net::HttpRequest request(std::string method, const std::string& target) const;
   /// Any status is an answer. An error means that the Engine did not answer.
-  [[nodiscard]] Result<net::HttpResponse> call(std::string method, std::string target,
+  [[nodiscard]] Result<net::HttpResponse> call(std::string method, const std::string& target,
                                                Deadline deadline, const nlohmann::json& body = {});
   [[nodiscard]] std::vector<Result<net::HttpResponse>> call_all(
       const std::vector<net::HttpRequest>& requests, Deadline deadline);
@@ -68,6 +72,7 @@ class DockerEngine {
   std::shared_ptr<const net::TlsTrust> tls_;
   HostAccess access_;
   net::HttpClient http_;
+  std::optional<std::string> prefix_;  ///< "/v1.41"; "" if the Engine reports no version.
 };
 
 }  // namespace faultline::chaos

@@ -108,7 +108,7 @@ class DockerRuntime final : public Runtime {
 };
 
 Status DockerRuntime::meet(Deadline deadline) {
-  const auto pinged = engine_.call("GET", "/_ping", deadline);
+  const auto pinged = engine_.ping(deadline);
   if (auto ok = expect(pinged, {200}); !ok) return ok;
   const auto header = [&](const char* name) {
     const auto found = pinged->headers.find(name);

@@ -81,15 +81,16 @@ Status NameKeeper::refresh(const std::stop_token& stop) {
 
 void NameKeeper::run(const std::stop_token& stop) {
   using namespace std::chrono_literals;
-  const auto request = engine_.request(
-      "GET", "/events?filters=" + percent_encoded(R"({"type":["container","network"],"event":)"
-                                                  R"(["start","die","connect","disconnect"]})"));
+  const auto feed =
+      "/events?filters=" + percent_encoded(R"({"type":["container","network"],"event":)"
+                                           R"(["start","die","connect","disconnect"]})");
   poll::Wakeup pause;  // Never rung.
   std::unique_ptr<net::HttpLineStream> events;
   while (!stop.stop_requested()) {
     if (!events) {
       // Before the look, so that nothing happens between the two.
-      auto opened = net::HttpLineStream::open(book_, request, keeper_deadline(), stop);
+      auto opened =
+          net::HttpLineStream::open(book_, engine_.request("GET", feed), keeper_deadline(), stop);
       if (opened) events = std::move(opened).value();
     }
     const bool is_current = refresh(stop).has_value();

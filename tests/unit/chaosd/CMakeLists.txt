@@ -25,5 +25,5 @@ faultline_test(unit_chaosd_runtime LABEL unit
     docker_gone_test.cpp docker_stream_test.cpp process_entry_test.cpp process_file_test.cpp process_runtime_test.cpp process_unknown_test.cpp disk_held_test.cpp
     disk_throttle_test.cpp io_trial_test.cpp throttle_held_test.cpp
     closed_list_test.cpp docker_host_test.cpp docker_hosts_test.cpp docker_tls_test.cpp host_gate_test.cpp
-    kubernetes_login_test.cpp kubernetes_pods_test.cpp
+    kubernetes_login_test.cpp kubernetes_pods_test.cpp docker_engine_test.cpp
   LINKS faultline_chaosd chaosd_nethold chaosd_fault_points_none)

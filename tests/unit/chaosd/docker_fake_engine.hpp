@@ -34,7 +34,8 @@ inline std::string fixture(const std::string& name) {
 /// Speaks just enough HTTP on a unix socket to be a Docker Engine: answers every
 /// request by a function of the test, and remembers "METHOD /target" of each. A
 /// request for /events gets the head of a chunked answer and stays open for say(). In the head
-/// of every answer it says its API version; a ping needs no function.
+/// of every answer it says its API version; a ping needs no function. Like an Engine, it
+/// takes that version off the path, and refuses any other.
 class FakeEngine {
  public:
   using Answer = std::pair<int, std::string>;
@@ -71,6 +72,15 @@ class FakeEngine {
   [[nodiscard]] std::vector<std::string> requests() {
     const std::lock_guard lock{mutex_};
     return requests_;
+  }
+  /// With their versions.
+  [[nodiscard]] std::vector<std::string> requests_as_sent() {
+    const std::lock_guard lock{mutex_};
+    return as_sent_;
+  }
+  void upgrade_to(const std::string& version) {
+    const std::lock_guard lock{mutex_};
+    says_ = "Api-Version: " + version + "\r\n";
   }
   [[nodiscard]] std::vector<std::string> posts() {
     auto all = requests();
@@ -139,10 +149,20 @@ class FakeEngine {
     return body;
   }
 
-  void answer(int peer, const std::string& request) {
-    const std::lock_guard lock{mutex_};
+  Answer route(std::string& request) {
+    as_sent_.push_back(request);
+    if (const auto at = request.find(" /v1."); at != std::string::npos) {
+      const auto version = request.substr(at + 3, request.find('/', at + 3) - (at + 3));
+      if (says_.find(version) == std::string::npos) return {400, R"({"message":"wrong version"})"};
+      request.erase(at + 1, version.size() + 2);
+    }
     requests_.push_back(request);
-    const auto [status, body] = request == "GET /_ping" ? Answer{200, "OK"} : respond_(request);
+    return request == "GET /_ping" ? Answer{200, "OK"} : respond_(request);
+  }
+
+  void answer(int peer, std::string request) {
+    const std::lock_guard lock{mutex_};
+    const auto [status, body] = route(request);
     std::string text = "HTTP/1.1 " + std::to_string(status) + " Whatever\r\n" + says_;
     const bool keep = request.starts_with("GET /events") && status == 200;
     if (keep) {
@@ -164,7 +184,8 @@ class FakeEngine {
   std::string folder_;
   int listener_ = -1;
   int wakeup_ = -1;
-  std::mutex mutex_;  // Guards requests_ and events_.
+  std::mutex mutex_;  // Guards says_, the requests and events_.
+  std::vector<std::string> as_sent_;
   std::vector<std::string> requests_;
   int events_ = -1;
   std::string body_;  // Of the thread's own.

@@ -63,7 +63,8 @@ class DockerMarksTest : public ::testing::Test {
 
 TEST_F(DockerMarksTest, AMarkIsAVolumeWithItsDataInLabels) {
   ASSERT_TRUE(marks.put_mark(mark, in(2s)));
-  EXPECT_THAT(fake.requests(), ElementsAre("POST /volumes/create")) << "one call, where none is";
+  EXPECT_THAT(fake.requests(), ElementsAre("GET /_ping", "POST /volumes/create"))
+      << "one call, where none is";
   const auto found = marks.find_marks(in(2s));
   ASSERT_TRUE(found) << found.error().message;
   EXPECT_THAT(found->marks, ElementsAre(mark));

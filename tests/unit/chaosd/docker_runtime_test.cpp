@@ -92,7 +92,7 @@ TEST(DockerRuntime, DescribesTheEngineByItsOwnVersion) {
   const auto words = runtime_of(engine, book)->describe(in(2s));
   ASSERT_TRUE(words);
   EXPECT_EQ(*words, "Docker Engine 20.10.24+dfsg1, API 1.41");
-  EXPECT_THAT(engine.requests(), ElementsAre("GET /version"));  // No API version in the path.
+  EXPECT_THAT(engine.requests_as_sent(), ElementsAre("GET /_ping", "GET /v1.41/version"));
 }
 
 TEST(DockerRuntime, AnUnsupportedEngineIsRefusedInOneSentence) {
@@ -129,7 +129,7 @@ TEST(DockerRuntime, TheOldestAndTheNewestEngineAreAcceptedAndCheckedOnce) {
     EXPECT_TRUE(runtime->list(in(2s)));
     const auto asked = engine.requests();
     EXPECT_EQ(std::count(asked.begin(), asked.end(), "GET /_ping"), 1);
-    for (const auto& request : asked) EXPECT_EQ(request.find("/v1."), std::string::npos);
+    EXPECT_THAT(engine.requests_as_sent().back(), HasSubstr("GET /v1."));
   }
 }
 
