@@ -24,15 +24,26 @@ std::string endpoint_of_engine(const std::string& address) {
   return address.starts_with(chaos::kTcp) ? address.substr(chaos::kTcp.size()) : address;
 }
 
+struct ChosenEngine {
+  std::string address;
+  std::string tls_folder = {};  ///< The certificates of its context, if it has any.
+};
+
 /// Docker Desktop and rootless Docker are chosen by a context.
-Result<std::string> address_of_context(const Variables& variables, const std::string& folder) {
+Result<ChosenEngine> chosen_engine(const Variables& variables, const std::string& folder) {
+  if (const auto host = variables("DOCKER_HOST"); !host.empty()) return ChosenEngine{host};
   std::string context = variables("DOCKER_CONTEXT");
   if (context.empty()) context = text_in_json_file(folder + "/config.json", "currentContext");
-  if (context.empty() || context == "default") return std::string{"unix:///var/run/docker.sock"};
-  auto address =
-      text_in_json_file(folder + "/contexts/meta/" + chaos::sha256_hex(context) + "/meta.json",
-                        "Endpoints/docker/Host");
-  if (!address.empty()) return address;
+  if (context.empty() || context == "default") return ChosenEngine{"unix:///var/run/docker.sock"};
+  const std::string id = chaos::sha256_hex(context);
+  const auto address =
+      text_in_json_file(folder + "/contexts/meta/" + id + "/meta.json", "Endpoints/docker/Host");
+  const std::string certificates = folder + "/contexts/tls/" + id + "/docker";
+  std::error_code ignored;
+  if (!address.empty()) {
+    return ChosenEngine{address,
+                        std::filesystem::exists(certificates, ignored) ? certificates : ""};
+  }
   return Error{ErrorCode::invalid,
                "Docker's context " + context + " cannot be read; set DOCKER_HOST"};
 }
@@ -57,22 +68,23 @@ std::vector<std::string> EngineAddress::chaosd_arguments() const {
 Result<EngineAddress> engine_address(const Variables& variables) {
   std::string folder = variables("DOCKER_CONFIG");
   if (folder.empty()) folder = variables("HOME") + "/.docker";
-  Result<std::string> address = variables("DOCKER_HOST");
-  if (address->empty()) address = address_of_context(variables, folder);
-  if (!address) return address.error();
+  auto chosen = chosen_engine(variables, folder);
+  if (!chosen) return chosen.error();
+  if (chosen->tls_folder.empty() && !variables("DOCKER_TLS_VERIFY").empty()) {
+    chosen->tls_folder = variables("DOCKER_CERT_PATH");
+    if (chosen->tls_folder.empty()) chosen->tls_folder = folder;
+  }
   EngineAddress engine;
-  chaos::DockerHostFlags flags{{*address}, {}, false};
-  if (address->starts_with(chaos::kTcp) && !variables("DOCKER_TLS_VERIFY").empty()) {
-    engine.tls_folder = variables("DOCKER_CERT_PATH");
-    if (engine.tls_folder.empty()) engine.tls_folder = folder;
+  chaos::DockerHostFlags flags{{chosen->address}, {}, false};
+  if (chosen->address.starts_with(chaos::kTcp) && !chosen->tls_folder.empty()) {
     std::error_code ignored;  // The next start may use it from another folder.
-    engine.tls_folder = std::filesystem::absolute(engine.tls_folder, ignored).string();
+    engine.tls_folder = std::filesystem::absolute(chosen->tls_folder, ignored).string();
     flags.tls_folders = {engine.tls_folder};
   }
   const auto hosts = chaos::read_docker_hosts(flags);
   if (!hosts) {
     return Error{ErrorCode::invalid,
-                 "the Docker Engine at " + *address +
+                 "the Docker Engine at " + chosen->address +
                      " cannot be used; set DOCKER_HOST to unix:///PATH, or to tcp://HOST:PORT with "
                      "DOCKER_TLS_VERIFY=1 and ca.pem, cert.pem and key.pem in DOCKER_CERT_PATH"};
   }
@@ -86,7 +98,7 @@ Result<EngineAddress> find_engine(net::AddressBook& book) {
     return std::string{value == nullptr ? "" : value};
   });
   if (!engine) return engine;
-  const auto pinged = engine->client(book).page("/_ping", engine_deadline());
+  const auto pinged = chaos::expect(engine->client(book).ping(engine_deadline()), {200});
   if (pinged) return engine;
   const bool is_denied = pinged.error().cause == ErrorCause::socket_denied;
   return Error{ErrorCode::unavailable,

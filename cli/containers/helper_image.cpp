@@ -2,11 +2,14 @@
 
 #include <array>
 #include <cstdio>
+#include <cstring>
+#include <filesystem>
 #include <numeric>
 #include <set>
 #include <utility>
 #include <vector>
 
+#include <elf.h>
 #include <fcntl.h>
 #include <spawn.h>
 #include <sys/wait.h>
@@ -62,6 +65,16 @@ Result<std::string> trace_of(std::vector<std::string> command) {
   return trace;
 }
 
+/// Its name depends on the architecture. Empty if there is none.
+std::string loader_in(const std::string& folder) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry{folder, error}, end; !error && entry != end;
+       entry.increment(error)) {
+    if (entry->path().filename().string().starts_with("ld-linux")) return entry->path().string();
+  }
+  return {};
+}
+
 /// POSIX ustar. `type`: '0' for a file, '5' for a folder.
 std::string tar_header(const std::string& name, std::size_t size, char type) {
   std::string header(kTarBlock, '\0');
@@ -114,9 +127,9 @@ Result<HelperImage> HelperImage::create(const Installation& installation) {
   if (!program) return program.error();
   // The archive has a loader and libraries of its own.
   const std::string libraries = (installation.prefix() / "lib/faultline").string();
-  const std::string loader = libraries + "/ld-linux-x86-64.so.2";
+  const std::string loader = loader_in(libraries);
   std::vector<std::string> command{*path};
-  if (::access(loader.c_str(), X_OK) == 0) command = {loader, "--library-path", libraries, *path};
+  if (!loader.empty()) command = {loader, "--library-path", libraries, *path};
   return HelperImage{std::move(command), std::move(program).value()};
 }
 
@@ -132,6 +145,9 @@ bool HelperImage::is_on(chaos::DockerEngine& engine, const std::string& name) co
 }
 
 Status HelperImage::build(chaos::DockerEngine& engine, const std::string& name) const {
+  const auto version = engine.get("/version", engine_deadline());
+  if (!version) return version.error();
+  if (auto same = check_architecture(program_, wire::text_at(*version, "Arch")); !same) return same;
   const auto trace = trace_of(command_);
   const auto libraries = trace ? libraries_in(*trace) : trace.error();
   if (!libraries) return libraries.error();
@@ -156,6 +172,18 @@ Status HelperImage::build(chaos::DockerEngine& engine, const std::string& name) 
   request.body = std::move(archive).value();
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes{2};
   return check_import(engine.call_all({request}, deadline).front());
+}
+
+Status check_architecture(const std::string& program, const std::string& of_engine) {
+  Elf64_Ehdr header{};
+  if (program.size() >= sizeof header) std::memcpy(&header, program.data(), sizeof header);
+  const std::map<int, std::string> known{{EM_X86_64, "amd64"}, {EM_AARCH64, "arm64"}};
+  const auto ours = known.find(header.e_machine);
+  if (ours == known.end() || of_engine.empty() || ours->second == of_engine) return kDone;
+  return Error{ErrorCode::unsupported, "this faultline-nethold is for " + ours->second +
+                                           ", but the Docker Engine runs on " + of_engine +
+                                           "; use the package or image of Faultline for " +
+                                           of_engine};
 }
 
 Result<std::map<std::string, std::string>> libraries_in(std::string_view trace) {

@@ -35,6 +35,11 @@ class HelperImage {
   std::string digest_;
 };
 
+/// Fails with `unsupported` if the program with this content is known to be for another
+/// architecture than the Engine's, such as "arm64". The Engine would label the image with its own,
+/// and under QEMU the helper cannot reach nftables. Pure.
+[[nodiscard]] Status check_architecture(const std::string& program, const std::string& of_engine);
+
 /// By their path in the image, where the libraries are here; from what the loader prints for
 /// LD_TRACE_LOADED_OBJECTS. Fails with `not_found` for one that is missing. Pure.
 [[nodiscard]] Result<std::map<std::string, std::string>> libraries_in(std::string_view trace);

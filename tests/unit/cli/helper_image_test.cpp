@@ -17,8 +17,21 @@ TEST(HelperImage, LibrariesGoWhereTheLoaderLooksAndTheLoaderKeepsItsName) {
               ElementsAre(Pair("/lib64/ld.so", "/lib64/ld.so"), libc));
   EXPECT_THAT(libraries_in(common + "\t/lib64/ld.so => /my files/ld.so (0x7f)\n").value(),
               ElementsAre(Pair("/lib64/ld.so", "/my files/ld.so"), libc));
-  EXPECT_EQ(libraries_in("\tlibnftables.so.1 => not found\n").error().message,
-            "faultline-nethold needs libnftables.so.1; install it");
+  EXPECT_EQ(libraries_in("\tlibnl-3.so.200 => not found\n").error().message,
+            "faultline-nethold needs libnl-3.so.200; install it");
+}
+
+TEST(HelperImage, AProgramForAnotherArchitectureThanTheEnginesIsRefused) {
+  constexpr std::size_t kMachineAt = 18;  // In the header of an ELF file.
+  std::string elf(64, '\0');
+  elf[kMachineAt] = '\x3e';
+  EXPECT_TRUE(check_architecture(elf, "amd64"));
+  EXPECT_TRUE(check_architecture(elf, ""));
+  EXPECT_THAT(check_architecture(elf, "arm64").error().message,
+              testing::HasSubstr("is for amd64, but the Docker Engine runs on arm64"));
+  elf[kMachineAt] = '\xb7';
+  EXPECT_TRUE(check_architecture(elf, "arm64"));
+  EXPECT_FALSE(check_architecture(elf, "amd64"));
 }
 
 TEST(HelperImage, AnArchiveHasEachFolderOnceAndWholeBlocks) {
