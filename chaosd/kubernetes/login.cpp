@@ -129,7 +129,7 @@ class Reader {
       login_.token = token->reveal();
       login_.source = file;
     }
-    if (std::any_of(login_.token.begin(), login_.token.end(), [](char c) { return c <= ' '; })) {
+    if (std::ranges::any_of(login_.token, [](unsigned char c) { return c <= ' ' || c > '~'; })) {
       throw BadLogin{"its token has a blank or a line break"};
     }
   }
