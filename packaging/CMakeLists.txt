@@ -118,4 +118,10 @@ if(TARGET crdbsim)
   install(TARGETS crdbsim COMPONENT simulator)
 endif()
 
+# In no package, because each has a copyright file of its own (debian/complete).
+install(CODE "
+  set(source_dir \"${PROJECT_SOURCE_DIR}\")
+  set(licence_dir \"${data}/licences\")
+  include(\"${CMAKE_CURRENT_SOURCE_DIR}/install_licences.cmake\")" COMPONENT licences)
+
 include(CPack)

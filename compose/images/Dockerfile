@@ -1,7 +1,6 @@
 # faultline-exporter, faultline-chaosd, its helper, and crdbsim: --target exporter, chaosd, nethold, crdbsim. Context: the repository.
 # For the classic builder and BuildKit alike.
 ARG BASE=debian:bookworm-slim
-ARG VERSION=0.1.0
 
 FROM ${BASE} AS programs
 WORKDIR /src
@@ -35,11 +34,14 @@ ENTRYPOINT ["faultline-exporter"]
 
 FROM ${BASE} AS runtime
 COPY --from=programs /out/packages /tmp/packages
+# With upgrades, because Debian's mirrors have the source of current versions only.
 RUN apt-get update -qq \
+ && apt-get upgrade -y -qq \
  && apt-get install -y -qq --no-install-recommends $(cat /tmp/packages) \
  && rm -rf /var/lib/apt/lists/* /tmp/packages
 # A new volume takes owner and mode from here; the programs run as users this file does not know.
 RUN install -d -m 1777 /var/lib/faultline /secrets/chaosd /secrets/exporter /secrets/page
+COPY --from=programs /out/runtime/ /
 COPY compose/images/http_probe /usr/local/bin/
 
 FROM runtime AS chaosd

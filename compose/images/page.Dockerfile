@@ -4,7 +4,6 @@
 #   --build-arg PAGE_DIST=dashboard/dist --build-arg NODE_IMAGE=debian:bookworm-slim --build-arg CADDY_IMAGE=<one with caddy>
 ARG NODE_IMAGE=node:22-bookworm-slim
 ARG CADDY_IMAGE=caddy:2.11
-ARG VERSION=0.1.0
 
 FROM ${NODE_IMAGE} AS page
 WORKDIR /src
@@ -19,4 +18,5 @@ ARG VERSION
 LABEL org.opencontainers.image.title=faultline-page org.opencontainers.image.version=$VERSION
 COPY --from=page /page /srv/page
 COPY docs/runbooks /srv/runbooks
+COPY LICENSE /usr/share/faultline/licences/
 COPY Caddyfile /etc/caddy/Caddyfile

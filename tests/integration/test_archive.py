@@ -1,7 +1,6 @@
 """The archive of tools/archive, on machines that have nothing of what it was built with."""
 
 import os
-import pathlib
 import re
 import shutil
 import subprocess
@@ -10,15 +9,27 @@ import tarfile
 import pytest
 
 from cluster import BUILD, ROOT, until
+from licence_checks import COMPILED_IN, IN_THE_PAGE, check_licences, dpkg
+from manual_pages import tracked
 from other_machine import USER, OtherMachine, needs_root, open_the_demo, tool, try_the_demo
 from tls_peer import Certificates
 
 PLACE = "my programs/faultline: new"
 
+pytestmark = pytest.mark.skipif(
+    os.uname().machine != "x86_64", reason="this kernel is not for x86-64, which the archive is"
+)
+
 
 @pytest.fixture(scope="module")
 def archive(tmp_path_factory):
     return tool("archive", BUILD, tmp_path_factory.mktemp("archive"), "--quick")
+
+
+@pytest.fixture(scope="module")
+def released(tmp_path_factory):
+    """As a release has it, which takes downloads."""
+    return tool("archive", BUILD, tmp_path_factory.mktemp("released"))
 
 
 def unpack(archive, root):
@@ -45,8 +56,8 @@ def test_the_demo_and_its_page_need_nothing_else(alone, tmp_path):
 
 @needs_root
 @pytest.mark.installation
-def test_a_scenario_and_its_report_need_nothing_else(alone, tmp_path):
-    with OtherMachine(alone, tmp_path) as machine:
+def test_a_scenario_and_its_report_need_nothing_else(released, tmp_path):
+    with OtherMachine(unpack(released, tmp_path / "root"), tmp_path) as machine:
         done = try_the_demo(machine, "/faultline")
     assert done.returncode == 0, done.stdout
 
@@ -104,26 +115,39 @@ def test_it_is_one_folder_with_the_licence_of_each_library(archive, alone):
     assert os.path.basename(archive) == f"{name}.tar.gz"
     with tarfile.open(archive) as packed:
         assert {member.split("/")[0] for member in packed.getnames()} == {name}
-    licences = alone / PLACE / "share/faultline/licences"
-    texts = {path.read_bytes() for path in licences.glob("*.txt")}
-    libraries = {path.name for path in (alone / PLACE).glob("lib/faultline/*.so*")}
-    for files in pathlib.Path("/var/lib/dpkg/info").glob("*lib*.list"):
-        licence = pathlib.Path("/usr/share/doc", files.stem.split(":")[0], "copyright")
-        if licence.exists() and licence.read_bytes() in texts:
-            libraries -= set(map(os.path.basename, files.read_text().splitlines()))
-    assert not libraries, "they have no licence"
-    for text in texts:
-        for common in re.findall(rb"/usr/share/common-licenses/([\w-]+(?:\.\d)?)", text):
-            assert (licences / "common-licenses" / common.decode()).is_file()
-    for other in ("caddy", "npm-svelte", "nlohmann-json3"):
-        assert (licences / f"{other}.txt").is_file()
+    check_licences(alone / PLACE, ".", [*COMPILED_IN, *IN_THE_PAGE, "caddy"])
+
+
+def test_every_library_whose_headers_we_include_has_its_licence(alone):
+    ours = "".join(file.read_text() for file in tracked("*.[ch]pp", ":!tests", ":!bench", ":!cmake"))
+    included = set(re.findall(r"^#include <(.+)>", ours, re.M))
+    headers = [path for name in included if os.path.isfile(path := f"/usr/include/{name}")]
+    packages = re.findall(r"^\S+(?=: )", dpkg("-S", *headers), re.M)
+    sources = set(dpkg("-Wf", "${source:Package} ", *packages).split())
+    assert "cli11" in sources
+    sources.discard("linux")  # Its licence does not extend to programs that make system calls.
+    assert sources <= {file.stem for file in (alone / PLACE).glob("share/faultline/licences/*")}
+
+
+@pytest.mark.installation
+@pytest.mark.skipif(not shutil.which("micromamba"), reason="micromamba is not installed")
+def test_a_release_has_a_current_caddy_and_the_licence_of_each_module(released, tmp_path):
+    prefix = unpack(released, tmp_path) / PLACE
+    built = subprocess.check_output([prefix / "libexec/faultline/caddy", "build-info"], text=True)
+    modules = dict(re.findall(r"^dep\t(\S+)\t(\S+)", built, re.M))
+    assert modules.pop("github.com/caddyserver/caddy/v2").startswith("v2.11.")
+    check_licences(
+        prefix, ".", ["caddy", "go", *("go-" + one.replace("/", "-") for one in modules)]
+    )
+    under_the_mpl = "go github.com/go-sql-driver/mysql@"
+    assert under_the_mpl in (prefix / "share/faultline/licences/SOURCES").read_text()
 
 
 @needs_root
 @pytest.mark.installation
-def test_the_archive_in_a_bare_debian_13(archive, tmp_path):
+def test_the_archive_in_a_bare_debian_13(released, tmp_path):
     tool("debian_13", "--bare")
     subprocess.run(["cp", "-a", ROOT / "build/debian-13-bare", tmp_path / "root"], check=True)
-    with OtherMachine(unpack(archive, tmp_path / "root"), tmp_path) as machine:
+    with OtherMachine(unpack(released, tmp_path / "root"), tmp_path) as machine:
         done = try_the_demo(machine, "/faultline")
     assert done.returncode == 0, done.stdout

@@ -9,6 +9,7 @@ import tempfile
 import pytest
 
 from cluster import BUILD, ROOT
+from licence_checks import COMPILED_IN, IN_THE_PAGE, NOTICES, check_copyright_file
 from manual_pages import broken_links, links
 from other_machine import OtherMachine, needs_root, try_the_demo
 
@@ -38,10 +39,15 @@ def test_only_our_files_are_written_and_in_the_usual_folders(tmp_path):
         "faultline/scenarios/lose-one-node.yaml",
         "faultline/compose/tutorial.yml",
         "faultline/schema/scenario.schema.json",
+        "faultline/licences/LICENSE",
         "doc/faultline/INSTALL.md",
         "../libexec/faultline/faultline-nethold",
     ):
         assert (tmp_path / "share" / path).stat().st_size > 0
+    notices = (tmp_path / "share/faultline/licences/copyright").read_text()
+    check_copyright_file(notices, [*COMPILED_IN, *IN_THE_PAGE])
+    [script] = tmp_path.glob("share/faultline/page/assets/*.js")
+    assert NOTICES["npm-uplot"] in script.read_text(), "a report has the script, and no other file"
     written = {str(path) for path in tmp_path.rglob("*") if path.is_file()} - {str(theirs)}
     assert written == set((BUILD / "install_manifest.txt").read_text().splitlines())
 

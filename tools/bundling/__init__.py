@@ -1,1 +1,1 @@
-"""The library of tools/archive and tools/archive_image."""
+"""The library of the tools that make and publish a release."""

@@ -13,12 +13,25 @@ class Failed(Exception):
 
 
 def run(*command: str | pathlib.Path, folder: pathlib.Path | None = None) -> str:
-    done = subprocess.run(
-        command, cwd=folder, capture_output=True, text=True, env={**os.environ, "LC_ALL": "C.UTF-8"}
-    )
+    variables = {**os.environ, "LC_ALL": "C.UTF-8"}
+    try:
+        done = subprocess.run(
+            command, cwd=folder, capture_output=True, text=True, env=variables, timeout=3600
+        )
+    except subprocess.TimeoutExpired:
+        raise Failed(f"{command[0]} did not end within an hour") from None
     if done.returncode != 0:
         raise Failed(f"{command[0]} failed: {done.stderr.strip() or done.stdout.strip()}")
     return done.stdout
+
+
+def version() -> str:
+    return run(ROOT / "tools/version").strip()
+
+
+def architecture() -> str:
+    """Of this machine. Debian and Docker both say amd64 and arm64."""
+    return run("dpkg", "--print-architecture").strip()
 
 
 def source_time() -> int:

@@ -1,35 +1,45 @@
-"""The licences of everything in the archive that is not ours, from where each part came."""
+"""The licences of everything in an artefact that is not ours, from where each part came."""
 
-import json
+import functools
 import pathlib
 import re
 import shutil
 import subprocess
-import tempfile
+from typing import NamedTuple
 
 from bundling.commands import ROOT, Failed, run
 
-# Compiled into our programs. Their packages are found by these files.
-HEADERS = ["boost/version.hpp", "nlohmann/json.hpp", "CLI/CLI.hpp"]
-# Compiled into the page; the last two are part of Svelte's runtime.
-NPM_PACKAGES = ["svelte", "uplot", "clsx", "esm-env"]
-DOWNLOADED = ROOT / "build/licences"
+# Libraries with code in their headers, which is compiled into our programs.
+HEADERS = [
+    "CLI/CLI.hpp",
+    "boost/version.hpp",
+    "fmt/core.h",
+    "nlohmann/json.hpp",
+    "pistache/http.h",
+    "pqxx/pqxx",
+    "prometheus/metric_family.h",
+    "spdlog/spdlog.h",
+]
+FOLDER = "share/faultline/licences"
 PREFACE = """\
-Faultline is under the Apache License 2.0 (LICENSE). It comes with the software below, unchanged.
-NAME.txt has the copyright and licence of each. Where one names /usr/share/common-licenses, that
-text is in common-licenses here.
+Faultline is under the Apache License 2.0 (LICENSE). It comes with the software below. NAME.txt has
+the copyright and licence of each. Where one names /usr/share/common-licenses, that text is in
+common-licenses here. You may replace a shared library with another build.
 
-All but the npm packages are from Debian. There, `apt-get source NAME=VERSION` gets the source;
-snapshot.debian.org keeps every version. A library in lib/faultline may be replaced by another build.
-
-Some of the libraries are under the GNU GPL or LGPL. Only libexec/faultline/faultline-nethold, the
-helper for network and disk faults in containers, loads libraries that are under the GPL version 2
-without an exception: those of nftables, libnftnl and iptables. The other programs run without it.
+The source of the parts that are listed in SOURCES is published with each release, in the file
+faultline-VERSION-sources-ARCHITECTURE.tar.
 
 """
 
-# The name of a source package -> its version, and the file with its licence.
-Sources = dict[str, tuple[str, pathlib.Path]]
+
+class Part(NamedTuple):
+    version: str
+    licence: bytes
+    # "debian NAME=VERSION" or "go MODULE@VERSION" if a release includes its source.
+    source: str = ""
+
+
+Parts = dict[str, Part]
 
 
 def packages_with(files: set[pathlib.Path]) -> set[str]:
@@ -43,65 +53,38 @@ def packages_with(files: set[pathlib.Path]) -> set[str]:
     return {package for package, _ in found}
 
 
-def of_installed(files: set[pathlib.Path]) -> Sources:
-    packages = packages_with(files)
+def of_installed(files: set[pathlib.Path]) -> Parts:
+    """The source packages of these files of this machine."""
     fields = "${source:Package} ${source:Version} ${Package}\n"
-    rows = (line.split() for line in run("dpkg-query", "-Wf", fields, *packages).splitlines())
-    return {
-        source: (version, pathlib.Path("/usr/share/doc", package, "copyright"))
-        for source, version, package in rows
-    }
-
-
-def of_page() -> Sources:
+    listed = run("dpkg-query", "-Wf", fields, *packages_with(files))
     found = {}
-    for name in NPM_PACKAGES:
-        folder = ROOT / "dashboard/node_modules" / name
-        version = json.loads((folder / "package.json").read_text())["version"]
-        found[f"npm-{name}"] = (version, next(folder.glob("[Ll][Ii][Cc][Ee][Nn][Ss][Ee]*")))
+    for source, version, package in map(str.split, sorted(listed.splitlines())):
+        licence = pathlib.Path("/usr/share/doc", package, "copyright").read_bytes()
+        found[source] = Part(version, licence, f"debian {source}={version}")
     return found
 
 
-def smallest_packages(sources: set[str]) -> dict[str, str]:
-    """For each source package, the smallest package that was made of it, from apt's own lists."""
-    sizes: dict[str, list[tuple[int, str]]] = {source: [] for source in sources}
-    for entry in run("apt-cache", "dumpavail").split("\n\n"):
-        fields = dict(re.findall(r"^(Package|Source|Size): (\S+)", entry, re.M))
-        if (source := fields.get("Source", fields.get("Package", ""))) in sizes:
-            sizes[source].append((int(fields["Size"]), fields["Package"]))
-    if unknown := sorted(source for source, packages in sizes.items() if not packages):
-        raise Failed(f"apt does not know {unknown[0]}, a part of Caddy; run `apt-get update`")
-    return {source: min(packages)[1] for source, packages in sizes.items()}
+@functools.cache
+def of_headers() -> Parts:
+    """Their licences ask for a notice, but not for the source."""
+    parts = of_installed({pathlib.Path("/usr/include", header) for header in HEADERS})
+    return {name: part._replace(source="") for name, part in parts.items()}
 
 
-def of_caddys_modules() -> Sources:
-    """Go links them into the program, so their packages are not installed. Downloads them once."""
-    built_using = run("dpkg-query", "-Wf", "${Built-Using}, ${Static-Built-Using}", "caddy")
-    found = {
-        source: (version, DOWNLOADED / f"{source}_{version}")
-        for source, version in re.findall(r"(\S+) \(= (\S+)\)", built_using)
-    }
-    if not found:
-        raise Failed("the package caddy does not say what it is built of; install Debian's")
-    if missing := {source for source, (_, file) in found.items() if not file.exists()}:
-        DOWNLOADED.mkdir(parents=True, exist_ok=True)
-        packages = smallest_packages(missing)
-        with tempfile.TemporaryDirectory() as folder:
-            work = pathlib.Path(folder)
-            run("apt-get", "download", *packages.values(), folder=work)
-            for source, package in packages.items():
-                run("dpkg-deb", "-x", next(work.glob(f"{package}_*.deb")), work / package)
-                shutil.copy(work / package / f"usr/share/doc/{package}/copyright", found[source][1])
-    return found
+def of_page() -> Parts:
+    """dashboard/scripts/licences.mjs writes these files. Each begins with a name and a version."""
+    files = list(ROOT.glob("dashboard/dist/licences/*.txt"))
+    if not files:
+        raise Failed("dashboard/dist has no licences; run `tools/build page`")
+    return {file.stem: Part(file.read_text().split()[1], file.read_bytes()) for file in files}
 
 
-def write(to: pathlib.Path, files: set[pathlib.Path], with_caddys_modules: bool) -> None:
-    """`files`: those of Debian's packages that the archive has."""
-    headers = {pathlib.Path("/usr/include", header) for header in HEADERS}
-    sources = of_caddys_modules() if with_caddys_modules else {}
-    sources |= of_installed(files | headers) | of_page()
-    shutil.copytree("/usr/share/common-licenses", to / "common-licenses", symlinks=True)
-    for name, (_, licence) in sources.items():
-        shutil.copy(licence, to / f"{name}.txt")
-    listed = "".join(f"{name} {version}\n" for name, (version, _) in sorted(sources.items()))
+def write(to: pathlib.Path, parts: Parts) -> None:
+    shutil.copytree("/usr/share/common-licenses", to / "common-licenses")
+    shutil.copyfile(ROOT / "LICENSE", to / "LICENSE")
+    for name, part in parts.items():
+        (to / f"{name}.txt").write_bytes(part.licence)
+    listed = "".join(f"{name} {part.version}\n" for name, part in sorted(parts.items()))
     (to / "README").write_text(PREFACE + listed)
+    sources = sorted(f"{part.source}\n" for part in parts.values() if part.source)
+    (to / "SOURCES").write_text("".join(sources))

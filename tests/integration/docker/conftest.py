@@ -46,10 +46,10 @@ def engine():
 
 
 @pytest.fixture(scope="session")
-def images(engine, tmp_path_factory):
+def images(engine):
     from images import build
 
-    return build(tmp_path_factory.mktemp("context"))
+    return build()
 
 
 @pytest.fixture(scope="session")

@@ -1,7 +1,6 @@
 """The images of compose/images, made of programs that are built already: this machine and the base are one Debian."""
 
 import os
-import shutil
 import subprocess
 
 from support.cluster import BUILD, ROOT
@@ -23,12 +22,8 @@ def run(*command, cwd=ROOT, **environment):
     return done.stdout
 
 
-def build(context):
+def build():
     if not (ROOT / "dashboard/dist/index.html").exists():
         run("tools/build", "page")
-    # Stands in for Caddy's own image, which cannot be pulled everywhere.
-    shutil.copy(shutil.which("caddy"), context)
-    (context / "Dockerfile").write_text("FROM debian:bookworm-slim\nCOPY caddy /usr/bin/\n")
-    run("docker", "build", "-q", "-t", NAMES["caddy"], context)
-    run("tools/images", "test", FAULTLINE_BUILD=str(BUILD), CADDY_IMAGE=NAMES["caddy"])
+    run("tools/images", "--quick", "test", FAULTLINE_BUILD=str(BUILD))
     return NAMES

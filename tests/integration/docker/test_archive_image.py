@@ -5,6 +5,7 @@ import subprocess
 
 from bench import docker
 from cluster import BUILD, free_ports, until
+from licence_checks import COMPILED_IN, IN_THE_PAGE, check_licences, unpacked
 from local.processes import http_status
 from other_machine import tool
 
@@ -13,8 +14,7 @@ NAME = "faultline-test-archive-image"
 
 
 def test_its_demo_is_reached_from_the_host_and_stops(engine, tmp_path):
-    archive = tool("archive", BUILD, tmp_path, "--quick")
-    tool("archive_image", archive, tmp_path / "image.tar", "--quick", f"--tag={IMAGE}")
+    tool("archive_image", BUILD, tmp_path / "image.tar", "--quick", f"--tag={IMAGE}")
     docker("load", "-i", tmp_path / "image.tar")
     [port] = free_ports(1)
     published = f"127.0.0.1:{port}:{port}"
@@ -28,6 +28,7 @@ def test_its_demo_is_reached_from_the_host_and_stops(engine, tmp_path):
         assert (
             json.loads(docker("exec", NAME, "faultline", "heal", "--output=json"))["faults"] == []
         )
+        check_licences(unpacked(NAME, tmp_path), "opt/faultline", [*COMPILED_IN, *IN_THE_PAGE])
         docker("stop", "-t", "60", NAME)
         assert docker("inspect", "-f", "{{.State.ExitCode}}", NAME) == "0"
     finally:

@@ -4,14 +4,16 @@ import contextlib
 import json
 import os
 import shutil
+import ssl
 import subprocess
 
 import pytest
 
-from bench import look
+from bench import docker, look
 from compose_stack import PREFIX, PROJECT, Stack
 from support import wire
 from support.cluster import BUILD, ROOT, until
+from support.licence_checks import COMPILED_IN, IN_THE_PAGE, check_licences, unpacked
 
 
 @pytest.fixture(scope="module")
@@ -38,6 +40,34 @@ def stack(engine, images):
 def status(url):
     with contextlib.suppress(OSError):
         return wire.call(url, timeout=2).status
+
+
+PARTS = {
+    "exporter": [*COMPILED_IN, "bash", "ca-certificates"],
+    "chaosd": [*COMPILED_IN, "ca-certificates"],
+    "crdbsim": COMPILED_IN,
+    "nethold": COMPILED_IN,
+    "page": [*IN_THE_PAGE, "caddy", "coreutils", "ca-certificates"],
+}
+
+
+@pytest.mark.parametrize("name", PARTS)
+def test_an_image_has_its_licences_and_the_public_cas(images, name, tmp_path):
+    container = docker("create", images[name])
+    try:
+        root = unpacked(container, tmp_path)
+    finally:
+        docker("rm", container)
+    check_licences(root, "usr", PARTS[name])
+    if "ca-certificates" in PARTS[name]:
+        bundle = root / "etc/ssl/certs/ca-certificates.crt"
+        assert bundle.stat().st_mode & 0o004, "any user may read it"
+        assert "ISRG Root X1" in str(ssl.create_default_context(cafile=bundle).get_ca_certs())
+
+
+def test_the_page_starts_without_a_command_because_the_chart_gives_none(images):
+    command = docker("inspect", "-f", '{{join .Config.Cmd " "}}', images["page"])
+    assert command.startswith("caddy run --config /etc/caddy/Caddyfile")
 
 
 def test_the_page_is_served_and_the_machine_room_is_not(stack):

@@ -6,6 +6,7 @@ import subprocess
 import pytest
 
 from support.cluster import ROOT, until
+from support.licence_checks import COMPILED_IN, IN_THE_PAGE, check_copyright_file
 
 NAME = "faultline-test-packages"
 SERVICES = ("faultline-chaosd", "faultline-exporter", "faultline-page")
@@ -67,6 +68,9 @@ def test_packages_are_installed_started_removed_and_purged(machine):
     assert "lose-one-node.yaml" in machine.run("ls /usr/share/faultline/scenarios")
     machine.run("test -s /usr/share/faultline/page/index.html")
     machine.run("test -s /usr/share/faultline/prometheus/faultline.rules.yml -a -s /usr/share/faultline/grafana/faultline.json")
+    for package in ("faultline", "faultline-simulator", *SERVICES):
+        included = IN_THE_PAGE if package == "faultline-page" else COMPILED_IN
+        check_copyright_file(machine.run(f"cat /usr/share/doc/{package}/copyright"), included)
 
     # One line is edited.
     machine.run("sed -i 's/^#FAULTLINE_COCKROACH_SQL=.*/FAULTLINE_COCKROACH_SQL=127.0.0.1:26257/' /etc/default/faultline-exporter")

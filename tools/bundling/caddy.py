@@ -1,0 +1,110 @@
+"""The Caddy of the archive and the images, and the licences of the Go modules in it."""
+
+import json
+import pathlib
+import re
+import shutil
+import sys
+import tempfile
+
+from bundling.commands import ROOT, Failed, run
+from bundling.licences import Part, Parts, of_installed
+
+# The newest release of the line that tests/caddy tests. Go only downloads modules.
+CONDA_PACKAGES = ["caddy=2.11", "go"]
+CONDA = ROOT / "build/caddy"
+DEBIANS = pathlib.Path("/usr/bin/caddy")
+DOWNLOADED = ROOT / "build/licences"
+LICENCE_FILE = re.compile(r"((un)?licen[cs]e|copying|notice|patents)(?!.*\.go$)", re.I)
+ASKS_FOR_SOURCE = re.compile(rb"(Mozilla|General|Eclipse)\s+Public\s+License", re.I)
+
+
+def to_ship(quick: bool) -> tuple[pathlib.Path, Parts]:
+    """With `quick` nothing is downloaded, so it is Debian's, without the licences of its modules."""
+    if not quick and shutil.which("micromamba"):
+        return from_conda("caddy"), current_modules()
+    if not DEBIANS.exists():
+        raise Failed(f"{DEBIANS} is missing; run `tools/install_deps run`")
+    if quick:
+        return DEBIANS, of_installed({DEBIANS})
+    print("Using Debian's old Caddy. Install micromamba to get a current one.", file=sys.stderr)
+    return DEBIANS, debians_modules() | of_installed({DEBIANS})
+
+
+def from_conda(program: str) -> pathlib.Path:
+    if not (CONDA / "installed").exists():
+        shutil.rmtree(CONDA, ignore_errors=True)
+        flags = ["--quiet", "--yes", "--override-channels", "--channel=conda-forge", "--no-deps"]
+        run("micromamba", "create", "--prefix", CONDA, *flags, *CONDA_PACKAGES)
+        (CONDA / "installed").touch()
+    return CONDA / "bin" / program
+
+
+def go(*arguments: str) -> str:
+    return run("env", "-u", "GOROOT", from_conda("go"), *arguments, folder=CONDA)
+
+
+def download_modules(modules: list[str]) -> list[dict[str, str]]:
+    """For each MODULE@VERSION its Path and Version, and where it is now: Dir and Zip."""
+    answers = go("mod", "download", "-json", *modules)
+    return [json.loads(one) for one in re.findall(r"^{.*?^}", answers, re.M | re.S)]
+
+
+def licence_of(module: pathlib.Path) -> bytes:
+    files = [path for path in module.rglob("*") if LICENCE_FILE.match(path.name) and path.is_file()]
+    if not files:
+        raise Failed(f"{module}, a part of Caddy, has no licence file")
+    return b"\n".join(
+        f"{file.relative_to(module)}:\n\n".encode() + file.read_bytes() for file in sorted(files)
+    )
+
+
+def current_modules() -> Parts:
+    """conda-forge's package has the licences of only some of them, so they come from their source."""
+    built = run(from_conda("caddy"), "build-info")
+    modules = ["@".join(one) for one in re.findall(r"^dep\t(\S+)\t(\S+)", built, re.M)]
+    runtime = pathlib.Path(go("env", "GOROOT").strip(), "LICENSE")
+    found = {"go": Part(built.split()[1], runtime.read_bytes())}
+    for module in download_modules(modules):
+        path, version = module["Path"], module["Version"]
+        licence = licence_of(pathlib.Path(module["Dir"]))
+        source = f"go {path}@{version}" if ASKS_FOR_SOURCE.search(licence) else ""
+        name = "caddy" if "/caddyserver/caddy/" in path else "go-" + path.replace("/", "-")
+        found[name] = Part(version, licence, source)
+    return found
+
+
+def smallest_packages(sources: set[str]) -> dict[str, str]:
+    """For each source package, the smallest package that was made of it, from apt's own lists."""
+    sizes: dict[str, list[tuple[int, str]]] = {source: [] for source in sources}
+    for entry in run("apt-cache", "dumpavail").split("\n\n"):
+        fields = dict(re.findall(r"^(Package|Source|Size): (\S+)", entry, re.M))
+        if (source := fields.get("Source", fields.get("Package", ""))) in sizes:
+            sizes[source].append((int(fields["Size"]), fields["Package"]))
+    if unknown := sorted(source for source, packages in sizes.items() if not packages):
+        raise Failed(f"apt does not know {unknown[0]}, a part of Caddy; run `apt-get update`")
+    return {source: min(packages)[1] for source, packages in sizes.items()}
+
+
+def debians_modules() -> Parts:
+    """Go links them into the program, so their packages are not installed. Downloads them once."""
+    built_using = run("dpkg-query", "-Wf", "${Built-Using}, ${Static-Built-Using}", "caddy")
+    found = {
+        source: (version, DOWNLOADED / f"{source}_{version}")
+        for source, version in re.findall(r"(\S+) \(= (\S+)\)", built_using)
+    }
+    if not found:
+        raise Failed("the package caddy does not say what it is built of; install Debian's")
+    if missing := {source for source, (_, file) in found.items() if not file.exists()}:
+        DOWNLOADED.mkdir(parents=True, exist_ok=True)
+        packages = smallest_packages(missing)
+        with tempfile.TemporaryDirectory() as folder:
+            work = pathlib.Path(folder)
+            run("apt-get", "download", *packages.values(), folder=work)
+            for source, package in packages.items():
+                run("dpkg-deb", "-x", next(work.glob(f"{package}_*.deb")), work / package)
+                shutil.copy(work / package / f"usr/share/doc/{package}/copyright", found[source][1])
+    return {
+        source: Part(version, file.read_bytes(), f"debian {source}={version}")
+        for source, (version, file) in found.items()
+    }

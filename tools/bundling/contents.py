@@ -1,0 +1,74 @@
+"""What goes into the archive and the images. Functions return the parts that they added."""
+
+import os
+import pathlib
+import re
+import shutil
+
+from bundling import caddy, licences
+from bundling.commands import ROOT, Failed, run
+from bundling.licences import Parts
+
+# Not this machine's bundle, which has the CAs of its owner too.
+PUBLIC_CAS = pathlib.Path("/usr/share/ca-certificates/mozilla")
+QUICK_HELP = (
+    "for tests: downloads nothing, and so takes Debian's Caddy without its modules' licences"
+)
+
+
+def install(build: pathlib.Path, prefix: pathlib.Path, quick: bool) -> Parts:
+    """Installs all of Faultline and Caddy, without their libraries."""
+    os.environ.pop("DESTDIR", None)
+    config = build / "CPackConfig.cmake"
+    if not config.exists():
+        raise Failed(f"{build} is not a build folder with all programs; run `make build`")
+    # One by one, which leaves the list of files of `make install` alone.
+    for component in re.findall(r'CPACK_COMPONENTS_ALL "(.*)"', config.read_text())[0].split(";"):
+        run("cmake", "--install", build, "--prefix", prefix, "--strip", "--component", component)
+    # The helper only runs in its image. The scripts beside it are for the Debian package.
+    helper = prefix / "libexec/faultline/faultline-nethold"
+    helper.resolve().replace(helper)
+    shutil.rmtree(prefix / "lib/faultline-chaosd")
+    server, parts = caddy.to_ship(quick)
+    shutil.copy(server, helper.parent)
+    shutil.copy(ROOT / "LICENSE", prefix)
+    return parts | licences.of_headers() | licences.of_page()
+
+
+def libraries_of(programs: list[pathlib.Path]) -> set[pathlib.Path]:
+    """With the loader."""
+    listed = run("ldd", *programs)
+    if missing := re.search(r"(\S+) => not found", listed):
+        raise Failed(f"the library {missing[1]} is missing; run `tools/install_deps build run`")
+    found = {pathlib.Path(path) for path in re.findall(r"\s(/\S+) \(0x", listed)}
+    # nsswitch.conf may name this part of the C library, and another version's does not fit ours.
+    libc = next(path for path in found if path.name == "libc.so.6")
+    return found | {libc.with_name("libnss_compat.so.2")}
+
+
+def add_libraries(root: pathlib.Path, programs: list[pathlib.Path]) -> Parts:
+    """Copies them to the paths that they have here, so the programs need no starter."""
+    libraries = libraries_of(programs)
+    for library in libraries:
+        copy = root / library.relative_to("/")
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(library, copy)
+    return licences.of_installed(libraries)
+
+
+def add_cas(root: pathlib.Path) -> Parts:
+    files = sorted(PUBLIC_CAS.iterdir())
+    (root / "etc/ssl/certs").mkdir(parents=True)
+    certificates = "".join(file.read_text().rstrip() + "\n" for file in files)
+    (root / "etc/ssl/certs/ca-certificates.crt").write_text(certificates)
+    return licences.of_installed({files[0]})
+
+
+def finish(root: pathlib.Path, writable: list[str]) -> None:
+    """Lets any user run an image without a distribution, and write to these folders."""
+    for folder in ("etc", *writable):
+        (root / folder).mkdir(parents=True, exist_ok=True)
+    (root / "etc/nsswitch.conf").write_text("hosts: files dns\n")
+    run("chmod", "-R", "u=rwX,go=rX,g-s", root)
+    for folder in writable:
+        (root / folder).chmod(0o1777)
