@@ -1,0 +1,90 @@
+"""Finds out whose source must come with the archive and the images, and downloads it."""
+
+import json
+import pathlib
+import re
+import shutil
+import tarfile
+import tempfile
+
+from bundling import caddy, licences
+from bundling.commands import Failed, run
+
+DPKG_STATUS = "var/lib/dpkg/status"
+
+
+def lists_in(tar: pathlib.Path) -> dict[str, str]:
+    lists = {}
+    with tarfile.open(tar) as files:
+        for member in files:
+            is_list = member.name.endswith((f"{licences.FOLDER}/SOURCES", DPKG_STATUS))
+            if is_list and (content := files.extractfile(member)):
+                lists[member.name.removeprefix("./")] = content.read().decode()
+    return lists
+
+
+def lists_in_image(image: pathlib.Path) -> dict[str, str]:
+    lists: dict[str, str] = {}
+    with tempfile.TemporaryDirectory() as folder:
+        run("tar", "-xf", image, "-C", folder)
+        for layer in json.loads(pathlib.Path(folder, "manifest.json").read_text())[0]["Layers"]:
+            lists |= lists_in(pathlib.Path(folder, layer))
+    return lists
+
+
+def of_dpkg_status(status: str) -> set[str]:
+    """A package names its source, and that one's version, only where they differ from its own."""
+    found = set()
+    for entry in status.strip().split("\n\n"):
+        fields = dict(re.findall(r"^(\w+): (.*)", entry, re.M))
+        if fields["Status"].endswith(" installed"):
+            name, _, version = fields.get("Source", fields["Package"]).partition(" ")
+            found.add(f"debian {name}={version.strip('()') or fields['Version']}")
+    return found
+
+
+def needed_by(artefact: pathlib.Path) -> set[str]:
+    """What the archive or image itself says that it contains, as in licences.Part.source."""
+    lists = lists_in_image(artefact) if "-image" in artefact.name else lists_in(artefact)
+    found = of_dpkg_status(lists.pop(DPKG_STATUS)) if DPKG_STATUS in lists else set()
+    if not lists:
+        raise Failed(f"{artefact} has no licences; make it with `make release`")
+    return found.union(*(text.splitlines() for text in lists.values()))
+
+
+def download_from_debian(packages: list[str], to: pathlib.Path) -> None:
+    """Uses this machine's mirrors with lists of its own, so it needs no root and changes nothing."""
+    line = "deb-src $(REPO_URI) $(RELEASE) $(COMPONENT)"
+    mirrors = run("apt-get", "indextargets", "--format", line, "Origin: Debian").splitlines()
+    with tempfile.TemporaryDirectory() as work:
+        pathlib.Path(work, "lists/partial").mkdir(parents=True)
+        pathlib.Path(work, "mirrors.list").write_text("\n".join(sorted(set(mirrors))) + "\n")
+        settings = [
+            f"-oDir::Etc::SourceList={work}/mirrors.list",
+            "-oDir::Etc::SourceParts=-",
+            f"-oDir::State::Lists={work}/lists",
+            f"-oDir::Cache={work}",
+            "-oAcquire::Retries=3",
+        ]
+        run("apt-get", *settings, "update", "--error-on=any")
+        names = {package.partition("=")[0] for package in packages}
+        shown = run("apt-cache", *settings, "showsrc", "--only-source", *names)
+        known = re.findall(r"^Package: (\S+).*?^Version: (\S+)", shown, re.M | re.S)
+        if gone := sorted(set(packages) - set(map("=".join, known))):
+            raise Failed(
+                f"Debian's mirrors do not have the source of {', '.join(gone)}; "
+                "run `apt-get update && apt-get upgrade`, and then `make release` again"
+            )
+        run(
+            "apt-get", *settings, "source", "--download-only", "--only-source", *packages, folder=to
+        )
+
+
+def download(sources: set[str], to: pathlib.Path) -> None:
+    def named(origin: str) -> list[str]:
+        return sorted(name for where, name in map(str.split, sources) if where == origin)
+
+    download_from_debian(named("debian"), to)
+    for module in caddy.download_modules(named("go")) if named("go") else []:
+        name = f"{module['Path']}_{module['Version']}.zip".replace("/", "-")
+        shutil.copyfile(module["Zip"], to / name)
