@@ -108,7 +108,7 @@ async function cutOff(page, clients) {
   assert.match(shown.sides.join(), /Region eu can write to .*Region us cannot write/);
   assert.match(shown.point, /\b0 stale reads/);
   for (const node of [1, 2, 3]) await clients.commits(node, shown.table);
-  await page.untilText(page.number('clients'), /^100 % in region us/, kStepMs);
+  await page.untilText(page.number('clients'), /^40 % all in region us/, kStepMs);
   for (const [table] of shown.states) await clients.commits(1, table);
   const refusals = [4, 5].flatMap((node) => [
     clients.writeWaits(node, shown.table),
