@@ -64,9 +64,25 @@ jobs:
           name: ${{ matrix.target }}-logs
           path: build/test-logs
 
+  # The same Docker tests on a current Engine with Compose v2. Debian 12 has Engine 20.10 and docker-compose 1.29.
+  current-docker:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: tools/in_debian sh -c 'docker version && docker compose version'
+      - run: tools/in_debian sh -c 'tools/install_deps python && tools/test --only packages programs docker'
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        if: failure()
+        with:
+          name: current-docker-logs
+          path: build/test-logs
+
   debian-13:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     container:
       image: debian:bookworm
       options: --privileged --init
@@ -76,6 +92,10 @@ jobs:
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+        with:
+          init-shell: none
+          generate-run-shell: false
       - run: make debian-13
       - run: make installations
 
@@ -105,30 +125,94 @@ jobs:
           cache: cockroachdb
       - run: tools/real_server cockroachdb/cockroach:${{ matrix.version }} ${{ matrix.part }}
 
-  release:
-    if: github.ref_type == 'tag'
-    needs: [test, debian-13]
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
+  # Also without a tag, so that a release is not the first to try it.
+  artefacts:
+    if: github.event_name != 'pull_request'
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {architecture: amd64, runner: ubuntu-24.04}
+          - {architecture: arm64, runner: ubuntu-24.04-arm}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 120
     container:
       image: debian:bookworm
       options: --privileged --init
     env:
       DOCKER_HOST: unix:///run/none.sock
-    permissions:
-      contents: write # To create the release.
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gh git make
+      # With upgrades, because the artefacts take their libraries from this container.
+      - run: apt-get update && apt-get upgrade -y && apt-get install -y --no-install-recommends ca-certificates git make python3
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: tools/version --tag "$GITHUB_REF_NAME"
+        if: github.ref_type == 'tag'
+      # With it, the archive and the images get a current Caddy.
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+        with:
+          init-shell: none
+          generate-run-shell: false
       - run: |
           DOCKER_HOST=$(tools/dockerd start build/docker)
           export DOCKER_HOST
           make release
+          tools/sources build/release-artifacts
+      - name: Test on arm64, which no other job does
+        if: matrix.architecture == 'arm64'
+        run: |
+          tools/test --only packages unit
+          /usr/bin/python3 -m pytest -q tests/integration/docker/test_{archive_image,packages,compose}.py
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: release-${{ matrix.architecture }}
+          path: build/release-artifacts
+          compression-level: 0
+          retention-days: 3
+
+  # The chart and its images with a kubelet, Chaos Mesh's controllers and CockroachDB. The runner has kind, kubectl and Helm.
+  kind:
+    needs: artefacts
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: release-amd64
+          path: build/release-artifacts
+      - run: tools/real_kubernetes build/release-artifacts
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        if: failure()
+        with:
+          name: kind-logs
+          path: build/test-logs
+
+  # The runner has skopeo, Helm and gh.
+  release:
+    if: github.ref_type == 'tag'
+    needs: [test, debian-13, artefacts]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: write # To create the release.
+      packages: write # To push the images and the chart.
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          pattern: release-*
+          path: build
       - run: |
-          mv build/release-artifacts/RELEASE_NOTES.md notes.md
-          gh release create "$GITHUB_REF_NAME" --verify-tag --title "Faultline ${GITHUB_REF_NAME#v}" --notes-file notes.md build/release-artifacts/*
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          tools/publish "ghcr.io/${GITHUB_REPOSITORY,,}" build/release-{amd64,arm64} --to build/published
+          mv build/published/RELEASE_NOTES.md notes.md
+          gh release create "$GITHUB_REF_NAME" --verify-tag --title "Faultline ${GITHUB_REF_NAME#v}" --notes-file notes.md build/published/*
         env:
           GH_TOKEN: ${{ github.token }}

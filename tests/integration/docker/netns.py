@@ -116,6 +116,7 @@ def fingerprint(name):
     for path in (f"/sys/fs/cgroup/cpu/docker/{full}/cpu.cfs_quota_us", f"/sys/fs/cgroup/memory/docker/{full}/memory.limit_in_bytes",
                  f"/sys/fs/cgroup/docker/{full}/cpu.max", f"/sys/fs/cgroup/docker/{full}/memory.max",
                  f"/sys/fs/cgroup/docker/{full}/io.max", f"/sys/fs/cgroup/memory/docker/{full}/memory.memsw.limit_in_bytes",
+                 *(f"/sys/fs/cgroup/system.slice/docker-{full}.scope/{what}.max" for what in ("cpu", "memory", "io")),
                  *(f"/sys/fs/cgroup/blkio/docker/{full}/blkio.throttle.{what}_device"
                    for what in ("read_bps", "write_bps", "read_iops", "write_iops"))):
         with contextlib.suppress(OSError):
