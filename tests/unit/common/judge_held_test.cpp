@@ -1,0 +1,34 @@
+// A headline is held for some seconds, and must not contradict the figures beside it meanwhile.
+#include <gmock/gmock.h>
+
+#include "tests/unit/common/judged.hpp"
+
+namespace faultline::judge {
+namespace {
+
+Headline held_at(Script& script, int second) {
+  return judged(script.run(second).text).back().judgement.headline;
+}
+
+TEST(HeldHeadline, OfAnOutageIsPastWhileOnlyOldGaugesStillCountIt) {
+  Script script;
+  set_lost(script, 9);
+  script.skip(0).run(2);
+  script.verdict = "settling";
+  script.computed["ranges_unavailable"] = 0;
+  const auto held = held_at(script, 3);
+  EXPECT_EQ(held.code, HeadlineCode::quorum_lost);
+  EXPECT_THAT(held.text, ::testing::StartsWith("That was a moment ago."));
+}
+
+TEST(HeldHeadline, DoesNotCallTablesAvailableWhileQuorumIsChecked) {
+  Script script;
+  script.more["healing"]["catch_up"] = {{"state", "checking"}, {"nodes", {2}}};
+  EXPECT_EQ(held_at(script.skip(0), 2).title, "n2 is back; every table is available");
+  script.verdict = "settling";
+  script.without_quorum = 9;
+  EXPECT_EQ(held_at(script, 3).title, "n2 is back; checking quorum");
+}
+
+}  // namespace
+}  // namespace faultline::judge
