@@ -119,7 +119,9 @@ def test_it_is_one_folder_with_the_licence_of_each_library(archive, alone):
 
 
 def test_every_library_whose_headers_we_include_has_its_licence(alone):
-    ours = "".join(file.read_text() for file in tracked("*.[ch]pp", ":!tests", ":!bench", ":!cmake"))
+    ours = "".join(
+        file.read_text() for file in tracked("*.[ch]pp", ":!tests", ":!bench", ":!cmake")
+    )
     included = set(re.findall(r"^#include <(.+)>", ours, re.M))
     headers = [path for name in included if os.path.isfile(path := f"/usr/include/{name}")]
     packages = re.findall(r"^\S+(?=: )", dpkg("-S", *headers), re.M)
