@@ -36,6 +36,27 @@ bool is_out_of_service(ContainerState state) {
          state == ContainerState::restarting || state == ContainerState::removed;
 }
 
+/// "n1 was paused and n3 died". Only the runtime knows that a process has ended.
+std::string what_became_of(const std::set<NodeId>& nodes, const std::vector<TargetView>& targets) {
+  std::vector<NodeId> paused;
+  std::vector<NodeId> ended;
+  std::vector<NodeId> silent;
+  for (const NodeId id : nodes) {
+    const auto target =
+        std::ranges::find_if(targets, [&](const auto& one) { return one.node_id == id; });
+    const auto state = target == targets.end() ? ContainerState::unknown : target->state;
+    (state == ContainerState::paused ? paused
+     : is_out_of_service(state)      ? ended
+                                     : silent)
+        .push_back(id);
+  }
+  std::vector<std::string> parts;
+  if (!paused.empty()) parts.push_back(nodes_with_verb(paused, "was", "were") + " paused");
+  if (!silent.empty()) parts.push_back(node_names(silent) + " stopped answering");
+  if (!ended.empty()) parts.push_back(node_names(ended) + " died");
+  return listed(parts);
+}
+
 /// The highest forecast of all open faults.
 std::int64_t forecast_of(const std::vector<FaultRecord>& records) {
   std::int64_t most = 0;
@@ -143,22 +164,21 @@ ImpactQuestion Vigil::question(const std::vector<FaultRecord>& records,
 std::string Vigil::why_undo(const std::vector<FaultRecord>& records, const std::set<NodeId>& others,
                             const Result<ClusterState>& state) {
   const auto impact = exporter_.impact(question(records, others), false);
+  const std::string cause = what_became_of(others, board_.targets());
   if (impact && impact->valid) {
     report_blind(records, "");
     // The sum is the same whether the cluster has noticed the deaths or not.
     const auto lost = *impact->quorum_lost + *impact->quorum_lost_already - forecast_of(records);
     if (lost <= 0) return "";
-    return node_names({others.begin(), others.end()}) + " died, and together with this fault " +
-           std::to_string(lost) + (lost == 1 ? " range" : " ranges") + " would lose quorum: undone";
+    return cause + ", and together with this fault " + std::to_string(lost) +
+           (lost == 1 ? " range" : " ranges") + " would lose quorum: undone";
   }
   // Without quorum the survivors may not report the ranges, but the verdict is still known.
   if (state && state->verdict == VerdictState::unavailable) {
-    return node_names({others.begin(), others.end()}) +
-           " died, and together with this fault the cluster is unavailable (" + state->sentence +
+    return cause + ", and together with this fault the cluster is unavailable (" + state->sentence +
            "): undone";
   }
-  report_blind(records, node_names({others.begin(), others.end()}) +
-                            " died, and the impact together with this fault is not " +
+  report_blind(records, cause + ", and the impact together with this fault is not " +
                             "known: " + (impact ? impact->reason : impact.error().message));
   return "";
 }

@@ -56,7 +56,9 @@ def test_another_death_that_would_cost_quorum_undoes_the_fault(watched, dying):
         watched.cluster.kill(number)
     ended = until(lambda: (lambda f: f if f["state"] == "reverted" else None)(watched.api.fault(fault)), 20,
                   "the pause is undone because another node died")
-    assert f"n{first}" in ended["reason"] and " died, " in ended["reason"] and ended["reason"].endswith(": undone"), ended
+    # The exporter may tell of it before the runtime has seen the process end.
+    assert " died, " in ended["reason"] or " stopped answering, " in ended["reason"], ended
+    assert f"n{first}" in ended["reason"] and ended["reason"].endswith(": undone"), ended
     assert ended["ended_at_ms"] < ended["expires_at_ms"] - 60_000
     until(lambda: watched.api.target(watched.cluster.node(2).name)["state"] == "running", 20, "n2 runs again")
     assert not any(watched.cluster.running(number) for number in dying), "nodes that someone else killed are left alone"

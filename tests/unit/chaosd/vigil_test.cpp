@@ -68,6 +68,15 @@ TEST_F(VigilTest, ADeathThatCostsQuorumUndoesTheFault) {
   EXPECT_EQ(world.at("n3").state, ContainerState::exited) << "chaosd did not stop n3";
 }
 
+TEST_F(VigilTest, APausedNodeIsNotSaidToHaveDied) {
+  const auto id = inject(FaultKind::kill, "n2");
+  world.at("n1").state = ContainerState::paused;
+  life->watch.step();
+  exporter.impact_answer = FakeExporter::losing_quorum(12);
+  look();
+  EXPECT_THAT(life->fault(id).reason, HasSubstr("n1 was paused, and together with this fault"));
+}
+
 TEST_F(VigilTest, QuorumThatIsLostAlreadyCountsToo) {
   const auto id = inject(FaultKind::pause, "n2");
   kill("n3");
@@ -84,7 +93,7 @@ TEST_F(VigilTest, ADeathThatOnlyTheExporterReportsCounts) {
   exporter.impact_answer = FakeExporter::losing_quorum(12);
   look();
   EXPECT_EQ(exporter.impact_questions.back().nodes, (std::set{NodeId{2}, NodeId{4}, NodeId{5}}));
-  EXPECT_THAT(life->fault(id).reason, HasSubstr("n4 and n5 died"));
+  EXPECT_THAT(life->fault(id).reason, HasSubstr("n4 and n5 stopped answering"));
   EXPECT_THAT(world.holds, IsEmpty());
 }
 
