@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
 # The node with the most leases runs, and no other node can reach it for 30 s.
 #
-# Watch: its process is up and its container runs, but the cluster calls it dead. It cannot serve anything without the others.
+# Watch: its process is up and its container runs, but the cluster calls it suspect. It cannot serve anything without the others.
 # Learn: a node that is cut off is as lost as one that is down, and it returns without a restart.
 title: Isolate one node
 

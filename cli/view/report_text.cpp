@@ -7,6 +7,7 @@
 
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/text.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
@@ -52,23 +53,37 @@ std::string or_unknown(const std::optional<Value>& value, Write write, bool at_l
   return (at_least ? "at least " : "") + write(*value);
 }
 
-std::vector<std::pair<const char*, std::string>> compared(const report::Report& one) {
+using ComparedRows = std::vector<std::pair<std::string, std::string>>;
+
+/// `by_phases`: both reports have them.
+ComparedRows compared(const report::Report& one, bool by_phases) {
   const auto figures = report::figures_of(one);
   const auto figure = [&](std::size_t i) {
     return figures[i].value == "?" ? "unknown" : figures[i].text();
   };
+  ComparedRows rows{{"result", std::string{to_string(report::result_of(one))}}};
+  if (by_phases) {
+    for (const auto& phase : *one.phases)
+      rows.emplace_back(printable(lower(phase.name)), printable(phase.text));
+  } else {
+    const auto& times = one.times;
+    rows.insert(rows.end(),
+                {{"noticed by the cluster after", or_unknown(times.detected, report::duration)},
+                 {"clients back after", or_unknown(times.clients_back, report::duration)},
+                 {"quorum everywhere after", or_unknown(times.quorum, report::duration)},
+                 {"all replicas after",
+                  or_unknown(times.replicated, report::duration, !one.unseen.empty())}});
+  }
   const auto& clients = one.clients;
-  return {{"result", std::string{to_string(report::result_of(one))}},
-          {"noticed by the cluster after", or_unknown(one.times.detected, report::duration)},
-          {"clients back after", or_unknown(one.times.clients_back, report::duration)},
-          {"quorum everywhere after", or_unknown(one.times.quorum, report::duration)},
-          {"all replicas after", figure(4)},
-          {"clients measured by", std::string{to_string(clients.source)}},
-          {"failed in the worst second", or_unknown(clients.failed_share_max, report::percent)},
-          {"p99 latency before", or_unknown(clients.p99_before_ms, report::latency)},
-          {"p99 latency at worst", or_unknown(clients.p99_max_ms, report::latency)},
-          {"ranges without quorum", figure(2)},
-          {"acknowledged writes lost", figure(5)}};
+  const auto worst = clients.all ? clients.all->failed_share_max : clients.failed_share_max;
+  rows.insert(rows.end(),
+              {{"clients measured by", std::string{to_string(clients.source)}},
+               {"failed in the worst second", or_unknown(worst, report::percent)},
+               {"p99 latency before", or_unknown(clients.p99_before_ms, report::latency)},
+               {"p99 latency at worst", or_unknown(clients.p99_max_ms, report::latency)},
+               {"ranges without quorum", figure(2)},
+               {"acknowledged writes lost", figure(4)}});
+  return rows;
 }
 
 }  // namespace
@@ -76,6 +91,7 @@ std::vector<std::pair<const char*, std::string>> compared(const report::Report& 
 std::string report_text(const report::Report& report, Paint paint) {
   std::string text = result_line(report::result_of(report), report::result_text(report), paint) +
                      paint(Tone::strong, report.title) + "\n" + printable(report.summary) + "\n";
+  if (report.phases) text += printable(report::phases_line(report.phases)) + "\n";
   for (const auto& one : report::findings_of(report)) text += paint(Tone::warning, one) + "\n";
   text += expectation_lines(report.expectations, paint) +
           user_checks_text(report::checks_of(report), paint) + "\n";
@@ -109,6 +125,7 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
                      printable(incident.id) + " at " + clock_text(incident.started_at) + ": " +
                      paint(Tone::strong, incident.title) + "\n" + printable(incident.summary) +
                      "\n";
+  if (incident.phases) text += printable(report::phases_line(incident.phases)) + "\n";
   if (!incident.expectations.empty()) {
     text += result_line(incident.result,
                         report::result_text(incident.result, incident.expectations), paint);
@@ -124,7 +141,12 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
     return number > 0 || incident.writes_checked ? report::with_commas(number)
                                                  : "0 found; not all are read back";
   };
-  row("clients affected for", incident.clients_affected, report::duration, partly);
+  if (incident.all_clients) {
+    const auto by_side = [](const AllClients& all) { return printable(all.sentence); };
+    row("clients affected for", incident.all_clients, by_side, partly);
+  } else {
+    row("clients affected for", incident.clients_affected, report::duration, partly);
+  }
   row("ranges without quorum, at worst", incident.without_quorum_max, report::with_commas, partly);
   row("some had no quorum for", incident.without_quorum, report::duration, partly);
   row("the probe's writes lost", incident.writes_lost, lost, false);
@@ -137,8 +159,10 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
 std::string comparison_text(const report::Report& first, const report::Report& second,
                             Paint paint) {
   std::vector<std::vector<Cell>> rows{{{""}, {first.id}, {second.id}}};
-  const auto others = compared(second);
-  for (const auto& [label, value] : compared(first)) {
+  const bool by_phases =
+      first.phases && second.phases && first.phases->size() == second.phases->size();
+  const auto others = compared(second, by_phases);
+  for (const auto& [label, value] : compared(first, by_phases)) {
     rows.push_back({{label}, {value}, {others[rows.size() - 1].second}});
   }
   return printable(first.id + ": " + first.title) + "\n" +

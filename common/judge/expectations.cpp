@@ -6,8 +6,11 @@
 
 #include "common/cluster/measured.hpp"
 #include "common/judge/partition.hpp"
+#include "common/judge/phases.hpp"
+#include "common/judge/words.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/sentences.hpp"
+#include "common/report/tables.hpp"
 
 namespace faultline::judge {
 
@@ -105,12 +108,24 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
             "there are no client figures from before and after the first fault"};
   }
   const auto& [time, open_since] = *evidence.dip;
-  auto finding =
-      within(kName, limit, time, !open_since, "back at 80 % of their rate", " after a fault");
+  std::string since = " after a fault";
+  const auto in_full = time_of(PhaseCode::clients_back, report);
+  const bool one_step =
+      report.faults.empty() || report.faults.back().started_at - report.started_at < kTogether;
+  if (!report.clients.all && one_step && in_full > time && duration(*in_full) != duration(time)) {
+    since += ", and in full at " + report::offset_text(*in_full);
+  }
+  auto finding = within(kName, limit, time, !open_since, "back at 80 % of their rate", since);
   if (open_since) finding.expectation.due = *open_since + limit;
   if (finding.lacks.empty()) finding.lacks = unseen(evidence, UnseenPart::clients);
   if (report.clients.source != ClientSource::probe) return finding;
   finding.expectation.sentence.insert(0, "the probe's writes are ");
+  if (time.count() == 0 && !open_since && report.clients.failed_share_max <= 1 - kBackAt) {
+    finding.expectation.sentence =
+        "the probe's writes never fell below 80 % of their rate; expected back within " +
+        duration(limit);
+  }
+  if (report.clients.all) finding.expectation.sentence.insert(0, "behind a load balancer, ");
   if (finding.lacks.empty() && evidence.effect.tables_unavailable_longest > limit) {
     finding.lacks = "tables that the probe does not write to were unavailable for " +
                     duration(evidence.effect.tables_unavailable_longest);
@@ -118,12 +133,27 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
   return finding;
 }
 
-Finding healed(std::chrono::seconds limit, const Evidence& evidence) {
+/// Names the phase that healing waited for, so that the two times are seen to be one.
+std::string last_phase_words(const Report& report, std::optional<WallTime> healed_at) {
+  const auto is_then = [&](PhaseCode code) {
+    const auto time = time_of(code, report);
+    return time && healed_at == report.started_at + *time;
+  };
+  const char* const what = is_then(PhaseCode::trusted_again) ? "node was trusted again"
+                           : is_then(PhaseCode::caught_up)   ? "replica had caught up"
+                                                             : nullptr;
+  if (what == nullptr) return "";
+  return " (at " + report::offset_text(*healed_at - report.started_at) + ", when every " + what +
+         ")";
+}
+
+Finding healed(std::chrono::seconds limit, const Report& report, const Evidence& evidence) {
   const auto& window = evidence.window;
   const WallTime end = evidence.last_end.value_or(window.to);
   const auto since = evidence.waited ? window.fine_since : window.well_since;
   auto finding = within("healed_within_s", limit, std::max(since.value_or(window.to), end) - end,
-                        since.has_value(), "healed", " after the last fault ended");
+                        since.has_value(), "healed",
+                        " after the last fault ended" + last_phase_words(report, since));
   if (evidence.last_end) finding.expectation.due = end + limit;
   if (evidence.overlapped && finding.broken) {
     finding.broken = false;
@@ -180,7 +210,10 @@ Finding few_failed(double most, const Report& report, const Evidence& evidence) 
 
 Expectation decide(Finding finding, const Report& report) {
   Expectation& one = finding.expectation;
-  const auto cut = report::cut_short(report);
+  auto cut = report::cut_short(report);
+  // A long reason is not repeated for each expectation. The notes have it.
+  constexpr std::size_t kRepeatedMax = 100;
+  if (cut.size() > kRepeatedMax) cut = "the run was " + report.experiment->state;
   const std::string lacks = cut.empty() ? finding.lacks : cut;
   const bool is_open = report.state == report::State::running;
   one.state = finding.broken   ? ExpectationState::not_met
@@ -230,7 +263,7 @@ void check_expectations(Report& report, const Expectations& expect, const Eviden
   if (const auto most = expect.writes_lost) add(writes_kept(*most, report, evidence));
   if (const auto most = expect.stale_reads) add(reads_fresh(*most, report, evidence));
   if (const auto time = expect.clients_back_within) add(clients_back(*time, report, evidence));
-  if (const auto time = expect.healed_within) add(healed(*time, evidence));
+  if (const auto time = expect.healed_within) add(healed(*time, report, evidence));
   if (const auto most = expect.p99) add(fast_enough(*most, report, evidence));
   if (const auto most = expect.writes_failed_percent) add(few_failed(*most, report, evidence));
   report::set_result(report, result_by_expectations(report));

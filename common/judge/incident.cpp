@@ -25,6 +25,11 @@ bool belongs_to(const FaultView& fault, const ExperimentView& run) {
   return fault.experiment && fault.experiment->id == run.id && fault.experiment->run == run.run;
 }
 
+bool is_beside(const FaultView& fault, const ExperimentView& run, const Incident& incident) {
+  const auto is_own = [&](const FaultView& one) { return belongs_to(one, run); };
+  return !is_own(fault) && std::ranges::any_of(incident.faults, is_own);
+}
+
 std::string id_of(const ExperimentView& run) { return run.id + "." + std::to_string(run.run); }
 
 FaultView as_of(FaultView fault, Now now) {

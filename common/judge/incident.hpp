@@ -41,6 +41,9 @@ struct Incident {
 
 [[nodiscard]] std::string id_of(const ExperimentView& run);
 [[nodiscard]] bool belongs_to(const FaultView& fault, const ExperimentView& run);
+/// The run has faults in the incident, and this is not one of them.
+[[nodiscard]] bool is_beside(const FaultView& fault, const ExperimentView& run,
+                             const Incident& incident);
 /// With its times on the judge's axis.
 [[nodiscard]] FaultView as_of(FaultView fault, Now now);
 [[nodiscard]] ExperimentView as_of(ExperimentView run, Now now);

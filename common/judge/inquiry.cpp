@@ -126,24 +126,45 @@ void Inquiry::measure(const Sample& sample, const std::vector<NodeView>& nodes) 
     window_.add(sample, incident_, false, false);
     return;
   }
+  // No client was affected before the start, although the period began earlier.
+  if (sample.load && clients_->at > started) clients_->from = std::max(clients_->from, started);
   const ClientRow* row = has_clients && sample.load->at > started ? &*clients_ : nullptr;
   effect_.add(sample, after_gap);
   if (row != nullptr) {
     coverage_.add(*row);
     effect_.add(*row);
     dips_.add(*row);
+    phases_.add(*row, incident_);
     const auto ended = incident_.ended_at();
     node_meter_.add(*sample.load, !ended || row->at <= *ended);
   }
   measure_faults(sample, row, after_gap);
-  if (at_start_ && last_->at == at_start_->at) story_.begin_after(*at_start_);
+  tell(sample, nodes);
+  window_.add(sample, incident_, clients_ && clients_->is_below(), after_gap);
+}
+
+void Inquiry::tell(const Sample& sample, const std::vector<NodeView>& nodes) {
+  if (at_start_ && last_->at == at_start_->at) {
+    story_.begin_after(*at_start_);
+    phases_.begin_after(*at_start_);
+  }
+  phases_.add(sample);
   story_.add_faults(incident_, sample.at, nodes);
   story_.add_unseen(coverage_.unseen());
-  if (!incident_.faults.empty() || incident_.runs.empty()) {
-    story_.add(sample, effect_, clients_ && clients_->at > started ? &clients_->figures : nullptr,
-               nodes);
+  if (incident_.faults.empty() && incident_.has_report()) return;
+  if (incident_.has_report()) {
+    for (auto& line : other_causes_.add(last_ ? &*last_ : nullptr, sample, incident_)) {
+      story_.append(std::move(line));
+    }
   }
-  window_.add(sample, incident_, clients_ && clients_->is_below(), after_gap);
+  const bool has_row = clients_ && clients_->at > incident_.started_at;
+  story_.add(sample, effect_, has_row ? &*clients_ : nullptr, nodes);
+  std::vector<NodeId> targets;
+  targets.reserve(incident_.faults.size());
+  for (const auto& fault : incident_.faults) targets.push_back(fault.node_id.value_or(NodeId{}));
+  if (nodes.empty() || targets.size() < 2) return;
+  const auto subject = subject_of(targets, nodes);
+  place_ = subject.is_one && std::ranges::count(targets, NodeId{}) == 0 ? subject.name : "";
 }
 
 void Inquiry::measure_faults(const Sample& sample, const ClientRow* row, bool after_gap) {
@@ -194,6 +215,11 @@ report::Fault Inquiry::fault_of(const FaultView& view) const {
   const bool partly = is_partly_seen(coverage_.unseen());
   score.result = grade(view, score, incident_);
   if (partly && score.result != "worse") score.result = "unknown";
+  // The plan did not know of the other cause.
+  const auto other = other_causes_.since();
+  if (other && *other <= view.ended_at.value_or(*other) && score.result == "worse") {
+    score.result = "unknown";
+  }
   // One whose end was never seen is still open as far as the recording shows.
   const auto ended = faultline::is_open(view.state) ? std::nullopt : view.ended_at;
   return {view.id.value,   view.kind,
@@ -239,6 +265,7 @@ report::Report Inquiry::figures(const ExperimentView* run) const {
   all.clients = {source_, effect_.failed_share(), effect_.failed_share_max, {},
                  {},      baseline_.p99_ms,       effect_.p99_max_ms,       {}};
   if (effect_.failed_share()) all.clients.affected = effect_.affected;
+  all.clients.all = effect_.all_clients.result();
   if (baseline_.total) all.clients.rate_before = round_to(*baseline_.total, 1);
   all.ranges = {effect_.ranges_at_peak ? effect_.ranges_at_peak : ranges_,
                 effect_.without_quorum_max,
@@ -250,6 +277,7 @@ report::Report Inquiry::figures(const ExperimentView* run) const {
   all.writes = proof_.writes();
   consistency_.write_to(all);
   all.story = story_.lines();
+  if (!incident_.faults.empty()) all.phases = phases_.of(all, effect_);
   const auto any_end = incident_.faults_ended_at();
   const auto own_end = run != nullptr ? last_end_of(*run, incident_) : std::nullopt;
   const bool overlapped = any_end && own_end && own_end < std::ranges::max(incident_.changes());
@@ -257,7 +285,7 @@ report::Report Inquiry::figures(const ExperimentView* run) const {
   check_expectations(
       all, run != nullptr ? run->expect : Expectations{},
       {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_, overlapped});
-  write_title(all, incident_, effect_);
+  write_title(all, {incident_, run, other_causes_, place_}, effect_);
   return all;
 }
 
@@ -285,7 +313,9 @@ IncidentView Inquiry::view() const {
       std::move(all.story),
       all.writes ? Count{all.reads.value_or(report::Reads{}).checked} : std::nullopt,
       all.reads ? Count{all.reads->stale} : std::nullopt,
-      all.writes && all.writes->read_back == true ? Count{all.writes->acknowledged} : std::nullopt};
+      all.writes && all.writes->read_back == true ? Count{all.writes->acknowledged} : std::nullopt,
+      std::move(all.phases),
+      std::move(all.clients.all)};
 }
 
 std::vector<std::string> Inquiry::notes() const {
@@ -294,7 +324,9 @@ std::vector<std::string> Inquiry::notes() const {
   if (damaged_) all.emplace_back("A part of the recording is damaged and was left out.");
   for (const auto& fault : incident_.faults) {
     const auto name = report::describe(fault);
-    if (fault.simulated == true) all.push_back("The " + name + " was simulated.");
+    const auto simulated = "The " + name + " was simulated.";
+    if (fault.simulated == true && std::ranges::count(all, simulated) == 0)
+      all.push_back(simulated);
     if (!fault.degraded.empty())
       all.push_back(sentence("the " + name + " was degraded: " + fault.degraded));
     if (fault.ended_at && faultline::is_open(fault.state)) {

@@ -8,6 +8,8 @@
 
 #include "common/judge/consistency.hpp"
 #include "common/judge/effect.hpp"
+#include "common/judge/other_causes.hpp"
+#include "common/judge/phases.hpp"
 #include "common/judge/proof.hpp"
 #include "common/judge/series.hpp"
 #include "common/judge/story.hpp"
@@ -63,6 +65,7 @@ class Inquiry {
 
   void measure(const Sample& sample, const std::vector<NodeView>& nodes);
   void measure_faults(const Sample& sample, const ClientRow* row, bool after_gap);
+  void tell(const Sample& sample, const std::vector<NodeView>& nodes);
   void close(WallTime at);
   /// One for each report.
   [[nodiscard]] std::vector<const ExperimentView*> runs() const;
@@ -90,6 +93,9 @@ class Inquiry {
   Proof proof_;
   Consistency consistency_;
   Story story_;
+  Phases phases_;
+  OtherCauses other_causes_;
+  std::string place_;  ///< See `Causes`.
   Charts charts_;
   std::vector<report::Event> events_;
   std::int64_t events_seen_ = 0;

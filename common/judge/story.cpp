@@ -5,6 +5,7 @@
 
 #include "common/judge/words.hpp"
 #include "common/report/sentences.hpp"
+#include "common/report/tables.hpp"
 
 namespace faultline::judge {
 
@@ -18,7 +19,14 @@ std::optional<WallTime> Story::Topic::has_mended(bool fine, WallTime now) {
 void Story::append(StoryLine line) {
   constexpr std::size_t kLinesMax = 200;
   if (lines_.size() >= kLinesMax) return;
+  const auto own_time = report::offset_text(line.at - started_);
   if (!lines_.empty()) line.at = std::max(line.at, lines_.back().at);
+  // Good news waits, so later lines may be there already. The phases have its own time.
+  const bool is_phase = line.code == LineCode::clients_back || line.code == LineCode::node_back;
+  if (is_phase && !line.sentence.ends_with(')') &&
+      own_time != report::offset_text(line.at - started_)) {
+    line.sentence += " (since " + own_time + ")";
+  }
   lines_.push_back(std::move(line));
 }
 
@@ -30,6 +38,7 @@ void Story::begin_after(const Sample& before) {
 }
 
 void Story::add_faults(const Incident& incident, WallTime now, const std::vector<NodeView>& nodes) {
+  started_ = incident.started_at;
   FaultGroup begun;
   FaultGroup ending;
   for (const auto& fault : incident.faults) {
@@ -62,6 +71,9 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
     if (group.size() == 1 && !group.front()->detail.empty()) {
       line.sentence += ": " + group.front()->detail;
     }
+    if (incident.runs.size() == 1 && is_beside(*group.front(), incident.runs.front(), incident)) {
+      line.sentence += " (not part of the run)";
+    }
     append(std::move(line));
   }
   for (auto& line : after_it) append(std::move(line));
@@ -89,17 +101,20 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
   }
 }
 
-void Story::add(const Sample& sample, const Effect& effect, const ClientsNow* clients,
+void Story::add(const Sample& sample, const Effect& effect, const ClientRow* clients,
                 const std::vector<NodeView>& nodes) {
   add_nodes(sample, nodes);
   if (!sample.cuts.value_or("").empty() && std::exchange(cuts_.told, 1) == 0) {
-    append({sample.at, LineCode::cut, Tone::risk, capital(*sample.cuts)});
+    news_.push_back({sample.at, LineCode::cut, Tone::risk, capital(*sample.cuts)});
   }
   if (const auto at = cuts_.has_mended(sample.cuts == "", sample.at)) {
-    append({*at, LineCode::cut_mended, Tone::none, "All nodes can connect to each other again"});
+    news_.push_back(
+        {*at, LineCode::cut_mended, Tone::none, "All nodes can connect to each other again"});
   }
   add_ranges(sample, effect);
   add_clients(sample, effect, clients);
+  std::ranges::stable_sort(news_, {}, &StoryLine::at);
+  for (auto& line : std::exchange(news_, {})) append(std::move(line));
 }
 
 void Story::add_nodes(const Sample& sample, const std::vector<NodeView>& nodes) {
@@ -111,7 +126,7 @@ void Story::add_nodes(const Sample& sample, const std::vector<NodeView>& nodes) 
     line.nodes.push_back(id);
   }
   line.sentence = capital(gone_words(gone, nodes));
-  if (!gone.empty()) append(std::move(line));
+  if (!gone.empty()) news_.push_back(std::move(line));
   StoryLine back{{}, LineCode::node_back, Tone::none, ""};
   for (auto& [id, topic] : nodes_) {
     const bool is_up = std::binary_search(sample.up.begin(), sample.up.end(), id);
@@ -122,20 +137,22 @@ void Story::add_nodes(const Sample& sample, const std::vector<NodeView>& nodes) 
   }
   if (back.nodes.empty()) return;
   back.sentence = capital(subject_of(back.nodes, nodes).with("is back", "are back"));
-  append(std::move(back));
+  news_.push_back(std::move(back));
 }
 
 void Story::add_ranges(const Sample& sample, const Effect& effect) {
   const auto missing = sample.underreplicated.value_or(0);
-  if (missing > 0 && replicas_.told == 0) {
+  if (missing > replicas_.told &&
+      (replicas_.told == 0 || sample.gone.size() > gone_when_counted_)) {
+    gone_when_counted_ = sample.gone.size();
     replicas_.told = missing;
-    append({sample.at,
-            LineCode::replicas_missing,
-            Tone::risk,
-            report::count(missing, "range misses", "ranges miss") + " a replica",
-            {},
-            {},
-            missing});
+    news_.push_back({sample.at,
+                     LineCode::replicas_missing,
+                     Tone::risk,
+                     report::count(missing, "range misses", "ranges miss") + " a replica",
+                     {},
+                     {},
+                     missing});
   }
   if (sample.without_quorum > quorum_.told) {
     quorum_.told = *sample.without_quorum;
@@ -143,50 +160,67 @@ void Story::add_ranges(const Sample& sample, const Effect& effect) {
     const std::string tables = number == 0 ? ""
                                            : ": " + table_words(sample.outage.tables, number) +
                                                  (number == 1 ? " is" : " are") + " unavailable";
-    append({sample.at,
-            LineCode::quorum_lost,
-            Tone::hurt,
-            capital(ranges_have(sample)) + " no quorum" + tables,
-            {},
-            {},
-            quorum_.told});
+    news_.push_back({sample.at,
+                     LineCode::quorum_lost,
+                     Tone::hurt,
+                     capital(ranges_have(sample)) + " no quorum" + tables,
+                     {},
+                     {},
+                     quorum_.told});
   }
   const bool has_quorum = sample.without_quorum == 0;
   if (const auto at = quorum_.has_mended(has_quorum, sample.at)) {
-    append({effect.quorum_since.value_or(*at), LineCode::quorum_back, Tone::none,
-            "Every range has quorum again"});
+    news_.push_back({effect.quorum_since.value_or(*at), LineCode::quorum_back, Tone::none,
+                     "Every range has quorum again"});
   }
   if (const auto at = replicas_.has_mended(has_quorum && sample.underreplicated == 0, sample.at)) {
-    append({effect.replicated_since.value_or(*at), LineCode::replicas_back, Tone::none,
-            "All ranges have all their replicas again"});
+    news_.push_back({effect.replicated_since.value_or(*at), LineCode::replicas_back, Tone::none,
+                     "All ranges have all their replicas again"});
   }
 }
 
-void Story::add_clients(const Sample& sample, const Effect& effect, const ClientsNow* clients) {
+void Story::add_clients(const Sample& sample, const Effect& effect, const ClientRow* clients) {
   constexpr std::int64_t kWorseBy = 25;  // Percent, for a line of its own.
-  const auto failed = clients != nullptr ? clients->failed_share : std::nullopt;
+  const ClientRow row = clients != nullptr ? *clients : ClientRow{};
+  const auto& failed = row.all_failed_share;
+  const std::string who = client_words(row.figures.source);
   const std::int64_t percent = std::llround(std::ceil(failed.value_or(0) * 100));
   if (percent > 0 && (clients_.told == 0 || percent >= clients_.told + kWorseBy)) {
     clients_.told = percent;
-    append({sample.at,
-            LineCode::clients_fail,
-            Tone::hurt,
-            report::percent(*failed) + " of " + client_words(clients->source) + " fail",
-            {},
-            {},
-            std::llround(*failed * 100)});
+    news_.push_back({news_.empty() ? row.from : sample.at,
+                     LineCode::clients_fail,
+                     Tone::hurt,
+                     report::percent(*failed) + " of " + who + " fail",
+                     {},
+                     {},
+                     std::llround(*failed * 100)});
   }
-  none_fail_since_ =
-      failed == 0 ? std::optional{none_fail_since_.value_or(sample.at)} : std::nullopt;
-  // The probe speaks for its own ranges only.
-  if (const auto at = clients_.has_mended(failed == 0 && sample.without_quorum == 0, sample.at)) {
-    std::string text = capital(client_words(clients->source)) + " succeed again";
-    // Nodes that are cut off are not in the sum.
-    if (sample.partition && sample.partition->sides.front().majority) {
-      text += " through " + sample.partition->sides.front().name;
+  if (percent > 0) clients_failed_at_ = row.at;
+  const auto tell_success = [&](WallTime since, std::string through) {
+    if (effect.without_quorum_max > 0 && effect.quorum_since > since + kGoodNewsAfter) {
+      through += " (since " + report::offset_text(since - started_) + ")";
     }
-    const auto since = std::max(none_fail_since_.value_or(*at), effect.quorum_since.value_or(*at));
-    append({since, LineCode::clients_back, Tone::none, std::move(text)});
+    if (effect.without_quorum_max > 0) since = std::max(since, effect.quorum_since.value_or(since));
+    news_.push_back(
+        {since, LineCode::clients_back, Tone::none, capital(who) + " succeed again" + through});
+  };
+  // The probe speaks for its own ranges only.
+  const bool has_quorum = sample.without_quorum == 0;
+  if (clients_.has_mended(failed == 0 && has_quorum, sample.at)) {
+    const bool of_all = std::exchange(told_of_one_side_, false) && sample.gone.empty();
+    tell_success(clients_failed_at_, of_all ? " through every node" : "");
+  }
+  if (clients_.told == 0) majority_ = {};
+  if (!sample.partition || !sample.partition->sides.front().majority) return;
+  const Side& side = sample.partition->sides.front();
+  const bool fails_there = row.fails_on(side.nodes);
+  if (fails_there) {
+    majority_.told = 1;
+    majority_failed_at_ = row.at;
+  }
+  if (majority_.has_mended(failed && !fails_there && has_quorum, sample.at)) {
+    told_of_one_side_ = true;
+    tell_success(majority_failed_at_, " through " + side.name);
   }
 }
 

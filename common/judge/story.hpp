@@ -22,7 +22,7 @@ class Story {
   void add_faults(const Incident& incident, WallTime now, const std::vector<NodeView>& nodes);
   /// `clients`: of the last period; null if there are no figures. Good news is dated as the figures
   /// of `effect` are.
-  void add(const Sample& sample, const Effect& effect, const ClientsNow* clients,
+  void add(const Sample& sample, const Effect& effect, const ClientRow* clients,
            const std::vector<NodeView>& nodes);
   void add_losses(WallTime at, std::int64_t lost);
   void add_unseen(const std::vector<Unseen>& unseen);
@@ -42,20 +42,26 @@ class Story {
 
   void add_nodes(const Sample& sample, const std::vector<NodeView>& nodes);
   void add_ranges(const Sample& sample, const Effect& effect);
-  void add_clients(const Sample& sample, const Effect& effect, const ClientsNow* clients);
+  void add_clients(const Sample& sample, const Effect& effect, const ClientRow* clients);
   /// True the first time.
   bool tells(const FaultView& fault, LineCode code) {
     return told_.emplace(fault.id.value, code).second;
   }
 
+  WallTime started_;
   std::vector<StoryLine> lines_;
   std::set<std::pair<std::string, LineCode>> told_;
   std::map<NodeId, Topic> nodes_;
   Topic cuts_;
   Topic quorum_;
   Topic replicas_;
+  std::size_t gone_when_counted_ = 0;  ///< Nodes, when missing replicas were last told.
   Topic clients_;
-  std::optional<WallTime> none_fail_since_;
+  WallTime clients_failed_at_;
+  Topic majority_;  ///< Clients of the nodes that are not cut off.
+  WallTime majority_failed_at_;
+  bool told_of_one_side_ = false;
+  std::vector<StoryLine> news_;  ///< Of one sample, until they are put in the order of their times.
   std::int64_t lost_ = 0;
   std::size_t unseen_ = 0;
 };

@@ -38,6 +38,12 @@ std::string word_of(NodeCode code) {
   return code == NodeCode::unknown ? "not answering" : std::string{to_string(code)};
 }
 
+std::map<std::string, std::vector<NodeId>> nodes_by_word(const std::map<NodeId, NodeCode>& gone) {
+  std::map<std::string, std::vector<NodeId>> all;
+  for (const auto& [id, code] : gone) all[word_of(code)].push_back(id);
+  return all;
+}
+
 std::string end_words(FaultKind kind, const Subject& subject) {
   switch (kind) {
     case FaultKind::stop:
@@ -76,13 +82,19 @@ Subject subject_of(const std::vector<NodeId>& nodes, const std::vector<NodeView>
 }
 
 std::string gone_words(const std::map<NodeId, NodeCode>& gone, const std::vector<NodeView>& all) {
-  std::map<std::string, std::vector<NodeId>> by_word;
-  for (const auto& [id, code] : gone) by_word[word_of(code)].push_back(id);
   std::string text;
-  for (const auto& [word, nodes] : by_word) {
+  for (const auto& [word, nodes] : nodes_by_word(gone)) {
     text += (text.empty() ? "" : ", ") + subject_of(nodes, all).with("is", "are") + " " + word;
   }
   return text;
+}
+
+std::string past_gone_words(const std::map<NodeId, NodeCode>& gone) {
+  std::vector<std::string> parts;
+  for (const auto& [word, nodes] : nodes_by_word(gone)) {
+    parts.push_back(subject_of(nodes, {}).with("was", "were") + " " + word);
+  }
+  return listed(parts);
 }
 
 std::vector<FaultGroup> groups_of(const FaultGroup& faults) {

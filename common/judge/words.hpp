@@ -30,6 +30,9 @@ struct Subject {
 [[nodiscard]] std::string gone_words(const std::map<NodeId, NodeCode>& gone,
                                      const std::vector<NodeView>& all);
 
+/// "n2 and n3 were down and n4 was paused".
+[[nodiscard]] std::string past_gone_words(const std::map<NodeId, NodeCode>& gone);
+
 /// Faults that are ordered together begin, and end, within this time.
 inline constexpr milliseconds kTogether{1'000};
 /// Good news waits until it has held for so long.

@@ -2,6 +2,7 @@
 #include <array>
 #include <cmath>
 #include <cstdio>
+#include <iterator>
 #include <string_view>
 #include <vector>
 
@@ -210,6 +211,21 @@ std::string highest_text(const Series& series, double highest, bool known) {
   return "up to " + count(static_cast<std::int64_t>(highest), "range", "ranges");
 }
 
+/// Leaves out what an earlier incident did before the start: all up to its last failure or affected
+/// range, or its last latency above this report's own peak.
+Series own_part(Series series, WallTime started) {
+  auto& points = series.points;
+  auto own = std::ranges::find_if(points, [&](const Point& one) { return one.at > started; });
+  if (own != points.begin()) --own;  // It still holds at the start.
+  double peak = 0;
+  for (auto point = own; point != points.end(); ++point)
+    peak = std::max(peak, point->value.value_or(0));
+  const double usual_max = series.unit == "ms" ? peak : 0;
+  while (own != points.begin() && std::prev(own)->value <= usual_max) --own;
+  points.erase(points.begin(), own);
+  return series;
+}
+
 std::string chart_row(const Report& report, const Axis& axis, const ChartKind& kind,
                       const Series& series) {
   double highest = 0;
@@ -262,9 +278,13 @@ std::string charts(const Report& report) {
   std::string rows = fault_row(report, axis);
   for (const auto& check : checks_of(report)) rows += check_row(report, axis, check);
   for (const auto& kind : kCharts) {
-    const auto series = std::find_if(report.series.begin(), report.series.end(),
-                                     [&](const Series& one) { return one.name == kind.series; });
-    if (series != report.series.end()) rows += chart_row(report, axis, kind, *series);
+    // After a partition, the failures of all sides take the place of those behind a load balancer.
+    auto series =
+        std::ranges::find(report.series, std::string{kind.series} + "_all", &Series::name);
+    if (series == report.series.end())
+      series = std::ranges::find(report.series, kind.series, &Series::name);
+    if (series == report.series.end()) continue;
+    rows += chart_row(report, axis, kind, own_part(*series, report.started_at));
   }
   return "<table class=\"charts\">\n" + rows + axis_row(report, axis) + "</table>\n";
 }

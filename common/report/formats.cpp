@@ -188,6 +188,7 @@ Entry entry_of(const Report& report) {
 std::string to_markdown(const Report& report) {
   std::string text = "# " + cell(report.title) + "\n\n**" + result_text(report) + "**\n\n" +
                      cell(origin_of(report)) + "\n\n" + cell(report.summary) + "\n\n";
+  if (report.phases) text += cell(phases_line(report.phases)) + "\n\n";
   for (const auto& finding : findings_of(report)) text += cell(finding) + "\n\n";
   for (const auto& figure : figures_of(report)) {
     text += "- **" + cell(figure.text()) + "** " + cell(figure.label) + "\n";
@@ -205,6 +206,7 @@ std::string to_markdown(const Report& report) {
 std::string to_junit(const Report& report) {
   const RunResult result = result_of(report);
   std::string output = result_text(report) + "\n" + report.title + ". " + report.summary;
+  if (report.phases) output += "\n" + phases_line(report.phases);
   for (const auto& finding : findings_of(report)) output += "\n" + finding;
   for (const auto& one : report.expectations) {
     output += "\n" + promise_text(one) + ": " + state_text(one) + "; " + one.sentence;

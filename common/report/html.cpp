@@ -50,6 +50,17 @@ std::string figures(const Report& report) {
   return "<table class=\"figures\" role=\"presentation\"><tr>" + cells + "</tr></table>\n";
 }
 
+std::string phase_list(const Report& report) {
+  if (!report.phases) return "";
+  std::string items;
+  for (const auto& one : *report.phases) {
+    items += "<li title=\"" + escape(one.meaning) + "\">" + escape(one.name) +
+             (one.after ? " <b>" + words(one.text) + "</b>" : " <i>" + words(one.text) + "</i>") +
+             "</li>";
+  }
+  return "<ol class=\"phases\" aria-label=\"Phases of the recovery\">" + items + "</ol>\n";
+}
+
 std::string cell(const std::string& text) {
   const std::string_view css_class = text == "met" || text == "passed"       ? "met"
                                      : text == "not met" || text == "failed" ? "not-met"
@@ -135,7 +146,8 @@ std::string to_html(const Report& report, const Replay* replay) {
                      paragraph("origin", origin_of(report)) + "<h1>" + words(report.title) +
                      "</h1>\n" + paragraph("summary", report.summary);
   for (const auto& finding : findings_of(report)) text += paragraph("finding", finding);
-  text += figures(report) + "<div class=\"frame\">\n" + charts(report) + "</div>\n";
+  text += figures(report) + phase_list(report) + "<div class=\"frame\">\n" + charts(report) +
+          "</div>\n";
   if (replay != nullptr) {
     text += "<p hidden id=\"replay\"><a href=\"#replay\">Replay it second by second</a></p>\n";
   }

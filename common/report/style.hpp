@@ -27,6 +27,9 @@ table { width: 100%; border-collapse: collapse }
 .figures tr { display: flex; flex-wrap: wrap }
 .figures td { flex: 1 1 0; min-width: min-content; position: relative; padding: 16px 14px 14px 0; vertical-align: top; color: var(--quiet); font-size: 13px; line-height: 1.3 }
 .figures b { display: block; color: #18181c; color: var(--ink); font-size: 28px; line-height: 1.15; white-space: nowrap }
+.phases { display: flex; flex-wrap: wrap; gap: 8px 18px; margin: 0 0 16px; padding: 0; list-style: none; font-size: 13px }
+.phases li { flex: 1 1 96px; padding-top: 4px; border-top: 3px solid #d8d8d4; border-color: var(--line) }
+.phases b, .phases i { display: block; font-size: 15px; font-style: normal } .phases i { color: var(--quiet) }
 .frame { border: 1px solid #d8d8d4; border-color: var(--line); border-radius: 8px; padding: 12px 14px 4px }
 .charts th { width: 128px; padding: 0 8px 0 0; text-align: left; vertical-align: bottom; font-size: 13px; line-height: 1.25 }
 .charts tr:first-child th { vertical-align: top; color: #5a3cc3; color: var(--ours) }

@@ -43,7 +43,9 @@ std::string end_text(const Fault& fault) {
   const std::string state{to_string(fault.state)};
   if (fault.state == FaultState::failed) return "failed: " + fault.reason;
   if (!fault.ended_at) return "not reverted: " + state;
-  return state + " after " + duration(*fault.ended_at - fault.started_at);
+  const bool is_early = fault.planned_end - *fault.ended_at > std::chrono::seconds{1};
+  return state + " after " + duration(*fault.ended_at - fault.started_at) +
+         (is_early && !fault.reason.empty() ? ": " + fault.reason : "");
 }
 
 Table fault_table(const Report& report) {
@@ -75,17 +77,32 @@ Table story_table(const Report& report) {
 }
 
 Table partition_table(const Report& report) {
-  Table table{"Each side of the partition", {"At", "Side", "What it did"}, {}};
+  Table table{"Each side of the partition",
+              {"At", "Side", "What it did", "Failed writes", "Stale reads"},
+              {}};
+  const auto part = [](std::int64_t some, std::int64_t all) {
+    return all > 0 ? with_commas(some) + " of " + with_commas(all) : "none checked";
+  };
   for (const auto& one : report.partitions) {
-    const auto at = offset_text(one.since - report.started_at);
-    table.rows.push_back({at, "all", one.sentence});
-    for (const auto& side : one.sides) table.rows.push_back({at, side.name, side.sentence});
-    if (!one.evidence.empty()) table.rows.push_back({at, "all", one.evidence});
+    for (const auto& side : one.sides) {
+      const auto failed = side.writes_failed.value_or(0);
+      table.rows.push_back({offset_text(one.since - report.started_at), side.name, side.sentence,
+                            part(failed, failed + side.writes_succeeded.value_or(0)),
+                            part(side.stale_reads.value_or(0), side.reads_checked.value_or(0))});
+    }
   }
   return table;
 }
 
+Table phase_table(const std::vector<RecoveryPhase>& phases) {
+  Table table{"What the phases mean", {"Phase", "At", "Meaning"}, {}};
+  for (const auto& one : phases) table.rows.push_back({one.name, one.text, one.meaning});
+  return table;
+}
+
+/// Reports of earlier releases have no phases.
 Table time_table(const Report& report) {
+  if (report.phases) return phase_table(*report.phases);
   // `always` is what 0 means, if every second was seen.
   const auto until = [&](std::optional<milliseconds> time, UnseenPart part, const char* always) {
     if (!time) return std::string{report.state == State::running ? "not yet" : "not seen"};
@@ -124,6 +141,7 @@ Table client_table(const Report& report) {
 Table event_table(const Report& report) {
   Table table{"Events", {"At", "Event", "Cause"}, {}};
   for (const auto& event : report.events) {
+    if (report.phases && event.at < report.started_at) continue;  // Of an earlier incident.
     table.rows.push_back({offset_text(event.at - report.started_at), event.sentence, event.cause});
   }
   return table;
@@ -209,6 +227,13 @@ std::string offset_text(milliseconds since) {
   return text == "0 s" ? text : (since.count() > 0 ? "+" : "-") + text;
 }
 
+std::string phases_line(const std::optional<std::vector<RecoveryPhase>>& phases) {
+  std::string line;
+  if (!phases) return line;
+  for (const auto& one : *phases) line += (line.empty() ? "" : " → ") + one.name + ": " + one.text;
+  return line;
+}
+
 std::vector<Figure> figures_of(const Report& report) {
   // What was not seen may have been worse, so a figure is a lower bound, and 0 says nothing.
   const auto figure = [](const auto& value, auto text, const std::string& label, bool partly) {
@@ -222,20 +247,23 @@ std::vector<Figure> figures_of(const Report& report) {
   const bool quorum_unseen = is_unseen(report, UnseenPart::quorum);
   const std::string of_all = ranges.total ? "of " + with_commas(*ranges.total) + " " : "";
   std::vector<Figure> all{
-      figure(clients.failed_share, percent,
+      figure(clients.all ? clients.all->failed_share : clients.failed_share, percent,
              is_probe ? "of the probe's writes failed" : "of statements failed", clients_unseen),
-      figure(clients.affected, duration,
+      figure(clients.all ? clients.all->affected : clients.affected, duration,
              is_probe ? "clients affected, by the probe" : "clients affected", clients_unseen),
       figure(ranges.without_quorum_max, with_commas, of_all + "ranges without quorum, at worst",
              quorum_unseen),
       figure(ranges.without_quorum, duration, "of lost quorum", quorum_unseen),
-      figure(report.times.replicated, duration, "to all replicas", quorum_unseen),
       figure(report.writes ? std::optional{report.writes->lost} : std::nullopt, with_commas,
              "of the probe's writes lost", !report.writes || report.writes->read_back == false)};
   if (report.reads) {
     all.push_back({with_commas(report.reads->stale),
                    "of " + with_commas(report.reads->checked) + " checked reads were stale"});
   }
+  if (!report.phases) {
+    all.push_back(figure(report.times.replicated, duration, "to all replicas", quorum_unseen));
+  }
+  if (clients.failed_share > 0) all.front().label += " while affected";
   all.front().at_least = false;  // A share of what was seen is no bound.
   return all;
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +22,9 @@ namespace faultline::report {
 /// "0 s", "+6 s".
 [[nodiscard]] std::string offset_text(milliseconds since);
 
+/// "Noticed: +3.5 s → Clients back: +4.3 s → …"; empty if there are no phases.
+[[nodiscard]] std::string phases_line(const std::optional<std::vector<RecoveryPhase>>& phases);
+
 /// "4", "of 59 ranges without quorum".
 struct Figure {
   std::string value;
@@ -28,7 +32,7 @@ struct Figure {
   bool at_least = false;  ///< Some seconds were not seen.
   [[nodiscard]] std::string text() const { return (at_least ? "at least " : "") + value; }
 };
-/// The same six in each report.
+/// Clients, quorum, lost writes and stale reads; without phases also the time to all replicas.
 [[nodiscard]] std::vector<Figure> figures_of(const Report& report);
 
 struct Table {

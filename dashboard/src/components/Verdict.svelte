@@ -27,6 +27,13 @@
     Scenario “{name}”
     {#if result !== 'open' && expectations.length > 0}<b>{tally}</b>{/if}
   </p>
+  {#if incident.phases && result !== 'open'}
+    <p class="small phases" data-testid="phases">
+      {#each incident.phases as { code, name, text, meaning }, index (code)}
+        <span title={capital(meaning)}>{index > 0 ? '→ ' : ''}{name}: <b>{text}</b></span>
+      {/each}
+    </p>
+  {/if}
   <ul data-testid="checks">
     {#each expectations as { name, expected, expected_exact: exact, state, sentence } (name)}
       {@const { sign, word, tone } = kCheckLooks[state]}
@@ -75,6 +82,10 @@
     justify-content: space-between;
     gap: 0 1em;
     padding-bottom: 0.3em;
+  }
+  .phases {
+    justify-content: start;
+    gap: 0 0.3em;
   }
   li,
   a {

@@ -66,13 +66,20 @@ export function briefOf(lines: Line[], causesMax = 3): Line[] {
     if (line.code === 'fault_began' || groups.length === 0) groups.push([]);
     groups.at(-1)?.push(line);
   }
-  const weight = (line: Line) => (line.next ? 4.5 : (kWeights[line.code] ?? 0));
+  const targets = lines.flatMap((line) => (line.code === 'fault_began' ? line.nodes : []));
+  const weight = (line: Line) => {
+    if (line.next) return 4.5;
+    // A node that is gone without a fault may be a cause itself.
+    const isCause = line.code === 'node_gone' && line.nodes.some((id) => !targets.includes(id));
+    return isCause ? 4.75 : (kWeights[line.code] ?? 0);
+  };
   const heaviest = (some: Line[]) => [...some].reverse().sort((a, b) => weight(b) - weight(a));
+  const kindOf = ({ code, nodes }: Line) => (code === 'fault_ended' ? code + nodes.join() : code);
   const isAlarm = (line: Line) => weight(line) > 6;
   const wanted = groups.flatMap((group, index) => {
     const age = groups.length - 1 - index;
     const [cause] = group.filter((line) => line.code === 'fault_began');
-    const effects = [...new Map(group.map((line) => [line.code, line])).values()].filter(
+    const effects = [...new Map(group.map((line) => [kindOf(line), line])).values()].filter(
       // "n2 is down" says nothing new after "Kill n2".
       (line) =>
         line !== cause &&

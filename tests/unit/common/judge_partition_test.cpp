@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "common/judge/partition.hpp"
+#include "common/report/formats.hpp"
 #include "tests/unit/common/judged.hpp"
 
 namespace faultline::judge {
@@ -154,7 +155,27 @@ TEST_F(FiveNodes, TheStorySaysThroughWhichSideWritesSucceedAgain) {
   std::vector<std::string> said;
   const auto snapshot = at(20);
   for (const auto& line : snapshot.judgement.incident.value().story) said.push_back(line.sentence);
-  EXPECT_THAT(said, ::testing::Contains("The probe's writes succeed again through region eu"));
+  EXPECT_THAT(
+      said, ::testing::Contains("The probe's writes succeed again through region eu (since +3 s)"));
+}
+
+TEST_F(FiveNodes, TitleSummaryStoryAndPhasesCountTheSideThatIsCutOff) {
+  cut_off_us();
+  for (auto& fault : script.faults) fault["forecast"] = {{"quorum_lost", 0}};
+  script.nodes[0].errors = 5;
+  run(5);
+  script.nodes[0].errors = 0;
+  for (const std::size_t i : {3U, 4U}) script.nodes[i].more["process"] = {{"ready", false}};
+  const auto made = report_of_run();
+  EXPECT_EQ(made.title, "Partitioning region us stopped 40 % of the probe's writes for 30 s");
+  EXPECT_THAT(made.summary, ::testing::HasSubstr("for 30 s in region us, 5 s in region eu."));
+  EXPECT_EQ(made.phases.value().at(1).text, "+30 s in region us");
+  const auto text = report::to_markdown(made);
+  for (const char* part : {"**40 %** of the probe's", "**30 s** clients affected",
+                           "+5 s | The probe's writes succeed again through region eu",
+                           "+30 s | The probe's writes succeed again through every node"}) {
+    EXPECT_THAT(text, ::testing::HasSubstr(part));
+  }
 }
 
 TEST_F(FiveNodes, FaultsOfOneOrderAreOneLineEvenIfTheyArriveApart) {
