@@ -45,3 +45,8 @@ test('a side is not said to have failing clients in a second in which none fails
 test('a write is not said to lack a majority once most replicas answer again', () => {
   expect(writes(five(), accounts({ state: 'unavailable' }))[0]?.outcome).toBe('unsure');
 });
+
+test('a replica that is still shown as cut off is not counted as answering', () => {
+  const [write] = writes(n1CutOff(), accounts({ replicas: [1, 2, 3], leaseholder: 2 }));
+  expect(write).toMatchObject({ answering: [2, 3], outcome: 'commits' });
+});

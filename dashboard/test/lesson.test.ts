@@ -93,6 +93,11 @@ test('a partition is explained, and can be healed, while the leaseholder is not 
   const page = pageOf(3, table && { snapshot, table, tables, writes, ...facts });
   expect(page.text).toContain('(region eu) has 2 of the 3 copies of accounts and goes on');
   expect(page.action).toEqual({ does: 'heal' });
+
+  Object.assign(writes[0] ?? {}, { outcome: 'unsure' });
+  const checking = pageOf(3, table && { snapshot, table, tables, writes, ...facts });
+  expect(checking.text).toContain('The quorum of accounts is still being checked');
+  expect(checking.action).toEqual({ does: 'heal' });
 });
 
 test('it offers no button while the plan of its fault is made', async () => {

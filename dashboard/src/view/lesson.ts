@@ -99,6 +99,10 @@ function cutOff({ table, tables, writes, hit }: Seen): Page {
   const large = writes.find(({ side }) => side?.majority);
   const small = writes.find(({ side }) => side?.majority === false);
   const next = { button: 'Next: heal the network', action: { does: 'heal' } } as const;
+  if (large?.outcome === 'unsure' && large.side?.state === 'serves' && small?.outcome === 'waits') {
+    const text = `The clients of the larger side (${large.side.name}) write again, and those of the other side cannot. The quorum of ${table.short} is still being checked.`;
+    return { text, watch: 'the clients on each side of the fault line.', ...next };
+  }
   if (!large?.side || !small?.side || large.outcome === 'unsure') {
     const text = `The network to ${nodeNames(hit)} is cut. The cluster needs some seconds to notice.`;
     return waiting(text, 'the clients on each side of the fault line.');
@@ -124,10 +128,11 @@ function cutOff({ table, tables, writes, hit }: Seen): Page {
 
 /** It does not wait for the verdict, which follows the nodes' gauges up to 10 s later. */
 function healed({ table, snapshot }: Seen, { outcome, leaseholder }: Write): Page {
+  if (snapshot.faults.some(isOpen)) return waiting('The faults must end first.', 'the map.');
   const isHurt = snapshot.nodes.some((node) => clientsAt(node, snapshot).state === 'hurt');
   const commits = outcome === 'commits' && leaseholder !== null && table.state === 'available';
   const isAway = membersOf(snapshot).some((node) => node.status?.gone);
-  if (snapshot.faults.some(isOpen) || isAway || !commits || isHurt)
+  if (isAway || !commits || isHurt)
     return waiting('The nodes find each other again.', 'the count, and the clients of each node.');
   const { lost = null, read_back: checked = null } = snapshot.ledger ?? {};
   const proof =

@@ -47,7 +47,11 @@ export function writesOf(
   const reached = voters.filter((id) => reaches[0]?.includes(id)).length;
   const column = range.state === 'unavailable' ? 'without_quorum' : 'with_quorum';
   const writes = sides.map((side, index): Write => {
-    const reach = reaches[index] ?? [];
+    const up = reaches[index] ?? [];
+    const entries = side ? up : up.filter((id) => !reconnecting.includes(id));
+    // A node that is still shown as cut off is counted only if the write depends on it.
+    const areEnough = 2 * voters.filter((id) => entries.includes(id)).length > voters.length;
+    const reach = areEnough && entries.includes(range.leaseholder ?? 0) ? entries : up;
     const answering = voters.filter((id) => reach.includes(id));
     const judged = snapshot.judgement?.writes?.[index];
     // What waits in either case does not depend on the age of the ranges.
@@ -56,7 +60,6 @@ export function writesOf(
     const outcome = judged && holds ? judged[column] : 'unsure';
     const leaseholder =
       outcome === 'waits' ? null : (answering.find((id) => id === range.leaseholder) ?? null);
-    const entries = side ? reach : reach.filter((id) => !reconnecting.includes(id));
     const gateway =
       entries.find((id) => !range.replicas.includes(id)) ??
       entries.find((id) => id !== leaseholder) ??
