@@ -25,7 +25,7 @@ std::size_t aligned(std::size_t size) { return (size + 3) / 4 * 4; }
 template <class Value>
 Value value_at(std::string_view bytes) {
   Value value{};
-  std::memcpy(&value, bytes.data(), std::min(sizeof value, bytes.size()));
+  bytes.copy(reinterpret_cast<char*>(&value), sizeof value);
   return value;
 }
 
