@@ -20,7 +20,7 @@
   };
 </script>
 
-<h2>Who reaches whom, in ms</h2>
+<h2>Who reaches whom, as last reported, in ms</h2>
 <table data-testid="mesh">
   <thead>
     <tr>
