@@ -50,6 +50,7 @@ void Allocator::refresh() {
       next.leases = stores_[id].leases;
     }
     if (stores_[id] != next) settled_.clear();
+    if (stores_[id] != next || !can_take(next)) stir();
     stores_[id] = next;
   }
   seen_ = std::move(heard);
@@ -58,6 +59,9 @@ void Allocator::refresh() {
 void Allocator::step(bool draining, bool is_hurried) {
   const Time now = host_.now();
   if (now < std::min({replicate_at_, lease_at_, scan_at_})) return;
+  // At rest, one look a second at the stores and zones is enough.
+  const bool rests = now - busy_at_ > host_.timing().of(20) && !is_hurried && scattering_.empty();
+  if (rests && now < std::min(lease_at_, scan_at_)) return;
   is_hurried_ = is_hurried;
   refresh();
   if (draining) {
@@ -122,6 +126,7 @@ std::optional<Allocator::Choice> Allocator::choose(const Replica& replica) {
   std::pair state{range.generation, host_.zone(range.range)};
   const auto known = settled_.find(range.range);
   if (known != settled_.end() && known->second == state) return std::nullopt;
+  stir();
   auto choice = choose_in(replica, state.second);
   if (!choice) settled_[range.range] = std::move(state);
   return choice;

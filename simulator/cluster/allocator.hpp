@@ -64,6 +64,8 @@ class Allocator {
   void step(bool draining, bool is_hurried = false);
   /// ALTER TABLE ... SCATTER, for a range that this node leads; done by the next steps.
   void scatter(RangeNumber range) { scattering_.emplace(range, false); }
+  /// Something has changed that may give it work.
+  void stir() { busy_at_ = host_.now(); }
   /// The range metrics of each of this node's stores that has a replica.
   [[nodiscard]] std::map<StoreNumber, StoreCount> count();
   [[nodiscard]] std::int64_t purgatory(StoreNumber store) const {
@@ -138,7 +140,7 @@ class Allocator {
   /// Ranges that need no change with that generation and zone, while the stores stay the same.
   std::map<RangeNumber, std::pair<std::int64_t, Zone>> settled_;
   bool is_hurried_ = false;
-  Time replicate_at_ = 0, repair_at_ = 0, lease_at_ = 0, scan_at_ = 0;
+  Time replicate_at_ = 0, repair_at_ = 0, lease_at_ = 0, scan_at_ = 0, busy_at_ = 0;
   RangeNumber turn_ = 0, scan_turn_ = 0;
   std::map<StoreNumber, std::int64_t> purgatory_;
   std::map<RangeNumber, bool> scattering_;  ///< With whether a move was considered.

@@ -23,15 +23,19 @@ void Gossip::add(const std::string& key, const std::string& value, Time now, Tim
   Entry& entry = entries_[key];
   const Info info{key, value, now, ttl};
   if (entry.sequence != 0 && key.starts_with("liveness/") && !newer(info, entry.info)) return;
-  entry = Entry{info, ++sequence_, ""};
+  entry = Entry{info, ++sequence_, {}};
 }
 
 std::vector<std::string> Gossip::merge(const std::vector<Info>& infos, const std::string& from) {
   std::vector<std::string> changed;
   for (const Info& info : infos) {
     Entry& entry = entries_[info.key];
-    if (entry.sequence != 0 && !newer(info, entry.info)) continue;
-    entry = Entry{info, ++sequence_, from};
+    if (entry.sequence != 0 && !newer(info, entry.info)) {
+      if (info.written_at == entry.info.written_at && info.value == entry.info.value)
+        entry.senders.insert(from);
+      continue;
+    }
+    entry = Entry{info, ++sequence_, {from}};
     changed.push_back(info.key);
   }
   return changed;
@@ -62,7 +66,7 @@ std::vector<Info> Gossip::news_for(const std::string& peer, Time now) {
   std::vector<Info> news;
   if (sent == sequence_) return news;
   for (const auto& [key, entry] : entries_) {
-    if (entry.sequence > sent && entry.from != peer && !ended(entry.info, now)) {
+    if (entry.sequence > sent && !entry.senders.contains(peer) && !ended(entry.info, now)) {
       news.push_back(entry.info);
     }
   }
@@ -73,9 +77,7 @@ std::vector<Info> Gossip::news_for(const std::string& peer, Time now) {
 void Gossip::forget_peer(const std::string& peer) {
   sent_.erase(peer);
   // The peer may have restarted and lost everything.
-  for (auto& [key, entry] : entries_) {
-    if (entry.from == peer) entry.from.clear();
-  }
+  for (auto& [key, entry] : entries_) entry.senders.erase(peer);
 }
 
 }  // namespace faultline::sim::cluster

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -52,7 +53,7 @@ class Gossip {
   struct Entry {
     Info info;
     std::uint64_t sequence = 0;
-    std::string from;
+    std::set<std::string> senders;  ///< They have it, and are not sent it.
     mutable std::any record = {};
   };
 

@@ -139,14 +139,8 @@ void Node::step(Time now) {
   }
   step_start();
   heartbeat_.step();
-  // A copy of the keys, because a step may add or remove a replica.
-  std::vector<RangeNumber> ranges;
-  ranges.reserve(replicas_.size());
-  for (const auto& [range, replica] : replicas_) ranges.push_back(range);
-  for (const RangeNumber range : ranges) {
-    const auto it = replicas_.find(range);
-    if (it != replicas_.end()) it->second->step();
-  }
+  // Only messages add or remove replicas, and those wait in a queue.
+  for (const auto& [range, replica] : replicas_) replica->step();
   router_.step();
   if (phase_ == Phase::serving && decommissioned()) phase_ = Phase::draining;
   if (phase_ == Phase::serving || phase_ == Phase::draining) {

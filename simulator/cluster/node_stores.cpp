@@ -50,7 +50,10 @@ void Node::load_stores(std::vector<Disk> disks) {
 // this node.
 void Node::persist(const Copy& copy, const Change* change) {
   const Descriptor& descriptor = copy.state.descriptor;
-  if (change == nullptr || change->sets_descriptor) know_stores(descriptor);
+  if (change == nullptr || change->sets_descriptor) {
+    know_stores(descriptor);
+    allocator_.stir();
+  }
   const auto sits = seats_.find(descriptor.range);
   std::size_t seat = sits == seats_.end() ? 0 : sits->second;
   const StoreNumber store = descriptor.store_on(self_);

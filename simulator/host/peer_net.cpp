@@ -1,5 +1,7 @@
 #include "simulator/host/peer_net.hpp"
 
+#include <sys/socket.h>
+
 #include <array>
 #include <utility>
 
@@ -57,8 +59,8 @@ struct PeerNet::Inbound {
   tcp::socket socket;
   std::string from;
   std::array<char, 8> magic{};
-  std::array<unsigned char, 4> header{};
-  std::string body;
+  std::array<char, 16U << 10U> chunk{};
+  std::string unread;  ///< The beginning of a frame.
   std::string line;
   struct Late {
     cluster::Message message;
@@ -251,15 +253,26 @@ void PeerNet::lost(const std::shared_ptr<Link>& link, LinkState state, bool at_o
 }
 
 void PeerNet::write(const std::shared_ptr<Link>& link) {
-  if (link->writing || link->queue.empty() || !link->up) return;
-  Link::Frame& next = link->queue.front();
-  if (!may_pass(link->address, Way::out, next.due)) return;
-  if (!std::exchange(next.metered, true)) {
-    next.due = faults_.transmit(link->address, next.bytes.size(), steady_now());
+  while (!link->writing && !link->queue.empty() && link->up) {
+    Link::Frame& next = link->queue.front();
     if (!may_pass(link->address, Way::out, next.due)) return;
+    if (!std::exchange(next.metered, true)) {
+      next.due = faults_.transmit(link->address, next.bytes.size(), steady_now());
+      if (!may_pass(link->address, Way::out, next.due)) return;
+    }
+    // The socket nearly always takes all of it, which spares a turn of the event loop.
+    const auto sent = ::send(link->socket.native_handle(), next.bytes.data(), next.bytes.size(),
+                             MSG_DONTWAIT | MSG_NOSIGNAL);
+    const std::size_t taken = sent < 0 ? 0 : static_cast<std::size_t>(sent);
+    if (taken < next.bytes.size()) return write_rest(link, taken);
+    link->queued -= taken;
+    link->queue.pop_front();
   }
+}
+
+void PeerNet::write_rest(const std::shared_ptr<Link>& link, std::size_t taken) {
   link->writing = true;
-  asio::async_write(link->socket, asio::buffer(next.bytes),
+  asio::async_write(link->socket, asio::buffer(link->queue.front().bytes) + taken,
                     [this, link](const error_code& failed, std::size_t) {
                       if (failed == asio::error::operation_aborted || stopped_ || !link->up) return;
                       if (failed) return lost(link, LinkState::connecting, true);
@@ -288,47 +301,51 @@ void PeerNet::read_magic(const std::shared_ptr<Inbound>& inbound) {
                    [this, inbound](const error_code& failed, std::size_t) {
                      if (failed) return;
                      const std::string_view magic(inbound->magic.data(), inbound->magic.size());
-                     if (magic == kPeerMagic) read_header(inbound);
+                     if (magic == kPeerMagic) read_frames(inbound);
                      if (magic == kControlMagic) read_control(inbound);
                    });
 }
 
-void PeerNet::read_header(const std::shared_ptr<Inbound>& inbound) {
-  asio::async_read(inbound->socket, asio::buffer(inbound->header),
-                   [this, inbound](const error_code& failed, std::size_t) {
-                     if (failed) return;
-                     std::size_t size = 0;
-                     for (const unsigned char byte : inbound->header) size = size << 8U | byte;
-                     if (size > cluster::kMessageBytesMax) {
-                       log_->warn("a peer sent an oversized frame bytes={}", size);
-                       return;
-                     }
-                     read_body(inbound, size);
-                   });
+void PeerNet::read_frames(const std::shared_ptr<Inbound>& inbound) {
+  inbound->socket.async_read_some(asio::buffer(inbound->chunk),
+                                  [this, inbound](const error_code& failed, std::size_t size) {
+                                    if (failed || stopped_) return;
+                                    inbound->unread.append(inbound->chunk.data(), size);
+                                    const bool goes_on = take_frames(inbound);
+                                    deliver(*inbound);
+                                    pump();
+                                    if (goes_on) read_frames(inbound);
+                                  });
 }
 
-void PeerNet::read_body(const std::shared_ptr<Inbound>& inbound, std::size_t size) {
-  inbound->body.resize(size);
-  asio::async_read(inbound->socket, asio::buffer(inbound->body),
-                   [this, inbound](const error_code& failed, std::size_t) {
-                     if (failed || stopped_) return;
-                     auto message = cluster::decode(inbound->body);
-                     if (!message) {
-                       log_->warn("a peer sent a malformed message peer={}", inbound->from);
-                       return;
-                     }
-                     const auto* hello = std::get_if<cluster::Hello>(&*message);
-                     if (hello != nullptr) greeted(inbound, *hello);
-                     if (inbound->from.empty()) return;  // The first message says who speaks.
-                     auto& late = inbound->late;
-                     if (late.size() >= kLateMax) return;
-                     const Time previous = late.empty() ? 0 : late.back().due;
-                     late.push_back({std::move(*message), faults_.arrival(inbound->from, Way::in,
-                                                                          previous, steady_now())});
-                     deliver(*inbound);
-                     pump();
-                     read_header(inbound);
-                   });
+bool PeerNet::take_frames(const std::shared_ptr<Inbound>& inbound) {
+  constexpr std::size_t kHeaderBytes = 4;
+  std::string_view rest = inbound->unread;
+  while (rest.size() >= kHeaderBytes) {
+    std::size_t size = 0;
+    for (const char byte : rest.substr(0, kHeaderBytes))
+      size = size << 8U | static_cast<unsigned char>(byte);
+    if (size > cluster::kMessageBytesMax) {
+      log_->warn("a peer sent an oversized frame bytes={}", size);
+      return false;
+    }
+    if (rest.size() < kHeaderBytes + size) break;
+    auto message = cluster::decode(rest.substr(kHeaderBytes, size));
+    rest.remove_prefix(kHeaderBytes + size);
+    if (!message) {
+      log_->warn("a peer sent a malformed message peer={}", inbound->from);
+      return false;
+    }
+    if (const auto* hello = std::get_if<cluster::Hello>(&*message)) greeted(inbound, *hello);
+    auto& late = inbound->late;
+    // The first message says who speaks.
+    if (inbound->from.empty() || late.size() >= kLateMax) return false;
+    const Time previous = late.empty() ? 0 : late.back().due;
+    late.push_back(
+        {std::move(*message), faults_.arrival(inbound->from, Way::in, previous, steady_now())});
+  }
+  inbound->unread.erase(0, inbound->unread.size() - rest.size());
+  return true;
 }
 
 void PeerNet::deliver(Inbound& inbound) {

@@ -57,10 +57,12 @@ class PeerNet {
   void connected(const std::shared_ptr<Link>& link);
   void lost(const std::shared_ptr<Link>& link, cluster::LinkState state, bool at_once);
   void write(const std::shared_ptr<Link>& link);
+  void write_rest(const std::shared_ptr<Link>& link, std::size_t taken);
   void watch(const std::shared_ptr<Link>& link);
   void read_magic(const std::shared_ptr<Inbound>& inbound);
-  void read_header(const std::shared_ptr<Inbound>& inbound);
-  void read_body(const std::shared_ptr<Inbound>& inbound, std::size_t size);
+  void read_frames(const std::shared_ptr<Inbound>& inbound);
+  /// False: the connection must end.
+  [[nodiscard]] bool take_frames(const std::shared_ptr<Inbound>& inbound);
   void greeted(const std::shared_ptr<Inbound>& inbound, const cluster::Hello& hello);
   void read_control(const std::shared_ptr<Inbound>& inbound);
   void deliver(Inbound& inbound);

@@ -26,9 +26,9 @@
 namespace faultline::sim::pgwire {
 namespace {
 
-constexpr int kWatchMs = 100;      // How soon a disconnect during a statement is noticed.
-constexpr int kLoginPollMs = 50;   // How often a waiting login checks whether the node is ready.
-constexpr int kSendTimeoutS = 10;  // A client that does not read its result is dropped.
+constexpr int kAcceptAgainMs = 100;  // How soon it tries again without file descriptors.
+constexpr int kLoginPollMs = 50;     // How often a waiting login checks whether the node is ready.
+constexpr int kSendTimeoutS = 10;    // A client that does not read its result is dropped.
 constexpr int kBacklog = 128;
 
 // BackendKeyData's pid carries the node id above 20 random bits, as for small node ids
@@ -182,9 +182,10 @@ class Server::Impl {
         }
       }
       // Only this thread removes clients, so the pointers hold while it polls.
-      const int patience = connections_count() == 0 ? -1 : kWatchMs;
-      const int ready = ::poll(watched.data(), watched.size(), patience);
+      const int ready = ::poll(watched.data(), watched.size(), -1);
       if (ready <= 0) continue;
+      eventfd_t wakes = 0;
+      (void)::eventfd_read(wake_.get(), &wakes);
       for (std::size_t at = 0; at < watched_clients.size(); ++at) {
         if ((watched[at + 2].revents & (POLLRDHUP | POLLHUP | POLLERR)) == 0) continue;
         watched_clients[at]->flags.gone = true;
@@ -211,7 +212,7 @@ class Server::Impl {
     Descriptor made(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC));
     if (made.get() < 0) {
       // Out of file descriptors: waits for a free one.
-      if (errno == EMFILE || errno == ENFILE) (void)::poll(nullptr, 0, kWatchMs);
+      if (errno == EMFILE || errno == ENFILE) (void)::poll(nullptr, 0, kAcceptAgainMs);
       return;
     }
     const int on = 1;
@@ -235,6 +236,7 @@ class Server::Impl {
     started.thread = std::thread([this, &started] {
       serve(started);
       started.finished = true;
+      (void)::eventfd_write(wake_.get(), 1);
     });
   }
 
@@ -270,6 +272,7 @@ class Server::Impl {
       client.descriptor = -1;
       if (hooks_.other_protocol(descriptor)) return;
       client.descriptor = descriptor;
+      (void)::eventfd_write(wake_.get(), 1);
     }
     ConnectionOptions options;
     options.key = client.key;

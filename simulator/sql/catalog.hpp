@@ -94,6 +94,8 @@ struct Context {
   std::optional<Value> first_key = {};
   /// WHERE allows no other range_id; empty: any.
   std::vector<std::string> range_ids = {};
+  /// With `first_key`: WHERE allows no other primary key; empty: it does.
+  Row whole_key = {};
 };
 
 /// What a transaction did to the row with one key. Empty: there is no such row.

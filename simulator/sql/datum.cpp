@@ -236,7 +236,13 @@ std::vector<Value> elements(const Value& array) {
 }
 
 Value json_member(const std::string& document, const std::string& key, bool as_text) {
-  const json parsed = json::parse(std::string_view{document}, nullptr, false);
+  // A statement often takes many members of one document.
+  thread_local std::string last;
+  thread_local json parsed;
+  if (document != last) {
+    parsed = json::parse(std::string_view{document}, nullptr, false);
+    last = document;
+  }
   const auto found = parsed.is_object() ? parsed.find(key) : parsed.end();
   if (found == parsed.end() || (as_text && found->is_null())) return Null{};
   return as_text && found->is_string() ? found->get<std::string>() : found->dump();

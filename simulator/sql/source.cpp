@@ -52,20 +52,33 @@ Located find(const Runtime& runtime, const std::vector<std::string>& path) {
   return located(runtime, path[0], "public", path[1], true);
 }
 
-/// The only value of the table's first key column that `where` allows.
-std::optional<Value> first_key(const TableSchema& schema, const Expr& where) {
-  if (where.kind != ExprKind::binary || schema.primary_key.empty()) return std::nullopt;
+/// The only value of the column that `where` allows.
+std::optional<Value> only_value(const Column& column, const Expr& where) {
+  if (where.kind != ExprKind::binary) return std::nullopt;
   if (where.text == "and") {
-    const auto left = first_key(schema, where.children[0]);
-    return left ? left : first_key(schema, where.children[1]);
+    const auto left = only_value(column, where.children[0]);
+    return left ? left : only_value(column, where.children[1]);
   }
-  const Column& column = schema.columns[schema.primary_key.front()];
   const Expr& name = where.children[0];
   const Expr& value = where.children[1];
   const bool literal = value.kind == ExprKind::string || value.kind == ExprKind::number;
   if (where.text != "=" || name.kind != ExprKind::column || !literal) return std::nullopt;
   if (name.path.back() != column.name) return std::nullopt;
+  if (column.type == Type::int8 && value.text.find('.') != std::string::npos) return std::nullopt;
   return from_text(value.text, column.type);
+}
+
+void limit_keys(const TableSchema& schema, const Expr& where, Context& context) {
+  Row key;
+  for (const std::size_t at : schema.primary_key) {
+    const Column& column = schema.columns[at];
+    auto value = only_value(column, where);
+    if (key.empty()) context.first_key = value;
+    // Equal values of other types may be stored in different ways, as 1.0 and 1.00.
+    if (!value || (column.type != Type::int8 && column.type != Type::text)) return;
+    key.push_back(std::move(*value));
+  }
+  context.whole_key = std::move(key);
 }
 
 /// The numbers of `range_id IN (1, 2)`; none for any other condition.
@@ -95,7 +108,7 @@ Relation table_relation(const Runtime& runtime, const Source& source,
   Located found = locate(runtime, source.path);
   check_unsafe(runtime, found);
   check_virtual_cluster(runtime, found);
-  if (where) found.context.first_key = first_key(found.table->schema(), *where);
+  if (where) limit_keys(found.table->schema(), *where, found.context);
   if (where) found.context.range_ids = range_ids_in(*where);
   return {fields_of(found.table->schema(), source.path.back()), [found] {
             check_patience(found.context);

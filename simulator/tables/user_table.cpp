@@ -187,7 +187,7 @@ static std::optional<TableRecord> parse_table(std::string_view text) {
   }
 }
 
-// Every statement looks at the record of every table, and records seldom change.
+// Every statement looks at the record of its table, and records seldom change.
 std::optional<TableRecord> decode_table(const std::string& text) {
   constexpr std::size_t kRememberedMax = 64;
   thread_local std::map<std::string, std::optional<TableRecord>> parsed;
@@ -252,11 +252,16 @@ Rows UserTable::read(const Context& context) {
   const std::string prefix = context.first_key ? key_prefix({*context.first_key}) : "row";
   const std::string rows_key = record.rows_key();
   std::vector<Row> rows;
+  cluster::KvRequest request;
+  if (context.first_key && !context.whole_key.empty()) {
+    request.keys = {kSplitsKey, rows_key};
+    for (const Value& value : context.whole_key) request.keys.back() += key_part(value);
+  }
   for (const cluster::RangeNumber range : record.ranges(prefix)) {
-    auto found = read_range(engine_, context, range, "");
+    request.range = range;
+    auto found = ask_range(engine_, context, request);
     if (auto* error = std::get_if<SqlError>(&found)) return *error;
-    for (const auto& [key, text] :
-         std::get<std::vector<std::pair<std::string, std::string>>>(found)) {
+    for (const auto& [key, text] : std::get<cluster::KvReply>(found).rows) {
       if (key == kSplitsKey && text != "0" && record.splits.empty() && !record.shares_range) {
         if (auto error = await_split(context, record)) return *error;
         return read(context);

@@ -17,6 +17,16 @@ TEST(Gossip, NothingIsSentBackToItsSender) {
   EXPECT_TRUE(gossip.news_for("n2:26257", kNow).empty());
 }
 
+TEST(Gossip, APeerThatSentTheSameValueIsSparedButNotOneThatSentAnOlderOne) {
+  Gossip gossip;
+  gossip.merge({{"table/104", "t", kNow, 0}}, "n2");
+  gossip.merge({{"table/104", "t", kNow, 0}}, "n3");
+  gossip.merge({{"table/104", "t", kNow - 1, 0}}, "n4");
+
+  EXPECT_TRUE(gossip.news_for("n3", kNow).empty());
+  EXPECT_EQ(gossip.news_for("n4", kNow).size(), 1U);
+}
+
 TEST(Gossip, ADecodedRecordIsReplacedAndExpiresWithItsValue) {
   Gossip gossip;
   gossip.add("store/1", encode_store({1, 1, 5, 0}), kNow);

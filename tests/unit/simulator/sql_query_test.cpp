@@ -131,6 +131,17 @@ TEST_F(SqlTest, DeepNestingIsRefused) {
   EXPECT_EQ(ask("SELECT '" + std::string(100000, '[') + "'::JSONB").substr(0, 11), "ERROR 22P02");
 }
 
+TEST_F(SqlTest, ATableLearnsTheOnlyKeyThatWhereAllows) {
+  const auto key_for = [&](const std::string& where) {
+    (void)ask("SELECT v FROM kv WHERE " + where);
+    return catalog.table("app", "public", "kv").contexts.back().whole_key;
+  };
+  EXPECT_TRUE(key_for("v = 'a' AND k = 2") == Row{std::int64_t{2}});
+  for (const char* where : {"k = 1 OR k = 2", "k > 1", "k = 1.5", "v = 'a'"}) {
+    EXPECT_TRUE(key_for(where).empty()) << where;
+  }
+}
+
 TEST_F(SqlTest, TablesLearnWhichDatabaseTheStatementNames) {
   FakeTable& nodes = catalog.table("", "crdb_internal", "gossip_nodes");
   (void)ask("SELECT 1 FROM crdb_internal.gossip_nodes");
