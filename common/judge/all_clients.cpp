@@ -17,7 +17,7 @@ std::vector<ClientSide> client_sides(const Sides& sides, const ClusterSnapshot& 
     const bool is_place = subject.is_one && nodes.size() > 1;
     const bool majority = is_majority(nodes, snapshot);
     const std::string unnamed = majority ? "in the majority" : "on " + subject.name;
-    all.push_back({nodes, is_place ? "in " + subject.name : unnamed, majority});
+    all.push_back({nodes, is_place ? "in " + subject.name : unnamed});
   }
   return all;
 }

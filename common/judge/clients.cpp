@@ -104,15 +104,14 @@ std::optional<double> share_of_sides(const LoadRow& row, const Baseline& before,
     LoadRow own{row.source, row.from, row.at, {}, {}};
     for (const auto& [id, serving, load] : row.nodes) {
       if (std::ranges::count(side.nodes, id) == 0) continue;
-      own.nodes.push_back({id, serving || !side.majority, load});
+      // Ready or not: nodes of the majority, too, lose their liveness for some seconds.
+      own.nodes.push_back({id, true, load});
     }
     const auto share = share_out(own, before, nodes);
-    for (const auto& node : own.nodes) {
-      if (!nodes.at(node.node_id).counted) continue;
-      is_known = is_known && share.has_value();
-      failed += share.value_or(0);
-      ++counted;
-    }
+    const auto weight = static_cast<double>(own.nodes.size());
+    is_known = is_known && (share || own.nodes.empty());
+    failed += weight * share.value_or(0);
+    counted += weight;
   }
   return is_known && counted > 0 ? std::optional{round_to(failed / counted, 3)} : std::nullopt;
 }

@@ -33,7 +33,6 @@ struct NodeLoad {
 struct ClientSide {
   std::vector<NodeId> nodes;
   std::string where;  ///< As in `SideAffected`.
-  bool majority = false;
 };
 /// What clients did during one period.
 struct LoadRow {

@@ -1146,7 +1146,10 @@ export interface Incident {
    * null also while no read has been checked.
    */
   stale_reads?: number | null;
-  all_clients?: AllClients;
+  /**
+   * Missing or null: there was no partition.
+   */
+  all_clients?: AllClients | null;
   /**
    * The probe's acknowledged writes; null until all of them have been read back.
    */

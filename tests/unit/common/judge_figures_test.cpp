@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/wire/snapshot_diff.hpp"
 #include "tests/unit/common/judged.hpp"
 
 namespace faultline::judge {
@@ -54,6 +55,7 @@ class RegionCutOff : public ::testing::Test {
 TEST_F(RegionCutOff, TheShareIsThatOfAllClientsAndSaysWhereTheyFail) {
   EXPECT_EQ(at(5).all_clients, (AllClientsNow{0.6, "on every side"}));
   script.nodes[3].rate = script.nodes[3].errors = 3;  // Writes that hang end in bursts.
+  script.nodes[1].more["serving"] = false;
   const auto now = snapshot_at(8);
   EXPECT_EQ(now.judgement.all_clients, (AllClientsNow{0.4, "all in region us"}));
   EXPECT_EQ(now.judgement.clients.failed_share, 0) << "behind a load balancer";
@@ -155,6 +157,14 @@ TEST(FiguresOfClients, AHeadlineThatIsHeldBesideBetterFiguresSaysSo) {
   const auto held = judged(script.run(2).text).back().judgement.headline;
   EXPECT_EQ(held.code, HeadlineCode::clients_fail);
   EXPECT_THAT(held.text, ::testing::StartsWith("That was a moment ago."));
+}
+
+TEST(FiguresOfClients, ADeltaDoesNotLeaveTheSidesToTheNextIncident) {
+  const auto before = nlohmann::json::parse(
+      R"({"nodes":[],"judgement":{"incident":{"id":"f-1","all_clients":{"affected_ms":1}}}})");
+  const auto after = nlohmann::json::parse(R"({"nodes":[],"judgement":{"incident":{"id":"f-2"}}})");
+  auto held = wire::apply_delta(before, wire::diff_snapshots(before, after));
+  EXPECT_TRUE(held["judgement"]["incident"]["all_clients"].is_null());
 }
 
 TEST(HealthyCluster, TheHeadlineSaysWhatIsKnownOfIt) {
