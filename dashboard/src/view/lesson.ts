@@ -100,7 +100,7 @@ function cutOff({ table, tables, writes, hit }: Seen): Page {
   const small = writes.find(({ side }) => side?.majority === false);
   const next = { button: 'Next: heal the network', action: { does: 'heal' } } as const;
   if (large?.outcome === 'unsure' && large.side?.state === 'serves' && small?.outcome === 'waits') {
-    const text = `The clients of the larger side (${large.side.name}) write again, and those of the other side cannot. The quorum of ${table.short} is still being checked.`;
+    const text = `The clients of the larger side (${large.side.name}) can write, and those of the other side cannot. The quorum of ${table.short} is still being checked.`;
     return { text, watch: 'the clients on each side of the fault line.', ...next };
   }
   if (!large?.side || !small?.side || large.outcome === 'unsure') {
