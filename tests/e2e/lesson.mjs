@@ -99,7 +99,8 @@ async function twoDown(page, stage, clients) {
 
 async function cutOff(page, clients) {
   const pattern = /\(region eu\) has 2 of the 3 copies of \w+ and goes on\. .*region us.* refuses/;
-  const isSettled = ({ point, sides, star }) => star && /of [\d,]+ checked/.test(point) && !/fail/.test(sides[0]);
+  const isSettled = ({ point, sides, star }) =>
+    star && /of [\d,]+ checked/.test(point) && !/fail/.test(sides[0]);
   const shown = await agreed(page, pattern, isSettled);
   await page.untilHeadline(/^Region us is cut off: only region eu can write/, kStepMs);
   assert.match(shown.counts[0], /2 of 3 replicas answer: committed/);
