@@ -70,14 +70,16 @@ std::int64_t forecast_of(const std::vector<FaultRecord>& records) {
 }  // namespace
 
 void Vigil::step() {
-  const auto records = ledger_.records_since(clock_.now().wall - kComingBack);
+  const auto since = clock_.now().wall - kComingBack;
+  const auto records = ledger_.records_since(since);
   if (std::ranges::none_of(records, needs_a_look)) {
     blind_ = false;
     next_report_.clear();
     return;
   }
   const auto state = exporter_.state();
-  if (mode_ == GuardMode::enforce) protect(records, state);
+  // A fault may have begun while the exporter answered. Its node has not died by itself.
+  if (mode_ == GuardMode::enforce) protect(ledger_.records_since(since), state);
   note_outcomes(records, state);
 }
 

@@ -14,6 +14,7 @@ class FakeExporter final : public Exporter {
  public:
   [[nodiscard]] Result<ClusterState> state() override {
     looks += 1;
+    if (during_next_look) std::exchange(during_next_look, nullptr)();
     return state_answer;
   }
   [[nodiscard]] Result<Impact> impact(const ImpactQuestion& question, bool /*patient*/) override {
@@ -59,6 +60,7 @@ class FakeExporter final : public Exporter {
     return state;
   }
 
+  std::function<void()> during_next_look;
   Result<ClusterState> state_answer = calm();
   Result<FaultFigures> figures_answer = FaultFigures{0, 39, milliseconds{0}, false};
   Result<Impact> impact_answer = harmless();

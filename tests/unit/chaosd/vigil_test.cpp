@@ -144,6 +144,18 @@ TEST_F(VigilTest, AnAcceptedFaultIsNotUndone) {
   EXPECT_EQ(life->fault(id).state, FaultState::active);
 }
 
+TEST_F(VigilTest, AFaultThatBeginsWhileTheExporterAnswersIsNoDeath) {
+  const auto first = inject(FaultKind::pause, "n2");
+  exporter.impact_answer = FakeExporter::losing_quorum();
+  exporter.during_next_look = [&] {
+    inject(FaultKind::kill, "n3", hash_of(FaultKind::kill, "n3"));
+    life->watch.step();
+  };
+  look();
+  EXPECT_EQ(world.at("n3").state, ContainerState::exited);
+  EXPECT_EQ(life->fault(first).state, FaultState::active);
+}
+
 TEST_F(VigilTest, ATargetOfAnotherFaultDoesNotCountAsDead) {
   const auto first = inject(FaultKind::pause, "n2");
   exporter.impact_answer = FakeExporter::losing_quorum();
