@@ -96,7 +96,7 @@ void Phases::add(const Sample& sample) {
   trust_.add(sample.at, suspect || (trust_.wrong_at && !away_.empty()), true);
 }
 
-/// A single bad second does not undo a recovery, unless a fault has just begun.
+/// A single bad second is nothing to recover from, unless a fault has just begun.
 void Phases::add(const ClientRow& row, const Incident& incident) {
   constexpr milliseconds kOnePeriodMax{1'500};
   constexpr milliseconds kFaultShowsWithin{5'000};
@@ -107,7 +107,7 @@ void Phases::add(const ClientRow& row, const Incident& incident) {
   const bool follows_fault = std::ranges::any_of(incident.faults, [&](const FaultView& fault) {
     return fault.created_at < row.at && row.from - fault.created_at < kFaultShowsWithin;
   });
-  if (clients_.wrong_at && !follows_fault && row.at - *failing_since_ < kOnePeriodMax) return;
+  if (!follows_fault && row.at - *failing_since_ < kOnePeriodMax) return;
   clients_.add(row.from, true, false);
   clients_.wrong_at = row.at;
 }
@@ -139,6 +139,7 @@ RecoveryPhase Phases::clients_back(const report::Report& report, const Effect& e
                          "when " + client_words(report.clients.source) + " stopped failing");
   if (!report.clients.failed_share) return as_not_seen(phase, "clients were not measured");
   if (report.clients.all) phase.meaning += " on every side";
+  if (failing_since_) phase.text = "only single seconds had failures";
   Condition all = clients_;
   if (effect.without_quorum_max > 0) {
     phase.meaning += " and every range had quorum";

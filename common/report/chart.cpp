@@ -60,14 +60,17 @@ struct Bar {
   int lane = 0;
 };
 
-/// Each in the first lane that is free.
+/// Each in a lane of its own, where its label has room; of many, in the first lane that is free.
 std::vector<Bar> bars_of(const Report& report) {
+  constexpr std::size_t kOwnLanesMax = 16;
+  const bool share_lanes = report.faults.size() > kOwnLanesMax;
   std::vector<Bar> bars;
   std::vector<WallTime> busy_until;
   for (const auto& fault : report.faults) {
     const WallTime end = fault.ended_at.value_or(report.to);
-    auto lane = std::find_if(busy_until.begin(), busy_until.end(),
-                             [&](WallTime until) { return until < fault.started_at; });
+    auto lane = std::find_if(busy_until.begin(), busy_until.end(), [&](WallTime until) {
+      return share_lanes && until < fault.started_at;
+    });
     if (lane == busy_until.end()) lane = busy_until.insert(lane, end);
     *lane = end;
     bars.push_back({&fault, end, static_cast<int>(lane - busy_until.begin())});

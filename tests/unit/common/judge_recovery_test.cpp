@@ -116,6 +116,14 @@ TEST_F(LoseOneNode, MissingReplicasAreToldAgainWhenAnotherNodeIsGone) {
   EXPECT_EQ(make_report(script.run(11).text)->story.back().sentence, "55 ranges miss a replica");
 }
 
+TEST_F(LoseOneNode, OneBadSecondLongAfterAHarmlessFaultIsNoRecovery) {
+  script.run(0).fault("f-1", "stop", 2, 0, 30);
+  script.run(9);
+  writes_fail(1, 10);
+  EXPECT_THAT(make_report(script.run(14).text)->phases.value().at(1).text,
+              StartsWith("only single seconds had failures"));
+}
+
 TEST_F(LoseOneNode, ClientsAreNotBackWhileRangesHaveNoQuorum) {
   kill();
   lose_n1(paused);
