@@ -134,6 +134,7 @@ void Node::on(const std::string& from, const JoinRequest& message) {
   next.op = KvOp::increment;
   next.keys = {"generator/node", "generator/store"};
   next.amount = 1;
+  next.prefix = key + "/";  // Or each repetition would use up an id.
   router_.call(
       next,
       [this, key, from](const KvReply* reply) {

@@ -153,14 +153,19 @@ void Replica::serve_write(const KvRequest& request) {
   propose(std::move(proposal));
 }
 
+// With a prefix, the results are also stored under it, and a repeated request gets them again.
 void Replica::serve_increment(const KvRequest& request) {
   Proposal proposal;
   proposal.reply = KvReply{};
   for (const std::string& key : request.keys) {
-    const auto it = copy_.state.rows.find(key);
+    const Rows& rows = copy_.state.rows;
+    const std::string result_key = request.prefix + key;
+    const bool is_repeated = result_key != key && rows.contains(result_key);
+    const auto it = rows.find(is_repeated ? result_key : key);
     const std::int64_t value =
-        (it == copy_.state.rows.end() ? 0 : to_number(it->second)) + request.amount;
-    proposal.change.puts.emplace_back(key, std::to_string(value));
+        (it == rows.end() ? 0 : to_number(it->second)) + (is_repeated ? 0 : request.amount);
+    if (!is_repeated) proposal.change.puts.emplace_back(key, std::to_string(value));
+    if (result_key != key) proposal.change.puts.emplace_back(result_key, std::to_string(value));
     proposal.reply->rows.emplace_back(key, std::to_string(value));
     if (key == request.keys.front()) proposal.reply->number = value;
   }

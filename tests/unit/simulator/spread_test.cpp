@@ -50,6 +50,18 @@ TEST(Replication, AWriteIsAnsweredAlsoWhenAReadWaitsForIt) {
   EXPECT_TRUE(is_answered);
 }
 
+TEST(Replication, ARepeatedRequestToJoinUsesUpNoNodeId) {
+  SmallCluster cluster(3);
+  cluster.run(5);
+  for (const int member : {1, 2}) {
+    cluster.node(member).receive("n9", JoinRequest{"n9", "token"}, cluster.now());
+  }
+  cluster.run(3);
+  cluster.start(5);
+  cluster.run(5);
+  EXPECT_EQ(cluster.node(5).self(), 5);
+}
+
 TEST(Scatter, RangesThatOneNodeCreatedGetTheirReplicasAndLeasesOnAllNodes) {
   SmallCluster cluster(5, 77, Release::v25_4);
   cluster.run(5);
