@@ -146,6 +146,11 @@ Result<RestartSummary> restart_nodes(Session& session, ClusterSource& cluster,
   Terminal terminal{session, interrupt};
   RestartTracker tracker{*commands, before, flags.version};
   tracker.see(*state, terminal.now());
+  if (*exporter == nullptr) {
+    terminal.say(
+        "There is no exporter that answers for this cluster, so reservations are neither made nor "
+        "seen. Stop no other node meanwhile, or give --exporter.");
+  }
   if (!flags.is_dry) {
     const auto listing =
         restart_commands_text(with_hidden_secrets(tracker.chosen()), session.paint());
@@ -157,8 +162,6 @@ Result<RestartSummary> restart_nodes(Session& session, ClusterSource& cluster,
                     : "nothing was restarted, because there is no terminal to ask on; add --yes"};
     }
     terminal.say("If this is interrupted, repeat the command with --started-before " + before_text);
-    if (*exporter == nullptr)
-      terminal.say("There is no exporter, so nothing is reserved: stop no other node meanwhile.");
   }
   RollingRestart restart{cluster, *exporter, terminal, std::move(tracker), options};
   auto summary = flags.is_dry ? restart.dry_run() : restart.run();

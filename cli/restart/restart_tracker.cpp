@@ -38,6 +38,8 @@ void RestartTracker::see(const ClusterSnapshot& snapshot, SteadyTime now) {
 
     if (shown.stage == RestartStage::restarting || shown.stage == RestartStage::catching_up) {
       node.has_new_start = node.has_new_start || has_started;
+      if (has_started && node.has_settled)
+        fail(node_name(view.id) + " started once more while it caught up; see whether it crashed");
     } else {
       check_bystander(node, has_started);
     }
@@ -80,6 +82,9 @@ void RestartTracker::follow_restart(Node& node, const CatchUp& catch_up, SteadyT
     node.stage_since = now;
   }
   if (shown.stage != RestartStage::catching_up || node.command_runs) return;
+  // A command may restart its node twice, and gossip shows the second start a little later.
+  constexpr milliseconds kStartIsSeenWithin{5'000};
+  node.has_settled = node.command_ended && now - *node.command_ended >= kStartIsSeenWithin;
   if (!has_version(node)) {
     fail(name + " came back with version " + shown.version + " instead of " + version_);
   } else if (!catch_up.is_awaited()) {
@@ -111,6 +116,7 @@ void RestartTracker::end_command(NodeId id, const std::string& failure, std::str
                                  SteadyTime now, milliseconds patience) {
   auto& node = nodes_.at(id);
   node.command_runs = false;
+  node.command_ended = now;
   node.shown.output = std::move(output);
   node.must_react_by = now + patience;
   if (!failure.empty()) fail("the command for " + node_name(id) + " " + failure);

@@ -43,6 +43,8 @@ class RestartTracker {
     bool must_stay_up = false;
     bool has_new_start = false;  ///< Since its command began.
     bool command_runs = false;
+    bool has_settled = false;  ///< Its new process served some seconds after its command had ended.
+    std::optional<SteadyTime> command_ended = {};
     std::optional<WallTime> started_at = {};
     SteadyTime stage_since = {};  ///< While it is restarting: when its old process last served.
     std::optional<SteadyTime> must_react_by = {};

@@ -60,11 +60,17 @@ RestartSummary RollingRestart::run() {
     }
     release();
     if (obstacle) return summary(*obstacle);
-    if (batch_.empty()) {
-      return summary({counted(std::ssize(tracker_.chosen()), "node") + " restarted and caught up",
-                      RestartResult::done});
-    }
+    if (batch_.empty()) return summary(all_done());
   }
+}
+
+RollingRestart::Obstacle RollingRestart::all_done() const {
+  return {
+      counted(std::ssize(tracker_.chosen()), "node") +
+          (catch_up_.state == CatchUpState::caught_up ? " restarted and caught up"
+                                                      : " restarted, but the Raft metrics do not "
+                                                        "confirm that every replica has caught up"),
+      RestartResult::done};
 }
 
 RestartSummary RollingRestart::dry_run() {
@@ -77,6 +83,10 @@ RestartSummary RollingRestart::dry_run() {
         planned_, [&](const auto& each) { return std::ranges::count(each, node.node_id) > 0; });
     if (batch != planned_.end()) {
       node.batch = batch - planned_.begin() + 1;
+    } else if (takes_over_) {
+      found.reason =
+          "nothing was restarted; the reserved nodes come first, and the others are planned after "
+          "them";
     } else if (!obstacle && node.stage == RestartStage::not_restarted) {
       found.result = RestartResult::failed;
       found.reason = "the nodes without a batch would be left out";
@@ -105,8 +115,8 @@ RollingRestart::Step RollingRestart::look() {
   cluster_state_ = state ? state->verdict.sentence : "not known, because " + state.error().message;
   if (state) {
     tracker_.see(*state, host_.now());
-    catching_up_ = state->healing.catch_up.sentence;
-    if (!catching_up_.empty()) cluster_state_ += "; " + catching_up_;
+    catch_up_ = state->healing.catch_up;
+    if (!catch_up_.sentence.empty()) cluster_state_ += "; " + catch_up_.sentence;
   }
   if (host_.interrupts() > 0)
     return Obstacle{"it was interrupted", RestartResult::interrupted, true};
@@ -129,6 +139,7 @@ RollingRestart::Step RollingRestart::choose_batch() {
 
 RollingRestart::Step RollingRestart::plan_batch() {
   planned_.clear();
+  takes_over_ = false;
   auto candidates = tracker_.candidates();
   std::vector<Reservation> reservations;
   if (exporter_ != nullptr) {
@@ -142,6 +153,7 @@ RollingRestart::Step RollingRestart::plan_batch() {
     if (options_.resumes && held.holder == options_.holder && !nodes.empty()) {
       nodes.resize(std::min(nodes.size(), options_.max_parallel));
       planned_ = {nodes};
+      takes_over_ = true;
       return std::nullopt;
     }
     for (const auto id : nodes) std::erase(candidates, id);
@@ -238,8 +250,8 @@ RollingRestart::Step RollingRestart::see_batch_back() {
   }
   const auto behind = tracker_.in_stage(RestartStage::catching_up);
   if (behind.empty()) return std::nullopt;
-  return Obstacle{catching_up_.empty() ? nodes_with_verb(behind, "is", "are") + " not ready"
-                                       : catching_up_};
+  return Obstacle{catch_up_.sentence.empty() ? nodes_with_verb(behind, "is", "are") + " not ready"
+                                             : catch_up_.sentence};
 }
 
 void RollingRestart::release() {

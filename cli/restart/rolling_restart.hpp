@@ -60,6 +60,7 @@ class RollingRestart {
   Step plan_batch();
   Step get_yes();
   Step see_batch_back();
+  [[nodiscard]] Obstacle all_done() const;
   void run_commands();
   void release();
   void report(const std::string& news);
@@ -72,13 +73,14 @@ class RollingRestart {
   RestartOptions options_;
   SteadyTime began_ = host_.now();
   std::string cluster_state_;
-  std::string catching_up_;
+  CatchUp catch_up_;
   std::vector<NodeId> batch_;
   std::vector<std::vector<NodeId>> planned_;  ///< The batches that are left, the current one first.
   std::optional<SteadyTime> first_batch_at_;
   std::optional<SteadyTime> expected_end_;
   std::string reservation_;
   bool has_reserved_ = false;
+  bool takes_over_ = false;         ///< The plan is only what an interrupted run has reserved.
   bool may_still_restart_ = false;  ///< A command was cut short, and may go on at the other end.
   std::string said_;
   SteadyTime said_at_;

@@ -88,6 +88,34 @@ TEST_F(RollingRestartTest, StopsWhenARestartedNodeDiesLater) {
   EXPECT_THAT(run().reason, HasSubstr("n1 went down"));
 }
 
+TEST_F(RollingRestartTest, StopsWhenTheNodeCrashesWhileItCatchesUp) {
+  after(15, [this] { start_again(1); });
+  expect_stop_after_n1("n1 started once more while it caught up");
+}
+
+TEST_F(RollingRestartTest, ACommandMayRestartItsNodeTwice) {
+  command_failure.reset();
+  after(12, [this] { command_failure = ""; });
+  after(14, [this] { start_again(1); });
+  EXPECT_EQ(run().reason, "6 nodes restarted and caught up");
+}
+
+TEST_F(RollingRestartTest, DoesNotSayThatNodesCaughtUpWithoutTheRaftMetrics) {
+  command = [this](int id) { start_again(id); };
+  const auto summary = run();
+  EXPECT_EQ(summary.result, RestartResult::done);
+  EXPECT_THAT(summary.reason, HasSubstr("the Raft metrics do not confirm"));
+}
+
+TEST_F(RollingRestartTest, ADryRunBeginsWithItsOwnReservationAndLeavesNoNodeOut) {
+  ASSERT_TRUE(reserve({{NodeId{5}}, 1h, "me"}));
+  options.resumes = true;
+  const RestartTracker tracker{commands_for({"{id}"}, all_nodes).value(), before, ""};
+  const auto summary = RollingRestart{*this, this, *this, tracker, options}.dry_run();
+  EXPECT_EQ(summary.result, RestartResult::planned);
+  EXPECT_EQ(summary.nodes.at(4).batch, 1);
+}
+
 TEST_F(RollingRestartTest, StopsWhenTheNodeStaysAway) {
   command = [this](int id) { node(id).up = false; };
   expect_stop_after_n1("n1 has not come back");
