@@ -980,7 +980,7 @@ components:
         duration_s:
           type: integer
           minimum: 1
-          description: The fault is reverted after this time; at most max_duration_s of the capabilities. For a restart, the node must run again by then.
+          description: The fault is reverted after this time, which chaosd's --fault.max-duration limits. For a restart, the node must run again by then.
         grace_s:
           type: [integer, "null"]
           minimum: 0
@@ -1122,8 +1122,8 @@ components:
         Targets that match all given criteria. At least one of names, node_ids, labels, locality and role is required. No match is an
         error. The same seed selects the same of these targets.
       properties:
-        names: {type: [array, "null"], minItems: 1, maxItems: 256, items: {type: string, minLength: 1}}
-        node_ids: {type: [array, "null"], minItems: 1, maxItems: 256, items: {type: integer}}
+        names: {type: [array, "null"], minItems: 1, maxItems: 256, items: {type: string, minLength: 1}, description: The names of the targets.}
+        node_ids: {type: [array, "null"], minItems: 1, maxItems: 256, items: {type: integer}, description: CockroachDB's node ids.}
         labels: {type: [object, "null"], minProperties: 1, additionalProperties: {type: string}, description: "Labels of the container with their exact values."}
         locality:
           description: "Locality tiers that the node must have, as a list or separated by commas."
@@ -1137,7 +1137,7 @@ components:
           description: |
             most_leases: the match with the most leases. gateway: the node that the exporter currently reads from. leaseholder: nodes
             with leases of `table`; mode one selects the one with the most, then the lowest node id. If the exporter does not know, the
-            response is 409.
+            fault is refused (409).
         table:
           type: [string, "null"]
           minLength: 3
@@ -1146,7 +1146,7 @@ components:
         mode: {type: string, enum: [one, all, random, percent], description: "Except for `all`, only running targets are selected."}
         count: {type: [integer, "null"], minimum: 1, description: For mode random.}
         percent: {type: [integer, "null"], minimum: 1, maximum: 100, description: "For mode percent, rounded up."}
-        seed: {type: [integer, "null"], minimum: 0}
+        seed: {type: [integer, "null"], minimum: 0, description: The same seed repeats a random choice.}
     Injected:
       type: object
       required: [faults, plan_hash]

@@ -277,7 +277,7 @@ export interface FaultRequest {
   node_id?: number | null;
   select?: Selector | null;
   /**
-   * The fault is reverted after this time; at most max_duration_s of the capabilities. For a restart, the node must run again by then.
+   * The fault is reverted after this time, which chaosd's --fault.max-duration limits. For a restart, the node must run again by then.
    */
   duration_s: number;
   /**
@@ -356,11 +356,15 @@ export interface FaultRequest {
  */
 export interface Selector {
   /**
+   * The names of the targets.
+   *
    * @minItems 1
    * @maxItems 256
    */
   names?: string[] | null;
   /**
+   * CockroachDB's node ids.
+   *
    * @minItems 1
    * @maxItems 256
    */
@@ -378,7 +382,7 @@ export interface Selector {
   /**
    * most_leases: the match with the most leases. gateway: the node that the exporter currently reads from. leaseholder: nodes
    * with leases of `table`; mode one selects the one with the most, then the lowest node id. If the exporter does not know, the
-   * response is 409.
+   * fault is refused (409).
    *
    */
   role?: 'most_leases' | 'gateway' | 'leaseholder' | null;
@@ -398,6 +402,9 @@ export interface Selector {
    * For mode percent, rounded up.
    */
   percent?: number | null;
+  /**
+   * The same seed repeats a random choice.
+   */
   seed?: number | null;
 }
 /**
