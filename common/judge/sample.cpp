@@ -150,6 +150,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
     sample.not_live += is_not_live(node) ? 1 : 0;
     sample.has_stray = sample.has_stray || is_stray(node, snapshot);
     const auto& status = node.status;
+    if (is_not_live(node) && !is_live(node)) sample.out_of_service[node.id] = status.code;
     if (status.gone && status.code != NodeCode::decommissioned) sample.gone[node.id] = status.code;
     if (!status.gone && !status.unsure) sample.up.push_back(node.id);
   }
