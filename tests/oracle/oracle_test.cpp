@@ -12,6 +12,7 @@
 
 #include "common/base/number.hpp"
 #include "tests/oracle/asking.hpp"
+#include "tests/oracle/headline_check.hpp"
 #include "tests/oracle/operator.hpp"
 #include "tests/oracle/run_checks.hpp"
 
@@ -67,10 +68,12 @@ Findings play(const History& history) {
     if (!history.expect) return !std::ranges::all_of(askings, &Asking::is_over);
     return !run && stage.now() < last + kRunEndsWithin;
   };
+  HeadlineCheck headlines;
   while (goes_on()) {
     stage.advance();
     for (auto& each : askings) each.ask();
     stage.observe();
+    headlines.look(stage, findings);
     for (auto& each : askings) each.listen(findings);
     for (auto& each : operators) each.act(findings);
     if (history.expect) run = closed_report(stage);
@@ -110,6 +113,10 @@ std::vector<std::string> must_occur() {
   for (const std::string name :
        {"ranges_without_quorum", "writes_lost", "clients_back_within_s", "healed_within_s"}) {
     all.push_back(name + " broken");
+  }
+  for (const std::string name : {"lost_with_one", "at_risk", "without_quorum", "tables_lost",
+                                 "tables", "replicas_min", "nodes_to_spare", "writes_lost"}) {
+    all.push_back("headline with " + name);
   }
   return all;
 }
@@ -168,6 +175,22 @@ TEST(Oracle, ANodeThatIsCutOffMayStopAndNoOtherMay) {
     EXPECT_EQ(findings.broken, std::vector<std::string>{}) << host;
     EXPECT_EQ(findings.counts["can-i yes"], 2) << host;
   }
+}
+
+TEST(Oracle, AFalseOrUnknownNumberInAHeadlineIsFound) {
+  const History history;
+  Stage stage{history};
+  stage.advance();
+  const auto found_in = [&](const std::string& said) {
+    Findings findings;
+    HeadlineCheck headlines;
+    headlines.look(stage, findings);
+    headlines.check(said, stage, findings);
+    return findings.broken.size();
+  };
+  EXPECT_EQ(found_in("Any one node can fail. Each of its 5 tables has 3 replicas."), 0U);
+  EXPECT_EQ(found_in("Any two nodes can fail. Each of its 1,005 tables has 3 replicas."), 2U);
+  EXPECT_EQ(found_in("It has run for 3 days."), 1U);
 }
 
 /// Each was found among 10,000.

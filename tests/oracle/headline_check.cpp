@@ -1,0 +1,150 @@
+#include "tests/oracle/headline_check.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+
+#include "common/base/text.hpp"
+
+namespace faultline::oracle {
+
+namespace {
+
+/// In lower case, with # for each number. Of those that fit, the first decides.
+struct Phrase {
+  std::string_view words;
+  std::vector<Quantity> numbers;
+};
+
+const std::vector<Phrase>& known_phrases() {
+  using enum Quantity;
+  static const std::vector<Phrase> kAll{
+      {"n#", {node_id}},
+      {"any # node", {nodes_to_spare}},
+      {"can lose # more node", {nodes_to_spare}},
+      {"# nodes in # zones run", {nodes, zones}},
+      {"# nodes run", {nodes}},
+      {"# node runs", {nodes}},
+      {"gauges take # s", {gauge_interval}},
+      {"its # tables", {tables}},
+      {"has # to # replicas", {replicas_min, replicas_max}},
+      {"has # replica", {replicas_min}},
+      {"quorum from at most # range", {lost_with_one}},
+      {"quorum from # range", {lost_with_one}},
+      {"(# are at risk)", {at_risk}},
+      {"# range under-replicated", {underreplicated}},
+      {"# ranges under-replicated", {underreplicated}},
+      {"report # range", {gauge_unavailable}},
+      {"reports # range", {gauge_unavailable}},
+      {"# range without quorum, as the nodes report", {gauge_unavailable}},
+      {"# ranges without quorum, as the nodes report", {gauge_unavailable}},
+      {"at least # range seems", {suspected}},
+      {"at least # range is suspected", {suspected}},
+      {"at least # range", {without_quorum_least}},
+      {"# range has no quorum", {without_quorum}},
+      {"# ranges have no quorum", {without_quorum}},
+      {"# range without quorum", {without_quorum}},
+      {"# ranges without quorum", {without_quorum}},
+      {"# tables are unavailable", {tables_lost}},
+      {"and # more pairs", {pairs_unnamed}},
+      {"and # more.", {tables_lost_unnamed}},
+      {"of # node", {nodes}},
+      {"# of # nodes may be up", {nodes_in_doubt}},
+      {"# of # node may be up", {nodes_in_doubt}},
+      {"# more may be", {nodes_in_doubt}},
+      {"# of # nodes answer", {nodes_answering}},
+      {"# of # node answer", {nodes_answering}},
+      {"settling: # of # node", {nodes_up_least}},
+      {"# of # node", {nodes_up}},
+      {"(# accept", {nodes_silent}},
+      {"store #", {missing_store}},
+      {"# acknowledged write", {writes_lost}},
+      {"step # of #", {step, step}},
+      {"# replica waits for", {gauge_snapshots}},
+      {"# replicas wait for", {gauge_snapshots}},
+      {"snapshot (down from #)", {gauge_snapshots}},
+      {"# replica takes no", {gauge_stalled}},
+      {"# replicas take no", {gauge_stalled}},
+      {"# raft log entr", {gauge_entries}},
+      {"outstanding (down from #)", {gauge_entries}}};
+  return kAll;
+}
+
+/// Takes a number off the front of `rest`. A word counts only at `word_start`.
+std::optional<std::int64_t> take_number(std::string_view& rest, bool word_start) {
+  constexpr std::array<std::string_view, 10> kWords{"zero", "one", "two",   "three", "four",
+                                                    "five", "six", "seven", "eight", "nine"};
+  const auto is_digit = [&](std::size_t at) {
+    return at < rest.size() && rest[at] >= '0' && rest[at] <= '9';
+  };
+  std::optional<std::int64_t> number;
+  for (; is_digit(0) || (number && rest.starts_with(',') && is_digit(1)); rest.remove_prefix(1)) {
+    if (is_digit(0)) number = (10 * number.value_or(0)) + (rest[0] - '0');
+  }
+  // That one is a condition, not a count.
+  if (number || !word_start || rest.starts_with("one more node lost")) return number;
+  const auto* word = std::ranges::find(kWords, rest.substr(0, rest.find_first_of(" .,;:")));
+  if (word == kWords.end()) return std::nullopt;
+  rest.remove_prefix(word->size());
+  return word - kWords.begin();
+}
+
+std::vector<Claim> claims_in(const std::string& said) {
+  const std::string text = lower(said);
+  std::string shape;
+  std::vector<Claim> claims;
+  for (std::string_view rest = text; !rest.empty();) {
+    if (const auto number = take_number(rest, shape.empty() || shape.back() == ' ')) {
+      claims.push_back({*number});
+      shape += '#';
+    } else {
+      shape += rest.front() == '#' ? '?' : rest.front();
+      rest.remove_prefix(1);
+    }
+  }
+  for (const auto& [words, numbers] : known_phrases()) {
+    for (auto at = shape.find(words); at != std::string::npos; at = shape.find(words, at + 1)) {
+      auto claim = claims.begin() + std::ranges::count(shape.substr(0, at), '#');
+      for (const auto quantity : numbers) {
+        claim->quantity = claim->quantity.value_or(quantity);
+        ++claim;
+      }
+    }
+  }
+  return claims;
+}
+
+}  // namespace
+
+void HeadlineCheck::look(const Stage& stage, Findings& findings) {
+  truth_.look(stage);
+  for (; checked_ < stage.published().size(); ++checked_) {
+    const auto& headline = stage.published()[checked_].snapshot->judgement.headline;
+    check(headline.title + ". " + headline.text, stage, findings);
+  }
+}
+
+void HeadlineCheck::check(const std::string& said, const Stage& stage, Findings& findings) {
+  if (said != said_) {
+    said_ = said;
+    claims_ = claims_in(said);
+    for (const auto& [value, quantity] : claims_) {
+      if (quantity) ++findings.counts["headline with " + std::string{to_string(*quantity)}];
+    }
+  }
+  // A wrong one is reported once.
+  std::erase_if(claims_, [&](const Claim& claim) {
+    std::string why = "the oracle does not know what it counts";
+    if (claim.quantity) {
+      const auto values = truth_.values_of(*claim.quantity, claim.value, stage);
+      if (values.contains(claim.value)) return false;
+      why = "true of " + std::string{to_string(*claim.quantity)} + " is:";
+      for (const auto value : values) why += " " + std::to_string(value);
+    }
+    findings.broken.push_back("false number " + std::to_string(claim.value) + " at " +
+                              time_text(stage.now()) + " in \"" + said + "\"; " + why);
+    return true;
+  });
+}
+
+}  // namespace faultline::oracle

@@ -1,0 +1,185 @@
+#include "tests/oracle/true_numbers.hpp"
+
+#include <algorithm>
+#include <array>
+#include <limits>
+
+#include "simulator/cluster/report.hpp"
+
+namespace faultline::oracle {
+
+namespace {
+
+/// Alarms wait for 15 s, good news for 3 s, and a read takes its time.
+constexpr milliseconds kCountsFor{20'000};
+/// A headline names so many tables or pairs of nodes, and counts the others.
+constexpr std::int64_t kNamedInHeadline = 3;
+
+std::set<std::int64_t> from_to(std::int64_t least, std::int64_t most) {
+  std::set<std::int64_t> all;
+  for (auto value = least; value <= most; ++value) all.insert(all.end(), value);
+  return all;
+}
+
+}  // namespace
+
+void TrueNumbers::look(const Stage& stage) {
+  const World& world = stage.world();
+  if (!stage.moments().back().blind) watched_ += world.history().step;
+  for (const auto& [number, host] : world.hosts()) look_at_host(stage, number, host);
+  // The snapshot that is being sent is in no queue.
+  if (stage.moments().back().lagging || world.learner() != 0) {
+    gauges_max_[Quantity::gauge_snapshots][0] = 1;
+  }
+  Voters voters;
+  std::set<std::int64_t> replicas;
+  for (const auto& [id, range] : world.ranges()) {
+    for (const auto node : range.replicas) voters[id].insert(range.store_on(node));
+    const bool is_users = id < kFirstProbeRange || id == kUserTables.back().last_range;
+    if (range.table_id >= kFirstUserTable && is_users) {
+      replicas.insert(std::ssize(range.replicas) + std::ssize(world.non_voters(range)));
+    }
+  }
+  if (placements_.insert(voters).second) counted_.clear();
+  note(Quantity::replicas_min, *replicas.begin());
+  note(Quantity::replicas_max, *replicas.rbegin());
+}
+
+void TrueNumbers::look_at_host(const Stage& stage, int number, const World::Host& host) {
+  auto& states = states_[number];
+  const auto is_in = [&](const Stores& state) {
+    if (states.insert_or_assign(state, watched_).second) counted_.clear();
+  };
+  const auto* node = stage.world().awake(number);
+  if (node != nullptr && !host.isolated) {
+    const auto& stores = node->store_ids();
+    is_in({stores.begin(), stores.end()});
+  }
+  // The only node that can be asked may be the one that is cut off, and sees the others expire.
+  const bool may_seem_down = stage.world().history().one_address &&
+                             std::ranges::any_of(stage.world().hosts(), [](const auto& one) {
+                               return one.second.isolated;
+                             });
+  if (node == nullptr || host.isolated || may_seem_down || !node->live_now() ||
+      stage.moments().back().blind) {
+    is_in({});
+  }
+  const auto is_old = [&](const auto& state) { return watched_ - state.second > kCountsFor; };
+  if (std::erase_if(states, is_old) > 0) counted_.clear();
+  note(Quantity::node_id, stage.world().node_on(number));
+  if (node != nullptr) look_at_gauges(number, *node);
+}
+
+void TrueNumbers::look_at_gauges(int host, const model::Node& node) {
+  constexpr std::array kGauges{
+      std::pair{Quantity::gauge_unavailable, "ranges.unavailable"},
+      std::pair{Quantity::underreplicated, "ranges.underreplicated"},
+      std::pair{Quantity::gauge_snapshots, "queue.raftsnapshot.pending"},
+      std::pair{Quantity::gauge_snapshots, "raft.flows.state_snapshot"},
+      std::pair{Quantity::gauge_snapshots, "range.snapshots.recv-in-progress"},
+      std::pair{Quantity::gauge_stalled, "raft.flows.state_probe"},
+      std::pair{Quantity::gauge_entries, "raftlog.behind"}};
+  for (const auto& [quantity, name] : kGauges) {
+    double sum = 0;
+    for (const auto store : node.store_ids()) sum += model::metric_value(node, name, store);
+    auto& most = gauges_max_[quantity][host];
+    most = std::max(most, static_cast<std::int64_t>(sum));
+  }
+}
+
+void TrueNumbers::count_all() {
+  std::vector<std::vector<Stores>> clusters(1);
+  for (const auto& [host, states] : states_) {
+    for (const auto& others : std::exchange(clusters, {})) {
+      for (const auto& [stores, at] : states) {
+        clusters.push_back(others);
+        if (!stores.empty()) clusters.back().push_back(stores);
+      }
+    }
+  }
+  for (const auto& ranges : placements_) {
+    for (const auto& up : clusters) count(ranges, up);
+  }
+}
+
+void TrueNumbers::count(const Voters& ranges, const std::vector<Stores>& up) {
+  std::set<model::RangeNumber> lost;
+  std::int64_t incomplete = 0;
+  std::int64_t at_risk = 0;
+  std::int64_t spare_least = std::numeric_limits<std::int64_t>::max();
+  std::vector<std::int64_t> lost_with(up.size() + 1);
+  for (const auto& [id, stores] : ranges) {
+    std::vector<std::size_t> voting;
+    for (const auto store : stores) {
+      const auto node =
+          std::ranges::find_if(up, [&](const auto& own) { return own.contains(store); });
+      if (node == up.end()) {
+        counted_[Quantity::missing_store].insert(store);
+      } else {
+        voting.push_back(static_cast<std::size_t>(node - up.begin()));
+      }
+    }
+    const std::int64_t spare = std::ssize(voting) - (std::ssize(stores) / 2) - 1;
+    spare_least = std::min(spare_least, spare);
+    incomplete += voting.size() < stores.size() ? 1 : 0;
+    if (spare < 0) lost.insert(id);
+    if (spare != 0) continue;
+    ++at_risk;
+    for (const auto node : voting) ++lost_with[node];
+  }
+  const auto tables = std::ranges::count_if(kUserTables, [&](const UserTable& table) {
+    return lost.lower_bound(table.first_range) != lost.upper_bound(table.last_range);
+  });
+  counted_[Quantity::nodes_up].insert(std::ssize(up));
+  counted_[Quantity::without_quorum].insert(std::ssize(lost));
+  counted_[Quantity::tables_lost].insert(tables);
+  counted_[Quantity::tables_lost_unnamed].insert(tables - kNamedInHeadline);
+  if (!lost.empty()) return;
+  counted_[Quantity::underreplicated].insert(incomplete);
+  counted_[Quantity::at_risk].insert(at_risk);
+  counted_[Quantity::lost_with_one].insert(std::ranges::max(lost_with));
+  counted_[Quantity::nodes_to_spare].insert(spare_least);
+}
+
+std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t said,
+                                              const Stage& stage) {
+  if (counted_.empty()) count_all();
+  const History& history = stage.world().history();
+  const auto most = [&](Quantity other) { return *counted_[other].rbegin(); };
+  const auto up_least = *counted_[Quantity::nodes_up].begin();
+  const auto answering_least = history.one_address ? 0 : up_least;
+  const auto ids_max = seen_[Quantity::node_id].rbegin()->first;
+  auto values = counted_[quantity];
+  for (const auto& [value, at] : seen_[quantity]) values.insert(value);
+  std::int64_t reported = 0;
+  for (const auto& [host, gauge] : gauges_max_[quantity]) reported += gauge;
+  // Each node's gauge is read at another time, so any sum up to that of their peaks can occur.
+  if (said > 0 && said <= reported) return {said};
+  switch (quantity) {
+    // A node that was replaced is a member until it is decommissioned.
+    case Quantity::nodes: return from_to(history.hosts, ids_max);
+    case Quantity::zones: return {history.hosts};
+    case Quantity::tables: return {std::ssize(kUserTables)};
+    case Quantity::gauge_interval: return {10};
+    // A clock that jumps forward ends the hold time early.
+    case Quantity::suspected:
+      return {most(Quantity::without_quorum) > 0 || stage.clock().jumped.count() > 0 ? 1 : 0};
+    case Quantity::step: return {1};
+    case Quantity::nodes_up_least: return from_to(0, most(Quantity::nodes_up));
+    case Quantity::nodes_in_doubt: return from_to(1, ids_max);
+    case Quantity::nodes_answering: return from_to(answering_least, history.hosts);
+    case Quantity::nodes_silent: return from_to(1, ids_max - answering_least);
+    case Quantity::without_quorum_least: return from_to(1, most(Quantity::without_quorum));
+    case Quantity::pairs_unnamed:
+      return from_to(1, ((history.hosts - up_least) * (history.hosts - 1)) - kNamedInHeadline);
+    // The probe finds them one range at a time. A write that a read has found is confirmed, too.
+    case Quantity::writes_lost:
+      return from_to(1, std::ranges::count_if(stage.table().writes(), [](const auto& write) {
+                       return write.deleted &&
+                              (write.acknowledged_at != 0 || write.looked_for_at != 0);
+                     }));
+    default: return values;
+  }
+}
+
+}  // namespace faultline::oracle
