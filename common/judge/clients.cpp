@@ -53,10 +53,23 @@ Balanced balanced(const LoadRow& row, const Baseline& before) {
   return sum;
 }
 
+/// The share that fails, less what failed before the fault. If nothing succeeds, all fail.
+double errors_beyond(const Load& load, double failed_before) {
+  return load.errors >= load.rate ? 1 : (load.errors / load.rate) - failed_before;
+}
+
+/// While the lease of the liveness range moves, no node is ready. Clients then stay with the nodes
+/// that run.
+LoadRow with_stand_ins(LoadRow row) {
+  if (std::ranges::any_of(row.nodes, &NodeLoad::serving)) return row;
+  for (auto& node : row.nodes) node.serving = std::ranges::count(row.running, node.node_id) > 0;
+  return row;
+}
+
 std::optional<double> failed_share(const Balanced& now, double failed_before) {
   const auto& load = now.load;
   if (load.rate <= now.ours && !now.expected) return std::nullopt;
-  const double errors = load.rate > 0 ? load.errors / load.rate - failed_before : 0;
+  const double errors = load.rate > 0 ? errors_beyond(load, failed_before) : 0;
   double failed = errors;
   if (now.some_wait()) {
     if (*now.expected - load.succeeded() <= now.ours) return std::nullopt;
@@ -70,7 +83,7 @@ std::optional<double> failed_share(const Balanced& now, double failed_before) {
 std::optional<double> share_of_node(const NodeLoad& node, const Baseline& before, bool some_wait) {
   const auto& load = node.load;
   std::optional<double> failed;
-  if (load.rate > 0) failed = load.errors / load.rate - before.failed;
+  if (load.rate > 0) failed = errors_beyond(load, before.failed);
   const auto expected = before.nodes.find(node.node_id);
   if (some_wait && expected != before.nodes.end() && expected->second > 0 &&
       load.rate < kBackAt * expected->second) {
@@ -172,7 +185,7 @@ ClientRow compare(const LoadRow& row, const Baseline& baseline) {
                      round_to(now.load.succeeded(), 1), rounded(row.total.p99_ms)},
                     std::llround(now.load.rate * seconds),
                     std::llround(now.load.errors * seconds)};
-  clients.all_failed_share = share_out(row, baseline, clients.nodes);
+  clients.all_failed_share = share_out(with_stand_ins(row), baseline, clients.nodes);
   if (!row.sides.empty()) clients.all_failed_share = share_of_sides(row, baseline, clients.nodes);
   clients.sides = row.sides;
   return clients;

@@ -331,6 +331,7 @@ Headline as_held(Headline held, const Headline& now, const Facts& facts) {
   const bool still_down = held.code <= Code::leases_moving && held.nodes == facts.nodes;
   if (held.code > now.code && held.code >= Code::node_down && has_quorum && !still_down) {
     held.text = "That was a moment ago. The latest readings are better; checking that this lasts.";
+    if (held.code == Code::quorum_lost) held.title = "Quorum was lost";
   }
   const auto claim = held.title.find("every table is available");
   if (claim != std::string::npos && held.code == Code::replicas_missing &&

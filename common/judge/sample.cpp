@@ -25,6 +25,7 @@ std::optional<LoadRow> row_of(const ClusterSnapshot& snapshot, milliseconds shif
   for (const auto& node : snapshot.nodes) {
     if (const auto load = load_of(probe ? node.clients : node.traffic)) {
       row.nodes.push_back({node.id, node.serving, *load});
+      if (can_be_on_a_side(node)) row.running.push_back(node.id);
     }
   }
   return row;

@@ -38,7 +38,10 @@ std::optional<Finding> from_processes(const NodeCounts& nodes, const Opinions& o
   if (!nodes.processes_known || nodes.answering > 0 || nodes.expected == 0) return std::nullopt;
   // The only nodes that we could connect to are silent: the others may be up all the same.
   if (opinions.on_hold) return std::nullopt;
-  std::string sentence = "Cluster unreachable: " + answer_text(nodes);
+  // That address may be a load balancer, with any number of nodes behind it.
+  std::string sentence =
+      "Cluster unreachable: " +
+      (nodes.expected == 1 ? "its only known address does not answer" : answer_text(nodes));
   if (nodes.silent > 0) {
     sentence += " (" + std::to_string(nodes.silent) +
                 (nodes.silent == 1 ? " accepts connections but does not respond)"

@@ -68,6 +68,25 @@ TEST_F(RegionCutOff, ClientsOfANodeThatIsDownAreNotCounted) {
   EXPECT_EQ(at(8).all_clients, (AllClientsNow{0.25, "all on n4"}));
 }
 
+TEST(AllClientsShare, LeavesOutANodeThatIsDownAlsoWhileNoNodeIsReady) {
+  Script script;
+  script.skip(-4).run(0);
+  set_down(script, 3, true);
+  script.nodes[2].more["process"] = {{"state", "unreachable"}};
+  for (auto& node : script.nodes) node.more["serving"] = false;
+  EXPECT_EQ(judged(script.run(3).text).back().judgement.all_clients.value().failed_share, 0);
+}
+
+TEST(AllClientsShare, IsWholeOnANodeWhereNothingSucceedsEvenIfSomeFailedBefore) {
+  Script script;
+  script.nodes[0].errors = 1;
+  script.skip(-4).run(0);
+  script.fault("f-1", "net.latency", 1, 0, 12);
+  script.nodes[0].errors = script.nodes[0].rate;
+  const auto now = judged(script.run(3).text).back();
+  EXPECT_EQ(now.nodes[0].status.clients_now.value().code, ClientsCode::all_fail);
+}
+
 TEST_F(RegionCutOff, StreamAndReportSayHowLongEachSideFailed) {
   end_cut();
   script.run(14);

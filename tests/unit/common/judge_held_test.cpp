@@ -18,6 +18,7 @@ TEST(HeldHeadline, OfAnOutageIsPastWhileOnlyOldGaugesStillCountIt) {
   script.computed["ranges_unavailable"] = 0;
   const auto held = held_at(script, 3);
   EXPECT_EQ(held.code, HeadlineCode::quorum_lost);
+  EXPECT_EQ(held.title, "Quorum was lost");
   EXPECT_THAT(held.text, ::testing::StartsWith("That was a moment ago."));
 }
 
