@@ -9,10 +9,12 @@ option(FAULTLINE_TESTS "Build the tests" ON)
 # Off for users: a newer compiler's new warning must not stop their build.
 option(FAULTLINE_WERROR "Fail on warnings" OFF)
 
+# Released programs do not name the folder in which they were built.
+add_compile_options("$<$<CONFIG:Release>:-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=>")
+
 find_program(CCACHE ccache)
 if(CCACHE)
-  # Checkouts share objects, except those of unity builds, whose files contain absolute paths. Precompiled headers are
-  # compared by content.
+  # Checkouts share objects that contain no absolute path. Precompiled headers are compared by content.
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})
 endif()
