@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/net/allowed_host.hpp"
+#include "common/cluster/identity.hpp"
 
 namespace faultline::cli {
 
@@ -36,7 +36,7 @@ PodName pod_name_of(const NodeView& node) {
     const auto slash = id.find('/');
     return {id.substr(slash + 1), id.substr(kPod.size(), slash - kPod.size())};
   }
-  const std::string host{net::bare_host(node.address)};
+  const std::string host{host_in(node.address)};
   const bool is_ip =
       contains(host, ":") || host.find_first_not_of("0123456789.") == std::string::npos;
   if (is_ip) return {};
@@ -51,7 +51,7 @@ PodName pod_name_of(const NodeView& node) {
 std::optional<std::string> placeholder_value(std::string_view name, const NodeView& node) {
   constexpr std::string_view kLocality = "locality.";
   if (name == "id") return std::to_string(node.id.value);
-  if (name == "host") return std::string{net::bare_host(node.address)};
+  if (name == "host") return std::string{host_in(node.address)};
   if (name == "pod") return pod_name_of(node).pod;
   if (name == "namespace") return pod_name_of(node).space;
   if (!name.starts_with(kLocality)) return std::nullopt;

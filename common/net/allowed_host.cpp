@@ -13,11 +13,6 @@ std::string_view without_port(std::string_view host) {
   return host.substr(0, std::min(host.find(':'), host.size()));
 }
 
-std::string_view bare_host(std::string_view host) {
-  const auto name = without_port(host);
-  return name.starts_with('[') && name.ends_with(']') ? name.substr(1, name.size() - 2) : name;
-}
-
 bool host_is_allowed(std::string_view host, const std::vector<std::string>& allowed) {
   const auto name = without_port(host);
   const auto port = host.substr(name.size());

@@ -20,7 +20,5 @@ namespace faultline::net {
 
 /// "host" of "host:port", and "[v6]" of "[v6]:port".
 [[nodiscard]] std::string_view without_port(std::string_view host);
-/// The same, but "v6" of "[v6]:port": what a resolver or ssh takes.
-[[nodiscard]] std::string_view bare_host(std::string_view host);
 
 }  // namespace faultline::net

@@ -5,8 +5,8 @@
 #include <map>
 
 #include "common/base/text.hpp"
+#include "common/cluster/identity.hpp"
 #include "common/cluster/locality.hpp"
-#include "common/net/allowed_host.hpp"
 #include "exporter/questions/batches.hpp"
 #include "exporter/questions/evidence.hpp"
 
@@ -37,7 +37,7 @@ RestartBatch described(const Batch& batch, const ImpactBasis& basis) {
     if (!std::ranges::binary_search(batch, node.id)) continue;
     found.nodes.push_back(node.id);
     found.addresses.push_back(node.address);
-    found.hosts.emplace_back(net::bare_host(node.address));
+    found.hosts.emplace_back(host_in(node.address));
     zones.insert(zone_of(node.locality));
   }
   if (zones.size() == 1 && !zones.begin()->empty()) found.zone = *zones.begin();

@@ -4,6 +4,7 @@
 #include <array>
 #include <exception>
 
+#include "common/cluster/identity.hpp"
 #include "common/net/address_book.hpp"
 #include "common/net/allowed_host.hpp"
 #include "common/report/tables.hpp"
@@ -104,7 +105,7 @@ Routes::Routes(const StreamOptions& options, Clusters clusters, RenderMetrics re
 bool Routes::is_host_allowed(std::string_view path, std::string_view host) const {
   if (path != kStreamPath && !path.starts_with("/api/")) return true;
   // An attacker cannot rebind an IP address; programs that speak HTTP/1.0 may send no Host.
-  const std::string name{net::bare_host(host)};
+  const std::string name{host_in(host)};
   return host.empty() || net::is_numeric(name) || net::host_is_allowed(host, hosts_) ||
          net::host_is_allowed(host, options_.allowed_hosts);
 }

@@ -12,6 +12,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "common/base/number.hpp"
+#include "common/cluster/identity.hpp"
 #include "common/net/allowed_host.hpp"
 #include "exporter/stream/http_session.hpp"
 #include "exporter/stream/web.hpp"
@@ -39,7 +40,7 @@ Result<tcp::endpoint> listen_endpoint(asio::io_context& io, const std::string& a
                  "--web.listen-address"};
   }
   if (host_size == 0) return tcp::endpoint{tcp::v6(), *port};
-  const std::string host{net::bare_host(address)};
+  const std::string host{host_in(address)};
   error_code error;
   tcp::resolver resolver{io};
   const auto found = resolver.resolve(host, port_text, tcp::resolver::passive, error);
