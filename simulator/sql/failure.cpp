@@ -61,6 +61,12 @@ Failure syntax_error(std::string_view sql, std::size_t position) {
   return made;
 }
 
+Failure with_subset_hint(Failure unknown) {
+  unknown.error.hint =
+      "This simulated node supports a subset of SQL. CockroachDB may know that name.";
+  return unknown;
+}
+
 Failure undefined_column(std::string_view name) {
   return located("42703", "column " + in_quotes(name) + " does not exist", "column_resolver.go",
                  196, "NewUndefinedColumnError");
@@ -78,8 +84,9 @@ Failure undefined_database(std::string_view name) {
 
 Failure undefined_function(std::string_view signature) {
   const bool known = signature.find('(') != std::string_view::npos;
-  return failure("42883", known ? "unknown signature: " + std::string(signature)
-                                : "unknown function: " + std::string(signature) + "()");
+  return with_subset_hint(
+      failure("42883", known ? "unknown signature: " + std::string(signature)
+                             : "unknown function: " + std::string(signature) + "()"));
 }
 
 Failure unparsable(std::string_view text, std::string_view type, std::string_view reason) {

@@ -17,6 +17,8 @@ struct Failure {
 
 /// At the token that starts at `position`.
 [[nodiscard]] Failure syntax_error(std::string_view sql, std::size_t position);
+/// For a name that is either mistyped or missing from the simulator.
+[[nodiscard]] Failure with_subset_hint(Failure unknown);
 [[nodiscard]] Failure undefined_column(std::string_view name);
 [[nodiscard]] Failure undefined_table(std::string_view name);
 [[nodiscard]] Failure undefined_database(std::string_view name);

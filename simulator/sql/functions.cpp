@@ -127,9 +127,7 @@ const Function& function_named(std::string_view name) {
   if (found != known.end()) return *found;
   if (real_server_has(NameKind::function, name))
     throw unsupported("the function " + std::string(name) + "()");
-  Failure unknown = undefined_function(name);
-  unknown.error.hint = "This simulated node has only a few of CockroachDB's functions.";
-  throw Failure{unknown};
+  throw undefined_function(name);
 }
 
 bool matches_regex(const std::string& text, const std::string& pattern) {

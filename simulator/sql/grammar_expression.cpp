@@ -178,7 +178,7 @@ Type Grammar::type_name() {
   const auto type = type_from_name(name);
   if (!type && (sees_symbol(".") || sees_symbol("("))) fail();
   if (!type && real_server_has(NameKind::type, name)) throw unsupported("the type " + name);
-  if (!type) throw failure("42704", "type \"" + name + "\" does not exist");
+  if (!type) throw with_subset_hint(failure("42704", "type \"" + name + "\" does not exist"));
   return *type;
 }
 

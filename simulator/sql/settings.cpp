@@ -96,8 +96,9 @@ std::optional<std::string> Settings::get(std::string_view name) const {
 void Settings::set(const std::string& name, const std::string& value) {
   if (!values_.contains(name)) {
     if (real_server_has(NameKind::variable, name)) throw unsupported("SET " + name);
-    throw located(failure("42704", "unrecognized configuration parameter \"" + name + "\""),
-                  "vars.go", 2166, "getSessionVar");
+    throw located(
+        with_subset_hint(failure("42704", "unrecognized configuration parameter \"" + name + "\"")),
+        "vars.go", 2166, "getSessionVar");
   }
   if (std::ranges::count(kReadOnly, name) > 0) {
     throw failure("55P02", "parameter \"" + name + "\" cannot be changed");

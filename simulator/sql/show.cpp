@@ -19,7 +19,7 @@ Relation pseudo_table(Runtime& runtime, const std::string& schema, const std::st
 
 Relation one_value(const std::string& name, const std::optional<std::string>& value,
                    const Failure& unknown) {
-  if (!value) throw unknown;
+  if (!value) throw with_subset_hint(unknown);
   return {{{"", name}}, [value = *value] { return std::vector<Row>{{value}}; }};
 }
 

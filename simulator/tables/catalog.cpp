@@ -253,7 +253,8 @@ SqlResult<std::monostate> ClusterCatalog::set_cluster_setting(const Context& con
   if (auto error = tables::refuse_setting(roles_, profile_, context, name, true)) return *error;
   const Setting* setting = find_setting(profile_, name);
   if (setting == nullptr) {
-    return SqlError{"42704", "unknown cluster setting '" + name + "'"};
+    return SqlError{"42704", "unknown cluster setting '" + name + "'", "",
+                    "The simulated server has only some of CockroachDB's settings."};
   }
   std::string stored = value;
   std::vector<cluster::ConditionalPut> puts;

@@ -36,6 +36,15 @@ TEST_F(SqlTest, WhatNoServerCouldParseIsASyntaxError) {
   }
 }
 
+TEST_F(SqlTest, AnUnknownNameIsSaidToBePerhapsMissingFromTheSimulator) {
+  for (const char* text :
+       {"SELECT soundex('a')", "SELECT 'a'::box2d", "SET reorder_joins_limit = 1",
+        "SHOW CLUSTER SETTING kv.rangefeed.enabled"}) {
+    const auto error = error_of(text);
+    EXPECT_NE((error.message + error.hint).find("subset of SQL"), std::string::npos) << text;
+  }
+}
+
 TEST_F(SqlTest, CommentsEscapesAndRegularExpressions) {
   EXPECT_EQ(ask("/* a /* b */ ' */ SELECT E'a\\n\\'', $x$it's$x$"), "a\n'|it's");
   EXPECT_EQ(
