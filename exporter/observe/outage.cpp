@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "common/judge/node_status.hpp"
+#include "exporter/sources/probe_table.hpp"
 
 namespace faultline::observe {
 
@@ -16,6 +18,21 @@ std::string stopped_by(const std::string& system) {
   if (system == "timeseries") return "the metrics of DB Console";
   if (system == "system") return "the joining of nodes";
   return "some logins, jobs or schema changes";
+}
+
+/// Once the probe has split its table, it writes neither to the range at the table's start nor to
+/// the last one.
+bool stops_probe(const sources::VoterGroups& groups, std::int64_t id, const Attendance& up) {
+  const auto& table = groups.tables().at(id);
+  const auto is_lost = [&](const auto& some) { return !has_quorum(groups[some.group], up); };
+  std::int64_t lost = 0;
+  for (const auto& share : table.shares) lost += is_lost(share) ? share.ranges : 0;
+  const bool has_own_start = groups.shared_range(id) == nullptr;
+  const auto inner = table.ranges - (has_own_start ? 2 : 1);
+  if (std::cmp_less(inner, sources::ProbeTable::kParts)) return lost > 0;
+  if (has_own_start && is_lost(table.shares.front())) --lost;
+  if (is_lost(groups.last_range(id))) --lost;
+  return lost > 0;
 }
 
 }  // namespace
@@ -40,7 +57,7 @@ Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis) {
       placement.tables_in([&](std::size_t group) { return !has_quorum(groups[group], up); });
   Outage outage{lost.total, std::ssize(lost.names), lost.names, {system.begin(), system.end()}};
   for (const auto& [id, table] : groups.tables()) {
-    if (placement.is_of_probe(id)) outage.probe_table |= std::ranges::any_of(table.shares, is_lost);
+    if (placement.is_of_probe(id)) outage.probe_table |= stops_probe(groups, id, up);
   }
   outage.tables.resize(std::min(outage.tables.size(), kNamedMax));
   return outage;

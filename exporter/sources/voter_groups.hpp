@@ -106,6 +106,10 @@ class VoterGroups {
   /// The range that begins before that table and holds its first rows, or all of them. Null: a
   /// range begins exactly where the table does.
   [[nodiscard]] const KnownRange* shared_range(std::int64_t table) const;
+  /// The last range that begins in that table, which is one of `tables`.
+  [[nodiscard]] const KnownRange& last_range(std::int64_t table) const {
+    return ends_.at(table).last;
+  }
   /// The first `kNamedMax` in key order, so those of the system among them.
   [[nodiscard]] const std::vector<KnownRange>& named() const { return named_; }
   /// Of the later ranges, `most` that are in such groups: one for each table and group.

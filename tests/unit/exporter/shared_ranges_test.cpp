@@ -76,6 +76,20 @@ TEST_F(SharedRanges, TheUsersTablesAreCountedOnlyIfAllHaveNames) {
   EXPECT_EQ(count_contents(counted, nullptr).contents, Contents{});
 }
 
+TEST_F(SharedRanges, TheProbeIsNotAffectedByTheEmptyRangesAtTheEndsOfItsTable) {
+  name(108, 102, "ledger");
+  std::vector<std::string> keys{"/Table/108"};
+  for (const char digit : std::string{"0123456789abcdefg"}) {
+    keys.push_back(std::string{"/Table/108/1/\""} + digit + '"');
+  }
+  for (const auto& weak : keys) {
+    read(keys, weak);
+    EXPECT_EQ(outage().probe_table, weak != keys.front() && weak != keys.back()) << weak;
+  }
+  read({keys.front()}, keys.front());
+  EXPECT_TRUE(outage().probe_table) << "it could not be split";
+}
+
 TEST_F(SharedRanges, EveryTableOfARangeCountsAndTheRangeOnce) {
   name(106, 100, "big");
   name(107, 101, "small");
