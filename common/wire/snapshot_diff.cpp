@@ -35,9 +35,11 @@ json merge_patch(const json& before, const json& after, std::string_view without
       patch[name] = old->is_object() && value.is_object() ? merge_patch(*old, value) : value;
     }
   }
-  // A delta cannot remove a field, and the client must not keep an object that is gone.
+  // A delta cannot remove a field, and the client must not keep a value that is gone.
   for (auto old = before.begin(); old != before.end(); ++old) {
-    if (old->is_object() && !after.contains(old.key())) patch[old.key()] = nullptr;
+    if (after.contains(old.key())) continue;
+    if (old->is_object()) patch[old.key()] = nullptr;
+    if (old->is_string() || old->is_array()) patch[old.key()] = json(old->type());
   }
   return patch;
 }

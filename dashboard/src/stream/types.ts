@@ -909,6 +909,9 @@ export interface Outage {
    * What the system's ranges among them stop.
    */
   system: string[];
+  /**
+   * A range to which the probe writes has no quorum.
+   */
   probe_table: boolean;
 }
 /**
@@ -980,7 +983,7 @@ export interface Judgement {
    */
   healed?: boolean;
   /**
-   * What is missing for that, or not known. Omitted if it has healed.
+   * What is missing for that, or not known. Omitted or empty if it has healed.
    */
   not_healed?: string;
   /**
