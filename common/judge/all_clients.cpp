@@ -22,7 +22,8 @@ std::vector<ClientSide> client_sides(const Sides& sides, const ClusterSnapshot& 
   return all;
 }
 
-AllClientsNow all_clients_now(const ClientRow& row, const std::vector<NodeView>& nodes) {
+AllClientsNow all_clients_now(const ClientRow& row, const ClusterSnapshot& snapshot) {
+  const auto& nodes = snapshot.nodes;
   std::vector<NodeId> left_out;
   for (const auto& node : nodes) {
     if (node.status.clients_now && node.status.clients_now->left_out) left_out.push_back(node.id);
@@ -36,8 +37,22 @@ AllClientsNow all_clients_now(const ClientRow& row, const std::vector<NodeView>&
     now.where = "except " + subject_of(left_out, nodes).name;
   } else if (now.failed_share > 0 && !failing.empty()) {
     now.where = failing.size() < row.sides.size() ? "all " + listed(failing) : "on every side";
+  } else if (row.figures.source == ClientSource::probe && snapshot.outage.tables_unavailable > 0) {
+    now.where = "in its own table";
   }
   return now;
+}
+
+ClientRow OldSuccesses::withhold(ClientRow row, const Sample& sample) {
+  const bool in_trouble = sample.partition || sample.outage.probe_table;
+  trouble_since_ = in_trouble
+                       ? std::optional{std::min(trouble_since_.value_or(sample.at), sample.at)}
+                       : std::nullopt;
+  if (row.from < trouble_since_ && row.all_failed_share == 0) {
+    row.all_failed_share.reset();
+    row.nodes.clear();
+  }
+  return row;
 }
 
 void AllClientsMeter::add(const ClientRow& row) {

@@ -16,8 +16,19 @@ namespace faultline::judge {
                                                    const ClusterSnapshot& snapshot);
 
 /// Needs `clients_now` of the nodes. Pure.
-[[nodiscard]] AllClientsNow all_clients_now(const ClientRow& row,
-                                            const std::vector<NodeView>& nodes);
+[[nodiscard]] AllClientsNow all_clients_now(const ClientRow& row, const ClusterSnapshot& snapshot);
+
+/// Writes that succeeded before a cut, or before the probe's table lost quorum, say nothing of the
+/// time since.
+class OldSuccesses {
+ public:
+  /// Once for each snapshot. Returns the last period, with "none failed" turned into "not known"
+  /// if the period began before such a moment. Its `figures` stay as they are.
+  [[nodiscard]] ClientRow withhold(ClientRow row, const Sample& sample);
+
+ private:
+  std::optional<WallTime> trouble_since_;
+};
 
 /// Adds up how long clients failed, and on which side.
 class AllClientsMeter {

@@ -58,14 +58,6 @@ double errors_beyond(const Load& load, double failed_before) {
   return load.errors >= load.rate ? 1 : (load.errors / load.rate) - failed_before;
 }
 
-/// While the lease of the liveness range moves, no node is ready. Clients then stay with the nodes
-/// that run.
-LoadRow with_stand_ins(LoadRow row) {
-  if (std::ranges::any_of(row.nodes, &NodeLoad::serving)) return row;
-  for (auto& node : row.nodes) node.serving = std::ranges::count(row.running, node.node_id) > 0;
-  return row;
-}
-
 std::optional<double> failed_share(const Balanced& now, double failed_before) {
   const auto& load = now.load;
   if (load.rate <= now.ours && !now.expected) return std::nullopt;
@@ -185,7 +177,7 @@ ClientRow compare(const LoadRow& row, const Baseline& baseline) {
                      round_to(now.load.succeeded(), 1), rounded(row.total.p99_ms)},
                     std::llround(now.load.rate * seconds),
                     std::llround(now.load.errors * seconds)};
-  clients.all_failed_share = share_out(with_stand_ins(row), baseline, clients.nodes);
+  clients.all_failed_share = share_out(row, baseline, clients.nodes);
   if (!row.sides.empty()) clients.all_failed_share = share_of_sides(row, baseline, clients.nodes);
   clients.sides = row.sides;
   return clients;

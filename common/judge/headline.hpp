@@ -10,9 +10,10 @@ namespace faultline::judge {
 /// Bad news comes at once, and good news waits: the headline is the worst of the last seconds.
 class Headlines {
  public:
-  /// Needs the status of the nodes, and what the judgement says of clients and tables.
+  /// Needs the status of the nodes, and what the judgement says of clients and tables. `returned`:
+  /// see `ReturnedNodes::nodes`.
   Headline next(const ClusterSnapshot& snapshot, const Sample& sample,
-                const Reconnection& reconnection);
+                const Reconnection& reconnection, const std::vector<NodeId>& returned);
 
  private:
   struct Candidate {

@@ -14,6 +14,7 @@
 #include "common/judge/node_status.hpp"
 #include "common/judge/partition.hpp"
 #include "common/judge/reconnection.hpp"
+#include "common/judge/returned_nodes.hpp"
 #include "common/judge/words.hpp"
 
 namespace faultline::judge {
@@ -67,8 +68,10 @@ class Judge::State {
   Headlines headlines_;
   PartitionMeter partitions_;
   Reconnection reconnection_;
+  ReturnedNodes returned_;
   UntouchedNodes untouched_;
   ClientsOfNodes node_clients_;
+  OldSuccesses old_successes_;
 };
 
 Sample Judge::State::take_sample(const ClusterSnapshot& snapshot, const Sides& sides) {
@@ -242,10 +245,10 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   put_away();
 
   Judgement& judgement = snapshot.judgement;
-  const ClientRow clients = clients_.value_or(ClientRow{});
+  const ClientRow clients = old_successes_.withhold(clients_.value_or(ClientRow{}), sample);
   judgement.clients = clients.figures;
   node_clients_.judge(snapshot, clients);
-  judgement.all_clients = all_clients_now(clients, snapshot.nodes);
+  judgement.all_clients = all_clients_now(clients, snapshot);
   const bool suspected = sample.quorum == Quorum::suspected;
   judgement.ranges_without_quorum = suspected ? 1 : sample.without_quorum;
   judgement.at_least = suspected || sample.at_least;
@@ -254,7 +257,8 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   judgement.writes = write_outcomes(snapshot);
   judgement.tables_with_quorum = availability_by(*judgement.writes);
   reconnection_.keep_known(snapshot, sample);
-  judgement.headline = headlines_.next(snapshot, sample, reconnection_);
+  returned_.keep_known(snapshot, sample);
+  judgement.headline = headlines_.next(snapshot, sample, reconnection_, returned_.nodes());
   judgement.not_healed = why_not_healed(sample, snapshot);
   judgement.healed = judgement.not_healed.empty();
   judgement.next = expected_next(snapshot);

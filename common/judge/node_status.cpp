@@ -34,6 +34,16 @@ bool has_just_started(const NodeView& node, const ClusterSnapshot& snapshot) {
          !has_fault(node, snapshot, FaultKind::pause, false);
 }
 
+/// The record that it left when it stopped expires within 9 s, so one that expired later was
+/// renewed by this process.
+bool was_live_since_start(const NodeView& node, WallTime now) {
+  constexpr milliseconds kRecordLastsMax{9'000};
+  const auto& liveness = node.liveness;
+  const WallTime start = node.container.since.value_or(WallTime{});
+  return (liveness.epoch && liveness.since > start) ||
+         (liveness.expires_at > start + kRecordLastsMax && liveness.expires_at <= now);
+}
+
 NodeCode code_by_liveness(const NodeView& node) {
   switch (node.liveness.state) {
     case Liveness::dead: return NodeCode::dead;
@@ -59,9 +69,9 @@ NodeCode code_of(const NodeView& node, const ClusterSnapshot& snapshot) {
   }
   if (is_cut_off(node, snapshot)) return NodeCode::cut_off;
   if (node.up == true) return by_liveness;
-  if (has_just_started(node, snapshot) && node.process.state != ProcessState::unknown) {
-    const bool was_live = node.liveness.epoch && node.liveness.since > node.container.since;
-    if (!was_live) return NodeCode::starting;
+  if (has_just_started(node, snapshot) && node.process.state != ProcessState::unknown &&
+      !was_live_since_start(node, snapshot.at)) {
+    return NodeCode::starting;
   }
   if (by_liveness == NodeCode::dead) return by_liveness;
   if (node.process.state == ProcessState::unresponsive) return NodeCode::silent;

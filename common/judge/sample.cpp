@@ -22,10 +22,12 @@ std::optional<LoadRow> row_of(const ClusterSnapshot& snapshot, milliseconds shif
   if (!total || !all.at || (probe && period >= kStoodStill)) return std::nullopt;
   const WallTime at = *all.at + shift;
   LoadRow row{probe ? ClientSource::probe : ClientSource::cluster, at - period, at, *total, {}};
+  // While the lease of the liveness range moves, no node is ready. Clients then stay with the nodes
+  // that run.
+  const bool any_ready = std::ranges::any_of(snapshot.nodes, &NodeView::serving);
   for (const auto& node : snapshot.nodes) {
     if (const auto load = load_of(probe ? node.clients : node.traffic)) {
-      row.nodes.push_back({node.id, node.serving, *load});
-      if (can_be_on_a_side(node)) row.running.push_back(node.id);
+      row.nodes.push_back({node.id, any_ready ? node.serving : can_be_on_a_side(node), *load});
     }
   }
   return row;

@@ -42,7 +42,6 @@ struct LoadRow {
   Load total;
   std::vector<NodeLoad> nodes;
   std::vector<ClientSide> sides = {};  ///< Set by the judge, for the probe's writes.
-  std::vector<NodeId> running = {};    ///< The nodes whose process answers, ready or not.
 };
 
 /// What is known of quorum. `settling`: the nodes answer, and do not agree yet. `suspected`: writes

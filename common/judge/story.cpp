@@ -10,9 +10,9 @@
 namespace faultline::judge {
 
 std::optional<WallTime> Story::Topic::has_mended(bool fine, WallTime now) {
-  fine_since = fine && told > 0 ? std::optional{fine_since.value_or(now)} : std::nullopt;
+  fine_since = fine && severity > 0 ? std::optional{fine_since.value_or(now)} : std::nullopt;
   if (!fine_since || now - *fine_since < kGoodNewsAfter) return std::nullopt;
-  told = 0;
+  severity = 0;
   return std::exchange(fine_since, std::nullopt);
 }
 
@@ -31,10 +31,10 @@ void Story::append(StoryLine line) {
 }
 
 void Story::begin_after(const Sample& before) {
-  for (const auto& gone : before.gone) nodes_[gone.first].told = 1;
-  cuts_.told = before.cuts.value_or("").empty() ? 0 : 1;
-  quorum_.told = before.without_quorum.value_or(0);
-  replicas_.told = before.underreplicated.value_or(0);
+  for (const auto& gone : before.gone) nodes_[gone.first].severity = 1;
+  cuts_.severity = before.cuts.value_or("").empty() ? 0 : 1;
+  quorum_.severity = before.without_quorum.value_or(0);
+  replicas_.severity = before.underreplicated.value_or(0);
 }
 
 void Story::add_faults(const Incident& incident, WallTime now, const std::vector<NodeView>& nodes) {
@@ -104,7 +104,7 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
 void Story::add(const Sample& sample, const Effect& effect, const ClientRow* clients,
                 const std::vector<NodeView>& nodes) {
   add_nodes(sample, nodes);
-  if (!sample.cuts.value_or("").empty() && std::exchange(cuts_.told, 1) == 0) {
+  if (!sample.cuts.value_or("").empty() && std::exchange(cuts_.severity, 1) == 0) {
     news_.push_back({sample.at, LineCode::cut, Tone::risk, capital(*sample.cuts)});
   }
   if (const auto at = cuts_.has_mended(sample.cuts == "", sample.at)) {
@@ -121,31 +121,35 @@ void Story::add_nodes(const Sample& sample, const std::vector<NodeView>& nodes) 
   std::map<NodeId, NodeCode> gone;
   StoryLine line{sample.at, LineCode::node_gone, Tone::risk, ""};
   for (const auto& [id, code] : sample.gone) {
-    if (std::exchange(nodes_[id].told, 1) > 0) continue;
+    if (code != NodeCode::suspect) away_.insert(id);
+    if (std::exchange(nodes_[id].severity, 1) > 0) continue;
     gone[id] = code;
     line.nodes.push_back(id);
   }
   line.sentence = capital(gone_words(gone, nodes));
   if (!gone.empty()) news_.push_back(std::move(line));
   StoryLine back{{}, LineCode::node_back, Tone::none, ""};
+  bool all_were_away = true;
   for (auto& [id, topic] : nodes_) {
     const bool is_up = std::binary_search(sample.up.begin(), sample.up.end(), id);
     const auto at = topic.has_mended(is_up, sample.at);
     if (!at) continue;
     back.at = *at;
+    all_were_away &= away_.erase(id) > 0;
     back.nodes.push_back(id);
   }
   if (back.nodes.empty()) return;
-  back.sentence = capital(subject_of(back.nodes, nodes).with("is back", "are back"));
+  back.sentence = capital(subject_of(back.nodes, nodes).with("is", "are")) +
+                  (all_were_away ? " back" : " live again");
   news_.push_back(std::move(back));
 }
 
 void Story::add_ranges(const Sample& sample, const Effect& effect) {
   const auto missing = sample.underreplicated.value_or(0);
-  if (missing > replicas_.told &&
-      (replicas_.told == 0 || sample.gone.size() > gone_when_counted_)) {
+  if (missing > replicas_.severity &&
+      (replicas_.severity == 0 || sample.gone.size() > gone_when_counted_)) {
     gone_when_counted_ = sample.gone.size();
-    replicas_.told = missing;
+    replicas_.severity = missing;
     news_.push_back({sample.at,
                      LineCode::replicas_missing,
                      Tone::risk,
@@ -154,8 +158,8 @@ void Story::add_ranges(const Sample& sample, const Effect& effect) {
                      {},
                      missing});
   }
-  if (sample.without_quorum > quorum_.told) {
-    quorum_.told = *sample.without_quorum;
+  if (sample.without_quorum > quorum_.severity) {
+    quorum_.severity = *sample.without_quorum;
     const auto number = sample.outage.tables_unavailable;
     const std::string tables = number == 0 ? ""
                                            : ": " + table_words(sample.outage.tables, number) +
@@ -166,7 +170,7 @@ void Story::add_ranges(const Sample& sample, const Effect& effect) {
                      capital(ranges_have(sample)) + " no quorum" + tables,
                      {},
                      {},
-                     quorum_.told});
+                     quorum_.severity});
   }
   const bool has_quorum = sample.without_quorum == 0;
   if (const auto at = quorum_.has_mended(has_quorum, sample.at)) {
@@ -174,8 +178,10 @@ void Story::add_ranges(const Sample& sample, const Effect& effect) {
                      "Every range has quorum again"});
   }
   if (const auto at = replicas_.has_mended(has_quorum && sample.underreplicated == 0, sample.at)) {
-    news_.push_back({effect.replicated_since.value_or(*at), LineCode::replicas_back, Tone::none,
-                     "All ranges have all their replicas again"});
+    auto since = effect.replicated_since.value_or(*at);
+    if (effect.without_quorum_max > 0) since = std::max(since, effect.quorum_since.value_or(since));
+    news_.push_back(
+        {since, LineCode::replicas_back, Tone::none, "All ranges have all their replicas again"});
   }
 }
 
@@ -185,8 +191,8 @@ void Story::add_clients(const Sample& sample, const Effect& effect, const Client
   const auto& failed = row.all_failed_share;
   const std::string who = client_words(row.figures.source);
   const std::int64_t percent = std::llround(std::ceil(failed.value_or(0) * 100));
-  if (percent > 0 && (clients_.told == 0 || percent >= clients_.told + kWorseBy)) {
-    clients_.told = percent;
+  if (percent > 0 && (clients_.severity == 0 || percent >= clients_.severity + kWorseBy)) {
+    clients_.severity = percent;
     news_.push_back({news_.empty() ? row.from : sample.at,
                      LineCode::clients_fail,
                      Tone::hurt,
@@ -210,12 +216,12 @@ void Story::add_clients(const Sample& sample, const Effect& effect, const Client
     const bool of_all = std::exchange(told_of_one_side_, false) && sample.gone.empty();
     tell_success(clients_failed_at_, of_all ? " through every node" : "");
   }
-  if (clients_.told == 0) majority_ = {};
+  if (clients_.severity == 0) majority_ = {};
   if (!sample.partition || !sample.partition->sides.front().majority) return;
   const Side& side = sample.partition->sides.front();
   const bool fails_there = row.fails_on(side.nodes);
   if (fails_there) {
-    majority_.told = 1;
+    majority_.severity = 1;
     majority_failed_at_ = row.at;
   }
   if (majority_.has_mended(failed && !fails_there && has_quorum, sample.at)) {

@@ -33,7 +33,7 @@ class Story {
  private:
   /// Something that is wrong for a while.
   struct Topic {
-    std::int64_t told = 0;  ///< How bad it was said to be; 0: it is not wrong.
+    std::int64_t severity = 0;  ///< How bad it was said to be; 0: it is not wrong.
     std::optional<WallTime> fine_since;
 
     /// Since when it has been fine, at the moment when that has held; it is forgotten then.
@@ -52,6 +52,7 @@ class Story {
   std::vector<StoryLine> lines_;
   std::set<std::pair<std::string, LineCode>> told_;
   std::map<NodeId, Topic> nodes_;
+  std::set<NodeId> away_;  ///< Of those, the ones that were more than suspect.
   Topic cuts_;
   Topic quorum_;
   Topic replicas_;

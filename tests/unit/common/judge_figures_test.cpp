@@ -74,7 +74,9 @@ TEST(AllClientsShare, LeavesOutANodeThatIsDownAlsoWhileNoNodeIsReady) {
   set_down(script, 3, true);
   script.nodes[2].more["process"] = {{"state", "unreachable"}};
   for (auto& node : script.nodes) node.more["serving"] = false;
-  EXPECT_EQ(judged(script.run(3).text).back().judgement.all_clients.value().failed_share, 0);
+  const auto now = judged(script.run(3).text).back().judgement;
+  EXPECT_EQ(now.all_clients.value().failed_share, 0);
+  EXPECT_EQ(now.clients.failed_share, 0);
 }
 
 TEST(AllClientsShare, IsWholeOnANodeWhereNothingSucceedsEvenIfSomeFailedBefore) {
@@ -184,6 +186,26 @@ TEST(FiguresOfClients, ADeltaDoesNotLeaveTheSidesToTheNextIncident) {
   const auto after = nlohmann::json::parse(R"({"nodes":[],"judgement":{"incident":{"id":"f-2"}}})");
   auto held = wire::apply_delta(before, wire::diff_snapshots(before, after));
   EXPECT_TRUE(held["judgement"]["incident"]["all_clients"].is_null());
+}
+
+TEST(FiguresOfClients, SuccessesFromBeforeAnOutageAreNotShownBesideIt) {
+  Script script;
+  set_lost(script.skip(0).run(1), 9);
+  script.more["outage"] = {{"tables_unavailable", 1}, {"tables", {"a.b"}}, {"probe_table", true}};
+  const auto first = judged(script.run(2).text).back();
+  EXPECT_EQ(first.judgement.all_clients.value().failed_share, std::nullopt);
+  EXPECT_EQ(first.nodes[0].status.clients_now.value().code, ClientsCode::unknown);
+  EXPECT_EQ(judged(script.run(3).text).back().judgement.all_clients,
+            (AllClientsNow{0, "in its own table"}));
+}
+
+TEST(DeltaOfAJudgement, EmptiesATextThatIsLeftOut) {
+  const auto before =
+      nlohmann::json::parse(R"({"nodes":[],"judgement":{"not_healed":"n2 is down"}})");
+  const auto after = nlohmann::json::parse(R"({"nodes":[],"judgement":{}})");
+  EXPECT_EQ(
+      wire::apply_delta(before, wire::diff_snapshots(before, after))["judgement"]["not_healed"],
+      "");
 }
 
 TEST(HealthyCluster, TheHeadlineSaysWhatIsKnownOfIt) {

@@ -31,5 +31,29 @@ TEST(HeldHeadline, DoesNotCallTablesAvailableWhileQuorumIsChecked) {
   EXPECT_EQ(held_at(script, 3).title, "n2 is back; checking quorum");
 }
 
+TEST(HeldHeadline, DoesNotCallTablesAvailableWhileACutIsBeingMade) {
+  Script script;
+  script.more["healing"]["catch_up"] = {{"state", "checking"}, {"nodes", {2}}};
+  script.skip(0).run(2).more.erase("healing");
+  script.fault("f-1", "net.isolate", 3, 3, 30)["state"] = "injecting";
+  EXPECT_EQ(held_at(script, 3).title, "Isolate n3: writes may wait");
+}
+
+TEST(HeldHeadline, HasTheCurrentCountWhileAnOutageShrinks) {
+  Script script;
+  set_lost(script, 12);
+  set_lost(script.skip(0).run(2), 7);
+  EXPECT_EQ(held_at(script, 3).title, "7 ranges have no quorum");
+}
+
+TEST(HeldHeadline, DoesNotCallANodeDownThatIsSeenToBeBack) {
+  Script script;
+  set_down(script, 2, true);
+  EXPECT_EQ(held_at(script.skip(0), 2).title, "n2 is down; every table is available");
+  set_down(script, 2, false);
+  script.more["healing"]["catch_up"] = {{"state", "checking"}, {"nodes", {2}}};
+  EXPECT_EQ(held_at(script, 3).title, "n2 is back; every table is available");
+}
+
 }  // namespace
 }  // namespace faultline::judge

@@ -89,7 +89,8 @@ TEST(Headline, ARecordingOfAnEarlierReleaseGetsItsHeadlinesAndItsStory) {
   ASSERT_NE(killed, titles.end());
   EXPECT_THAT(std::vector(killed, titles.end()),
               ElementsAre(*killed, "n3 is down; every table is available",
-                          "Some of the probe's writes fail", "All is well: any one node can fail"));
+                          "Some of the probe's writes failed just now",
+                          "All is well: any one node can fail"));
   const auto incident = judged(text).back().judgement.incident.value_or(IncidentView{});
   ASSERT_FALSE(incident.story.empty());
   EXPECT_EQ(incident.story.front().code, LineCode::fault_began);
