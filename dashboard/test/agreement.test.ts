@@ -1,7 +1,7 @@
 // Figures of different ages stand on one screen, and must not contradict each other.
 import { expect, test } from 'vitest';
 import type { Snapshot } from '../src/stream/types';
-import { butOf } from '../src/view/map';
+import { butOf, clientsAt } from '../src/view/map';
 import { figuresOf } from '../src/view/numbers';
 import { writesOf } from '../src/view/write';
 import { node } from './fixtures';
@@ -39,7 +39,18 @@ test('a side is not said to have failing clients in a second in which none fails
   const [large = {}] = snapshot.judgement?.partition?.sides ?? [];
   Object.assign(large, { state: 'partly', clients: { failed_share: 0 } });
   const ranges = accounts({ state: 'underreplicated' });
-  expect(writes(snapshot, ranges).map((write) => butOf(write, ranges))).toEqual(['', '']);
+  expect(writes(snapshot, ranges).map((write) => butOf(write, snapshot, ranges))).toEqual(['', '']);
+});
+
+test('clients that succeed beside a write that waits are said to use other data', () => {
+  const snapshot = five(split);
+  Object.assign(node(snapshot, 1).status ?? {}, { clients_now: { code: 'succeed' } });
+  const textBeside = (ranges = accounts({ state: 'underreplicated' })) =>
+    clientsAt(node(snapshot, 1), snapshot, writes(snapshot, ranges)).text;
+  expect(textBeside()).toBe('✓ writes succeed');
+  expect(textBeside(accounts({ replicas: [3, 4, 5], state: 'unavailable' }))).toBe(
+    '✓ on other data',
+  );
 });
 
 test('a write is not said to lack a majority once most replicas answer again', () => {

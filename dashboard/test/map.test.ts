@@ -101,11 +101,14 @@ describe('a write', () => {
 
   test('says why the clients of a side that can write fail all the same', () => {
     const ranges = accounts({ state: 'underreplicated' });
-    const [large, small] = writes(five(split), ranges) as [Write, Write];
-    expect([butOf(large, ranges), butOf(small, ranges)]).toEqual(['', '']);
-    const hurt = { ...large, side: large.side && { ...large.side, state: 'partly' as const } };
-    expect(butOf(hurt, ranges)).toMatch(/some of those writes fail/);
-    expect(butOf(hurt, accounts({ state: 'unavailable' }))).toMatch(/most copies across the cut/);
+    const snapshot = five(split);
+    const [large, small] = writes(snapshot, ranges) as [Write, Write];
+    expect([large, small].map((write) => butOf(write, snapshot, ranges))).toEqual(['', '']);
+    Object.assign(node(snapshot, 2).status ?? {}, { clients_now: { code: 'all_fail' } });
+    expect(butOf(large, snapshot, ranges)).toMatch(/some of those writes fail/);
+    expect(butOf(large, snapshot, accounts({ state: 'unavailable' }))).toMatch(
+      /most copies across the cut/,
+    );
   });
 
   test('with two replicas on the small side waits on both', () => {

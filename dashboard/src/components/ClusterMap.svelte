@@ -52,7 +52,7 @@
     sides.map((side, index) => {
       const write = writes.find((one) => one.side === side);
       const caption = captionOf(side, table?.short ?? '', write?.outcome, index === 0);
-      return { side, but: write && butOf(write, ranges), ...caption };
+      return { side, but: write && snapshot && butOf(write, snapshot, ranges), ...caption };
     }),
   );
   const layout = $derived([width, height, em, order, captions.map(({ text }) => text)].join());

@@ -20,7 +20,7 @@
 
   const id = $derived(node.node_id);
   const status = $derived(stateOf(node));
-  const clients = $derived(clientsAt(node, snapshot));
+  const clients = $derived(clientsAt(node, snapshot, followed.writes));
   const role = $derived(roleOf(id, followed.range, followed.writes));
   const isOff = $derived(status.gone && status.code !== 'cut_off');
 </script>

@@ -44,6 +44,7 @@ export const kLegend: Record<string, Entry[]> = {
       'People',
       'the clients of that node, with their median time or the share of their writes that fail',
     ],
+    ['✓ on other data', 'these clients succeed, because they do not write to the followed range'],
     ['▾', 'opens the faults for that node or region'],
   ],
   'Marks of tables': Object.values(kTableLooks).map(({ sign, meaning }) => [sign, meaning]),

@@ -63,14 +63,18 @@ interface Clients {
   latency: string;
 }
 
-/** What the judge says of a node's clients: the probe's writes through it, or else its statements. */
-export function clientsAt(node: Node, snapshot: Snapshot): Clients {
+/**
+ * What the judge says of a node's clients: the probe's writes through it, or else its statements.
+ * `writes`: those that are drawn beside them.
+ */
+export function clientsAt(node: Node, snapshot: Snapshot, writes: Write[] = []): Clients {
+  const waits = writes.some((one) => one.outcome === 'waits' && one.reach.includes(node.node_id));
   const { code = 'unknown', failed_share: failed = null } =
     node.status?.clients_now ?? node.status?.clients ?? {};
   const what = snapshot.judgement?.clients.source === 'cluster' ? 'queries' : 'writes';
   const share = percent(100 * (failed ?? 0));
   const words: Record<ClientsOfNode['code'], [Clients['state'], text: string, short: string]> = {
-    succeed: ['well', `✓ ${what} succeed`, '✓ ok'],
+    succeed: waits ? ['well', '✓ on other data', '✓ other'] : ['well', `✓ ${what} succeed`, '✓ ok'],
     some_fail: ['hurt', `✕ ${share} fail`, share],
     all_fail: ['hurt', `✕ ${what} fail`, 'fail'],
     wait: ['hurt', `${what} wait`, 'wait'],
@@ -128,9 +132,14 @@ export function captionOf(
 }
 
 /** Why the clients of a side fail although it can write to the followed table; else empty. */
-export function butOf({ side, outcome }: Write, ranges: Ranges | null): string {
-  if (outcome !== 'commits' || side?.state !== 'partly' || side.clients.failed_share === 0)
-    return '';
+export function butOf(
+  { reach, outcome }: Write,
+  snapshot: Snapshot,
+  ranges: Ranges | null,
+): string {
+  const isHurt = (node: Node): boolean =>
+    reach.includes(node.node_id) && clientsAt(node, snapshot).state === 'hurt';
+  if (outcome !== 'commits' || !snapshot.nodes.some(isHurt)) return '';
   return ranges?.tables.some((table) => table.unavailable > 0)
     ? 'Its clients fail on other data, with most copies across the cut'
     : 'Its clients also use other data, and some of those writes fail';
