@@ -51,7 +51,8 @@
   const captions = $derived(
     sides.map((side, index) => {
       const write = writes.find((one) => one.side === side);
-      const caption = captionOf(side, table?.short ?? '', write?.outcome, index === 0);
+      const isFirst = index === 0 || writes[0]?.outcome === 'unsure';
+      const caption = captionOf(side, table?.short ?? '', write?.outcome, isFirst);
       return { side, but: write && snapshot && butOf(write, snapshot, ranges), ...caption };
     }),
   );
@@ -68,6 +69,8 @@
   const note = $derived.by(() => {
     if (desk.isOld) return 'As of the last data';
     const isProbe = snapshot?.judgement?.clients.source === 'probe';
+    if (isProbe && writes.some((write) => butOf(write, snapshot, ranges)))
+      return 'The failures are of the last second, and in a test table.';
     return `Explained, not traced.${isProbe ? ' The clients write to a test table.' : ''}`;
   });
 

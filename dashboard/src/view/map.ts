@@ -110,7 +110,7 @@ export function roleOf(id: number, range: Range | null, writes: Write[]): Role {
 }
 
 const kCaptions: Record<Side['state'], [sign: string, words: string, tone: Tone]> = {
-  serves: ['✓', 'can write', 'none'],
+  serves: ['✓', 'test writes succeed', 'none'],
   partly: ['◐', 'some writes succeed', 'risk'],
   refuses: ['✕', 'cannot write', 'hurt'],
   unknown: ['?', 'not known', 'none'],
