@@ -200,7 +200,10 @@ void weigh_gauges(Opinions& opinions, const Nodes& nodes, const OpinionMemory& b
   if (!native.valid || count <= computed) return;
   const bool moved =
       previous != nullptr && previous->computed.ranges_unavailable.value_or(0) != computed;
-  const auto since = moved ? now : before.native_more_since.value_or(now);
+  // Nodes that were in doubt explain what the gauges have counted so far.
+  const bool doubt_ended = previous != nullptr && previous->state == VerdictState::settling &&
+                           !previous->computed.valid && opinions.computed.valid;
+  const auto since = moved || doubt_ended ? now : before.native_more_since.value_or(now);
   opinions.kept.native_more_since = since;
   opinions.claimed = count;
   std::vector<NodeId> reporting;

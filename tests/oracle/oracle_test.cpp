@@ -156,6 +156,10 @@ TEST(Oracle, NoYesWhenTheRecordOfANodeWithoutItsStoreArrivesBeforeItsNewStart) {
   EXPECT_EQ(play(make_history(745)).broken, std::vector<std::string>{});
 }
 
+TEST(Oracle, GaugesFromBeforeACutEndedRaiseNoAlarmAfterIt) {
+  EXPECT_EQ(play(make_sly_history(7490)).broken, std::vector<std::string>{});
+}
+
 TEST(Oracle, BehindOneAddressARunCannotTellWhileNoNodeCanRenewItsRecord) {
   auto history = make_history(611);
   const auto hidden = play(history);
