@@ -94,7 +94,9 @@ std::vector<Claim> claims_in(const std::string& said) {
   std::string shape;
   std::vector<Claim> claims;
   for (std::string_view rest = text; !rest.empty();) {
-    if (const auto number = take_number(rest, shape.empty() || shape.back() == ' ')) {
+    if (rest.starts_with(" host")) {  // The digits of an address count nothing.
+      rest.remove_prefix(std::min(rest.find(' ', 1), rest.size()));
+    } else if (const auto number = take_number(rest, shape.empty() || shape.back() == ' ')) {
       claims.push_back({*number});
       shape += '#';
     } else {

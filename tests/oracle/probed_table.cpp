@@ -103,6 +103,8 @@ class ProbedTable::Session final : public sql::AsyncSession {
           outcome->rows = sql::Rows{};
           table.rows_[key] = {seq, table.writes_.size()};
           table.writes_.emplace_back();
+          // It was under way when the table was dropped.
+          if (!table.exists_) table.delete_all_rows();
         });
   }
 

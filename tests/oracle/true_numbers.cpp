@@ -158,6 +158,16 @@ std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t sa
   switch (quantity) {
     // A node that was replaced is a member until it is decommissioned.
     case Quantity::nodes: return from_to(history.hosts, ids_max);
+    // Its liveness record outlasts it, so for some seconds it counts beside its successor.
+    case Quantity::nodes_up: {
+      const auto ran_lately = [&](const auto& id) {
+        return id.first > 0 && watched_ - id.second <= kCountsFor;
+      };
+      if (std::ranges::count_if(seen_[Quantity::node_id], ran_lately) > history.hosts) {
+        values.insert(most(quantity) + 1);
+      }
+      return values;
+    }
     case Quantity::zones: return {history.hosts};
     case Quantity::tables: return {std::ssize(kUserTables)};
     case Quantity::gauge_interval: return {10};
