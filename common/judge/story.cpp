@@ -9,6 +9,15 @@
 
 namespace faultline::judge {
 
+namespace {
+
+/// After an outage, no good news is dated before the return of quorum.
+WallTime not_before_quorum(WallTime at, const Effect& effect) {
+  return effect.without_quorum_max > 0 ? std::max(at, effect.quorum_since.value_or(at)) : at;
+}
+
+}  // namespace
+
 std::optional<WallTime> Story::Topic::has_mended(bool fine, WallTime now) {
   fine_since = fine && severity > 0 ? std::optional{fine_since.value_or(now)} : std::nullopt;
   if (!fine_since || now - *fine_since < kGoodNewsAfter) return std::nullopt;
@@ -178,8 +187,7 @@ void Story::add_ranges(const Sample& sample, const Effect& effect) {
                      "Every range has quorum again"});
   }
   if (const auto at = replicas_.has_mended(has_quorum && sample.underreplicated == 0, sample.at)) {
-    auto since = effect.replicated_since.value_or(*at);
-    if (effect.without_quorum_max > 0) since = std::max(since, effect.quorum_since.value_or(since));
+    const auto since = not_before_quorum(effect.replicated_since.value_or(*at), effect);
     news_.push_back(
         {since, LineCode::replicas_back, Tone::none, "All ranges have all their replicas again"});
   }
@@ -206,7 +214,7 @@ void Story::add_clients(const Sample& sample, const Effect& effect, const Client
     if (effect.without_quorum_max > 0 && effect.quorum_since > since + kGoodNewsAfter) {
       through += " (since " + report::offset_text(since - started_) + ")";
     }
-    if (effect.without_quorum_max > 0) since = std::max(since, effect.quorum_since.value_or(since));
+    since = not_before_quorum(since, effect);
     news_.push_back(
         {since, LineCode::clients_back, Tone::none, capital(who) + " succeed again" + through});
   };
