@@ -9,7 +9,7 @@ info:
     changes nothing. Unknown fields and parameters are ignored.
 
     Requests of a browser need a known Host and, if present, a known Origin (`--web.allow-host`, `--web.allow-origin`;
-    localhost and the page's own origin are known). `x-faultline-role` is the minimum role for a call. Without
+    localhost and the web UI's own origin are known). `x-faultline-role` is the minimum role for a call. Without
     `--web.token-file`, on loopback, every client has the role operator.
 
     A connection carries one request and is closed after the response. A body has a Content-Length, or is chunked
@@ -89,7 +89,7 @@ paths:
     get:
       operationId: listFaults
       tags: [looking]
-      summary: Open faults, or all known ones
+      summary: Active faults, or all known ones
       x-faultline-role: viewer
       parameters:
         - name: state
@@ -137,7 +137,7 @@ paths:
         a majority of the nodes, or has an unknown effect returns 409 `plan_not_accepted` with its plan. To inject it, send the same
         body with that plan's hash as `accept_plan`. The default `seed` of a selection is 0.
 
-        A target can have several open faults if they do not conflict. These exclude each other: stop, kill, restart and pause;
+        A target can have several active faults if they do not conflict. These exclude each other: stop, kill, restart and pause;
         net.latency and net.bandwidth; net.isolate and all other net faults; net.partition or net.loss with the same peers;
         memory.pressure and faults that stop the node. stop, kill and restart also exclude net faults. Faults can be reverted in
         any order.
@@ -207,7 +207,7 @@ paths:
       description: |
         Takes the body of POST /api/chaos/v1/faults, selects the targets and asks the exporter for the effect on ranges.
         `guard.verdict` is the result that POST /faults would have: `allow`, `needs_acceptance` (send `plan_hash` as
-        `accept_plan`) or `refuse`. Takes at most a second, plus up to 8 s while the exporter waits for signs of life, and 4 s per fault with the role `leaseholder`. If the exporter
+        `accept_plan`) or `refuse`. Takes at most a second, plus up to 8 s while the exporter waits for liveness checks, and 4 s per fault with the role `leaseholder`. If the exporter
         does not respond or cannot tell, the risk is `unknown_impact`. Such calls are handled one at a time; after 30 s of waiting they return 503
         without any effect.
       x-faultline-role: viewer
@@ -355,7 +355,7 @@ paths:
     get:
       operationId: listExperiments
       tags: [experiments]
-      summary: Open experiments, or all known ones
+      summary: Active experiments, or all known ones
       x-faultline-role: viewer
       parameters:
         - name: state
@@ -405,7 +405,7 @@ paths:
         allowed to start is recorded as `refused`.
 
         A run is aborted and its faults are reverted when an `abort` condition is met or cannot be checked for about five seconds,
-        when one of its faults fails or ends early, when the cluster does not heal in a step's `timeout_s`, when the lever is engaged, and when chaosd restarts. A run does not start while
+        when one of its faults fails or ends early, when the cluster does not heal in a step's `timeout_s`, when the emergency stop is engaged, and when chaosd restarts. A run does not start while
         a condition is met, or while `steady_state` does not hold. The report of each run judges `expect`. Unknown fields outside of
         the faults are an error.
       x-faultline-role: operator
@@ -468,8 +468,8 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "409":
           description: |
-            A step is not possible now (a target has an open fault or is not running, or the lever is engaged), the steady state does
-            not hold, too many experiments are open, or plans must be accepted. In the last case `code` is plan_not_accepted, with `plan_hash` and `plans`.
+            A step is not possible now (a target has an active fault or is not running, or the emergency stop is engaged), the steady state does
+            not hold, too many experiments are active, or plans must be accepted. In the last case `code` is plan_not_accepted, with `plan_hash` and `plans`.
             Also if an expectation of an experiment without a schedule needs the probe, which has not begun to write; if the probe is off, that is 422.
           content:
             application/problem+json:
@@ -492,7 +492,7 @@ paths:
       summary: List the steps of an experiment with their plans, without running it
       description: |
         Takes the body of POST /api/chaos/v1/experiments, expands `for_each`, and plans every step as POST /plans does, on the cluster
-        as it is now. Only the first plan waits for signs of life; the others go by the forecast, and wait for them at their turn. The
+        as it is now. Only the first plan waits for liveness checks; the others go by the forecast, and wait for them at their turn. The
         steady state is not checked. 503 if planning takes more than 20 s.
       x-faultline-role: viewer
       parameters:
@@ -636,7 +636,7 @@ paths:
     get:
       operationId: getLever
       tags: [looking]
-      summary: Whether the safety lever is engaged
+      summary: Whether the emergency stop is engaged
       x-faultline-role: viewer
       responses:
         "200":
@@ -650,10 +650,10 @@ paths:
     put:
       operationId: moveLever
       tags: [faults]
-      summary: Engage or release the safety lever
+      summary: Engage or release the emergency stop
       description: |
-        While the lever is engaged, all faults are reverted and new ones are refused (409), also after a restart of chaosd. Running
-        experiments are aborted, and scheduled runs are refused. 503: the lever is engaged, but this could not be written to disk.
+        While the emergency stop is engaged, all faults are reverted and new ones are refused (409), also after a restart of chaosd. Running
+        experiments are aborted, and scheduled runs are refused. 503: the emergency stop is engaged, but this could not be written to disk.
       x-faultline-role: operator
       parameters:
         - {$ref: "#/components/parameters/IdempotencyKey"}
@@ -670,7 +670,7 @@ paths:
             example: {engaged: true, reason: release night}
       responses:
         "200":
-          description: The lever was moved.
+          description: The emergency stop was engaged or released.
           content: {application/json: {schema: {$ref: "#/components/schemas/Lever"}}}
         "400": {$ref: "#/components/responses/Malformed"}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -802,7 +802,7 @@ paths:
     post:
       operationId: originalStart
       tags: [original]
-      summary: Revert the open fault of a node. Without one, start or resume it
+      summary: Revert the active fault of a node. Without one, start or resume it
       x-faultline-role: operator
       parameters:
         - {$ref: "#/components/parameters/IdempotencyKey"}
@@ -892,7 +892,7 @@ components:
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Conflict:
       description: |
-        The target has an open fault (which is named) or is not running, or node ids are unknown.
+        The target has an active fault (which is named) or is not running, or node ids are unknown.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     TooLarge:
       description: The body is over 64 KiB.
@@ -942,7 +942,7 @@ components:
         cpu.throttle, memory.pressure: lower the container's limits.
         disk.fill: fills the volume of the store. If the node stops meanwhile, it is started again.
         disk.slow, disk.stall: limit the container's I/O on the disk of its store; stall blocks it. CockroachDB stops by itself when a
-        sync takes 20 s. The fault then stays open until its deadline, and the node is started again.
+        sync takes 20 s. The fault then stays active until its deadline, and the node is started again.
     FaultState:
       type: string
       enum: [queued, injecting, active, reverting, reverted, failed, revert_failed]
@@ -1032,7 +1032,7 @@ components:
           enum: [end, reapply, ignore, null]
           description: |
             For net.*, disk.slow and disk.stall, when the target restarts. end (default): the fault ends. reapply: it is injected
-            again. ignore: it stays open without an effect.
+            again. ignore: it stays active without an effect.
     Fault:
       type: object
       required: [id, kind, state, target, node_id, reason, created_at_ms, active_at_ms, expires_at_ms, ended_at_ms, overdue]
@@ -1086,7 +1086,7 @@ components:
               type: [string, "null"]
               description: |
                 The grade of the forecast in the exporter's report. Begins with "as forecast", "better", "worse" or "unknown"
-                (no forecast, no grade, or no reports from the exporter for more than five seconds); "so far" while it is open. Null:
+                (no forecast, no grade, or no reports from the exporter for more than five seconds); "so far" while it is active. Null:
                 the fault is not in effect.
     KeptForecast:
       type: object
@@ -1113,7 +1113,7 @@ components:
         watched_ms: {type: integer}
         unwatched_ms: {type: integer, description: "The time in effect that the report does not cover."}
         blind: {type: string, description: "Why the last report was not valid. Empty if it was."}
-        together_with: {type: array, items: {type: string}, description: Faults that were open at the same time.}
+        together_with: {type: array, items: {type: string}, description: Faults that were active at the same time.}
     Selector:
       type: object
       required: [mode]
@@ -1503,11 +1503,11 @@ components:
         faults:
           type: array
           items: {$ref: "#/components/schemas/Fault"}
-          description: Open ones, and those that ended within the last minute.
+          description: Active ones, and those that ended within the last minute.
         experiments:
           type: array
           items: {$ref: "#/components/schemas/Experiment"}
-          description: Open ones, and those that ended within the last minute.
+          description: Active ones, and those that ended within the last minute.
         next_node_ids: {type: array, items: {type: integer}, description: "The targets of the next step of each running experiment, as they would be selected now."}
     Event:
       type: object

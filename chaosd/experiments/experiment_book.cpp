@@ -82,7 +82,7 @@ Status ExperimentBook::add(const Experiment& experiment) {
   const auto open = static_cast<std::size_t>(std::ranges::count_if(entries_, is_open_one));
   if (open >= kOpenMax) {
     return Error{ErrorCode::conflict,
-                 std::to_string(open) + " experiments are open; stop some first"};
+                 std::to_string(open) + " experiments are active; stop some first"};
   }
   const auto lines = line_of_order(experiment) + line_of_state(experiment, nullptr);
   if (auto written = append(lines, point_of(experiment)); !written) {

@@ -69,7 +69,7 @@ std::string render_page(const ChaosdStats& stats) {
   Page page;
   page.add("faultline_chaosd_faults", "Faults in memory, by state.", "state",
            stats.ledger.by_state);
-  page.add("faultline_chaosd_faults_overdue", "Open faults past their deadline.",
+  page.add("faultline_chaosd_faults_overdue", "Active faults past their deadline.",
            stats.ledger.overdue);
   page.add("faultline_chaosd_targets_worked_on", "Targets that a worker is acting on now.",
            stats.ledger.targets_worked_on);

@@ -17,7 +17,7 @@ std::string seconds(milliseconds time) { return std::to_string(time.count() / 10
 std::string others(const Outcome& outcome) {
   std::string text;
   for (const auto& id : outcome.together_with) text += (text.empty() ? "" : ", ") + id.value;
-  return text.empty() ? "" : "; open at the same time: " + text;
+  return text.empty() ? "" : "; active at the same time: " + text;
 }
 
 }  // namespace

@@ -25,8 +25,8 @@ int no_such_fault(Session& session, const std::string& id) {
   if (!open) return fail(open.error());
   std::string known;
   for (const auto& fault : *open) {
-    known += (known.empty() ? "open are " : ", ") + fault.id.value + " (" + fault.kind.spelling +
-             " of " + fault.target + ")";
+    known += (known.empty() ? "active faults: " : ", ") + fault.id.value + " (" +
+             fault.kind.spelling + " of " + fault.target + ")";
   }
   return fail(kUsage, "no fault has the id \"" + id + "\"; " +
                           (known.empty() ? "no fault is active" : known));

@@ -36,7 +36,7 @@ Status heal_through(Supervisor& supervisor, const Wiring& wiring) {
   };
   auto status = supervisor.await("chaosd", [&] { return answered(chaosd.heal()); });
   if (!status) return status;
-  if (!open.empty()) supervisor.tell("reverting what was left open: " + faults_in_words(open));
+  if (!open.empty()) supervisor.tell("reverting what was left active: " + faults_in_words(open));
   status =
       supervisor.await("chaosd", [&] { return answered(chaosd.open_faults()) && open.empty(); });
   if (status || open.empty()) return status;

@@ -69,7 +69,7 @@ Table expectation_table(const Report& report) {
 }
 
 Table story_table(const Report& report) {
-  Table table{"The story", {"At", "What happened"}, {}};
+  Table table{"Timeline", {"At", "What happened"}, {}};
   for (const auto& line : report.story) {
     table.rows.push_back({offset_text(line.at - report.started_at), line.sentence});
   }

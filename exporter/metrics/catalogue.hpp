@@ -135,7 +135,7 @@ inline constexpr Metric kCatalogue[] = {
     {"faultline_fault_overdue", Kind::gauge, "kind,target",
      "1 for each fault that is past its deadline and not reported as undone.", "containers"},
     {"faultline_faults", Kind::gauge, "state",
-     "Faults that are open, or that ended in the last minute, as chaosd last reported them.",
+     "Faults that are active, or that ended in the last minute, as chaosd last reported them.",
      "containers"},
     {"faultline_events_total", Kind::counter, "kind",
      "What changed in the cluster, by kind of event."},

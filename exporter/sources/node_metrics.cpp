@@ -118,7 +118,7 @@ Result<MetricsPart> MetricsSource::collected() {
   if (any || learnt_) return part;
   const auto* closed = pages_.why_any_is_closed();
   if (part.pages.empty() && closed == nullptr && pages_.is_waiting()) {
-    return Error{ErrorCode::timeout, "no page has arrived yet"};
+    return Error{ErrorCode::timeout, "no metrics have arrived yet"};
   }
   std::string why = "no node's HTTP address is known yet";
   if (!refused.empty()) why = "no node reports the address of its metrics: " + refused;
@@ -300,7 +300,7 @@ void MetricsSource::read_over_sql(const std::vector<Member>& members,
       page.error = *next + ": " + vars.error().message;
       const auto* closed =
           pages_.why_closed(known.identity ? known.identity->http.value_or("") : "");
-      if (closed != nullptr) page.error += "; its page: " + *closed;
+      if (closed != nullptr) page.error += "; its metrics: " + *closed;
     }
     pages.push_back(std::move(page));
   }

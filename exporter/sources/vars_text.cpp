@@ -281,7 +281,7 @@ void VarsReader::take_line(std::string_view line) {
 
 Result<NodeVars> VarsReader::finish() {
   take_line(std::exchange(begun_, {}));
-  if (!too_much_.empty()) return Error{ErrorCode::too_large, "the page has " + too_much_};
+  if (!too_much_.empty()) return Error{ErrorCode::too_large, "the metrics have " + too_much_};
   if (!vars_.node_id) {
     const auto& counts = sums_->counts;
     const auto of_tenant = [](const auto& item) {
@@ -289,11 +289,11 @@ Result<NodeVars> VarsReader::finish() {
     };
     if (!counts.empty() && std::all_of(counts.begin(), counts.end(), of_tenant)) {
       return Error{ErrorCode::upstream,
-                   "the page has no node_id gauge: it is that of a virtual cluster, which does "
+                   "the metrics have no node_id gauge: they are of a virtual cluster, which does "
                    "not show the node's stores"};
     }
     return Error{ErrorCode::upstream,
-                 "the page has no node_id gauge: not a CockroachDB node, or "
+                 "the metrics have no node_id gauge: not a CockroachDB node, or "
                  "one that has not joined its cluster yet"};
   }
   for (const auto& [key, both] : sums_->counts) {

@@ -83,7 +83,7 @@ std::string page_paragraph(const StreamOptions& options) {
   const auto& origins = options.allowed_origins;
   const std::string url =
       report::escape(options.page_url.empty() && !origins.empty() ? origins[0] : options.page_url);
-  if (!url.empty()) return "<p>The page: <a href=\"" + url + "\">" + url + "</a></p>\n";
+  if (!url.empty()) return "<p>The web UI: <a href=\"" + url + "\">" + url + "</a></p>\n";
   return "<p>This is not Faultline's page. <code>faultline up --url postgresql://…</code> starts "
          "an exporter with one; <code>--web.page-url</code> links to one that runs.</p>\n";
 }

@@ -36,7 +36,7 @@ exporter:
   # If that has a login: Secret with the `username` and `password` for chaosd and the ServiceMonitor.
   loginSecret: ""
   # If that has TLS: Secret with tls.crt, tls.key and ca.crt for RELEASE-exporter.NAMESPACE.svc.
-  # It is mounted at /run/exporter/tls. The page, chaosd and the ServiceMonitor get only ca.crt.
+  # It is mounted at /run/exporter/tls. The web UI, chaosd and the ServiceMonitor get only ca.crt.
   tlsSecret: ""
   # With chaosd: size of the volume for reports and recordings, of the class chaosd.storageClassName.
   # If it is "", and without chaosd, they last as long as the pod.
@@ -81,11 +81,11 @@ chaosd:
     requests: {cpu: 10m, memory: 32Mi}
     limits: {memory: 256Mi}
 
-# The web page. Everyone who can open it can break the cluster if chaosd is enabled. It then
+# The web UI. Everyone who can open it can break the cluster if chaosd is enabled. It then
 # listens on the pod's loopback, which only `kubectl port-forward` reaches, unless it has a login.
 page:
   enabled: true
-  # Opens the page's Service, with the user faultline and the password in the Secret RELEASE-login.
+  # Opens the web UI's Service, with the user faultline and the password in the Secret RELEASE-login.
   # It is also on if `host` is not localhost, or `service.type` is not ClusterIP.
   # For another user, set FAULTLINE_USER and FAULTLINE_PASSWORD_HASH in `extraEnv`.
   login: false
@@ -110,7 +110,7 @@ prometheusRule:
   enabled: false
   # Also the alerts on the nodes' own metrics.
   nodes: true
-  # Where alerts link to. Default: Prometheus' external label `runbooks`, or else the page's /runbooks.
+  # Where alerts link to. Default: Prometheus' external label `runbooks`, or else the web UI's /runbooks.
   runbooksUrl: ""
   labels: {}
 

@@ -125,7 +125,7 @@ def test_an_html_report_replays_the_file_with_its_judgement(tmp_path):
     html = subprocess.run(
         argv, env={}, capture_output=True, text=True, timeout=120, check=True
     ).stdout
-    assert "<h2>The story</h2>" in html
+    assert "<h2>Timeline</h2>" in html
     packed = html.split('id="recording"')[1].split(">")[1].split("<")[0]
     assert_has_its_story(gzip.decompress(base64.b64decode(packed)).decode())
 

@@ -110,7 +110,7 @@ def test_the_next_start_reverts_what_a_killed_chaosd_left(launch, tmp_path):
         )
         up.start()
         assert sleeper.state() == "running" and not note.exists()
-        assert f"reverting what was left open: pause of {sleeper.name}" in up.said()
+        assert f"reverting what was left active: pause of {sleeper.name}" in up.said()
     finally:
         chaosd.kill()
         sleeper.close()

@@ -93,7 +93,7 @@ export function problemSentence(program: string, status: number, body: unknown):
     case 401:
       return `${program} requires a token that the web server did not send (401)`;
     case 403:
-      return 'this page is not allowed to do that (403)';
+      return 'the web UI is not allowed to do that (403)';
     case 502:
     case 503:
     case 504:

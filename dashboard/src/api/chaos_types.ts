@@ -10,7 +10,7 @@ export type ChaosDocument =
  * cpu.throttle, memory.pressure: lower the container's limits.
  * disk.fill: fills the volume of the store. If the node stops meanwhile, it is started again.
  * disk.slow, disk.stall: limit the container's I/O on the disk of its store; stall blocks it. CockroachDB stops by itself when a
- * sync takes 20 s. The fault then stays open until its deadline, and the node is started again.
+ * sync takes 20 s. The fault then stays active until its deadline, and the node is started again.
  *
  */
 export type FaultKind =
@@ -344,7 +344,7 @@ export interface FaultRequest {
   iops?: number | null;
   /**
    * For net.*, disk.slow and disk.stall, when the target restarts. end (default): the fault ends. reapply: it is injected
-   * again. ignore: it stays open without an effect.
+   * again. ignore: it stays active without an effect.
    *
    */
   on_restart?: 'end' | 'reapply' | 'ignore' | null;

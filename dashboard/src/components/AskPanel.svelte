@@ -20,7 +20,7 @@
   const { outcome } = $derived(watch);
   const impact = $derived(cluster.stale ? null : watch.impact);
   const whyNot = $derived(
-    cluster.stale ? 'the page has no current data' : outcome?.ok === false ? outcome.sentence : '',
+    cluster.stale ? 'there is no current data' : outcome?.ok === false ? outcome.sentence : '',
   );
 
   $effect(() => desk.mark(marksOf(impact)));

@@ -63,7 +63,7 @@
 {#if saved.length > 0}
   <h2>Run before</h2>
   <p class="quiet small">
-    The page repeats their faults and expectations. A workload or checks run only with “faultline
+    The web UI repeats their faults and expectations. A workload or checks run only with “faultline
     run”.
   </p>
   {@render cards(saved)}

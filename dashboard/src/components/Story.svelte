@@ -81,7 +81,7 @@
   <p class="quiet">
     {scene.snapshot.judgement
       ? 'Nothing has happened so far.'
-      : 'There is no story without a judgement.'}
+      : 'There is no timeline without a judgement.'}
     {#if desk.hasLesson && desk.showsMap && desk.whyNoFaults === null}Click a node to break it.{/if}
   </p>
 {/if}

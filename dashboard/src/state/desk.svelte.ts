@@ -99,7 +99,7 @@ export class Desk {
   /** Why nothing can be broken now; null if it can. */
   readonly whyNoFaults: string | null = $derived.by(() =>
     !this.cluster.live || this.cluster.stale
-      ? 'Nothing can be broken now: the page would not see what it does.'
+      ? 'Nothing can be broken now: the web UI would not see what it does.'
       : whyNoFaults(this.cluster.snapshot, this.faults.capabilities),
   );
 

@@ -105,7 +105,7 @@ export class Replay {
     this.#show(tape, null, first ? first.started_at_ms - kBeforeMs : tape.to, file.name);
     if (judged && !tape.isJudged) {
       const why = judged.ok ? 'its answer cannot be read' : judged.sentence;
-      this.#error = `No story: an earlier release recorded this, and the exporter did not judge it: ${why}.`;
+      this.#error = `No timeline: an earlier release recorded this, and the exporter did not judge it: ${why}.`;
     }
   }
 

@@ -70,7 +70,7 @@ export interface Snapshot {
   connectivity: Connectivity;
   sources: Source[];
   /**
-   * Faults that are open or ended in the last minute.
+   * Faults that are active or ended in the last minute.
    */
   faults: Fault[];
   /**
@@ -454,7 +454,7 @@ export interface NodeStatus {
    */
   unsure: boolean;
   /**
-   * A fault is open on it.
+   * A fault is active on it.
    */
   ours: boolean;
   stage?: NodeStage;
@@ -1053,7 +1053,7 @@ export interface Judgement {
    */
   partition?: Partition | null;
   /**
-   * By the last readings no fault is open, every range has all replicas, and every node is live and no longer suspect.
+   * By the last readings no fault is active, every range has all replicas, and every node is live and no longer suspect.
    */
   healed?: boolean;
   /**
@@ -1130,7 +1130,7 @@ export interface ClientsNow {
   p99_ms: number | null;
 }
 /**
- * A line of a story, or of what is expected next.
+ * A line of a timeline, or of what is expected next.
  */
 export interface StoryLine {
   at_ms: number;

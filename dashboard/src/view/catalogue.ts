@@ -68,7 +68,7 @@ const kPath: Choice = {
 const kOnRestart: Choice = {
   name: 'on_restart',
   label: 'Restart',
-  options: { end: 'ends the fault', reapply: 'injects it again', ignore: 'leaves it open' },
+  options: { end: 'ends the fault', reapply: 'injects it again', ignore: 'leaves it active' },
 };
 
 export const kFaults: FaultEntry[] = [

@@ -72,7 +72,7 @@ TEST(AScore, IsTheGradeOfTheReportWithItsFigures) {
   add_figures(*record.outcome, FaultFigures{12, 39, 59s, true, "worse"});
   EXPECT_EQ(score(record, {}), "worse (ranges without quorum: 12 seen, 0 forecast)");
   record.outcome->together_with = {{"f-2"}};
-  EXPECT_THAT(score(record, {}), HasSubstr("open at the same time: f-2"));
+  EXPECT_THAT(score(record, {}), HasSubstr("active at the same time: f-2"));
   record.outcome->together_with.clear();
   record.plan->quorum_lost = 20;
   record.plan->quorum_lost_already = 7;
