@@ -7,6 +7,7 @@ faultline_test(unit_chaosd LABEL unit
 
 # Lives of chaosd stepped by hand, and what is computed.
 faultline_test(unit_chaosd_life LABEL unit ONE_THREAD
+  COMPUTES "RandomLife.*:Cells/*:Orders/*"
   SOURCES
     abort_condition_test.cpp experiment_book_test.cpp experiment_request_test.cpp
     experiment_runner_test.cpp experiment_schedule_test.cpp experiment_steps_test.cpp metric_query_test.cpp schedule_test.cpp
