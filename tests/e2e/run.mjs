@@ -32,7 +32,7 @@ try {
     try {
       await run(page, stage);
       passed += 1;
-      console.log(`  ok    ${name} (${Date.now() - began} ms)`);
+      console.log(`  ok    ${name} (${(Date.now() - began) / 1000} s)`);
     } catch (error) {
       failed.push(name);
       console.log(`  FAIL  ${name}\n        ${error.stack ?? error}`);

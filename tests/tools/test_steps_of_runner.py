@@ -72,6 +72,11 @@ def test_a_failure_is_shown_while_its_command_still_runs(runner, tmp_path, monke
     assert not step.failed
 
 
+def test_the_slowest_tests_include_the_journeys_in_the_browser(runner, tmp_path):
+    runner.shell("e2e", "echo '  ok    the lesson (98.357 s)'").run()
+    assert "1:38 e2e: the lesson" in runner.times.report([tmp_path / "e2e.log"])
+
+
 def test_a_failure_in_the_background_fails_the_run(runner, capsys):
     steps = [runner.shell("rules", "false", idle=True), runner.shell("live", "true", ports=PORTS)]
     runner.run_steps(steps)

@@ -10,6 +10,7 @@ STEP = re.compile(r"^The step took (\d+) s\.$", re.M)
 # pytest lists a test's setup, call and teardown apart. ctest times a whole program.
 PYTEST = re.compile(r"^(?P<seconds>[\d.]+)s (?:setup|call|teardown) +(?P<test>.+)$", re.M)
 CTEST = re.compile(r"Test +#\d+: (?P<test>\S+) .* (?P<seconds>[\d.]+) sec$", re.M)
+JOURNEY = re.compile(r"^  ok +(?P<test>.+) \((?P<seconds>[\d.]+) s\)$", re.M)
 
 
 def closing_line(seconds: float) -> str:
@@ -24,7 +25,7 @@ def report(logs: list[pathlib.Path]) -> str:
         text = log.read_text(errors="replace") if log.exists() else ""
         if took := STEP.findall(text):
             lines.append(f"{minutes(int(took[-1])):>8} {log.stem}")
-        for found in (*PYTEST.finditer(text), *CTEST.finditer(text)):
+        for found in (*PYTEST.finditer(text), *CTEST.finditer(text), *JOURNEY.finditer(text)):
             tests[f"{log.stem}: {found['test']}"] += float(found["seconds"])
     if slowest := sorted(tests, key=lambda test: -tests[test])[:10]:
         lines += ["The slowest tests:", *(f"{minutes(tests[test]):>8} {test}" for test in slowest)]
