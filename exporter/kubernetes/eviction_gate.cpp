@@ -8,6 +8,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/pod_name.hpp"
+#include "exporter/observe/standing.hpp"
 
 namespace faultline::exporter {
 
@@ -128,9 +129,10 @@ std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one, const
                                                                 const ClusterSnapshot& snapshot) {
   if (snapshot.nodes.empty()) return Finding{denied, "nothing has been read from the cluster yet"};
   const auto node = node_in_pod(pod, snapshot, options_.domain);
+  const bool has_not_joined =
+      !node && node.error().code == ErrorCode::not_found && observe::any_answers(snapshot);
   // Being unready is not enough, because such a node may still vote.
-  const bool is_down = node ? node->up == false : node.error().code == ErrorCode::not_found;
-  if (is_down && !pod.is_ready) return Finding{passed};
+  if (!pod.is_ready && (node ? !may_run(node->id) : has_not_joined)) return Finding{passed};
   if (!node) return Finding{denied, node.error().message};
   if (node->liveness.state == Liveness::decommissioned) return Finding{passed};
 
@@ -168,8 +170,8 @@ std::optional<EvictionGate::Finding> EvictionGate::ask(const Case& one,
 std::optional<EvictionGate::Finding> EvictionGate::weigh_own_pod(const Case& one) {
   if (!options_.enforces() || history_.waited(one.review) >= kOwnPodWaitsAtMost)
     return Finding{passed};
+  const auto why = why_exporter_is_needed(one);  // The first call has the reservations read.
   if (cluster_.clock().steady() - one.arrived < kOwnPodGoesAfter) return std::nullopt;
-  const auto why = why_exporter_is_needed(one);
   if (why.empty()) return Finding{passed};
   const auto pod = pods_.get(one.review.space, one.review.pod);
   if (pod && pod->labels.contains(kOverrideLabel)) return Finding{overridden};
@@ -178,14 +180,15 @@ std::optional<EvictionGate::Finding> EvictionGate::weigh_own_pod(const Case& one
 }
 
 std::string EvictionGate::why_exporter_is_needed(const Case& one) {
-  const auto snapshot = latest();
+  if (auto why = cluster_.reservations().why_unknown(one.arrived); !why.empty()) return why;
   for (const auto& reservation : cluster_.reservations().list()) {
-    for (const auto& node : snapshot->nodes) {
+    for (const auto node : reservation.nodes) {
       // A node that is down may be unable to return before the drain has ended.
-      if (node.up != false && std::ranges::count(reservation.nodes, node.id) > 0)
-        return node_name(node.id) + " is reserved until it has restarted and caught up";
+      if (may_run(node))
+        return node_name(node) + " is reserved until it has restarted and caught up";
     }
   }
+  const auto snapshot = latest();
   const auto& catch_up = snapshot->healing.catch_up;
   if (!catch_up.nodes.empty()) return catch_up.sentence;
   const bool is_asked = asked_at_ >= one.arrived || history_.has_others_than(one.review);
@@ -210,6 +213,13 @@ void EvictionGate::tidy_up() {
     };
     if (pods && std::ranges::any_of(*pods, stays)) cluster_.reservations().end({record, "unused"});
   }
+}
+
+bool EvictionGate::may_run(NodeId node) const {
+  const auto basis = cluster_.board().basis();
+  return !basis || std::ranges::none_of(basis->nodes, [&](const observe::Footing& one) {
+    return one.id == node && one.is_surely_down;
+  });
 }
 
 SnapshotPtr EvictionGate::latest() const {

@@ -51,6 +51,7 @@ class EvictionGate {
   [[nodiscard]] std::optional<Finding> ask(const Case& one, const api::ReserveRequest& request);
   [[nodiscard]] std::optional<Finding> weigh_own_pod(const Case& one);
   [[nodiscard]] std::string why_exporter_is_needed(const Case& one);
+  [[nodiscard]] bool may_run(NodeId node) const;
   [[nodiscard]] SnapshotPtr latest() const;
 
   const GateOptions options_;

@@ -195,6 +195,7 @@ ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories, const O
     auto& footing = basis.nodes.emplace_back(footing_of(node, history, nodes, opinions, readings));
     footing.is_mute = node.process.state == ProcessState::unresponsive && !is_up(node);
     footing.in_touch_at = in_touch_at(node.id, nodes.kept.contacts.at(node.id), readings);
+    footing.is_surely_down = nodes.kept.contacts.at(node.id).is_surely_down;
     footing.address = node.address;
     footing.locality = node.locality;
     footing.started_at = history.started_at;

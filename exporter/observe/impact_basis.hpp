@@ -32,6 +32,7 @@ struct Footing {
   std::string address = {};
   std::string locality = {};
   std::optional<WallTime> started_at = {};  ///< By the node's own clock.
+  bool is_surely_down = false;              ///< As in Contact.
 };
 
 /// A node that counts as gone, even if it still serves.

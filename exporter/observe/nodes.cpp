@@ -295,7 +295,9 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
     node.up = judge_up(node, contact, now);
     // Both gateways may be on the side of a partition that is not live.
     if (!trusted && any_live && report.not_live() && node.up == true) node.up.reset();
-    any_proven_down = any_proven_down || is_proven_down(node, contact, now);
+    const bool is_proven = is_proven_down(node, contact, now);
+    any_proven_down = any_proven_down || is_proven;
+    contact.is_surely_down = !may_be_up(node) && (is_proven || trusted);
     if (is_mismatched(node, contact, now)) {
       node.container.state = ContainerState::unknown;
       mismatched.push_back(node.id);

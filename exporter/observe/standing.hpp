@@ -35,6 +35,8 @@ struct Contact {
   SteadyTime alive_at = {};                    ///< It surely lived at this time, or later.
   SteadyTime renewed_at = {};                  ///< The same by its liveness record alone.
   std::optional<WallTime> record;              ///< The latest expiration of its liveness record.
+  /// It is down by proof, or by the word of a live node, and not merely out of our sight.
+  bool is_surely_down = false;
 };
 
 /// The latest that a liveness record can expire which was written when `view` was read. Pure.

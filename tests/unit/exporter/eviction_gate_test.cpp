@@ -95,6 +95,28 @@ TEST_F(GatedCluster, InAnOutageOnlyThePodOfARunningNodeWaits) {
   EXPECT_TRUE(shown.empty());
 }
 
+TEST_F(GatedCluster, AnUnreadyPodWaitsWhileTheExporterIsCutOff) {
+  nodes.toy.reachable.emplace();
+  watch(1min);
+  pods["db-1"].is_ready = add_pod("joined-since").is_ready = false;
+  EXPECT_THAT(evict_all({"db-1", "joined-since"}), ElementsAre(denied, denied));
+}
+
+TEST_F(GatedCluster, AnUnreadyPodWaitsIfOnlyAnIsolatedNodeTakesItForDown) {
+  nodes.toy.set(3, ToyCluster::State::isolated);
+  nodes.toy.reachable = std::set{NodeId{3}};
+  watch(1min);
+  pods["db-1"].is_ready = false;
+  EXPECT_EQ(evict("db-1"), denied);
+}
+
+TEST_F(GatedCluster, TheUnreadyPodOfAFrozenNodePassesOnceTheOthersMissIt) {
+  nodes.toy.set(1, ToyCluster::State::paused);
+  watch(15s);
+  pods["db-1"].is_ready = false;
+  EXPECT_EQ(evict("db-1"), passed);
+}
+
 TEST_F(GatedCluster, ThePodOfADecommissionedNodePasses) {
   nodes.toy.decommission(3, sources::Membership::decommissioned);
   nodes.toy.set(3, ToyCluster::State::isolated);  // The others refuse it.
@@ -133,6 +155,21 @@ TEST_F(GatedCluster, TheExporterLeavesItsMachineAfterTheNodeEvenIfItsReviewComes
   EXPECT_THAT(evict_all({"exporter", "db-2"}), ElementsAre(denied, denied));
   watch(1min);
   EXPECT_EQ(evict("exporter"), passed);
+}
+
+TEST_F(GatedCluster, TheExporterWaitsWhileItCannotReadTheReservations) {
+  store.refuses_reads = true;
+  EXPECT_EQ(evict("exporter"), denied);
+  EXPECT_THAT(sentence, HasSubstr("no reading"));
+  store.refuses_reads = false;
+  EXPECT_EQ(evict("exporter"), passed);
+}
+
+TEST_F(GatedCluster, TheExporterWaitsForAReservedNodeThatItCannotSee) {
+  ASSERT_TRUE(reservations().renew(nodes.toy.basis, {{NodeId{1}}, 1h, "ops", "r-1"}));
+  nodes.toy.reachable.emplace();
+  watch(1min);
+  EXPECT_EQ(evict("exporter"), denied);
 }
 
 TEST_F(GatedCluster, TheExporterWaitsForTenMinutesAtMost) {
