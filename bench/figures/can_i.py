@@ -18,10 +18,11 @@ def measure(build, quick=False):
 def measure_one(quick, which, replicated):
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory:
         cluster = Cluster(directory, nodes=3)
+        third = cluster.node(3).address  # Ids follow the order of joining, so n3 may be the node that is paused.
 
         def ask():
             began = time.perf_counter()
-            done = subprocess.run([BIN / "faultline", "can-i", "stop", "n3", f"--cockroach.sql={cluster.node(1).address}"],
+            done = subprocess.run([BIN / "faultline", "can-i", "stop", third, f"--cockroach.sql={cluster.node(1).address}"],
                                   capture_output=True)
             return done.returncode, time.perf_counter() - began
 
@@ -29,7 +30,7 @@ def measure_one(quick, which, replicated):
             cluster.start()
             if replicated:
                 until(lambda: all(len(voters) == 3 for voters in truth.placement(cluster.node(1)).values()), 120, "all is replicated")
-            until(lambda: ask()[0] == 0, 60, "n3 can be stopped")
+            until(lambda: ask()[0] == 0, 60, "the third node can be stopped")
             times = [ask()[1] for _ in range(3 if quick else 20)]
             cluster.pause(2)
             hanging = [ask()[1] for _ in range(3 if quick else 20)]
