@@ -4,7 +4,8 @@ project(faultline VERSION 0.2.0 LANGUAGES CXX)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(FAULTLINE_SANITIZE "" CACHE STRING "Sanitizers for everything of ours, as address,undefined")
-set(FAULTLINE_PARTS "simulator;exporter;chaosd;cli;bench" CACHE STRING "Which parts to build beside common")
+# Ninja compiles in this order. The largest libraries come first, so that no core is idle at the end.
+set(FAULTLINE_PARTS "exporter;cli;chaosd;simulator;bench" CACHE STRING "Which parts to build beside common")
 option(FAULTLINE_TESTS "Build the tests" ON)
 # Off for users: a newer compiler's new warning must not stop their build.
 option(FAULTLINE_WERROR "Fail on warnings" OFF)
