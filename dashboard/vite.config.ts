@@ -1,6 +1,5 @@
 import { svelte } from '@sveltejs/vite-plugin-svelte';
-import { svelteTesting } from '@testing-library/svelte/vite';
-import { defineConfig } from 'vitest/config';
+import { defineConfig } from 'vite';
 import { licencesPlugin } from './scripts/licences.mjs';
 import { scenariosPlugin } from './scripts/scenarios.mjs';
 import { streamSchemaPlugin } from './scripts/stream_schema.mjs';
@@ -12,7 +11,7 @@ const chaosd = process.env['FAULTLINE_DEV_CHAOSD'] ?? 'http://127.0.0.1:8096';
 export default defineConfig({
   // Relative addresses, so that the page also works under a sub-path.
   base: './',
-  plugins: [svelte(), svelteTesting(), scenariosPlugin(), streamSchemaPlugin(), licencesPlugin()],
+  plugins: [svelte(), scenariosPlugin(), streamSchemaPlugin(), licencesPlugin()],
   build: {
     target: 'es2022',
     // The first versions with light-dark().
@@ -27,13 +26,5 @@ export default defineConfig({
       '/api/chaos': { target: chaosd },
       '/api/v1': { target: exporter },
     },
-  },
-  test: {
-    environment: 'happy-dom',
-    include: ['test/**/*.test.ts'],
-    setupFiles: ['test/setup.ts'],
-    restoreMocks: true,
-    // For a machine that does much else; nothing here waits.
-    testTimeout: 60_000,
   },
 });

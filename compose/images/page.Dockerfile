@@ -11,7 +11,7 @@ WORKDIR /src
 ARG PAGE_DIST=
 COPY . .
 RUN if [ -n "$PAGE_DIST" ]; then cp -r "$PAGE_DIST" /page; \
-    else cd dashboard && npm ci --no-audit --no-fund --loglevel=error && npm run --silent build && cp -r dist /page; fi
+    else cd dashboard && npm ci --omit=dev --no-audit --no-fund --loglevel=error && npm run --silent build && cp -r dist /page; fi
 
 FROM ${CADDY_IMAGE}
 ARG VERSION
