@@ -61,7 +61,8 @@ def test_docker_waits_for_compilers_and_linters_but_not_for_a_test_on_one_core(r
 
     assert awaited_by("asan-computing") == awaited_by("integration") == []
     assert awaited_by("docker") == ["rules", "asan-build"]
-    assert awaited_by("asan") == ["asan-build", "asan-computing"]
+    assert awaited_by("asan") == ["asan-build"]
+    assert steps["asan"].ctest_log != steps["asan-computing"].ctest_log
 
 
 def test_a_failure_is_shown_while_its_command_still_runs(runner, tmp_path, monkeypatch):
