@@ -101,9 +101,9 @@ void add_fault_flags(check::Options& options, RawFlags& raw) {
               "otherwise off",
               check::is_one_of({"off", "warn", "enforce"}));
   options.add_switch("read-only", raw.read_only,
-                     "Refuse all changes; faults of an earlier run are still undone");
+                     "Refuse all changes; faults of an earlier run are still reverted");
   options.add_switch("heal-only", raw.heal_only,
-                     "Accept calls that undo or start, but no new faults");
+                     "Accept calls that revert or start, but no new faults");
 }
 
 /// Converts `raw`. Returns what is wrong with the combination of flags; empty: nothing.
@@ -174,7 +174,7 @@ std::variant<ChaosdConfig, int> read_config(int argc, const char* const* argv) {
   raw.default_duration = config.limits.default_duration;
 
   check::Options options{"faultline-chaosd",
-                         "Injects faults into CockroachDB nodes and undoes them."};
+                         "Injects faults into CockroachDB nodes and reverts them."};
   add_access_flags(options, config, raw);
   add_runtime_flags(options, config, raw);
   add_fault_flags(options, raw);

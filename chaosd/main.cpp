@@ -76,7 +76,7 @@ std::size_t connections_max() {
 /// Undoes every fault before chaosd ends. After a second signal it ends at once, and the next run
 /// undoes what is open in the journal.
 void heal_before_exit(ChaosService& service, const Signals& signals, const Logger& log) {
-  log->info("shutting down, all faults are undone first");
+  log->info("shutting down, all faults are reverted first");
   service.close();
   service.heal("chaosd is shutting down");
   const auto until = std::chrono::steady_clock::now() + kHealOnExit;
@@ -84,7 +84,7 @@ void heal_before_exit(ChaosService& service, const Signals& signals, const Logge
     if (signals.came_within(50ms)) break;
   }
   const auto left = service.faults(true).size();
-  if (left > 0) log->error("ending with active faults, the next run undoes them count={}", left);
+  if (left > 0) log->error("ending with active faults, the next run reverts them count={}", left);
 }
 
 /// Prints the error with the name of its flag.

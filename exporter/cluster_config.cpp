@@ -105,10 +105,11 @@ void add_cluster_flags(config::Options& options, ClusterConfig& to) {
               is_readable_file());
   options.add_switch("collector.probe", to.collect_probe,
                      "Write and read through every node, in a database of its own");
-  options.add_duration("catch-up.limit", to.catch_up_limit,
-                       "Rely on nodes after waiting this long, even if the Raft gauges do not show "
-                       "that they have caught up; 0s: never",
-                       milliseconds{0}, std::chrono::hours{24});
+  options.add_duration(
+      "catch-up.limit", to.catch_up_limit,
+      "Rely on nodes after waiting this long, even if the Raft metrics do not show "
+      "that they have caught up; 0s: never",
+      milliseconds{0}, std::chrono::hours{24});
 }
 
 const std::vector<ClusterFlag>& cluster_flags() {

@@ -68,7 +68,8 @@ Status check_survives_stop(const TargetInfo& target, FaultKind kind) {
       ErrorCode::conflict,
       target.name +
           " was made with --rm: when it goes down its runtime removes it and its data, so " +
-          std::string{to_string(kind)} + " could not be undone; make the container without --rm",
+          std::string{to_string(kind)} +
+          " could not be reverted; create the container without --rm",
       "/kind"};
 }
 

@@ -136,7 +136,7 @@ Reply heal_all(const Call& call) {
   const auto faults = call.parts.service.heal(reason);
   if (!stopped) return error_reply(stopped.error());
   return json_reply(202, api::encode(api::FaultList{documents_of(faults)}),
-                    std::to_string(faults.size()) + " faults are being undone");
+                    std::to_string(faults.size()) + " faults are being reverted");
 }
 
 /// The original design's call names its parameters otherwise.

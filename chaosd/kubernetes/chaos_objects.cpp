@@ -82,7 +82,7 @@ std::string kubectl_name(const ChaosObject& object) { return object.kind + "/" +
 /// Chaos Mesh has an annotation to force this, but does not read it while a record fails.
 Error not_undone(const ApiServer& server, const ChaosObject& object, const Status& withdrawn) {
   return {ErrorCode::upstream,
-          "Chaos Mesh has not undone it yet" +
+          "Chaos Mesh has not reverted it yet" +
               (object.trouble.empty() ? "" : " (" + object.trouble + ")") +
               (withdrawn ? "" : ", and its rules stay (" + withdrawn.error().message + ")") +
               "; check its controller and its daemon. If the object stays, run `kubectl -n " +

@@ -45,7 +45,7 @@ Status overlap(const FaultRecord& first, const FaultRecord& second) {
   }
   return Error{ErrorCode::conflict,
                open.target + " already has an active fault: " + open.id.value + " (" +
-                   describe(open) + "), and " + kinds + "; undo it first",
+                   describe(open) + "), and " + kinds + "; revert it first",
                "/target"};
 }
 
@@ -66,10 +66,10 @@ std::string describe(const FaultView& fault) {
     case FaultState::queued: text += "queued"; break;
     case FaultState::injecting: text += "being injected"; break;
     case FaultState::active: text += "active"; break;
-    case FaultState::reverting: text += "being undone"; break;
-    case FaultState::reverted: text += "undone"; break;
+    case FaultState::reverting: text += "being reverted"; break;
+    case FaultState::reverted: text += "reverted"; break;
     case FaultState::failed: text += "not in effect"; break;
-    case FaultState::revert_failed: text += "not undone, will retry"; break;
+    case FaultState::revert_failed: text += "not reverted, will retry"; break;
   }
   if (fault.overdue) text += ", overdue";
   if (!fault.reason.empty()) text += ": " + fault.reason;

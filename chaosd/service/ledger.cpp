@@ -70,7 +70,8 @@ Status Ledger::open(const std::vector<FaultRecord>& records,
   const auto open = static_cast<std::size_t>(std::ranges::count_if(
       entries_, [](const Entry& entry) { return is_open(entry.record.view.state); }));
   if (open + records.size() > kOpenMax) {
-    return Error{ErrorCode::conflict, std::to_string(open) + " faults are active; undo some first"};
+    return Error{ErrorCode::conflict,
+                 std::to_string(open) + " faults are active; revert some first"};
   }
   const std::size_t before = entries_.size();
   for (const auto& record : records) {

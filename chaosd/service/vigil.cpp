@@ -130,7 +130,7 @@ void Vigil::protect(const std::vector<FaultRecord>& records, const Result<Cluste
   const std::string reason = why_undo(records, others, state);
   if (reason.empty()) return;
   for (const auto& record : watched) {
-    log_->warn("the guard undoes a fault fault={} reason={}", record.view.id.value, reason);
+    log_->warn("the guard reverts a fault fault={} reason={}", record.view.id.value, reason);
     (void)ledger_.request_undo(record.view.id, reason);
   }
 }

@@ -41,7 +41,7 @@ int heal_one(Session& session, const std::string& id) {
   if (!fault && fault.error().code == ErrorCode::not_found) return no_such_fault(session, id);
   if (!fault) return fail(fault.error());
   if (fault->experiment && !has_ended(*fault)) {
-    session.say("It is part of experiment " + fault->experiment->id +
+    session.say("It is part of scenario " + fault->experiment->id +
                 ", whose run is aborted, with its other faults.");
   }
   return await_reverted(session, interrupt, {*fault});

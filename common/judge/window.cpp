@@ -16,7 +16,7 @@ std::string still_open(const Incident& incident, WallTime at) {
       return report::describe(fault) + " is " + std::string{to_string(fault.state)};
     }
   }
-  return "the experiment is running";
+  return "the scenario is running";
 }
 
 }  // namespace

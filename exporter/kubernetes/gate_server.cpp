@@ -183,7 +183,7 @@ class RunningGate final : public GateServer {
   Status start(const GateOptions& options) {
     if (auto open = listener_.open("--gate.listen-address", options.listen_address); !open)
       return open;
-    log_->info("gate is open mode={} address={}", options.mode, options.listen_address);
+    log_->info("gate accepts reviews mode={} address={}", options.mode, options.listen_address);
     listener_.accept([this](asio::ip::tcp::socket socket, const asio::ip::address& peer,
                             stream::ConnectionSlot slot) {
       const auto due_at = std::chrono::steady_clock::now() + kReviewIsDueAfter;

@@ -133,7 +133,7 @@ inline constexpr Metric kCatalogue[] = {
      "1 for each fault that is in effect and within its deadline; node_id may be empty.",
      "containers"},
     {"faultline_fault_overdue", Kind::gauge, "kind,target",
-     "1 for each fault that is past its deadline and not reported as undone.", "containers"},
+     "1 for each fault that is past its deadline and not reported as reverted.", "containers"},
     {"faultline_faults", Kind::gauge, "state",
      "Faults that are active, or that ended in the last minute, as chaosd last reported them.",
      "containers"},

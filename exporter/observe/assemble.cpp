@@ -42,7 +42,8 @@ FaultView aged(FaultView fault, bool heard, WallTime now) {
   constexpr milliseconds kUndoingTakes{10'000};
   if (!is_open(fault.state) || now <= fault.expires_at + kUndoingTakes) return fault;
   fault.overdue = true;
-  if (!heard) fault.reason = "chaosd does not answer: it is not known whether the fault was undone";
+  if (!heard)
+    fault.reason = "chaosd does not answer: it is not known whether the fault was reverted";
   return fault;
 }
 

@@ -37,15 +37,15 @@ std::string backlog_words(const CatchUp& catch_up, const CatchUpFindings& found,
   if (const auto& nodes = backlog.overloaded; !nodes.empty())
     parts.push_back("the storage of " + few_node_names({nodes.begin(), nodes.end()}) +
                     " is overloaded");
-  return parts.empty() ? "the Raft gauges showed that before another node went down"
+  return parts.empty() ? "the Raft metrics showed that before another node went down"
                        : listed(parts);
 }
 
 /// Empty: they can.
 std::string why_gauges_cannot_tell(const CatchUpFindings& found, bool names_unread) {
   if (names_unread && !found.backlog.unread.empty())
-    return "the Raft gauges of " + few_node_names(found.backlog.unread) + " could not be read";
-  return found.is_masked ? "the Raft gauges also count replicas that are down" : "";
+    return "the Raft metrics of " + few_node_names(found.backlog.unread) + " could not be read";
+  return found.is_masked ? "the Raft metrics also count replicas that are down" : "";
 }
 
 std::string waiting_sentence(const CatchUp& catch_up, const CatchUpFindings& found,
@@ -60,7 +60,7 @@ std::string waiting_sentence(const CatchUp& catch_up, const CatchUpFindings& fou
                        ? "some nodes"
                        : nodes_with_verb(nodes, "has", "have") + " just returned and";
   return who + " may still be catching up: " +
-         (why.empty() ? "the Raft gauges take 10 s to show that"
+         (why.empty() ? "the Raft metrics take 10 s to show that"
                       : why + ", so Faultline waits for a minute");
 }
 
@@ -88,7 +88,7 @@ std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
         "; this answer rests on liveness, and on waiting for a minute after a node has returned");
   } else if (!backlog.has_flow_states) {
     add("That replicas have caught up rests on raftlog_behind and the snapshot queue, because "
-        "this release has no raft_flows gauges");
+        "this release has no raft_flows metrics");
   }
   if (is_awaited) return text;
   if (backlog.sum.snapshots > 0)

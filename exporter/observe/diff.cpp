@@ -219,7 +219,7 @@ void add_faults(EventList& list, const ClusterSnapshot& before, const ClusterSna
     }
     if (fault.overdue && (is_new || !old->overdue)) {
       list.add(EventKind::fault, Severity::critical, fault.node_id, &fault, "overdue",
-               "Fault " + fault_name(fault) + " is past its deadline and has not been undone");
+               "Fault " + fault_name(fault) + " is past its deadline and has not been reverted");
     }
   }
 }

@@ -155,7 +155,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
 
   void answer(Reply reply) {
     if (has_body() && only_reads())
-      reply = problem(400, "body", "this page does not accept a request body");
+      reply = problem(400, "body", "this route does not accept a request body");
     // Such a body was not read, so what follows it cannot be found.
     send(std::move(reply), parser_->get().keep_alive() && !has_body() && only_reads());
   }

@@ -84,7 +84,7 @@ std::string page_paragraph(const StreamOptions& options) {
   const std::string url =
       report::escape(options.page_url.empty() && !origins.empty() ? origins[0] : options.page_url);
   if (!url.empty()) return "<p>The web UI: <a href=\"" + url + "\">" + url + "</a></p>\n";
-  return "<p>This is not Faultline's page. <code>faultline up --url postgresql://…</code> starts "
+  return "<p>This is not Faultline's web UI. <code>faultline up --url postgresql://…</code> starts "
          "an exporter with one; <code>--web.page-url</code> links to one that runs.</p>\n";
 }
 
@@ -119,7 +119,7 @@ Reply Routes::answer(const Request& request) {
     if (reply.status == 200) compress(reply, request.accept_encoding);
     return reply;
   } catch (const std::exception& error) {
-    log_->error("page failed path={} error={}", request.path, error.what());
+    log_->error("route failed path={} error={}", request.path, error.what());
     return problem(500, "internal", "internal error, see the log");
   }
 }
@@ -140,7 +140,7 @@ Reply Routes::page(const Request& request) {
     return request.method == "POST" ? judgement_page(request.body) : use_methods("POST");
   }
   const bool exists = path == "/" || path == options_.telemetry_path || is_page(path);
-  if (!exists) return problem(404, "not_found", "unknown page; / lists all pages");
+  if (!exists) return problem(404, "not_found", "unknown route; / lists all routes");
   if (request.method != "GET" && request.method != "HEAD") return use_methods("GET", "HEAD");
   if (path == "/") return landing();
   if (path == kHealthyPath) return {.content_type = kText, .body = "Healthy.\n"};
@@ -209,7 +209,7 @@ Reply Routes::metrics(Query& query) const {
   if (!query.all("target").empty()) {
     return problem(
         400, "invalid",
-        "this page shows the main cluster only; use " + std::string{kProbePath} + " for a target");
+        "this route shows the main cluster only; use " + std::string{kProbePath} + " for a target");
   }
   const auto collect = query.all("collect[]");
   const auto known = check_collectors(collect, clusters_.main);
@@ -313,7 +313,8 @@ Reply Routes::landing() const {
     body += link_to(api::ReserveRequest::kPath, "who has reserved which nodes");
     body += link_to("/api/v1/leaseholders?table=system.public.users",
                     "which nodes hold the leases of a table");
-    body += link_to(kNodesPath, "the nodes' own metrics pages, for Prometheus' http_sd_configs");
+    body +=
+        link_to(kNodesPath, "the nodes' own metrics endpoints, for Prometheus' http_sd_configs");
     body += link_to(kTimelinePath, "what happened, as JSON: <code>?since=ID&amp;limit=N</code>");
     body += link_to(kReportsPath,
                     "a report for each fault: <code>/ID?format=json|md|junit|html</code>");
@@ -351,7 +352,7 @@ Status check_telemetry_path(std::string_view path) {
                       !is_page(path);
   if (usable) return kDone;
   return Error{ErrorCode::invalid,
-               "--web.telemetry-path must be a path such as /metrics that no other page has, of "
+               "--web.telemetry-path must be a path such as /metrics that no other route has, of "
                "letters, digits and -._~/ only",
                "--web.telemetry-path"};
 }

@@ -74,7 +74,7 @@ chaosd:
   # its tokens under `viewer` and `operator`, without a line break.
   tokensSecret: ""
   args: []
-  # Size of the volume for the journal, by which faults are undone after a crash.
+  # Size of the volume for the journal, by which faults are reverted after a crash.
   storage: 100Mi
   storageClassName: ""
   resources:

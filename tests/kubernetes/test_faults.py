@@ -65,7 +65,7 @@ def test_an_object_that_hangs_in_deletion_is_tried_again_and_keeps_its_finalizer
     scene.until_fault(fault["id"], "active")
     scene.mesh.daemon_is_away = True
     failed = scene.until_fault(fault["id"], "revert_failed")
-    assert "Chaos Mesh has not undone it yet (unable to flush ip sets" in failed["reason"]
+    assert "Chaos Mesh has not reverted it yet (unable to flush ip sets" in failed["reason"]
     until(lambda: scene.api.fault(fault["id"])["overdue"], 40, "it is overdue, for which an alert fires")
     assert list(scene.left()) == [fault["id"]]
     scene.mesh.daemon_is_away = False

@@ -25,7 +25,7 @@ const std::vector<Phrase>& known_phrases() {
       {"# nodes in # zones run", {nodes, zones}},
       {"# nodes run", {nodes}},
       {"# node runs", {nodes}},
-      {"gauges take # s", {gauge_interval}},
+      {"metrics take # s", {gauge_interval}},
       {"its # tables", {tables}},
       {"has # to # replicas", {replicas_min, replicas_max}},
       {"has # replica", {replicas_min}},

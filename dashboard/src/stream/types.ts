@@ -853,7 +853,7 @@ export interface Healing {
   catch_up?: CatchUp;
 }
 /**
- * Whether the replicas on live nodes have the writes that they missed, by the Raft gauges of the leaders.
+ * Whether the replicas on live nodes have the writes that they missed, by the Raft metrics of the leaders.
  */
 export interface CatchUp {
   /**

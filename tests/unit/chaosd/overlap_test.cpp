@@ -118,7 +118,7 @@ class EveryPair : public ChaosdTest, public ::testing::WithParamInterface<bool> 
       EXPECT_THAT(answer.error().message, HasSubstr("a fault needs a running target"));
     } else {
       EXPECT_THAT(answer.error().message, HasSubstr(first.id.value));
-      EXPECT_THAT(answer.error().message, HasSubstr("undo it first"));
+      EXPECT_THAT(answer.error().message, HasSubstr("revert it first"));
     }
     return std::nullopt;
   }

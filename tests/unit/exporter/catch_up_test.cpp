@@ -124,7 +124,7 @@ TEST(CatchingUp, WithoutGaugesAYesWaitsAMinuteAndSaysWhatItRestsOn) {
   cluster.watch(10s);
   const auto answer = cluster.stop(3);
   EXPECT_EQ(answer.answer, ImpactAnswer::yes);
-  EXPECT_THAT(answer.note, HasSubstr("the Raft gauges of n1 could not be read"));
+  EXPECT_THAT(answer.note, HasSubstr("the Raft metrics of n1 could not be read"));
 }
 
 TEST(CatchingUp, WhatADeadNodeMissesIsNotHeldAgainstTheOthers) {
