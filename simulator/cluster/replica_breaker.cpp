@@ -43,6 +43,8 @@ void Replica::step_breaker() {
   const Time threshold = host_.breaker_threshold();
   if (threshold == 0) return reset_breaker();
   if (lease().holder != host_.self() && lease_valid(lease()) && host_.reachable(lease().holder)) {
+    // The new lease has decided what this node proposed as the leaseholder, so that is not slow.
+    if (role_ == Role::follower) inflight_.reset();
     return reset_breaker();
   }
   if (tripped()) {

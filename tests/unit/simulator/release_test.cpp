@@ -217,6 +217,28 @@ TEST_F(Breaker, TripsAfterAMinuteThenAnswersAtOnceAndHeals) {
   EXPECT_GE(healed, 0);
 }
 
+TEST_F(Breaker, DoesNotTripForAWriteThatALaterLeaseHasDecided) {
+  SmallCluster cluster(5, 77, Release::v25_4);
+  cluster.run(40);
+  std::vector<RangeNumber> served;
+  for (const auto& [range, replica] : cluster.node(5).replicas()) {
+    if (replica->serves()) served.push_back(range);
+  }
+  ASSERT_FALSE(served.empty());
+  for (const auto range : served) ASSERT_TRUE(cluster.write(5, range, "key", "old"));
+  for (int other = 1; other <= 4; ++other) cluster.cut(5, other);
+  for (const auto range : served) ASSERT_FALSE(cluster.write(5, range, "key", "new", 0.1));
+  cluster.run(10);
+  for (const auto range : served) ASSERT_FALSE(cluster.read(5, range, "", 0.1));
+  for (const auto range : served) ASSERT_TRUE(cluster.read(1, range, "", 20));
+  cluster.mend();
+  cluster.run(60);
+
+  for (int other = 1; other <= 4; ++other) cluster.kill(other);
+  cluster.run(30);
+  EXPECT_EQ(value(cluster, 5, "kv.replica_circuit_breaker.num_tripped_replicas"), 0);
+}
+
 TEST_F(Breaker, IsOffInTheRecordedRelease) {
   SmallCluster cluster(3);
   cluster.run(30);
