@@ -12,7 +12,7 @@ faultline_library(faultline_exporter_observe
     sources/gossip.cpp sources/kv_status.cpp sources/kv_tier.cpp sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp
     sources/node_metrics.cpp sources/placement.cpp sources/pqxx_session.cpp sources/probe.cpp sources/probe_ledger.cpp
     sources/probe_reading.cpp sources/probe_table.cpp sources/process.cpp sources/roster.cpp sources/session_pool.cpp sources/statement_counts.cpp
-    sources/node_pages.cpp sources/roll_call.cpp sources/vars_text.cpp sources/voter_groups.cpp
+    sources/node_pages.cpp sources/vars_text.cpp sources/voter_groups.cpp
     observe/assemble.cpp observe/client_load.cpp observe/connectivity.cpp observe/descriptors.cpp observe/diff.cpp observe/healing.cpp
     observe/healing_words.cpp observe/impact_basis.cpp
     observe/inventory.cpp observe/liveness.cpp observe/log_events.cpp

@@ -31,11 +31,9 @@ inline constexpr poll::Cadence kKvStatus{.rest = milliseconds{15'000},
                                          .budget = milliseconds{5000},
                                          .retry = milliseconds{2000},
                                          .unwatched = milliseconds{30'000}};
-// Asks only when a question hurries it; at rest it closes what is left of its sessions.
-inline constexpr poll::Cadence kRollCall{milliseconds{30'000}, milliseconds{30'000},
-                                         milliseconds{3000}};
 
-// However many questions wait.
-inline constexpr milliseconds kHurryEvery{150};
+// How often questions have the nodes read, however many there are: a new one, and one that waits.
+inline constexpr milliseconds kHurryForNew{150};
+inline constexpr milliseconds kHurryForWaiting{400};
 
 }  // namespace faultline::exporter

@@ -20,7 +20,6 @@ constexpr milliseconds kQuickAttempt{500};
 constexpr milliseconds kQuickStatement{1500};
 constexpr milliseconds kLeaseStatement = sources::LeaseholderDesk::kBudget - milliseconds{300};
 constexpr milliseconds kPatientStatement = kPlacement.budget - milliseconds{500};
-constexpr std::size_t kRollCallsAtOnce = 16;
 
 }  // namespace
 
@@ -91,9 +90,9 @@ struct Collectors::Impl {
 
   sources::NodeHttp nodes{links.book, cluster.login.http_trust(), links.clock,
                           &system_cluster.is_needed()};
-  sources::KvGate kv_gate{links.clock};
+  sources::StatusTables status_tables{links.roster, links.clock, collect.is_on("kv_status")};
 
-  std::atomic<SteadyTime> next_hurry{};
+  std::atomic<SteadyTime> hurried_at{};
   std::atomic<SteadyTime> next_gauges{};
   sources::MetricsSource metrics_source{links.roster, nodes,
                                         dial(kQuickStatement, sql::kSmallAnswers), links.clock,
@@ -115,17 +114,11 @@ struct Collectors::Impl {
       [this](const sources::ProcessPart& part) { leave_draining_nodes(part); }};
   Collector<sources::ProcessPart> process{shared, "process", process_source, kProcess};
 
-  sources::RollCall roll_source{links.roster,
-                                dial(sources::RollCall::kPatience, sql::kSmallAnswers), links.clock,
-                                kRollCallsAtOnce};
-  Collector<sources::RollCallPart> roll_call{shared,    "gossip", roll_source,
-                                             kRollCall, true,     "roll_call"};
-
   sources::GatewaySession placement_session =
       session("placement", sources::PlacementSource::kLongRead, kPlacement.budget);
-  sources::PlacementSource placement_source{placement_session, links.clock};
+  sources::PlacementSource placement_source{placement_session, status_tables, links.clock};
   sources::KvTier<sources::PlacementPart> placement_tier{placement_source, placement_session,
-                                                         kv_gate, links.clock};
+                                                         links.clock};
   Collector<sources::PlacementPart> placement{shared, "placement", placement_tier, kPlacement};
 
   net::HttpClient chaosd_client{links.book, stop.descriptor()};
@@ -135,16 +128,15 @@ struct Collectors::Impl {
                                   !cluster.chaosd_address.empty()};
 
   sources::GatewaySession log_session =
-      session("cluster_log", kQuickStatement, sources::KvGate::kBudget);
+      session("cluster_log", kQuickStatement, sources::kKvCheckBudget);
   sources::ClusterLogSource log_source{log_session, links.clock};
-  sources::KvTier<sources::ClusterLogPart> log_tier{log_source, log_session, kv_gate, links.clock};
+  sources::KvTier<sources::ClusterLogPart> log_tier{log_source, log_session, links.clock};
   Collector<sources::ClusterLogPart> cluster_log{shared, "cluster_log", log_tier, kClusterLog};
 
   sources::GatewaySession status_session =
       session("kv_status", kKvStatus.budget - milliseconds{500}, kKvStatus.budget);
-  sources::KvStatusSource status_source{status_session, links.roster};
-  sources::KvTier<sources::KvStatusPart> status_tier{status_source, status_session, kv_gate,
-                                                     links.clock};
+  sources::KvStatusSource status_source{status_session, status_tables, links.roster, links.clock};
+  sources::KvTier<sources::KvStatusPart> status_tier{status_source, status_session, links.clock};
   Collector<sources::KvStatusPart> kv_status{shared, "kv_status", status_tier, kKvStatus};
 
   sources::Probe probe{
@@ -157,7 +149,7 @@ struct Collectors::Impl {
   sources::Roster lease_gateways{{}, {}};
   sources::GatewaySession lease_session{"leaseholders", lease_gateways, dial(kLeaseStatement, {}),
                                         sources::LeaseholderDesk::kBudget, false};
-  sources::LeaseholdersSource lease_source{lease_session, kv_gate};
+  sources::LeaseholdersSource lease_source{lease_session};
   sources::LeaseholderDesk lease_desk{
       [this](const sources::LeaseSubject& subject, Deadline deadline) {
         return read_leases(subject, deadline);
@@ -200,8 +192,7 @@ observe::Readings Collectors::readings() const {
           impl_->containers.reading(),
           impl_->cluster_log.reading(),
           impl_->kv_status.reading(),
-          impl_->cluster.collect_probe ? std::optional{impl_->probe.latest()} : std::nullopt,
-          impl_->roll_call.reading()};
+          impl_->cluster.collect_probe ? std::optional{impl_->probe.latest()} : std::nullopt};
 }
 
 observe::Observer::Wiring Collectors::wiring() {
@@ -227,18 +218,16 @@ void Collectors::follow_ranges(const sources::FollowedRanges& ranges) {
   impl_->lease_watch.follow(ranges);
 }
 
-void Collectors::call_roll(SteadyTime asked) { impl_->roll_source.want(asked); }
-
 void Collectors::read_again(const observe::ImpactBasis* basis, SteadyTime asked) {
   const auto now = impl_->links.clock.steady();
   if (!impl_->audience.is_there(now)) impl_->metrics.pace().hurry();
   impl_->audience.watch(now);
-  if (now < impl_->next_hurry.load()) return;
-  impl_->next_hurry = now + kHurryEvery;
+  const auto hurried_at = impl_->hurried_at.load();
+  if (now < hurried_at + (asked > hurried_at ? kHurryForNew : kHurryForWaiting)) return;
+  impl_->hurried_at = now;
   impl_->process.pace().hurry();
   impl_->gossip.pace().hurry();
   impl_->witness.pace().hurry();
-  impl_->roll_call.pace().hurry();
   if (basis == nullptr) return;
   if (basis->looks.lacks_ranges(asked)) impl_->placement.pace().hurry();
   if (now < impl_->next_gauges.load()) return;

@@ -47,8 +47,6 @@ class Collectors {
   /// Has processes, gossip and whatever else `basis` (or null) lacks for a question of that time
   /// read at once, a few times a second at most. The caller watches from now on. Any thread.
   void read_again(const observe::ImpactBasis* basis, SteadyTime asked);
-  /// The next `read_again` includes a roll call, for a question of that time. Any thread.
-  void call_roll(SteadyTime asked);
   [[nodiscard]] std::vector<NodeId> next_nodes() const;  ///< As ContainersSource has them.
   /// Somebody looks at the cluster's state (sources::Audience). Any thread.
   void look();

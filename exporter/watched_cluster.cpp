@@ -81,9 +81,7 @@ Result<TableLeases> WatchedCluster::leaseholders(const std::string& table) {
 }
 
 void WatchedCluster::read_again(const questions::ImpactQuestion& question) {
-  const auto basis = board_.basis();
-  if (basis && questions::needs_roll_call(*basis, question)) collectors_.call_roll(question.asked);
-  collectors_.read_again(basis.get(), question.asked);
+  collectors_.read_again(board_.basis().get(), question.asked);
 }
 
 void WatchedCluster::start() {

@@ -207,12 +207,17 @@ paths:
       description: |
         Takes the body of POST /api/chaos/v1/faults, selects the targets and asks the exporter for the effect on ranges.
         `guard.verdict` is the result that POST /faults would have: `allow`, `needs_acceptance` (send `plan_hash` as
-        `accept_plan`) or `refuse`. Takes at most a second, plus up to 8 s while the exporter waits for liveness checks, and 4 s per fault with the role `leaseholder`. If the exporter
+        `accept_plan`) or `refuse`. Takes at most a second, plus up to 8 s while the exporter waits for renewed liveness records, and 4 s per fault with the role `leaseholder`.
+        For 6 s after a yes, POST /faults with the same fault does not wait for them again. If the exporter
         does not respond or cannot tell, the risk is `unknown_impact`. Such calls are handled one at a time; after 30 s of waiting they return 503
         without any effect.
       x-faultline-role: viewer
       parameters:
         - {$ref: "#/components/parameters/IdempotencyKey"}
+        - name: wait
+          in: query
+          description: With `false`, the plan comes at once and may be `checking`. Repeat the request until it is not, which continues the same check.
+          schema: {type: boolean, default: true}
       requestBody:
         required: true
         description: At most 64 KiB.
@@ -492,7 +497,7 @@ paths:
       summary: List the steps of an experiment with their plans, without running it
       description: |
         Takes the body of POST /api/chaos/v1/experiments, expands `for_each`, and plans every step as POST /plans does, on the cluster
-        as it is now. Only the first plan waits for liveness checks; the others go by the forecast, and wait for them at their turn. The
+        as it is now. Only the first plan waits for renewed liveness records; the others go by the forecast, and wait for them at their turn. The
         steady state is not checked. 503 if planning takes more than 20 s.
       x-faultline-role: viewer
       parameters:
@@ -1166,6 +1171,9 @@ components:
           description: >-
             Whether the plan is safe, whatever the guard's mode is; `guard` says whether it is allowed.
             It is yes only with a forecast and without a risk that needs acceptance. Earlier releases do not send it.
+        checking:
+          type: boolean
+          description: Only with `wait=false`. The forecast is there, and the answer may still become yes.
         targets:
           type: array
           items:

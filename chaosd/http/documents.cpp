@@ -103,7 +103,8 @@ api::Plan document_of(const Plan& plan, GuardMode mode) {
                      .risks = plan.risks,
                      .guard = {.mode = mode, .verdict = plan.verdict, .reasons = plan.reasons},
                      .forecast = plan.forecast,
-                     .answer = plan.answer};
+                     .answer = plan.answer,
+                     .checking = plan.is_checking};
   for (const auto& target : plan.targets) {
     document.targets.push_back({.kind = target.kind,
                                 .target = target.name,

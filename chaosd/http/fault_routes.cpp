@@ -104,8 +104,15 @@ void inject_faults(const Call& call, const Responder& respond) {
 void plan_faults(const Call& call, const Responder& respond) {
   const auto order = read_inject_order(call.request.body);
   if (!order) return respond(error_reply(order.error()));
-  answer_later(call, respond, [&guard = call.parts.guard, order = *order] {
-    const auto plan = guard.plan(order);
+  const auto wait = call.query.find("wait");
+  const bool waits = wait == call.query.end() || wait->second == "true";
+  if (!waits && wait->second != "false") {
+    return respond(error_reply(
+        {ErrorCode::invalid, "wait is \"" + wait->second + "\"; use true or false", "/wait"}));
+  }
+  const auto forecast = waits ? Guard::Forecast::with_new_evidence : Guard::Forecast::at_once;
+  answer_later(call, respond, [&guard = call.parts.guard, order = *order, forecast] {
+    const auto plan = guard.plan_order(order, forecast);
     if (!plan) return error_reply(plan.error());
     return json_reply(200, api::encode(document_of(*plan, guard.mode())),
                       "plan " + plan->hash + ": " + std::string{to_string(plan->verdict)});

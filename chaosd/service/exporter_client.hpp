@@ -45,8 +45,9 @@ struct ClusterState {
 struct ImpactQuestion {
   std::set<NodeId> nodes;
   ImpactFault fault = ImpactFault::kill;
-  std::set<NodeId> from;  ///< Of a partition; empty: from all others.
-  bool at_once = false;   ///< By what the exporter knows already, without new evidence.
+  std::set<NodeId> from;           ///< Of a partition; empty: from all others.
+  bool at_once = false;            ///< By what the exporter knows already, without new evidence.
+  milliseconds renewed_within{0};  ///< As in api::ImpactRequest.
   bool operator==(const ImpactQuestion&) const = default;
 };
 
@@ -108,8 +109,8 @@ class HttpExporter final : public Exporter {
   static constexpr milliseconds kRestAfterTimeout{3000};
 
  private:
-  [[nodiscard]] Result<Impact> ask(const ImpactQuestion& question, milliseconds wait,
-                                   Deadline deadline);
+  [[nodiscard]] Result<Impact> ask(const ImpactQuestion& question, SteadyTime first_asked,
+                                   milliseconds wait, Deadline deadline);
   /// Why the client's last call has failed, with the flags of chaosd.
   [[nodiscard]] Error failure_of(client::ExporterClient& exporter, std::string_view path) const;
 

@@ -66,9 +66,36 @@ Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultI
     return make_plan(
         input, Error{ErrorCode::unavailable, "no exporter is configured (--exporter.address)"});
   }
-  const auto question = question_of(input);
-  const bool is_later = forecast == Forecast::for_later;
-  return make_plan(input, is_later ? later_impact(question) : exporter_->impact(question, true));
+  if (forecast == Forecast::for_later) return make_plan(input, later_impact(question_of(input)));
+  return checked_plan(input, forecast);
+}
+
+Guard::Check Guard::take_check(const ImpactQuestion& question) const {
+  const auto now = clock_.now().steady;
+  const std::lock_guard lock(checks_mutex_);
+  const auto found = std::ranges::find(checks_, question, &Check::question);
+  auto check = found != checks_.end() && now <= found->ends ? *found : Check{question, now};
+  std::erase_if(checks_,
+                [&](const Check& one) { return one.question == question || now > one.ends; });
+  return check;
+}
+
+Plan Guard::checked_plan(const PlanInput& input, Forecast forecast) const {
+  auto question = question_of(input);
+  auto check = take_check(question);
+  const auto now = clock_.now().steady;
+  if (forecast == Forecast::with_new_evidence) check = {question, now};
+  question.renewed_within = std::chrono::floor<milliseconds>(now - check.began);
+  const bool waits = forecast != Forecast::at_once || question.renewed_within >= kCheckTakes;
+  const auto impact = exporter_->impact(question, waits);
+  const auto answer = impact ? impact->answer : ImpactAnswer::cannot_tell;
+  if (answer == ImpactAnswer::yes && !std::exchange(check.has_passed, true))
+    check.ends = clock_.now().steady + kYesServesFor;
+  auto plan = make_plan(input, impact);
+  plan.is_checking = !waits && impact && impact->pending && answer == ImpactAnswer::cannot_tell;
+  const std::lock_guard lock(checks_mutex_);
+  checks_.push_back(std::move(check));
+  return plan;
 }
 
 Status Guard::confirm_over(std::optional<NodeId> node, bool late) const {

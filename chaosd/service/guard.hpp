@@ -41,6 +41,17 @@ class Guard {
   /// Whether a call may wait for the exporter.
   [[nodiscard]] bool may_block() const { return exporter_ != nullptr; }
 
+  /// Which evidence a plan waits for. A yes needs liveness records that were renewed after the
+  /// question, which takes seconds. So that a fault begins at once when it is confirmed, the same
+  /// question continues the check that was begun for it, until `kYesServesFor` after its yes.
+  enum class Forecast {
+    with_evidence,      ///< Continues a check, or begins one, and waits for it.
+    with_new_evidence,  ///< Begins a check, and waits for it.
+    at_once,            ///< As `with_evidence`, but for `kCheckTakes` it returns `is_checking`.
+    for_later,
+    none
+  };
+  [[nodiscard]] Result<Plan> plan_order(const InjectOrder& order, Forecast forecast) const;
   /// What the order would do. Changes nothing. `before`: the plan, made just now, of a step that
   /// comes before this one; null if there is none.
   [[nodiscard]] Result<Plan> plan(const InjectOrder& order, const Plan* before = nullptr) const;
@@ -59,12 +70,21 @@ class Guard {
   [[nodiscard]] Status confirm_over(std::optional<NodeId> node, bool late) const;
 
   static constexpr milliseconds kFresh{500};
+  static constexpr milliseconds kCheckTakes{4'000};
+  static constexpr milliseconds kYesServesFor{6'000};
 
  private:
+  struct Check {
+    ImpactQuestion question;
+    SteadyTime began;
+    SteadyTime ends = began + kCheckTakes + kYesServesFor;
+    bool has_passed = false;
+  };
+  /// Removes the question's check from `checks_`, or begins one.
+  [[nodiscard]] Check take_check(const ImpactQuestion& question) const;
+  [[nodiscard]] Plan checked_plan(const PlanInput& input, Forecast forecast) const;
   /// Looks up the leaseholders for selections that need them.
   [[nodiscard]] Result<InjectOrder> with_leaseholders(InjectOrder order) const;
-  enum class Forecast { with_evidence, for_later, none };
-  [[nodiscard]] Result<Plan> plan_order(const InjectOrder& order, Forecast forecast) const;
   /// `itself`: the fault, if it is open already and only its plan is made again.
   [[nodiscard]] Plan plan_of(const std::vector<Draft>& drafts, const std::optional<FaultId>& itself,
                              Forecast forecast = Forecast::with_evidence) const;
@@ -74,6 +94,8 @@ class Guard {
   /// One order at a time, so that each plan counts the faults of those before it. Held while the
   /// exporter is asked, which has a deadline; callers of inject() hold no mutex.
   std::mutex one_order_;
+  mutable std::mutex checks_mutex_;  // Guards checks_.
+  mutable std::vector<Check> checks_;
   const GuardMode mode_;
   ChaosService& service_;
   const TargetBoard& board_;

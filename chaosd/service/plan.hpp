@@ -55,6 +55,7 @@ struct Plan {
   std::optional<api::Forecast> forecast;            ///< Empty when it is not known.
   ImpactAnswer answer = ImpactAnswer::cannot_tell;  ///< Whether it is safe.
   bool awaits_raft_gauges = false;  ///< Its only doubt is whether a node has caught up.
+  bool is_checking = false;         ///< As api::Plan::checking.
 };
 
 /// The nodes that would be broken: the targets and those with an open fault.

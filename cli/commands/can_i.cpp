@@ -196,7 +196,7 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
 void add_can_i(Program& program) {
   const std::string of_stop =
       "It exits with 0 for yes, with 1 for no, and with 3 if it cannot tell. Every node that a\n"
-      "yes depends on must pass a liveness check after you ask.\n"
+      "yes depends on must renew its liveness record after you ask, which takes up to 5 s.\n"
       "The answer comes from a running faultline-exporter (--exporter) or, with --url or a\n"
       "--cockroach flag, from the cluster itself, which takes longer with many ranges.\n"
       "--output json: {answer: yes|no|unknown, reason, wait_for, note, impact}, where impact is as "

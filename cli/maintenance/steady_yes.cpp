@@ -5,14 +5,15 @@
 
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
+#include "common/cluster/timings.hpp"
 
 namespace faultline::cli {
 
 namespace {
 
 constexpr milliseconds kAskEvery{1'000};
-/// Beside a node that is cut off, a liveness check takes over a second.
-constexpr milliseconds kConfirmingTakes{3'000};
+/// A yes waits until the nodes have renewed their liveness records, which they do within this time.
+constexpr milliseconds kConfirmingTakes = timings::kRecordHoldsMax;
 constexpr milliseconds kRepeatAfter{30'000};
 
 }  // namespace

@@ -7,6 +7,7 @@
 
 #include "cli/restart/finalization.hpp"
 #include "cli/view/words.hpp"
+#include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
 
 namespace faultline::cli {
@@ -242,7 +243,8 @@ RollingRestart::Step RollingRestart::plan_batch() {
     return std::nullopt;
   }
   asked_.begin_question(milliseconds::max());
-  const auto plan = asked_.ask(api::RestartPlanRequest{});
+  // The plan only proposes a batch, so it need not wait for renewed liveness records. The yes does.
+  const auto plan = asked_.ask(api::RestartPlanRequest{.renewed_within = timings::kRecordHoldsMax});
   if (!plan) return obstacle_from(plan.error());
   const auto left = tracker_.in_state(RestartState::waiting);
   if (plan->answer != AdviceAnswer::unknown && nodes_in_both(plan->blocked, left).empty()) {

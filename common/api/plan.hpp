@@ -81,7 +81,8 @@ struct Plan {
   GuardDecision guard;
   std::optional<Forecast> forecast;
   wire::OpenEnum<ImpactAnswer> answer;  ///< Whether it is safe; `guard` says whether it is allowed.
-  FAULTLINE_FIELDS(plan_hash, targets, risks, guard, forecast, answer);
+  bool checking = false;  ///< The caller did not want to wait, and the answer may still become yes.
+  FAULTLINE_FIELDS(plan_hash, targets, risks, guard, forecast, answer, checking);
 
   /// An earlier chaosd sends no answer. Its plan gets the one that chaosd would give now.
   void fill_missing_fields();

@@ -22,6 +22,10 @@ struct ImpactRequest {
   std::vector<NodeId> nodes;
   ImpactFault fault = ImpactFault::kill;
   std::vector<NodeId> from = {};  ///< Of a partition; empty: from all others.
+  /// A liveness record that was renewed so long before the question counts as well. It is for a
+  /// caller that continues a question which it has asked before.
+  milliseconds renewed_within{0};
+  static constexpr milliseconds kRenewedWithinMax{30'000};
 };
 
 /// Can the other nodes hold the replicas of these?
@@ -37,6 +41,8 @@ struct RestartPlanRequest {
   static constexpr std::string_view kPath = "/api/v1/restart-plan";
   static constexpr std::int64_t kNoLimit = 1'000'000;
   std::int64_t max_parallel = kNoLimit;
+  /// As in ImpactRequest. It is for a caller that asks about each batch before it stops it.
+  milliseconds renewed_within{0};
 };
 
 /// Which losses does each database survive?

@@ -28,6 +28,11 @@ std::string text_parameter(const std::string& name, std::string_view value) {
   return name + "=" + percent_encoded(value) + "&";
 }
 
+std::string renewal_parameter(milliseconds within) {
+  return within.count() > 0 ? text_parameter("renewed_within_ms", std::to_string(within.count()))
+                            : "";
+}
+
 constexpr Member kHasAnswer{"answer", kString};
 constexpr Member kHasReservations{"reservations", kList};
 
@@ -81,9 +86,9 @@ Result<TableLeases> ExporterClient::leaseholders(const std::string& table, milli
 
 Result<Received<Impact>> ExporterClient::ask(const api::ImpactRequest& request,
                                              const AskOptions& options) {
-  const auto query = nodes_parameter("nodes", request.nodes) +
-                     text_parameter("fault", to_string(request.fault)) +
-                     nodes_parameter("from", request.from);
+  const auto query =
+      nodes_parameter("nodes", request.nodes) + text_parameter("fault", to_string(request.fault)) +
+      nodes_parameter("from", request.from) + renewal_parameter(request.renewed_within);
   auto document =
       get_answer(request.kPath, query, {{"valid", nlohmann::json::value_t::boolean}}, options);
   if (!document) return document.error();
@@ -98,7 +103,8 @@ Result<Received<Decommission>> ExporterClient::ask(const api::DecommissionReques
 
 Result<Received<RestartPlan>> ExporterClient::ask(const api::RestartPlanRequest& request,
                                                   const AskOptions& options) {
-  const auto query = text_parameter("max_parallel", std::to_string(request.max_parallel));
+  const auto query = text_parameter("max_parallel", std::to_string(request.max_parallel)) +
+                     renewal_parameter(request.renewed_within);
   return received<RestartPlan>(get_answer(request.kPath, query, {kHasAnswer}, options));
 }
 

@@ -51,24 +51,18 @@ bool lacks_store(NodeId node, const sources::PlacementPart* placement, const Sto
   });
 }
 
-/// It may have come back without one of its stores. Its page shows that, and within ten seconds its
-/// status does.
+/// It may have come back without one of its stores. Its page shows that, and so does its status
+/// once that has been written and read again.
 bool may_have_just_restarted(NodeId node, const Contact& contact, const NodeHistory& history,
                              const Readings& readings) {
   const auto& seen_at = history.restart_suspected_at;
-  if (!seen_at || contact.alive_at > *seen_at + timings::kStatusWrittenEvery) return false;
+  const auto status_shows_after = timings::kStatusWrittenEvery + sources::StatusTables::kReadEvery;
+  if (!seen_at || contact.alive_at > *seen_at + status_shows_after) return false;
   const auto& metrics = readings.metrics;
   return !metrics || metrics->health.began <= *seen_at || metrics->part->in_turns ||
          std::ranges::none_of(metrics->part->pages, [&](const sources::NodeMetrics& page) {
            return page.vars && page.vars->node_id == node;
          });
-}
-
-SteadyTime in_touch_at(NodeId node, const Contact& contact, const Readings& readings) {
-  if (!readings.roll_call) return contact.alive_at;
-  const auto& called = readings.roll_call->part;
-  if (!called || !called->in_touch.contains(node)) return contact.renewed_at;
-  return std::max(contact.renewed_at, called->in_touch.at(node));
 }
 
 /// A node misses the writes of leaders that it cannot connect to. That is no concern if it is on
@@ -154,7 +148,7 @@ Looks looks_of(const Readings& readings, bool is_whole) {
   looks.pages_missing = metrics && metrics->health.ok && metrics->part->in_turns;
   const auto& placement = readings.placement;
   looks.ranges_refused = !placement || is_final_refusal(placement->health);
-  // The first node that was asked may be cut off. The canary limits what trying again costs.
+  // The first node that was asked may be cut off. Trying again costs only a read of gossip.
   looks.ranges_stale = !looks.ranges_refused && !placement->part && !placement->health.off.empty();
   if (!placement || !placement->part ||
       placement->part->groups.ranges() >= sources::PlacementSource::kManyRanges) {
@@ -194,7 +188,8 @@ ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories, const O
     const auto& history = histories.at(node.id);
     auto& footing = basis.nodes.emplace_back(footing_of(node, history, nodes, opinions, readings));
     footing.is_mute = node.process.state == ProcessState::unresponsive && !is_up(node);
-    footing.in_touch_at = in_touch_at(node.id, nodes.kept.contacts.at(node.id), readings);
+    footing.renewed_at = nodes.kept.contacts.at(node.id).renewed_at;
+    footing.is_out_of_reach = node.process.state != ProcessState::reachable && is_up(node);
     footing.is_surely_down = nodes.kept.contacts.at(node.id).is_surely_down;
     footing.address = node.address;
     footing.locality = node.locality;

@@ -27,8 +27,8 @@ struct Footing {
   bool in_doubt = false;     ///< It may be up, but nothing may rely on it.
   SteadyTime alive_at = {};  ///< As in Contact.
   bool is_mute = false;  ///< It accepts connections, does not answer, and is not known to be up.
-  /// It reached its peers then or later: it renewed its liveness record, or answered the roll call.
-  SteadyTime in_touch_at = {};
+  SteadyTime renewed_at = {};    ///< As in Contact. It reached its peers then or later.
+  bool is_out_of_reach = false;  ///< It is up, and only its liveness record shows that.
   std::string address = {};
   std::string locality = {};
   std::optional<WallTime> started_at = {};  ///< By the node's own clock.

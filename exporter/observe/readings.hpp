@@ -11,7 +11,6 @@
 #include "exporter/sources/placement.hpp"
 #include "exporter/sources/probe.hpp"
 #include "exporter/sources/process.hpp"
-#include "exporter/sources/roll_call.hpp"
 
 namespace faultline::observe {
 
@@ -26,7 +25,6 @@ struct Readings {
   std::optional<poll::Reading<sources::ClusterLogPart>> cluster_log;
   std::optional<poll::Reading<sources::KvStatusPart>> kv_status;
   std::optional<poll::Reading<sources::ProbePart>> probe = std::nullopt;
-  std::optional<poll::Reading<sources::RollCallPart>> roll_call = std::nullopt;
 };
 
 /// A reading from further in the future was made before the clock was set back: its age is unknown.

@@ -40,7 +40,9 @@ Attempt<Answer> attempt(Cluster& cluster, const AskOptions& options, ImpactQuest
 
 Attempt<Impact> ask(Cluster& cluster, const api::ImpactRequest& request,
                     const AskOptions& options) {
-  return attempt<Impact>(cluster, options, {request.nodes, request.fault, request.from}, impact);
+  ImpactQuestion question{request.nodes, request.fault, request.from};
+  question.renewed_within = request.renewed_within;
+  return attempt<Impact>(cluster, options, std::move(question), impact);
 }
 
 Attempt<Decommission> ask(Cluster& cluster, const api::DecommissionRequest& request,
@@ -52,7 +54,7 @@ Attempt<Decommission> ask(Cluster& cluster, const api::DecommissionRequest& requ
 Attempt<RestartPlan> ask(Cluster& cluster, const api::RestartPlanRequest& request,
                          const AskOptions& options) {
   return attempt<RestartPlan>(
-      cluster, options, {},
+      cluster, options, {.nodes = {}, .from = {}, .renewed_within = request.renewed_within},
       [&](const ImpactBasis& basis, const ImpactQuestion& question, WallTime now) {
         return restart_plan(basis, question, static_cast<std::size_t>(request.max_parallel), now);
       });

@@ -23,12 +23,22 @@ std::string holders_of(const std::vector<NodeId>& nodes, const ImpactBasis& basi
   return listed(holders);
 }
 
+/// A node that has just been cut off still answers us, and is live until its record expires. But it
+/// cannot renew that record, because that takes a majority of the liveness range. We learn of
+/// renewals from gossip, which costs that range nothing.
+bool has_shown_life(const observe::Footing& node, const ImpactQuestion& question, bool must_renew) {
+  if (node.renewed_at >= question.asked) return true;
+  const bool has_answered = node.alive_at >= question.asked;
+  if (!must_renew) return has_answered;
+  return node.renewed_at > std::max(SteadyTime{}, question.asked - question.renewed_within) &&
+         (has_answered || node.is_out_of_reach);
+}
+
 }  // namespace
 
 Witnessed witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
   Witnessed nodes;
-  const auto shown = needs_roll_call(basis, question) ? &observe::Footing::in_touch_at
-                                                      : &observe::Footing::alive_at;
+  const bool must_renew = needs_renewal(basis, question);
   for (const auto& node : basis.nodes) {
     const bool is_asked = std::ranges::count(question.nodes, node.id) > 0;
     // Behind a proxy that is slow to connect, a session that is open still gets its answers.
@@ -43,7 +53,7 @@ Witnessed witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question
     }
     nodes.possible.insert(node.id);
     if (!hangs) nodes.awaited.insert(node.id);
-    if (!node.in_doubt && node.*shown >= question.asked) {
+    if (!node.in_doubt && has_shown_life(node, question, must_renew)) {
       nodes.proven.insert(node.id);
     } else if (!is_asked || question.fault == ImpactFault::partition) {
       nodes.unheard.push_back(node.id);
@@ -99,7 +109,7 @@ std::optional<ImpactReason> unsettled_or_old(const ImpactBasis& basis,
     return ImpactReason{ReasonCode::not_known, chaosd_unknown(looks)};
   }
   const bool ranges_are_old =
-      looks.ranges < question.asked || (looks.ranges_stale && needs_roll_call(basis, question));
+      looks.ranges < question.asked || (looks.ranges_stale && needs_renewal(basis, question));
   if (!ranges_are_old && looks.gossip >= question.asked) return std::nullopt;
   const std::string what = ranges_are_old ? "range descriptors" : "liveness records";
   return ImpactReason{ReasonCode::not_known, "the " + what + " could not be read in time"};

@@ -19,6 +19,7 @@ struct ImpactQuestion {
   SteadyTime asked = {};        ///< What is older is no evidence. No step of a clock changes it.
   milliseconds waited = {};     ///< Since then.
   bool ignores_chaosd = false;  ///< Its faults and scenarios make no node count as gone.
+  milliseconds renewed_within = {};  ///< As in api::ImpactRequest.
 };
 
 /// Fails with `unavailable` when no node is known, and with `invalid` for one that is not.
@@ -45,10 +46,10 @@ inline constexpr std::size_t kImpactRangesMax = 200;
 /// with `pending` set if waiting could still turn it into a yes. Pure.
 [[nodiscard]] Impact with_answer(Impact impact, const ImpactBasis& basis,
                                  const ImpactQuestion& question);
-/// Whether a sign of life must show that the node reaches its peers: one that has just been cut off
-/// still answers us. Not for chaosd's plans beside its open faults. Those may keep all nodes from
-/// the liveness range for some seconds, and the next fault of a scenario cannot wait for that.
-[[nodiscard]] bool needs_roll_call(const ImpactBasis& basis, const ImpactQuestion& question);
+/// Whether only a renewed liveness record is a sign of life. Not for chaosd's plans beside its open
+/// faults. Those may keep all nodes from the liveness range for some seconds, and the next fault of
+/// a scenario cannot wait for that.
+[[nodiscard]] bool needs_renewal(const ImpactBasis& basis, const ImpactQuestion& question);
 /// Null: the node is not absent.
 [[nodiscard]] const observe::Absence* absence_of(const ImpactBasis& basis,
                                                  const ImpactQuestion& question, NodeId id);

@@ -148,7 +148,7 @@ void weigh_evidence(Impact& impact, const ImpactBasis& basis, const ImpactQuesti
 
 }  // namespace
 
-bool needs_roll_call(const ImpactBasis& basis, const ImpactQuestion& question) {
+bool needs_renewal(const ImpactBasis& basis, const ImpactQuestion& question) {
   return !question.ignores_chaosd ||
          std::ranges::count(basis.absences, ReasonCode::fault_open, &observe::Absence::code) == 0;
 }

@@ -168,12 +168,16 @@ Status GatewaySession::scan(const std::string& statement, Deadline deadline, Dea
 
 Status GatewaySession::check_cluster(const std::string& cluster_id) {
   if (roster_.admit(asked_, cluster_id)) return kDone;
-  for (const auto& [address, trouble] : troubles_) {  // All others have their turn first.
+  move_on();
+  return Error{ErrorCode::unavailable, another_cluster_at(asked_)};
+}
+
+void GatewaySession::move_on() {
+  for (const auto& [address, trouble] : troubles_) {
     auto& failures = troubles_.at(asked_).failures;
     failures = std::max(failures, trouble.failures + 1);
   }
   leave();
-  return Error{ErrorCode::unavailable, another_cluster_at(asked_)};
 }
 
 std::optional<std::string> GatewaySession::gateway() const {

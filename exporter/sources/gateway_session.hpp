@@ -52,6 +52,8 @@ class GatewaySession {
 
   /// The gateway has named its cluster. It is left if that is not the watched one.
   [[nodiscard]] Status check_cluster(const std::string& cluster_id);
+  /// Leaves the gateway that answered last. All others have their turn before it is asked again.
+  void move_on();
 
   [[nodiscard]] std::optional<std::string> gateway() const;
   /// Changes with each new connection.

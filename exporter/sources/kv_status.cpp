@@ -7,14 +7,45 @@
 
 namespace faultline::sources {
 
-const std::string KvStatusSource::kNodesStatement =
+namespace {
+
+constexpr std::string_view kStoreColumns =
+    "SELECT node_id, store_id, capacity, available, used, range_count, lease_count";
+constexpr std::size_t kFirstGaugeColumn = 7;
+
+/// What cannot be read stays unknown.
+void add_store_gauges(std::vector<NodeStatus>& nodes, const sql::Rows& rows) {
+  for (const auto& row : rows) {
+    CellReader cells{row, "kv_store_status"};
+    const auto node =
+        std::ranges::find(nodes, NodeId{cells.integer(0, "node_id")}, &NodeStatus::node);
+    const StoreId store{cells.integer(1, "store_id")};
+    if (cells.error() || node == nodes.end() || row.size() <= kFirstGaugeColumn) continue;
+    auto column = kFirstGaugeColumn;
+    for (const auto name : kReplicationGauges) {
+      add_gauge(node->gauges, name, store, cells.maybe_text(column++).value_or(""));
+    }
+  }
+}
+
+/// A statement that did not reach a node, or that the user may not send, has scanned nothing.
+template <class Rows>
+bool may_have_scanned(const Result<Rows>& answer) {
+  if (answer) return true;
+  const auto code = answer.error().code;
+  return code != ErrorCode::unavailable && code != ErrorCode::unauthorized &&
+         code != ErrorCode::forbidden;
+}
+
+}  // namespace
+
+const std::string StatusTables::kNodesStatement =
     "SELECT node_id, updated_at, activity, now()::DECIMAL AS now_s"
     " FROM crdb_internal.kv_node_status";
-const std::string KvStatusSource::kStoresStatement =
-    "SELECT node_id, store_id, range_count, lease_count, capacity, available, used"
-    " FROM crdb_internal.kv_store_status";
-const std::string KvStatusSource::kGaugesStatement = [] {
-  std::string statement = "SELECT node_id, store_id";
+const std::string StatusTables::kStoresStatement =
+    std::string{kStoreColumns} + " FROM crdb_internal.kv_store_status";
+const std::string StatusTables::kGaugesStatement = [] {
+  std::string statement{kStoreColumns};
   for (const auto name : kReplicationGauges)
     statement.append(", metrics->>'").append(name).append("'");
   return statement + " FROM crdb_internal.kv_store_status";
@@ -52,61 +83,83 @@ Result<std::vector<StoreStatus>> parse_store_status(const sql::Rows& rows) {
     CellReader cells{rows[i], "kv_store_status row " + std::to_string(i + 1)};
     const NodeId node{cells.integer(0, "node_id")};
     const StoreId store{cells.integer(1, "store_id")};
-    found.push_back({node, store, cells.integer(2, "range_count"), cells.integer(3, "lease_count"),
-                     cells.integer(4, "capacity"), cells.integer(5, "available"),
-                     cells.integer(6, "used")});
+    found.push_back({node, store, cells.integer(5, "range_count"), cells.integer(6, "lease_count"),
+                     cells.integer(2, "capacity"), cells.integer(3, "available"),
+                     cells.integer(4, "used")});
     if (cells.error()) return *cells.error();
   }
   return found;
 }
 
-/// Behind a load balancer there is no other way to the gauges of most nodes. What cannot be read
-/// stays unknown.
-void KvStatusSource::read_gauges(std::vector<NodeStatus>& nodes, Deadline deadline) {
+std::shared_ptr<const StatusTables::Answer> StatusTables::read(GatewaySession& session,
+                                                               Gateway gateway, Deadline deadline) {
+  std::unique_lock lock(mutex_);
+  if (!answered_.wait_until(lock, deadline, [&] { return !is_asking_; })) {
+    const Error late{ErrorCode::timeout, "the status of the nodes was not read in time"};
+    return std::make_shared<const Answer>(Answer{clock_.steady(), late, late});
+  }
+  if (last_ && clock_.steady() < last_->asked_at + kReadEvery) return last_;
+  is_asking_ = true;
+  lock.unlock();
+  auto answer = std::make_shared<const Answer>(ask(session, gateway, deadline));
+  lock.lock();
+  is_asking_ = false;
+  if (may_have_scanned(answer->nodes) || may_have_scanned(answer->stores)) last_ = answer;
+  answered_.notify_all();
+  return answer;
+}
+
+// The nodes come first, so that the stores' gauges are no older than the time that dates them.
+StatusTables::Answer StatusTables::ask(GatewaySession& session, Gateway gateway,
+                                       Deadline deadline) const {
+  const auto ask_first = [&](const std::string& statement) {
+    return gateway == Gateway::any ? session.query(statement, deadline)
+                                   : session.query_here(statement, deadline);
+  };
+  const auto asked_at = clock_.steady();
   const auto members = roster_.members();
+  if (!reads_nodes_ || members.size() > kTooManyNodes) {
+    return {asked_at, Error{ErrorCode::unavailable, "the status of the nodes was not read"},
+            ask_first(kStoresStatement)};
+  }
+  const auto rows = ask_first(kNodesStatement);
+  if (!rows) return {asked_at, rows.error(), rows.error()};
+  auto nodes = parse_node_status(*rows);
   const auto gives_its_page = [&](const NodeStatus& node) {
     return std::ranges::any_of(members, [&](const Member& member) {
       return member.id == node.node && member.answering == Answering::ready;
     });
   };
-  if (std::ranges::all_of(nodes, gives_its_page)) return;
-  const auto rows = session_.query_here(kGaugesStatement, deadline);
-  if (!rows) return;
-  for (const auto& row : *rows) {
-    CellReader cells{row, "kv_store_status"};
-    const auto node =
-        std::ranges::find(nodes, NodeId{cells.integer(0, "node_id")}, &NodeStatus::node);
-    const StoreId store{cells.integer(1, "store_id")};
-    if (cells.error() || node == nodes.end()) continue;
-    std::size_t column = 2;
-    for (const auto name : kReplicationGauges) {
-      add_gauge(node->gauges, name, store, cells.maybe_text(column++).value_or(""));
-    }
-  }
+  // Behind a load balancer there is no other way to the gauges of most nodes.
+  const bool needs_gauges = nodes && !std::ranges::all_of(*nodes, gives_its_page);
+  auto stores = session.query_here(needs_gauges ? kGaugesStatement : kStoresStatement, deadline);
+  if (nodes && stores) add_store_gauges(nodes.value(), *stores);
+  return {asked_at, std::move(nodes), std::move(stores),
+          parse_settings(session.query_here(ClusterSettings::kStatement, deadline))};
 }
 
 Result<KvStatusPart> KvStatusSource::read(Deadline deadline) {
+  const auto began = clock_.steady();
   const auto nodes = roster_.members().size();
   off_.clear();
   pause_ = nodes > kManyNodes ? kPauseOfMany : milliseconds{0};
-  if (nodes > kTooManyNodes) {
-    off_ = "off above " + std::to_string(kTooManyNodes) + " nodes (there are " +
+  if (nodes > StatusTables::kTooManyNodes) {
+    off_ = "off above " + std::to_string(StatusTables::kTooManyNodes) + " nodes (there are " +
            std::to_string(nodes) + "): the nodes' own gauges have the same data";
     return Error{ErrorCode::unavailable, off_};
   }
-  const auto node_rows = session_.query(kNodesStatement, deadline);
-  if (!node_rows) return node_rows.error();
-  const auto store_rows = session_.query_here(kStoresStatement, deadline);
-  if (!store_rows) return store_rows.error();
-  auto node_status = parse_node_status(*node_rows);
-  if (!node_status) return node_status.error();
-  auto store_status = parse_store_status(*store_rows);
-  if (!store_status) return store_status.error();
-  read_gauges(node_status.value(), deadline);
-  const auto settings = parse_settings(session_.query_here(ClusterSettings::kStatement, deadline));
-  KvStatusPart part{std::move(node_status).value(), std::move(store_status).value(),
-                    settings.time_until_store_dead, settings.time_after_store_suspect,
-                    settings.upgrade};
+  const auto answer = tables_.read(session_, StatusTables::Gateway::any, deadline);
+  const auto kept_for = std::chrono::ceil<milliseconds>(began - answer->asked_at);
+  // A read that comes any sooner would only get this answer again.
+  if (may_have_scanned(answer->nodes))
+    pause_ = std::max(pause_, StatusTables::kReadEvery - kept_for + milliseconds{10});
+  if (!answer->nodes) return answer->nodes.error();
+  auto stores = answer->stores ? parse_store_status(*answer->stores) : answer->stores.error();
+  if (!stores) return stores.error();
+  const auto& settings = answer->settings;
+  KvStatusPart part{*answer->nodes, std::move(stores).value(), settings.time_until_store_dead,
+                    settings.time_after_store_suspect, settings.upgrade};
+  for (auto& node : part.nodes) node.age += std::max(kept_for, milliseconds{0});
   std::erase_if(part.stores, [&](const StoreStatus& store) {
     return std::none_of(part.nodes.begin(), part.nodes.end(),
                         [&](const NodeStatus& node) { return node.node == store.node; });

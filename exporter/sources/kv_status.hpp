@@ -1,6 +1,9 @@
 #pragma once
 
+#include <condition_variable>
 #include <map>
+#include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -52,22 +55,61 @@ struct KvStatusPart {
 [[nodiscard]] Result<std::vector<NodeStatus>> parse_node_status(const sql::Rows& rows);
 [[nodiscard]] Result<std::vector<StoreStatus>> parse_store_status(const sql::Rows& rows);
 
-/// Tier T3: kv_node_status and kv_store_status, two scans of one system range; never the
-/// whole of the columns metrics, args and env, which are long or secret. Slower above 20 nodes and
-/// off above 100, where each answer is megabytes in the gateway.
-class KvStatusSource final : public poll::Source<KvStatusPart> {
+/// Reads kv_node_status and kv_store_status for all sources of a cluster. For each of these two
+/// statements a node scans the status of all nodes, and also the liveness range (`nodesHelper` in
+/// pkg/server/status.go), which can hold up heartbeats. No other statement of ours touches that
+/// range, so this class alone keeps us to one scan in five seconds. It never selects the whole of
+/// the columns metrics, args and env, which are long or secret. Any thread.
+class StatusTables {
  public:
   static const std::string kNodesStatement;
   static const std::string kStoresStatement;
-  static const std::string kGaugesStatement;
+  static const std::string kGaugesStatement;  ///< The stores with their Raft gauges.
+  static constexpr milliseconds kReadEvery{10'000};
+  static constexpr std::size_t kTooManyNodes = 100;  ///< Then only the stores are read.
+
+  struct Answer {
+    SteadyTime asked_at;
+    Result<std::vector<NodeStatus>> nodes;
+    Result<sql::Rows> stores;
+    ClusterSettings settings = {};  ///< Read only with the nodes.
+  };
+  /// `current`: the session is in the middle of another read, and must stay with its node.
+  enum class Gateway : unsigned char { any, current };
+
+  /// `roster` and `clock` outlive this. Without `reads_nodes` only the stores are read.
+  StatusTables(const Roster& roster, const Clock& clock, bool reads_nodes = true)
+      : roster_(roster), clock_(clock), reads_nodes_(reads_nodes) {}
+
+  /// Returns the last answer, good or bad, unless that is older than `kReadEvery`. Then it asks
+  /// through `session`, or waits for another thread that does.
+  [[nodiscard]] std::shared_ptr<const Answer> read(GatewaySession& session, Gateway gateway,
+                                                   Deadline deadline);
+
+ private:
+  [[nodiscard]] Answer ask(GatewaySession& session, Gateway gateway, Deadline deadline) const;
+
+  const Roster& roster_;
+  const Clock& clock_;
+  const bool reads_nodes_;
+  std::mutex mutex_;  // Guards all below; not held while asking.
+  std::condition_variable answered_;
+  bool is_asking_ = false;
+  std::shared_ptr<const Answer> last_;
+};
+
+/// Tier T3: the status tables and the settings. Slower above 20 nodes and off above 100, where each
+/// answer is megabytes in the gateway.
+class KvStatusSource final : public poll::Source<KvStatusPart> {
+ public:
   static constexpr milliseconds kStaleAfter = 3 * timings::kStatusWrittenEvery;
   static constexpr std::size_t kManyNodes = 20;
-  static constexpr std::size_t kTooManyNodes = 100;
   static constexpr milliseconds kPauseOfMany{60'000};
 
-  /// Both outlive this.
-  KvStatusSource(GatewaySession& session, const Roster& roster)
-      : session_(session), roster_(roster) {}
+  /// All outlive this.
+  KvStatusSource(GatewaySession& session, StatusTables& tables, const Roster& roster,
+                 const Clock& clock)
+      : session_(session), tables_(tables), roster_(roster), clock_(clock) {}
 
   [[nodiscard]] Result<KvStatusPart> read(Deadline deadline) override;
   [[nodiscard]] std::optional<std::string> gateway() const override { return session_.gateway(); }
@@ -75,10 +117,10 @@ class KvStatusSource final : public poll::Source<KvStatusPart> {
   [[nodiscard]] milliseconds pause_least() const override { return pause_; }
 
  private:
-  void read_gauges(std::vector<NodeStatus>& nodes, Deadline deadline);
-
   GatewaySession& session_;
+  StatusTables& tables_;
   const Roster& roster_;
+  const Clock& clock_;
   std::string off_;
   milliseconds pause_{0};
 };

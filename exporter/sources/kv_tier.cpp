@@ -2,51 +2,30 @@
 
 #include <algorithm>
 
+#include "exporter/sources/gossip.hpp"
+
 namespace faultline::sources {
 
-const std::string KvGate::kCanary = "SELECT node_id FROM crdb_internal.kv_node_liveness";
-
-std::optional<Status> KvGate::known() const {
-  const std::lock_guard lock(mutex_);
-  const auto now = clock_.steady();
-  if (answered_at_ && now - *answered_at_ <= kGoodFor) return Status{kDone};
-  if (now < retry_at_) return Status{why_};
-  return std::nullopt;
-}
-
-Status KvGate::pass(GatewaySession& session, Deadline deadline) {
-  if (auto status = known()) return *status;
-  const auto asked = std::chrono::steady_clock::now();
-  const auto rows = session.query(kCanary, std::min(deadline, asked + kBudget), deadline);
-  if (rows || rows.error().code == ErrorCode::forbidden) {
-    answered();
+Status check_kv_layer(GatewaySession& session, Deadline deadline) {
+  const std::string off = "off while the key-value layer does not answer: ";
+  const auto soon = std::chrono::steady_clock::now() + kKvCheckBudget;
+  const auto rows = session.query(GossipSource::kStatement, std::min(deadline, soon), deadline);
+  if (!rows) {
+    auto why = rows.error();
+    if (why.code == ErrorCode::forbidden) return kDone;
+    // Who does not get in at all learns nothing about the layer.
+    if (why.code == ErrorCode::unauthorized) return why;
+    why.code = ErrorCode::unavailable;
+    why.message.insert(0, off);
+    return why;
+  }
+  const auto now = parse_database_now(*rows);
+  const auto records = parse_gossip(*rows);
+  if (!now || !records) return kDone;
+  if (std::ranges::any_of(*records, [&](const auto& one) { return one.expires_at > *now; }))
     return kDone;
-  }
-  const std::lock_guard lock(mutex_);
-  // Tiers that asked at the same time have met one failure.
-  if (clock_.steady() >= retry_at_) {
-    retry_at_ = clock_.steady() + retry_;
-    retry_ = std::min(retry_ * 2, kRetryMax);
-  }
-  // Who does not get in at all learns nothing about the layer.
-  why_ = rows.error();
-  if (why_.code != ErrorCode::unauthorized) {
-    why_.code = ErrorCode::unavailable;
-    why_.message.insert(0, "off while the key-value layer does not answer: ");
-  }
-  return why_;
-}
-
-void KvGate::unanswered() {
-  const std::lock_guard lock(mutex_);
-  answered_at_.reset();
-}
-
-void KvGate::answered() {
-  const std::lock_guard lock(mutex_);
-  answered_at_ = clock_.steady();
-  retry_ = kRetry;
-  retry_at_ = SteadyTime::min();
+  session.move_on();  // It may be cut off from nodes that do answer.
+  return Error{ErrorCode::unavailable, off + "all liveness records have expired"};
 }
 
 }  // namespace faultline::sources

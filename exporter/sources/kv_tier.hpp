@@ -1,48 +1,21 @@
 #pragma once
 
 #include <algorithm>
-#include <mutex>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "common/poll/source.hpp"
 #include "exporter/sources/gateway_session.hpp"
 
 namespace faultline::sources {
 
-/// Whether the key-value layer answers at all. The tiers that read from it share one
-/// canary, the smallest such read there is (the liveness records), so that an outage
-/// costs one short statement now and then instead of every tier's own long one. Any thread.
-class KvGate {
- public:
-  static const std::string kCanary;
-  /// Time until the next canary: longer than between two reads at rest, which then need none.
-  static constexpr milliseconds kGoodFor{20'000};
-  static constexpr milliseconds kBudget{2'000};  ///< Of the canary.
-  static constexpr milliseconds kRetry{2'000};   ///< After a failure, doubled each time.
-  static constexpr milliseconds kRetryMax{30'000};
+inline constexpr milliseconds kKvCheckBudget{2'000};
 
-  /// `clock` outlives this.
-  explicit KvGate(const Clock& clock) : clock_(clock) {}
-
-  /// Passes when the canary passed lately; asks it through `session` if it is due. A user
-  /// who may not read the canary passes: that says nothing about the layer.
-  [[nodiscard]] Status pass(GatewaySession& session, Deadline deadline);
-  /// A tier was answered: as good as a canary.
-  void answered();
-  /// A tier was not: the next one asks the canary first.
-  void unanswered();
-
- private:
-  [[nodiscard]] std::optional<Status> known() const;
-
-  const Clock& clock_;
-  mutable std::mutex mutex_;  // Guards all below.
-  std::optional<SteadyTime> answered_at_;
-  SteadyTime retry_at_ = SteadyTime::min();
-  milliseconds retry_ = kRetry;
-  Error why_;
-};
+/// Checks that a read through the key-value layer is worth sending to the session's node: that node
+/// knows of a liveness record that holds, which takes a working layer. It answers from its memory,
+/// so a cluster without quorum pays nothing for our waiting. A user who may not read gossip passes.
+[[nodiscard]] Status check_kv_layer(GatewaySession& session, Deadline deadline);
 
 /// Leaves a tier alone that failed several times in a row: a statement that hangs costs
 /// the cluster as long as it hangs. Tries again slowly, and slower each time. Not for
@@ -84,23 +57,23 @@ template <class Part>
 class KvTier final : public poll::Source<Part> {
  public:
   /// All outlive this. `session` is the one that `source` reads through.
-  KvTier(poll::Source<Part>& source, GatewaySession& session, KvGate& gate, const Clock& clock)
-      : source_(source), session_(session), gate_(gate), clock_(clock) {}
+  KvTier(poll::Source<Part>& source, GatewaySession& session, const Clock& clock)
+      : source_(source), session_(session), clock_(clock) {}
 
   [[nodiscard]] Result<Part> read(Deadline deadline) override {
     off_.clear();
     if (!breaker_.closed(clock_.steady())) return stay_off(breaker_.why());
-    if (const auto passed = gate_.pass(session_, deadline); !passed) {
+    if (const auto passed = was_answered_ ? Status{kDone} : check_kv_layer(session_, deadline);
+        !passed) {
       if (passed.error().code != ErrorCode::unauthorized) off_ = passed.error().message;
       return passed.error();
     }
     auto part = source_.read(deadline);
+    was_answered_ = part.has_value();
     if (part) {
       breaker_.succeeded();
-      gate_.answered();
     } else if (source_.off().empty()) {
       breaker_.failed(clock_.steady(), part.error().message);
-      if (part.error().code != ErrorCode::forbidden) gate_.unanswered();
     }
     off_ = source_.off();
     return part;
@@ -117,9 +90,9 @@ class KvTier final : public poll::Source<Part> {
 
   poll::Source<Part>& source_;
   GatewaySession& session_;
-  KvGate& gate_;
   const Clock& clock_;
   Breaker breaker_;
+  bool was_answered_ = false;  ///< Then the next read needs no check.
   std::string off_;
 };
 

@@ -113,14 +113,13 @@ Result<LeaseholdersPart> parse_leaseholders(const sql::Rows& rows) {
 }
 
 Result<LeaseholdersPart> LeaseholdersSource::read(const TableName& table, Deadline deadline) {
-  if (const auto passed = gate_.pass(session_, deadline); !passed) return passed.error();
+  if (const auto passed = check_kv_layer(session_, deadline); !passed) return passed.error();
   const auto rows =
       session_.query(table == kEveryTable
                          ? kEveryStatement
                          : sql::ranges_of(in_sql(table), kRangesMax + 1, session_.server_version()),
                      deadline);
   if (!rows) return rows.error();
-  gate_.answered();
   auto part = parse_leaseholders(*rows);
   if (!part || rows->empty() || rows->front().size() > 1) return part;
   std::string ids;  // The parser has found them to be numbers, and few enough.
@@ -132,7 +131,6 @@ Result<LeaseholdersPart> LeaseholdersSource::read(const TableName& table, Deadli
 Result<LeaseholdersPart> LeaseholdersSource::read(const RangeIds& ranges, Deadline deadline) {
   const auto rows = session_.query(leases_statement(in_sql(ranges)), deadline);
   if (!rows) return rows.error();
-  gate_.answered();
   return parse_leaseholders(*rows);
 }
 

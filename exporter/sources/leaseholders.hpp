@@ -47,23 +47,21 @@ struct LeaseholdersPart {
 [[nodiscard]] Result<LeaseholdersPart> parse_leaseholders(const sql::Rows& rows);
 
 /// Tier T5, on demand only: the leaseholders of one table, or of all, which costs the cluster a
-/// lease question per range. Behind the canary of the key-value layer, within the deadline, and of
+/// lease question per range. Only while the key-value layer answers, within the deadline, and of
 /// no more ranges than kRangesMax. One thread.
 class LeaseholdersSource {
  public:
   static constexpr std::int64_t kRangesMax = 1000;
   static const std::string kEveryStatement;  ///< Of `kEveryTable`.
 
-  /// Both outlive this.
-  LeaseholdersSource(GatewaySession& session, KvGate& gate) : session_(session), gate_(gate) {}
+  /// `session` outlives this.
+  explicit LeaseholdersSource(GatewaySession& session) : session_(session) {}
   [[nodiscard]] Result<LeaseholdersPart> read(const TableName& table, Deadline deadline);
-  /// Asks no other range, so it is answered while others have no quorum. It does not wait for the
-  /// canary, which pauses for up to 30 s after an outage.
+  /// Asks no other range, so it is answered while others have no quorum.
   [[nodiscard]] Result<LeaseholdersPart> read(const RangeIds& ranges, Deadline deadline);
 
  private:
   GatewaySession& session_;
-  KvGate& gate_;
 };
 
 }  // namespace faultline::sources

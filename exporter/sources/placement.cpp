@@ -8,7 +8,6 @@
 #include "exporter/sources/cells.hpp"
 #include "exporter/sources/dialect.hpp"
 #include "exporter/sources/key_coverage.hpp"
-#include "exporter/sources/kv_status.hpp"
 
 namespace faultline::sources {
 
@@ -22,8 +21,6 @@ const std::string PlacementSource::kStatement =
     " array_to_string(non_voting_replicas, ',') AS non_voters,"
     " array_to_string(learner_replicas, ',') AS learners, end_pretty"
     " FROM crdb_internal.ranges_no_leases";
-const std::string PlacementSource::kStoresStatement =
-    "SELECT node_id, store_id, capacity, available, used FROM crdb_internal.kv_store_status";
 const std::string PlacementSource::kStartsStatement =
     "SELECT node_id, started_at FROM crdb_internal.gossip_nodes ORDER BY node_id";
 
@@ -78,11 +75,6 @@ void find_system_tables(PlacementPart& part) {
   for (const auto id : system) part.groups.give_to_system(id);
 }
 
-const Clock& placement_clock() {
-  static const SystemClock kClock;
-  return kClock;
-}
-
 }  // namespace
 
 Result<PlacementPart> parse_placement(const sql::Rows& rows, VoterGroups groups) {
@@ -111,9 +103,6 @@ Status parse_stores(const sql::Rows& rows, PlacementPart& into) {
   into.space = std::move(space);
   return kDone;
 }
-
-PlacementSource::PlacementSource(GatewaySession& session)
-    : PlacementSource(session, placement_clock()) {}
 
 std::int64_t PlacementSource::guess_ranges(Deadline deadline) {
   constexpr std::int64_t kReplication = 3;
@@ -183,9 +172,9 @@ Result<PlacementPart> PlacementSource::read(Deadline deadline) {
 // minutes holds, and tables go by their ids.
 void PlacementSource::add_details(PlacementPart& part, Deadline deadline) {
   if (!can_keep_stores(part.groups, deadline)) {
-    stores_.read_at = clock_.steady();
-    auto rows = session_.query_here(kStoresStatement, deadline);
-    stores_.rows = rows ? std::move(rows).value() : sql::Rows{};
+    const auto status = status_.read(session_, StatusTables::Gateway::current, deadline);
+    stores_.read_at = status->asked_at;
+    stores_.rows = status->stores ? *status->stores : sql::Rows{};
   }
   (void)parse_stores(stores_.rows, part);
   const auto settings = parse_settings(session_.query_here(ClusterSettings::kStatement, deadline));

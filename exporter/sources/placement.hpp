@@ -10,6 +10,7 @@
 #include "common/poll/source.hpp"
 #include "exporter/sources/cluster_settings.hpp"
 #include "exporter/sources/gateway_session.hpp"
+#include "exporter/sources/kv_status.hpp"
 #include "exporter/sources/table_names.hpp"
 #include "exporter/sources/voter_groups.hpp"
 
@@ -76,17 +77,15 @@ class PlacementSource final : public poll::Source<PlacementPart> {
  public:
   static const std::string kReplicasStatement;
   static const std::string kStatement;
-  static const std::string kStoresStatement;
   static const std::string kStartsStatement;
   static constexpr std::int64_t kManyRanges = 10'000;
   static constexpr milliseconds kPauseOfMany{600'000};
   static constexpr milliseconds kLongRead{180'000};
   static constexpr milliseconds kSlowRead{35'000};  ///< The least extra time.
 
-  /// Both outlive this. The server lets statements of `session` take `kLongRead`.
-  PlacementSource(GatewaySession& session, const Clock& clock)
-      : session_(session), clock_(clock), names_(session, clock) {}
-  explicit PlacementSource(GatewaySession& session);
+  /// All outlive this. The server lets statements of `session` take `kLongRead`.
+  PlacementSource(GatewaySession& session, StatusTables& status, const Clock& clock)
+      : session_(session), status_(status), clock_(clock), names_(session, clock) {}
 
   [[nodiscard]] Result<PlacementPart> read(Deadline deadline) override;
   [[nodiscard]] std::optional<std::string> gateway() const override { return session_.gateway(); }
@@ -113,6 +112,7 @@ class PlacementSource final : public poll::Source<PlacementPart> {
   void adapt_to(milliseconds took);
 
   GatewaySession& session_;
+  StatusTables& status_;
   const Clock& clock_;
   TableNameReader names_;
   KeptStores stores_;

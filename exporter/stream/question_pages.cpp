@@ -62,6 +62,11 @@ bool ignores_chaosd(Query& query) {
   return chaosd.has_value();
 }
 
+milliseconds renewed_within(Query& query) {
+  constexpr auto kMax = api::ImpactRequest::kRenewedWithinMax;
+  return milliseconds{query.number("renewed_within_ms", 0, 0, kMax.count())};
+}
+
 template <class Request>
 Reply reply_to(const Request& request, const Subject& subject, Query& query) {
   const milliseconds most{query.number("wait_ms", subject.waiting.most.count(), 0, 30'000)};
@@ -86,7 +91,8 @@ Reply decommission_page(const Subject& subject, Query& query) {
 
 Reply restart_plan_page(const Subject& subject, Query& query) {
   constexpr auto kNoLimit = api::RestartPlanRequest::kNoLimit;
-  const api::RestartPlanRequest request{query.number("max_parallel", kNoLimit, 1, kNoLimit)};
+  const api::RestartPlanRequest request{query.number("max_parallel", kNoLimit, 1, kNoLimit),
+                                        renewed_within(query)};
   return reply_to(request, subject, query);
 }
 
@@ -176,6 +182,7 @@ Reply reservations_page(const Subject& subject) {
 Result<api::ImpactRequest> read_impact_question(Query& query, const ClusterSnapshot* snapshot) {
   api::ImpactRequest question{asked_nodes(query, snapshot), ImpactFault::kill,
                               nodes_in(query, "from", snapshot)};
+  question.renewed_within = renewed_within(query);
   if (!question.from.empty()) question.fault = ImpactFault::partition;
   question.fault =
       choice_in<ImpactFault>(query, "fault", query.one("fault")).value_or(question.fault);

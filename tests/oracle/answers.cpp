@@ -106,7 +106,8 @@ std::int64_t share_of_learner(const World& world, std::string_view gauge, model:
   });
 }
 
-/// What each node said of its stores when it last wrote its status: their ids, then these metrics.
+/// What each node said of its stores when it last wrote its status: their ids, no disks, their
+/// counts, then these metrics.
 sql::Rows store_rows(const World& world, const model::KvReply& status,
                      std::span<const std::string_view> metrics = {}) {
   constexpr std::string_view kStore = "\"store\":";
@@ -116,6 +117,9 @@ sql::Rows store_rows(const World& world, const model::KvReply& status,
       auto& row = rows.emplace_back(
           sql::Row{key.substr(key.find('/') + 1), number_before(json, "store", at)});
       const auto store = std::stoll(row.back().value_or("0"));
+      row.insert(row.end(), 3, "0");
+      for (const auto* count : {"replicas", "replicas.leaseholders"})
+        row.emplace_back(std::to_string(std::stoll(number_before(json, count, at).value_or("0"))));
       const auto written = std::stoll(number_before(json, "updated_at", json.size()).value_or("0"));
       for (const auto name : metrics) {
         auto& value = row.emplace_back(number_before(json, name, at));
@@ -130,13 +134,12 @@ sql::Rows store_rows(const World& world, const model::KvReply& status,
 
 std::optional<sql::Rows> status_rows(const std::string& statement, const model::KvReply& status,
                                      const World& world) {
-  using sources::KvStatusSource;
-  if (statement == PlacementSource::kStoresStatement) return store_rows(world, status);
-  if (statement == KvStatusSource::kGaugesStatement)
+  using sources::StatusTables;
+  if (statement == StatusTables::kStoresStatement) return store_rows(world, status);
+  if (statement == StatusTables::kGaugesStatement)
     return store_rows(world, status, sources::kReplicationGauges);
+  if (statement != StatusTables::kNodesStatement) return std::nullopt;
   sql::Rows rows;
-  if (statement == KvStatusSource::kStoresStatement) return rows;  // Disks do not matter here.
-  if (statement != KvStatusSource::kNodesStatement) return std::nullopt;
   for (const auto& [key, json] : status.rows) {
     const auto at = std::stoll(number_before(json, "updated_at", json.size()).value_or("0"));
     const auto fraction = decimal_seconds(at % model::kSecond).substr(1, 7);
@@ -188,10 +191,6 @@ class NodeSession final : public sql::Session {
                        {"server.time_after_store_suspect", "10s"}};
     }
     const Error late = test::sql_error("57014: query execution canceled");
-    if (statement == sources::KvGate::kCanary) {
-      if (!read(node, model::kLivenessRange, "none")) return late;
-      return sql::Rows{};
-    }
     if (statement == PlacementSource::kStatement) {
       const auto meta = read(node, model::kMetaRange, "meta2/");
       if (!meta) return late;
@@ -200,7 +199,8 @@ class NodeSession final : public sql::Session {
     }
     if (statement.ends_with("_status")) {
       const auto status = read(node, model::kStatusRange, "status/");
-      if (!status) return late;
+      // A real node scans the liveness range for these tables as well.
+      if (!status || !read(node, model::kLivenessRange, "none")) return late;
       if (auto rows = status_rows(statement, *status, world)) return *std::move(rows);
     }
     if (statement.find("pg_catalog.") != std::string::npos) return sql::Rows{};

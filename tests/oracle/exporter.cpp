@@ -110,19 +110,12 @@ struct Exporter::Parts {
   sources::GossipSource witness_source{witness_session};
   Turns<sources::GossipView> witness{witness_source, witness_time, exporter::kWitness, news};
 
-  ReadTime roll_time{around.clock};
-  sources::RollCall roll_source{roster,
-                                sessions_over(around.way, roll_time, sources::RollCall::kPatience),
-                                roll_time.clock, 1};
-  Turns<sources::RollCallPart> roll_call{roll_source, roll_time, exporter::kRollCall, news};
-
   ReadTime placement_time{around.clock};
-  sources::KvGate gate{around.clock};
+  sources::StatusTables status_tables{roster, around.clock};
   sources::GatewaySession placement_session =
-      session("placement", placement_time, sources::KvGate::kBudget, false);
-  sources::PlacementSource placement_source{placement_session, placement_time.clock};
-  sources::KvTier<sources::PlacementPart> tier{placement_source, placement_session, gate,
-                                               around.clock};
+      session("placement", placement_time, sources::kKvCheckBudget, false);
+  sources::PlacementSource placement_source{placement_session, status_tables, placement_time.clock};
+  sources::KvTier<sources::PlacementPart> tier{placement_source, placement_session, around.clock};
   Turns<sources::PlacementPart> placement{tier, placement_time, exporter::kPlacement, news};
 
   ReadTime feed_time{around.clock};
@@ -131,8 +124,8 @@ struct Exporter::Parts {
 
   ReadTime status_time{around.clock};
   sources::GatewaySession status_session =
-      session("kv_status", status_time, sources::KvGate::kBudget, false);
-  sources::KvStatusSource status_source{status_session, roster};
+      session("kv_status", status_time, sources::kKvCheckBudget, false);
+  sources::KvStatusSource status_source{status_session, status_tables, roster, around.clock};
   Turns<sources::KvStatusPart> kv_status{status_source, status_time, exporter::kKvStatus, news};
 
   std::optional<sources::Probe> probe = {};
@@ -143,7 +136,6 @@ struct Exporter::Parts {
     all.metrics = metrics.reading();
     all.gossip = gossip.reading();
     all.second_gossip = witness.reading();
-    all.roll_call = roll_call.reading();
     all.placement = placement.reading();
     if (around.chaosd != nullptr) all.containers = containers.reading();
     all.kv_status = kv_status.reading();
@@ -192,7 +184,6 @@ void Exporter::step() {
   parts.metrics.step(clock);
   parts.gossip.step(clock);
   parts.witness.step(clock);
-  parts.roll_call.step(clock);
   parts.placement.step(clock);
   parts.kv_status.step(clock);
   if (parts.around.chaosd != nullptr) parts.containers.step(clock);
@@ -209,8 +200,6 @@ void Exporter::read_again(SteadyTime asked) {
   parts.process.hurry();
   parts.gossip.hurry();
   parts.witness.hurry();
-  parts.roll_source.want(asked);
-  parts.roll_call.hurry();
   const auto basis = parts.board.basis();
   if (basis && basis->looks.lacks_ranges(asked)) parts.placement.hurry();
   if (basis && basis->followers.lacks_status(asked, now)) parts.kv_status.hurry();

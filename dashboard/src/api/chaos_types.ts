@@ -608,6 +608,10 @@ export interface Plan {
    * Whether the plan is safe, whatever the guard's mode is; `guard` says whether it is allowed. It is yes only with a forecast and without a risk that needs acceptance. Earlier releases do not send it.
    */
   answer?: 'yes' | 'no' | 'cannot_tell';
+  /**
+   * Only with `wait=false`. The forecast is there, and the answer may still become yes.
+   */
+  checking?: boolean;
   targets: {
     kind: FaultKind;
     target: string;

@@ -38,7 +38,11 @@ class ApiTest : public ChaosdTest {
                                const std::string& body = "") {
     HttpRequestIn in;
     in.method = method;
-    in.path = path;
+    in.path = path.substr(0, path.find('?'));
+    if (const auto equals = path.find('='); in.path != path) {
+      const auto name = in.path.size() + 1;
+      in.query = {{path.substr(name, equals - name), path.substr(equals + 1)}};
+    }
     in.host = "localhost:8096";
     in.authorization = std::string{"Bearer "} + kOperator;
     in.body = body;

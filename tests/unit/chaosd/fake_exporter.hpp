@@ -17,7 +17,8 @@ class FakeExporter final : public Exporter {
     if (during_next_look) std::exchange(during_next_look, nullptr)();
     return state_answer;
   }
-  [[nodiscard]] Result<Impact> impact(const ImpactQuestion& question, bool /*patient*/) override {
+  [[nodiscard]] Result<Impact> impact(const ImpactQuestion& question, bool patient) override {
+    was_patient = patient;
     impact_questions.push_back(question);
     if (while_asked) std::exchange(while_asked, {})();
     return question.at_once && answer_at_once ? *answer_at_once : impact_answer;
@@ -71,6 +72,7 @@ class FakeExporter final : public Exporter {
                                                   .nodes = {{NodeId{2}, 6}, {NodeId{1}, 3}}};
   int looks = 0;
   std::vector<ImpactQuestion> impact_questions;
+  bool was_patient = false;  ///< At the last of them.
   std::vector<std::string> tables;
   std::function<void()> while_asked;  ///< Once, during the next question about an impact.
 };

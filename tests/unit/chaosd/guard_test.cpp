@@ -82,6 +82,47 @@ TEST_F(Guarded, AHarmlessFaultIsInjectedAtOnce) {
   EXPECT_EQ(kept["plan"]["lease_lost"], 20);
 }
 
+TEST_F(Guarded, AFaultThatIsConfirmedRightAfterItsYesContinuesTheCheckOfItsPlan) {
+  exporter.while_asked = [&] { clock.advance(15s); };  // A node has been catching up.
+  planned(kPlans, kKill);
+  clock.advance(Guard::kYesServesFor);
+  EXPECT_EQ(planned(kFaults, kKill).status, 202);
+  EXPECT_EQ(exporter.impact_questions.back().renewed_within, 15s + Guard::kYesServesFor);
+}
+
+TEST_F(Guarded, ALateFaultAnotherFaultAndAnotherPlanEachBeginANewCheck) {
+  const auto within = [&](const char* path, const std::string& body) {
+    clock.advance(1s);
+    planned(path, body);
+    return exporter.impact_questions.back().renewed_within;
+  };
+  planned(kPlans, kKill);
+  EXPECT_EQ(within(kPlans, kKill), 0s);
+  exporter.impact_answer = FakeExporter::losing_quorum();  // So that no fault is opened.
+  EXPECT_EQ(within(kFaults, R"({"kind":"kill","target":"n3","duration_s":60})"), 0s);
+  clock.advance(Guard::kYesServesFor);
+  EXPECT_EQ(within(kFaults, kKill), 0s);
+}
+
+TEST_F(Guarded, APlanThatMustNotWaitHasTheForecastAndSaysThatItIsChecking) {
+  auto unheard = FakeExporter::harmless();
+  unheard.answer = ImpactAnswer::cannot_tell;
+  unheard.pending = true;
+  exporter.impact_answer = unheard;
+  const auto at_once = [&] { return json_of(planned(std::string{kPlans} + "?wait=false", kKill)); };
+  auto plan = at_once();
+  EXPECT_FALSE(exporter.was_patient);
+  EXPECT_EQ(plan["checking"], true);
+  EXPECT_EQ(plan["answer"], "cannot_tell");
+  EXPECT_EQ(plan["forecast"]["lease_lost"], 20);
+  clock.advance(Guard::kCheckTakes);
+  plan = at_once();
+  EXPECT_TRUE(exporter.was_patient) << "a far cluster never answers within a short wait";
+  EXPECT_EQ(exporter.impact_questions.back().renewed_within, Guard::kCheckTakes);
+  EXPECT_EQ(plan["checking"], false);
+  EXPECT_EQ(planned(std::string{kPlans} + "?wait=0", kKill).status, 422);
+}
+
 TEST_F(Guarded, LosingQuorumIsRefusedUntilThePlanIsAccepted) {
   exporter.impact_answer = FakeExporter::losing_quorum(14);
   const auto reply = planned(kFaults, kKill);

@@ -25,6 +25,6 @@ faultline_test(unit_exporter LABEL unit ONE_THREAD
 faultline_test(unit_exporter_sources LABEL unit
   SOURCES
     gateway_session_test.cpp log_test.cpp many_nodes_test.cpp node_pages_test.cpp poller_test.cpp probe_proof_test.cpp probe_stale_test.cpp probe_test.cpp process_test.cpp
-    roll_call_test.cpp source_reads_test.cpp sql_test.cpp targets_test.cpp drains_test.cpp new_login_test.cpp
+    source_reads_test.cpp sql_test.cpp targets_test.cpp drains_test.cpp new_login_test.cpp
     dialling_test.cpp sql_answers_test.cpp reservations_test.cpp eviction_gate_test.cpp
   LINKS faultline_toy_cluster faultline_exporter)

@@ -33,13 +33,13 @@ void expect_no_because(const Impact& answer, ReasonCode code, const std::string&
   EXPECT_THAT(answer.answer_sentence, HasSubstr(words));
 }
 
-TEST(ImpactAnswer, InACalmClusterItIsYesAfterOneLookAndNotBefore) {
+TEST(ImpactAnswer, InACalmClusterItIsYesAfterOneRenewalAndNotBefore) {
   AskedCluster cluster;
   cluster.watch(2s);
   EXPECT_EQ(cluster.at_once(kThirdNode).answer, ImpactAnswer::cannot_tell);
   const auto answer = cluster.ask(kThirdNode);
   EXPECT_EQ(answer.answer, ImpactAnswer::yes);
-  EXPECT_EQ(cluster.question.waited, 200ms);
+  EXPECT_EQ(cluster.question.waited, 2400ms) << "the records are renewed 4.5 s after the start";
   EXPECT_EQ(answer.answer_sentence, "all 30 ranges keep their quorum without n3");
   EXPECT_EQ(answer.note, "Stop no other node until n3 is back");
 }
@@ -62,7 +62,7 @@ TEST(ImpactAnswer, AnAnswerToUsIsNoSignThatANodeReachesItsPeers) {
   cluster.watch(2s);
   ASSERT_EQ(cluster.ask({NodeId{3}}).answer, ImpactAnswer::yes);
   auto basis = cluster.toy.basis;
-  basis.nodes.at(1).in_touch_at = cluster.question.asked - 1ms;
+  basis.nodes.at(1).renewed_at = cluster.question.asked - 1ms;
   const auto answer = [&] { return impact(basis, cluster.question, cluster.toy.now).value(); };
   EXPECT_THAT(answer().answer_sentence, HasSubstr("it is not certain that n2 is alive"));
   EXPECT_TRUE(answer().pending);
@@ -72,6 +72,24 @@ TEST(ImpactAnswer, AnAnswerToUsIsNoSignThatANodeReachesItsPeers) {
   EXPECT_EQ(answer().answer, ImpactAnswer::yes) << "the next fault of a scenario does not wait";
   cluster.question.ignores_chaosd = false;
   EXPECT_EQ(answer().answer, ImpactAnswer::cannot_tell);
+}
+
+TEST(ImpactAnswer, AQuestionThatIsContinuedTakesEarlierRenewalsButNoEarlierAnswers) {
+  AskedCluster cluster;
+  cluster.watch(2s);
+  ASSERT_EQ(cluster.ask(kThirdNode).answer, ImpactAnswer::yes);
+  auto basis = cluster.toy.basis;
+  auto& second = basis.nodes.at(1);
+  const auto answer = [&] { return impact(basis, cluster.question, cluster.toy.now)->answer; };
+  second.renewed_at = cluster.question.asked - 3s;
+  cluster.question.renewed_within = 2s;
+  EXPECT_EQ(answer(), ImpactAnswer::cannot_tell);
+  cluster.question.renewed_within = 4s;
+  EXPECT_EQ(answer(), ImpactAnswer::yes);
+  second.alive_at = second.renewed_at;
+  EXPECT_EQ(answer(), ImpactAnswer::cannot_tell) << "it may have frozen since";
+  second.is_out_of_reach = true;
+  EXPECT_EQ(answer(), ImpactAnswer::yes) << "behind a load balancer it never answers";
 }
 
 TEST(ImpactAnswer, AFrozenNodeThatNothingReliesOnDoesNotMatter) {

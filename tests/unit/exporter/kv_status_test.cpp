@@ -4,6 +4,7 @@
 
 #include "common/wire/activity_json.hpp"
 #include "exporter/sources/placement.hpp"
+#include "tests/unit/exporter/stepped_clock.hpp"
 
 namespace faultline::sources {
 namespace {
@@ -18,6 +19,7 @@ struct KvStatus : testing::Test {
     explicit Session(KvStatus& owner) : test(owner) {}
     Result<sql::Rows> query(const std::string& statement, Deadline) override {
       test.asked.push_back(statement);
+      if (test.error && statement.ends_with("_status")) return *test.error;
       const auto rows = test.tables.find(statement);
       if (rows == test.tables.end()) return Error{ErrorCode::forbidden, "run GRANT"};
       return rows->second;
@@ -32,6 +34,13 @@ struct KvStatus : testing::Test {
   GatewaySession session{"kv", roster,
                          [this](const std::string&) { return std::make_unique<Session>(*this); },
                          milliseconds{500}, false};
+  std::optional<Error> error;  ///< Of the status tables.
+  test::SteppedClock clock;
+  StatusTables status{roster, clock};
+
+  [[nodiscard]] std::int64_t liveness_scans() const {
+    return std::ranges::count_if(asked, [](const auto& one) { return one.ends_with("_status"); });
+  }
 };
 
 constexpr auto kActivity =
@@ -39,15 +48,15 @@ constexpr auto kActivity =
 constexpr auto kNow = "1795423400.5";
 
 TEST_F(KvStatus, WhatADeadNodeWroteLastIsNotTold) {
-  tables = {{KvStatusSource::kNodesStatement,
+  tables = {{StatusTables::kNodesStatement,
              {{"1", "2026-11-23 08:43:15.1", kActivity, kNow},
               {"2", "2026-11-23 08:42:50.5", std::nullopt, kNow},
               {"3", "2026-11-23 08:42:50.4", kActivity, kNow}}},
-            {KvStatusSource::kStoresStatement,
-             {{"1", "1", "65", "31", "1000", "900", "100"},
-              {"2", "4", "65", "20", "1000", "900", "100"},
-              {"3", "3", "64", "12", "1000", "900", "100"}}}};
-  KvStatusSource source{session, roster};
+            {StatusTables::kGaugesStatement,
+             {{"1", "1", "1000", "900", "100", "65", "31"},
+              {"2", "4", "1000", "900", "100", "65", "20"},
+              {"3", "3", "1000", "900", "100", "64", "12"}}}};
+  KvStatusSource source{session, status, roster, clock};
   const auto part = source.read(soon());
   ASSERT_TRUE(part) << part.error().message;
   ASSERT_EQ(part->nodes.size(), 2U) << "30.1 s old is too old, 30 s is not";
@@ -56,23 +65,62 @@ TEST_F(KvStatus, WhatADeadNodeWroteLastIsNotTold) {
   ASSERT_EQ(part->stores.size(), 2U);
   EXPECT_EQ(part->stores[1].store, StoreId{4});
   EXPECT_EQ(part->stores[1].leases, 20);
-  EXPECT_EQ(source.pause_least(), milliseconds{0});
+}
+
+TEST_F(KvStatus, AllSourcesTogetherScanTheLivenessRangeOnceInFiveSeconds) {
+  tables = {{StatusTables::kNodesStatement, {{"1", "2026-11-23 08:43:15.1", kActivity, kNow}}},
+            {StatusTables::kGaugesStatement, {{"1", "1", "1000", "900", "100", "65", "31"}}},
+            {PlacementSource::kStatement, {{"1", "1"}}}};
+  KvStatusSource source{session, status, roster, clock};
+  PlacementSource placement{session, status, clock};
+  const auto scans_in_a_minute = [&] {
+    asked.clear();
+    for (int i = 0; i < 600; ++i, clock.advance(milliseconds{100})) {
+      EXPECT_EQ(placement.read(soon())->stores.empty(), error.has_value());
+      EXPECT_EQ(source.read(soon()).has_value(), !error);
+    }
+    return liveness_scans();
+  };
+  EXPECT_EQ(scans_in_a_minute(), 12);
+  error = Error{ErrorCode::timeout, "no answer"};
+  EXPECT_EQ(scans_in_a_minute(), 6) << "a statement that hangs has scanned as well";
+}
+
+TEST_F(KvStatus, AnAnswerThatIsKeptGrowsOlder) {
+  tables = {{StatusTables::kNodesStatement, {{"1", "2026-11-23 08:43:15.5", kActivity, kNow}}},
+            {StatusTables::kGaugesStatement, {}}};
+  KvStatusSource source{session, status, roster, clock};
+  EXPECT_EQ(source.read(soon())->nodes.at(0).age, std::chrono::seconds{5});
+  clock.advance(std::chrono::seconds{7});
+  EXPECT_EQ(source.read(soon())->nodes.at(0).age, std::chrono::seconds{12});
+  EXPECT_EQ(std::chrono::round<std::chrono::seconds>(source.pause_least()).count(), 3);
+}
+
+TEST_F(KvStatus, AStatementThatReachedNoNodeIsSentAgainAtOnce) {
+  tables = {{StatusTables::kNodesStatement, {}}, {StatusTables::kStoresStatement, {}}};
+  KvStatusSource source{session, status, roster, clock};
+  error = Error{ErrorCode::unavailable, "connection refused"};
+  EXPECT_FALSE(source.read(soon()));
+  error.reset();
+  EXPECT_TRUE(source.read(soon()));
 }
 
 TEST_F(KvStatus, SettingsAreReadEachTimeAndUnknownWhereRefusedOrMissing) {
-  tables = {{KvStatusSource::kNodesStatement, {}}, {KvStatusSource::kStoresStatement, {}}};
-  KvStatusSource source{session, roster};
+  tables = {{StatusTables::kNodesStatement, {}}, {StatusTables::kStoresStatement, {}}};
+  KvStatusSource source{session, status, roster, clock};
   EXPECT_EQ(source.read(soon())->upgrade, UpgradeSettings{});
   auto& settings = tables[ClusterSettings::kStatement];
   settings = {{"server.time_until_store_dead", "1m15s"},
               {"version", "23.1"},
               {"cluster.preserve_downgrade_option", ""}};
+  clock.advance(StatusTables::kReadEvery);
   auto part = source.read(soon());
   EXPECT_EQ(part->time_until_store_dead, milliseconds{75'000});
   EXPECT_EQ(part->time_after_store_suspect, std::nullopt);
   EXPECT_EQ(part->upgrade, (UpgradeSettings{"23.1", "", std::nullopt}));
   settings = {{"server.time_after_store_suspect", "45s"},
               {"cluster.auto_upgrade.enabled", "false"}};
+  clock.advance(StatusTables::kReadEvery);
   part = source.read(soon());
   EXPECT_EQ(part->time_after_store_suspect, milliseconds{45'000});
   EXPECT_EQ(part->upgrade.auto_upgrade_enabled, false);
@@ -81,12 +129,13 @@ TEST_F(KvStatus, SettingsAreReadEachTimeAndUnknownWhereRefusedOrMissing) {
 TEST_F(KvStatus, CellsThatCannotBeReadAreNamed) {
   EXPECT_THAT(parse_node_status({{"1", "2026-11-23 08:43:15.1", "[", kNow}}).error().message,
               HasSubstr("activity"));
-  EXPECT_THAT(parse_store_status({{"1", "1", "x"}}).error().message, HasSubstr("range_count"));
+  EXPECT_THAT(parse_store_status({{"1", "1", "9", "5", "4", "x"}}).error().message,
+              HasSubstr("range_count"));
   EXPECT_FALSE(wire::read_peer_latencies("[]"));
 }
 
 TEST_F(KvStatus, ManyNodesAreAskedSeldomAndTooManyNotAtAll) {
-  tables = {{KvStatusSource::kNodesStatement, {}}, {KvStatusSource::kStoresStatement, {}}};
+  tables = {{StatusTables::kNodesStatement, {}}, {StatusTables::kStoresStatement, {}}};
   const auto with_nodes = [](std::int64_t count) {
     std::vector<Member> members;
     for (std::int64_t id = 1; id <= count; ++id) {
@@ -94,7 +143,7 @@ TEST_F(KvStatus, ManyNodesAreAskedSeldomAndTooManyNotAtAll) {
     }
     return members;
   };
-  KvStatusSource source{session, roster};
+  KvStatusSource source{session, status, roster, clock};
   roster.set(with_nodes(21));
   ASSERT_TRUE(source.read(soon()));
   EXPECT_EQ(source.pause_least(), KvStatusSource::kPauseOfMany);
@@ -104,7 +153,7 @@ TEST_F(KvStatus, ManyNodesAreAskedSeldomAndTooManyNotAtAll) {
 }
 
 TEST_F(KvStatus, TheDescriptorsAreReadAsOftenAsTheirNumberAllows) {
-  PlacementSource source{session};
+  PlacementSource source{session, status, clock};
   tables["SELECT 1"] = {{"1"}};
   const auto read = [&](std::int64_t replicas, std::size_t ranges) {
     tables[PlacementSource::kReplicasStatement] = {
@@ -129,7 +178,7 @@ TEST_F(KvStatus, TheDescriptorsAreReadAsOftenAsTheirNumberAllows) {
 TEST_F(KvStatus, FewRangesAreNotGuessedAgainOnTheSameConnection) {
   tables = {{PlacementSource::kReplicasStatement, {{"3"}}},
             {PlacementSource::kStatement, {{"1", "1,2,3"}}}};
-  PlacementSource source{session};
+  PlacementSource source{session, status, clock};
   for (int i = 0; i < 3; ++i) ASSERT_TRUE(source.read(soon()));
   EXPECT_EQ(std::ranges::count(asked, PlacementSource::kReplicasStatement), 1);
 }

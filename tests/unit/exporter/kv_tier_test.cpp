@@ -1,7 +1,10 @@
 #include "exporter/sources/kv_tier.hpp"
 
+#include <set>
+
 #include <gmock/gmock.h>
 
+#include "exporter/sources/gossip.hpp"
 #include "tests/unit/exporter/sql_error.hpp"
 #include "tests/unit/exporter/stepped_clock.hpp"
 
@@ -11,7 +14,7 @@ namespace {
 using std::chrono::seconds;
 using testing::HasSubstr;
 
-/// A tier whose inner source and canary fail on demand; counts the calls of both.
+/// A tier whose inner source fails on demand, and whose nodes' liveness records expire on demand.
 struct Tier : testing::Test {
   struct Inner final : poll::Source<int> {
     Result<int> read(Deadline) override {
@@ -23,82 +26,85 @@ struct Tier : testing::Test {
     std::optional<Error> error;
   };
   struct Session final : sql::Session {
-    explicit Session(Tier& owner) : tier(owner) {}
+    Session(Tier& owner, std::string at) : tier(owner), address(std::move(at)) {}
     Result<sql::Rows> query(const std::string& statement, Deadline) override {
-      EXPECT_EQ(statement, KvGate::kCanary);
-      ++tier.canaries;
-      if (tier.canary_error) return *tier.canary_error;
-      return sql::Rows{{"1"}};
+      EXPECT_EQ(statement, GossipSource::kStatement);
+      ++tier.checks;
+      if (tier.check_error) return *tier.check_error;
+      sql::Row row{"1", "1",      tier.expired_at.contains(address) ? "99.0,0" : "105.0,0",
+                   "f", "active", "100.0"};
+      row.resize(14);
+      return sql::Rows{row};
     }
     std::int64_t generation() const override { return 1; }
     Tier& tier;
+    std::string address;
   };
 
   Result<int> read() { return tier.read(std::chrono::steady_clock::now() + seconds{5}); }
 
   test::SteppedClock clock;
   Inner inner;
-  int canaries = 0;
-  std::optional<Error> canary_error;
-  Roster roster{{"a:1"}, {}};
-  GatewaySession session{"tier", roster,
-                         [this](const std::string&) { return std::make_unique<Session>(*this); },
-                         milliseconds{500}, false};
-  KvGate gate{clock};
-  KvTier<int> tier{inner, session, gate, clock};
+  int checks = 0;
+  std::optional<Error> check_error;
+  std::set<std::string> expired_at;
+  Roster roster{{"a:1", "b:1"}, {}};
+  GatewaySession session{
+      "tier", roster,
+      [this](const std::string& at) { return std::make_unique<Session>(*this, at); },
+      milliseconds{500}, false};
+  KvTier<int> tier{inner, session, clock};
 };
 
-TEST_F(Tier, AnAnswerIsAsGoodAsACanaryForAWhile) {
-  ASSERT_TRUE(read());
-  ASSERT_TRUE(read());
-  EXPECT_EQ(canaries, 1);
-  clock.advance(KvGate::kGoodFor + milliseconds{1});
-  ASSERT_TRUE(read());
-  EXPECT_EQ(canaries, 2);
-  EXPECT_EQ(inner.reads, 3);
-}
-
-TEST_F(Tier, ReadsAtRestNeedNoCanaryUntilOneFails) {
+TEST_F(Tier, ReadsAtRestNeedNoCheckUntilOneFails) {
   for (int i = 0; i < 4; ++i) {
     ASSERT_TRUE(read());
-    clock.advance(seconds{17});
+    clock.advance(seconds{60});
   }
-  EXPECT_EQ(canaries, 1);
+  EXPECT_EQ(checks, 1);
   inner.error = Error{ErrorCode::timeout, "no answer"};
-  canary_error = inner.error;
+  expired_at = {"a:1", "b:1"};
   EXPECT_FALSE(read());
   EXPECT_FALSE(read());
-  EXPECT_EQ(inner.reads, 5) << "the second time only the canary is asked";
+  EXPECT_EQ(inner.reads, 5) << "the second time only gossip is asked";
 }
 
-TEST_F(Tier, IsOffWhileTheCanaryFailsAndItIsAskedLessAndLess) {
-  canary_error = test::sql_error("57014: too long");
+TEST_F(Tier, IsOffWhileAllLivenessRecordsHaveExpiredAndReturnsWithTheFirst) {
+  expired_at = {"a:1", "b:1"};
   for (int second = 0; second < 300; ++second) {
-    const auto part = read();
-    ASSERT_FALSE(part);
-    EXPECT_THAT(tier.off(), HasSubstr("57014"));
+    ASSERT_FALSE(read());
+    EXPECT_THAT(tier.off(), HasSubstr("all liveness records have expired"));
     clock.advance(seconds{1});
   }
   EXPECT_EQ(inner.reads, 0) << "the tier itself is not asked";
-  EXPECT_LE(canaries, 14);
-  EXPECT_GE(canaries, 12) << "but its return is noticed within half a minute";
-  canary_error.reset();
-  clock.advance(KvGate::kRetryMax);
+  expired_at.clear();
   ASSERT_TRUE(read());
   EXPECT_EQ(tier.off(), "");
 }
 
-TEST_F(Tier, AUserWhoMayNotReadTheCanaryStillReadsTheTier) {
-  canary_error = Error{ErrorCode::forbidden, "run GRANT"};
+TEST_F(Tier, AGatewayThatIsCutOffIsLeftForAnother) {
+  expired_at = {"a:1"};
+  EXPECT_FALSE(read());
+  EXPECT_TRUE(read());
+  EXPECT_EQ(session.gateway(), "b:1");
+}
+
+TEST_F(Tier, IsOffWhileEvenGossipTimesOut) {
+  check_error = test::sql_error("57014: too long");
+  EXPECT_FALSE(read());
+  EXPECT_THAT(tier.off(), HasSubstr("57014"));
+  EXPECT_EQ(inner.reads, 0);
+}
+
+TEST_F(Tier, AUserWhoMayNotReadGossipStillReadsTheTier) {
+  check_error = Error{ErrorCode::forbidden, "run GRANT"};
   EXPECT_TRUE(read());
 }
 
 TEST_F(Tier, ARefusedLoginIsAFailureAndNoReasonToBeOff) {
-  canary_error = Error{ErrorCode::unauthorized, "login refused"};
-  EXPECT_EQ(read().error().message, "login refused");
+  check_error = Error{ErrorCode::unauthorized, "login refused"};
   EXPECT_EQ(read().error().message, "login refused");
   EXPECT_EQ(tier.off(), "");
-  EXPECT_EQ(canaries, 1) << "and it is not tried again at once";
 }
 
 TEST_F(Tier, ThreeFailuresInARowOpenTheBreakerAndItsPauseGrows) {

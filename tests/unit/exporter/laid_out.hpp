@@ -30,7 +30,7 @@ struct LaidOut {
     for (const auto& locality : localities) {
       const NodeId id{std::ssize(known.nodes) + 1};
       auto& node = known.nodes.emplace_back(observe::Footing{id, true, true, 0});
-      node.in_touch_at = SteadyTime::max();
+      node.renewed_at = SteadyTime::max();
       node.address = "db" + std::to_string(id.value) + ":26257";
       node.locality = locality;
       known.stores[StoreId{id.value}] = part.stores[StoreId{id.value}] = id;

@@ -7,6 +7,7 @@
 
 #include <gtest/gtest.h>
 
+#include "exporter/sources/gossip.hpp"
 #include "exporter/sources/leaseholders.hpp"
 #include "exporter/sources/placement.hpp"
 #include "tests/unit/exporter/fake_sources.hpp"
@@ -54,7 +55,8 @@ struct PlacementCost : testing::Test, Clock {
       "placement", roster,
       [this](const std::string& at) { return std::make_unique<Gateway>(*this, at); }, seconds{10},
       false};
-  PlacementSource source{session, *this};
+  StatusTables status{roster, *this, false};
+  PlacementSource source{session, status, *this};
 };
 
 TEST_F(PlacementCost, ASlowScanSucceedsAtOnceAndTheFastestGatewayIsKept) {
@@ -94,7 +96,7 @@ TEST_F(PlacementCost, TheStoresOfManyNodesAreReadAgainAfterAStartOrTenMinutes) {
   for (int node = 1; node <= 30; ++node) {
     const auto id = std::to_string(node);
     database.tables[PlacementSource::kStatement].push_back({id, id, "/Table/106"});
-    database.tables[PlacementSource::kStoresStatement].push_back({id, id, "9", "5", "4"});
+    database.tables[StatusTables::kStoresStatement].push_back({id, id, "9", "5", "4"});
     database.tables[PlacementSource::kStartsStatement].push_back({id, "yesterday"});
   }
   const auto reads_within = [&](int minutes) {
@@ -109,9 +111,8 @@ TEST_F(PlacementCost, TheStoresOfManyNodesAreReadAgainAfterAStartOrTenMinutes) {
 }
 
 TEST_F(PlacementCost, LeasesAreAskedByRangeAndNotAtAllOfALargeTable) {
-  KvGate gate{*this};
-  gate.answered();
-  LeaseholdersSource leases{session, gate};
+  database.tables[GossipSource::kStatement] = {};
+  LeaseholdersSource leases{session};
   auto& ranges =
       database
           .tables[R"(SELECT range_id FROM [SHOW RANGES FROM TABLE "a"."public"."t"] LIMIT 1001)"];

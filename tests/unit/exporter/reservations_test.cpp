@@ -94,6 +94,7 @@ TEST_F(Reserving, OfSimultaneousRequestsThoseForOneNodeWin) {
 TEST_F(Reserving, AYesThatStillWaitsForEvidenceReservesNothing) {
   ask(3);
   cluster.toy.basis.looks.pages_missing = true;
+  cluster.question.waited = 600ms;  // The records were renewed right after the question.
   const auto early = decide(3, "ops@a", false).value();
   EXPECT_EQ(early.impact.answer, ImpactAnswer::yes);
   EXPECT_FALSE(early.reservation);

@@ -130,7 +130,7 @@ TEST(RestartPlan, WithoutEvidenceThereIsNone) {
     EXPECT_TRUE(plan.batches.empty());
     return plan.reason;
   };
-  EXPECT_THAT(reason_if([](LaidOut& c) { c.node(2).in_touch_at = {}; }), HasSubstr("n2 is alive"));
+  EXPECT_THAT(reason_if([](LaidOut& c) { c.node(2).renewed_at = {}; }), HasSubstr("n2 is alive"));
   EXPECT_THAT(reason_if([](LaidOut& c) { c.node(3).in_doubt = true; }), HasSubstr("n3 is alive"));
   EXPECT_THAT(reason_if([](LaidOut& c) { c.known.looks.ranges = {}; }), HasSubstr("in time"));
   EXPECT_THAT(reason_if([](LaidOut& c) { c.add("", {9}); }), HasSubstr("unknown nodes"));

@@ -59,7 +59,9 @@ struct SharedRanges : testing::Test {
   sources::Roster roster{{"a:1"}, {}};
   sources::GatewaySession session{"placement", roster, database.factory(), milliseconds{500},
                                   false};
-  sources::PlacementSource source{session};
+  SystemClock clock;
+  sources::StatusTables status{roster, clock, false};
+  sources::PlacementSource source{session, status, clock};
   test::LaidOut cluster = test::LaidOut::in_zones(4, 4);
 };
 

@@ -10,6 +10,7 @@
 #include "tests/unit/common/tls_peer.hpp"
 #include "tests/unit/exporter/canned_server.hpp"
 #include "tests/unit/exporter/fake_sources.hpp"
+#include "tests/unit/exporter/stepped_clock.hpp"
 
 namespace faultline::sources {
 namespace {
@@ -28,6 +29,8 @@ struct SqlSources : testing::Test {
   sql::Rows gossip_rows{{"1", "1", "1795423340.5,0", "f", "active", "1795423334.1", "t", "a:1",
                          "a:1", "", "v22", std::nullopt, "65", "17"}};
   sql::Rows identity_rows{{"1", "ClusterID", "abc"}, {"1", "Build", "CockroachDB"}};
+  test::SteppedClock clock;
+  StatusTables status{roster, clock, false};
 };
 
 TEST_F(SqlSources, GossipAsksWhoTheNodeIsOncePerConnection) {
@@ -71,12 +74,13 @@ TEST_F(SqlSources, GossipFailsWithWhatTheServerSaid) {
 
 TEST_F(SqlSources, PlacementDoesWithoutStoresAndSetting) {
   database.tables = {{PlacementSource::kStatement, {{"1", "1,2,3"}}}};
-  PlacementSource source{session};
+  PlacementSource source{session, status, clock};
   const auto part = source.read(soon());
   ASSERT_TRUE(part);
   EXPECT_TRUE(part->stores.empty());
   EXPECT_EQ(part->time_until_store_dead, std::nullopt);
-  database.tables[PlacementSource::kStoresStatement] = {{"7", "1"}};
+  database.tables[StatusTables::kStoresStatement] = {{"7", "1"}};
+  clock.advance(StatusTables::kReadEvery);
   database.tables[ClusterSettings::kStatement] = {{"server.time_until_store_dead", "1m15s"}};
   const auto more = source.read(soon());
   ASSERT_TRUE(more);
@@ -88,7 +92,7 @@ TEST_F(SqlSources, PlacementDoesWithoutStoresAndSetting) {
 
 TEST_F(SqlSources, NamesThatAreRefusedAreAskedForOnceInTenReadsAndNotNeeded) {
   database.tables = {{PlacementSource::kStatement, {{"7", "1,2,3", "/Table/106"}}}};
-  PlacementSource source{session};
+  PlacementSource source{session, status, clock};
   const auto name = [&] { return source.read(soon())->table_name(106); };
   const auto statement = TableNameReader::kNamespaceStatement;
   const auto asked = [&] {
@@ -106,7 +110,7 @@ TEST_F(SqlSources, NamesThatAreRefusedAreAskedForOnceInTenReadsAndNotNeeded) {
 
 TEST_F(SqlSources, ANameThatWasMissedIsAskedForByTheNextRead) {
   database.tables = {{PlacementSource::kStatement, {{"7", "1,2,3", "/Table/106"}}}};
-  PlacementSource source{session};
+  PlacementSource source{session, status, clock};
   const auto name = [&] { return source.read(soon())->table_name(106); };
   EXPECT_EQ(name(), "table 106") << "the statement failed";
   auto& names = database.tables[TableNameReader::kNamespaceStatement];
@@ -140,7 +144,9 @@ TEST(Placement, WhereCrdbInternalIsClosedTheSupportedStatementIsAsked) {
                            return closed;
                          },
                          milliseconds{500}, false};
-  PlacementSource source{session};
+  const SystemClock clock;
+  StatusTables status{roster, clock};
+  PlacementSource source{session, status, clock};
   const auto part = source.read(soon());
   ASSERT_TRUE(part) << part.error().message;
   EXPECT_EQ(part->groups.ranges(), 1);
@@ -152,7 +158,7 @@ TEST(Placement, WhereCrdbInternalIsClosedTheSupportedStatementIsAsked) {
                        return closed;
                      },
                      milliseconds{500}, false};
-  PlacementSource old_source{old};
+  PlacementSource old_source{old, status, clock};
   EXPECT_EQ(old_source.read(soon()).error().message, "closed");
 }
 
