@@ -67,7 +67,7 @@ describe('breaking something', () => {
     expect(done).toHaveBeenCalledOnce();
     expect(calls.map((call) => call.url)).toEqual([
       '/api/chaos/v1/capabilities',
-      '/api/chaos/v1/plans',
+      '/api/chaos/v1/plans?wait=false',
       '/api/chaos/v1/faults',
     ]);
     expect(calls.at(-1)?.body).toEqual({ kind: 'kill', node_id: 2, duration_s: 30 });
@@ -89,6 +89,23 @@ describe('breaking something', () => {
     expect(calls.at(-1)?.body).toMatchObject({ accept_plan: 'bb' });
     expect([desk.faults.question, desk.faults.error]).toEqual([null, null]);
     expect(done).toHaveBeenCalledOnce();
+  });
+
+  test('a plan is shown while it is checking, and its doubt is never accepted', async () => {
+    const checking = { ...plan('needs_acceptance'), checking: true };
+    const { desk, calls } = await planned(json(200, checking), json(202, {}));
+    expect(desk.faults.planned).toEqual({ state: 'ready', plan: checking });
+    await desk.faults.inject('Kill n2', () => {});
+    expect(desk.faults.question).toBeNull();
+    expect(calls.at(-1)?.body).toEqual({ kind: 'kill', node_id: 2, duration_s: 30 });
+  });
+
+  test('a plan with its answer stays while it is checked again', async () => {
+    const checking = () => json(200, { ...plan('needs_acceptance'), checking: true });
+    const { desk, calls } = await planned(checking(), json(200, plan('allow')), checking());
+    await vi.advanceTimersByTimeAsync(3_200);
+    expect(calls).toHaveLength(4);
+    expect(desk.faults.planned).toEqual({ state: 'ready', plan: plan('allow') });
   });
 
   test('an error is shown and announced', async () => {

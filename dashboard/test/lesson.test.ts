@@ -16,7 +16,7 @@ async function open(simulated: boolean) {
   const orders: string[] = [];
   const fetcher = async (url: string, { method = 'GET', body = '' }: RequestInit) => {
     if (url.endsWith('/capabilities')) return capabilities();
-    if (url.endsWith('/plans')) return json(200, kPlan);
+    if (url.includes('/plans')) return json(200, kPlan);
     if (method !== 'GET') orders.push(`${method} ${url.split('/v1/')[1]} ${body as string}`.trim());
     return url.endsWith('/heal') ? json(500, {}) : new Response('');
   };

@@ -48,9 +48,11 @@ export class ChaosApi {
     return this.#call({ url: `${kRoot}/capabilities` }, json<Capabilities>(hasList('faults')));
   }
 
-  plan(order: FaultOrder): Promise<Outcome<Plan>> {
+  /** Unless it `waits`, the plan comes at once and may still be `checking`. */
+  plan(order: FaultOrder, waits: boolean): Promise<Outcome<Plan>> {
+    const url = `${kRoot}/plans${waits ? '' : '?wait=false'}`;
     return this.#call(
-      { method: 'POST', url: `${kRoot}/plans`, body: order, deadlineMs: kPlanMs },
+      { method: 'POST', url, body: order, deadlineMs: kPlanMs },
       json<Plan>(hasList('targets')),
     );
   }

@@ -59,10 +59,10 @@ export class ExporterApi {
   }
 
   /** What would happen to the ranges if these nodes were stopped, or cut off. */
-  impact({ nodes, from, forecast }: ImpactQuestion): Promise<Outcome<Impact>> {
+  impact({ nodes, from, forecast }: ImpactQuestion, waits = !forecast): Promise<Outcome<Impact>> {
     const fault = !from ? 'stop' : from.length > 0 ? `partition&from=${from.join()}` : 'partition';
     return this.#get(
-      `/api/v1/impact?nodes=${nodes.join()}&fault=${fault}${forecast ? '&wait_ms=300&chaosd=ignore' : ''}`,
+      `/api/v1/impact?nodes=${nodes.join()}&fault=${fault}${waits ? '' : '&wait_ms=300'}${forecast ? '&chaosd=ignore' : ''}`,
       json<Impact>(hasList('tables')),
     );
   }

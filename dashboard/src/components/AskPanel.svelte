@@ -3,6 +3,7 @@
   import { ImpactWatch } from '../state/impact_watch.svelte';
   import { ago } from '../view/format';
   import { kNoMarks, marksOf, marksSentence } from '../view/marks';
+  import { kChecking } from '../view/plan';
   import { capital, stop } from '../view/words';
   import Answer from './Answer.svelte';
   import PlacePicker from './PlacePicker.svelte';
@@ -35,6 +36,8 @@
   <Answer title="Choose a node or a zone" tone="none">
     The answer says which ranges would lose their quorum.
   </Answer>
+{:else if impact && watch.checking}
+  <Answer title={capital(kChecking)} tone="none">{stop(capital(impact.sentence))}</Answer>
 {:else if impact}
   <Answer title={kTitles[impact.answer]} tone={impact.answer === 'yes' ? 'none' : 'risk'}>
     {[impact.answer_sentence, impact.wait_for, impact.note].map(capital).map(stop).join(' ')}

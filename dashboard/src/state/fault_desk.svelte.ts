@@ -10,13 +10,14 @@ import type { Outcome } from '../api/call';
 import type { Fault, Snapshot } from '../stream/types';
 import { fieldProblem, orderOf, type Draft } from '../view/catalogue';
 import { duration } from '../view/format';
-import type { Planned } from '../view/plan';
+import { kChecking, type Planned } from '../view/plan';
 import { isRunning } from '../view/run';
 import { isOpen, stop } from '../view/words';
 
 /** The plan follows the last change after this time, and is asked for again while it is shown. */
 const kPlanAfterMs = 120;
 const kPlanAgainMs = 3_000;
+const kWhileCheckingMs = 200;
 
 /** Risks that must be accepted before a fault or an experiment is started. */
 export interface Question {
@@ -141,7 +142,8 @@ export class FaultDesk {
     const { plan } = this.#planned;
     const send = (hash?: string) =>
       this.#api.inject(hash ? { ...order, accept_plan: hash } : order);
-    if (plan.guard.verdict === 'needs_acceptance')
+    // While it is checking, chaosd ends the check first, and asks only if that finds a risk.
+    if (plan.guard.verdict === 'needs_acceptance' && !plan.checking)
       this.#ask(title, plan.guard.reasons, plan.plan_hash, send, done);
     else await this.order(title, send, done);
   }
@@ -154,15 +156,19 @@ export class FaultDesk {
     done: () => void,
   ): Promise<void> {
     this.#busy = true;
-    const outcome = await this.#api.plan(order);
+    const outcome = await this.#api.plan(order, !asks);
     this.#busy = false;
     if (!isWanted()) return;
     if (!outcome.ok) return this.#fail(`${title} failed: ${outcome.sentence}`);
-    const { plan_hash: hash, guard, forecast } = outcome.value;
-    const send = (accepted = hash) => this.#api.inject({ ...order, accept_plan: accepted });
+    const { plan_hash: hash, guard, forecast, checking } = outcome.value;
+    // A plan that is still checking has the risk of an unknown impact, which nobody means to accept.
+    const shown = checking ? undefined : hash;
+    const send = (accepted = shown) =>
+      this.#api.inject(accepted ? { ...order, accept_plan: accepted } : order);
     const reverted = `reverted after ${duration(order.duration_s * 1_000)}`;
-    const plan = [forecast?.sentence ?? 'its effect is not known', ...guard.reasons, reverted];
-    if (asks) this.#ask(title, [...new Set(plan)], hash, send, done);
+    const risks = checking ? [kChecking] : guard.reasons;
+    const plan = [forecast?.sentence ?? 'its effect is not known', ...risks, reverted];
+    if (asks) this.#ask(title, [...new Set(plan)], shown, send, done);
     else await this.order(title, send, done);
   }
 
@@ -218,7 +224,7 @@ export class FaultDesk {
   #ask(
     title: string,
     reasons: string[],
-    hash: string,
+    hash: string | undefined,
     send: (acceptedHash?: string) => Promise<Outcome<unknown>>,
     done: () => void,
   ): void {
@@ -229,7 +235,8 @@ export class FaultDesk {
     this.#question = { title, reasons, accept };
   }
 
-  #planSoon(afterMs: number): void {
+  /** `hasAnswer`: the plan that is shown is of this draft, and its check has ended. */
+  #planSoon(afterMs: number, hasAnswer = false): void {
     clearTimeout(this.#timer);
     const request = (this.#request += 1);
     const order = orderOf(this.#draft, this.#allNodes);
@@ -239,12 +246,14 @@ export class FaultDesk {
       return;
     }
     this.#timer = setTimeout(async () => {
-      const outcome = await this.#api.plan(order);
+      const outcome = await this.#api.plan(order, false);
       if (request !== this.#request) return;
-      this.#planned = outcome.ok
-        ? { state: 'ready', plan: outcome.value }
-        : { state: 'refused', sentence: stop(outcome.sentence) };
-      this.#planSoon(kPlanAgainMs);
+      const checking = outcome.ok && outcome.value.checking === true;
+      if (!checking || !hasAnswer)
+        this.#planned = outcome.ok
+          ? { state: 'ready', plan: outcome.value }
+          : { state: 'refused', sentence: stop(outcome.sentence) };
+      this.#planSoon(checking ? kWhileCheckingMs : kPlanAgainMs, hasAnswer || !checking);
     }, afterMs);
   }
 

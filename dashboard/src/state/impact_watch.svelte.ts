@@ -9,6 +9,7 @@ const kAgainMs = 2_000;
  */
 export class ImpactWatch {
   #outcome = $state.raw<Outcome<Impact> | null>(null);
+  #checking = $state.raw(false);
 
   constructor(api: ExporterApi, question: () => ImpactQuestion | null) {
     // As text, so that an equal question is not a new one.
@@ -18,13 +19,16 @@ export class ImpactWatch {
       if (!asked) return;
       let isCurrent = true;
       let timer: ReturnType<typeof setTimeout> | undefined;
-      const ask = async () => {
-        const outcome = await api.impact(asked);
+      // A yes takes seconds, so the first answer is not waited for: it has the forecast.
+      const ask = async (isFirst = false) => {
+        const outcome = await api.impact(asked, !isFirst && !asked.forecast);
         if (!isCurrent) return;
         this.#outcome = outcome;
-        timer = setTimeout(ask, kAgainMs);
+        const { pending, answer } = outcome.ok ? outcome.value : {};
+        this.#checking = isFirst && pending === true && answer === 'cannot_tell';
+        timer = setTimeout(ask, this.#checking ? 0 : kAgainMs);
       };
-      void ask();
+      void ask(true);
       return () => {
         isCurrent = false;
         clearTimeout(timer);
@@ -36,6 +40,10 @@ export class ImpactWatch {
   /** null until this question has an answer: that of the last one would be wrong. */
   get outcome(): Outcome<Impact> | null {
     return this.#outcome;
+  }
+  /** There is only the forecast yet, and the answer may still become yes. */
+  get checking(): boolean {
+    return this.#checking;
   }
   get impact(): Impact | null {
     return this.#outcome?.ok ? this.#outcome.value : null;

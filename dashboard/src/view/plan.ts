@@ -9,6 +9,8 @@ export type Planned =
   | { state: 'ready'; plan: Plan }
   | { state: 'refused'; sentence: string };
 
+export const kChecking = 'checking that the other nodes are live';
+
 export interface PlanWords {
   title: string;
   text: string;
@@ -34,7 +36,7 @@ export function planWords(
     };
   if (planned.state === 'refused')
     return { title: 'Not possible', text: capital(planned.sentence), tone: 'none', ready: false };
-  const { answer, guard, forecast, risks, targets } = planned.plan;
+  const { answer, guard, forecast, risks, targets, checking } = planned.plan;
   const obstacle = targets.find((target) => target.obstacle !== '')?.obstacle;
   if (guard.verdict === 'refuse' || obstacle)
     return {
@@ -44,6 +46,11 @@ export function planWords(
       ready: false,
     };
   const reverted = `Reverted after ${duration(durationS * 1_000)}.`;
+  if (checking) {
+    const expected = forecast ? stop(forecast.sentence) : '';
+    const title = capital(kChecking);
+    return { title, text: `${expected} ${reverted}`, brief: expected, tone: 'none', ready: true };
+  }
   if (!forecast) {
     const reasons = guard.reasons.map((reason) => `${capital(reason)}.`).join(' ');
     return {
