@@ -12,6 +12,7 @@ import pytest
 import wire
 from cluster import until
 from faultline_cli import faultline
+from json_server import JsonServer
 
 FIXTURES = pathlib.Path(__file__).resolve().parent / "fixtures"
 
@@ -251,3 +252,31 @@ def test_a_recording_without_a_version_is_read_and_a_newer_one_is_refused(stored
     assert faultline("report", path, "--format", "json") == whole
     path.write_text("".join(json.dumps({**one, "v": 2}) + "\n" for one in frames))
     assert "version 2" in faultline("report", path, code=2)
+
+
+@sets_with("reservations-configmap.json")
+def test_the_exporter_lists_the_reservations_of_a_stored_config_map(stored, start_exporter):
+    """Their times are moved to now, because a reservation lasts for a day at most."""
+    text = (stored / "reservations-configmap.json").read_text()
+    age = int(time.time() * 1000) - int(re.search(r"since_ms\D+(\d+)", text)[1])
+    config_map = json.loads(re.sub(r"\d{13}", lambda found: str(int(found[0]) + age), text))
+    records = [json.loads(one) for key, one in config_map["data"].items() if key.endswith(".json")]
+
+    class ApiServer(JsonServer):
+        def answer(self, *_):
+            return 200, config_map
+
+    server = ApiServer()
+    config = {
+        "current-context": "test",
+        "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}],
+        "clusters": [{"name": "test", "cluster": {"server": f"http://{server.address}"}}],
+        "users": [{"name": "test", "user": {"token": "test"}}],
+    }
+    (stored / "kubeconfig").write_text(json.dumps(config))
+    flags = ["--reservations.configmap=stored", f"--kubernetes.config={stored}/kubeconfig"]
+    url = start_exporter(*flags).url + "/api/v1/reservations"
+    listed = until(lambda: wire.call(url).json.get("reservations"), 30, "they are listed")
+    server.server.shutdown()
+    before = [record["reservation"] for record in records]
+    assert like(before, listed) == before
