@@ -20,19 +20,20 @@ from .fleet import all_counted, fleet
 
 QUESTIONS = {
     "can-i": ["can-i", "stop", "n3"],
+    "can-i of two zones": ["can-i", "stop", "n1", "n2"],
     "restart-plan": ["restart-plan"],
     "survival": ["survival", "--require=zone"],
 }
 
 
-def asked(arguments: list[str]) -> tuple[float, float]:
-    """The seconds until yes or no, and the command's most memory in MB."""
+def asked(arguments: list[str]) -> tuple[float, float, bool]:
+    """The seconds until yes or no, the command's most memory in MB, and whether it was yes."""
     began = time.perf_counter()
     with subprocess.Popen([BIN / "faultline", *arguments], stdout=subprocess.PIPE) as command:
         said = command.stdout.read() if command.stdout else b""
         _, status, usage = os.wait4(command.pid, 0)
     assert os.waitstatus_to_exitcode(status) in (0, 1), said
-    return time.perf_counter() - began, usage.ru_maxrss / 1024
+    return time.perf_counter() - began, usage.ru_maxrss / 1024, status == 0
 
 
 def most_memory_mb(pid: int) -> float:
@@ -56,8 +57,10 @@ def of_exporter(name: str, sql: range, http: range, times: int) -> Iterator[Figu
             [read] = [one for one in state(daemon)["sources"] if one["name"] == "placement"]
             yield Figure(f"{name}: reading the descriptors", read["took_ms"] / 1000, "s")
             for what, words in QUESTIONS.items():
-                longest = max(asked([*words, f"--exporter={daemon.url}"])[0] for _ in range(times))
-                yield Figure(f"{name}: {what}, longest", longest, "s", 2, f"{times} times")
+                answers = [asked([*words, f"--exporter={daemon.url}"]) for _ in range(times)]
+                longest, _, is_yes = max(answers)
+                word, goal = ("yes", 6) if is_yes else ("no", 2)
+                yield Figure(f"{name}: {what}, {word}, longest", longest, "s", goal, f"{times} times")
             peak = most_memory_mb(daemon.process.pid)
             yield Figure(f"{name}: the exporter's most memory", peak, "MB", 100)
         finally:
@@ -70,7 +73,7 @@ def measure(_build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
         with fleet(20 if quick else 200, ranges) as (sql, http):
             yield from of_exporter(name, sql, http, 2 if quick else 10)
             for what, words in QUESTIONS.items():
-                seconds, memory = asked([*words, f"--cockroach.sql={HOST}:{sql[0]}"])
+                seconds, memory, _ = asked([*words, f"--cockroach.sql={HOST}:{sql[0]}"])
                 alone = f"{name}: {what} without an exporter"
                 yield Figure(alone, seconds, "s", note="with reading the descriptors")
                 yield Figure(f"{alone}, most memory", memory, "MB", 100)

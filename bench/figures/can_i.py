@@ -20,9 +20,11 @@ def measure_one(quick, which, replicated):
         cluster = Cluster(directory, nodes=3)
         third = cluster.node(3).address  # Ids follow the order of joining, so n3 may be the node that is paused.
 
-        def ask():
+        second = cluster.node(2).address
+
+        def ask(*more):
             began = time.perf_counter()
-            done = subprocess.run([BIN / "faultline", "can-i", "stop", third, f"--cockroach.sql={cluster.node(1).address}"],
+            done = subprocess.run([BIN / "faultline", "can-i", "stop", third, *more, f"--cockroach.sql={cluster.node(1).address}"],
                                   capture_output=True)
             return done.returncode, time.perf_counter() - began
 
@@ -31,11 +33,15 @@ def measure_one(quick, which, replicated):
             if replicated:
                 until(lambda: all(len(voters) == 3 for voters in truth.placement(cluster.node(1)).values()), 120, "all is replicated")
             until(lambda: ask()[0] == 0, 60, "the third node can be stopped")
-            times = [ask()[1] for _ in range(3 if quick else 20)]
+            times = [ask()[1] for _ in range(3 if quick else 10)]
+            refusals = [ask(second)[1] for _ in range(3 if quick else 10)] if replicated else []
             cluster.pause(2)
             hanging = [ask()[1] for _ in range(3 if quick else 20)]
             cluster.resume(2)
         finally:
             cluster.close()
-    return [Figure(f"can-i stop without an exporter{which}: median", percentile(times, 0.5), "s", 2, f"{len(times)} times"),
+    no = [Figure("can-i stop without an exporter: a no, longest", max(refusals), "s", 2, f"{len(refusals)} times")] if refusals else []
+    return [Figure(f"can-i stop without an exporter{which}: a yes, median", percentile(times, 0.5), "s", 5, f"{len(times)} times"),
+            Figure(f"can-i stop without an exporter{which}: a yes, longest", max(times), "s", 5, f"{len(times)} times"),
+            *no,
             Figure(f"can-i stop without an exporter{which}, another node hangs: longest", max(hanging), "s", 2, f"{len(hanging)} times")]

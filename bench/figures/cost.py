@@ -1,10 +1,11 @@
 """What watching costs the cluster: statements, requests and bytes per node and minute, counted outside the exporter."""
 
 import contextlib
+import subprocess
 import tempfile
 import types
 
-from cluster import Cluster, exporter
+from cluster import BIN, Cluster, exporter
 from local.processes import wait_until
 
 from .figure import Figure
@@ -46,7 +47,7 @@ def watched(nodes):
             doors = Doors(cluster.nodes)
             daemon = exporter(directory, doors.nodes()).start(ready="/-/ready", seconds=30)
             try:
-                yield cluster, doors
+                yield cluster, doors, daemon
             finally:
                 daemon.stop()
                 doors.close()
@@ -67,12 +68,19 @@ def figures(when, rates, statements_at_most=None):
     yield Figure(f"{when}: SQL sent per node and minute", rates["sql", "sent"] / 1000, "kB")
     yield Figure(f"{when}: SQL received per node and minute", rates["sql", "received"] / 1000, "kB")
     yield Figure(f"{when}: HTTP received per node and minute", rates["http", "received"] / 1000, "kB")
+    # Two scans come together, so a span can hold one pair more than its share.
+    yield Figure(f"{when}: scans of the liveness range per minute", rates["sql", "liveness_scans"] * NODES, "", note="12 in the long run at most")
 
 
 def measure(build, quick=False):
-    with watched(NODES) as (cluster, doors):
+    with watched(NODES) as (cluster, doors, daemon):
         # For 30 s after an event, such as the start, the exporter polls more often.
         wait_until(lambda: False, 45)
         yield from figures("at rest", over(doors, 30 if quick else 120), statements_at_most=60)
+        waiting = [BIN / "faultline", "can-i", "stop", "n3", "--wait=10m", "--stable=9m", f"--exporter={daemon.url}"]
+        with subprocess.Popen(waiting, stdout=subprocess.DEVNULL) as asker:
+            rates = over(doors, 20 if quick else 60)
+            asker.terminate()
+        yield from figures("somebody waits for a yes", rates)
         cluster.kill(NODES)
         yield from figures("one node killed", over(doors, 15 if quick else 30))

@@ -8,7 +8,7 @@ class Statements:
     """Counts the statements in what a client sends: a startup message, then type, length, body."""
 
     def __init__(self):
-        self.count, self._rest, self._started = 0, b"", False
+        self.count, self.liveness_scans, self._rest, self._started = 0, 0, b"", False
 
     def feed(self, chunk):
         self._rest += chunk
@@ -21,6 +21,8 @@ class Statements:
                 return
             # Q is a simple query, E runs a prepared one.
             self.count += self._started and self._rest[:1] in b"QE"
+            # A real node scans the liveness range for kv_node_liveness, kv_node_status and kv_store_status.
+            self.liveness_scans += self._rest[:head - 4 + length].count(b"crdb_internal.kv_")
             self._rest = self._rest[head - 4 + length:]
             self._started = True
 
@@ -29,7 +31,7 @@ class Requests:
     """Counts GET requests; the exporter sends no other, and no bodies."""
 
     def __init__(self):
-        self.count = 0
+        self.count = self.liveness_scans = 0
 
     def feed(self, chunk):
         self.count += chunk.count(b"GET /")
@@ -61,7 +63,8 @@ class Relay:
     def totals(self):
         with self._lock:
             return {"asked": sum(one.count for one in self._counters), "sent": self._sent,
-                    "received": self._received, "connections": self._connections}
+                    "received": self._received, "connections": self._connections,
+                    "liveness_scans": sum(one.liveness_scans for one in self._counters)}
 
     def close(self):
         self._listener.close()

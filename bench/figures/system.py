@@ -165,7 +165,7 @@ def measure_rest(build, quick=False):
             yield Figure(f"{name}, at rest: RSS", rss_mb(one.process.pid), "MB", 13 if one is running.exporter else None)
             yield Figure(f"{name}, at rest: CPU", 100 * used[name] / seconds, "% of a core")
         ours, theirs = used.values()
-        yield Figure("exporter at rest: CPU", ours / theirs, "× postgres_exporter", 0.85, f"over {seconds} s")
+        yield Figure("exporter at rest: CPU", ours / theirs, "× postgres_exporter", 0.8, f"over {seconds} s")
 
 
 def measure_scrape(build, quick=False):
