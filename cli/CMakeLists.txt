@@ -19,7 +19,7 @@ faultline_library(faultline_cli
     commands/up.cpp
     containers/attached.cpp containers/container.cpp containers/discovery.cpp containers/engine.cpp
     containers/helper_image.cpp containers/name_keeper.cpp containers/wiring.cpp
-    doctor/checks.cpp doctor/from_here.cpp doctor/grants.cpp doctor/range_checks.cpp
+    doctor/assumptions.cpp doctor/checks.cpp doctor/from_here.cpp doctor/grants.cpp doctor/range_checks.cpp
     doctor/wiring_checks.cpp doctor/setup_advice.cpp
     faults/fault_order.cpp faults/manifests.cpp faults/node_ids.cpp
     launch/child.cpp launch/cluster_access.cpp launch/demo_cluster.cpp launch/folders.cpp

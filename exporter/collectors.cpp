@@ -90,7 +90,8 @@ struct Collectors::Impl {
 
   sources::NodeHttp nodes{links.book, cluster.login.http_trust(), links.clock,
                           &system_cluster.is_needed()};
-  sources::StatusTables status_tables{links.roster, links.clock, collect.is_on("kv_status")};
+  sources::StatusTables status_tables{links.roster, links.clock, collect.is_on("kv_status"),
+                                      collect.is_examination};
 
   std::atomic<SteadyTime> hurried_at{};
   std::atomic<SteadyTime> next_gauges{};
@@ -116,7 +117,8 @@ struct Collectors::Impl {
 
   sources::GatewaySession placement_session =
       session("placement", sources::PlacementSource::kLongRead, kPlacement.budget);
-  sources::PlacementSource placement_source{placement_session, status_tables, links.clock};
+  sources::PlacementSource placement_source{placement_session, status_tables, links.clock,
+                                            collect.is_examination};
   sources::KvTier<sources::PlacementPart> placement_tier{placement_source, placement_session,
                                                          links.clock};
   Collector<sources::PlacementPart> placement{shared, "placement", placement_tier, kPlacement};

@@ -46,6 +46,9 @@ struct CollectorConfig {
   std::int64_t probe_rate = 4;
   milliseconds probe_interval{0};  ///< Deprecated; replaces the rate unless it is 0.
   milliseconds probe_timeout{2000};
+  /// For `doctor`: the descriptors are read only if they are known to be few, and the status
+  /// always has the Raft gauges.
+  bool is_examination = false;
 
   [[nodiscard]] double probe_writes_per_second() const;
   [[nodiscard]] bool is_on(std::string source) const;

@@ -43,6 +43,7 @@ class WatchedCluster final : public stream::Cluster {
   [[nodiscard]] const ClusterConfig& config() const { return config_; }
   [[nodiscard]] observe::EventCounts event_counts() const { return observer_.event_counts(); }
   [[nodiscard]] judge::Judge& judge() { return observer_.judge(); }
+  [[nodiscard]] observe::Readings readings() const { return collectors_.readings(); }
   /// The gate calls this whenever its list changes. Any thread.
   void show_delayed_stops(std::vector<DelayedStop> stops) {
     observer_.show_delayed_stops(std::move(stops));

@@ -46,21 +46,11 @@ std::string advice_for(ErrorCause obstacle, const observe::Looks& looks) {
   return "; check the address, or wait longer with --timeout";
 }
 
-exporter::CollectorConfig collectors_with(DirectSource::Descriptors descriptors) {
-  exporter::CollectorConfig config;
-  for (std::size_t i = 0; i < config.switches.size(); ++i) {
-    if (exporter::kCollectorSwitches.at(i).name != "placement") continue;
-    config.switches.at(i) = descriptors == DirectSource::Descriptors::read;
-  }
-  return config;
-}
-
 }  // namespace
 
-DirectSource::DirectSource(exporter::ClusterConfig cluster, Patience patience,
-                           Descriptors descriptors)
+DirectSource::DirectSource(exporter::ClusterConfig cluster, Patience patience, Purpose purpose)
     : patience_(std::move(patience)),
-      collect_(collectors_with(descriptors)),
+      collect_{.is_examination = purpose == Purpose::examination},
       cluster_("", std::move(cluster), {book_, clock_, collect_}) {
   cluster_.board().subscribe([this](const auto&, const auto&) { published_.ring(); });
 }
@@ -116,6 +106,27 @@ bool DirectSource::lacks_table_names() {
   sources::TableNameReader reader{session, clock_};
   reader.read(deadline);
   return reader.known() == sources::NamesKnown::some && clock_.steady() < deadline;
+}
+
+DirectSource::Look DirectSource::look() {
+  return {cluster_.board().latest(), cluster_.board().basis(), cluster_.readings()};
+}
+
+bool DirectSource::keep_watching(Deadline deadline) {
+  constexpr milliseconds kNewQuestionEvery{3'000};
+  constexpr milliseconds kPause{200};
+  const auto now = clock_.steady();
+  if (now - asked_ > kNewQuestionEvery) asked_ = now;
+  cluster_.read_again({.nodes = {}, .from = {}, .asked = asked_});
+  never_.wait({}, now + kPause);
+  return now < deadline;
+}
+
+Result<sql::Rows> DirectSource::query(const std::string& statement) {
+  constexpr milliseconds kAttempt{2'000};
+  sources::Roster roster{cluster_.config().sql, {}};
+  sources::GatewaySession session{"doctor", roster, sessions(), kAttempt, false};
+  return session.query(statement, clock_.steady() + (2 * kAttempt));
 }
 
 sql::SessionFactory DirectSource::sessions() {

@@ -25,10 +25,17 @@ class DirectSource final : public ClusterSource {
     bool awaits_many_ranges = false;  ///< Longer while the descriptors are first read.
   };
 
-  enum class Descriptors : std::uint8_t { read, left_out };
+  enum class Purpose : std::uint8_t { questions, examination };  ///< The second is `doctor`.
+
+  /// What has been read, and what the observer has made of it.
+  struct Look {
+    SnapshotPtr snapshot;
+    std::shared_ptr<const observe::ImpactBasis> basis;
+    observe::Readings readings;
+  };
 
   DirectSource(exporter::ClusterConfig cluster, Patience patience,
-               Descriptors descriptors = Descriptors::read);
+               Purpose purpose = Purpose::questions);
 
   /// Reads the cluster at the first call. Fails with the cause unless gossip has listed the nodes.
   [[nodiscard]] Result<ClusterSnapshot> state() override;
@@ -41,6 +48,12 @@ class DirectSource final : public ClusterSource {
   [[nodiscard]] Result<std::vector<std::string>> refusals();
   /// Whether a node answers, and the names of its tables cannot be read.
   [[nodiscard]] bool lacks_table_names();
+  /// Needs a `state` that has succeeded.
+  [[nodiscard]] Look look();
+  /// Has the cluster read as for a question, and waits a moment. False: `deadline` has passed.
+  [[nodiscard]] bool keep_watching(Deadline deadline);
+  /// Sends a statement that no source sends now to any node that answers.
+  [[nodiscard]] Result<sql::Rows> query(const std::string& statement);
   [[nodiscard]] const sql::Login& login() const { return cluster_.config().login; }
 
  private:

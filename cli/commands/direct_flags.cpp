@@ -72,9 +72,9 @@ Result<milliseconds> DirectFlags::timeout() const {
                                        (read ? "use more than 0s" : read.error().message)};
 }
 
-Result<std::unique_ptr<DirectSource>> DirectFlags::source(
-    const Session& session, DirectSource::Enough enough,
-    DirectSource::Descriptors descriptors) const {
+Result<std::unique_ptr<DirectSource>> DirectFlags::source(const Session& session,
+                                                          DirectSource::Enough enough,
+                                                          DirectSource::Purpose purpose) const {
   const auto longest = timeout();
   if (!longest) return longest.error();
   const bool names_cluster = std::ranges::any_of(given_, [](const std::string& flag) {
@@ -112,8 +112,10 @@ Result<std::unique_ptr<DirectSource>> DirectFlags::source(
   // What a source cannot read is in the answer.
   if (auto quiet = configure_logging({"error", "logfmt"}); !quiet) return quiet.error();
   return std::make_unique<DirectSource>(
-      std::move(cluster), DirectSource::Patience{*longest, std::move(enough), !timeout_text_},
-      descriptors);
+      std::move(cluster),
+      DirectSource::Patience{*longest, std::move(enough),
+                             !timeout_text_ && purpose == DirectSource::Purpose::questions},
+      purpose);
 }
 
 int DirectFlags::ask(Session& session, DirectSource::Enough enough,

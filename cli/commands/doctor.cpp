@@ -3,6 +3,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/direct_flags.hpp"
+#include "cli/doctor/assumptions.hpp"
 #include "cli/doctor/from_here.hpp"
 #include "cli/doctor/grants.hpp"
 #include "cli/doctor/range_checks.hpp"
@@ -24,12 +25,8 @@ Check login_advice(const std::string& user) {
 }
 
 /// `asked` is null with an exporter.
-std::vector<Check> check_ranges(Session& session, const DirectFlags& flags, DirectSource* asked,
-                                ClusterSnapshot state) {
-  if (asked != nullptr && needs_descriptors(state)) {
-    const auto again = flags.source(session, is_read);
-    if (const auto read = again ? (*again)->state() : again.error()) state = *read;
-  }
+std::vector<Check> check_ranges(Session& session, DirectSource* asked,
+                                const ClusterSnapshot& state) {
   auto checks = check_stores(state);
   for (auto& check : check_scan_cost(state)) checks.push_back(std::move(check));
   const auto exporter_lacks_names = [&] {
@@ -63,10 +60,12 @@ std::vector<Check> check_open_faults(client::ChaosClient& chaosd) {
 }
 
 int examine(Session& session, const DirectFlags& flags) {
-  const auto direct = flags.source(session, is_read, DirectSource::Descriptors::left_out);
+  const auto direct = flags.source(session, is_read, DirectSource::Purpose::examination);
   if (!direct) return fail(direct.error());
   DirectSource* const asked = direct->get();
   const auto state = asked != nullptr ? asked->state() : session.cluster().state();
+  const auto assumptions =
+      test_assumptions(asked != nullptr ? *asked : session.cluster(), asked, state);
   const auto able = asked == nullptr ? capabilities_of(session.chaosd())
                                      : Error{ErrorCode::unavailable, "chaosd was not asked"};
   const auto advice = setup_advice_for(state, able);
@@ -85,7 +84,7 @@ int examine(Session& session, const DirectFlags& flags) {
   }
   add(check_grants(state ? *state : ClusterSnapshot{}, refusals ? *refusals : Refusals{}));
   if (state) {
-    add(check_ranges(session, flags, asked, *state));
+    add(check_ranges(session, asked, *state));
     const auto seen = look_from_here(
         *state, session.book(), asked != nullptr ? asked->login().http_trust() : std::string{});
     add(check_reach(*state, seen));
@@ -100,7 +99,12 @@ int examine(Session& session, const DirectFlags& flags) {
     add(check_targets(targets, advice));
     if (state) add(check_wiring(*state, targets, advice));
   }
-  session.print(checks_text(checks, session.paint()), checks_json(checks));
+  add(check_assumptions(assumptions, state));
+  auto document = checks_json(checks);
+  document["assumptions"] = assumptions_json(assumptions);
+  session.print(
+      checks_text(checks, session.paint()) + "\n" + assumptions_text(assumptions, session.paint()),
+      document);
   const bool problem = std::any_of(checks.begin(), checks.end(), [](const Check& check) {
     return check.finding == Finding::problem;
   });
@@ -118,9 +122,12 @@ void add_doctor(Program& program) {
   command.footer(
       "It checks that the daemons reach each other, whether the guard and the probe are on,\n"
       "which kinds of fault work, and that no fault hangs.\n"
-      "With --url or a --cockroach flag, it checks only the cluster.\n"
-      "It exits with 1 if it finds a problem, and otherwise with 0.\n"
-      "--output json: {checks: [{result: ok|warning|problem, sentence, advice}]}.");
+      "With --url or a --cockroach flag, it checks only the cluster, and also tests each\n"
+      "assumption that a yes of can-i rests on. That only reads, and takes under a minute.\n"
+      "It exits with 1 if it finds a problem or an assumption does not hold, and otherwise with "
+      "0.\n"
+      "--output json: {checks: [{result: ok|warning|problem, sentence, advice}], assumptions:\n"
+      "[{name, result: holds|does_not_hold|cannot_be_tested, sentence}]}.");
 }
 
 }  // namespace faultline::cli

@@ -50,11 +50,6 @@ std::string sign_of_missing_store(const ClusterSnapshot& state) {
 
 }  // namespace
 
-bool needs_descriptors(const ClusterSnapshot& state) {
-  const auto ranges = estimate_ranges(state);
-  return ranges > 0 && ranges < kRangesOfLargeScan && !sign_of_missing_store(state).empty();
-}
-
 std::vector<Check> check_stores(const ClusterSnapshot& state) {
   std::vector<Check> checks;
   for (const auto& store : state.cluster.missing_stores) {

@@ -9,10 +9,6 @@
 
 namespace faultline::cli {
 
-/// Whether the descriptors are worth one read: a store seems to be missing, which only they can
-/// prove, and they are few.
-[[nodiscard]] bool needs_descriptors(const ClusterSnapshot& state);
-
 /// The stores that are missing; without the descriptors, why one seems to be.
 [[nodiscard]] std::vector<Check> check_stores(const ClusterSnapshot& state);
 

@@ -23,6 +23,9 @@ struct ServerVersion {
   auto operator<=>(const ServerVersion&) const = default;
 };
 
+/// The newest release whose source and documentation Faultline was checked against.
+inline constexpr ServerVersion kNewestKnown{26, 2, INT32_MAX};
+
 /// Out of the session's crdb_version, as "CockroachDB CCL v23.1.14 (linux amd64, …)". Empty
 /// for anything else: server_version is a made-up PostgreSQL version and no help. Pure.
 [[nodiscard]] std::optional<ServerVersion> parse_server_version(std::string_view text);

@@ -131,7 +131,8 @@ StatusTables::Answer StatusTables::ask(GatewaySession& session, Gateway gateway,
     });
   };
   // Behind a load balancer there is no other way to the gauges of most nodes.
-  const bool needs_gauges = nodes && !std::ranges::all_of(*nodes, gives_its_page);
+  const bool needs_gauges =
+      nodes && (always_gauges_ || !std::ranges::all_of(*nodes, gives_its_page));
   auto stores = session.query_here(needs_gauges ? kGaugesStatement : kStoresStatement, deadline);
   if (nodes && stores) add_store_gauges(nodes.value(), *stores);
   return {asked_at, std::move(nodes), std::move(stores),

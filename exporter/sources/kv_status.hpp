@@ -77,9 +77,11 @@ class StatusTables {
   /// `current`: the session is in the middle of another read, and must stay with its node.
   enum class Gateway : unsigned char { any, current };
 
-  /// `roster` and `clock` outlive this. Without `reads_nodes` only the stores are read.
-  StatusTables(const Roster& roster, const Clock& clock, bool reads_nodes = true)
-      : roster_(roster), clock_(clock), reads_nodes_(reads_nodes) {}
+  /// `roster` and `clock` outlive this. Without `reads_nodes` only the stores are read. Without
+  /// `always_gauges` their gauges are read only while some node does not give its page.
+  StatusTables(const Roster& roster, const Clock& clock, bool reads_nodes = true,
+               bool always_gauges = false)
+      : roster_(roster), clock_(clock), reads_nodes_(reads_nodes), always_gauges_(always_gauges) {}
 
   /// Returns the last answer, good or bad, unless that is older than `kReadEvery`. Then it asks
   /// through `session`, or waits for another thread that does.
@@ -92,6 +94,7 @@ class StatusTables {
   const Roster& roster_;
   const Clock& clock_;
   const bool reads_nodes_;
+  const bool always_gauges_;
   std::mutex mutex_;  // Guards all below; not held while asking.
   std::condition_variable answered_;
   bool is_asking_ = false;

@@ -104,10 +104,10 @@ Status parse_stores(const sql::Rows& rows, PlacementPart& into) {
   return kDone;
 }
 
-std::int64_t PlacementSource::guess_ranges(Deadline deadline) {
+Result<std::int64_t> PlacementSource::guess_ranges(Deadline deadline) {
   constexpr std::int64_t kReplication = 3;
   const auto rows = session_.query(kReplicasStatement, deadline);
-  if (!rows) return 0;  // The statement for the descriptors tells what is wrong.
+  if (!rows) return rows.error();
   std::int64_t replicas = 0;
   for (const auto& row : *rows) {
     CellReader cells{row, "gossip_nodes"};
@@ -136,10 +136,14 @@ Result<PlacementPart> PlacementSource::read(Deadline deadline) {
   // A new session always guesses: gossip is also what shows that it is in a virtual cluster, which
   // would list its own ranges only.
   const bool few = std::exchange(few_in_generation_, std::nullopt) == session_.generation();
-  const auto guessed = few ? 0 : guess_ranges(deadline);
+  const auto guess = few ? Result<std::int64_t>{0} : guess_ranges(deadline);
+  if (only_few_ && !guess) return guess.error();
+  const auto guessed =
+      guess ? *guess : 0;  // The statement for the descriptors tells what is wrong.
   // With five replicas the guess is five thirds of the truth.
   if (guessed > 2 * VoterGroups::kRangesMax) return stay_off();
   const bool are_many = guessed >= kManyRanges || were_many_;
+  if (only_few_ && are_many) return stay_off(kManyRanges);
   const auto began = clock_.steady();
   auto part = read_descriptors(kStatement, are_many, deadline);
   if (!part && part.error().cause == ErrorCause::internals_closed) {
@@ -214,9 +218,8 @@ void PlacementSource::adapt_to(milliseconds took) {
   if (were_many_) pause_ = kPauseOfMany;
 }
 
-Error PlacementSource::stay_off() {
-  off_ = "off above " + std::to_string(VoterGroups::kRangesMax) +
-         " ranges: the nodes' own gauges count them";
+Error PlacementSource::stay_off(std::int64_t above) {
+  off_ = "off above " + std::to_string(above) + " ranges: the nodes' own gauges count them";
   pause_ = kPauseOfMany;
   return {ErrorCode::too_large, off_};
 }

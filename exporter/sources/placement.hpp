@@ -84,8 +84,14 @@ class PlacementSource final : public poll::Source<PlacementPart> {
   static constexpr milliseconds kSlowRead{35'000};  ///< The least extra time.
 
   /// All outlive this. The server lets statements of `session` take `kLongRead`.
-  PlacementSource(GatewaySession& session, StatusTables& status, const Clock& clock)
-      : session_(session), status_(status), clock_(clock), names_(session, clock) {}
+  /// With `only_few` it stays off unless gossip shows fewer than `kManyRanges`.
+  PlacementSource(GatewaySession& session, StatusTables& status, const Clock& clock,
+                  bool only_few = false)
+      : session_(session),
+        status_(status),
+        clock_(clock),
+        only_few_(only_few),
+        names_(session, clock) {}
 
   [[nodiscard]] Result<PlacementPart> read(Deadline deadline) override;
   [[nodiscard]] std::optional<std::string> gateway() const override { return session_.gateway(); }
@@ -101,11 +107,11 @@ class PlacementSource final : public poll::Source<PlacementPart> {
   };
 
   /// The number of ranges as far as gossip, which is in memory, lets guess: replicas by three, the
-  /// least replication there is. 0: it does not say.
-  [[nodiscard]] std::int64_t guess_ranges(Deadline deadline);
+  /// least replication there is.
+  [[nodiscard]] Result<std::int64_t> guess_ranges(Deadline deadline);
   [[nodiscard]] Result<PlacementPart> read_descriptors(const std::string& statement, bool are_many,
                                                        Deadline deadline);
-  [[nodiscard]] Error stay_off();
+  [[nodiscard]] Error stay_off(std::int64_t above = VoterGroups::kRangesMax);
   void add_details(PlacementPart& part, Deadline deadline);
   [[nodiscard]] bool can_keep_stores(const VoterGroups& groups, Deadline deadline);
   /// Sets pause, extra time and gateway for the next read.
@@ -114,6 +120,7 @@ class PlacementSource final : public poll::Source<PlacementPart> {
   GatewaySession& session_;
   StatusTables& status_;
   const Clock& clock_;
+  const bool only_few_;
   TableNameReader names_;
   KeptStores stores_;
   milliseconds took_ = milliseconds::max();  ///< The last good read.

@@ -24,13 +24,13 @@ def scans(cluster):
     return [one for one in cluster.statements if re.search(r"\.ranges_no|l\.ranges|RANGES", one)]
 
 
-def test_it_does_not_scan_and_says_that_names_are_missing(tmp_path):
+def test_it_scans_few_ranges_and_says_that_names_are_missing(tmp_path):
     """No names of tables were recorded."""
     with RecordedCluster(HEALTHY) as cluster:
         for user in ("root", "faultline"):
             said = doctor(f"--url=postgresql://{user}@{cluster.address(1)}")
             assert "table names cannot be read" in said and "problem" not in said, said
-        assert scans(cluster) == []
+        assert scans(cluster) != []
         with exporter_of(cluster.address(1), tmp_path) as exporter:
             picture.state_when(exporter, lambda s: s["ranges_total"], 60, "the ranges are read")
             assert "table names cannot be read" in doctor_of(exporter)

@@ -225,7 +225,7 @@ class RecordedCluster:
         if table == "node_metrics":  # The same gauges as on the page.
             gauges = gauges_of(self.page(node, urlsplit("/_status/vars"))[1])
             return [
-                {"store_id": store or None, "name": name.replace("_", "."), "value": value}
+                {"store_id": store or None, "name": name, "value": value}
                 for name, store, value in gauges
             ]
         text = (RECORDED / f"{table}.csv").read_text()
@@ -251,6 +251,13 @@ class RecordedCluster:
         }
         return [changes.get(column, value) for column, value in row.items()]
 
+    def metric(self, node, name):
+        """The column `metrics` of the status was not recorded. It has the gauges of the page."""
+        if int(node) not in self.state.running:
+            return None
+        gauges = gauges_of(self.page(int(node), urlsplit("/_status/vars"))[1])
+        return next((value for one, _, value in gauges if one == name), None)
+
     def log_in(self, options):
         """Raises RefusedError for a session that is not wanted."""
 
@@ -262,6 +269,7 @@ class RecordedCluster:
             raise RefusedError("57014", "query execution canceled due to statement timeout")
         with contextlib.closing(sqlite3.connect(":memory:")) as database:
             database.execute("ATTACH ':memory:' AS crdb_internal")
+            database.create_function("metric", 2, self.metric)
             database.create_function("now", 0, lambda: f"{time.time():.6f}")
             database.create_function("array_to_string", 2, lambda array, _: array.strip("{}"))
             for table in set(re.findall(r"crdb_internal\.(\w+)", statement)):
@@ -272,8 +280,15 @@ class RecordedCluster:
                     database.executemany(
                         f"INSERT INTO {name} VALUES ({marks})", map(self.as_of_now, rows)
                     )
+            # A page writes the dots and dashes of a metric's name as underscores.
+            names = re.findall(r"'([\w.-]+)'", statement) if "metrics" in statement else []
+            in_sql = {re.sub("[.-]", "_", name): name for name in names}
+            for on_page, name in in_sql.items():
+                statement = statement.replace(f"'{name}'", f"'{on_page}'")
+            statement = re.sub(r"metrics->>('\w+')", r"metric(node_id, \1)", statement)
             try:
                 cursor = database.execute(statement.replace("::DECIMAL", ""))
             except sqlite3.Error as error:
                 raise RefusedError("0A000", f"this was not recorded: {error}") from error
-            return [column[0] for column in cursor.description], cursor.fetchall()
+            rows = [[in_sql.get(cell, cell) for cell in row] for row in cursor]
+            return [column[0] for column in cursor.description], rows

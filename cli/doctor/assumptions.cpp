@@ -1,0 +1,322 @@
+#include "cli/doctor/assumptions.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+#include <set>
+#include <utility>
+
+#include <nlohmann/json.hpp>
+
+#include "cli/view/words.hpp"
+#include "common/base/printable.hpp"
+#include "common/report/sentences.hpp"
+#include "exporter/observe/liveness.hpp"
+#include "exporter/observe/node_fields.hpp"
+#include "exporter/observe/standing.hpp"
+#include "exporter/observe/store_gauges.hpp"
+
+namespace faultline::cli {
+
+namespace {
+
+using Outcome = Assumption::Outcome;
+
+/// What one test found: an Assumption without its name and claim.
+struct Tested {
+  Outcome outcome;
+  std::string detail;
+  bool may_change = false;
+};
+
+/// How a node's liveness record has changed while we watched.
+struct Renewals {
+  WallTime expires_at;
+  milliseconds holds_most{0};  ///< The longest time that a record had left.
+  std::optional<milliseconds> apart_least = {};
+};
+
+/// All that the server has answered.
+struct Answers {
+  DirectSource::Look now;
+  std::map<NodeId, Renewals> renewals = {};
+  std::map<NodeId, std::int64_t> placed_at_first = {};
+  Result<sql::Rows> node_metrics = Error{};
+  Result<sql::Rows> settings = Error{};
+};
+
+/// Returns how many replicas the descriptors place on each node.
+std::map<NodeId, std::int64_t> placed_replicas(const observe::ImpactBasis& basis) {
+  std::map<NodeId, std::int64_t> placed;
+  if (basis.placement == nullptr) return placed;
+  for (const auto& store : basis.placement->groups.stores()) {
+    if (const auto node = observe::node_of(store.id, basis.stores))
+      placed[*node] += store.voters + store.others;
+  }
+  return placed;
+}
+
+void note_changes(Answers& answers) {
+  if (answers.placed_at_first.empty())
+    answers.placed_at_first = placed_replicas(*answers.now.basis);
+  const auto& readings = answers.now.readings;
+  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
+    if (!*reading || !(*reading)->part) continue;
+    const auto& view = *(*reading)->part;
+    for (const auto& row : view.rows) {
+      auto& seen = answers.renewals.try_emplace(row.id, Renewals{row.expires_at}).first->second;
+      seen.holds_most = std::max(seen.holds_most, row.expires_at - view.database_now);
+      if (row.expires_at <= seen.expires_at) continue;
+      const auto apart = row.expires_at - std::exchange(seen.expires_at, row.expires_at);
+      seen.apart_least = std::min(seen.apart_least.value_or(apart), apart);
+    }
+  }
+}
+
+/// An answer that we cannot use, or a table or column that is gone, shows that the server is not as
+/// we assume. Other failures, such as a timeout or a missing grant, show nothing.
+Tested after_failure(ErrorCode code, const std::string& message) {
+  const bool has_sqlstate = message.find(':') == 5;
+  const bool is_other = code == ErrorCode::upstream && (!has_sqlstate || message.starts_with("42"));
+  return {is_other ? Outcome::does_not_hold : Outcome::cannot_be_tested, message};
+}
+
+Tested test_key_coverage(const Answers& answers) {
+  const auto& reading = answers.now.readings.placement;
+  if (!reading || reading->reads == 0)
+    return {Outcome::cannot_be_tested, "they were not read in time", true};
+  const auto& health = reading->health;
+  if (health.ok) return {Outcome::holds, counted(reading->part->groups.ranges(), "range")};
+  return after_failure(health.code, health.error);
+}
+
+/// A node counts its replicas every ten seconds, and keeps those that it has lost for a while.
+bool differ(std::int64_t one, std::int64_t other) {
+  return std::abs(one - other) > 2 + (std::max(one, other) / 20);
+}
+
+Tested test_range_counts(const Answers& answers) {
+  const auto& [snapshot, basis, readings] = answers.now;
+  if (auto why = observe::doubt(*basis, true, snapshot->at); !why.empty())
+    return {Outcome::cannot_be_tested, std::move(why)};
+  auto placed = placed_replicas(*basis);
+  const bool are_moving = std::ranges::any_of(placed, [&](const auto& each) {
+    const auto first = answers.placed_at_first.find(each.first);
+    return differ(first == answers.placed_at_first.end() ? 0 : first->second, each.second);
+  });
+  const auto mismatch = [&](const std::string& who, std::int64_t own, std::int64_t listed) {
+    return Tested{are_moving ? Outcome::cannot_be_tested : Outcome::does_not_hold,
+                  who + " " + std::to_string(own) + ", and the descriptors " +
+                      std::to_string(listed) + (are_moving ? ", while replicas are moving" : ""),
+                  true};
+  };
+  std::int64_t replicas = 0;
+  std::optional<std::int64_t> ranges = 0;  // Each range is counted by one node, on its page.
+  for (const auto& node : snapshot->nodes) {
+    if (!observe::is_expected(node)) continue;
+    const auto& own = node.replication;
+    ranges = ranges && own.valid && own.ranges_counted ? *ranges + *own.ranges_counted
+                                                       : std::optional<std::int64_t>{};
+    if (!observe::is_up(node)) continue;
+    if (!node.ranges)
+      return {Outcome::cannot_be_tested, node_name(node.id) + " has no count", true};
+    if (differ(*node.ranges, placed[node.id]))
+      return mismatch("of the replicas on " + node_name(node.id) + ", that node counts",
+                      *node.ranges, placed[node.id]);
+    replicas += *node.ranges;
+  }
+  if (const auto listed = basis->placement->groups.ranges(); ranges && differ(*ranges, listed))
+    return mismatch("of the ranges, the nodes count", *ranges, listed);
+  if (replicas == 0) return {Outcome::cannot_be_tested, "no node counts a replica", true};
+  return {Outcome::holds, counted(replicas, "replica")};
+}
+
+/// A record that holds for longer than we assume would pass for one that is newer than a question.
+/// One that is renewed less often makes a yes late, or prevents it.
+Tested test_liveness_pace(const Answers& answers) {
+  constexpr milliseconds kHeartbeatTakes{1'000};
+  std::optional<Tested> late;
+  milliseconds apart_most{0};
+  for (const auto& node : answers.now.basis->nodes) {
+    const auto seen = answers.renewals.find(node.id);
+    if (!node.expected || node.is_surely_down || seen == answers.renewals.end()) continue;
+    const auto& [expires_at, holds_most, apart_least] = seen->second;
+    const auto name = node_name(node.id);
+    const auto* view = observe::find_node(answers.now.snapshot->nodes, node.id);
+    const auto assumed = observe::record_holds(view != nullptr ? view->version : "");
+    if (holds_most > assumed + timings::kClockOffsetMax) {
+      return {Outcome::does_not_hold, "a record of " + name + " holds for " +
+                                          report::duration(holds_most) + ", and not for " +
+                                          report::duration(assumed)};
+    }
+    if (apart_least && *apart_least <= (assumed / 2) + kHeartbeatTakes) {
+      apart_most = std::max(apart_most, *apart_least);
+    } else if (holds_most.count() > 0) {
+      late = {Outcome::does_not_hold,
+              apart_least ? name + " renews its record every " + report::duration(*apart_least) +
+                                ", and not every " + report::duration(assumed / 2)
+                          : name + " has not renewed its record",
+              true};
+    }
+  }
+  if (late) return *late;
+  if (apart_most.count() == 0) return {Outcome::cannot_be_tested, "no record holds"};
+  return {Outcome::holds, "every " + report::duration(apart_most)};
+}
+
+Tested test_breakers(const Answers& answers) {
+  const auto& [snapshot, basis, readings] = answers.now;
+  std::vector<NodeId> tripped;
+  std::vector<NodeId> unread;
+  for (const auto& node : snapshot->nodes) {
+    if (!observe::is_expected(node)) continue;
+    if (!observe::is_up(node))
+      return {Outcome::cannot_be_tested, node_name(node.id) + " is not up"};
+    const auto gauges = observe::gauges_of(node.id, readings, snapshot->at);
+    const auto count = gauges ? gauges->values->breakers_tripped : std::nullopt;
+    if (count != 0) (count ? tripped : unread).push_back(node.id);
+  }
+  if (!tripped.empty())
+    return {Outcome::does_not_hold,
+            nodes_with_verb(tripped, "counts", "count") + " a tripped breaker"};
+  if (unread.empty()) return {Outcome::holds, ""};
+  return {Outcome::cannot_be_tested, "that gauge was not read of " + node_names(unread)};
+}
+
+Tested test_finalization_settings(const Answers& answers) {
+  const auto& rows = answers.settings;
+  if (!rows) return after_failure(rows.error().code, rows.error().message);
+  const auto read = sources::parse_settings(rows).upgrade;
+  const bool has_both = std::ranges::all_of(answers.now.snapshot->nodes, [](const NodeView& node) {
+    return !observe::is_up(node) || sql::parse_build_tag(node.version) >= sql::ServerVersion{23, 2};
+  });
+  std::vector<std::string> missing;
+  if (!read.active_version) missing.emplace_back("version");
+  if (!read.preserve_downgrade_option) missing.emplace_back("cluster.preserve_downgrade_option");
+  if (has_both && !read.auto_upgrade_enabled.has_value())
+    missing.emplace_back("cluster.auto_upgrade.enabled");
+  if (missing.empty()) return {Outcome::holds, ""};
+  return {Outcome::does_not_hold, "there is no " + listed(missing)};
+}
+
+struct AssumptionTest {
+  const char* name;
+  const char* claim;
+  Tested (*test)(const Answers&);
+};
+
+constexpr auto kAssumptionTests = std::to_array<AssumptionTest>({
+    {"key_coverage", "the range descriptors cover all keys", test_key_coverage},
+    {"range_counts", "the descriptors agree with the nodes' own counts", test_range_counts},
+    {"liveness_pace", "every node renews its liveness record at the assumed pace",
+     test_liveness_pace},
+    {"breakers", "no replica's circuit breaker is tripped at rest", test_breakers},
+    {"finalization_settings", "the settings that finalize an upgrade can be read",
+     test_finalization_settings},
+});
+
+/// Runs the code behind `can-i`. "Cannot tell" is a right answer in many states of a cluster.
+Assumption test_question(ClusterSource& cluster, const ClusterSnapshot& state) {
+  Assumption assumption{"question", "`can-i` gets an answer"};
+  const auto node = std::ranges::find_if(state.nodes, observe::is_up);
+  if (node == state.nodes.end()) {
+    assumption.detail = "no node is known to be up";
+    return assumption;
+  }
+  cluster.begin_question(std::chrono::seconds{8});
+  const auto impact = cluster.ask(api::ImpactRequest{{node->id}, ImpactFault::stop});
+  assumption.detail = impact ? impact->answer_sentence : impact.error().message;
+  if (impact && impact->answer != ImpactAnswer::cannot_tell) assumption.outcome = Outcome::holds;
+  return assumption;
+}
+
+std::string_view words_of(Outcome outcome) {
+  if (outcome == Outcome::holds) return "holds";
+  return outcome == Outcome::does_not_hold ? "does not hold" : "cannot be tested here";
+}
+
+std::string sentence_of(const Assumption& one) {
+  return printable(one.claim + (one.detail.empty() ? "" : ": " + one.detail));
+}
+
+}  // namespace
+
+std::vector<Assumption> test_assumptions(ClusterSource& cluster, DirectSource* direct,
+                                         const Result<ClusterSnapshot>& state) {
+  constexpr std::chrono::seconds kWatchMost{25};  // The nodes count twice in that time.
+  const auto deadline = std::chrono::steady_clock::now() + kWatchMost;
+  std::vector<Assumption> all;
+  for (const auto& each : kAssumptionTests)
+    all.push_back({each.name, each.claim, Outcome::cannot_be_tested,
+                   direct == nullptr ? "that needs --url" : "the cluster was not read"});
+  if (direct == nullptr || !state || state->nodes.empty()) {
+    all.push_back(test_question(cluster, state ? *state : ClusterSnapshot{}));
+    return all;
+  }
+  Answers answers{direct->look()};
+  note_changes(answers);
+  answers.node_metrics = direct->query(sources::MetricsSource::kGaugesStatement);
+  answers.settings = direct->query(sources::ClusterSettings::kStatement);
+  auto question = test_question(cluster, *state);
+  do {
+    answers.now = direct->look();
+    note_changes(answers);
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      auto& one = all[i];
+      auto found = kAssumptionTests.at(i).test(answers);
+      one = {one.name, one.claim, found.outcome, std::move(found.detail), found.may_change};
+    }
+  } while (std::ranges::any_of(all, &Assumption::may_change) && direct->keep_watching(deadline));
+  all.push_back(std::move(question));
+  return all;
+}
+
+std::vector<Check> check_assumptions(const std::vector<Assumption>& assumptions,
+                                     const Result<ClusterSnapshot>& state) {
+  const std::string send = "send us what `faultline doctor --capture FILE` saves";
+  std::vector<Check> checks;
+  std::set<std::string> newer;
+  for (const auto& node : state ? state->nodes : std::vector<NodeView>{}) {
+    if (sql::parse_build_tag(node.version) > sql::kNewestKnown) newer.insert(node.version);
+  }
+  if (!newer.empty()) {
+    checks.push_back({Finding::warning,
+                      "Faultline knows releases up to v" + std::to_string(sql::kNewestKnown.major) +
+                          "." + std::to_string(sql::kNewestKnown.minor) +
+                          ", and this cluster has the newer " +
+                          listed({newer.begin(), newer.end()}),
+                      send});
+  }
+  const auto broken = std::ranges::count(assumptions, Outcome::does_not_hold, &Assumption::outcome);
+  if (broken > 0) {
+    checks.push_back({Finding::problem,
+                      counted(broken, "assumption") + (broken == 1 ? " does" : " do") +
+                          " not hold, so a yes may be wrong or never come",
+                      "if the cluster is healthy, " + send});
+  }
+  return checks;
+}
+
+std::string assumptions_text(const std::vector<Assumption>& assumptions, Paint paint) {
+  std::vector<std::vector<Cell>> rows{{{"RESULT"}, {"WHAT A YES ASSUMES"}}};
+  for (const auto& one : assumptions) {
+    const auto other = one.outcome == Outcome::does_not_hold ? Tone::bad : Tone::faint;
+    rows.push_back(
+        {{std::string{words_of(one.outcome)}, one.outcome == Outcome::holds ? Tone::good : other},
+         {sentence_of(one)}});
+  }
+  return table(rows, paint);
+}
+
+nlohmann::json assumptions_json(const std::vector<Assumption>& assumptions) {
+  constexpr std::array kResults{"holds", "does_not_hold", "cannot_be_tested"};
+  auto list = nlohmann::json::array();
+  for (const auto& one : assumptions) {
+    list.push_back({{"name", one.name},
+                    {"result", kResults.at(static_cast<std::size_t>(one.outcome))},
+                    {"sentence", sentence_of(one)}});
+  }
+  return list;
+}
+
+}  // namespace faultline::cli
