@@ -19,7 +19,7 @@ faultline_library(faultline_exporter_observe
     observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp observe/opinions.cpp observe/outage.cpp observe/quorum.cpp observe/ranges.cpp
     observe/snapshot_board.cpp observe/standing.cpp observe/verdict.cpp
     observe/backlog_counts.cpp observe/catch_up_words.cpp
-    observe/catch_up.cpp observe/lost_stores.cpp observe/raft_backlog.cpp observe/returns.cpp observe/store_gauges.cpp observe/wanted_replicas.cpp
+    observe/catch_up.cpp observe/lost_stores.cpp observe/raft_backlog.cpp observe/returns.cpp observe/store_gauges.cpp observe/stuck_writes.cpp observe/wanted_replicas.cpp
     sources/keys.cpp sources/table_names.cpp sources/placement_tables.cpp
     sources/connection_keywords.cpp sources/drains.cpp sources/open_connections.cpp
     questions/ask.cpp questions/batches.cpp questions/decommission.cpp questions/evidence.cpp questions/impact.cpp questions/impact_answer.cpp

@@ -7,8 +7,9 @@
 //    that all followers replicate, and that they lack no more entries than usual.
 // 3. What is usual is learnt while nobody is doubted. More entries become usual if they stay level,
 //    because the followers then keep pace. Time excuses nothing else that the gauges show.
-// 4. Where the gauges cannot tell, a doubt ends after a minute, and a yes says so.
-// 5. A node whose writes are stuck is doubted for as long as they are.
+// 4. Where the gauges cannot tell, or one that the release has is absent, a doubt ends after a
+//    minute, and a yes says so.
+// 5. A node whose writes are stuck is doubted for as long as they are (stuck_writes.hpp).
 // 6. The operator may limit every wait with --catch-up.limit, and a yes says so too.
 //
 // docs/MAINTENANCE.md and exporter/questions/README.md repeat the numbers.
@@ -22,13 +23,12 @@
 #include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
 #include "exporter/observe/node_fields.hpp"
+#include "exporter/observe/store_gauges.hpp"
 
 namespace faultline::observe {
 
 namespace {
 
-/// Long enough for three snapshots of a full range at the default rate, and the next count.
-constexpr std::chrono::minutes kCatchUpWithoutEvidence{1};
 /// For so long a backlog is blamed on a return, so that a series of restarts cannot raise the
 /// usual.
 constexpr std::chrono::minutes kReturnShowsFor{5};
@@ -46,6 +46,7 @@ void restart_after_gap(CatchUpMemory& memory, bool sees_nodes, WallTime now) {
     *time += now - before.value_or(now);
   memory.counts = {};
   memory.intakes.clear();
+  memory.stuck.restart_waits(now);
   for (auto& [id, history] : memory.histories) {
     if (history.away) history.away->until = now;
   }
@@ -65,16 +66,11 @@ CatchUpFindings read_raft_gauges(CatchUpMemory& memory, const Nodes& nodes,
     }
   }
   memory.intakes = follow_intakes(memory.intakes, found.present, readings, now);
-  found.backlog = measure_backlog(found.present, memory.intakes, readings, now);
+  found.backlog = measure_backlog(nodes.views, found.present, memory.intakes, readings, now);
   if (found.backlog.unread.empty()) memory.all_read_at = now;
   found.stays_unread = now - std::max(memory.all_read_at, memory.returned_at) >= kCountArrives;
-  // An outage or a cut explains stuck writes. They show after a minute only, so one count is
-  // enough.
-  if (worst_valid(opinions) > 0) memory.outage_at = now;
-  for (const auto& [id, counted_after] : found.backlog.stuck) {
-    const auto back_at = memory.histories.at(id).away.value_or(TimeAway{}).until;
-    if (counted_after > std::max(memory.outage_at, back_at)) found.stuck.push_back(id);
-  }
+  const bool is_only_claimed = opinions.claim == GaugeClaim::too_young && opinions.native.valid;
+  if (worst_valid(opinions) > 0 && !is_only_claimed) memory.outage_at = now;
   return found;
 }
 
@@ -280,6 +276,21 @@ std::optional<std::int64_t> count_stalling(CatchUpMemory& memory, const CatchUpF
   return without(memory.wait.behind).without_quorum - without({}).without_quorum;
 }
 
+/// Step 5.
+void follow_stuck_writes(CatchUpMemory& memory, const CatchUpFindings& found,
+                         const Readings& readings, WallTime now) {
+  BreakerContext context{found.present, std::nullopt, memory.outage_at, {}};
+  // Not only more probes than usual count: a replica that was cut off before our first look is
+  // part of what is usual.
+  if (!found.any_down)
+    context.follower_lags = is_held_up(found) || found.lags || found.backlog.sum.probed > 0;
+  for (const auto id : found.present) {
+    const auto& away = memory.histories.at(id).away;
+    if (away && away->needs_proof) context.returned_at[id] = away->until;
+  }
+  memory.stuck.follow(context, readings, now);
+}
+
 /// Step 6.
 Followers without_waiting(const CatchUp& awaited, milliseconds limit) {
   Followers followers;
@@ -319,6 +330,8 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
   memory.histories = follow_returns(std::move(memory.histories), nodes, opinions, readings, now);
   auto found = read_raft_gauges(memory, nodes, opinions, readings, now);
   compare_with_usual(found, memory);
+  follow_stuck_writes(memory, found, readings, now);
+  const auto& stuck = memory.stuck.nodes();
   begin_doubts(memory, found, now);
   auto followers = judge_followers(memory, found, now);
   auto& catch_up = followers.catch_up;
@@ -326,16 +339,16 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
   const bool knows_starts = std::ranges::all_of(
       found.present, [&](NodeId id) { return memory.histories.at(id).started_at.has_value(); });
   if (knows_starts) learn_usual(memory, found, catch_up.is_awaited(), now);
-  Stalls stalls{count_stalling(memory, found, catch_up.state, opinions, readings), found.stuck};
+  Stalls stalls{count_stalling(memory, found, catch_up.state, opinions, readings), stuck};
 
   auto& wait = memory.wait;
-  describe_catch_up(followers, found, wait);
-  if (!found.stuck.empty()) catch_up.state = CatchUpState::behind;
-  followers.doubted.insert(found.stuck.begin(), found.stuck.end());
+  describe_catch_up(followers, found, wait, memory.stuck);
+  if (!stuck.empty()) catch_up.state = CatchUpState::behind;
+  followers.doubted.insert(stuck.begin(), stuck.end());
   if (catch_up.state == CatchUpState::behind) stalls.sentence = catch_up.sentence;
   wait.snapshots_most = std::max(wait.snapshots_most, catch_up.snapshots.value_or(0));
   wait.entries_most = std::max(wait.entries_most, catch_up.entries_behind.value_or(0));
-  for (const auto id : found.stuck) {
+  for (const auto id : stuck) {
     if (wait.stuck.insert(id).second) wait.stuck_at = now;
   }
   if (!catch_up.is_awaited()) {

@@ -9,6 +9,7 @@
 #include "exporter/observe/impact_basis.hpp"
 #include "exporter/observe/raft_backlog.hpp"
 #include "exporter/observe/returns.hpp"
+#include "exporter/observe/stuck_writes.hpp"
 
 namespace faultline::observe {
 
@@ -39,6 +40,7 @@ struct CatchUpMemory {
   bool counts_by_status = false;
   std::optional<BacklogCount> usual;
   CatchUpWait wait;
+  StuckWrites stuck;
   QuorumCounts quorums;
 };
 
@@ -56,7 +58,6 @@ struct CatchUpFindings {
   std::set<NodeId> alarmed = {};  ///< Leaders whose backlog needs no return to be doubted.
   /// Not empty: only the entries are too many, and they become usual by staying level so long.
   std::optional<milliseconds> level_for = {};
-  std::vector<NodeId> stuck = {};
 };
 
 struct CaughtUp {
@@ -71,6 +72,7 @@ struct CaughtUp {
                                        milliseconds limit, WallTime now);
 
 /// Adds the sentences: what is waited for, or what a yes rests on.
-void describe_catch_up(Followers& followers, const CatchUpFindings& found, const CatchUpWait& wait);
+void describe_catch_up(Followers& followers, const CatchUpFindings& found, const CatchUpWait& wait,
+                       const StuckWrites& stuck);
 
 }  // namespace faultline::observe

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <limits>
 #include <string>
 #include <vector>
 
@@ -43,8 +44,14 @@ std::string backlog_words(const CatchUp& catch_up, const CatchUpFindings& found,
 
 /// Empty: they can.
 std::string why_gauges_cannot_tell(const CatchUpFindings& found, bool names_unread) {
-  if (names_unread && !found.backlog.unread.empty())
-    return "the Raft metrics of " + few_node_names(found.backlog.unread) + " could not be read";
+  constexpr std::size_t kGaugesNamedMax = 3;
+  if (const auto& backlog = found.backlog; names_unread && !backlog.unread.empty()) {
+    std::vector<std::string> names{backlog.missing.begin(), backlog.missing.end()};
+    if (names.size() > kGaugesNamedMax) names = {counted(std::ssize(names), "metric")};
+    const auto* const verb = backlog.missing.size() == 1 ? " is absent)" : " are absent)";
+    return "the Raft metrics of " + few_node_names(backlog.unread) + " could not be read" +
+           (names.empty() ? "" : " (" + listed(names) + verb);
+  }
   return found.is_masked ? "the Raft metrics also count replicas that are down" : "";
 }
 
@@ -64,21 +71,42 @@ std::string waiting_sentence(const CatchUp& catch_up, const CatchUpFindings& fou
                       : why + ", so Faultline waits for a minute");
 }
 
-std::string advice_while_waiting(const CatchUp& catch_up, const CatchUpFindings& found) {
+std::string advice_while_waiting(const CatchUp& catch_up, const CatchUpFindings& found,
+                                 const StuckWrites& stuck) {
   const std::string way_out = ". If that never happens, see --catch-up.limit";
-  if (!found.stuck.empty()) return "Ask again when no writes are stuck" + way_out;
+  const auto or_level = [](const std::string& what, milliseconds time) {
+    return ", or " + what + " has stayed level for " +
+           counted(std::chrono::ceil<std::chrono::minutes>(time).count(), "minute") +
+           ", which only an exporter or --wait can see";
+  };
+  if (!stuck.nodes().empty()) {
+    const auto level = or_level("the count of tripped breakers", StuckWrites::kLevelFor);
+    return "Ask again when no writes are stuck" + (stuck.are_only_breakers() ? level : "") +
+           way_out;
+  }
   const auto& nodes = catch_up.nodes;
   auto advice = "Ask again when " +
                 (nodes.empty() ? "they have" : nodes_with_verb(nodes, "has", "have")) +
                 " caught up";
   if (catch_up.state != CatchUpState::behind) return advice;
   if (!found.level_for) return advice + way_out;
-  return advice + ", or the backlog has stayed level for " +
-         counted(std::chrono::ceil<std::chrono::minutes>(*found.level_for).count(), "minute") +
-         ", which only an exporter or --wait can see" + way_out;
+  return advice + or_level("the backlog", *found.level_for) + way_out;
 }
 
-std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
+std::string leftovers_sentence(const StuckWrites& stuck) {
+  std::vector<NodeId> nodes;
+  std::int64_t count = 0;
+  for (const auto& [id, tripped] : stuck.leftovers()) {
+    nodes.push_back(id);
+    count += std::min<std::int64_t>(tripped, std::numeric_limits<std::int32_t>::max());
+  }
+  return "This answer takes " + counted(count, "tripped circuit breaker") + " on " +
+         few_node_names(nodes) + (count == 1 ? " for a leftover" : " for leftovers") +
+         ", because the count has stayed level and nothing else shows stuck writes";
+}
+
+std::string what_a_yes_rests_on(const CatchUpFindings& found, const StuckWrites& stuck,
+                                bool is_awaited) {
   const auto& backlog = found.backlog;
   std::string text;
   const auto add = [&](const std::string& more) { text += (text.empty() ? "" : ". ") + more; };
@@ -90,6 +118,7 @@ std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
     add("That replicas have caught up rests on raftlog_behind and the snapshot queue, because "
         "this release has no raft_flows metrics");
   }
+  if (!stuck.leftovers().empty()) add(leftovers_sentence(stuck));
   if (is_awaited) return text;
   if (backlog.sum.snapshots > 0)
     add("This answer takes " + counted(backlog.sum.snapshots, "pending snapshot") +
@@ -106,8 +135,8 @@ std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
 
 }  // namespace
 
-void describe_catch_up(Followers& followers, const CatchUpFindings& found,
-                       const CatchUpWait& wait) {
+void describe_catch_up(Followers& followers, const CatchUpFindings& found, const CatchUpWait& wait,
+                       const StuckWrites& stuck) {
   auto& catch_up = followers.catch_up;
   const auto& backlog = found.backlog;
   if (catch_up.is_awaited() && !backlog.leaders.empty()) {
@@ -115,16 +144,17 @@ void describe_catch_up(Followers& followers, const CatchUpFindings& found,
       return backlog.receivers.contains(id) || backlog.queueing.contains(id);
     });
     catch_up.snapshots = std::max<std::int64_t>(backlog.sum.snapshots, receiving);
-    if (!found.any_down) catch_up.entries_behind = backlog.sum.entries;
+    if (!found.any_down && !backlog.missing.contains("raftlog.behind"))
+      catch_up.entries_behind = backlog.sum.entries;
   }
   if (catch_up.is_awaited()) catch_up.sentence = waiting_sentence(catch_up, found, wait);
-  followers.rests_on = what_a_yes_rests_on(found, catch_up.is_awaited());
-  if (!found.stuck.empty()) {
-    catch_up.sentence += (catch_up.sentence.empty() ? "" : "; ") + few_node_names(found.stuck) +
-                         (found.stuck.size() == 1 ? " reports" : " report") +
+  followers.rests_on = what_a_yes_rests_on(found, stuck, catch_up.is_awaited());
+  if (const auto& nodes = stuck.nodes(); !nodes.empty()) {
+    catch_up.sentence += (catch_up.sentence.empty() ? "" : "; ") + few_node_names(nodes) +
+                         (nodes.size() == 1 ? " reports" : " report") +
                          " stuck writes (slow Raft requests or tripped circuit breakers)";
   }
-  if (!catch_up.sentence.empty()) followers.wait_for = advice_while_waiting(catch_up, found);
+  if (!catch_up.sentence.empty()) followers.wait_for = advice_while_waiting(catch_up, found, stuck);
 }
 
 }  // namespace faultline::observe

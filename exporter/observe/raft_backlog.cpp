@@ -49,8 +49,10 @@ void add_leader(RaftBacklog& backlog, NodeId id, const sources::NodeVars& vars) 
   const FollowerGauges own{bounded(vars.entries_behind),
                            bounded(std::max(vars.followers_in_snapshot, vars.snapshots_queued)),
                            bounded(vars.followers_probed), bounded(vars.followers_paused)};
-  backlog.leaders.push_back(
-      {id, std::max<std::int64_t>(std::ssize(vars.stores), 1), bounded(vars.leaseholders), own});
+  if (vars.entries_behind || vars.followers_in_snapshot || vars.snapshots_queued) {
+    backlog.leaders.push_back(
+        {id, std::max<std::int64_t>(std::ssize(vars.stores), 1), bounded(vars.leaseholders), own});
+  }
   backlog.sum.entries += own.entries;
   backlog.sum.snapshots += own.snapshots;
   backlog.sum.probed += own.probed;
@@ -86,21 +88,25 @@ Intakes follow_intakes(const Intakes& before, const std::set<NodeId>& present,
   return intakes;
 }
 
-RaftBacklog measure_backlog(const std::set<NodeId>& present, const Intakes& intakes,
-                            const Readings& readings, WallTime now) {
+RaftBacklog measure_backlog(const std::vector<NodeView>& nodes, const std::set<NodeId>& present,
+                            const Intakes& intakes, const Readings& readings, WallTime now) {
   RaftBacklog backlog;
   std::int64_t moves = 0;
-  for (const auto id : present) {
+  for (const auto& node : nodes) {
+    const auto id = node.id;
+    if (!present.contains(id)) continue;
     const auto gauges = gauges_of(id, readings, now);
-    if (!gauges || !(gauges->values->entries_behind || gauges->values->followers_in_snapshot)) {
+    if (!gauges) {
       backlog.unread.push_back(id);
       continue;
     }
+    // The gauges that are there can show that somebody is behind, but not that nobody is.
     const auto& vars = *gauges->values;
+    const auto missing = missing_gauges(vars, sql::parse_build_tag(node.version));
+    if (!missing.empty()) backlog.unread.push_back(id);
+    backlog.missing.insert(missing.begin(), missing.end());
     backlog.counted_after = std::min(backlog.counted_after, gauges->counted_after);
     backlog.uses_status = backlog.uses_status || gauges->is_from_status;
-    if (vars.writes_stuck > 0 || vars.breakers_tripped > 0)
-      backlog.stuck[id] = gauges->counted_after;
     add_leader(backlog, id, vars);
     moves += add_follower(backlog, id, vars, intakes.at(id));
   }

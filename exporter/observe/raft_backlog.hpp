@@ -4,8 +4,10 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string_view>
 #include <vector>
 
+#include "common/cluster/snapshot.hpp"
 #include "exporter/observe/readings.hpp"
 
 namespace faultline::observe {
@@ -52,8 +54,8 @@ struct RaftBacklog {
   std::set<NodeId> receivers;   ///< Of a snapshot that is not known to be for a learner.
   std::set<NodeId> queueing;    ///< Snapshots wait there, and have no bytes yet to tell them by.
   std::set<NodeId> overloaded;
-  std::map<NodeId, WallTime> stuck;  ///< They counted stuck writes after that time.
-  std::vector<NodeId> unread;        ///< Nodes whose Raft gauges are not known.
+  std::vector<NodeId> unread;          ///< Nodes of which some or all Raft gauges are not known.
+  std::set<std::string_view> missing;  ///< The gauges that are absent beside others of a node.
   bool has_flow_states = true;  ///< False: a release that does not count followers by their state.
   bool uses_status = false;
   bool lacks_rates = false;   ///< Only the next reading can show how busy the nodes are.
@@ -61,8 +63,9 @@ struct RaftBacklog {
   WallTime counted_after = WallTime::max();  ///< Of the oldest gauges.
 };
 
-/// `intakes` are of the same readings. Pure.
-[[nodiscard]] RaftBacklog measure_backlog(const std::set<NodeId>& present, const Intakes& intakes,
+/// `intakes` are of the same readings, and `nodes` tell the releases. Pure.
+[[nodiscard]] RaftBacklog measure_backlog(const std::vector<NodeView>& nodes,
+                                          const std::set<NodeId>& present, const Intakes& intakes,
                                           const Readings& readings, WallTime now);
 
 }  // namespace faultline::observe

@@ -1,10 +1,15 @@
 #pragma once
 
+#include <chrono>
 #include <optional>
 
 #include "exporter/observe/readings.hpp"
 
 namespace faultline::observe {
+
+/// Where the gauges cannot tell, a doubt lasts for so long. That is enough for three snapshots of a
+/// full range at the default rate, and the next count.
+inline constexpr std::chrono::minutes kCatchUpWithoutEvidence{1};
 
 /// The gauges of a node's stores. `values` points into the readings.
 struct StoreGauges {

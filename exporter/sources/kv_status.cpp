@@ -13,6 +13,24 @@ constexpr std::string_view kStoreColumns =
     "SELECT node_id, store_id, capacity, available, used, range_count, lease_count";
 constexpr std::size_t kFirstGaugeColumn = 7;
 
+/// Returns the columns for the `kCatchUpGauges` of a node, or else of a store.
+std::string gauge_columns(bool of_node) {
+  std::string columns;
+  for (const auto& gauge : kCatchUpGauges) {
+    if (gauge.is_of_node == of_node) columns.append(", metrics->>'").append(gauge.name).append("'");
+  }
+  return columns;
+}
+
+/// Adds the `gauge_columns` of a store, or else of the node, which begin at `column`.
+void add_gauge_columns(NodeVars& vars, std::optional<StoreId> store, CellReader& cells,
+                       std::size_t column) {
+  for (const auto& gauge : kCatchUpGauges) {
+    if (gauge.is_of_node == store.has_value()) continue;
+    add_gauge(vars, gauge.name, store, cells.maybe_text(column++).value_or(""));
+  }
+}
+
 /// What cannot be read stays unknown.
 void add_store_gauges(std::vector<NodeStatus>& nodes, const sql::Rows& rows) {
   for (const auto& row : rows) {
@@ -21,10 +39,7 @@ void add_store_gauges(std::vector<NodeStatus>& nodes, const sql::Rows& rows) {
         std::ranges::find(nodes, NodeId{cells.integer(0, "node_id")}, &NodeStatus::node);
     const StoreId store{cells.integer(1, "store_id")};
     if (cells.error() || node == nodes.end() || row.size() <= kFirstGaugeColumn) continue;
-    auto column = kFirstGaugeColumn;
-    for (const auto name : kReplicationGauges) {
-      add_gauge(node->gauges, name, store, cells.maybe_text(column++).value_or(""));
-    }
+    add_gauge_columns(node->gauges, store, cells, kFirstGaugeColumn);
   }
 }
 
@@ -40,16 +55,12 @@ bool may_have_scanned(const Result<Rows>& answer) {
 }  // namespace
 
 const std::string StatusTables::kNodesStatement =
-    "SELECT node_id, updated_at, activity, now()::DECIMAL AS now_s"
+    "SELECT node_id, updated_at, activity, now()::DECIMAL AS now_s" + gauge_columns(true) +
     " FROM crdb_internal.kv_node_status";
 const std::string StatusTables::kStoresStatement =
     std::string{kStoreColumns} + " FROM crdb_internal.kv_store_status";
-const std::string StatusTables::kGaugesStatement = [] {
-  std::string statement{kStoreColumns};
-  for (const auto name : kReplicationGauges)
-    statement.append(", metrics->>'").append(name).append("'");
-  return statement + " FROM crdb_internal.kv_store_status";
-}();
+const std::string StatusTables::kGaugesStatement =
+    std::string{kStoreColumns} + gauge_columns(false) + " FROM crdb_internal.kv_store_status";
 
 Result<std::vector<NodeStatus>> parse_node_status(const sql::Rows& rows) {
   std::vector<NodeStatus> found;
@@ -64,6 +75,7 @@ Result<std::vector<NodeStatus>> parse_node_status(const sql::Rows& rows) {
     if (!updated_at || now - *updated_at > KvStatusSource::kStaleAfter) continue;
     status.updated_at = *updated_at;
     status.age = std::max(milliseconds{0}, now - *updated_at);
+    add_gauge_columns(status.gauges, std::nullopt, cells, 4);
     if (activity) {
       auto latencies = wire::read_peer_latencies(*activity);
       if (!latencies) {

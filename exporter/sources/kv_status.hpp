@@ -32,7 +32,7 @@ struct NodeStatus {
   WallTime updated_at;
   std::map<NodeId, double> latency_ms;  ///< Round trips to its peers.
   milliseconds age{0};                  ///< When it was read.
-  NodeVars gauges = {};  ///< `kReplicationGauges`; read only while some node is out of reach.
+  NodeVars gauges = {};  ///< Those of its stores are read only while some node is out of reach.
 };
 
 /// Every node's and store's own account, without those of nodes that have stopped writing:
@@ -51,7 +51,7 @@ struct KvStatusPart {
   return false;
 }
 
-/// `rows` as of the database's clock in their fifth column.
+/// `rows` as of the database's clock in their fourth column.
 [[nodiscard]] Result<std::vector<NodeStatus>> parse_node_status(const sql::Rows& rows);
 [[nodiscard]] Result<std::vector<StoreStatus>> parse_store_status(const sql::Rows& rows);
 

@@ -17,6 +17,9 @@ constexpr net::Pace kPagePace{16, milliseconds{500}, milliseconds{1700}, millise
 /// 1.2 MB in v25.4; each further store, virtual cluster or labelled application adds to that.
 constexpr std::size_t kPageLimit = 64U << 20U;
 
+/// A page that lacks a gauge of this release is filtered, whatever release the node runs.
+constexpr sql::ServerVersion kOldestRelease{22, 1};
+
 /// Whether a node reports something that the others' pages may show, too.
 bool reports_change(const NodeMetrics& before, const NodeMetrics& now) {
   if (!before.vars || !now.vars) return before.vars.has_value() != now.vars.has_value();
@@ -121,7 +124,7 @@ void NodePages::take(NodeMetrics page, const Result<net::HttpResponse>& answer,
   } else {
     page.error = vars.error().message;
   }
-  const bool lacks_gauges = !page.vars || !page.vars->entries_behind;
+  const bool lacks_gauges = !page.vars || !missing_gauges(*page.vars, kOldestRelease).empty();
   if (answer && answer->status == 200 && lacks_gauges) known.is_filtered = true;
   const bool changed = known.last && reports_change(*known.last, page);
   if (auto closed = closed_by(answer, page.http, known.owner.is_doubtful)) {

@@ -28,7 +28,7 @@ struct Wanted {
   bool of_all_tenants = false;
 };
 
-constexpr std::array<Wanted, 28> kWanted{{
+constexpr std::array<Wanted, 31> kWanted{{
     {"liveness_livenodes", &NodeVars::live_nodes},
     {"ranges", &NodeVars::ranges},
     {"ranges_unavailable", &NodeVars::ranges_unavailable},
@@ -49,7 +49,10 @@ constexpr std::array<Wanted, 28> kWanted{{
     {"admission_io_overload", &NodeVars::stores_overloaded},
     {"kvflowcontrol_send_queue_bytes", &NodeVars::bytes_held_back},
     {"requests_slow_raft", &NodeVars::writes_stuck},
+    {"requests_slow_lease", &NodeVars::leases_stuck},
     {"kv_replica_circuit_breaker_num_tripped_replicas", &NodeVars::breakers_tripped},
+    {"kv_replica_circuit_breaker_num_tripped_events", &NodeVars::breaker_trips},
+    {"distsender_rpc_err_replicaunavailableerrtype", &NodeVars::requests_refused, true},
     {"rpc_heartbeats_nominal", &NodeVars::connections_good},
     {"rpc_heartbeats_initializing", &NodeVars::connections_bad},
     {"rpc_connection_healthy", &NodeVars::connections_good},
@@ -66,6 +69,16 @@ const Wanted* find_wanted(std::string_view name) {
   return found == kWanted.end() ? nullptr : found;
 }
 
+const Wanted* find_wanted_in_sql(std::string_view name) {
+  const auto is_same = [](char in_sql, char on_page) {
+    return (in_sql == '.' || in_sql == '-' ? '_' : in_sql) == on_page;
+  };
+  const auto* found = std::find_if(kWanted.begin(), kWanted.end(), [&](const Wanted& item) {
+    return item.name.size() == name.size() && std::ranges::equal(name, item.name, is_same);
+  });
+  return found == kWanted.end() ? nullptr : found;
+}
+
 /// The first letters rule out nearly all of a page's 15,000 lines. Plain pointers, because the
 /// demo runs this without optimisation.
 bool may_be_wanted(const char* line, std::size_t size) {
@@ -74,6 +87,7 @@ bool may_be_wanted(const char* line, std::size_t size) {
   };
   switch (size == 0 ? '#' : *line) {
     case 'a': return begins("admission_raft_p", 16) || begins("admission_io_o", 14);
+    case 'd': return begins("distsender_rpc_err_replicau", 27);
     case 'k': return begins("kv_replica_c", 12) || begins("kvflowcontrol_send_queue_b", 26);
     case 'l': return begins("liveness_l", 10) || begins("leases_le", 9);
     case 'n': return begins("node_id", 7);
@@ -82,7 +96,7 @@ bool may_be_wanted(const char* line, std::size_t size) {
       return begins("ranges", 6) || begins("replicas", 8) || begins("rpc_c", 5) ||
              begins("rpc_h", 5) || begins("raftlog_b", 9) || begins("raft_flows_s", 12) ||
              begins("range_snapshots_r", 17) || begins("raft_commandsa", 14) ||
-             begins("requests_slow_r", 15);
+             begins("requests_slow_", 14);
     case 's':
       return begins("sql_query_s", 11) || begins("sql_fai", 7) ||
              begins("sql_service_latency_b", 21);
@@ -311,12 +325,28 @@ Result<NodeVars> VarsReader::finish() {
 
 void add_gauge(NodeVars& vars, std::string_view name, std::optional<StoreId> store,
                std::string_view value) {
-  std::string on_page{name};
-  std::ranges::replace_if(
-      on_page, [](char c) { return c == '.' || c == '-'; }, '_');
-  const auto* wanted = find_wanted(on_page);
+  const auto* wanted = find_wanted_in_sql(name);
   const auto count = count_of(value, wanted);
   if (wanted != nullptr && count) add_wanted(vars, *wanted, store, *count);
+}
+
+std::vector<std::string_view> missing_gauges(const NodeVars& vars,
+                                             const std::optional<sql::ServerVersion>& release) {
+  // The observer asks this for every node, several times a second.
+  static const auto kFields = [] {
+    std::array<decltype(Wanted::field), kCatchUpGauges.size()> fields{};
+    std::ranges::transform(kCatchUpGauges, fields.begin(), [](const CatchUpGauge& gauge) {
+      return find_wanted_in_sql(gauge.name)->field;
+    });
+    return fields;
+  }();
+  std::vector<std::string_view> missing;
+  for (std::size_t i = 0; i < kFields.size(); ++i) {
+    const auto& gauge = kCatchUpGauges.at(i);
+    if (!(vars.*kFields.at(i)) && (!release || *release >= gauge.since))
+      missing.push_back(gauge.name);
+  }
+  return missing;
 }
 
 Result<NodeVars> parse_vars(std::string_view page) {

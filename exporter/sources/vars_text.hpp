@@ -10,6 +10,7 @@
 
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
+#include "exporter/sources/dialect.hpp"
 #include "exporter/sources/statement_counts.hpp"
 
 namespace faultline::sources {
@@ -46,7 +47,11 @@ struct NodeVars {
   std::optional<std::int64_t> leader_leases;
   std::optional<std::int64_t> bytes_held_back;  ///< By flow control.
   std::optional<std::int64_t> writes_stuck;     ///< In Raft, for a minute.
+  std::optional<std::int64_t> leases_stuck;     ///< Requests that have waited 15 s for a lease.
   std::optional<std::int64_t> breakers_tripped;
+  std::optional<std::int64_t> breaker_trips;  ///< Since the node's start, as is the next.
+  /// Requests of this node that a replica anywhere has refused because it is unavailable.
+  std::optional<std::int64_t> requests_refused;
   /// Of this node as a follower. The last three count from its start.
   std::optional<std::int64_t> snapshots_arriving;
   std::optional<std::int64_t> snapshots_waiting;
@@ -56,24 +61,40 @@ struct NodeVars {
   std::optional<std::int64_t> recovery_bytes;
 };
 
-/// The gauges of a store that tell how well its ranges are replicated, as SQL names them.
-inline constexpr std::array<std::string_view, 16> kReplicationGauges{
-    "ranges.underreplicated",
-    "replicas.leaseholders",
-    "raftlog.behind",
-    "queue.raftsnapshot.pending",
-    "raft.flows.state_snapshot",
-    "raft.flows.state_probe",
-    "admission.raft.paused_replicas",
-    "range.snapshots.recv-in-progress",
-    "range.snapshots.recv-queue",
-    "range.snapshots.rcvd-bytes",
-    "range.snapshots.recovery.rcvd-bytes",
-    "raft.commandsapplied",
-    "admission.io.overload",
-    "kvflowcontrol.send_queue.bytes",
-    "requests.slow.raft",
-    "kv.replica_circuit_breaker.num_tripped_replicas"};
+/// A metric that the rule for catching up reads.
+struct CatchUpGauge {
+  std::string_view name;     ///< As in SQL.
+  sql::ServerVersion since;  ///< Every release from this one on has it. Some earlier ones do too.
+  bool is_of_node = false;   ///< It is in kv_node_status. The others are in kv_store_status.
+};
+
+inline constexpr auto kCatchUpGauges = std::to_array<CatchUpGauge>({
+    {"ranges.unavailable", {22, 1}},
+    {"ranges.underreplicated", {22, 1}},
+    {"replicas.leaseholders", {22, 1}},
+    {"raftlog.behind", {22, 1}},
+    {"queue.raftsnapshot.pending", {22, 1}},
+    {"raft.commandsapplied", {22, 1}},
+    {"requests.slow.raft", {22, 1}},
+    {"requests.slow.lease", {22, 1}},
+    {"kv.replica_circuit_breaker.num_tripped_replicas", {22, 1}},
+    {"kv.replica_circuit_breaker.num_tripped_events", {22, 1}},
+    {"admission.raft.paused_replicas", {23, 1}},
+    {"admission.io.overload", {23, 1}},
+    {"range.snapshots.recv-in-progress", {23, 1}},
+    {"range.snapshots.recv-queue", {23, 1}},
+    {"range.snapshots.rcvd-bytes", {23, 1}},
+    {"range.snapshots.recovery.rcvd-bytes", {23, 1}},
+    {"raft.flows.state_snapshot", {25, 1}},
+    {"raft.flows.state_probe", {25, 1}},
+    {"kvflowcontrol.send_queue.bytes", {24, 3}, true},
+    {"distsender.rpc.err.replicaunavailableerrtype", {25, 4}, true},
+});
+
+/// Returns the names of the `kCatchUpGauges` that `release` has and `vars` lacks. A release that is
+/// not known must have them all.
+[[nodiscard]] std::vector<std::string_view> missing_gauges(
+    const NodeVars& vars, const std::optional<sql::ServerVersion>& release);
 
 /// Adds what the gauge `name` (as on the page or in SQL) says of one store or of the
 /// node, if we need it; what is no count is left out.

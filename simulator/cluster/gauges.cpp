@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <deque>
+#include <iterator>
 #include <sstream>
 #include <string_view>
 
@@ -19,6 +20,10 @@ constexpr std::array kNewer = {
     Newer{{"range.snapshots.recv-in-progress", true, MetricKind::gauge}, Release::v23_1},
     Newer{{"range.snapshots.rcvd-bytes", true, MetricKind::counter}, Release::v23_1},
     Newer{{"range.snapshots.recovery.rcvd-bytes", true, MetricKind::counter}, Release::v23_1},
+    Newer{{"range.snapshots.recv-queue", true, MetricKind::gauge}, Release::v23_1},
+    Newer{{"admission.io.overload", true, MetricKind::gauge}, Release::v23_1},
+    Newer{{"admission.raft.paused_replicas", true, MetricKind::gauge}, Release::v23_1},
+    Newer{{"kvflowcontrol.send_queue.bytes", false, MetricKind::gauge}, Release::v24_3},
     Newer{{"raft.flows.state_probe", true, MetricKind::gauge}, Release::v25_2},
     Newer{{"raft.flows.state_snapshot", true, MetricKind::gauge}, Release::v25_2},
     Newer{{"leases.liveness", true, MetricKind::gauge}, Release::v23_1},
@@ -88,6 +93,19 @@ std::vector<MetricName> names_of(const Profile& profile) {
   return names;
 }
 
+bool is_of_raft(const MetricName& metric) {
+  static constexpr auto kNames = std::to_array<std::string_view>(
+      {"raftlog.behind", "queue.raftsnapshot.pending", "raft.commandsapplied",
+       "raft.flows.state_probe", "raft.flows.state_snapshot", "requests.slow.raft",
+       "requests.slow.lease", "kv.replica_circuit_breaker.num_tripped_replicas",
+       "kv.replica_circuit_breaker.num_tripped_events", "range.snapshots.recv-in-progress",
+       "range.snapshots.recv-queue", "range.snapshots.rcvd-bytes",
+       "range.snapshots.recovery.rcvd-bytes", "admission.io.overload",
+       "admission.raft.paused_replicas", "kvflowcontrol.send_queue.bytes",
+       "distsender.rpc.err.replicaunavailableerrtype"});
+  return std::ranges::find(kNames, std::string_view{metric.name}) != kNames.end();
+}
+
 }  // namespace
 
 double Gauges::value(const std::string& name, StoreNumber store) const {
@@ -105,16 +123,14 @@ double Gauges::sum(const std::string& name) const {
   return sum;
 }
 
-std::vector<const char*> raft_gauges(const Profile& profile) {
-  std::vector<const char*> names{"raftlog.behind", "queue.raftsnapshot.pending",
-                                 "raft.commandsapplied", "requests.slow.raft",
-                                 "kv.replica_circuit_breaker.num_tripped_replicas"};
-  for (const auto& [metric, first] : kNewer) {
-    const std::string_view name{metric.name};
-    const bool is_raft = name.starts_with("raft.") || name.starts_with("range.snapshots.");
-    if (is_raft && profile.since(first)) names.push_back(metric.name);
-  }
-  return names;
+const std::vector<MetricName>& raft_gauges(const Profile& profile) {
+  static const std::vector<std::vector<MetricName>> kAll = [] {
+    std::vector<std::vector<MetricName>> all;
+    for (const Profile& each : profiles())
+      std::ranges::copy_if(metric_names(each), std::back_inserter(all.emplace_back()), is_of_raft);
+    return all;
+  }();
+  return kAll[static_cast<std::size_t>(profile.release)];
 }
 
 const std::vector<MetricName>& metric_names(const Profile& profile) {

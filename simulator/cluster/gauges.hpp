@@ -21,8 +21,8 @@ struct MetricName {
 /// are always 0.
 [[nodiscard]] const std::vector<MetricName>& metric_names(const Profile& profile);
 
-/// Those of them that show followers which are behind.
-[[nodiscard]] std::vector<const char*> raft_gauges(const Profile& profile);
+/// Those of them that show followers which are behind, or writes that are stuck.
+[[nodiscard]] const std::vector<MetricName>& raft_gauges(const Profile& profile);
 
 /// The metrics of a node (store 0) and of each of its stores. As on a real node, store gauges are
 /// updated every 10 s, counters and liveness at once.

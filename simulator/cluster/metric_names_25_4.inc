@@ -635,7 +635,6 @@
  "storeliveness.support.withdraw.successes subsume.locks_written tscache.skl.rotations "
  "txn.commit_waits.before_commit_trigger txnwaitqueue.deadlocks_total"},
 {gauge, false, "",
- "admission.io.overload admission.raft.paused_replicas "
  "admission.scheduler_latency_listener.p99_nanos backup.last-failed-time.kms-inaccessible "
  "build.timestamp changefeed.buffer_entries.allocated_mem changefeed.progress_skew.span "
  "changefeed.progress_skew.table changefeed.usage.table_bytes cloud.open_readers "
@@ -656,6 +655,7 @@
  "sys.runnable.goroutines.per.cpu tenant.cost_client.blocked_requests "
  "tenant.sql_usage.provisioned_vcpus txn.condensed_intent_spans_gauge"},
 {gauge, true, "",
+ "admission.io.overload admission.raft.paused_replicas "
  "abortspanbytes capacity gcbytesage intentage intentbytes intentcount keybytes keycount "
  "kv.closed_timestamp.max_behind_nanos kv.rangefeed.closed_timestamp.slow_ranges "
  "kv.replica_circuit_breaker.num_tripped_replicas kv.tenant_rate_limit.current_blocked "

@@ -166,16 +166,18 @@ void Node::count_statement(bool succeeded, Time took) {
 }
 
 void Node::count_store(const OwnStore& own, const StoreCount& found) {
-  std::int64_t slow_leases = 0, tripped = 0;
+  std::int64_t slow_leases = 0, tripped = 0, trips = 0;
   FollowerCount followers;
   for (const auto& [range, replica] : replicas_) {
     if (store_of(range) != own.id) continue;
     replica->count_followers(followers);
     tripped += replica->tripped() ? 1 : 0;
+    trips += replica->take_trips();
     const bool slow =
         replica->waiting() && now_ - replica->waiting_since() > timing_.slow_request();
     slow_leases += slow ? 1 : 0;
   }
+  gauges_.add("kv.replica_circuit_breaker.num_tripped_events", own.id, static_cast<double>(trips));
   const char* asleep = profile().since(Release::v25_4) ? "replicas.asleep" : "replicas.quiescent";
   const std::pair<const char*, std::int64_t> values[] = {
       {"ranges", found.ranges},
@@ -230,9 +232,14 @@ void Node::write_status() {
                              "capacity.used"}) {
       metrics[name] = gauges_.value(name, own.id);
     }
-    for (const char* name : raft_gauges(profile()))
-      metrics[name] = metric_value(*this, name, own.id);
+    for (const MetricName& each : raft_gauges(profile())) {
+      if (each.per_store) metrics[each.name] = metric_value(*this, each.name, own.id);
+    }
     stores.push_back({{"store", own.id}, {"attributes", own.attributes}, {"metrics", metrics}});
+  }
+  nlohmann::json of_node = nlohmann::json::object();
+  for (const MetricName& each : raft_gauges(profile())) {
+    if (!each.per_store) of_node[each.name] = metric_value(*this, each.name, 0);
   }
   nlohmann::json activity = nlohmann::json::object();
   for (const auto& [peer, link] : rpc_links()) {
@@ -246,6 +253,7 @@ void Node::write_status() {
                               {"build_tag", profile().tag_text()},
                               {"go_version", profile().go_version},
                               {"activity", activity},
+                              {"metrics", of_node},
                               {"stores", stores}};
   KvRequest request;
   request.range = kStatusRange;

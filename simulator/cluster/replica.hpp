@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "simulator/cluster/message.hpp"
@@ -88,6 +89,8 @@ class Replica {
   [[nodiscard]] bool waiting() const { return !parked_.empty() || wants_lease_; }
   [[nodiscard]] Time waiting_since() const { return waiting_since_; }
   [[nodiscard]] bool tripped() const { return tripped_at_ != 0; }
+  /// Returns how often the breaker has tripped since the last call.
+  std::int64_t take_trips() { return std::exchange(trips_, 0); }
 
  private:
   enum class Role : std::uint8_t { follower, candidate, establishing, leader };
@@ -158,6 +161,7 @@ class Replica {
   bool lapsed_ = false;  ///< A majority must accept a new change before the next read.
   Time proposed_at_ = 0;
   Time tripped_at_ = 0;  ///< 0: the breaker has not tripped.
+  std::int64_t trips_ = 0;
   Time spread_at_ = 0;
   RangeLoad load_;
   std::uint64_t carried_index_ = 0;

@@ -59,6 +59,7 @@ void Replica::step_breaker() {
   const bool waits = !parked_.empty() && now - waiting_since_ > threshold;
   if (!stuck && !waits) return;
   tripped_at_ = now;
+  ++trips_;
   wants_lease_ = true;
   std::vector<Parked> waiting;
   waiting.swap(parked_);

@@ -44,7 +44,7 @@ std::vector<Row> node_status(const std::string& key, const std::string& value) {
              text(""),
              micros(status.value("started_at", std::int64_t{0})),
              micros(status.value("updated_at", std::int64_t{0})),
-             text("{}"),
+             status.value("metrics", json::object()).dump(),
              args.dump(),
              text("[]"),
              status.value("activity", json::object()).dump()};

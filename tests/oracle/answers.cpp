@@ -136,8 +136,11 @@ std::optional<sql::Rows> status_rows(const std::string& statement, const model::
                                      const World& world) {
   using sources::StatusTables;
   if (statement == StatusTables::kStoresStatement) return store_rows(world, status);
-  if (statement == StatusTables::kGaugesStatement)
-    return store_rows(world, status, sources::kReplicationGauges);
+  std::vector<std::string_view> of_node;
+  std::vector<std::string_view> of_store;
+  for (const auto& gauge : sources::kCatchUpGauges)
+    (gauge.is_of_node ? of_node : of_store).push_back(gauge.name);
+  if (statement == StatusTables::kGaugesStatement) return store_rows(world, status, of_store);
   if (statement != StatusTables::kNodesStatement) return std::nullopt;
   sql::Rows rows;
   for (const auto& [key, json] : status.rows) {
@@ -145,6 +148,8 @@ std::optional<sql::Rows> status_rows(const std::string& statement, const model::
     const auto fraction = decimal_seconds(at % model::kSecond).substr(1, 7);
     rows.push_back({key.substr(key.find('/') + 1), timestamp_text(at) + fraction, std::nullopt,
                     decimal_seconds(world.now())});
+    for (const auto name : of_node)
+      rows.back().push_back(number_before(json, name, json.find("\"stores\":")));
   }
   return rows;
 }
@@ -247,8 +252,13 @@ sources::NodeVars gauges_of(const World& world, const model::Node& node) {
                              "replicas.leaseholders"}) {
       add(name, store);
     }
-    for (const char* name : model::raft_gauges(node.profile())) add(name, store);
+    for (const auto& each : model::raft_gauges(node.profile())) {
+      if (each.per_store) add(each.name, store);
+    }
     if (node.profile().leader_leases()) add("leases.leader", store);
+  }
+  for (const auto& each : model::raft_gauges(node.profile())) {
+    if (!each.per_store) add(each.name, 0);
   }
   add("liveness.livenodes", 0);
   const bool is_new = node.profile().rpc_connection_gauges();

@@ -51,6 +51,14 @@ def test_the_page_has_the_size_and_the_shape_of_a_real_one(port):
     assert checked.returncode in (0, 3), checked.stderr[:500]  # 3: advice on names.
 
 
+def test_what_the_rule_for_catching_up_reads_is_not_made_up_and_is_where_a_server_has_it(port):
+    page = get(port)[1].decode()
+    for name in ("kvflowcontrol_send_queue_bytes", "distsender_rpc_err_replicaunavailableerrtype"):
+        assert f'\n{name}{{node_id="1"}} 0\n' in page
+    for name in ("admission_io_overload", "admission_raft_paused_replicas"):
+        assert re.search(rf'^{name}\{{.*store="1".*\}} 0$', page, re.M)
+
+
 def test_gzip_is_one_member_of_about_a_tenth(port):
     response, sent = get(port, **{"Accept-Encoding": "gzip"})
     assert response.getheader("Content-Encoding") == "gzip"

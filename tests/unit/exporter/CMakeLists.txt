@@ -9,7 +9,7 @@ faultline_test(unit_exporter_stream LABEL unit
 faultline_library(faultline_toy_cluster SOURCES toy_cluster.cpp LINKS faultline_exporter_observe)
 
 faultline_test(unit_exporter LABEL unit ONE_THREAD
-  COMPUTES "CatchingUp.*:*/CatchUpAfter.*:OldDescriptors.*:TwoLeave.*:Assemble.*:Impact.*:Doubt.*:OneAddress.*"
+  COMPUTES "CatchingUp.*:TrippedBreaker.*:*/CatchUpAfter.*:OldDescriptors.*:TwoLeave.*:Assemble.*:Impact.*:Doubt.*:OneAddress.*"
   SOURCES
     access_test.cpp assemble_test.cpp cells_test.cpp client_load_test.cpp cluster_log_test.cpp connectivity_test.cpp diff_test.cpp
     connection_url_test.cpp replica_counts_test.cpp

@@ -105,6 +105,16 @@ TEST_F(KvStatus, AStatementThatReachedNoNodeIsSentAgainAtOnce) {
   EXPECT_TRUE(source.read(soon()));
 }
 
+TEST_F(KvStatus, TheSendQueueComesWithTheStatusOfTheNodeAndNullIsNotZero) {
+  EXPECT_THAT(StatusTables::kNodesStatement,
+              HasSubstr("now_s, metrics->>'kvflowcontrol.send_queue.bytes'"));
+  const auto nodes = parse_node_status({{"1", "2026-11-23 08:43:15.1", "{}", kNow, "2e+07"},
+                                        {"2", "2026-11-23 08:43:15.1", "{}", kNow, std::nullopt}});
+  ASSERT_TRUE(nodes);
+  EXPECT_EQ(nodes->at(0).gauges.bytes_held_back, 20'000'000);
+  EXPECT_EQ(nodes->at(1).gauges.bytes_held_back, std::nullopt);
+}
+
 TEST_F(KvStatus, SettingsAreReadEachTimeAndUnknownWhereRefusedOrMissing) {
   tables = {{StatusTables::kNodesStatement, {}}, {StatusTables::kStoresStatement, {}}};
   KvStatusSource source{session, status, roster, clock};

@@ -201,7 +201,9 @@ sources::NodeVars ToyCluster::vars_of(const Node& node) const {
   vars.ranges_underreplicated = node.underreplicated;
   vars.replicas = static_cast<std::int64_t>(voters_.size());
   vars.leaseholders = node.leases;
-  vars.entries_behind = vars.followers_in_snapshot = 0;
+  vars.entries_behind = vars.followers_in_snapshot = vars.snapshots_queued = 0;
+  vars.commands_applied = vars.writes_stuck = vars.leases_stuck = 0;
+  vars.breakers_tripped = vars.breaker_trips = 0;
   for (int each = 1; each <= stores_; ++each) {
     const StoreId store{node.id.value + 10 * each};
     if (!lost_stores_.contains(store)) vars.stores.push_back(store);

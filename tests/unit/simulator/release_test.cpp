@@ -206,6 +206,7 @@ TEST_F(Breaker, TripsAfterAMinuteThenAnswersAtOnceAndHeals) {
   EXPECT_NE(first->actual.find("lost quorum (down: (n"), std::string::npos) << first->actual;
   cluster.run(10);
   EXPECT_GT(value(cluster, 1, "kv.replica_circuit_breaker.num_tripped_replicas"), 0);
+  EXPECT_GT(value(cluster, 1, "kv.replica_circuit_breaker.num_tripped_events"), 0);
   const Time begin = cluster.now();
   ASSERT_TRUE(ask_failing_fast(cluster, KvOp::read, 5));
   EXPECT_LT(cluster.now() - begin, kSecond);
