@@ -96,6 +96,9 @@ void add_cluster_flags(config::Options& options, ClusterConfig& to) {
               "Directory with ca.crt and the client's certificate (client.USER.crt or tls.crt); "
               "turns TLS on",
               certs_complaint);
+  options.add("cockroach.http-cert-name", to.login.http_cert_name,
+              "Name in the certificate of the nodes' HTTP ports, if that is not their host: root "
+              "with the CockroachDB operator. The CA must still have signed it");
   options.add_list("cockroach.setting", to.session_settings,
                    "Session setting for every connection, as name=value",
                    sql::check_session_setting);
@@ -119,7 +122,7 @@ const std::vector<ClusterFlag>& cluster_flags() {
       {"cockroach.setting"}, {"cockroach.certs-dir", true},
       {"chaosd.address"},    {"chaosd.token-file", true},
       {"collector.probe"},   {"url"},
-      {"catch-up.limit"}};
+      {"catch-up.limit"},    {"cockroach.http-cert-name"}};
   return kFlags;
 }
 

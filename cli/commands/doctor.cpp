@@ -86,7 +86,7 @@ int examine(Session& session, const DirectFlags& flags) {
   if (state) {
     add(check_ranges(session, asked, *state));
     const auto seen = look_from_here(
-        *state, session.book(), asked != nullptr ? asked->login().http_trust() : std::string{});
+        *state, session.book(), asked != nullptr ? asked->login().http_trust() : net::TlsFiles{});
     add(check_reach(*state, seen));
     add({check_licence(*state, seen.licence_seconds)});
   }

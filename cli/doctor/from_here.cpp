@@ -66,7 +66,7 @@ std::optional<std::int64_t> licence_in(std::string_view page) {
 }
 
 FromHere look_from_here(const ClusterSnapshot& state, net::AddressBook& book,
-                        const std::string& certs_dir) {
+                        const net::TlsFiles& tls) {
   FromHere seen;
   net::HttpClient client{book};
   std::vector<std::int64_t> ids;
@@ -80,7 +80,7 @@ FromHere look_from_here(const ClusterSnapshot& state, net::AddressBook& book,
   }
   const auto answers = client.call_all(greetings, std::chrono::steady_clock::now() + kReachMost);
   const SystemClock clock;
-  sources::NodeHttp nodes{book, certs_dir, clock};
+  sources::NodeHttp nodes{book, tls, clock};
   const auto deadline = std::chrono::steady_clock::now() + kPageMost;
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (!answers[i]) seen.unreachable[ids[i]] = answers[i].error().message;
@@ -88,6 +88,7 @@ FromHere look_from_here(const ClusterSnapshot& state, net::AddressBook& book,
     const auto request = nodes.request(greetings[i].endpoint, "/_status/vars", kPageLimit);
     if (!request) continue;
     const auto page = client.call(*request, deadline);
+    if (!page) seen.page_error = page.error().message;
     if (page && page->status == 200) seen.licence_seconds = licence_in(page->body);
   }
   return seen;
@@ -103,6 +104,19 @@ std::vector<Check> check_reach(const ClusterSnapshot& state, const FromHere& see
                       node_name(NodeId{found->first}) + " cannot be reached from this machine (" +
                           found->second + ")",
                       "use an address that this machine can reach, if you need its console"});
+  }
+  // The nodes have their certificates from one source, so one line is enough.
+  std::vector<std::string> errors{seen.page_error};
+  for (const auto& node : state.nodes) errors.push_back(node.process.reason);
+  for (const auto& error : errors) {
+    const auto at = error.find("certificate problem");
+    if (at == std::string::npos) continue;
+    const auto advice = error.find("; ", at);
+    checks.push_back(
+        {Finding::warning,
+         "an HTTP port is not trusted, so readiness is unknown: " + error.substr(at, advice - at),
+         advice == std::string::npos ? "" : error.substr(advice + 2)});
+    break;
   }
   return checks;
 }

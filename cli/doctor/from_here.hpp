@@ -16,12 +16,13 @@ struct FromHere {
   std::map<std::int64_t, std::string> unreachable;  ///< Node ids, each with the reason.
   /// As a node reports it: 0: there is no licence; negative: it has expired. Empty: unknown.
   std::optional<std::int64_t> licence_seconds;
+  std::string page_error = {};  ///< Why the last page that was asked for did not arrive.
 };
 
-/// Asks the HTTP address of every node, within a few seconds. `certs_dir` as of
-/// --cockroach.certs-dir: without it, a secure cluster does not say anything about its licence.
+/// Asks the HTTP address of every node, within a few seconds. `tls` is a `Login::http_trust`:
+/// without it, a secure cluster does not say anything about its licence.
 [[nodiscard]] FromHere look_from_here(const ClusterSnapshot& state, net::AddressBook& book,
-                                      const std::string& certs_dir);
+                                      const net::TlsFiles& tls);
 
 /// `FromHere::licence_seconds` out of a node's /_status/vars. Pure.
 [[nodiscard]] std::optional<std::int64_t> licence_in(std::string_view page);

@@ -23,6 +23,28 @@ bool expect_host(SSL* session, const std::string& host) {
          ::SSL_set_tlsext_host_name(session, host.c_str()) == 1;
 }
 
+/// The chain and the dates are verified as ever.
+bool expect_name(SSL* session, const std::string& name) {
+  ::SSL_set_hostflags(session, X509_CHECK_FLAG_NO_WILDCARDS | X509_CHECK_FLAG_ALWAYS_CHECK_SUBJECT);
+  return ::SSL_set_purpose(session, X509_PURPOSE_ANY) == 1 &&
+         ::SSL_set1_host(session, name.c_str()) == 1;
+}
+
+/// Says what the peer's certificate lacks, and what to do.
+std::string certificate_advice(long verdict, const TlsFiles& files, const std::string& endpoint) {
+  const auto way_out = files.peer_name_advice.empty() ? "" : "; " + files.peer_name_advice;
+  const auto to = parse_endpoint(endpoint);
+  switch (verdict) {
+    case X509_V_ERR_INVALID_PURPOSE: return "its certificate is not a server's" + way_out;
+    case X509_V_ERR_CERT_HAS_EXPIRED: return "renew it, or check the clocks";
+    case X509_V_ERR_HOSTNAME_MISMATCH:
+    case X509_V_ERR_IP_ADDRESS_MISMATCH:
+      if (!files.peer_name.empty()) return "its certificate must be for " + files.peer_name;
+      return "its certificate must be for " + (to ? to->host : endpoint) + way_out;
+    default: return "the certificate of its CA must be in " + files.authority;
+  }
+}
+
 }  // namespace
 
 TlsSession::TlsSession(std::shared_ptr<const TlsTrust> trust, std::string endpoint)
@@ -41,7 +63,9 @@ Result<std::unique_ptr<TlsSession>> TlsSession::create(std::shared_ptr<const Tls
                                                        std::string endpoint,
                                                        const std::string& host) {
   std::unique_ptr<TlsSession> made{new TlsSession{std::move(trust), std::move(endpoint)}};
-  if (expect_host(made->session_, host)) return made;
+  const auto& name = made->trust_->files().peer_name;
+  if (name.empty() ? expect_host(made->session_, host) : expect_name(made->session_, name))
+    return made;
   return Error{ErrorCode::invalid, host + " cannot be the host of a certificate"};
 }
 
@@ -99,13 +123,9 @@ Error TlsSession::failure() const {
   const auto reason = take_tls_error("the connection ended within TLS");
   const long verdict = ::SSL_get_verify_result(session_);
   if (verdict != X509_V_OK) {
-    const bool other_name =
-        verdict == X509_V_ERR_HOSTNAME_MISMATCH || verdict == X509_V_ERR_IP_ADDRESS_MISMATCH;
-    const auto to = parse_endpoint(endpoint_);
-    return {ErrorCode::upstream,
-            "certificate problem: " + endpoint_ + ": " + ::X509_verify_cert_error_string(verdict) +
-                (other_name && to ? "; its certificate must be for " + to->host
-                                  : "; the certificate of its CA must be in " + trust_->file())};
+    return {ErrorCode::upstream, "certificate problem: " + endpoint_ + ": " +
+                                     ::X509_verify_cert_error_string(verdict) + "; " +
+                                     certificate_advice(verdict, trust_->files(), endpoint_)};
   }
   // With TLS 1.3 a peer rejects our certificate only after our side of the handshake is complete.
   const auto says = [&](std::string_view word) { return reason.find(word) != std::string::npos; };

@@ -16,6 +16,10 @@ struct TlsFiles {
   std::string authority;         ///< The CA certificates to trust.
   std::string certificate = {};  ///< The client's own, with its chain; empty: none.
   std::string key = {};          ///< Of that certificate.
+  /// The name that every peer's certificate must have in place of its host. That certificate may
+  /// then be a client's. Empty: it must be a server's, for the host.
+  std::string peer_name = {};
+  std::string peer_name_advice = {};  ///< How the user sets that name; empty: there is no way.
 };
 
 /// The CAs that a TLS client trusts, and its own certificate if it has one. Files that are renewed
@@ -31,6 +35,7 @@ class TlsTrust {
   [[nodiscard]] static Result<std::shared_ptr<const TlsTrust>> from_files(const TlsFiles& files);
 
   [[nodiscard]] const std::string& file() const { return files_.authority; }
+  [[nodiscard]] const TlsFiles& files() const { return files_; }
   [[nodiscard]] bool has_certificate() const { return !files_.certificate.empty(); }
   /// For new connections. OpenSSL allows several threads to share it.
   [[nodiscard]] std::shared_ptr<ssl_ctx_st> context() const { return *context_.current(); }

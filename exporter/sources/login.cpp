@@ -150,15 +150,20 @@ std::string Login::sslmode() const {
   return certs_dir.empty() ? "disable" : "verify-full";
 }
 
-std::string Login::http_trust() const {
-  if (sslmode() == "disable") return "";
+net::TlsFiles Login::http_trust() const {
+  if (sslmode() == "disable") return {};
   const auto ca = tls_parameter(*this, "sslrootcert");
-  return ca.empty() ? certs_dir : ca;
+  return {.authority = ca.empty() ? certs_dir : ca,
+          .peer_name = http_cert_name,
+          .peer_name_advice =
+              "if it is root's client certificate, as with the CockroachDB operator, set "
+              "--cockroach.http-cert-name=root (in Helm, cockroachdb.httpCertName=root)"};
 }
 
 bool Login::operator==(const Login& other) const {
   const auto parts = [](const Login& login) {
-    return std::tie(login.user, login.certs_dir, login.tls, login.key_password, login.options);
+    return std::tie(login.user, login.certs_dir, login.tls, login.key_password, login.options,
+                    login.http_cert_name);
   };
   return parts(*this) == parts(other) && password.current() == other.password.current();
 }

@@ -8,6 +8,7 @@
 #include "common/base/renewed.hpp"
 #include "common/base/result.hpp"
 #include "common/base/secret.hpp"
+#include "common/net/tls_trust.hpp"
 
 namespace faultline::sql {
 
@@ -23,10 +24,13 @@ struct Login {
   Parameters tls = {};       ///< Of a connection URL. They take precedence over `certs_dir`.
   Secret key_password = {};  ///< Of the client's key; empty: none.
   std::string options = {};  ///< Startup options of a connection URL, such as "-c cluster=system".
+  std::string http_cert_name =
+      {};  ///< Of the certificate on the nodes' HTTP ports; empty: the host.
 
   [[nodiscard]] std::string sslmode() const;
-  /// The certs directory or CA file that the nodes' HTTPS pages are checked with; empty: none.
-  [[nodiscard]] std::string http_trust() const;
+  /// Returns what the nodes' HTTPS pages are checked with. Its `authority` is a certs directory or
+  /// the file of a CA; empty: none.
+  [[nodiscard]] net::TlsFiles http_trust() const;
   [[nodiscard]] bool operator==(const Login& other) const;
 };
 

@@ -38,11 +38,11 @@ Result<std::shared_ptr<const net::TlsTrust>> NodeHttp::trust() {
   if (clock_.steady() < read_due_) return trust_;
   read_due_ = clock_.steady() + kReadCaEvery;
   std::error_code ignored;
-  auto file = ca_;
-  if (std::filesystem::is_directory(ca_, ignored)) {
-    file += std::filesystem::exists(ca_ + "/ca-ui.crt", ignored) ? "/ca-ui.crt" : "/ca.crt";
+  auto files = tls_;
+  if (auto& ca = files.authority; std::filesystem::is_directory(ca, ignored)) {
+    ca += std::filesystem::exists(ca + "/ca-ui.crt", ignored) ? "/ca-ui.crt" : "/ca.crt";
   }
-  trust_ = net::TlsTrust::from_file(file);
+  trust_ = net::TlsTrust::from_files(files);
   return trust_;
 }
 

@@ -15,11 +15,11 @@ namespace faultline::sources {
 /// new CA needs no restart. /health and /_status/vars need no login. Any thread.
 class NodeHttp {
  public:
-  /// Both outlive this. `ca`: a certs directory or the file of a CA; empty: no TLS.
+  /// Both outlive this. `tls` is a `Login::http_trust`; without an authority there is no TLS.
   /// While `virtualised` is true, which outlives this too, the system virtual cluster is asked.
-  NodeHttp(net::AddressBook& book, std::string ca, const Clock& clock,
+  NodeHttp(net::AddressBook& book, net::TlsFiles tls, const Clock& clock,
            const std::atomic<bool>* virtualised = nullptr)
-      : book_(book), ca_(std::move(ca)), clock_(clock), virtualised_(virtualised) {}
+      : book_(book), tls_(std::move(tls)), clock_(clock), virtualised_(virtualised) {}
 
   /// GET `target`, on a connection that stays open. Fails with `invalid` without a usable CA.
   [[nodiscard]] Result<net::HttpRequest> request(const std::string& address,
@@ -27,7 +27,7 @@ class NodeHttp {
                                                  std::size_t response_limit);
   [[nodiscard]] net::AddressBook& book() const { return book_; }
 
-  [[nodiscard]] bool is_secure() const { return !ca_.empty(); }
+  [[nodiscard]] bool is_secure() const { return !tls_.authority.empty(); }
   /// Whether this address is asked over TLS.
   [[nodiscard]] bool over_tls(const std::string& address) const;
 
@@ -43,7 +43,7 @@ class NodeHttp {
   [[nodiscard]] Result<std::shared_ptr<const net::TlsTrust>> trust();
 
   net::AddressBook& book_;
-  const std::string ca_;
+  const net::TlsFiles tls_;
   const Clock& clock_;
   const std::atomic<bool>* const virtualised_;
   mutable std::mutex mutex_;  // Guards the rest.

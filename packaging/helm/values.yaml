@@ -20,6 +20,9 @@ cockroachdb:
   caSecret: ""
   caConfigMap: ""
   caKey: ca.crt
+  # Name in the certificate of the nodes' HTTP ports, if that is not their host. The CockroachDB
+  # operator's chart serves root's client certificate there, so it needs root.
+  httpCertName: ""
   # Labels of the nodes' pods, for `gate` and `serviceMonitor.nodes`. Default: app.kubernetes.io/name: cockroachdb.
   podLabels: {}
 
@@ -104,6 +107,8 @@ serviceMonitor:
   interval: 15s
   # Also scrape the nodes' own metrics. Turn it off if your Prometheus has them, with the label `cluster`.
   nodes: true
+  # Scrapes the nodes without verifying their certificate. Prometheus cannot verify root's.
+  nodesInsecureSkipVerify: false
   # Labels by which your Prometheus selects it, such as release: prometheus.
   labels: {}
 prometheusRule:

@@ -52,10 +52,16 @@ groups:
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachDiskSlow.md'
 
       # 0: there is no such certificate. Those that clients present are left out: they may be made to last for hours.
+      # With the CockroachDB operator, the HTTP port's certificate (ui) lasts 28 days and is renewed 2 days before
+      # its end. So these two alerts leave it alone until its last day, unless it was seen with over 30 days left.
       - alert: CockroachCertificateExpires
         expr: >-
           label_replace({__name__=~"security_certificate_expiration_.+",__name__!="security_certificate_expiration_client"} > 0,
           "certificate", "$1", "__name__", "security_certificate_expiration_(.+)") - time() < 3 * 86400
+          unless (
+            label_replace(security_certificate_expiration_ui - time() > 86400, "certificate", "ui", "", "")
+            unless ignoring (certificate) max_over_time((security_certificate_expiration_ui - time())[30d:6h]) > 30 * 86400
+          )
         for: 5m
         keep_firing_for: 5m
         labels:
@@ -69,6 +75,10 @@ groups:
         expr: >-
           label_replace({__name__=~"security_certificate_expiration_.+",__name__!="security_certificate_expiration_client"} > 0,
           "certificate", "$1", "__name__", "security_certificate_expiration_(.+)") - time() < 21 * 86400
+          unless (
+            label_replace(security_certificate_expiration_ui - time() > 86400, "certificate", "ui", "", "")
+            unless ignoring (certificate) max_over_time((security_certificate_expiration_ui - time())[30d:6h]) > 30 * 86400
+          )
         for: 1h
         keep_firing_for: 1h
         labels:

@@ -1,5 +1,7 @@
 #include "simulator/http/server.hpp"
 
+#include <filesystem>
+
 #include <boost/asio/ssl.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
@@ -78,12 +80,16 @@ Status Server::use_certificates(const std::string& certs_dir) {
   if (certs_dir.empty()) return kDone;
   error_code failed;
   tls_.emplace(asio::ssl::context::tls_server);
-  tls_->use_certificate_chain_file(certs_dir + "/node.crt", failed);
+  // A node serves ui.crt if it has one, whatever that is for.
+  std::error_code ignored;
+  const std::string name = std::filesystem::exists(certs_dir + "/ui.crt", ignored) ? "ui" : "node";
+  tls_->use_certificate_chain_file(certs_dir + "/" + name + ".crt", failed);
   if (!failed) {
-    tls_->use_private_key_file(certs_dir + "/node.key", asio::ssl::context::pem, failed);
+    tls_->use_private_key_file(certs_dir + "/" + name + ".key", asio::ssl::context::pem, failed);
   }
   if (!failed) return kDone;
-  return Error{ErrorCode::invalid, "cannot use node.crt and node.key: " + failed.message(),
+  return Error{ErrorCode::invalid,
+               "cannot use " + name + ".crt and " + name + ".key: " + failed.message(),
                "--certs-dir"};
 }
 

@@ -1,5 +1,6 @@
 """A cluster with certificates: its pages over HTTPS, without them over SQL, and what the exporter asks for when it may not look."""
 
+import contextlib
 import re
 import shutil
 import signal
@@ -63,6 +64,27 @@ def test_where_the_certificate_of_the_pages_is_not_believed_the_gauges_come_over
     secure.signal_all(signal.SIGSTOP)
     picture.state_when(daemon, lambda s: all(n["process"]["state"] == "unresponsive" for n in s["nodes"]), 15,
                        "the kernel of a paused node accepts, and that is no life")
+
+
+def test_roots_client_certificate_on_the_http_port_needs_its_name_and_still_the_ca(tmp_path):
+    """The CockroachDB operator's chart serves that certificate."""
+    def refused(daemon, *words):
+        picture.state_when(daemon, lambda s: s["nodes"] and all(word in n["process"]["reason"] for n in s["nodes"] for word in words),
+                           60, f"the reason has {words}")
+
+    with contextlib.closing(secure_cluster.SecureCluster(tmp_path, nodes=1, profile="25.4")) as secure:
+        secure.certificates.sign("ui", common_name="root", usage="clientAuth")
+        secure.start()
+        named = "--cockroach.http-cert-name=root"
+        refused(secure.exporter(), "its certificate is not a server's", named)
+        refused(secure.exporter("root", "--cockroach.http-cert-name=node"), "must be for node")
+        picture.state_when(secure.exporter("root", named), lambda s: s["nodes"] and all(
+            n["process"]["ready"] and n["connectivity"]["source"] == "/_status/vars" for n in s["nodes"]), 60, "the page is read")
+        doctor = ("doctor", f"--cockroach.sql={secure.sql[0]}", f"--cockroach.certs-dir={secure.certs}", "--timeout=40s")
+        assert named in faultline(*doctor, code=None)
+        assert "certificate problem" not in faultline(*doctor, named, code=None)
+        shutil.copyfile(tls_peer.Certificates(tmp_path / "stranger").directory / "ca.crt", secure.certs / "ca-ui.crt")
+        refused(secure.exporter("root", named), "certificate problem", "ca-ui.crt")
 
 
 def test_the_grant_that_the_error_names_is_the_one_that_helps(secure):

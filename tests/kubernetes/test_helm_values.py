@@ -243,6 +243,17 @@ def test_all_alerts_are_there_and_link_to_runbooks_that_the_page_serves():
     assert "CockroachDiskFull" not in alerts
 
 
+def test_roots_certificate_on_the_http_port_is_verified_or_the_user_has_said_otherwise():
+    operator = [*MONITORING, "cockroachdb.caConfigMap=ca", "cockroachdb.httpCertName=root"]
+    assert "nodesInsecureSkipVerify=true" in helm("template", "faultline", values=operator).stderr
+    assert ("PodMonitor", "faultline-nodes") not in rendered(*operator, "serviceMonitor.nodes=false")
+    objects = rendered(*operator, "serviceMonitor.nodesInsecureSkipVerify=true")
+    [container] = template_of(objects, "exporter")["spec"]["containers"]
+    assert "--cockroach.http-cert-name=root" in container["args"]
+    [nodes] = objects["PodMonitor", "faultline-nodes"]["spec"]["podMetricsEndpoints"]
+    assert (nodes["scheme"], nodes["tlsConfig"]) == ("https", {"insecureSkipVerify": True})
+
+
 def test_the_nodes_are_scraped_for_their_alerts():
     def monitor(*values):
         return rendered(*MONITORING, "cockroachdb.namespace=crdb", *values)[

@@ -36,12 +36,13 @@ class Certificates:
             "-keyout", self.directory / "ca.key", "-out", self.directory / "ca.crt")
         self.sign("node", f"DNS:{host}")
 
-    def sign(self, name, alternative=None, common_name=None):
+    def sign(self, name, alternative=None, common_name=None, usage=None):
         key, request, certificate = (self.directory / f"{name}.{end}" for end in ("key", "csr", "crt"))
         run("openssl", "req", *NEW_KEY, "-subj", f"/CN={common_name or name}", "-keyout", key, "-out", request)
-        more = ["-extfile", "/dev/stdin"] if alternative else []
+        extensions = (f"subjectAltName={alternative}\n" if alternative else "") + (f"extendedKeyUsage={usage}\n" if usage else "")
+        more = ["-extfile", "/dev/stdin"] if extensions else []
         run("openssl", "x509", "-req", "-in", request, "-CA", self.directory / "ca.crt", "-CAkey", self.directory / "ca.key",
-            "-days", "2", "-out", certificate, *more, input=f"subjectAltName={alternative}\n" if alternative else None)
+            "-days", "2", "-out", certificate, *more, input=extensions or None)
         key.chmod(0o600)
 
     def client(self, user):

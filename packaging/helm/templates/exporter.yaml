@@ -67,6 +67,9 @@ spec:
             {{- if $ca }}
             - --cockroach.certs-dir=/run/cockroachdb/certs
             {{- end }}
+            {{- with $crdb.httpCertName }}
+            - {{ printf "--cockroach.http-cert-name=%s" . | quote }}
+            {{- end }}
             {{- if .Values.chaosd.enabled }}
             - --chaosd.address={{ include "faultline.name" (list . "chaosd") }}:8096
             - --chaosd.token-file=/run/faultline/viewer

@@ -48,13 +48,20 @@ spec:
     - port: http
       path: /_status/vars
       interval: {{ .Values.serviceMonitor.interval }}
-      {{- with include "faultline.ca" . }}
+      {{- $certName := .Values.cockroachdb.httpCertName | default "localhost" }}
+      {{- if .Values.serviceMonitor.nodesInsecureSkipVerify }}
+      scheme: https
+      tlsConfig:
+        insecureSkipVerify: true
+      {{- else if eq $certName "root" }}
+      {{- fail "Prometheus cannot verify root's client certificate on the nodes' HTTP ports; set serviceMonitor.nodesInsecureSkipVerify=true to scrape them unverified, or serviceMonitor.nodes=false" }}
+      {{- else if include "faultline.ca" . }}
       scheme: https
       tlsConfig:
         ca:
-          {{- . | nindent 10 }}
+          {{- include "faultline.ca" . | nindent 10 }}
         # Pods are scraped by IP address. CockroachDB's charts and operators put this name into every node's certificate.
-        serverName: localhost
+        serverName: {{ quote $certName }}
       {{- end }}
       relabelings:
         - targetLabel: cluster

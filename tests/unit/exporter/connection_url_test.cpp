@@ -92,8 +92,9 @@ TEST(ConnectionUrl, WithoutAnSslmodeACaIsUsedAndElseLibpqsDefault) {
   const std::string file = FAULTLINE_SOURCE_DIR "/LICENSE";
   const auto cluster = configured({"--url=postgres://a?sslrootcert=" + file});
   EXPECT_EQ(cluster->login.sslmode(), "verify-full");
-  EXPECT_EQ(cluster->login.http_trust(), file);
-  EXPECT_NE(configured({"--url=postgres://a?sslmode=verify-full"})->login.http_trust(), "");
+  EXPECT_EQ(cluster->login.http_trust().authority, file);
+  EXPECT_NE(configured({"--url=postgres://a?sslmode=verify-full"})->login.http_trust().authority,
+            "");
 }
 
 TEST(ConnectionUrl, ItsPasswordGoesToNoOtherHostAndNoOtherUser) {

@@ -42,7 +42,7 @@ struct HttpSources : testing::Test {
   net::AddressBook book;
   net::HttpClient http{book};
   SystemClock clock;
-  sources::NodeHttp nodes{book, "", clock};
+  sources::NodeHttp nodes{book, {}, clock};
   FakeDatabase database;
 };
 

@@ -85,7 +85,7 @@ TEST(Process, APeerThatDoesNotAnswerIsJudgedWithinTheDeadline) {
   const test::SilentListener paused;
   net::AddressBook book;
   const SystemClock clock;
-  NodeHttp nodes{book, "", clock};
+  NodeHttp nodes{book, {}, clock};
   for (const std::optional<std::string>& http : {std::optional{paused.address()}, {}}) {
     Roster roster{{}, {}};
     roster.set({{NodeId{1}, paused.address(), http, Answering::unknown}});
@@ -146,7 +146,7 @@ TEST(Process, AtRestEveryNodeIsAskedOnOneOpenConnection) {
   roster.set({{NodeId{1}, node.address(), node.address(), Answering::unknown}});
   net::AddressBook book;
   const SystemClock clock;
-  NodeHttp nodes{book, "", clock};
+  NodeHttp nodes{book, {}, clock};
   ProcessSource source{roster, nodes, clock};
   for (int i = 0; i < 3; ++i) {
     const auto part = source.read(test::soon());
@@ -174,7 +174,7 @@ TEST(Process, TheEndOfAProcessBringsTheNextReadForward) {
   roster.set({{NodeId{1}, node.address(), node.address(), Answering::unknown}});
   net::AddressBook book;
   const SystemClock clock;
-  NodeHttp nodes{book, "", clock};
+  NodeHttp nodes{book, {}, clock};
   ProcessSource source{roster, nodes, clock};
   poll::Wakeup news;
   const poll::Cadence slow{std::chrono::hours{1}, std::chrono::hours{1}, milliseconds{1000}};

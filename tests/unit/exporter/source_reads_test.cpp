@@ -272,7 +272,7 @@ struct SecureSources : HttpSources {
   std::filesystem::path folder = make_folder();
   test::Identity ca;
   test::Identity node{"DNS:localhost", &ca};
-  NodeHttp over_tls{book, folder, clock};
+  NodeHttp over_tls{book, {folder}, clock};
 
   Result<net::HttpResponse> get(const std::string& address) {
     const auto request = over_tls.request(address, "/health", 1024);
