@@ -21,7 +21,7 @@ CountedContents count_contents(const CountedContents& before,
   };
   const auto tables = placement->users_tables();
   std::set<std::string> databases;
-  bool all_named = placement->names_known == sources::NamesKnown::all;
+  bool all_named = placement->names_known >= sources::NamesKnown::of_users;
   for (const auto& [id, own, shared] : tables) {
     all_named = all_named && placement->names->contains(id);
     databases.insert(placement->database_of(id));

@@ -17,7 +17,10 @@ std::string PlacementPart::database_of(std::int64_t table) const {
 
 std::string PlacementPart::table_name(std::int64_t table) const {
   if (const auto known = names->find(table); known != names->end()) return known->second.name;
-  if (table < kIdsPerTenant) return "table " + std::to_string(table);
+  if (table < kIdsPerTenant) {
+    return "table " + std::to_string(table) +
+           (names_known == NamesKnown::of_users ? " (system or dropped)" : "");
+  }
   const auto id = table % kIdsPerTenant;
   return (id == kSystemRanges ? "" : "table " + std::to_string(id) + " of ") + database_of(table);
 }
@@ -37,8 +40,8 @@ std::vector<UsersTable> PlacementPart::users_tables() const {
     if (found.own != nullptr || found.shared != nullptr) tables.push_back(found);
   }
   for (const auto& [id, own] : beginning) {
-    // A table that was dropped keeps its ranges for hours.
-    const bool is_dropped = names_known == NamesKnown::all && id < kIdsPerTenant;
+    // A table that was dropped keeps its ranges for hours. A system table may look the same.
+    const bool is_dropped = names_known >= NamesKnown::of_users && id < kIdsPerTenant;
     if (id == kSystemRanges || names->contains(id) || is_dropped) continue;
     tables.push_back({id, &own, groups.shared_range(id)});
   }

@@ -11,7 +11,7 @@ namespace faultline::sources {
 const std::string TableNameReader::kNamespaceStatement =
     R"(SELECT id, "parentID", "parentSchemaID", name FROM system.namespace)";
 const std::string TableNameReader::kDatabasesStatement =
-    "SELECT datname FROM pg_catalog.pg_database";
+    "SELECT datname, has_database_privilege(datname, 'CONNECT') FROM pg_catalog.pg_database";
 
 // The oid of a table is its id. Those of indexes are hashes.
 std::string TableNameReader::relations_statement(const std::string& database) {
@@ -124,20 +124,28 @@ void TableNameReader::read_visible(Deadline deadline) {
   const auto rows = session_.query_here(kDatabasesStatement, deadline);
   if (!rows) return;
   std::set<std::string> databases;
+  bool may_see_all = !rows->empty();
   for (const auto& row : *rows) {
-    if (!row.empty() && row.front() && row.front() != kSystemDatabase)
-      databases.insert(*row.front());
+    if (row.empty() || !row.front() || row.front() == kSystemDatabase) continue;
+    databases.insert(*row.front());
+    may_see_all = may_see_all && row.size() > 1 && row[1] == "t";
   }
+  const auto turns_before = turns_;
   std::erase_if(catalogs_, [&](const auto& one) { return !databases.contains(one.first); });
   const auto are_all_read = [&] {
-    return std::ranges::all_of(databases, [&](const auto& one) { return catalogs_[one].is_read; });
+    return std::ranges::all_of(databases,
+                               [&](const auto& one) { return catalogs_[one].read_in_turn > 0; });
   };
   read_catalogs({databases.begin(), databases.end()},
                 are_all_read() ? kTimeForKnownNames : kTimeForMissingNames, deadline);
   TableNames names;
-  for (const auto& [database, catalog] : catalogs_)
+  for (const auto& [database, catalog] : catalogs_) {
     names.insert(catalog.tables.begin(), catalog.tables.end());
-  publish(std::move(names), are_all_read() ? NamesKnown::visible : NamesKnown::some);
+    // An earlier read lacks the tables that were created since.
+    may_see_all = may_see_all && catalog.read_in_turn > turns_before;
+  }
+  const auto known = may_see_all ? NamesKnown::of_users : NamesKnown::visible;
+  publish(std::move(names), are_all_read() ? known : NamesKnown::some);
 }
 
 void TableNameReader::read_catalogs(std::vector<std::string> databases, milliseconds time,
@@ -148,8 +156,10 @@ void TableNameReader::read_catalogs(std::vector<std::string> databases, millisec
     const auto rows = session_.query_here(relations_statement(database), deadline);
     if (!rows && rows.error().code == ErrorCode::unavailable) return;
     auto& catalog = catalogs_[database];
-    if (auto read = rows ? parse_catalog(database, *rows) : rows.error())
+    if (auto read = rows ? parse_catalog(database, *rows) : rows.error()) {
       catalog = std::move(read).value();
+      catalog.read_in_turn = turns_ + 1;
+    }
     catalog.turn = ++turns_;
     if (clock_.steady() >= end) return;
   }
@@ -169,7 +179,6 @@ Result<TableNameReader::Catalog> TableNameReader::parse_catalog(const std::strin
     }
     if (cells.error()) return *cells.error();
   }
-  catalog.is_read = true;
   return catalog;
 }
 

@@ -25,7 +25,10 @@ using TableNames = std::map<std::int64_t, NamedTable>;
 enum class NamesKnown : std::uint8_t {
   some,     ///< Perhaps none.
   visible,  ///< Those that the user may see, as of their last read.
-  all,      ///< A table without a name has been dropped.
+  /// Those of every database but `system`. A table without a name has been dropped, or is a system
+  /// table that an upgrade has added: these have ordinary ids.
+  of_users,
+  all,  ///< A table without a name has been dropped.
 };
 
 /// The rows of system.namespace, which lists views and types like tables.
@@ -59,8 +62,8 @@ class TableNameReader {
   struct Catalog {
     TableNames tables;
     std::set<std::int64_t> without_rows;
-    std::int64_t turn = 0;  ///< When it was last asked; 0: never.
-    bool is_read = false;
+    std::int64_t turn = 0;          ///< When it was last asked; 0: never.
+    std::int64_t read_in_turn = 0;  ///< When it last answered; 0: never.
   };
 
   void take_namespace(const TableNames& listed, Deadline deadline);

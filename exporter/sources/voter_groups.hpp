@@ -13,8 +13,8 @@
 
 namespace faultline::sources {
 
-/// Users' tables have ids from 100 on, and from 50 on if they were created before v22.1. Between
-/// the two, only its name tells whose a table is.
+/// Users' tables have ids from 100 on, and from 50 on if they were created before v22.1. From 50
+/// on, only its name tells whose a table is: system tables that an upgrade adds get ordinary ids.
 inline constexpr std::int64_t kSystemTableMax = 99;
 inline constexpr std::int64_t kOldSystemTableMax = 49;
 /// A table of a virtual cluster has this, times the id of that cluster, added to its own id.

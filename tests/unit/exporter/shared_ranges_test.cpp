@@ -173,6 +173,23 @@ TEST_F(SharedRanges, PgCatalogNamesTheTablesForAUserWithoutSystemTables) {
   EXPECT_EQ(of_database("b").answer, AdviceAnswer::unknown);
 }
 
+TEST_F(SharedRanges, ANamelessTableIsNoUsersIfTheUserMaySeeEveryDatabase) {
+  const auto of_b = TableNameReader::relations_statement("b");
+  const auto tables_hit = [&](const char* may_connect_to_b) {
+    database.tables[TableNameReader::kDatabasesStatement] = {
+        {"a", "t"}, {"b", may_connect_to_b}, {"system", "f"}};
+    read({"/Table/66", "/Table/107", "/Table/108"}, "/Table/108");
+    return without_n4().tables;
+  };
+  database.tables = {{TableNameReader::relations_statement("a"), {{"107", "public", "t", "r"}}},
+                     {of_b, {}}};
+  EXPECT_THAT(tables_hit("t"), ElementsAre());
+  EXPECT_EQ(cluster.part.table_name(108), "table 108 (system or dropped)");
+  EXPECT_THAT(tables_hit("f"), ElementsAre("table 108"));
+  database.tables.erase(of_b);
+  EXPECT_THAT(tables_hit("t"), ElementsAre("table 108")) << "it may be a new table of b";
+}
+
 TEST_F(SharedRanges, AnOldClusterHasUsersTablesFromFiftyOn) {
   name(53, 100, "old");
   name(54, 101, "older");
