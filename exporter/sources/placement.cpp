@@ -204,8 +204,9 @@ bool PlacementSource::can_keep_stores(const VoterGroups& groups, Deadline deadli
          now < stores_.read_at + kPauseOfMany;
 }
 
-// The gateway fetches 128 descriptors a round trip, so one that is far from the meta ranges is
-// slow even with few ranges, and another may be much faster.
+// The gateway fetches 128 descriptors a round trip in older releases, and 10,000 in the source of
+// 2026. So one that is far from the meta ranges may be slow even with few ranges, and another much
+// faster. The limits follow from the time that a read has taken, whatever the size of a page.
 void PlacementSource::adapt_to(milliseconds took) {
   constexpr milliseconds kSlowFrom{2'000};
   constexpr milliseconds kPauseMax{120'000};
