@@ -51,10 +51,14 @@ std::string finalization_warning(const ClusterSnapshot& state, std::string_view 
   if (settings.preserve_downgrade_option == from || settings.auto_upgrade_enabled == false) {
     return {};
   }
+  // The documentation prefers the first setting, which came with v23.2.
+  const auto setting = *active >= MajorRelease{23, 2}
+                           ? "cluster.auto_upgrade.enabled = false"
+                           : "cluster.preserve_downgrade_option = '" + from + "'";
   return "This major upgrade may finalize itself once all nodes run the new release, and then "
          "there is no way back to v" +
-         from + "; to keep it, run `SET CLUSTER SETTING cluster.preserve_downgrade_option = '" +
-         from + "';` before the last node restarts";
+         from + "; to keep it, run `SET CLUSTER SETTING " + setting +
+         ";` before the last node restarts";
 }
 
 }  // namespace faultline::cli

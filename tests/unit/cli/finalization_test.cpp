@@ -17,8 +17,8 @@ ClusterSnapshot with_binaries(std::initializer_list<const char*> versions,
 
 constexpr auto kLeaving25 =
     "This major upgrade may finalize itself once all nodes run the new release, and then there is "
-    "no way back to v25.2; to keep it, run `SET CLUSTER SETTING cluster.preserve_downgrade_option "
-    "= '25.2';` before the last node restarts";
+    "no way back to v25.2; to keep it, run `SET CLUSTER SETTING cluster.auto_upgrade.enabled "
+    "= false;` before the last node restarts";
 
 TEST(Finalization, OnlyALaterMajorReleaseIsAnnounced) {
   const auto state = with_binaries({"v25.2.1", "v25.2.3", ""});
@@ -45,6 +45,11 @@ TEST(Finalization, EitherSettingHoldsItButNotTheOptionOfAnEarlierUpgrade) {
   EXPECT_EQ(warning({"25.2", "", false}), "");
   EXPECT_EQ(warning({"25.2", "24.3", true}), kLeaving25);
   EXPECT_EQ(warning({"25.2", "", std::nullopt}), kLeaving25);
+}
+
+TEST(Finalization, AReleaseWithoutTheNewerSettingIsToldTheOlderOne) {
+  const auto warning = finalization_warning(with_binaries({"v23.1.14"}, {}), "v23.2");
+  EXPECT_NE(warning.find("cluster.preserve_downgrade_option = '23.1';"), std::string::npos);
 }
 
 TEST(Finalization, NoWayBackIsOfferedOnceItHasBegun) {

@@ -229,7 +229,7 @@ TEST_F(RollingRestartTest, SaysEachThingOnceAndWhatItSaw) {
 
 TEST_F(RollingRestartTest, AMajorUpgradeIsAnnouncedBeforeTheFirstNode) {
   EXPECT_EQ(run("v25.4").result, RestartResult::done);
-  EXPECT_LT(said.find("preserve_downgrade_option"), said.find("Running"));
+  EXPECT_LT(said.find("auto_upgrade.enabled"), said.find("Running"));
 }
 
 }  // namespace
