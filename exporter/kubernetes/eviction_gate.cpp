@@ -85,7 +85,8 @@ std::optional<GateAnswer> EvictionGate::attempt(Case& one) {
     stop.node_id = one.request->nodes.front();
     stop.holder = one.request->holder;
   }
-  history_.add(review, answer.result, std::move(stop));
+  history_.add(review, answer.result, std::move(stop),
+               one.request ? one.request->pod_uid.value_or("") : "");
   return answer;
 }
 
@@ -199,6 +200,11 @@ std::string EvictionGate::why_exporter_is_needed(const Case& one) {
 void EvictionGate::tidy_up() {
   history_.forget_old();
   const auto now = cluster_.clock().steady();
+  if (now >= abandoned_due_ && history_.has_abandoned()) {
+    abandoned_due_ = now + std::chrono::minutes{1};
+    if (const auto pods = pods_.list(options_.space, options_.pod_labels))
+      history_.forget_gone(*pods);
+  }
   const auto before = std::exchange(granted_, {});
   for (const auto& record : cluster_.reservations().book().standing()) {
     if (!record.pod_uid) continue;

@@ -59,6 +59,7 @@ class EvictionGate {
   Pods& pods_;
   GateHistory& history_;
   SteadyTime asked_at_ = SteadyTime::min();  // When a database pod's question was last pending.
+  SteadyTime abandoned_due_ = SteadyTime::min();  // When to look whether such pods are gone.
   std::vector<Granted> granted_;
 };
 

@@ -10,6 +10,8 @@ namespace {
 
 /// While pods cannot be read, forged reviews could name any number of them.
 constexpr std::size_t kWaitingPodsMax = 500;
+/// Long enough for the alert. It must end by itself, because a drain may have been cancelled.
+constexpr std::chrono::hours kAbandonedFor{1};
 
 /// The StatefulSet controller pauses for ever longer between its attempts, up to 1,000 seconds.
 SteadyTime::duration retries_within(GateOperation operation, SteadyTime::duration waited) {
@@ -29,10 +31,12 @@ GateHistory::GateHistory(const Clock& clock, Show show, Logger log)
   }
 }
 
-void GateHistory::add(const Review& review, GateResult result, DelayedStop stop) {
+void GateHistory::add(const Review& review, GateResult result, DelayedStop stop,
+                      std::string pod_uid) {
   const std::scoped_lock lock{mutex_};
   const auto name = review.full_name();
   ++counts_.reviews[{to_string(review.operation), to_string(result)}];
+  abandoned_.erase(name);
   const bool has_waited = waits_.contains(name);
   if (has_waited ? result != GateResult::denied : result != GateResult::passed) {
     log_->info("pod reviewed pod={} result={} address={} holder='{}' reason='{}'", name,
@@ -42,10 +46,13 @@ void GateHistory::add(const Review& review, GateResult result, DelayedStop stop)
     if (waits_.erase(name) > 0) show();
     return;
   }
-  if (!has_waited && waits_.size() >= kWaitingPodsMax) return;
+  if (!has_waited && waits_.size() + abandoned_.size() >= kWaitingPodsMax) return;
   auto& wait = waits_[name];
   stop.enforced = result == GateResult::denied;
   stop.since = has_waited ? wait.stop.since : clock_.wall();
+  wait.is_only_eviction =
+      !has_waited && stop.enforced && review.operation == GateOperation::eviction;
+  wait.pod_uid = std::move(pod_uid);
   wait.stop = std::move(stop);
   wait.last = clock_.steady();
   if (!has_waited) wait.first = wait.last;
@@ -56,8 +63,28 @@ void GateHistory::add(const Review& review, GateResult result, DelayedStop stop)
 void GateHistory::forget_old() {
   const std::scoped_lock lock{mutex_};
   const auto now = clock_.steady();
+  for (const auto& [name, wait] : waits_) {
+    if (now >= wait.forget_at && wait.is_only_eviction) abandoned_[name] = wait;
+  }
+  std::erase_if(abandoned_,
+                [&](const auto& each) { return now >= each.second.first + kAbandonedFor; });
   if (std::erase_if(waits_, [&](const auto& each) { return now >= each.second.forget_at; }) > 0)
     show();
+}
+
+bool GateHistory::has_abandoned() const {
+  const std::scoped_lock lock{mutex_};
+  return !abandoned_.empty();
+}
+
+void GateHistory::forget_gone(const std::vector<Pod>& pods) {
+  const std::scoped_lock lock{mutex_};
+  std::erase_if(abandoned_, [&](const auto& each) {
+    const auto& uid = each.second.pod_uid;
+    return std::ranges::none_of(pods, [&](const Pod& pod) {
+      return pod.space + "/" + pod.name == each.first && (uid.empty() || pod.uid == uid);
+    });
+  });
 }
 
 SteadyTime::duration GateHistory::waited(const Review& review) const {
@@ -78,6 +105,9 @@ metrics::GateStats GateHistory::stats() const {
     if (wait.stop.enforced)
       stats.waiting_seconds[name] = std::chrono::duration<double>{wait.last - wait.first}.count();
   }
+  for (const auto& [name, wait] : abandoned_)
+    stats.waiting_seconds[name] =
+        std::chrono::duration<double>{clock_.steady() - wait.first}.count();
   return stats;
 }
 

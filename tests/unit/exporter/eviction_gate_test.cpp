@@ -80,6 +80,24 @@ TEST_F(GatedCluster, WarningShowsWhatWouldHaveWaitedAndReservesNothing) {
   EXPECT_EQ(store.version, 0);
 }
 
+TEST_F(GatedCluster, APodThatWasRefusedOnlyOnceWaitsInTheMetricUntilItIsReplacedOrForAnHour) {
+  pods["db-1"].is_terminating = true;
+  const auto waiting_after = [&](milliseconds time) {
+    nodes.pass(time);
+    watch(500ms);
+    return history.stats().waiting_seconds;
+  };
+  EXPECT_THAT(evict_all({"db-2", "db-3", "db-3"}), ElementsAre(denied, denied, denied));
+  EXPECT_THAT(waiting_after(10min), ElementsAre(testing::Pair("crdb/db-2", testing::Ge(600))));
+  EXPECT_TRUE(shown.empty());
+  pods["db-2"].uid = "its-successor";
+  EXPECT_TRUE(waiting_after(1min).empty());
+
+  EXPECT_EQ(evict("db-2"), denied);
+  EXPECT_EQ(waiting_after(59min).size(), 1U);
+  EXPECT_TRUE(waiting_after(1min).empty());
+}
+
 TEST_F(GatedCluster, InAnOutageOnlyThePodOfARunningNodeWaits) {
   for (const int id : {1, 2}) nodes.toy.set(id, ToyCluster::State::killed);
   watch(15s);
