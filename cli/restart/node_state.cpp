@@ -57,9 +57,11 @@ void weigh_start(NodeState& node, WallTime start, const RestartRules& rules, Ste
 }
 
 /// A node that was back has stopped again. Unless its command explains that, it may have crashed.
-void weigh_second_stop(NodeState& node, const NodeSighting& seen, const RestartRules& rules) {
-  const bool is_expected =
-      rules.reboots ? node.sign == RestartSign::likely : !node.served_after_end;
+void weigh_second_stop(NodeState& node, const NodeSighting& seen, const RestartRules& rules,
+                       SteadyTime now) {
+  const bool is_expected = rules.reboots
+                               ? node.sign == RestartSign::likely && now <= node.watch_until
+                               : !node.served_after_end;
   if (is_expected) {
     node.sign = RestartSign::too_early;
     return;
@@ -76,7 +78,7 @@ RestartState state_after_look(NodeState& node, const NodeSighting& seen, const R
   if (!must_stay_reserved(node.state)) return node.state;
 
   const bool stopped_again = node.state == catching_up && (seen.is_down || seen.new_start);
-  if (stopped_again) weigh_second_stop(node, seen, rules);
+  if (stopped_again) weigh_second_stop(node, seen, rules, now);
   if (seen.new_start) weigh_start(node, *seen.new_start, rules, now);
   if (!seen.is_serving) node.away_at = now;
   if (seen.at && !seen.is_serving) node.left_after_end = node.served_after_end;

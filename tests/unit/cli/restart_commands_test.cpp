@@ -85,6 +85,14 @@ TEST_F(RestartCommands, WithRebootANodeThatIsDownAtTheEndIsWatchedForAnotherStop
   EXPECT_EQ(touched_at.at(1), 87s);
 }
 
+TEST_F(RestartCommands, WithRebootAStopAfterTheWatchIsACrash) {
+  options.rules.reboots = true;
+  after(24,
+        [this] { after(1, [this] { snapshot.healing.catch_up.state = CatchUpState::behind; }); });
+  after(100, [this] { restart(1); });
+  expect_stop_after_n1("n1 went down again while it caught up");
+}
+
 TEST_F(RestartCommands, WithRebootANewProcessThatGossipShowsLateIsNotTakenForTheOldOne) {
   options.rules.reboots = true;
   command = [this](int id) {
