@@ -242,14 +242,15 @@ RollingRestart::Step RollingRestart::plan_batch() {
     planned_ = {first};
     return std::nullopt;
   }
+  const auto left = tracker_.in_state(RestartState::waiting);
+  if (left.empty()) return std::nullopt;
   asked_.begin_question(milliseconds::max());
   // The plan only proposes a batch, so it need not wait for renewed liveness records. The yes does.
   const auto plan = asked_.ask(api::RestartPlanRequest{.renewed_within = timings::kRecordHoldsMax});
   if (!plan) return obstacle_from(plan.error());
-  const auto left = tracker_.in_state(RestartState::waiting);
   if (plan->answer != AdviceAnswer::unknown && nodes_in_both(plan->blocked, left).empty()) {
     planned_ = batches_among(*plan, tracker_.all_that(can_restart), options_.max_parallel);
-    if (left.empty() || !planned_.empty()) return std::nullopt;
+    if (!planned_.empty()) return std::nullopt;
   }
   return obstacle_in_plan(*plan, tracker_, !reservations_.of_others().empty());
 }

@@ -115,6 +115,12 @@ TEST_F(RollingRestartTest, ANodeThatIsLeftOutIsAFailure) {
   EXPECT_THAT(touched, ElementsAre(1, 4, 5, 3, 6));
 }
 
+TEST_F(RollingRestartTest, NeedsNoPlanToSeeThatItIsDone) {
+  options.chosen.resize(1);
+  after(10, [this] { plan_answer = AdviceAnswer::unknown; });
+  EXPECT_EQ(run().result, RestartResult::done);
+}
+
 TEST_F(RollingRestartTest, OutlastsASourceThatIsAway) {
   after(1, [this] { is_away = true; });
   after(90, [this] { is_away = false; });

@@ -56,7 +56,7 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
   }
   Reply<RestartPlan> ask(const api::RestartPlanRequest& /*request*/) override {
     client::Received<RestartPlan> plan{};
-    plan.answer = AdviceAnswer::yes;
+    plan.answer = plan_answer;
     plan.batches.resize(3);
     for (std::size_t i = 0; i < snapshot.nodes.size(); ++i) {
       const auto& one = snapshot.nodes[i];
@@ -121,6 +121,7 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
 
   ClusterSnapshot snapshot;
   ImpactAnswer answer = ImpactAnswer::yes;
+  AdviceAnswer plan_answer = AdviceAnswer::yes;
   std::optional<ErrorCode> refusal;
   std::string new_version = "v25.4.1";
   std::function<void(int)> command = [this](int id) { restart(id); };
