@@ -225,13 +225,18 @@ RollingRestart::Step RollingRestart::wait_for_turn() const {
 }
 
 /// What the resumed run has left reserved or drained. These count as gone, so no plan has them.
+/// Taking over ends the whole reservation, so that waits while it has a node that is still away.
 std::vector<NodeId> RollingRestart::inherited() const {
   const auto held = reservations_.of_earlier_run();
   const auto of_others = reservations_.of_others();
+  const auto away = tracker_.all_that(
+      [](const TrackedNode& node) { return !node.seen.is_serving && !can_restart(node); });
+  const bool may_take_over = nodes_in_both(held, away).empty();
   return tracker_.all_that([&](const TrackedNode& node) {
+    const bool is_held = std::ranges::count(held, node.course.id) > 0;
     return options_.started_before && can_restart(node) &&
            std::ranges::count(of_others, node.course.id) == 0 &&
-           (node.is_drained() || std::ranges::count(held, node.course.id) > 0);
+           (is_held ? may_take_over : node.is_drained());
   });
 }
 

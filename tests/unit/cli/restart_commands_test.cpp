@@ -122,6 +122,15 @@ TEST_F(RestartCommands, AResumedRunKeepsTheReservationOfANodeThatIsStillDown) {
   expect_reservation_stays(run());
 }
 
+TEST_F(RestartCommands, AResumedRunDoesNotTakeOverABatchOfWhichOneNodeIsStillDown) {
+  reserve_for(run_holder("me@here", before), 1);
+  snapshot.reservations.front().nodes.push_back(NodeId{4});
+  node(4).up = false;
+  go_on();
+  expect_reservation_stays(run());
+  EXPECT_THAT(snapshot.reservations.at(0).nodes, ElementsAre(NodeId{1}, NodeId{4}));
+}
+
 TEST_F(RestartCommands, AFailedCommandIsSaidToHaveLeftItsNodeDrained) {
   command = [this](int id) { node(id).liveness.state = Liveness::draining; };
   command_end = {CommandEnd::failed, "ended with exit code 1"};
