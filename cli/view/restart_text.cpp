@@ -62,7 +62,7 @@ std::string restart_preview_text(const RestartSummary& summary, Paint paint) {
 
 std::string restart_summary_text(const RestartSummary& summary, Paint paint) {
   std::vector<std::vector<Cell>> rows{
-      {{"NODE"}, {"STATE"}, {"DOWN"}, {"CATCHING UP"}, {"VERSION"}}};
+      {{"NODE"}, {"STATE"}, {"NOT SERVING"}, {"CATCHING UP"}, {"VERSION"}}};
   std::string outputs;
   for (const auto& node : summary.nodes) {
     rows.push_back({{node_name(node.node_id)},

@@ -230,7 +230,7 @@ std::string offset_text(milliseconds since) {
 std::string phases_line(const std::optional<std::vector<RecoveryPhase>>& phases) {
   std::string line;
   if (!phases) return line;
-  for (const auto& one : *phases) line += (line.empty() ? "" : " → ") + one.name + ": " + one.text;
+  for (const auto& one : *phases) line += (line.empty() ? "" : "; ") + one.name + ": " + one.text;
   return line;
 }
 

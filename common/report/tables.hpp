@@ -22,7 +22,8 @@ namespace faultline::report {
 /// "0 s", "+6 s".
 [[nodiscard]] std::string offset_text(milliseconds since);
 
-/// "Noticed: +3.5 s → Clients back: +4.3 s → …"; empty if there are no phases.
+/// Returns "Noticed: +3.5 s; Clients back: +4.3 s; …", or nothing if there are no phases. They may
+/// be reached in any order.
 [[nodiscard]] std::string phases_line(const std::optional<std::vector<RecoveryPhase>>& phases);
 
 /// "4", "of 59 ranges without quorum".

@@ -37,7 +37,7 @@ def assert_worded_as_in_the_tutorial(report, passed):
     """Figures and nodes differ between runs, and a starved machine may not see a pass."""
 
     def wording(text):
-        text = re.sub(r"(?<=[:→]) [^:→]*→|(?<=Trusted again:).*", " →", text)
+        text = re.sub(r"(Noticed|back|Caught up|Trusted again): [^;\n]*", r"\1:", text)
         # If the node held none of the probe's leases, the other nodes' clients notice nothing.
         text = re.sub(r"(are back at|never fell below) (80 % of their rate).*", r"\2", text)
         return " ".join(text.replace("Nodes back", "Node back").split())

@@ -53,7 +53,7 @@ TEST(ReportText, ShowsAndComparesPhasesInPlaceOfOtherTimes) {
   auto made = run_report("f-1", 4100);
   made.phases = {{PhaseCode::noticed, PhaseState::not_seen, {}, "Noticed", "not seen", ""},
                  {PhaseCode::clients_back, PhaseState::reached, {}, "Clients back", "+7 s", ""}};
-  EXPECT_THAT(report_text(made, Paint{}), HasSubstr("\nNoticed: not seen → Clients back: +7 s\n"));
+  EXPECT_THAT(report_text(made, Paint{}), HasSubstr("\nNoticed: not seen; Clients back: +7 s\n"));
   EXPECT_THAT(comparison_text(made, made, Paint{}), ContainsRegex("clients back +.7 s +.7 s"));
   EXPECT_THAT(comparison_text(made, run_report("f-2", 900), Paint{}), HasSubstr("4.1 s"));
 }

@@ -70,7 +70,7 @@ TEST_F(LoseOneNode, EveryFormatHasTheSameLineOfPhases) {
   kill();
   const auto made = recover();
   const std::string line =
-      "Noticed: +3 s → Clients back: +4 s → Node back: +31 s → Caught up: +40 s → "
+      "Noticed: +3 s; Clients back: +4 s; Node back: +31 s; Caught up: +40 s; "
       "Trusted again: +60 s";
   EXPECT_THAT(report::to_markdown(made), HasSubstr(line));
   EXPECT_THAT(report::to_junit(made), HasSubstr(line));
@@ -134,14 +134,14 @@ TEST_F(LoseOneNode, WhatWasNotMeasuredIsNotSeen) {
   script.probe = false;
   kill();
   EXPECT_THAT(report::phases_line(recover("unknown").phases),
-              HasSubstr("Clients back: not seen → Node back: +31 s → Caught up: not seen"));
+              HasSubstr("Clients back: not seen; Node back: +31 s; Caught up: not seen"));
 }
 
 TEST_F(LoseOneNode, APhaseThatLiesInAGapHasNoTime) {
   kill();
   script.run(20).skip(35);
   EXPECT_THAT(report::phases_line(recover().phases),
-              HasSubstr("Node back: not seen → Caught up: +40 s"));
+              HasSubstr("Node back: not seen; Caught up: +40 s"));
 }
 
 TEST_F(LoseOneNode, ANodeThatStaysAwayIsNotBack) {
