@@ -60,6 +60,11 @@ def test_one_value_turns_it_on_with_the_reused_values_of_3620b1e(tmp_path):
     assert upgraded.keys() == fresh.keys() and flags(upgraded) == flags(fresh)
 
 
+def test_aks_is_told_to_leave_the_webhook_alone():
+    annotations = rendered(ENFORCE)[WEBHOOKS]["metadata"]["annotations"]
+    assert annotations["admissions.enforcer/disabled"] == "true"
+
+
 def test_helms_certificate_is_trusted_for_the_service(tmp_path):
     chart = rendered(ENFORCE)
     [secret] = mounted_secrets(chart)

@@ -76,3 +76,12 @@ def test_an_account_without_the_role_learns_what_it_needs(scene, server):
     failed = scene.until_fault(scene.api.inject("net.isolate", TARGET, 60)["id"], "failed")
     assert "stranger" in failed["reason"] and "the role that the Helm chart has" in failed["reason"]
     assert scene.left() == {}
+
+
+def test_the_gates_webhook_belongs_to_the_namespace_so_that_it_goes_with_it(objects):
+    space = objects.create("/api/v1/namespaces", {"metadata": {"name": "gated"}})["metadata"]
+    done = helm("install", "faultline", "--namespace=gated", f"--kube-apiserver={objects.url}", f"--kube-token={objects.token}",
+                f"--kube-ca-file={objects.authority}", "--kubeconfig=/dev/null", values=["gate.mode=warn"])
+    assert done.returncode == 0, done.stderr
+    _, webhook = objects.handle("GET", "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/faultline-gate.gated")
+    assert webhook["metadata"]["ownerReferences"] == [{"apiVersion": "v1", "kind": "Namespace", "name": "gated", "uid": space["uid"]}]

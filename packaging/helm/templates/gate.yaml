@@ -51,9 +51,16 @@ metadata:
   name: {{ $name }}.{{ .Release.Namespace }}
   labels:
     {{- include "faultline.labels" $part | nindent 4 }}
-  {{- if $gate.certManager }}
   annotations:
+    # AKS would extend each namespaceSelector, after which an upgrade or a rollback fails with a conflict.
+    admissions.enforcer/disabled: "true"
+    {{- if $gate.certManager }}
     cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ $name }}
+    {{- end }}
+  {{- with (lookup "v1" "Namespace" "" .Release.Namespace).metadata }}
+  # This object is in no namespace. If it outlived the exporter's, it would block every rollout.
+  ownerReferences:
+    - {apiVersion: v1, kind: Namespace, name: {{ quote .name }}, uid: {{ quote .uid }}}
   {{- end }}
 webhooks:
   # An eviction does not carry its pod's labels, so failing closed would hold up all other pods too.
