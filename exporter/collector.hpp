@@ -3,10 +3,12 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/poll/poller.hpp"
 #include "exporter/config.hpp"
+#include "exporter/sources/transport.hpp"
 
 namespace faultline::exporter {
 
@@ -18,6 +20,7 @@ struct CollectorLinks {
   std::string logs;                      ///< Begins the names of the loggers.
   std::function<bool()> is_unwatched;    ///< Nothing happens, and nobody watches.
   std::vector<class AnyCollector*> all;  ///< Each adds itself.
+  sources::Transport* transport = nullptr;
 };
 
 class AnyCollector {
@@ -25,6 +28,8 @@ class AnyCollector {
   virtual ~AnyCollector() = default;
   virtual void start() = 0;  ///< Does nothing when it is switched off.
   virtual void request_stop() = 0;
+  /// Reads once on the caller's thread, if its own thread would have this name.
+  virtual void step_if_named(std::string_view name) = 0;
   virtual poll::Pace& pace() = 0;
 };
 
@@ -38,17 +43,22 @@ class Collector final : public AnyCollector {
   Collector(CollectorLinks& links, const std::string& name, poll::Source<Part>& source,
             poll::Cadence cadence, bool is_possible = true, const std::string& thread = {})
       : is_on_(is_possible && links.config.is_on(name)),
+        name_(thread.empty() ? name : thread),
         poller_(
-            thread.empty() ? name : thread, source, links.clock, cadence,
-            [&news = links.news] { news.ring(); }, make_logger(links.logs + "." + name),
-            links.is_unwatched) {
+            name_, source, links.clock, cadence, [&news = links.news] { news.ring(); },
+            make_logger(links.logs + "." + name), links.is_unwatched) {
     links.all.push_back(this);
+    if (auto* transport = links.transport)
+      poller_.report_steps([=, this](SteadyTime began) { transport->read_ended(name_, began); });
   }
 
   void start() override {
     if (is_on_) poller_.start();
   }
   void request_stop() override { poller_.request_stop(); }
+  void step_if_named(std::string_view name) override {
+    if (name == name_) poller_.step();
+  }
   poll::Pace& pace() override { return poller_; }
   [[nodiscard]] std::optional<poll::Reading<Part>> reading() const {
     return is_on_ ? std::optional{poller_.latest()} : std::nullopt;
@@ -56,6 +66,7 @@ class Collector final : public AnyCollector {
 
  private:
   const bool is_on_;
+  const std::string name_;
   poll::Poller<Part> poller_;
 };
 

@@ -37,7 +37,8 @@ struct Collectors::Impl {
                         links.news,
                         logs,
                         [this] { return is_calm && !audience.is_there(links.clock.steady()); },
-                        {}};
+                        {},
+                        links.transport};
   poll::Wakeup stop{};  ///< Ends SQL statements and the long poll.
   sql::SystemCluster system_cluster{};
   sql::OpenConnections connections{links.clock};
@@ -50,12 +51,13 @@ struct Collectors::Impl {
   }
 
   /// `is_for_outages`: the session must still be there when nobody can log in.
-  sql::SessionFactory dial(milliseconds statement_timeout, sql::AnswerLimits limits,
-                           bool is_for_outages = false) {
+  sql::SessionFactory dial(const std::string& source, milliseconds statement_timeout,
+                           sql::AnswerLimits limits, bool is_for_outages = false) {
     auto options = options_with(statement_timeout);
     options.limits = limits;
     options.is_replaced_by_owner = is_for_outages;
-    return system_cluster.sessions(options, links.book, stop);
+    auto sessions = system_cluster.sessions(options, links.book, stop);
+    return links.transport != nullptr ? links.transport->sessions(source, sessions) : sessions;
   }
 
   /// Sessions that may write. They go where clients go, also in a virtualised cluster.
@@ -71,7 +73,7 @@ struct Collectors::Impl {
   sources::GatewaySession session(const std::string& owner, milliseconds statement,
                                   milliseconds attempt, bool is_witness = false) {
     const auto limits = is_witness ? sql::kSmallAnswers : sql::AnswerLimits{};
-    return {owner, links.roster, dial(statement, limits, is_witness), attempt, is_witness};
+    return {owner, links.roster, dial(owner, statement, limits, is_witness), attempt, is_witness};
   }
 
   void leave_draining_nodes(const sources::ProcessPart& processes) {
@@ -89,15 +91,15 @@ struct Collectors::Impl {
   }
 
   sources::NodeHttp nodes{links.book, cluster.login.http_trust(), links.clock,
-                          &system_cluster.is_needed()};
+                          &system_cluster.is_needed(), links.transport};
   sources::StatusTables status_tables{links.roster, links.clock, collect.is_on("kv_status"),
                                       collect.is_examination};
 
   std::atomic<SteadyTime> hurried_at{};
   std::atomic<SteadyTime> next_gauges{};
   sources::MetricsSource metrics_source{links.roster, nodes,
-                                        dial(kQuickStatement, sql::kSmallAnswers), links.clock,
-                                        shared.is_unwatched};
+                                        dial("metrics", kQuickStatement, sql::kSmallAnswers),
+                                        links.clock, shared.is_unwatched};
   Collector<sources::MetricsPart> metrics{shared, "metrics", metrics_source, kMetrics};
 
   sources::GatewaySession gossip_session = session("gossip", kQuickStatement, kQuickAttempt, true);
@@ -149,7 +151,8 @@ struct Collectors::Impl {
 
   /// A node that is cut off accepts the statement, and lets it time out.
   sources::Roster lease_gateways{{}, {}};
-  sources::GatewaySession lease_session{"leaseholders", lease_gateways, dial(kLeaseStatement, {}),
+  sources::GatewaySession lease_session{"leaseholders", lease_gateways,
+                                        dial("leaseholders", kLeaseStatement, {}),
                                         sources::LeaseholderDesk::kBudget, false};
   sources::LeaseholdersSource lease_source{lease_session};
   sources::LeaseholderDesk lease_desk{
@@ -176,6 +179,10 @@ void Collectors::start() {
   for (auto* collector : impl_->shared.all) collector->start();
   if (impl_->cluster.collect_probe) impl_->probe.start();
   impl_->lease_desk.start();
+}
+
+void Collectors::step(std::string_view source) {
+  for (auto* collector : impl_->shared.all) collector->step_if_named(source);
 }
 
 void Collectors::request_stop() {

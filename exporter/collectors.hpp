@@ -3,11 +3,13 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "exporter/config.hpp"
 #include "exporter/observe/observer.hpp"
 #include "exporter/sources/lease_watch.hpp"
+#include "exporter/sources/transport.hpp"
 
 namespace faultline::exporter {
 
@@ -22,6 +24,7 @@ class Collectors {
     sources::Roster& roster;
     const Clock& clock;
     poll::Wakeup& news;  ///< Rung after each read.
+    sources::Transport* transport = nullptr;
   };
 
   /// Both configs outlive this. `boot` names this run in the probe's table; `logs` begins the names
@@ -31,6 +34,8 @@ class Collectors {
   ~Collectors();  ///< Waits for the current reads.
 
   void start();
+  /// In place of `start`: reads one source once, on the caller's thread.
+  void step(std::string_view source);
   /// Interrupts SQL statements and asks every thread to end.
   void request_stop();
 

@@ -58,7 +58,8 @@ WatchedCluster::WatchedCluster(const std::string& name, ClusterConfig config, co
       clock_(shared.clock),
       boot_(make_boot()),
       roster_(config_.sql, config_.http),
-      collectors_(config_, shared.collect, {shared.book, roster_, shared.clock, news_}, boot_,
+      collectors_(config_, shared.collect,
+                  {shared.book, roster_, shared.clock, news_, shared.transport}, boot_,
                   logs_of(name)),
       reservations_(replaced != nullptr ? replaced->reservations_
                                         : load_reservations(name, shared)),
@@ -87,6 +88,11 @@ void WatchedCluster::read_again(const questions::ImpactQuestion& question) {
 void WatchedCluster::start() {
   observer_.start();
   collectors_.start();
+}
+
+void WatchedCluster::step(std::string_view source) {
+  collectors_.step(source);
+  observer_.step();
 }
 
 void WatchedCluster::stop() {

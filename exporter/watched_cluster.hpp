@@ -2,6 +2,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -21,6 +22,7 @@ struct Shared {
   std::string reservations_dir = {};         ///< Empty: they are kept in memory only.
   std::string reservations_config_map = {};  ///< If there is one, it replaces the folder.
   Renewed<kube::Login> kubernetes = Renewed<kube::Login>{};
+  sources::Transport* transport = nullptr;  ///< Null: the sources ask the nodes directly.
 };
 
 /// Everything that monitors one cluster. Each source reads on its own thread and wakes the
@@ -37,6 +39,9 @@ class WatchedCluster final : public stream::Cluster {
   WatchedCluster& operator=(const WatchedCluster&) = delete;
 
   void start();
+  /// In place of `start`: reads `source` once, if there is one of that name, and lets the observer
+  /// look, all on the caller's thread.
+  void step(std::string_view source);
   /// Asks all threads to end, without waiting. Nothing is published afterwards.
   void stop();
 

@@ -99,6 +99,10 @@ class Poller final : public Pace {
       }
     });
   }
+  /// `on_step` is then told after each step when that began, on the reading thread. Before `start`.
+  void report_steps(std::function<void(SteadyTime began)> on_step) {
+    on_step_ = std::move(on_step);
+  }
   /// The thread ends after the current read.
   void request_stop() { thread_.request_stop(); }
 
@@ -120,6 +124,7 @@ class Poller final : public Pace {
       const bool news = remember(std::move(result), took.count());
       if ((news || hurried || fast_.load()) && on_reading_) on_reading_();
     }
+    if (on_step_) on_step_(now);
     const double jitter = std::uniform_real_distribution<double>{-1.0, 1.0}(random_);
     const bool is_slow = ok && !fast_.load() && is_unwatched_ && is_unwatched_();
     const auto pause =
@@ -198,6 +203,7 @@ class Poller final : public Pace {
   const OnReading on_reading_;
   const std::function<bool()> is_unwatched_;
   const Logger log_;
+  std::function<void(SteadyTime)> on_step_;
   std::stop_token stop_;  // The reading thread's own, as are the next five.
   SteadyTime started_;    // Of the last read.
   SteadyTime due_;        // The next one.

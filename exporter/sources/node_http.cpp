@@ -18,6 +18,11 @@ Result<net::HttpRequest> NodeHttp::request(const std::string& address, const std
   return request;
 }
 
+void NodeHttp::send(const std::string& source, net::Call call, net::Calls& calls) const {
+  if (transport_ == nullptr) return calls.add(std::move(call));
+  if (auto passed = transport_->pass(source, std::move(call))) calls.add(*std::move(passed));
+}
+
 bool NodeHttp::over_tls(const std::string& address) const {
   const std::lock_guard lock(mutex_);
   return is_secure() && !in_clear_.contains(address);

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "common/net/http_call.hpp"
+#include "exporter/sources/transport.hpp"
 
 namespace faultline::sources {
 
@@ -18,13 +19,19 @@ class NodeHttp {
   /// Both outlive this. `tls` is a `Login::http_trust`; without an authority there is no TLS.
   /// While `virtualised` is true, which outlives this too, the system virtual cluster is asked.
   NodeHttp(net::AddressBook& book, net::TlsFiles tls, const Clock& clock,
-           const std::atomic<bool>* virtualised = nullptr)
-      : book_(book), tls_(std::move(tls)), clock_(clock), virtualised_(virtualised) {}
+           const std::atomic<bool>* virtualised = nullptr, Transport* transport = nullptr)
+      : book_(book),
+        tls_(std::move(tls)),
+        clock_(clock),
+        virtualised_(virtualised),
+        transport_(transport) {}
 
   /// GET `target`, on a connection that stays open. Fails with `invalid` without a usable CA.
   [[nodiscard]] Result<net::HttpRequest> request(const std::string& address,
                                                  const std::string& target,
                                                  std::size_t response_limit);
+  /// Adds a call of `source` to `calls`, through the transport if there is one.
+  void send(const std::string& source, net::Call call, net::Calls& calls) const;
   [[nodiscard]] net::AddressBook& book() const { return book_; }
 
   [[nodiscard]] bool is_secure() const { return !tls_.authority.empty(); }
@@ -46,6 +53,7 @@ class NodeHttp {
   const net::TlsFiles tls_;
   const Clock& clock_;
   const std::atomic<bool>* const virtualised_;
+  Transport* const transport_;
   mutable std::mutex mutex_;  // Guards the rest.
   Result<std::shared_ptr<const net::TlsTrust>> trust_ = std::shared_ptr<const net::TlsTrust>{};
   SteadyTime read_due_ = SteadyTime::min();

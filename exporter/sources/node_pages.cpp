@@ -105,7 +105,7 @@ void NodePages::request(const std::string& address) {
   auto get = nodes_.request(
       address, page.is_filtered ? "/_status/vars?visibility=all" : "/_status/vars", kPageLimit);
   if (!get) return on_answer(get.error());
-  calls_.add({std::move(*get), on_answer, on_text});
+  nodes_.send("metrics", {std::move(*get), on_answer, on_text}, calls_);
 }
 
 void NodePages::take(NodeMetrics page, const Result<net::HttpResponse>& answer,

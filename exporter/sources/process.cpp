@@ -112,8 +112,14 @@ Result<ProcessPart> ProcessSource::read(Deadline deadline) {
     answers.push_back(&greeted[i]);
   };
   const auto ask_until = [&](Deadline until) {
-    auto all = client_.call_all(requests, until);
-    for (std::size_t i = 0; i < all.size(); ++i) answers[i]->emplace(std::move(all[i]));
+    const auto left = std::chrono::ceil<milliseconds>(until - std::chrono::steady_clock::now());
+    net::Calls calls{client_, {requests.size(), left, left, left}};
+    for (std::size_t i = 0; i < requests.size(); ++i) {
+      const auto keep = [to = answers[i]](auto answer) { to->emplace(std::move(answer)); };
+      nodes_.send("process", {std::move(requests[i]), keep}, calls);
+    }
+    calls.run(until);
+    calls.give_up();
     requests.clear();
     answers.clear();
   };

@@ -134,24 +134,12 @@ void set_label(Series& series, std::string_view name, std::string_view value) {
   }
 }
 
-/// `rest` follows the name. Clients choose the name of their application: it may contain anything.
 std::optional<Series> parse_series(std::string_view rest) {
   Series series;
-  if (rest.starts_with('{')) {
-    rest.remove_prefix(1);
-    while (!rest.starts_with('}')) {
-      const auto equals = rest.find("=\"");
-      if (equals == std::string_view::npos) return std::nullopt;
-      auto end = equals + 2;
-      while (end < rest.size() && rest[end] != '"') end += rest[end] == '\\' ? 2U : 1U;
-      if (end >= rest.size()) return std::nullopt;
-      set_label(series, rest.substr(0, equals), rest.substr(equals + 2, end - equals - 2));
-      rest.remove_prefix(std::min(rest.find_first_not_of(", ", end + 1), rest.size()));
-    }
-    rest.remove_prefix(1);
-  }
-  rest.remove_prefix(std::min(rest.find_first_not_of(' '), rest.size()));
-  series.value = rest.substr(0, rest.find_first_of(" \r"));
+  const auto value =
+      read_series(rest, [&](auto name, auto text) { set_label(series, name, text); });
+  if (!value) return std::nullopt;
+  series.value = *value;
   return series;
 }
 
@@ -186,6 +174,29 @@ void add_wanted(NodeVars& vars, const Wanted& wanted, std::optional<StoreId> sto
 bool is_system_tenant(std::string_view tenant) { return tenant.empty() || tenant == "system"; }
 
 }  // namespace
+
+bool is_read_from_page(std::string_view name) {
+  return find_wanted(name) != nullptr || name == kLatency || name == "node_id";
+}
+
+// Clients choose the name of their application: it may contain anything.
+std::optional<std::string_view> read_series(std::string_view rest, const OnLabel& on_label) {
+  if (rest.starts_with('{')) {
+    rest.remove_prefix(1);
+    while (!rest.starts_with('}')) {
+      const auto equals = rest.find("=\"");
+      if (equals == std::string_view::npos) return std::nullopt;
+      auto end = equals + 2;
+      while (end < rest.size() && rest[end] != '"') end += rest[end] == '\\' ? 2U : 1U;
+      if (end >= rest.size()) return std::nullopt;
+      on_label(rest.substr(0, equals), rest.substr(equals + 2, end - equals - 2));
+      rest.remove_prefix(std::min(rest.find_first_not_of(", ", end + 1), rest.size()));
+    }
+    rest.remove_prefix(1);
+  }
+  rest.remove_prefix(std::min(rest.find_first_not_of(' '), rest.size()));
+  return rest.substr(0, rest.find_first_of(" \r"));
+}
 
 /// A total stands beside its children, or is left out (server.child_metrics.include_aggregate).
 /// Both are kept until the page ends: the total counts if there is one, else the sum.
@@ -270,7 +281,7 @@ void VarsReader::put(std::string_view text) {
 void VarsReader::take_line(std::string_view line) {
   const auto name = line.substr(0, line.find_first_of("{ "));
   const auto* wanted = find_wanted(name);
-  if (!too_much_.empty() || (wanted == nullptr && name != kLatency && name != "node_id")) return;
+  if (!too_much_.empty() || (wanted == nullptr && !is_read_from_page(name))) return;
   const auto held = sums_->counts.size() + sums_->bad_by_peer.size() + sums_->latencies.size();
   if (line.size() > kVarsLineMax) {
     too_much_ =

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -100,6 +101,15 @@ inline constexpr auto kCatchUpGauges = std::to_array<CatchUpGauge>({
 /// node, if we need it; what is no count is left out.
 void add_gauge(NodeVars& vars, std::string_view name, std::optional<StoreId> store,
                std::string_view value);
+
+/// Whether VarsReader uses the lines of this metric.
+[[nodiscard]] bool is_read_from_page(std::string_view name);
+
+/// Takes a label. Its value is as on the page, with its escapes.
+using OnLabel = std::function<void(std::string_view name, std::string_view value)>;
+/// Reads what follows a metric's name in a line, and returns the value. Empty: it is malformed.
+[[nodiscard]] std::optional<std::string_view> read_series(std::string_view rest,
+                                                          const OnLabel& on_label);
 
 /// Reads a page (1.2 MB in v25.4) piece by piece, without keeping it. Of most lines it looks at the
 /// first letters only. One thread.
