@@ -8,6 +8,7 @@ faultline_library(faultline_cli
     application/command.cpp application/definition.cpp application/history.cpp
     application/http_check.cpp application/keeper.cpp application/output.cpp application/pulse.cpp
     application/sql_access.cpp application/sql_check.cpp application/trial.cpp
+    capture/capture.cpp capture/capture_run.cpp capture/redactor.cpp
     client/direct_source.cpp client/event_poll.cpp client/exporter_source.cpp client/fault_watch.cpp
     client/interrupt.cpp client/node_choice.cpp client/run_watch.cpp client/with_judgement.cpp
     commands/advice.cpp commands/can_i.cpp commands/completion.cpp commands/consent.cpp

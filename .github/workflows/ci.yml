@@ -59,6 +59,12 @@ jobs:
           git fetch -q --depth 1 https://github.com/chaos-mesh/chaos-mesh 608b61e7c1b16c01a242e8ddc93c768ea77d783a
           git checkout -q FETCH_HEAD -- config/crd/bases
           echo "FAULTLINE_CHAOS_MESH_CRDS=$PWD/config/crd/bases" >>"$GITHUB_ENV"
+      - name: Get the metrics page of a real server for tests/captures
+        run: |
+          git clone -q --bare --filter=blob:none https://github.com/jonstjohn/crdb-settings "$RUNNER_TEMP/pages"
+          git -C "$RUNNER_TEMP/pages" show e89e6bf4:pkg/metrics/testdata/23_2_10_metrics.txt >"$RUNNER_TEMP/page"
+          gzip "$RUNNER_TEMP/page"
+          echo "FAULTLINE_REAL_PAGE=$RUNNER_TEMP/page.gz" >>"$GITHUB_ENV"
       - run: tools/install_deps build && make ${{ matrix.target }}
         env:
           FAULTLINE_SHARED_CACHE: "ON"

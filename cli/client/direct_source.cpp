@@ -48,10 +48,12 @@ std::string advice_for(ErrorCause obstacle, const observe::Looks& looks) {
 
 }  // namespace
 
-DirectSource::DirectSource(exporter::ClusterConfig cluster, Patience patience, Purpose purpose)
+DirectSource::DirectSource(exporter::ClusterConfig cluster, Patience patience, Purpose purpose,
+                           sources::Transport* transport)
     : patience_(std::move(patience)),
       collect_{.is_examination = purpose == Purpose::examination},
-      cluster_("", std::move(cluster), {book_, clock_, collect_}) {
+      cluster_("", std::move(cluster),
+               {.book = book_, .clock = clock_, .collect = collect_, .transport = transport}) {
   cluster_.board().subscribe([this](const auto&, const auto&) { published_.ring(); });
 }
 

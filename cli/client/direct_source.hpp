@@ -35,7 +35,7 @@ class DirectSource final : public ClusterSource {
   };
 
   DirectSource(exporter::ClusterConfig cluster, Patience patience,
-               Purpose purpose = Purpose::questions);
+               Purpose purpose = Purpose::questions, sources::Transport* transport = nullptr);
 
   /// Reads the cluster at the first call. Fails with the cause unless gossip has listed the nodes.
   [[nodiscard]] Result<ClusterSnapshot> state() override;
@@ -55,6 +55,7 @@ class DirectSource final : public ClusterSource {
   /// Sends a statement that no source sends now to any node that answers.
   [[nodiscard]] Result<sql::Rows> query(const std::string& statement);
   [[nodiscard]] const sql::Login& login() const { return cluster_.config().login; }
+  [[nodiscard]] exporter::WatchedCluster& cluster() { return cluster_; }
 
  private:
   template <class Request>

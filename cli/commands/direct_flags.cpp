@@ -74,7 +74,8 @@ Result<milliseconds> DirectFlags::timeout() const {
 
 Result<std::unique_ptr<DirectSource>> DirectFlags::source(const Session& session,
                                                           DirectSource::Enough enough,
-                                                          DirectSource::Purpose purpose) const {
+                                                          DirectSource::Purpose purpose,
+                                                          sources::Transport* transport) const {
   const auto longest = timeout();
   if (!longest) return longest.error();
   const bool names_cluster = std::ranges::any_of(given_, [](const std::string& flag) {
@@ -115,7 +116,7 @@ Result<std::unique_ptr<DirectSource>> DirectFlags::source(const Session& session
       std::move(cluster),
       DirectSource::Patience{*longest, std::move(enough),
                              !timeout_text_ && purpose == DirectSource::Purpose::questions},
-      purpose);
+      purpose, transport);
 }
 
 int DirectFlags::ask(Session& session, DirectSource::Enough enough,

@@ -27,7 +27,8 @@ class DirectFlags {
   /// FAULTLINE_COCKROACH_SQL, --cockroach.sql over FAULTLINE_EXPORTER. Fails with `invalid`.
   [[nodiscard]] Result<std::unique_ptr<DirectSource>> source(
       const Session& session, DirectSource::Enough enough,
-      DirectSource::Purpose purpose = DirectSource::Purpose::questions) const;
+      DirectSource::Purpose purpose = DirectSource::Purpose::questions,
+      sources::Transport* transport = nullptr) const;
   /// Runs `command` on that source or on the exporter, and returns its exit code. With a source of
   /// its own it ends the program instead: reads of a node that hangs would take seconds to end.
   [[nodiscard]] int ask(Session& session, DirectSource::Enough enough,

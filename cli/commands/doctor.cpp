@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "cli/capture/capture_run.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/direct_flags.hpp"
 #include "cli/doctor/assumptions.hpp"
@@ -59,10 +60,8 @@ std::vector<Check> check_open_faults(client::ChaosClient& chaosd) {
   return {{Finding::warning, "the active faults are not known: " + open.error().message, ""}};
 }
 
-int examine(Session& session, const DirectFlags& flags) {
-  const auto direct = flags.source(session, is_read, DirectSource::Purpose::examination);
-  if (!direct) return fail(direct.error());
-  DirectSource* const asked = direct->get();
+/// `asked` is null with an exporter. `last` are further lines to show.
+int examine(Session& session, DirectSource* asked, const std::vector<Check>& last = {}) {
   const auto state = asked != nullptr ? asked->state() : session.cluster().state();
   const auto assumptions =
       test_assumptions(asked != nullptr ? *asked : session.cluster(), asked, state);
@@ -100,6 +99,7 @@ int examine(Session& session, const DirectFlags& flags) {
     if (state) add(check_wiring(*state, targets, advice));
   }
   add(check_assumptions(assumptions, state));
+  add(last);
   auto document = checks_json(checks);
   document["assumptions"] = assumptions_json(assumptions);
   session.print(
@@ -111,13 +111,59 @@ int examine(Session& session, const DirectFlags& flags) {
   return problem ? kNo : kOk;
 }
 
+/// The texts of --capture and --for.
+struct CaptureFlags {
+  std::optional<std::string> path;
+  std::optional<std::string> duration;
+};
+
+/// The checks go on with the capture's sources, so that nothing is read a second time for them.
+int capture_and_examine(Session& session, const DirectFlags& flags, const CaptureFlags& given) {
+  const auto order = capture::order_of(given.path.value_or(""), given.duration);
+  if (!order) return fail(order.error());
+  const SystemClock clock;
+  capture::Capture capture{clock};
+  const auto direct = flags.source(session, is_read, DirectSource::Purpose::examination, &capture);
+  if (!direct) return fail(direct.error());
+  if (!*direct)
+    return fail(kUsage, "--capture reads the nodes themselves; name the cluster with --url");
+  std::optional<Interrupt> interrupt{std::in_place};
+  const auto saved = capture::watch_and_save(**direct, capture, *order, *interrupt, session);
+  if (!saved) return fail(saved.error());
+  const std::vector<Check> checks{{Finding::ok, *saved, ""}};
+  if (interrupt->seen()) {
+    auto document = checks_json(checks);
+    document["assumptions"] = assumptions_json({});
+    session.print(checks_text(checks, session.paint()), document);
+    return kInterrupted;
+  }
+  interrupt.reset();
+  session.say("The capture is saved. Checking the cluster.");
+  (*direct)->begin_question(milliseconds::max());
+  return examine(session, direct->get(), checks);
+}
+
+int run_doctor(Session& session, const DirectFlags& flags, const CaptureFlags& given) {
+  if (given.path) return capture_and_examine(session, flags, given);
+  const auto direct = flags.source(session, is_read, DirectSource::Purpose::examination);
+  return direct ? examine(session, direct->get()) : fail(direct.error());
+}
+
 }  // namespace
 
 void add_doctor(Program& program) {
   const auto flags = std::make_shared<DirectFlags>();
+  const auto given = std::make_shared<CaptureFlags>();
   auto& command = program.add(
       "doctor", "Check the nodes, their version and licence, missing grants, and the daemons",
-      [flags](Session& session) { return examine(session, *flags); });
+      [flags, given](Session& session) { return run_doctor(session, *flags, *given); });
+  auto* const path = command.add_option_function<std::string>(
+      "--capture", [given](const std::string& text) { given->path = text; },
+      "First save what the nodes answer, with names replaced, for a bug report; needs --url");
+  auto* const duration = command.add_option_function<std::string>(
+      "--for", [given](const std::string& text) { given->duration = text; },
+      "How long to capture, such as 10m for a restart; otherwise about 15 s");
+  duration->type_name("DURATION")->needs(path->type_name("FILE"));
   flags->add_to(command);
   command.footer(
       "It checks that the daemons reach each other, whether the guard and the probe are on,\n"

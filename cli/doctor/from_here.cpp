@@ -47,12 +47,12 @@ std::string throttled_in(const ClusterSnapshot& state) {
 }  // namespace
 
 std::optional<std::int64_t> licence_in(std::string_view page) {
-  constexpr std::string_view kName = "seconds_until_enterprise_license_expiry";
   constexpr double kSecondsMax = 1e15;
   std::optional<std::int64_t> found;
-  for (auto at = page.find(kName); at != std::string_view::npos; at = page.find(kName, at + 1)) {
+  for (auto at = page.find(kLicenceGauge); at != std::string_view::npos;
+       at = page.find(kLicenceGauge, at + 1)) {
     if (at > 0 && page[at - 1] != '\n') continue;
-    auto rest = page.substr(at + kName.size());
+    auto rest = page.substr(at + kLicenceGauge.size());
     rest = rest.substr(0, rest.find('\n'));
     if (rest.starts_with('{')) rest.remove_prefix(rest.rfind('}') + 1);
     if (!rest.starts_with(' ')) continue;

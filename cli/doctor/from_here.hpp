@@ -11,6 +11,8 @@
 
 namespace faultline::cli {
 
+inline constexpr std::string_view kLicenceGauge = "seconds_until_enterprise_license_expiry";
+
 /// What this machine sees of the nodes of a Snapshot (schema/stream.schema.json).
 struct FromHere {
   std::map<std::int64_t, std::string> unreachable;  ///< Node ids, each with the reason.

@@ -1,0 +1,87 @@
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <string>
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "cli/capture/redactor.hpp"
+#include "common/recording/gzip.hpp"
+#include "exporter/cluster_config.hpp"
+#include "exporter/questions/ask.hpp"
+#include "exporter/sources/transport.hpp"
+
+namespace faultline::capture {
+
+inline constexpr auto kFormat = "faultline-capture";
+inline constexpr int kVersion = 1;
+/// The most text that a capture has. Compressed, it can be attached to a bug report.
+inline constexpr std::size_t kTextBytesMax = 64U << 20U;
+
+/// How a capture spells each ErrorCause, in their order.
+inline constexpr std::array kCauseNames{
+    "other",           "socket_denied", "closed_by_server", "login_refused",   "draining",
+    "no_such_cluster", "turned_away",   "internals_closed", "virtual_cluster", "no_other_node"};
+static_assert(kCauseNames.size() == static_cast<std::size_t>(ErrorCause::no_other_node) + 1);
+
+/// Notes what the sources ask and what the nodes answer, as the lines that tests/captures/README.md
+/// describes. It keeps them redacted and compressed in memory, and sends nothing itself. Any
+/// thread.
+class Capture final : public sources::Transport {
+ public:
+  /// `clock` outlives this.
+  explicit Capture(const Clock& clock, std::size_t text_bytes_max = kTextBytesMax)
+      : clock_(clock), text_bytes_max_(text_bytes_max) {}
+
+  /// Writes the first line. Call it before anything is read.
+  void begin(const exporter::ClusterConfig& cluster);
+  /// Notes what Faultline makes of the cluster now.
+  void conclude(questions::Cluster& cluster);
+  /// Writes the last line and returns the file's bytes. What happens afterwards is not noted.
+  [[nodiscard]] std::string finish();
+
+  /// Whether a node has answered a statement or given its metrics.
+  [[nodiscard]] bool has_answers() const { return has_answers_; }
+  /// Whether a line did not fit. No later one is noted then.
+  [[nodiscard]] bool is_full() const { return is_full_; }
+
+  [[nodiscard]] sql::SessionFactory sessions(const std::string& source,
+                                             sql::SessionFactory dial) override;
+  [[nodiscard]] std::optional<net::Call> pass(const std::string& source, net::Call call) override;
+  void read_ended(const std::string& source, SteadyTime began) override;
+
+ private:
+  class Session;
+
+  /// Returns a line about something that has lasted from `began` until now.
+  [[nodiscard]] nlohmann::json line_since(SteadyTime began) const;
+  /// `rows` is their JSON, without brackets. `sql` is written unless the last line about the same
+  /// statement had it.
+  void write(nlohmann::json line, const std::string& sql = "", const std::string* rows = nullptr);
+
+  const Clock& clock_;
+  const std::size_t text_bytes_max_;
+  const SteadyTime began_ = clock_.steady();
+  const WallTime began_at_ = clock_.wall();
+  Redactor redactor_;
+  std::atomic<std::int64_t> connections_{0};
+  std::atomic<bool> has_answers_{false};
+  std::atomic<bool> is_full_{false};
+  std::mutex mutex_;  // Guards the rest.
+  bool is_finished_ = false;
+  std::map<std::string, std::string> last_sql_;  ///< By the statement's name.
+  std::size_t text_bytes_ = 0;
+  recording::GzipWriter gzip_;
+  std::string bytes_;
+};
+
+/// Returns the verdict and the answers to the questions as one flat object, without any name.
+/// Whatever was read since `asked` counts as evidence, so that nothing is read for it.
+[[nodiscard]] nlohmann::json conclusions(questions::Cluster& cluster, SteadyTime asked);
+
+}  // namespace faultline::capture

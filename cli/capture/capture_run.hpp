@@ -1,0 +1,32 @@
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "cli/capture/capture.hpp"
+#include "cli/client/direct_source.hpp"
+#include "cli/client/interrupt.hpp"
+#include "cli/program/session.hpp"
+
+namespace faultline::capture {
+
+/// What --capture and --for ask for.
+struct Order {
+  std::string path;
+  std::optional<milliseconds> duration;  ///< Empty: until each node has given its metrics twice.
+};
+
+/// Reads the two flags, and checks that the capture can be saved, without touching a file of that
+/// name. Fails with `invalid`.
+[[nodiscard]] Result<Order> order_of(const std::string& path,
+                                     const std::optional<std::string>& duration);
+
+/// Watches the cluster through `source`, whose transport is `capture`, until the time is up, the
+/// capture is full or a signal comes. Meanwhile it shows the headline. Then it saves the capture,
+/// and returns a sentence that says so. If no node answers, it fails and leaves the file as it is.
+[[nodiscard]] Result<std::string> watch_and_save(cli::DirectSource& source, Capture& capture,
+                                                 const Order& order,
+                                                 const cli::Interrupt& interrupt,
+                                                 const cli::Session& session);
+
+}  // namespace faultline::capture

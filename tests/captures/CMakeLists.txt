@@ -1,0 +1,13 @@
+faultline_test(captures LABEL contract
+  SOURCES capture_file.cpp captures_test.cpp recorded_nodes.cpp redaction_test.cpp replay.cpp
+  LINKS faultline_cli)
+
+# It captures a simulated cluster in real time, and replays that with the program above.
+if("simulator" IN_LIST FAULTLINE_PARTS AND NOT FAULTLINE_SANITIZE)
+  add_test(NAME captures_live
+    COMMAND /usr/bin/python3 -m pytest -q -p no:cacheprovider ${CMAKE_CURRENT_SOURCE_DIR})
+  set_tests_properties(captures_live PROPERTIES LABELS contract TIMEOUT 600
+    ENVIRONMENT "FAULTLINE_BUILD=${PROJECT_BINARY_DIR};PYTHONDONTWRITEBYTECODE=1;FAULTLINE_TEST_PORTS=12600-13000")
+  faultline_program_under_test(cli)
+  faultline_program_under_test(crdbsim)
+endif()

@@ -1,0 +1,72 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <nlohmann/json.hpp>
+
+#include "common/base/clock.hpp"
+#include "exporter/sources/sql_session.hpp"
+
+namespace faultline::capture {
+
+/// A login, a statement or an HTTP request, with its answer. Times count from the capture's start.
+struct Exchange {
+  std::size_t line = 0;
+  milliseconds began{0};
+  milliseconds ended{0};
+  std::string source;
+  std::string address;
+  /// The name of the statement, "login", "greeting", or the path of the request without its query.
+  std::string asked;
+  std::string database;
+  std::optional<Error> error;
+
+  bool is_sql = false;
+  std::vector<std::string> columns;  ///< What the statement selected.
+  sql::Rows rows;
+  std::int64_t connection = 0;  ///< 0: there has been none.
+  std::string server;
+
+  int status = 0;
+  int connect_error = 0;
+  std::string body;
+};
+
+/// One read of a source.
+struct Read {
+  std::string source;
+  milliseconds began{0};
+  milliseconds ended{0};
+  std::vector<std::size_t> exchanges;  ///< Their places in `CaptureFile::exchanges`.
+};
+
+/// What Faultline made of the cluster at a moment.
+struct Conclusion {
+  milliseconds at{0};
+  nlohmann::json fields;
+};
+
+/// The content of a capture. README.md describes the format.
+struct CaptureFile {
+  WallTime began_at;
+  std::vector<std::string> sql;
+  std::vector<std::string> http;
+  milliseconds catch_up_limit{0};
+  bool uses_tls = false;  ///< On the nodes' HTTP ports.
+  std::vector<Exchange> exchanges;
+  std::vector<Read> reads;  ///< By their end.
+  std::vector<Conclusion> conclusions;
+  milliseconds duration{0};
+};
+
+/// Reads a capture with or without gzip, however an editor has saved it. An error is one sentence
+/// that begins with the path.
+[[nodiscard]] Result<CaptureFile> read_capture(const std::string& path);
+
+/// Returns the expressions between SELECT and FROM.
+[[nodiscard]] std::vector<std::string> selected_by(const std::string& statement);
+
+}  // namespace faultline::capture

@@ -1,0 +1,30 @@
+#pragma once
+
+#include <cstdlib>
+#include <string>
+#include <string_view>
+
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include "common/base/write_file.hpp"
+
+namespace faultline::capture {
+
+/// A temporary file with the given bytes, which is removed with this object.
+class ScratchFile {
+ public:
+  explicit ScratchFile(std::string_view bytes) {
+    EXPECT_TRUE(write_all(Descriptor{::mkstemp(path_.data())}, bytes)) << path_;
+  }
+  ~ScratchFile() { ::unlink(path_.c_str()); }
+  ScratchFile(const ScratchFile&) = delete;
+  ScratchFile& operator=(const ScratchFile&) = delete;
+
+  [[nodiscard]] const std::string& path() const { return path_; }
+
+ private:
+  std::string path_ = testing::TempDir() + "capture-XXXXXX";
+};
+
+}  // namespace faultline::capture
