@@ -246,7 +246,9 @@ def test_all_alerts_are_there_and_link_to_runbooks_that_the_page_serves():
 def test_roots_certificate_on_the_http_port_is_verified_or_the_user_has_said_otherwise():
     operator = [*MONITORING, "cockroachdb.caConfigMap=ca", "cockroachdb.httpCertName=root"]
     assert "nodesInsecureSkipVerify=true" in helm("template", "faultline", values=operator).stderr
-    assert ("PodMonitor", "faultline-nodes") not in rendered(*operator, "serviceMonitor.nodes=false")
+    assert ("PodMonitor", "faultline-nodes") not in rendered(
+        *operator, "serviceMonitor.nodes=false"
+    )
     objects = rendered(*operator, "serviceMonitor.nodesInsecureSkipVerify=true")
     [container] = template_of(objects, "exporter")["spec"]["containers"]
     assert "--cockroach.http-cert-name=root" in container["args"]
