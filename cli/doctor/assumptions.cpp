@@ -131,6 +131,55 @@ Tested test_range_counts(const Answers& answers) {
   return {Outcome::holds, counted(replicas, "replica")};
 }
 
+/// Returns what `vars` lacks in words, such as "n2 has no raftlog.behind". Empty: nothing.
+std::string lacks(const std::string& who, const sources::NodeVars& vars, const std::string& tag) {
+  const auto missing = sources::missing_gauges(vars, sql::parse_build_tag(tag));
+  return missing.empty() ? "" : who + " has no " + listed({missing.begin(), missing.end()});
+}
+
+Tested test_gauges_on_pages(const Answers& answers) {
+  const auto& [snapshot, basis, readings] = answers.now;
+  std::vector<NodeId> unread;
+  for (const auto& node : snapshot->nodes) {
+    if (!observe::may_be_up(node)) continue;
+    const auto* page = observe::page_of(node.id, readings, snapshot->at);
+    if (page == nullptr || page->http.empty()) {
+      unread.push_back(node.id);
+    } else if (auto why = lacks(node_name(node.id), *page->vars, node.version); !why.empty()) {
+      return {Outcome::does_not_hold, std::move(why)};
+    }
+  }
+  if (unread.empty() && std::ranges::any_of(snapshot->nodes, observe::may_be_up))
+    return {Outcome::holds, ""};
+  return {Outcome::cannot_be_tested,
+          "no page was read" + (unread.empty() ? "" : " of " + node_names(unread)),
+          basis->looks.pages_missing || basis->followers.first_pages_due};
+}
+
+Tested test_gauges_in_sql(const Answers& answers) {
+  const auto& [snapshot, basis, readings] = answers.now;
+  const auto& rows = answers.node_metrics;
+  if (!rows) return after_failure(rows.error().code, rows.error().message);
+  const auto own = sources::parse_node_metrics({}, *rows);
+  if (!own) return {Outcome::does_not_hold, own.error().message};
+  // It is not known which node has answered, so only what the oldest release has is expected.
+  const auto oldest = std::ranges::min(snapshot->nodes, {}, [](const NodeView& node) {
+    return sql::parse_build_tag(node.version).value_or(sql::ServerVersion{INT32_MAX});
+  });
+  if (auto why = lacks("node_metrics", *own, oldest.version); !why.empty())
+    return {Outcome::does_not_hold, std::move(why)};
+  const auto& status = readings.kv_status;
+  if (!status->health.ok) return after_failure(status->health.code, status->health.error);
+  for (const auto& one : status->part->nodes) {
+    const auto* node = observe::find_node(snapshot->nodes, one.node);
+    const auto who = "the status of " + node_name(one.node);
+    if (auto why = node != nullptr ? lacks(who, one.gauges, node->version) : ""; !why.empty())
+      return {Outcome::does_not_hold, std::move(why)};
+  }
+  if (!status->part->nodes.empty()) return {Outcome::holds, ""};
+  return {Outcome::cannot_be_tested, "no node has written its status lately"};
+}
+
 /// A record that holds for longer than we assume would pass for one that is newer than a question.
 /// One that is renewed less often makes a yes late, or prevents it.
 Tested test_liveness_pace(const Answers& answers) {
@@ -208,6 +257,8 @@ struct AssumptionTest {
 constexpr auto kAssumptionTests = std::to_array<AssumptionTest>({
     {"key_coverage", "the range descriptors cover all keys", test_key_coverage},
     {"range_counts", "the descriptors agree with the nodes' own counts", test_range_counts},
+    {"gauges_on_pages", "every Raft metric is on the nodes' pages", test_gauges_on_pages},
+    {"gauges_in_sql", "every Raft metric can be read over SQL", test_gauges_in_sql},
     {"liveness_pace", "every node renews its liveness record at the assumed pace",
      test_liveness_pace},
     {"breakers", "no replica's circuit breaker is tripped at rest", test_breakers},

@@ -94,6 +94,21 @@ BREAKS = {
         "range_counts",
         "that node counts 500",
     ),
+    "a gauge is not on a page": (
+        on_pages(raftlog_behind="NaN"),
+        "gauges_on_pages",
+        "has no raftlog.behind",
+    ),
+    "a gauge is not in node_metrics": (
+        in_rows("node_metrics", lambda cells: None if cells[1] == "requests.slow.raft" else cells),
+        "gauges_in_sql",
+        "node_metrics has no requests.slow.raft",
+    ),
+    "a gauge is not in a node's status": (
+        in_rows("kv_node_status", lambda cells: cells[:4] + [None] * len(cells[4:])),
+        "gauges_in_sql",
+        "has no kvflowcontrol.send_queue.bytes",
+    ),
     "a record holds for longer": (
         with_expiration(lambda at: at + 30),
         "liveness_pace",
