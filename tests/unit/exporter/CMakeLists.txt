@@ -18,7 +18,7 @@ faultline_test(unit_exporter LABEL unit ONE_THREAD
     options_test.cpp probe_ledger_test.cpp quorum_test.cpp range_events_test.cpp ranges_test.cpp standing_test.cpp timeline_test.cpp verdict_test.cpp witness_test.cpp
     vars_text_test.cpp decommission_test.cpp restart_plan_test.cpp survival_test.cpp
     keys_test.cpp shared_ranges_test.cpp placement_cost_test.cpp
-    catch_up_test.cpp node_gauges_test.cpp balancers_test.cpp cut_off_answer_test.cpp followed_range_test.cpp
+    catch_up_test.cpp stuck_writes_test.cpp node_gauges_test.cpp balancers_test.cpp cut_off_answer_test.cpp followed_range_test.cpp
   LINKS faultline_toy_cluster faultline_exporter)
 
 # What waits for peers, with threads and deadlines.

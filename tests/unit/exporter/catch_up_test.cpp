@@ -1,78 +1,21 @@
 // A node that is live again, and lacks the writes that it missed.
-#include <functional>
 #include <set>
 #include <string>
 
 #include <gmock/gmock.h>
 
 #include "exporter/questions/restart_plan.hpp"
-#include "tests/unit/exporter/asked_cluster.hpp"
+#include "tests/unit/exporter/loaded_cluster.hpp"
 
 namespace faultline::observe {
 namespace {
 
 using namespace questions;
 using namespace std::chrono_literals;
-using test::AskedCluster;
+using test::LoadedCluster;
 using test::ToyCluster;
+using test::Vars;
 using ::testing::HasSubstr;
-using Vars = sources::NodeVars;
-
-struct LoadedCluster : AskedCluster {
-  explicit LoadedCluster(int nodes = 3) : AskedCluster(nodes, nodes) {}
-
-  /// What n1 counts as a leader; empty: it has no such gauge.
-  void leader_shows(std::optional<std::int64_t> snapshots, std::optional<std::int64_t> entries) {
-    toy.bend_gauges = [=](sources::NodeVars& vars) {
-      if (vars.node_id != NodeId{1}) return;
-      vars.followers_in_snapshot = snapshots;
-      vars.entries_behind = entries;
-    };
-  }
-  void n2_returns_from(ToyCluster::State state) {
-    watch(1s);
-    toy.set(2, state);
-    watch(20s);
-    toy.set(2, ToyCluster::State::up);
-  }
-  void show(const std::function<void(std::int64_t, Vars&)>& bend_node) {
-    toy.bend_gauges = [=](Vars& vars) { bend_node(vars.node_id.value_or(NodeId{}).value, vars); };
-  }
-  /// All nodes run v26.2, and show every gauge of the rule except that n1 lacks `left_out`.
-  void run_current_release(std::string_view left_out) {
-    bend_gossip([](sources::GossipView& view) {
-      for (auto& row : view.rows) row.build_tag = "v26.2.1";
-    });
-    show([=](auto node, Vars& vars) {
-      Vars shown{.node_id = vars.node_id, .live_nodes = vars.live_nodes, .stores = vars.stores};
-      for (const auto& gauge : sources::kCatchUpGauges) {
-        if (node != 1 || gauge.name != left_out) add_gauge(shown, gauge.name, {}, "0");
-      }
-      vars = shown;
-    });
-  }
-  /// n3 counts one tripped breaker, and `more` changes the gauges of any node.
-  void trip_n3(const std::function<void(std::int64_t, Vars&)>& more = {}) {
-    show([=](auto node, Vars& vars) {
-      if (node == 3) vars.breakers_tripped = vars.breaker_trips = 1;
-      if (more) more(node, vars);
-    });
-  }
-  void restart_n2() { n2_returns_from(ToyCluster::State::killed); }
-  /// Until nothing is awaited, and for `most` at most.
-  milliseconds wait(milliseconds most) {
-    auto waited = 0ms;
-    for (; waited < most && (waited == 0ms || snapshot().healing.catch_up.is_awaited());
-         waited += 2s) {
-      pass(2s);
-      read();
-    }
-    return waited;
-  }
-  [[nodiscard]] std::int64_t second() const { return steady.time_since_epoch() / 1s; }
-  Impact stop(int node) { return ask({NodeId{node}}); }
-  [[nodiscard]] const ClusterSnapshot& snapshot() const { return *toy.memory.previous; }
-};
 
 class CatchUpAfter : public ::testing::TestWithParam<ToyCluster::State> {};
 INSTANTIATE_TEST_SUITE_P(Each, CatchUpAfter,
@@ -384,84 +327,6 @@ TEST(CatchingUp, TheGaugesThatANodeShowsCountAlthoughItLacksOthers) {
   cluster.show([](auto, Vars& vars) { vars.writes_stuck.reset(); });
   EXPECT_EQ(cluster.wait(5min), 1min) << "a gauge that goes missing is no good news";
   EXPECT_THAT(cluster.stop(2).note, HasSubstr("requests.slow.raft"));
-}
-
-TEST(TrippedBreaker, ALevelCountGetsAYesThatNamesItAndDelaysOnlyTheRestartOfItsNode) {
-  LoadedCluster cluster;
-  cluster.trip_n3();
-  cluster.wait(1min);
-  EXPECT_THAT(cluster.stop(2).wait_for, HasSubstr("has stayed level for 2 minutes"));
-  EXPECT_LE(cluster.wait(5min), 62s);
-  EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::available);
-  EXPECT_THAT(cluster.stop(2).note, HasSubstr("1 tripped circuit breaker on n3 for a leftover"));
-  EXPECT_THAT(restart_plan(cluster.toy.basis, {}, 1, cluster.toy.now).note, HasSubstr("leftover"));
-
-  cluster.restart_n2();
-  EXPECT_LE(cluster.wait(1min), 12s);
-  cluster.pass(1min);
-  EXPECT_EQ(cluster.wait(1min), 2s) << "the counters cover a gap between two looks";
-
-  cluster.toy.set(3, ToyCluster::State::killed);
-  cluster.watch(20s);
-  cluster.toy.set(3, ToyCluster::State::up);
-  const auto waited = cluster.wait(5min);
-  EXPECT_GE(waited, 2min);
-  EXPECT_LE(waited, 140s);
-  EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes);
-}
-
-TEST(TrippedBreaker, EveryOtherSignOfStuckWritesPreventsAYesForAsLongAsItLasts) {
-  struct Sign {
-    std::int64_t node;
-    std::optional<std::int64_t> Vars::*gauge;
-    std::optional<std::int64_t> (*value)(std::int64_t second);
-  };
-  using Value = std::optional<std::int64_t>;
-  const auto lasts = [](std::int64_t) { return Value{1}; };
-  const auto grows = [](std::int64_t second) { return Value{second / 90}; };
-  const auto flickers = [](std::int64_t second) { return Value{second % 90 < 10 ? 1 : 0}; };
-  const auto is_absent = [](std::int64_t) { return Value{}; };
-  int row = 0;
-  for (const auto& sign :
-       {Sign{3, &Vars::writes_stuck, flickers}, Sign{3, &Vars::leases_stuck, flickers},
-        Sign{3, &Vars::breakers_tripped, grows}, Sign{3, &Vars::breaker_trips, grows},
-        Sign{1, &Vars::requests_refused, grows}, Sign{1, &Vars::ranges_unavailable, lasts},
-        Sign{1, &Vars::followers_probed, lasts}, Sign{3, &Vars::writes_stuck, is_absent},
-        Sign{3, &Vars::breaker_trips, is_absent}}) {
-    SCOPED_TRACE(++row);
-    LoadedCluster cluster;
-    cluster.trip_n3([&](auto node, Vars& vars) {
-      if (node == sign.node) vars.*sign.gauge = sign.value(cluster.second());
-    });
-    const auto gets_yes_within = [&](std::int64_t seconds) {
-      for (const auto end = cluster.second() + seconds; cluster.second() < end;) {
-        cluster.pass(9s);
-        cluster.read();
-        if (cluster.stop(2).answer == ImpactAnswer::yes) return true;
-      }
-      return false;
-    };
-    EXPECT_FALSE(gets_yes_within(300));
-    cluster.trip_n3();
-    EXPECT_TRUE(gets_yes_within(150));
-  }
-}
-
-TEST(TrippedBreaker, ANewTripBesideALeftoverIsStuckWritesAgain) {
-  LoadedCluster cluster;
-  cluster.trip_n3();
-  cluster.wait(5min);
-  cluster.trip_n3([](auto, Vars& vars) { vars.breaker_trips = 2; });
-  EXPECT_GE(cluster.wait(5min), 2min);
-}
-
-TEST(TrippedBreaker, TheLossOfAnotherNodeDoesNotExcuseAFollowerThatTakesNoWrites) {
-  LoadedCluster cluster{5};
-  cluster.trip_n3([](auto node, Vars& vars) { vars.followers_probed = node == 1 ? 1 : 0; });
-  cluster.wait(3min);
-  cluster.toy.set(5, ToyCluster::State::killed);
-  cluster.wait(3min);
-  EXPECT_THAT(cluster.snapshot().verdict.stuck_nodes, ::testing::ElementsAre(NodeId{3}));
 }
 
 TEST(KeyCoverage, AListOfRangesMustReachFromMinToMax) {
