@@ -60,7 +60,9 @@ def of_exporter(name: str, sql: range, http: range, times: int) -> Iterator[Figu
                 answers = [asked([*words, f"--exporter={daemon.url}"]) for _ in range(times)]
                 longest, _, is_yes = max(answers)
                 word, goal = ("yes", 6) if is_yes else ("no", 2)
-                yield Figure(f"{name}: {what}, {word}, longest", longest, "s", goal, f"{times} times")
+                yield Figure(
+                    f"{name}: {what}, {word}, longest", longest, "s", goal, f"{times} times"
+                )
             peak = most_memory_mb(daemon.process.pid)
             yield Figure(f"{name}: the exporter's most memory", peak, "MB", 100)
         finally:

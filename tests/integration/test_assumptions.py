@@ -166,7 +166,11 @@ def test_many_askers_cost_one_scan_of_the_liveness_range_in_five_seconds(cluster
         picture.state_when(exporter, lambda state: state["ranges_total"], 60, "the ranges are read")
         with ThreadPoolExecutor(3) as pool:
             waiting = ["--wait=50s", "--stable=12s", f"--exporter={exporter.url}"]
-            list(pool.map(lambda node: faultline("can-i", "stop", node, *waiting), ["n1", "n2", "n3"]))
+            list(
+                pool.map(
+                    lambda node: faultline("can-i", "stop", node, *waiting), ["n1", "n2", "n3"]
+                )
+            )
     sent = [one for relay in cluster.sql for one in relay.statements]
     scans = [one for one in sent if "crdb_internal.kv_" in one]
     assert 2 <= len(scans) <= 2 + (time.monotonic() - began) / 5, scans

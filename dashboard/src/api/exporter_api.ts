@@ -12,6 +12,10 @@ export interface Impact {
   wait_for: string;
   note: string;
   at_ms: number;
+  /** The forecast in words. */
+  sentence: string;
+  /** Evidence that may change the answer is on its way. */
+  pending?: boolean;
   /** The user's tables that would be unavailable. */
   tables: string[];
   quorum_lost: number | null;
