@@ -94,7 +94,7 @@ Plan Guard::checked_plan(const PlanInput& input, Forecast forecast) const {
   auto plan = make_plan(input, impact);
   plan.is_checking = !waits && impact && impact->pending && answer == ImpactAnswer::cannot_tell;
   const std::lock_guard lock(checks_mutex_);
-  checks_.push_back(std::move(check));
+  if (plan.is_checking || check.has_passed) checks_.push_back(std::move(check));
   return plan;
 }
 

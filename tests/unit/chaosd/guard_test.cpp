@@ -102,6 +102,7 @@ TEST_F(Guarded, ALateFaultAnotherFaultAndAnotherPlanEachBeginANewCheck) {
   EXPECT_EQ(within(kFaults, R"({"kind":"kill","target":"n3","duration_s":60})"), 0s);
   clock.advance(Guard::kYesServesFor);
   EXPECT_EQ(within(kFaults, kKill), 0s);
+  EXPECT_EQ(within(kFaults, kKill), 0s) << "a no leaves no check to continue";
 }
 
 TEST_F(Guarded, APlanThatMustNotWaitHasTheForecastAndSaysThatItIsChecking) {
