@@ -297,6 +297,7 @@ std::vector<Assumption> test_assumptions(ClusterSource& cluster, DirectSource* d
   constexpr std::chrono::seconds kWatchMost{25};  // The nodes count twice in that time.
   const auto deadline = std::chrono::steady_clock::now() + kWatchMost;
   std::vector<Assumption> all;
+  all.reserve(kAssumptionTests.size() + 1);
   for (const auto& each : kAssumptionTests)
     all.push_back({each.name, each.claim, Outcome::cannot_be_tested,
                    direct == nullptr ? "that needs --url" : "the cluster was not read"});
