@@ -104,7 +104,7 @@ bool is_mismatched(const NodeView& node, const Contact& contact, WallTime now) {
 
 bool is_proven_down(const NodeView& node, const Contact& contact, WallTime now) {
   if (has_ended(contact.container) && !is_mismatched(node, contact, now)) return true;
-  return node.liveness.state == Liveness::dead || (contact.answered && contact.refused);
+  return node.liveness.state == Liveness::dead;
 }
 
 std::optional<bool> judge_up(const NodeView& node, const Contact& contact, WallTime now) {

@@ -53,7 +53,8 @@ struct Contact {
 /// chaosd reports the container as ended, and the node shows life: they do not belong together.
 [[nodiscard]] bool is_mismatched(const NodeView& node, const Contact& contact, WallTime now);
 
-/// It is more than silent, which it would be for us as well if we were cut off.
+/// Its container has ended, or it is dead. Neither silence nor a refused connection proves that,
+/// because our own network can cause both.
 [[nodiscard]] bool is_proven_down(const NodeView& node, const Contact& contact, WallTime now);
 
 /// Whether the node counts as up; empty while that is in doubt.

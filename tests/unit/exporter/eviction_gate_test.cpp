@@ -98,15 +98,16 @@ TEST_F(GatedCluster, APodThatWasRefusedOnlyOnceWaitsInTheMetricUntilItIsReplaced
   EXPECT_TRUE(waiting_after(1min).empty());
 }
 
-TEST_F(GatedCluster, InAnOutageOnlyThePodOfARunningNodeWaits) {
+TEST_F(GatedCluster, InAnOutageOnlyThePodsWhoseNodeMayRunWait) {
   for (const int id : {1, 2}) nodes.toy.set(id, ToyCluster::State::killed);
   watch(15s);
   pods["db-1"].is_running = false;
   pods["db-2"].is_ready = pods["db-3"].is_ready = add_pod("never-joined").is_ready = false;
   add_pod("init").owner_kind = "Job";
   add_pod("web").labels.clear();
-  for (const auto* name : {"db-1", "db-2", "never-joined", "init", "web", "missing"})
+  for (const auto* name : {"db-1", "never-joined", "init", "web", "missing"})
     EXPECT_EQ(evict(name), passed) << name;
+  EXPECT_EQ(evict("db-2"), denied) << "its container runs, and no live node says that it is down";
   EXPECT_EQ(evict("db-3"), denied);
   pods["db-3"].labels.insert("io.faultline.gate=off");
   EXPECT_EQ(evict("db-3"), overridden);
@@ -118,6 +119,18 @@ TEST_F(GatedCluster, AnUnreadyPodWaitsWhileTheExporterIsCutOff) {
   watch(1min);
   pods["db-1"].is_ready = add_pod("joined-since").is_ready = false;
   EXPECT_THAT(evict_all({"db-1", "joined-since"}), ElementsAre(denied, denied));
+}
+
+TEST_F(GatedCluster, AnUnreadyPodWaitsIfItsNodeOnlyRefusesOurConnections) {
+  nodes.toy.set(2, ToyCluster::State::killed);
+  watch(15s);
+  pods["db-1"].is_ready = false;
+  nodes.toy.others_refuse = true;
+  for (const auto& reachable : {std::set{NodeId{3}}, std::set<NodeId>{}}) {
+    nodes.toy.reachable = reachable;
+    watch(1s);
+    EXPECT_EQ(evict("db-1"), denied) << reachable.size() << " nodes can be reached";
+  }
 }
 
 TEST_F(GatedCluster, AnUnreadyPodWaitsIfOnlyAnIsolatedNodeTakesItForDown) {
