@@ -19,7 +19,8 @@ RULES = [ROOT / "prometheus/rules/demo.rules.yml", ROOT / "prometheus/rules/cock
 # Empty while nothing of the kind is wrong; each of their selectors has been seen with another value.
 MAY_BE_EMPTY = {"annotation Availability lost"}
 # Series that exist only while there is something to say, and those of nodes with certificates or of newer releases.
-MAY_BE_ABSENT = {"faultline_fault_overdue", 'faultline_up{cluster=""}', "jobs_changefeed_currently_paused"}
+MAY_BE_ABSENT = {"faultline_fault_overdue", 'faultline_up{cluster=""}', "jobs_changefeed_currently_paused",
+                 "security_certificate_expiration_ui"}
 # These exist only in Kubernetes, where tests/pods checks their names and labels.
 OF_THE_GATE = re.compile(r"faultline_gate_|apiserver_admission_")
 NOT_METRICS = {"and", "or", "unless", "bool", "time", "offset"}
