@@ -27,7 +27,8 @@ def runner(tmp_path, monkeypatch):
 
 
 def test_each_file_of_tests_is_in_one_step_of_test_all(runner):
-    runs = collections.Counter((ROOT / "tests/promises").glob("test_*.py"))  # ctest runs these.
+    by_ctest = [ROOT / "tests/promises", ROOT / "tests/captures"]
+    runs = collections.Counter(path for folder in by_ctest for path in folder.glob("test_*.py"))
     for step in [*runner.first_steps(), *runner.rest_steps()]:
         last_words = {job[-1] for job in [*step.jobs, *step.commands]}
         for path in (ROOT / word for word in last_words if word.startswith("tests/")):
