@@ -111,7 +111,7 @@ TEST_F(GatedCluster, InAnOutageOnlyThePodsWhoseNodeMayRunWait) {
   EXPECT_EQ(evict("db-3"), denied);
   pods["db-3"].labels.insert("io.faultline.gate=off");
   EXPECT_EQ(evict("db-3"), overridden);
-  EXPECT_TRUE(shown.empty());
+  EXPECT_THAT(shown, ElementsAre(testing::Field(&DelayedStop::pod, "db-2")));
 }
 
 TEST_F(GatedCluster, AnUnreadyPodWaitsWhileTheExporterIsCutOff) {
