@@ -238,7 +238,7 @@ void Collectors::read_again(const observe::ImpactBasis* basis, SteadyTime asked)
   impl_->gossip.pace().hurry();
   impl_->witness.pace().hurry();
   if (basis == nullptr) return;
-  if (basis->looks.lacks_ranges(asked)) impl_->placement.pace().hurry();
+  if (basis->looks.lacks_ranges(asked, now)) impl_->placement.pace().hurry();
   if (now < impl_->next_gauges.load()) return;
   const bool pages = basis->followers.pages_until < asked;
   const bool status = basis->followers.lacks_status(asked, now);

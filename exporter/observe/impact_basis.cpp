@@ -159,6 +159,7 @@ Looks looks_of(const Readings& readings, bool is_whole) {
     const auto took = time_taken(placement->health);
     looks.ranges =
         placement->health.began + took + 20 * std::min(took, placement->part->previous_took);
+    looks.are_replicas_missing = !is_whole;
   } else {
     looks.ranges_stale = !is_whole;
   }

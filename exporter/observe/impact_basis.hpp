@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <memory>
 #include <set>
@@ -59,8 +60,14 @@ struct Looks {
   std::string chaosd_error = {};  ///< Why its faults and scenarios cannot be read now.
   bool chaosd_answers = false;    ///< With that error. So it runs, and may begin a fault.
   bool nothing_listens = false;   ///< At the only address that is known.
+  bool are_replicas_missing = false;
 
-  [[nodiscard]] bool lacks_ranges(SteadyTime asked) const { return ranges < asked || ranges_stale; }
+  /// Whether a question that waits needs the descriptors to be read again. A yes takes seconds, in
+  /// which missing replicas may be made, so they are then read every second.
+  [[nodiscard]] bool lacks_ranges(SteadyTime asked, SteadyTime now) const {
+    return ranges < asked || ranges_stale ||
+           (are_replicas_missing && ranges <= now - std::chrono::seconds{1});
+  }
 };
 
 /// Which nodes may be unable to acknowledge writes although they are up: see catch_up.cpp.

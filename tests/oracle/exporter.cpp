@@ -201,7 +201,7 @@ void Exporter::read_again(SteadyTime asked) {
   parts.gossip.hurry();
   parts.witness.hurry();
   const auto basis = parts.board.basis();
-  if (basis && basis->looks.lacks_ranges(asked)) parts.placement.hurry();
+  if (basis && basis->looks.lacks_ranges(asked, now)) parts.placement.hurry();
   if (basis && basis->followers.lacks_status(asked, now)) parts.kv_status.hurry();
 }
 

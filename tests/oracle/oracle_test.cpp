@@ -155,6 +155,10 @@ TEST(Oracle, NoYesForANewNodeInTheInstantInWhichItGetsVoters) {
   EXPECT_EQ(play(make_history(2123)).broken, std::vector<std::string>{});
 }
 
+TEST(Oracle, APlanKnowsOfAReplicaThatWasMadeWhileItWaitedForRenewals) {
+  EXPECT_EQ(play(make_history(2964)).broken, std::vector<std::string>{});
+}
+
 TEST(Oracle, NoYesWhenTheRecordOfANodeWithoutItsStoreArrivesBeforeItsNewStart) {
   EXPECT_EQ(play(make_history(745)).broken, std::vector<std::string>{});
 }
