@@ -41,7 +41,8 @@ def measure_one(quick, which, replicated):
         finally:
             cluster.close()
     no = [Figure("can-i stop without an exporter: a no, longest", max(refusals), "s", 2, f"{len(refusals)} times")] if refusals else []
-    return [Figure(f"can-i stop without an exporter{which}: a yes, median", percentile(times, 0.5), "s", 5, f"{len(times)} times"),
-            Figure(f"can-i stop without an exporter{which}: a yes, longest", max(times), "s", 5, f"{len(times)} times"),
+    answer = "a yes" if replicated else "any answer"
+    return [Figure(f"can-i stop without an exporter{which}: {answer}, median", percentile(times, 0.5), "s", 5, f"{len(times)} times"),
+            Figure(f"can-i stop without an exporter{which}: {answer}, longest", max(times), "s", 5, f"{len(times)} times"),
             *no,
             Figure(f"can-i stop without an exporter{which}, another node hangs: longest", max(hanging), "s", 2, f"{len(hanging)} times")]
