@@ -243,7 +243,8 @@ std::string Redactor::schema(std::string_view name) {
   return name == "public" ? "public" : alias("schema", name);
 }
 
-// A type is told from a table by its array type, which has its name after an underscore.
+// Leading underscores are kept. A type "t" has an array type "_t", and only that pair shows that
+// "t" is not a table.
 std::string Redactor::table(std::string_view name) {
   const auto underscores = std::min(name.find_first_not_of('_'), name.size());
   return std::string(underscores, '_') + alias("table", name.substr(underscores));

@@ -100,7 +100,7 @@ RaftBacklog measure_backlog(const std::vector<NodeView>& nodes, const std::set<N
       backlog.unread.push_back(id);
       continue;
     }
-    // The gauges that are there can show that somebody is behind, but not that nobody is.
+    // A node that lacks a gauge counts as unread. Its other gauges can still show a backlog.
     const auto& vars = *gauges->values;
     const auto missing = missing_gauges(vars, sql::parse_build_tag(node.version));
     if (!missing.empty()) backlog.unread.push_back(id);
