@@ -92,8 +92,10 @@ struct Collectors::Impl {
 
   sources::NodeHttp nodes{links.book, cluster.login.http_trust(), links.clock,
                           &system_cluster.is_needed(), links.transport};
-  sources::StatusTables status_tables{links.roster, links.clock, collect.is_on("kv_status"),
-                                      collect.is_examination};
+  sources::StatusTables status_tables{
+      links.roster,
+      links.clock,
+      {collect.is_on("kv_status"), collect.is_examination, collect.watchers}};
 
   std::atomic<SteadyTime> hurried_at{};
   std::atomic<SteadyTime> next_gauges{};

@@ -49,6 +49,7 @@ struct CollectorConfig {
   /// For `doctor`: the descriptors are read only if they are known to be few, and the status
   /// always has the Raft gauges.
   bool is_examination = false;
+  int watchers = 1;  ///< So many exporters share the limit on scans of the liveness range.
 
   [[nodiscard]] double probe_writes_per_second() const;
   [[nodiscard]] bool is_on(std::string source) const;

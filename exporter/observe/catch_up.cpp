@@ -75,7 +75,8 @@ CatchUpFindings read_raft_gauges(CatchUpMemory& memory, const Nodes& nodes,
 }
 
 /// What an average node applies in a second: if one node lacked it all, writes would wait for less
-/// than that. A node that catches up applies more than its share, so it is left out.
+/// than that. A node that catches up applies more than its share, so it is left out. So is a node
+/// that was read only once, because its rate is unknown.
 std::int64_t entries_in_flight(const CatchUpMemory& memory) {
   constexpr std::int64_t kOfIdleCluster = 200;  // Recorded: up to 42.
   const auto was_away = [&](const auto& each) {
@@ -85,7 +86,7 @@ std::int64_t entries_in_flight(const CatchUpMemory& memory) {
   double sum = 0;
   int nodes = 0;
   for (const auto& each : memory.intakes) {
-    if (was_away(each) && !all_were) continue;
+    if (each.second.is_first || (was_away(each) && !all_were)) continue;
     sum += each.second.applied_per_second;
     ++nodes;
   }
@@ -358,6 +359,8 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
     followers = without_waiting(catch_up, limit);
   }
   date_gauges(followers, found.backlog, nodes, readings, now - memory.watched_since, now);
+  if (found.backlog.uses_status && found.backlog.counted_after < memory.returned_at)
+    followers.status_due = memory.returned_at + kCountArrives + timings::kClockOffsetMax;
   return {std::move(followers), std::move(stalls), std::move(memory)};
 }
 

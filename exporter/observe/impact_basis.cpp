@@ -56,7 +56,11 @@ bool lacks_store(NodeId node, const sources::PlacementPart* placement, const Sto
 bool may_have_just_restarted(NodeId node, const Contact& contact, const NodeHistory& history,
                              const Readings& readings) {
   const auto& seen_at = history.restart_suspected_at;
-  const auto status_shows_after = timings::kStatusWrittenEvery + sources::StatusTables::kReadEvery;
+  const auto* status = readings.kv_status ? readings.kv_status->part.get() : nullptr;
+  const auto status_shows_after =
+      timings::kStatusWrittenEvery +
+      std::max(sources::StatusTables::kReadEvery,
+               status != nullptr ? status->read_every : milliseconds{0});
   if (!seen_at || contact.alive_at > *seen_at + status_shows_after) return false;
   const auto& metrics = readings.metrics;
   return !metrics || metrics->health.began <= *seen_at || metrics->part->in_turns ||

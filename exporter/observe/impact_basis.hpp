@@ -80,6 +80,8 @@ struct Followers {
   SteadyTime pages_until = SteadyTime::max();
   SteadyTime status_until = SteadyTime::max();
   bool first_pages_due = false;
+  /// By this time, the status of every node will have the count that a returned node waits for.
+  std::optional<WallTime> status_due = {};
 
   /// A question that waits for the next count needs the status again and again.
   [[nodiscard]] bool lacks_status(SteadyTime asked, SteadyTime now) const {

@@ -47,6 +47,7 @@ SteadyTime Observer::step() {
   if (roster_.set(members_of(memory_.inventory.directory, seeds_, snapshot.nodes))) {
     for (auto* poller : wiring_.on_news_of_nodes) poller->hurry();
   }
+  roster_.set_status_due(basis.followers.status_due);
   if (descriptors_wanted) {
     for (auto* poller : wiring_.of_replicas) poller->hurry();
   }

@@ -110,7 +110,10 @@ std::shared_ptr<const StatusTables::Answer> StatusTables::read(GatewaySession& s
     const Error late{ErrorCode::timeout, "the status of the nodes was not read in time"};
     return std::make_shared<const Answer>(Answer{clock_.steady(), late, late});
   }
-  if (last_ && clock_.steady() < last_->asked_at + kReadEvery) return last_;
+  // A read shortly before the status is due would use up the turn of the one that is awaited.
+  const auto due_in = roster_.status_due().value_or(WallTime{}) - clock_.wall();
+  const bool is_early = due_in > milliseconds{0} && due_in < read_every();
+  if (last_ && (is_early || clock_.steady() < last_->asked_at + read_every())) return last_;
   is_asking_ = true;
   lock.unlock();
   auto answer = std::make_shared<const Answer>(ask(session, gateway, deadline));
@@ -130,7 +133,7 @@ StatusTables::Answer StatusTables::ask(GatewaySession& session, Gateway gateway,
   };
   const auto asked_at = clock_.steady();
   const auto members = roster_.members();
-  if (!reads_nodes_ || members.size() > kTooManyNodes) {
+  if (!options_.reads_nodes || members.size() > kTooManyNodes) {
     return {asked_at, Error{ErrorCode::unavailable, "the status of the nodes was not read"},
             ask_first(kStoresStatement)};
   }
@@ -144,7 +147,7 @@ StatusTables::Answer StatusTables::ask(GatewaySession& session, Gateway gateway,
   };
   // Behind a load balancer there is no other way to the gauges of most nodes.
   const bool needs_gauges =
-      nodes && (always_gauges_ || !std::ranges::all_of(*nodes, gives_its_page));
+      nodes && (options_.always_gauges || !std::ranges::all_of(*nodes, gives_its_page));
   auto stores = session.query_here(needs_gauges ? kGaugesStatement : kStoresStatement, deadline);
   if (nodes && stores) add_store_gauges(nodes.value(), *stores);
   return {asked_at, std::move(nodes), std::move(stores),
@@ -165,13 +168,14 @@ Result<KvStatusPart> KvStatusSource::read(Deadline deadline) {
   const auto kept_for = std::chrono::ceil<milliseconds>(began - answer->asked_at);
   // A read that comes any sooner would only get this answer again.
   if (may_have_scanned(answer->nodes))
-    pause_ = std::max(pause_, StatusTables::kReadEvery - kept_for + milliseconds{10});
+    pause_ = std::max(pause_, tables_.read_every() - kept_for + milliseconds{10});
   if (!answer->nodes) return answer->nodes.error();
   auto stores = answer->stores ? parse_store_status(*answer->stores) : answer->stores.error();
   if (!stores) return stores.error();
   const auto& settings = answer->settings;
   KvStatusPart part{*answer->nodes, std::move(stores).value(), settings.time_until_store_dead,
                     settings.time_after_store_suspect, settings.upgrade};
+  part.read_every = tables_.read_every();
   for (auto& node : part.nodes) node.age += std::max(kept_for, milliseconds{0});
   std::erase_if(part.stores, [&](const StoreStatus& store) {
     return std::none_of(part.nodes.begin(), part.nodes.end(),

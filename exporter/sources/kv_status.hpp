@@ -44,6 +44,7 @@ struct KvStatusPart {
   std::optional<milliseconds> time_until_store_dead;
   std::optional<milliseconds> time_after_store_suspect = std::nullopt;
   UpgradeSettings upgrade = {};
+  milliseconds read_every{0};  ///< The status is read no more often than this.
 };
 
 /// Disks and round trips can wait for the observer's next look.
@@ -77,14 +78,20 @@ class StatusTables {
   /// `current`: the session is in the middle of another read, and must stay with its node.
   enum class Gateway : unsigned char { any, current };
 
-  /// `roster` and `clock` outlive this. Without `reads_nodes` only the stores are read. Without
-  /// `always_gauges` their gauges are read only while some node does not give its page.
-  StatusTables(const Roster& roster, const Clock& clock, bool reads_nodes = true,
-               bool always_gauges = false)
-      : roster_(roster), clock_(clock), reads_nodes_(reads_nodes), always_gauges_(always_gauges) {}
+  struct Options {
+    bool reads_nodes = true;  ///< Otherwise only the stores are read.
+    /// Otherwise the stores' gauges are read only while some node does not give its page.
+    bool always_gauges = false;
+    int watchers = 1;  ///< So many exporters share the limit.
+  };
 
-  /// Returns the last answer, good or bad, unless that is older than `kReadEvery`. Then it asks
-  /// through `session`, or waits for another thread that does.
+  /// `roster` and `clock` outlive this.
+  StatusTables(const Roster& roster, const Clock& clock, Options options)
+      : roster_(roster), clock_(clock), options_(options) {}
+
+  [[nodiscard]] milliseconds read_every() const { return kReadEvery * options_.watchers; }
+  /// Returns the last answer, good or bad, unless it is time for the next. Then it asks through
+  /// `session`, or waits for another thread that does.
   [[nodiscard]] std::shared_ptr<const Answer> read(GatewaySession& session, Gateway gateway,
                                                    Deadline deadline);
 
@@ -93,8 +100,7 @@ class StatusTables {
 
   const Roster& roster_;
   const Clock& clock_;
-  const bool reads_nodes_;
-  const bool always_gauges_;
+  const Options options_;
   std::mutex mutex_;  // Guards all below; not held while asking.
   std::condition_variable answered_;
   bool is_asking_ = false;

@@ -302,6 +302,11 @@ void expect_sound(std::initializer_list<std::uint64_t> seeds) {
 }
 
 TEST(Oracle, NoPassWhileANodeThatSomebodyElseHasCutOffStillAnswers) { expect_sound({1100, 1212}); }
+TEST(Oracle, BehindOneAddressTheStatusIsReadWhenItIsDue) { expect_sound({1454, 3037, 7119}); }
+TEST(Oracle, BehindOneAddressAnUnknownRateIsNotZero) {
+  for (const std::uint64_t seed : {1285U, 8290U})
+    EXPECT_EQ(play(make_loaded_history(seed)).broken, std::vector<std::string>{}) << seed;
+}
 TEST(Oracle, NoPassWhenANodeDiesBesideOneThatIsCutOff) { expect_sound({1778, 3542}); }
 TEST(Oracle, NoPassWhenNoNodeIsLiveForLong) { expect_sound({4667, 8297, 9539}); }
 TEST(Oracle, NoPlanFromDescriptorsOlderThanTheQuestion) { expect_sound({4958, 5553}); }

@@ -36,7 +36,7 @@ struct KvStatus : testing::Test {
                          milliseconds{500}, false};
   std::optional<Error> error;  ///< Of the status tables.
   test::SteppedClock clock;
-  StatusTables status{roster, clock};
+  StatusTables status{roster, clock, {}};
 
   [[nodiscard]] std::int64_t liveness_scans() const {
     return std::ranges::count_if(asked, [](const auto& one) { return one.ends_with("_status"); });
@@ -84,6 +84,22 @@ TEST_F(KvStatus, AllSourcesTogetherScanTheLivenessRangeOnceInFiveSeconds) {
   EXPECT_EQ(scans_in_a_minute(), 12);
   error = Error{ErrorCode::timeout, "no answer"};
   EXPECT_EQ(scans_in_a_minute(), 6) << "a statement that hangs has scanned as well";
+}
+
+TEST_F(KvStatus, TwoExportersShareTheLimitAndNoneReadsJustBeforeTheStatusIsDue) {
+  using std::chrono::seconds;
+  tables = {{StatusTables::kNodesStatement, {}}, {StatusTables::kStoresStatement, {}}};
+  StatusTables shared{roster, clock, {.watchers = 2}};
+  const auto scans_in = [&](int time) {
+    asked.clear();
+    for (; time > 0; --time, clock.advance(seconds{1}))
+      EXPECT_TRUE(shared.read(session, StatusTables::Gateway::any, soon())->nodes);
+    return liveness_scans();
+  };
+  EXPECT_EQ(scans_in(60), 6);
+  roster.set_status_due(clock.wall() + seconds{15});
+  EXPECT_EQ(scans_in(15), 0);
+  EXPECT_EQ(scans_in(1), 2);
 }
 
 TEST_F(KvStatus, AnAnswerThatIsKeptGrowsOlder) {

@@ -55,7 +55,7 @@ struct PlacementCost : testing::Test, Clock {
       "placement", roster,
       [this](const std::string& at) { return std::make_unique<Gateway>(*this, at); }, seconds{10},
       false};
-  StatusTables status{roster, *this, false};
+  StatusTables status{roster, *this, {.reads_nodes = false}};
   PlacementSource source{session, status, *this};
 };
 

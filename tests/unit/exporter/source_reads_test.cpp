@@ -30,7 +30,7 @@ struct SqlSources : testing::Test {
                          "a:1", "", "v22", std::nullopt, "65", "17"}};
   sql::Rows identity_rows{{"1", "ClusterID", "abc"}, {"1", "Build", "CockroachDB"}};
   test::SteppedClock clock;
-  StatusTables status{roster, clock, false};
+  StatusTables status{roster, clock, {.reads_nodes = false}};
 };
 
 TEST_F(SqlSources, GossipAsksWhoTheNodeIsOncePerConnection) {
@@ -145,7 +145,7 @@ TEST(Placement, WhereCrdbInternalIsClosedTheSupportedStatementIsAsked) {
                          },
                          milliseconds{500}, false};
   const SystemClock clock;
-  StatusTables status{roster, clock};
+  StatusTables status{roster, clock, {}};
   PlacementSource source{session, status, clock};
   const auto part = source.read(soon());
   ASSERT_TRUE(part) << part.error().message;
