@@ -296,7 +296,7 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
     // Both gateways may be on the side of a partition that is not live.
     if (!trusted && any_live && report.not_live() && node.up == true) node.up.reset();
     const bool is_proven = is_proven_down(node, contact, now);
-    any_proven_down = any_proven_down || is_proven || (contact.answered && contact.refused);
+    any_proven_down = any_proven_down || is_proven;
     contact.is_surely_down =
         !may_be_up(node) && (is_proven || (trusted && !is_counted_on(node.liveness)));
     if (is_mismatched(node, contact, now)) {

@@ -81,6 +81,9 @@ TEST(OldDescriptors, OfACompleteOutageAreKeptToo) {
   ToyCluster cluster{3, 65};
   cluster.watch(seconds{1});
   for (int node = 1; node <= 3; ++node) cluster.set(node, State::killed);
+  EXPECT_EQ(without_reading(cluster, seconds{1}).verdict.computed.ranges_unavailable, std::nullopt)
+      << "a firewall on our side would refuse all connections too";
+  for (int node = 1; node <= 3; ++node) cluster.set_container(node, ContainerState::exited);
   EXPECT_EQ(without_reading(cluster, seconds{400}).verdict.computed.ranges_unavailable, 65);
 }
 
