@@ -188,7 +188,10 @@ ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories, const O
   basis.stores = opinions.owners;
   basis.verdict = judge(nodes.counts, opinions, "", "", nullptr, {});
   basis.underreplicated = opinions.underreplicated.value_or(0);
-  basis.looks = looks_of(readings, basis.underreplicated == 0);
+  const bool lacks_a_store = std::ranges::any_of(nodes.views, [&](const NodeView& node) {
+    return lacks_store(node.id, basis.placement.get(), opinions.owners);
+  });
+  basis.looks = looks_of(readings, basis.underreplicated == 0 && !lacks_a_store);
   for (const auto& node : nodes.views) {
     const auto& history = histories.at(node.id);
     auto& footing = basis.nodes.emplace_back(footing_of(node, history, nodes, opinions, readings));

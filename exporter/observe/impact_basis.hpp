@@ -83,9 +83,10 @@ struct Followers {
   /// By this time, the status of every node will have the count that a returned node waits for.
   std::optional<WallTime> status_due = {};
 
-  /// A question that waits for the next count needs the status again and again.
+  /// A question that waits for the next count needs the status again and again, even if the last
+  /// read has failed.
   [[nodiscard]] bool lacks_status(SteadyTime asked, SteadyTime now) const {
-    return status_until < (catch_up.state == CatchUpState::checking ? now : asked);
+    return status_due || status_until < (catch_up.state == CatchUpState::checking ? now : asked);
   }
 };
 

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "common/base/text.hpp"
+#include "common/cluster/node_history.hpp"
 #include "exporter/observe/standing.hpp"
 #include "exporter/observe/store_gauges.hpp"
 
@@ -12,13 +13,14 @@ namespace faultline::observe {
 
 namespace {
 
-/// The nodes that are up and report their stores.
+/// The nodes that are up and have reported their stores since their last start.
 std::map<NodeId, const std::vector<StoreId>*> reported_stores(const std::vector<NodeView>& nodes,
                                                               const Readings& readings,
                                                               WallTime now) {
   std::map<NodeId, const std::vector<StoreId>*> reported;
   for (const auto& node : nodes) {
     const auto gauges = is_up(node) ? gauges_of(node.id, readings, now) : std::nullopt;
+    if (gauges && has_restarted(gauges->written_at, node.started_at)) continue;
     if (gauges && !gauges->values->stores.empty()) reported[node.id] = &gauges->values->stores;
   }
   return reported;

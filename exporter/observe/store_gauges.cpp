@@ -21,7 +21,8 @@ std::optional<StoreGauges> gauges_of(NodeId id, const Readings& readings, WallTi
       health.read_at.value_or(now) - milliseconds{std::llround(health.took_ms.value_or(0))};
   if (node == status->nodes.end() || node->gauges.stores.empty() || asked_at > now)
     return std::nullopt;
-  return StoreGauges{&node->gauges, asked_at - node->age - timings::kGaugesCountedEvery, true};
+  return StoreGauges{&node->gauges, asked_at - node->age - timings::kGaugesCountedEvery, true,
+                     node->updated_at};
 }
 
 }  // namespace faultline::observe

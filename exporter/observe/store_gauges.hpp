@@ -16,6 +16,7 @@ struct StoreGauges {
   const sources::NodeVars* values = nullptr;
   WallTime counted_after;  ///< They may know nothing of what happened since.
   bool is_from_status = false;
+  std::optional<WallTime> written_at = {};  ///< Of a status, by the node's own clock.
 };
 
 /// From the node itself if it can be reached, otherwise from the status that it last wrote to the

@@ -302,7 +302,8 @@ void expect_sound(std::initializer_list<std::uint64_t> seeds) {
 }
 
 TEST(Oracle, NoPassWhileANodeThatSomebodyElseHasCutOffStillAnswers) { expect_sound({1100, 1212}); }
-TEST(Oracle, BehindOneAddressTheStatusIsReadWhenItIsDue) { expect_sound({1454, 3037, 7119}); }
+TEST(Oracle, BehindOneAddressTheStatusIsReadWhenItIsDue) { expect_sound({1454, 3379, 5118}); }
+TEST(Oracle, AStoreIsNotMissingByTheStatusOfAnEarlierProcess) { expect_sound({5227}); }
 TEST(Oracle, BehindOneAddressAnUnknownRateIsNotZero) {
   for (const std::uint64_t seed : {1285U, 8290U})
     EXPECT_EQ(play(make_loaded_history(seed)).broken, std::vector<std::string>{}) << seed;
