@@ -67,7 +67,8 @@ void weigh_second_stop(NodeState& node, const NodeSighting& seen, const RestartR
     return;
   }
   node.failure = node_name(node.id) + (seen.new_start ? " started once more" : " went down again") +
-                 " while it caught up; see whether it crashed" + (rules.reboots ? "" : kAddReboot);
+                 " while it caught up; see whether it crashed or was evicted" +
+                 (rules.reboots ? "" : kAddReboot);
 }
 
 RestartState state_after_look(NodeState& node, const NodeSighting& seen, const RestartRules& rules,

@@ -156,7 +156,7 @@ void RestartTracker::check_bystander(const Node& node) {
   const auto meant =
       all_that([](const Node& each) { return each.shown.stage == RestartStage::restarting; });
   if (node.course.state == RestartState::done) {
-    fail(what + " after it was done; see whether it crashed");
+    fail(what + " after it was done; see whether it crashed or was evicted");
   } else if (meant.empty()) {
     fail(what + " although it was not its turn; find out why before you go on");
   } else {

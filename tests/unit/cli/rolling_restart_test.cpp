@@ -200,7 +200,7 @@ TEST_F(RollingRestartTest, StopsWhenAPersonReleasesItsReservation) {
 TEST_F(RollingRestartTest, ACrashDuringThePauseKeepsTheNewVersionFromOtherNodes) {
   options.pause = 1min;
   after(35, [this] { start_again(1); });
-  expect_stop_after_n1("n1 restarted after it was done; see whether it crashed");
+  expect_stop_after_n1("n1 restarted after it was done; see whether it crashed or was evicted");
 }
 
 TEST_F(RollingRestartTest, ThePauseIsOnlyBetweenBatchesAndIsNoWaitForAYes) {
