@@ -32,7 +32,7 @@ faultline_library(faultline_exporter
   SOURCES
     cluster_config.cpp cluster_url.cpp collectors.cpp config.cpp targets.cpp targets_file.cpp watched_cluster.cpp
     kubernetes/eviction_gate.cpp kubernetes/gate_history.cpp kubernetes/gate_server.cpp kubernetes/pods.cpp
-    kubernetes/reservation_config_map.cpp kubernetes/review.cpp stream/listener.cpp
+    kubernetes/gate_problems.cpp kubernetes/replica_notes.cpp kubernetes/reservation_config_map.cpp kubernetes/review.cpp stream/listener.cpp
     metrics/page.cpp metrics/self_stats.cpp metrics/to_families.cpp
     recorder/recorder.cpp recorder/segment_files.cpp
     reports/reports.cpp reports/shelf.cpp

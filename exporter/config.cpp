@@ -114,6 +114,9 @@ void add_gate_flags(config::Options& options, GateOptions& to) {
   options.add("gate.domain", to.domain, "Domain of this region's nodes, if pods' names repeat",
               object_name_complaint);
   options.add("gate.own-pod", to.own_pod, "The exporter's pod, as NAMESPACE/NAME");
+  options.add("gate.configmap", to.config_map,
+              "ConfigMap that this replica of the gate shares with a second one",
+              object_name_complaint);
 }
 
 /// Empty: nothing.
@@ -122,6 +125,8 @@ std::string what_the_gate_lacks(const Config& config) {
   if (!config.watch_main) return "a main cluster, such as that of --cockroach.sql";
   if (gate.cert_file.empty() || gate.key_file.empty())
     return "--gate.cert-file and --gate.key-file";
+  if (gate.replicas() > 1 && !kube::is_object_name(gate.replica_name()))
+    return "--gate.own-pod beside --gate.configmap";
   if (!gate.enforces()) return {};
   if (config.reservations_config_map.empty()) return "--reservations.configmap";
   return config.tokens ? "" : "--web.token-file, so that not every pod can release a node";
@@ -131,6 +136,7 @@ Status complete_kubernetes(Config& to) {
   if (const auto lacks = to.gate.is_on() ? what_the_gate_lacks(to) : ""; !lacks.empty())
     return Error{ErrorCode::invalid, "--gate.mode=" + to.gate.mode + " needs " + lacks};
   if (to.reservations_config_map.empty() && !to.gate.is_on()) return kDone;
+  if (to.gate.is_on()) to.collect.watchers = to.gate.replicas();
   auto login = kube::watch_login(to.kubernetes_config);
   if (!login) return login.error();
   to.kubernetes = std::move(login).value();

@@ -72,8 +72,25 @@ Result<std::unique_ptr<exporter::GateServer>> open_gate(const exporter::Config& 
                                                         net::AddressBook& book) {
   if (!config.gate.is_on()) return {nullptr};
   return exporter::GateServer::create(
-      config.gate, cluster, std::make_unique<exporter::ApiPods>(config.kubernetes, book),
+      config.gate, cluster, config.kubernetes, book,
       std::bind_front(&exporter::WatchedCluster::show_delayed_stops, &cluster));
+}
+
+metrics::SelfStats self_stats(const stream::StreamStats& stats, const recorder::Recorder& recorder,
+                              metrics::GateStats gate) {
+  const auto recorded = recorder.stats();
+  return {std::string{config::program_version()},
+          "gcc " __VERSION__,
+          stats.clients,
+          stats.dropped_total,
+          stats.messages_total,
+          stats.bytes_total,
+          metrics::read_process_stats(),
+          recorded.memory_bytes,
+          recorded.disk_bytes,
+          static_cast<std::uint64_t>(recorded.disk_errors_total),
+          static_cast<std::uint64_t>(recorded.damaged_segments_total),
+          std::move(gate)};
 }
 
 int complain(const Error& error) {
@@ -124,28 +141,18 @@ int main(int argc, char** argv) {
   main_cluster.board().subscribe([&reports](const auto&, const auto&) { reports.collect(); });
   const auto gate = open_gate(config, main_cluster, book);
   if (!gate) return complain(gate.error());
+  const auto gate_stats = [&] { return *gate ? (*gate)->stats() : metrics::GateStats{}; };
   const auto render = [&](const stream::StreamStats& stats, const stream::Collect& collect) {
-    const auto recorded = (*recorder)->stats();
-    const metrics::SelfStats self{std::string{config::program_version()},
-                                  "gcc " __VERSION__,
-                                  stats.clients,
-                                  stats.dropped_total,
-                                  stats.messages_total,
-                                  stats.bytes_total,
-                                  metrics::read_process_stats(),
-                                  recorded.memory_bytes,
-                                  recorded.disk_bytes,
-                                  static_cast<std::uint64_t>(recorded.disk_errors_total),
-                                  static_cast<std::uint64_t>(recorded.damaged_segments_total),
-                                  *gate ? (*gate)->stats() : metrics::GateStats{}};
-    const auto page = metrics::render_exporter(self);
+    const auto page = metrics::render_exporter(self_stats(stats, **recorder, gate_stats()));
     if (!config.watch_main) return page;
     return main_cluster.render_metrics(collect) + page;
   };
+  const auto gate_status = [&] { return api::GateStatus{config.gate.mode, gate_stats().problems}; };
   const stream::Clusters clusters{.main = main_cluster,
                                   .has_main = config.watch_main,
                                   .targets = [&] { return targets.pages(); },
-                                  .read_targets = [&] { return targets.read(); }};
+                                  .read_targets = [&] { return targets.read(); },
+                                  .gate = gate_status};
   const auto server =
       stream::StreamServer::create(stream_options(config), clusters, render,
                                    make_logger("exporter.stream"), {recorder->get(), &reports});

@@ -49,6 +49,21 @@ std::vector<Check> check_access(client::ExporterClient& exporter) {
            "give it --web.token-file, and use --exporter-token-file here"}};
 }
 
+/// An earlier exporter does not say.
+std::vector<Check> check_gate(client::ExporterClient& exporter) {
+  const auto gate = exporter.gate();
+  if (!gate || gate->mode == "off") return {};
+  std::vector<Check> checks;
+  for (const auto& [kind, sentence] : gate->problems) {
+    const bool still_protects = kind == to_string(api::GateProblemKind::one_replica);
+    checks.push_back({still_protects ? Finding::warning : Finding::problem, sentence, ""});
+  }
+  if (!checks.empty()) return checks;
+  return {{Finding::ok,
+           "the gate is in the mode " + gate->mode + ", can decide, and finds the nodes' pods",
+           ""}};
+}
+
 Result<api::Capabilities> capabilities_of(client::ChaosClient& chaosd) {
   const auto able = chaosd.capabilities();
   return able ? Result<api::Capabilities>{*able} : able.error();
@@ -91,6 +106,7 @@ int examine(Session& session, DirectSource* asked, const std::vector<Check>& las
   }
   if (asked == nullptr) {
     if (state) add(check_access(session.exporter()));
+    if (state) add(check_gate(session.exporter()));
     add(check_chaosd(able, advice));
     if (able) add(check_open_faults(session.chaosd()));
     const auto listed = session.chaosd().targets();

@@ -1,5 +1,6 @@
 #include "common/api/define_codec.hpp"
 #include "common/api/exporter_access.hpp"
+#include "common/api/gate_status.hpp"
 #include "common/api/questions.hpp"
 #include "common/api/reservations.hpp"
 
@@ -12,5 +13,6 @@ FAULTLINE_CODEC(Survival);
 FAULTLINE_CODEC(Reserved);
 FAULTLINE_CODEC(ReservationList);
 FAULTLINE_CODEC(ExporterAccess);
+FAULTLINE_CODEC(GateStatus);
 
 }  // namespace faultline::api

@@ -150,6 +150,11 @@ Result<Received<api::ExporterAccess>> ExporterClient::access() {
       std::string{api::ExporterAccess::kPath}, {{"has_tokens", nlohmann::json::value_t::boolean}}));
 }
 
+Result<Received<api::GateStatus>> ExporterClient::gate() {
+  return received<api::GateStatus>(connection_.get(std::string{api::GateStatus::kPath},
+                                                   {{"problems", nlohmann::json::value_t::array}}));
+}
+
 Result<report::Report> ExporterClient::report(const std::string& id, milliseconds limit) {
   const auto document = connection_.get(kReportsRoute + id, {{"faults", kList}}, limit);
   if (!document) return document.error();

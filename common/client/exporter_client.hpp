@@ -4,6 +4,7 @@
 #include <string>
 
 #include "common/api/exporter_access.hpp"
+#include "common/api/gate_status.hpp"
 #include "common/api/questions.hpp"
 #include "common/api/reservations.hpp"
 #include "common/client/connection.hpp"
@@ -53,6 +54,7 @@ class ExporterClient {
   [[nodiscard]] Result<Received<Survival>> ask(const api::SurvivalRequest& request,
                                                const AskOptions& options);
   [[nodiscard]] Result<Received<api::ExporterAccess>> access();
+  [[nodiscard]] Result<Received<api::GateStatus>> gate();
   // These three fail with `forbidden` after both 401 and 403.
   [[nodiscard]] Result<Received<api::Reserved>> reserve(const api::ReserveRequest& request,
                                                         const AskOptions& options);

@@ -1,231 +1,338 @@
 #include "exporter/kubernetes/eviction_gate.hpp"
 
 #include <algorithm>
-#include <chrono>
+#include <cmath>
 #include <cstddef>
 #include <memory>
+#include <string_view>
 #include <utility>
 
 #include "common/base/text.hpp"
 #include "common/cluster/pod_name.hpp"
+#include "exporter/kubernetes/gate_problems.hpp"
 #include "exporter/observe/standing.hpp"
+#include "exporter/questions/evidence.hpp"
 
 namespace faultline::exporter {
 
 namespace {
 
 using enum GateResult;
+using std::chrono::minutes;
+using std::chrono::seconds;
 
-constexpr auto kOverrideLabel = "io.faultline.gate=off";
-constexpr std::chrono::seconds kGateWaitsForEvidence{8};
+constexpr seconds kGateWaitsForEvidence{8};
+/// If the pods cannot be listed by then, the name decides whether a pod may be the database's.
+constexpr seconds kNameDecidesAfter{4};
 /// In addition to the pod's grace period.
-constexpr std::chrono::minutes kGateReservesFor{10};
+constexpr minutes kGateReservesFor{10};
 /// The API server gives up on a request by then, so a yes that is older can no longer act.
-constexpr std::chrono::minutes kYesIsUsedWithin{1};
-/// A drain sends all evictions of a machine at once. Those of the database get this head start.
-constexpr std::chrono::seconds kOwnPodGoesAfter{3};
-constexpr std::chrono::minutes kOwnPodWaitsAtMost{10};
+constexpr minutes kYesIsUsedWithin{1};
+/// A pod that is still there so long after its first yes has been refused by somebody else.
+constexpr seconds kYesSeemsUnusedAfter{10};
+/// A replica that cannot decide for so long leaves the reviews to the other.
+constexpr seconds kStepsBackAfter{30};
+
+constexpr auto kRepairHelps = "waiting helps only if that passes, so run `faultline doctor`";
+constexpr auto kBudgetRefuses = "probably because a disruption budget refuses the eviction";
 
 std::string evictions_holder(const Review& review) {
   return "Kubernetes (evictions by " + review.user + ")";
 }
 
-api::ReserveRequest request_for(const Review& review, const Pod& pod, NodeId node) {
+api::ReserveRequest request_for(const Review& review, const Pod& pod, std::vector<NodeId> nodes) {
   const bool is_rollout = review.operation == GateOperation::deletion;
   return {
-      .nodes = {node},
-      .duration =
-          kGateReservesFor + std::min<std::chrono::seconds>(pod.grace, std::chrono::hours{1}),
+      .nodes = std::move(nodes),
+      .duration = kGateReservesFor + std::min<seconds>(pod.grace, std::chrono::hours{1}),
       .holder = is_rollout ? "Kubernetes (rollout of " + pod.owner + ")" : evictions_holder(review),
       .pod_uid = pod.uid};
 }
 
-/// A drain prints this every five seconds, so it names the nodes that are gone, and not the ranges.
-std::string what_is_awaited(const Impact& answer, const CatchUp& catch_up) {
-  if (answer.answer != ImpactAnswer::no || answer.reasons.size() < 2) return answer.answer_sentence;
-  std::vector<std::string> gone;
-  for (std::size_t i = 1; i < answer.reasons.size(); ++i)
-    gone.push_back(answer.reasons[i].sentence);
-  const auto reason = "ranges would have no quorum while " + listed(gone);
-  return reason +
-         (catch_up.nodes.empty() ? "" : "; " + node_names(catch_up.nodes) + " must catch up first");
-}
-
-/// Whether the name alone shows that no node runs in the pod.
-bool is_no_nodes_name(const std::string& name, const ClusterSnapshot& snapshot) {
-  return !snapshot.nodes.empty() && std::ranges::all_of(snapshot.nodes, [&](const NodeView& node) {
-    const auto known = pod_name_of(node);
-    return !known.space.empty() && known.pod != name;
-  });
+/// Whether a pod that cannot be read is named like a pod of the database, but for its ordinal.
+bool may_be_database(const EvictionGate::Case& one, const ClusterSnapshot& snapshot) {
+  const auto is_alike = [&](std::string_view name) {
+    const auto stem = [](std::string_view text) {
+      return text.substr(0, text.find_last_not_of("0123456789") + 1);
+    };
+    return stem(name) == stem(one.review.pod);
+  };
+  return one.review.operation == GateOperation::deletion ||
+         std::ranges::any_of(one.database.pods,
+                             [&](auto& each) { return is_alike(each.pod.name); }) ||
+         std::ranges::any_of(snapshot.nodes,
+                             [&](auto& node) { return is_alike(pod_name_of(node).pod); });
 }
 
 }  // namespace
 
-EvictionGate::EvictionGate(GateOptions options, questions::Cluster& cluster, Pods& pods,
-                           GateHistory& history)
-    : options_(std::move(options)), cluster_(cluster), pods_(pods), history_(history) {}
+EvictionGate::EvictionGate(GateOptions options, questions::Cluster& cluster,
+                           KubernetesView& kubernetes, GateHistory& history)
+    : options_(std::move(options)),
+      cluster_(cluster),
+      kubernetes_(kubernetes),
+      history_(history),
+      is_ready_(options_.replicas() == 1) {}
 
-std::optional<GateAnswer> EvictionGate::attempt(Case& one) {
-  const auto& review = one.review;
-  const auto found = find(one);
-  if (!found) return std::nullopt;
-  auto answer =
-      found->result == denied ? refusal(review, found->reason) : GateAnswer{found->result};
-  if (answer.result == overridden) {
-    answer.sentence = "Faultline has not checked whether pod " + review.pod +
-                      " can stop, because it has the label " + kOverrideLabel;
-  }
-  if (review.is_dry_run) return answer;
-  DelayedStop stop;
-  stop.pod = review.pod;
-  stop.reason = found->reason;
-  stop.holder =
-      review.operation == GateOperation::eviction ? evictions_holder(review) : "Kubernetes";
-  if (one.request) {
-    stop.node_id = one.request->nodes.front();
-    stop.holder = one.request->holder;
-  }
-  history_.add(review, answer.result, std::move(stop),
-               one.request ? one.request->pod_uid.value_or("") : "");
-  return answer;
+std::optional<EvictionGate::Finding> EvictionGate::look(Case& one) {
+  if (one.review.operation == GateOperation::other || one.review.space != options_.space)
+    return Finding{passed};
+  one.request.reset();
+  auto found = look_at_pod(one);
+  if (found || cluster_.clock().steady() < one.due) return found;
+  return Finding{denied, one.is_pod_read ? "it could not decide in time"
+                                         : "the pods could not be read in time"};
 }
 
-GateAnswer EvictionGate::refusal(const Review& review, const std::string& reason) const {
-  const auto why = " pod " + review.pod + " because " + reason;
-  if (!options_.enforces()) return {would_deny, "Faultline would delay" + why};
-  return {denied, "Faultline delays" + why + "; to override, run `kubectl -n " + review.space +
-                      " label pod " + review.pod + " " + kOverrideLabel + "`"};
-}
-
-std::optional<EvictionGate::Finding> EvictionGate::find(Case& one) {
-  if (one.review.operation == GateOperation::other) return Finding{passed};
-  if (one.review.full_name() == options_.own_pod) return weigh_own_pod(one);
-  if (one.review.space != options_.space) return Finding{passed};
-  auto found = one.request ? std::nullopt : look_at_pod(one);
-  return found || !one.request ? found : ask(one, *one.request);
-}
-
-/// Empty: the case now has its request.
 std::optional<EvictionGate::Finding> EvictionGate::look_at_pod(Case& one) {
-  const auto pod = pods_.get(one.review.space, one.review.pod);
+  const auto reading = kubernetes_.pods();
+  const PodList none;
+  const auto& list = reading.part ? *reading.part : none;
   const auto snapshot = latest();
-  if (!pod) {
-    if (pod.error().code == ErrorCode::not_found || is_no_nodes_name(one.review.pod, *snapshot))
-      return Finding{passed};
-    return Finding{denied, "it cannot be read (" + pod.error().message + ")"};
+  one.is_pod_read = reading.health.ok && reading.health.began >= one.arrived;
+  one.database = find_database(list, *snapshot, options_);
+  const auto& pods = one.database.pods;
+  const auto found =
+      std::ranges::find_if(pods, [&](auto& each) { return each.pod.name == one.review.pod; });
+  if (found != pods.end()) {
+    one.pod_uid = found->pod.uid;
+  } else if (one.is_pod_read || std::ranges::count(list.pods, one.review.pod, &Pod::name) > 0) {
+    return Finding{passed};
   }
-  if (pod->labels.contains(kOverrideLabel)) return Finding{overridden};
-  if (pod->is_terminating || !pod->is_running) return Finding{passed};
-  // Jobs and clients often have the database's labels, and other pods may get a node's old address.
-  const bool has_labels = std::ranges::all_of(
-      options_.pod_labels, [&](const auto& each) { return pod->labels.contains(each); });
-  const bool keeps_no_data = pod->owner_kind == "Job" || pod->owner_kind == "ReplicaSet";
-  const bool is_database =
-      (has_labels && !keeps_no_data) ||
-      node_in_pod(has_labels ? *pod : Pod{pod->space, pod->name}, *snapshot, options_.domain);
-  return is_database ? look_at_node(one, *pod, *snapshot) : Finding{passed};
+  want_pods(reading);
+  if (!one.is_pod_read) {
+    const bool has_failed = reading.reads > 0 && !reading.health.ok;
+    const bool is_slow =
+        cluster_.clock().steady() >= std::min(one.due, one.arrived + kNameDecidesAfter);
+    if ((has_failed || is_slow) && !may_be_database(one, *snapshot)) return Finding{passed};
+    if (!has_failed) return std::nullopt;
+    return Finding{denied, "it cannot be read (" + reading.health.error + ")", kRepairHelps};
+  }
+  if (found->pod.labels.contains(kOverrideLabel)) return Finding{overridden};
+  if (found->pod.is_terminating || !found->pod.is_running) return Finding{passed};
+  return look_at_node(one, *found);
 }
 
-std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one, const Pod& pod,
-                                                                const ClusterSnapshot& snapshot) {
-  if (snapshot.nodes.empty()) return Finding{denied, "nothing has been read from the cluster yet"};
-  const auto node = node_in_pod(pod, snapshot, options_.domain);
-  const bool has_not_joined =
-      !node && node.error().code == ErrorCode::not_found && observe::any_answers(snapshot);
-  // Being unready is not enough, because such a node may still vote.
-  if (!pod.is_ready && (node ? !may_run(node->id) : has_not_joined)) return Finding{passed};
-  if (!node) return Finding{denied, node.error().message};
-  if (node->liveness.state == Liveness::decommissioned) return Finding{passed};
-
-  // A pod that was deleted past the gate may serve until its grace period is over.
-  const auto others = pods_.list(options_.space, options_.pod_labels);
-  if (!others)
-    return Finding{denied, "the other pods cannot be read (" + others.error().message + ")"};
-  for (const auto& other : *others) {
-    if (!other.is_terminating) continue;
-    if (const auto its = node_in_pod(other, snapshot, options_.domain); its && its->up != false)
-      one.leaving.push_back({its->id, ReasonCode::draining});
+std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one,
+                                                                const DatabasePod& found) {
+  const auto& [pod, node, has_labels] = found;
+  if (node && !observe::is_expected(*node)) return Finding{passed};
+  if (auto why = why_it_cannot_decide(); !why.empty()) return Finding{denied, why, kRepairHelps};
+  auto nodes = running_nodes_in(found, one);
+  if (!node && node.error().code == ErrorCode::conflict)
+    return Finding{denied, node.error().message, "waiting does not help"};
+  // Being unready is not enough, because such a node may still vote. Live nodes must say, after the
+  // review has arrived, that no node runs in the pod.
+  if (nodes.empty() && (!node || !pod.is_ready)) {
+    const auto basis = cluster_.board().basis();
+    if (!basis || !basis->liveness_known)
+      return Finding{denied, "its container runs, and no live node says that its node is down",
+                     kRepairHelps};
+    if (basis->looks.gossip >= one.arrived) return Finding{passed};
+    cluster_.read_again({.nodes = {}, .from = {}, .asked = one.arrived});
+    return std::nullopt;
   }
-  one.request = request_for(one.review, pod, node->id);
+  if (node) nodes = {node->id};
+
+  // The yes is not renewed, so it runs out, and the other pod gets its turn.
+  const auto own = reservation_of(pod.uid);
+  const bool has_had_its_turn =
+      !own || cluster_.clock().wall() >= own->since + kYesSeemsUnusedAfter;
+  if (const auto next = history_.waiting_behind(pod.uid); next && has_had_its_turn) {
+    return Finding{denied, std::string{"its last yes was not used, "} + kBudgetRefuses +
+                               ", so pod " + *next + " goes first"};
+  }
+  // A pod that was deleted past the gate may serve until its grace period is over.
+  one.leaving.clear();
+  for (const auto& other : one.database.pods) {
+    if (!other.pod.is_terminating) continue;
+    for (const auto id : running_nodes_in(other, one))
+      one.leaving.push_back({id, ReasonCode::draining});
+  }
+  one.request = request_for(one.review, pod, std::move(nodes));
   return std::nullopt;
 }
 
-std::optional<EvictionGate::Finding> EvictionGate::ask(const Case& one,
-                                                       const api::ReserveRequest& request) {
+std::optional<EvictionGate::Finding> EvictionGate::ask(const Case& one) const {
+  if (!one.request) return std::nullopt;
   const questions::AskOptions how{one.arrived, kGateWaitsForEvidence, false, one.leaving};
   questions::Attempt<Impact> answer;
   if (!options_.enforces() || one.review.is_dry_run) {
-    answer = questions::ask(cluster_, api::ImpactRequest{request.nodes, ImpactFault::stop}, how);
-  } else if (const auto reserved = questions::ask(cluster_, request, how)) {
+    answer =
+        questions::ask(cluster_, api::ImpactRequest{one.request->nodes, ImpactFault::stop}, how);
+  } else if (const auto reserved = questions::ask(cluster_, *one.request, how)) {
     answer = *reserved ? Result<Impact>{(*reserved)->impact} : reserved->error();
-  } else {
-    asked_at_ = cluster_.clock().steady();
   }
   if (!answer) return std::nullopt;
-  if (!*answer) return Finding{denied, answer->error().message};
-  if ((*answer)->answer == ImpactAnswer::yes) return Finding{allowed};
-  return Finding{denied, what_is_awaited(**answer, latest()->healing.catch_up)};
+  if (!*answer) return Finding{denied, answer->error().message, kRepairHelps};
+  return (*answer)->answer == ImpactAnswer::yes ? Finding{allowed} : explain_denial(one, **answer);
 }
 
-/// Evictions pass unchecked while there is no exporter, so its pod leaves when nothing goes on.
-std::optional<EvictionGate::Finding> EvictionGate::weigh_own_pod(const Case& one) {
-  if (!options_.enforces() || history_.waited(one.review) >= kOwnPodWaitsAtMost)
-    return Finding{passed};
-  const auto why = why_exporter_is_needed(one);  // The first call has the reservations read.
-  if (cluster_.clock().steady() - one.arrived < kOwnPodGoesAfter) return std::nullopt;
-  if (why.empty()) return Finding{passed};
-  const auto pod = pods_.get(one.review.space, one.review.pod);
-  if (pod && pod->labels.contains(kOverrideLabel)) return Finding{overridden};
-  if (pod && pod->is_terminating) return Finding{passed};
-  return Finding{denied, "it runs the gate, and " + why};
-}
-
-std::string EvictionGate::why_exporter_is_needed(const Case& one) {
-  if (auto why = cluster_.reservations().why_unknown(one.arrived); !why.empty()) return why;
-  for (const auto& reservation : cluster_.reservations().list()) {
-    for (const auto node : reservation.nodes) {
-      // A node that is down may be unable to return before the drain has ended.
-      if (may_run(node))
-        return node_name(node) + " is reserved until it has restarted and caught up";
+/// A drain prints this every five seconds, so it names the nodes that are gone, and not the ranges.
+EvictionGate::Finding EvictionGate::explain_denial(const Case& one, const Impact& answer) const {
+  Finding found{denied, answer.answer_sentence};
+  std::vector<std::string> sentences;
+  std::vector<NodeId> gone;
+  for (std::size_t i = 1; i < answer.reasons.size(); ++i) {
+    sentences.push_back(answer.reasons[i].sentence);
+    gone.insert(gone.end(), answer.reasons[i].nodes.begin(), answer.reasons[i].nodes.end());
+  }
+  if (answer.answer == ImpactAnswer::no && !gone.empty()) {
+    found.reason = "ranges would have no quorum while " + listed(sentences);
+    if (const auto behind = latest()->healing.catch_up.nodes; !behind.empty())
+      found.reason += "; " + node_names(behind) + " must catch up first";
+  }
+  for (const auto& [pod, node, has_labels] : one.database.pods) {
+    if (pod.uid == one.pod_uid) {
+      if (node) continue;
+      found.reason = "it may run " + node_names(answer.nodes) + ", as " + node.error().message +
+                     ", and " + found.reason;
+    } else if (node && node->up == false && std::ranges::count(gone, node->id) > 0) {
+      found.reason += "; " + node_name(node->id) + " is down in pod " + pod.name;
+      found.outlook = "waiting helps if that pod recovers";
+    } else if (const auto yes = reservation_of(pod.uid); yes && !pod.is_terminating) {
+      found.behind.push_back(pod.uid);
+      if (answer.at < yes->since + kYesSeemsUnusedAfter) continue;
+      found.reason += "; pod " + pod.name + " has not used its yes, " + kBudgetRefuses +
+                      ", and makes way in about a minute";
     }
   }
-  const auto snapshot = latest();
-  const auto& catch_up = snapshot->healing.catch_up;
-  if (!catch_up.nodes.empty()) return catch_up.sentence;
-  const bool is_asked = asked_at_ >= one.arrived || history_.has_others_than(one.review);
-  return is_asked ? "a pod of the database waits for its turn" : "";
+  const bool is_guess =
+      answer.answer == ImpactAnswer::no && answer.nodes.size() > 1 && gone.empty();
+  if (is_guess || answer.wait_for == questions::kWaitingDoesNotHelp)
+    found.outlook = "waiting does not help";
+  return found;
+}
+
+GateAnswer EvictionGate::conclude(const Case& one, const Finding& found) {
+  const auto& review = one.review;
+  const bool is_eviction = review.operation == GateOperation::eviction;
+  GateAnswer answer{found.result};
+  const auto why = " pod " + review.pod + " because " + found.reason + "; " + found.outlook;
+  if (found.result == overridden) {
+    answer.sentence = "Faultline has not checked whether pod " + review.pod +
+                      " can stop, because it has the label " + kOverrideLabel;
+  } else if (found.result == denied && !options_.enforces()) {
+    answer = {would_deny, "Faultline would delay" + why};
+  } else if (found.result == denied) {
+    // Kubernetes itself reads the label of a namespace, and that of a pod that is deleted.
+    const auto command = is_eviction && !one.is_pod_read
+                             ? "label namespace " + review.space
+                             : "-n " + review.space + " label pod " + review.pod;
+    answer.sentence = "Faultline delays" + why + "; to override, run `kubectl " + command + " " +
+                      kOverrideLabel + "`";
+  }
+  if (review.is_dry_run || review.operation == GateOperation::other) return answer;
+  DelayedStop stop;
+  stop.pod = review.pod;
+  stop.reason = found.reason;
+  stop.holder = is_eviction ? evictions_holder(review) : "Kubernetes";
+  for (const auto& [pod, node, has_labels] : one.database.pods) {
+    if (pod.name != review.pod) continue;
+    stop.holder = request_for(review, pod, {}).holder;
+    if (node) stop.node_id = node->id;
+  }
+  history_.add(review, answer.result,
+               {.stop = std::move(stop), .uid = one.pod_uid, .behind = found.behind});
+  return answer;
+}
+
+void EvictionGate::tidy_up() {
+  const auto pods = kubernetes_.pods();
+  end_unused_reservations(pods);
+  const auto now = cluster_.clock().wall();
+  const ReplicaNote own{options_.replica_name(), now, is_ready_, why_it_cannot_decide(),
+                        history_.own_waiting()};
+  auto notes = kubernetes_.exchange(own);
+  std::erase_if(notes, [&](const ReplicaNote& note) { return note.has_expired(now); });
+  history_.follow(notes, pods.part.get());
+  follow_readiness(own.cannot_decide.empty(), notes);
+
+  notes.insert(notes.begin(), own)->is_ready = is_ready_;
+  auto problems = failing_replicas(notes, options_.replicas());
+  if (pods.health.ok) {
+    for (auto& problem : unseen_pods(*pods.part, *latest(), options_))
+      problems.push_back(std::move(problem));
+  }
+  history_.set_problems(std::move(problems));
 }
 
 /// The gate never learns whether a disruption budget or another webhook has refused after its yes.
-void EvictionGate::tidy_up() {
-  history_.forget_old();
+/// It is sure of that only when the yes is too old to act, and the pod is still there afterwards.
+void EvictionGate::end_unused_reservations(const poll::Reading<PodList>& pods) {
   const auto now = cluster_.clock().steady();
-  if (now >= abandoned_due_ && history_.has_abandoned()) {
-    abandoned_due_ = now + std::chrono::minutes{1};
-    if (const auto pods = pods_.list(options_.space, options_.pod_labels))
-      history_.forget_gone(*pods);
-  }
   const auto before = std::exchange(granted_, {});
   for (const auto& record : cluster_.reservations().book().standing()) {
     if (!record.pod_uid) continue;
     const auto same = std::ranges::find(before, record, &Granted::record);
-    auto& one = granted_.emplace_back(
-        same != before.end() ? *same : Granted{record, now + kYesIsUsedWithin});
-    if (now < one.check_at) continue;
-    one.check_at = now + kYesIsUsedWithin;
-    const auto pods = pods_.list(options_.space, options_.pod_labels);
-    const auto stays = [&](const Pod& pod) {
-      return pod.uid == record.pod_uid && !pod.is_terminating;
-    };
-    if (pods && std::ranges::any_of(*pods, stays)) cluster_.reservations().end({record, "unused"});
+    const auto check_at = same != before.end() ? same->check_at : now + kYesIsUsedWithin;
+    granted_.push_back({record, check_at});
+    if (pods.health.began >= check_at) {
+      if (pods.part->stays(*record.pod_uid)) cluster_.reservations().end({record, "unused"});
+    } else if (now >= check_at) {
+      want_pods(pods);
+    }
   }
 }
 
-bool EvictionGate::may_run(NodeId node) const {
+/// Kubernetes asks every ready replica, and one denial is enough. So a replica that cannot decide
+/// must not be ready while the other can. If neither can, both stay and deny, because an eviction
+/// that nobody answers passes.
+void EvictionGate::follow_readiness(bool can_decide, const std::vector<ReplicaNote>& others) {
+  const auto now = cluster_.clock().steady();
+  if (can_decide) could_decide_at_ = now;
+  if (!could_decide_at_) return;
+  is_ready_ = now < *could_decide_at_ + kStepsBackAfter ||
+              std::ranges::none_of(others, [](const ReplicaNote& other) {
+                return other.is_ready && other.cannot_decide.empty();
+              });
+}
+
+/// Returns an empty text if it can.
+std::string EvictionGate::why_it_cannot_decide() const {
+  constexpr seconds kReservationsAgeMax{15};
+  if (const auto pods = kubernetes_.pods(); !pods.health.ok)
+    return "the pods cannot be read (" + pods.health.error + ")";
+  const auto snapshot = latest();
   const auto basis = cluster_.board().basis();
-  return !basis || std::ranges::none_of(basis->nodes, [&](const observe::Footing& one) {
-    return one.id == node && one.is_surely_down;
-  });
+  for (const auto& source : snapshot->sources) {
+    const bool is_missed = source.name == "gossip"
+                               ? source.stale
+                               : source.name == "placement" && basis && basis->looks.ranges_refused;
+    if (is_missed) return "the database cannot be read (" + source.error + ")";
+  }
+  if (snapshot->nodes.empty()) return "nothing has been read from the cluster yet";
+  const auto now = cluster_.clock().steady();
+  return cluster_.reservations().why_unknown(now - kReservationsAgeMax);
+}
+
+/// Returns the nodes that may run in a pod, without those of which live nodes say that they are
+/// down.
+std::vector<NodeId> EvictionGate::running_nodes_in(const DatabasePod& found,
+                                                   const Case& one) const {
+  auto nodes = found.node ? std::vector{found.node->id} : one.database.unplaced;
+  if (const auto basis = cluster_.board().basis()) {
+    for (const auto& node : basis->nodes) {
+      if (node.is_surely_down) std::erase(nodes, node.id);
+    }
+  }
+  return nodes;
+}
+
+std::optional<Reservation> EvictionGate::reservation_of(const std::string& pod_uid) const {
+  for (const auto& record : cluster_.reservations().book().standing()) {
+    if (record.pod_uid == pod_uid) return record.reservation;
+  }
+  return std::nullopt;
+}
+
+/// However many reviews wait, listing takes at most half of the time, and happens once a second.
+void EvictionGate::want_pods(const poll::Reading<PodList>& pods) {
+  const auto now = cluster_.clock().steady();
+  if (now < next_pods_) return;
+  const milliseconds took{std::llround(pods.health.took_ms.value_or(0))};
+  next_pods_ = now + std::max<milliseconds>(seconds{1}, 2 * took);
+  kubernetes_.read_pods_soon();
 }
 
 SnapshotPtr EvictionGate::latest() const {

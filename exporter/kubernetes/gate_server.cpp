@@ -15,6 +15,7 @@
 #include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http.hpp>
 
+#include "common/poll/poller.hpp"
 #include "exporter/stream/listener.hpp"
 #include "exporter/stream/tls_pump.hpp"
 
@@ -33,9 +34,12 @@ constexpr long kLargeReviewsMax = 8;
 constexpr std::size_t kReviewsMax = 500;
 /// The API server waits this long, and then lets an eviction through. So it does if we hang up.
 constexpr std::chrono::seconds kReviewTravelsFor{15};
-/// From the start of the connection, because the API server's time runs from there.
-constexpr std::chrono::seconds kReviewIsDueAfter{11};
 constexpr milliseconds kAttemptEvery{100};
+/// A review at this path is always allowed. It shows the API server that some replica answers.
+constexpr auto kPresencePath = "/present";
+constexpr poll::Cadence kPodsCadence{milliseconds{10'000}, milliseconds{10'000},
+                                     milliseconds{5000}};
+constexpr poll::Cadence kNotesCadence{milliseconds{2000}, milliseconds{2000}, milliseconds{5000}};
 
 struct ReviewContext {
   EvictionGate& gate;
@@ -90,34 +94,37 @@ class ReviewSession : public std::enable_shared_from_this<ReviewSession> {
   void begin() {
     auto review = read_review(parser_.get().body());
     if (!review) return send(http::status::bad_request, review.error().message + "\n");
+    if (parser_.get().target().starts_with(kPresencePath))
+      return send(http::status::ok, review_response(*review, {}));
     review->address = peer_;
-    case_ = {std::move(review).value(), std::chrono::steady_clock::now()};
-    due_.expires_at(due_at_);
-    due_.async_wait([self = shared_from_this()](error_code) {
-      self->answer(self->context_.gate.refusal(self->case_.review, "it could not decide in time"));
-    });
+    case_ = {std::move(review).value(), std::chrono::steady_clock::now(), due_at_};
     attempt();
   }
 
   void attempt() {
-    asio::post(context_.decider, [self = shared_from_this(), home = due_.get_executor()]() mutable {
-      auto& one = self->case_;
-      const bool is_late = std::chrono::steady_clock::now() >= self->due_at_;
-      auto found = is_late ? std::nullopt : self->context_.gate.attempt(one);
-      asio::post(home, [back = std::move(self), found = std::move(found)] {
-        found ? back->answer(*found) : back->attempt_soon();
-      });
-    });
-  }
-
-  void attempt_soon() {
     if (!reply_.empty()) return;
+    if (const auto found = context_.gate.look(case_)) return answer(*found);
+    if (case_.request && !std::exchange(is_asking_, true)) ask();
     pause_.expires_after(kAttemptEvery);
     pause_.async_wait([self = shared_from_this()](error_code) { self->attempt(); });
   }
 
-  void answer(const GateAnswer& found) {
-    if (reply_.empty()) send(http::status::ok, review_response(case_.review, found));
+  void ask() {
+    asio::post(context_.decider,
+               [self = shared_from_this(), one = case_, home = pause_.get_executor()]() mutable {
+                 const bool is_late = std::chrono::steady_clock::now() >= one.due;
+                 auto found = is_late ? std::nullopt : self->context_.gate.ask(one);
+                 asio::post(home, [back = std::move(self), found = std::move(found)] {
+                   back->is_asking_ = false;
+                   if (found) back->answer(*found);
+                 });
+               });
+  }
+
+  /// A yes that comes too late is neither sent nor counted, and its reservation ends as unused.
+  void answer(const EvictionGate::Finding& found) {
+    if (!reply_.empty()) return;
+    send(http::status::ok, review_response(case_.review, context_.gate.conclude(case_, found)));
   }
 
   void send(http::status status, const std::string& body) {
@@ -126,7 +133,6 @@ class ReviewSession : public std::enable_shared_from_this<ReviewSession> {
              "\r\nConnection: close\r\nContent-Type: " +
              (status == http::status::ok ? "application/json" : "text/plain; charset=utf-8") +
              "\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
-    due_.cancel();
     stream_.expires_after(kReviewTravelsFor);
     asio::async_write(stream_, asio::buffer(reply_),
                       [self = shared_from_this()](error_code, std::size_t) { self->discard(); });
@@ -142,7 +148,6 @@ class ReviewSession : public std::enable_shared_from_this<ReviewSession> {
   }
 
   boost::beast::tcp_stream stream_;
-  asio::steady_timer due_{stream_.get_executor()};
   asio::steady_timer pause_{stream_.get_executor()};
   std::string peer_;
   stream::ConnectionSlot slot_;
@@ -151,7 +156,8 @@ class ReviewSession : public std::enable_shared_from_this<ReviewSession> {
   std::shared_ptr<const int> large_;
   boost::beast::flat_buffer buffer_{16U << 10U};
   http::request_parser<http::string_body> parser_;
-  EvictionGate::Case case_;  // The decider changes all but its review.
+  EvictionGate::Case case_;
+  bool is_asking_ = false;
   std::string reply_;
 };
 
@@ -168,25 +174,62 @@ Result<Renewed<stream::TlsContext>> watch_gate_certificate(const GateOptions& op
   });
 }
 
-class RunningGate final : public GateServer {
+class RunningGate final : public GateServer, public KubernetesView {
  public:
-  RunningGate(const GateOptions& options, questions::Cluster& cluster, std::unique_ptr<Pods> pods,
-              GateHistory::Show show, Renewed<stream::TlsContext> tls)
-      : tls_(std::move(tls)),
-        pods_(std::move(pods)),
-        history_(cluster.clock(), std::move(show), log_),
-        gate_(options, cluster, *pods_, history_) {}
+  RunningGate(const GateOptions& options, questions::Cluster& cluster,
+              const Renewed<kube::Login>& logins, net::AddressBook& book, GateHistory::Show show,
+              Renewed<stream::TlsContext> tls)
+      : options_(options),
+        tls_(std::move(tls)),
+        pod_source_(logins, options.space, book),
+        note_source_(logins, options.config_map, book),
+        pods_("pods", pod_source_, cluster.clock(), kPodsCadence, {}, log_),
+        notes_("replicas", note_source_, cluster.clock(), kNotesCadence, {}, log_),
+        history_(cluster.clock(), options.space, std::move(show), log_),
+        gate_(options, cluster, *this, history_) {}
   ~RunningGate() override { io_.stop(); }
   RunningGate(const RunningGate&) = delete;
   RunningGate& operator=(const RunningGate&) = delete;
 
-  Status start(const GateOptions& options) {
-    if (auto open = listener_.open("--gate.listen-address", options.listen_address); !open)
-      return open;
-    log_->info("gate accepts reviews mode={} address={}", options.mode, options.listen_address);
+  Status start() {
+    // An address that cannot be used ends the program now, and not when the gate is ready.
+    if (auto open = open_port(); !open) return open;
+    listener_.close();
+    pods_.start();
+    if (options_.replicas() > 1) notes_.start();
+    tidy_up();
+    thread_ = std::jthread{[this] { listener_.run(); }};
+    return kDone;
+  }
+
+  [[nodiscard]] metrics::GateStats stats() const override { return history_.stats(); }
+  [[nodiscard]] poll::Reading<PodList> pods() const override { return pods_.latest(); }
+  void read_pods_soon() override { pods_.hurry(); }
+  [[nodiscard]] std::vector<ReplicaNote> exchange(const ReplicaNote& own) override {
+    note_source_.publish(own);
+    const auto others = notes_.latest().part;
+    return others ? *others : std::vector<ReplicaNote>{};
+  }
+
+ private:
+  Status open_port() { return listener_.open("--gate.listen-address", options_.listen_address); }
+
+  void tidy_up() {
+    tidy_.expires_after(std::chrono::seconds{1});
+    tidy_.async_wait([this](error_code) { tidy_up(); });
+    gate_.tidy_up();
+    if (gate_.is_ready() == is_open_) return;
+    is_open_ = gate_.is_ready() && open_port();
+    if (is_open_) return accept();
+    listener_.close();
+    log_->warn("gate takes no reviews address={}", options_.listen_address);
+  }
+
+  void accept() {
+    log_->info("gate accepts reviews mode={} address={}", options_.mode, options_.listen_address);
     listener_.accept([this](asio::ip::tcp::socket socket, const asio::ip::address& peer,
                             stream::ConnectionSlot slot) {
-      const auto due_at = std::chrono::steady_clock::now() + kReviewIsDueAfter;
+      const auto due_at = std::chrono::steady_clock::now() + EvictionGate::kAnswersWithin;
       stream::serve_tls(
           std::move(socket), std::move(slot), *tls_.current(),
           {kReviewTravelsFor, kReviewTravelsFor},
@@ -196,27 +239,16 @@ class RunningGate final : public GateServer {
                 ->read();
           });
     });
-    tidy_up_soon();
-    thread_ = std::jthread{[this] { listener_.run(); }};
-    return kDone;
-  }
-
-  [[nodiscard]] metrics::GateStats stats() const override { return history_.stats(); }
-
- private:
-  void tidy_up_soon() {
-    tidy_.expires_after(std::chrono::seconds{1});
-    tidy_.async_wait([this](error_code) {
-      asio::post(decider_, [this] {
-        gate_.tidy_up();
-        asio::post(io_, [this] { tidy_up_soon(); });
-      });
-    });
   }
 
   const Logger log_ = make_logger("exporter.gate");
+  const GateOptions options_;
   const Renewed<stream::TlsContext> tls_;
-  const std::unique_ptr<Pods> pods_;
+  PodSource pod_source_;
+  NoteSource note_source_;
+  poll::Poller<PodList> pods_;
+  poll::Poller<std::vector<ReplicaNote>> notes_;
+  bool is_open_ = false;
   GateHistory history_;
   EvictionGate gate_;
   ReviewContext context_{gate_, decider_};
@@ -232,13 +264,14 @@ class RunningGate final : public GateServer {
 
 Result<std::unique_ptr<GateServer>> GateServer::create(const GateOptions& options,
                                                        questions::Cluster& cluster,
-                                                       std::unique_ptr<Pods> pods,
+                                                       const Renewed<kube::Login>& logins,
+                                                       net::AddressBook& book,
                                                        GateHistory::Show show) {
   const auto tls = watch_gate_certificate(options);
   if (!tls) return tls.error();
   auto server =
-      std::make_unique<RunningGate>(options, cluster, std::move(pods), std::move(show), *tls);
-  if (const auto started = server->start(options); !started) return started.error();
+      std::make_unique<RunningGate>(options, cluster, logins, book, std::move(show), *tls);
+  if (const auto started = server->start(); !started) return started.error();
   return std::unique_ptr<GateServer>{std::move(server)};
 }
 

@@ -4,13 +4,13 @@
 #include <cstddef>
 #include <utility>
 
-#include "common/base/percent_encode.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
 #include "common/cluster/node_names.hpp"
 #include "common/cluster/pod_name.hpp"
 #include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
+#include "exporter/observe/standing.hpp"
 
 namespace faultline::exporter {
 
@@ -19,9 +19,17 @@ namespace {
 using wire::list_at;
 using wire::text_at;
 
-Deadline pods_deadline() { return std::chrono::steady_clock::now() + milliseconds{3'000}; }
+/// The label of the namespace only tells whether the gate is off, so it is read seldom.
+constexpr std::chrono::seconds kNamespaceIsReadEvery{10};
 
-std::string pods_path(const std::string& space) { return "/api/v1/namespaces/" + space + "/pods"; }
+std::set<std::string> labels_in(const nlohmann::json& object) {
+  std::set<std::string> labels;
+  for (const auto& label : wire::at(object, "metadata/labels").items()) {
+    if (label.value().is_string())
+      labels.insert(label.key() + "=" + label.value().get<std::string>());
+  }
+  return labels;
+}
 
 /// CockroachDB's chart, manifests and operators use these two names. The chart's webhook for
 /// deletions repeats this rule, so that it holds while the exporter is dead.
@@ -38,13 +46,9 @@ bool database_runs(const nlohmann::json& statuses) {
 
 Result<Pod> pod_in(const nlohmann::json& object) {
   Pod pod{text_at(object, "metadata/namespace"), text_at(object, "metadata/name"),
-          text_at(object, "metadata/uid")};
+          text_at(object, "metadata/uid"), labels_in(object)};
   if (pod.uid.empty())
     return Error{ErrorCode::upstream, "the Kubernetes API server's answer is not a pod"};
-  for (const auto& label : wire::at(object, "metadata/labels").items()) {
-    if (label.value().is_string())
-      pod.labels.insert(label.key() + "=" + label.value().get<std::string>());
-  }
   for (const auto& ip : list_at(object, "status/podIPs")) pod.ips.push_back(text_at(ip, "ip"));
   for (const auto& owner : list_at(object, "metadata/ownerReferences")) {
     if (!wire::is_true_at(owner, "controller")) continue;
@@ -73,30 +77,62 @@ bool advertises(const NodeView& node, const Pod& pod, const std::string& domain)
 
 }  // namespace
 
-Result<Pod> ApiPods::get(const std::string& space, const std::string& name) {
-  const auto text = server_.get(pods_path(space) + "/" + name, pods_deadline());
-  const auto object = text ? wire::parse_json(*text) : text.error();
-  return object ? pod_in(*object) : object.error();
+bool PodList::stays(const std::string& uid) const {
+  return std::ranges::any_of(pods,
+                             [&](const Pod& pod) { return pod.uid == uid && !pod.is_terminating; });
 }
 
-Result<std::vector<Pod>> ApiPods::list(const std::string& space,
-                                       const std::vector<std::string>& labels) {
-  std::string selector;
-  for (const auto& label : labels) selector += (selector.empty() ? "" : ",") + label;
-  const auto pages = server_.list(pods_path(space) + "?labelSelector=" + percent_encoded(selector),
-                                  pods_deadline());
+Result<PodList> PodSource::read(Deadline deadline) {
+  const auto pages = server_.list(server_.in_space("api/v1", "pods"), deadline);
   if (!pages) return pages.error();
-  std::vector<Pod> pods;
+  PodList list;
   for (const auto& page : *pages) {
     const auto document = wire::parse_json(page);
     if (!document) return document.error();
+    if (wire::text_at(*document, "kind") != "PodList")
+      return Error{ErrorCode::upstream, "the Kubernetes API server's answer is not a list of pods"};
     for (const auto& item : list_at(*document, "items")) {
       auto pod = pod_in(item);
       if (!pod) return pod.error();
-      pods.push_back(std::move(pod).value());
+      list.pods.push_back(std::move(pod).value());
     }
   }
-  return pods;
+  if (const auto now = std::chrono::steady_clock::now(); now >= namespace_due_) {
+    namespace_due_ = now + kNamespaceIsReadEvery;
+    const auto text = server_.get("/api/v1/namespaces/" + server_.space(), deadline);
+    const auto object = text ? wire::parse_json(*text) : text.error();
+    if (object) is_overridden_ = labels_in(*object).contains(kOverrideLabel);
+  }
+  list.is_overridden = is_overridden_;
+  return list;
+}
+
+DatabasePods find_database(const PodList& list, const ClusterSnapshot& snapshot,
+                           const GateOptions& options) {
+  std::set<std::string> advertised;
+  for (const auto& node : snapshot.nodes) advertised.insert(pod_name_of(node).pod);
+  DatabasePods database;
+  std::set<NodeId> placed;
+  for (const auto& pod : list.pods) {
+    const bool has_labels = std::ranges::all_of(
+        options.pod_labels, [&](const auto& each) { return pod.labels.contains(each); });
+    if (!has_labels && !advertised.contains(pod.name)) continue;
+    // Jobs and clients often have the database's labels, and other pods may get a node's old
+    // address.
+    auto node = node_in_pod(has_labels ? pod : Pod{pod.space, pod.name}, snapshot, options.domain);
+    const bool keeps_no_data = pod.owner_kind == "Job" || pod.owner_kind == "ReplicaSet";
+    if (!node && node.error().code == ErrorCode::not_found && (!has_labels || keeps_no_data))
+      continue;
+    if (node) placed.insert(node->id);
+    database.pods.push_back({pod, std::move(node), has_labels});
+  }
+  for (const auto& node : snapshot.nodes) {
+    // A node that names a pod runs in no other. But if no node is here, the settings may be wrong.
+    const bool is_elsewhere = !placed.empty() && !pod_name_of(node).space.empty();
+    if (observe::is_expected(node) && !placed.contains(node.id) && !is_elsewhere)
+      database.unplaced.push_back(node.id);
+  }
+  return database;
 }
 
 Result<NodeView> node_in_pod(const Pod& pod, const ClusterSnapshot& snapshot,

@@ -20,8 +20,6 @@ struct Review {
   std::string user = {};
   bool is_dry_run = false;
   std::string address = {};  ///< From which it came.
-
-  [[nodiscard]] std::string full_name() const { return space + "/" + pod; }
 };
 
 /// allowed: after a yes. passed: the pod needs none. would_deny: let through in the mode `warn`.

@@ -159,6 +159,8 @@ inline constexpr Metric kCatalogue[] = {
      "Evictions and deletions of pods that the gate has answered, without dry runs."},
     {"faultline_gate_waiting_seconds", Kind::gauge, "waiting_pod",
      "For how long the gate has been delaying the pod."},
+    {"faultline_gate_problems", Kind::gauge, "kind",
+     "Reasons why the gate does not protect the nodes; `faultline doctor` names them."},
     {"process_cpu_seconds_total", Kind::counter, "", "User and system time of the exporter."},
     {"process_resident_memory_bytes", Kind::gauge, "", "Resident memory of the exporter."},
     {"process_virtual_memory_bytes", Kind::gauge, "", "Virtual memory of the exporter."},

@@ -6,6 +6,9 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
+
+#include "common/api/gate_status.hpp"
 
 namespace faultline::metrics {
 
@@ -26,6 +29,7 @@ struct GateStats {
   /// By operation and result, whose names are constants.
   std::map<std::pair<std::string_view, std::string_view>, std::uint64_t> reviews;
   std::map<std::string, double> waiting_seconds;  ///< By NAMESPACE/POD.
+  std::vector<api::GateProblem> problems;
 };
 
 /// What the exporter reports about itself.

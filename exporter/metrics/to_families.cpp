@@ -306,6 +306,11 @@ std::vector<MetricFamily> exporter_families(const SelfStats& self) {
   }
   for (const auto& [pod, seconds] : self.gate.waiting_seconds)
     page.add("faultline_gate_waiting_seconds", {{"waiting_pod", pod}}, seconds);
+  for (const auto kind : kNames<api::GateProblemKind>) {
+    if (self.gate.reviews.empty()) break;  // The gate is off.
+    page.add("faultline_gate_problems", {{"kind", std::string{kind}}},
+             std::ranges::count(self.gate.problems, kind, &api::GateProblem::kind));
+  }
   page.add("process_cpu_seconds_total", {}, self.process.cpu_seconds);
   page.add("process_resident_memory_bytes", {}, self.process.resident_bytes);
   page.add("process_virtual_memory_bytes", {}, self.process.virtual_bytes);

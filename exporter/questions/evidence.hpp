@@ -35,6 +35,8 @@ struct Witnessed {
 
 inline constexpr auto kAskAgainSoon =
     "Ask again in some seconds; if that does not help, run `faultline doctor`";
+inline constexpr auto kWaitingDoesNotHelp =
+    "This does not change by waiting: these ranges need more replicas on other nodes";
 inline constexpr auto kAskWhenMoved = "Ask again when the decommissioning has ended";
 
 /// `doubt` of all descriptors.

@@ -54,9 +54,8 @@ std::string advice_after_no(const Witnessed& nodes, const ImpactBasis& basis,
   const bool is_copying = std::ranges::any_of(impact.ranges, [](const RangeImpact& range) {
     return range.loses == RangeLoss::quorum && range.voters % 2 == 0;
   });
-  return is_copying
-             ? "Ask again in a minute: some of these ranges are being copied"
-             : "This does not change by waiting: these ranges need more replicas on other nodes";
+  return is_copying ? "Ask again in a minute: some of these ranges are being copied"
+                    : kWaitingDoesNotHelp;
 }
 
 std::string without_asked(const Impact& impact) {

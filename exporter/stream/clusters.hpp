@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "common/api/gate_status.hpp"
 #include "common/base/result.hpp"
 #include "common/cluster/table_leases.hpp"
 #include "exporter/observe/ranges.hpp"
@@ -47,6 +48,7 @@ struct Clusters {
   /// Reads the targets file; what it returns makes that so, and is called only if all the
   /// rest could be reloaded, too.
   std::function<Result<std::function<void()>>()> read_targets = {};
+  std::function<api::GateStatus()> gate = [] { return api::GateStatus{}; };
 };
 
 }  // namespace faultline::stream

@@ -34,8 +34,8 @@ bool is_at_or_below(std::string_view path, std::string_view top) {
 /// All but "/" and the metrics, whose path is an option.
 bool is_page(std::string_view path) {
   constexpr std::array pages{
-      kStreamPath, kStatePath,   kLeaseholdersPath, kTargetsPath,
-      kProbePath,  kHealthyPath, kReadyPath,        api::ExporterAccess::kPath};
+      kStreamPath,  kStatePath, kLeaseholdersPath,          kTargetsPath,          kProbePath,
+      kHealthyPath, kReadyPath, api::ExporterAccess::kPath, api::GateStatus::kPath};
   return Routes::is_history(path) || Routes::is_reservation(path) ||
          cluster_page(path) != nullptr ||
          std::find(pages.begin(), pages.end(), path) != pages.end();
@@ -149,6 +149,7 @@ Reply Routes::page(const Request& request) {
     return json_page(
         api::encode(api::ExporterAccess{options_.tokens.has_value(), listens_beyond_loopback_}));
   }
+  if (path == api::GateStatus::kPath) return json_page(api::encode(clusters_.gate()));
   if (path == kTargetsPath) return targets_page(*targets(), request.host);
   if (path == kStreamPath && !has_main()) {
     return problem(404, "not_found",
@@ -327,6 +328,7 @@ Reply Routes::landing() const {
   }
   body += link_to(kTargetsPath, "the targets, for Prometheus' http_sd_configs");
   body += link_to(api::ExporterAccess::kPath, "whether reserving nodes needs a token");
+  body += link_to(api::GateStatus::kPath, "whether the gate for Kubernetes protects the nodes");
   body += link_to(kHealthyPath, "whether the exporter runs");
   body += link_to(kReadyPath, "whether it has read anything");
   if (has_main()) {

@@ -49,6 +49,7 @@ exporter:
     limits: {memory: 256Mi}
 
 # Makes drains and rollouts wait until a node can stop (docs/KUBERNETES.md). It needs Kubernetes 1.28.
+# It adds a second pod with the values of `exporter`, and a disruption budget for the two.
 gate:
   # "off"; warn, which only shows what would have waited; or enforce, which also sets exporter.tokens.
   mode: "off"

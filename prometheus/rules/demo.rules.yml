@@ -261,6 +261,17 @@ groups:
           description: A drain or a rollout cannot go on, and may soon fail or be forced. `faultline status` says what the pod waits for.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlinePodWaitsTooLong.md'
 
+      - alert: FaultlineGateDoesNotProtect
+        expr: max by (cluster, kind) (faultline_gate_problems) > 0
+        for: 10s
+        keep_firing_for: 3s
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.cluster }}: the gate for drains and rollouts has a problem of the kind {{ $labels.kind }}.'
+          description: Pods may be stopped unchecked, or wait without need. `faultline doctor` names the cause.
+          runbook_url: '{{ $externalLabels.runbooks }}/FaultlineGateDoesNotProtect.md'
+
       - alert: FaultlineGateUnreachable
         expr: >-
           group by (cluster, job) (

@@ -282,6 +282,17 @@ groups:
           description: A drain or a rollout cannot go on, and may soon fail or be forced. `faultline status` says what the pod waits for.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlinePodWaitsTooLong.md'
 
+      - alert: FaultlineGateDoesNotProtect
+        expr: max by (cluster, kind) (faultline_gate_problems) > 0
+        for: 10m
+        keep_firing_for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.cluster }}: the gate for drains and rollouts has a problem of the kind {{ $labels.kind }}.'
+          description: Pods may be stopped unchecked, or wait without need. `faultline doctor` names the cause.
+          runbook_url: '{{ $externalLabels.runbooks }}/FaultlineGateDoesNotProtect.md'
+
       # Only Kubernetes' API server knows this, and it cannot name the database. Its counter appears with the first failure.
       - alert: FaultlineGateUnreachable
         expr: >-

@@ -27,6 +27,29 @@ tests:
     alert_rule_test:
       - {eval_time: 16m, alertname: FaultlinePodWaitsTooLong, exp_alerts: []}
 
+  - name: a problem of the gate is a ticket if it lasts
+    interval: 1m
+    external_labels: {runbooks: /runbooks}
+    input_series:
+      - {series: 'faultline_gate_problems{cluster="prod",kind="unseen_pods"}', values: '1x12'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FaultlineGateDoesNotProtect, exp_alerts: []}
+      - eval_time: 11m
+        alertname: FaultlineGateDoesNotProtect
+        exp_alerts:
+          - exp_labels: {cluster: prod, kind: unseen_pods, severity: warning}
+            exp_annotations:
+              summary: 'prod: the gate for drains and rollouts has a problem of the kind unseen_pods.'
+              description: Pods may be stopped unchecked, or wait without need. `faultline doctor` names the cause.
+              runbook_url: /runbooks/FaultlineGateDoesNotProtect.md
+
+  - name: a replica of the gate that moves is silent
+    interval: 1m
+    input_series:
+      - {series: 'faultline_gate_problems{cluster="prod",kind="one_replica"}', values: '0x4 1x6 0x2'}
+    alert_rule_test:
+      - {eval_time: 11m, alertname: FaultlineGateDoesNotProtect, exp_alerts: []}
+
   - name: the first unchecked eviction is a ticket, and so is a later one
     interval: 1m
     external_labels: {runbooks: /runbooks}

@@ -46,9 +46,53 @@ def test_a_gate_that_is_off_leaves_no_trace_and_needs_no_new_kubernetes(tmp_path
 @pytest.mark.parametrize(("mode", "rollouts"), [("warn", "Ignore"), ("enforce", "Fail")])
 def test_only_enforcing_holds_rollouts_without_an_exporter_and_needs_tokens(mode, rollouts):
     chart = rendered(f"gate.mode={mode}")
-    assert [hook["failurePolicy"] for hook in chart[WEBHOOKS]["webhooks"]] == ["Ignore", rollouts]
+    policies = {hook["name"]: hook["failurePolicy"] for hook in chart[WEBHOOKS]["webhooks"]}
+    assert policies.pop("rollouts.gate.faultline.io") == rollouts
+    assert list(policies.values()) == ["Ignore"] * 5
     assert f"--gate.mode={mode}" in flags(chart)
     assert any(flag.startswith("--web.token-file") for flag in flags(chart)) == (mode == "enforce")
+
+
+def test_each_replica_has_webhooks_of_its_own_and_only_the_exporter_records_or_writes():
+    volume = "exporter.extraVolumes[0]"
+    values = [f"{volume}.name=own", f"{volume}.persistentVolumeClaim.claimName=own"]
+    chart = rendered(ENFORCE, "chaosd.enabled=true", "exporter.args={--collector.probe}", *values)
+    pods = {
+        name: chart["Deployment", f"faultline-{name}"]["spec"]["template"]
+        for name in ("exporter", "gate")
+    }
+
+    def selected(labels):
+        return {
+            name
+            for name, pod in pods.items()
+            if labels.items() <= pod["metadata"]["labels"].items()
+        }
+
+    def answering(hook):
+        [port] = [
+            one
+            for one in service["ports"]
+            if one["port"] == hook["clientConfig"]["service"]["port"]
+        ]
+        return [
+            name
+            for name in sorted(selected(service["selector"]))
+            for one in pods[name]["spec"]["containers"][0]["ports"]
+            if port["targetPort"] in one.values()
+        ]
+
+    service = chart["Service", "faultline-gate"]["spec"]
+    for hook in chart[WEBHOOKS]["webhooks"]:
+        own = {"exporter": ["exporter"], "second": ["gate"]}.get(hook["name"].split(".")[0])
+        assert answering(hook) == (own or ["exporter", "gate"])
+        assert hook["clientConfig"]["service"]["path"] == ("/review" if own else "/present")
+    assert selected(
+        chart["PodDisruptionBudget", "faultline-gate"]["spec"]["selector"]["matchLabels"]
+    ) == set(pods)
+    assert selected(chart["Service", "faultline-exporter"]["spec"]["selector"]) == {"exporter"}
+    assert "persistentVolumeClaim" not in str(pods["gate"]) and "own" in str(pods["exporter"])
+    assert pods["gate"]["spec"]["containers"][0]["args"][-1] == "--no-collector.probe"
 
 
 def test_one_value_turns_it_on_with_the_reused_values_of_3620b1e(tmp_path):
@@ -97,7 +141,7 @@ def test_callers_can_be_limited():
     chart = rendered(ENFORCE, "gate.clientCaSecret=ca", "gate.allowFrom[0].ipBlock.cidr=10.0.0.0/8")
     assert "ca" in mounted_secrets(chart)
     assert any(flag.startswith("--gate.client-ca-file=") for flag in flags(chart))
-    limited = {"ports": [{"port": "gate"}], "from": [{"ipBlock": {"cidr": "10.0.0.0/8"}}]}
+    limited = {"ports": [{"port": 10250}], "from": [{"ipBlock": {"cidr": "10.0.0.0/8"}}]}
     assert limited in chart["NetworkPolicy", "faultline-gate"]["spec"]["ingress"]
 
 
@@ -106,7 +150,7 @@ def test_the_nodes_may_have_another_namespace_and_other_labels():
     chart = rendered(*values)
     hooks = chart[WEBHOOKS]["webhooks"]
     spaces = [hook["namespaceSelector"]["matchExpressions"][0]["values"] for hook in hooks]
-    assert spaces == [["crdb", "tools"], ["crdb"]]
+    assert spaces == [["crdb"]] * 6
     assert hooks[1]["objectSelector"]["matchLabels"] == {"app": "db"}
     assert {"--gate.namespace=crdb", "--gate.pod-label=app=db"} <= set(flags(chart))
 
@@ -114,7 +158,7 @@ def test_the_nodes_may_have_another_namespace_and_other_labels():
     text = helm("template", "faultline", "--namespace=tools", only, values=values).stdout
     access = {(one["kind"], one["metadata"]["namespace"]): one for one in yaml.safe_load_all(text)}
     assert access["Role", "crdb"]["rules"][0]["verbs"] == ["get", "list"]
-    assert access["Role", "tools"]["rules"][0]["verbs"] == ["get"]
+    assert access["Role", "tools"]["rules"][0]["resourceNames"] == ["faultline-gate"]
     assert access["RoleBinding", "crdb"]["subjects"][0]["namespace"] == "tools"
 
 

@@ -72,37 +72,50 @@ def authority(space):
     create_pod(space, "never-joined", labels, **NEVER_READY)
     create_pod(space, "finished", labels, command=["true"])
     create_pod(space, "pending", labels, image="missing", imagePullPolicy="Never")
+    space.start_database()
     gate.install(space, "enforce", "gate.tlsSecret=own", f"cockroachdb.podLabels.test={space.name}")
     until_pod(space, "without-node", gate.is_ready)
+    space.until_caught_up()
     return made
 
 
-@pytest.fixture(scope="module")
-def database(space):
-    space.start_database()
-    space.until_caught_up()
-
-
 @pytest.fixture(scope="class")
-def first_is_reserved(space, database):
+def first_is_reserved(space):
     space.until_it_passes("can-i", "stop", PODS[0], "--reserve=1h", token(space))
     yield reservations(space)
     gate.release_all(space, token(space))
 
 
-def test_a_pod_waits_while_nothing_has_been_read(space):
-    until_answer(space, "without-node", "^429 .* nothing has been read", dry_run=True)
+def test_doctor_reports_a_node_whose_rollout_the_gate_would_not_see(space):
+    def doctor_says(words):
+        done = space.faultline("doctor", code=None)
+        return words in done.stdout and done
+
+    until(lambda: doctor_says("the gate is in the mode enforce"), 120, "all is well", every=1)
+    path = f"{space.path}/pods/{PODS[1]}"
+    patch(path, {"metadata": {"labels": {"test": None}}})
+    try:
+        done = until(lambda: doctor_says("does not see rollouts"), 120, "it is seen", every=1)
+        assert done.returncode == 1
+        assert gate.metrics(space)['problems{kind="unseen_pods"}'] == 1
+    finally:
+        patch(path, {"metadata": {"labels": {"test": space.name}}})
 
 
-def test_a_dry_run_gets_a_yes_and_changes_nothing(space, database):
-    before = gate.metrics(space), gate.uids(space)
+def test_a_dry_run_gets_a_yes_and_changes_nothing(space):
+    def counts():
+        return {
+            name: value for name, value in gate.metrics(space).items() if "problems" not in name
+        }
+
+    before = counts(), gate.uids(space)
     until_answer(space, PODS[0], "^201", dry_run=True)
     until_answer(space, PODS[1], "^201", query="?dryRun=All", dry_run=True)
     selector = f"--pod-selector=test={space.name},statefulset.kubernetes.io/pod-name={PODS[2]}"
     machine = space.pods()[PODS[2]]["spec"]["nodeName"]
     assert PODS[2] in space.kubectl("drain", machine, selector, "--dry-run=server").stdout
     space.kubectl("delete", "pod", PODS[0], f"--as={CONTROLLER}", "--dry-run=server")
-    assert (gate.metrics(space), gate.uids(space)) == before
+    assert (counts(), gate.uids(space)) == before
     assert not reservations(space)
 
 
@@ -119,14 +132,23 @@ class TestWhileANodeIsReserved:
     def test_a_deletion_by_hand_passes(self, space):
         assert api("DELETE", f"{space.path}/pods/{PODS[1]}?dryRun=All")[0] == 200
 
-    def test_the_exporters_own_pod_waits(self, space):
-        [exporter] = space.pods("faultline-exporter")
-        until_answer(space, exporter, "^429 .* it runs the gate", dry_run=True)
+    def test_either_replica_denies_alone_and_their_budget_keeps_the_last(self, space):
+        exporter, second = gate.replicas(space).values()
+        assert exporter["spec"]["nodeName"] != second["spec"]["nodeName"]
+        for name in ("gate", "exporter"):
+            space.kubectl("scale", f"deployment/faultline-{name}", "--replicas=0")
+            space.kubectl("delete", "pod", *space.pods(f"faultline-{name}"), "--grace-period=1")
+            until_answer(space, PODS[1], r"^429 .* n\d is reserved", dry_run=True)
+            [other] = gate.replicas(space)
+            assert "disruption budget" in until_answer(space, other, "^429", dry_run=True)
+            space.kubectl("scale", f"deployment/faultline-{name}", "--replicas=1")
+            space.kubectl("rollout", "status", f"deployment/faultline-{name}", "--timeout=3m")
 
     @pytest.mark.parametrize(
         ("pod", "phase"),
         [
             ("other", "Running"),
+            ("without-node", "Running"),
             ("never-joined", "Running"),
             ("finished", "Succeeded"),
             ("pending", "Pending"),
@@ -137,12 +159,6 @@ class TestWhileANodeIsReserved:
         before = gate.reviews(space, "eviction", "passed")
         until_answer(space, pod, "^201")
         assert gate.reviews(space, "eviction", "passed") == before + 1
-
-    def test_a_ready_pod_whose_node_is_unknown_waits_unless_it_terminates(self, space):
-        until_answer(space, "without-node", "^429 .* no node advertises")
-        api("DELETE", f"{space.path}/pods/without-node?gracePeriodSeconds=600")
-        until_answer(space, "without-node", "^201")
-        assert evict(space, "missing").startswith("404")
 
     def test_releasing_needs_a_token(self, space, first_is_reserved):
         done = space.faultline("release", next(iter(first_is_reserved)), code=None)
@@ -191,36 +207,45 @@ class TestWhileANodeIsReserved:
 
 class TestWhileTheBudgetRefusesAfterTheGate:
     @pytest.fixture(autouse=True)
-    def budget(self, space, database):
+    def budget(self, space):
         patch(BUDGET.format(space.name), {"spec": {"maxUnavailable": 0}})
         yield
         gate.release_all(space, token(space))
 
     @pytest.mark.parametrize(
         ("role", "verb", "reason"),
-        [("gate", "list", "it cannot be read"), ("exporter", "get", "cannot be changed")],
+        [
+            ("gate", "get", "cannot be read.* label namespace"),
+            ("exporter", "get", "cannot be changed"),
+        ],
     )
     def test_a_pod_waits_if_it_is_not_read_or_its_yes_is_not_stored(
         self, space, role, verb, reason
     ):
         path = f"/apis/rbac.authorization.k8s.io/v1/namespaces/{space.name}/roles/faultline-{role}"
         rules = api("GET", path)[1]["rules"]
-        patch(path, {"rules": [{**rules[0], "verbs": [verb]}]})
+        patch(path, {"rules": [{**rules[0], "verbs": [verb]}, *rules[1:]]})
         try:
             until_answer(space, PODS[0], f"^429 .*{reason}")
         finally:
             patch(path, {"rules": rules})
 
-    def test_retries_share_a_reservation_which_ends_alone_if_the_pod_stays(self, space):
-        space.until_it_passes("can-i", "stop", PODS[0], "--reserve=1h", token(space))
-        somebody_elses = reservations(space).keys()
-        for _ in range(3):
-            until_answer(space, PODS[0], "^429 .*disruption budget")
-            assert len(reservations(space).keys() - somebody_elses) == 1
-        until(lambda: reservations(space).keys() == somebody_elses, 180, "it ends", every=1)
+    def test_retries_share_a_reservation_which_makes_way_for_another_pod(self, space):
+        by_the_budget = "^429 Cannot evict pod as it would violate"
+        for _ in range(2):
+            until_answer(space, PODS[0], by_the_budget)
+            assert len(reservations(space)) == 1
+        until_answer(space, PODS[1], f"^429 .*{PODS[0]} has not used its yes.*disruption budget")
+        until_answer(space, PODS[0], f"^429 .* pod {PODS[1]} goes first")
+
+        def gets_its_turn():
+            assert "Faultline delays" in evict(space, PODS[0])
+            return re.search(by_the_budget, evict(space, PODS[1]))
+
+        until(gets_its_turn, 180, "the second pod gets a yes", every=1)
 
 
-def test_a_rollout_whose_pod_runs_without_a_node_can_be_rolled_back(space, database):
+def test_a_rollout_whose_pod_runs_without_a_node_can_be_rolled_back(space):
     def runs(command):
         pod = space.pods().get(PODS[2])
         is_running = pod and pod["status"]["phase"] == "Running"
@@ -238,7 +263,7 @@ def test_a_rollout_whose_pod_runs_without_a_node_can_be_rolled_back(space, datab
     assert others < gate.uids(space)
 
 
-def test_of_three_evictions_at_once_without_a_budget_one_passes(space, database):
+def test_of_three_evictions_at_once_without_a_budget_one_passes(space):
     gate.until_ready(space)
     space.until_caught_up()
     assert api("DELETE", BUDGET.format(space.name))[0] == 200
@@ -252,7 +277,7 @@ def test_of_three_evictions_at_once_without_a_budget_one_passes(space, database)
     assert len(reservations(space)) == 1
 
 
-def test_in_an_outage_only_the_pod_that_runs_waits(space, database):
+def test_in_an_outage_only_the_pod_that_runs_waits(space):
     def has_ended(pod):
         return "running" not in pod["status"]["containerStatuses"][0]["state"]
 
@@ -264,7 +289,7 @@ def test_in_an_outage_only_the_pod_that_runs_waits(space, database):
     until_answer(space, PODS[2], "^429", dry_run=True)
 
 
-def test_without_an_exporter_a_rollout_waits_and_each_way_out_works(space, database):
+def test_without_any_replica_a_rollout_waits_and_each_way_out_works(space):
     def controller_may_delete(pod):
         done = space.kubectl(
             "delete", "pod", pod, f"--as={CONTROLLER}", "--dry-run=server", code=None
@@ -272,13 +297,9 @@ def test_without_an_exporter_a_rollout_waits_and_each_way_out_works(space, datab
         assert done.returncode == 0 or "rollouts.gate.faultline.io" in done.stderr, done
         return done.returncode == 0
 
-    [exporter] = space.pods("faultline-exporter")
-    space.kubectl("scale", "deployment/faultline-exporter", "--replicas=0")
-    space.kubectl("delete", "pod", exporter, "--grace-period=1", "--ignore-not-found")
-    # In this cluster a Service without pods is silent, so each call would take 15 seconds.
-    sooner = [{"op": "add", "path": f"/webhooks/{at}/timeoutSeconds", "value": 1} for at in (0, 1)]
-    webhooks = f"validatingwebhookconfiguration/faultline-gate.{space.name}"
-    space.kubectl("patch", webhooks, "--type=json", "--patch", json.dumps(sooner))
+    replicas = gate.replicas(space)
+    space.kubectl("scale", "deployment", "faultline-exporter", "faultline-gate", "--replicas=0")
+    space.kubectl("delete", "pod", *replicas, "--grace-period=1", "--ignore-not-found")
 
     assert not controller_may_delete(PODS[2])
     until(lambda: controller_may_delete(PODS[0]), 60, "a crashing pod may go", every=1)

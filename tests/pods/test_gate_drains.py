@@ -13,7 +13,7 @@ def test_each_machine_is_drained_and_no_second_is_without_writes(space):
     with space.write_load() as load:
         printed = gate.drain_each_machine(space)
 
-    assert len(before) == 4 and not before & gate.uids(space, ""), "the exporter has moved too"
+    assert len(before) == 5 and not before & gate.uids(space, ""), "both replicas have moved too"
     assert "Faultline delays pod cockroachdb-" in printed
     reasons = {event["reason"] for event in api("GET", f"{space.path}/events")[1]["items"]}
     assert "Killing" in reasons and "FailedPreStopHook" not in reasons, "the old exporter lingers"

@@ -98,6 +98,11 @@ def uids(space: Namespace, prefix: str = "cockroachdb-") -> set[str]:
     return {one["uid"] for one in known if "deletionTimestamp" not in one}
 
 
+def replicas(space: Namespace) -> dict[str, Any]:
+    """The pods that run the gate: the exporter's first."""
+    return space.pods("faultline-exporter") | space.pods("faultline-gate")
+
+
 def is_ready(pod: Any) -> bool:
     statuses = pod["status"].get("containerStatuses", [])
     return "deletionTimestamp" not in pod["metadata"] and any(one["ready"] for one in statuses)

@@ -8,6 +8,42 @@
 {{ .Values.gate.tlsSecret | default (include "faultline.name" (list . (.Values.gate.certManager | default false | ternary "gate-issued" "gate"))) }}
 {{- end }}
 
+{{/* The Secret of the certificate that Helm has made: (list . DATA). */}}
+{{- define "faultline.gate-certificate" -}}
+# Made once for ten years, and kept until the release is uninstalled.
+apiVersion: v1
+kind: Secret
+metadata:
+  {{- include "faultline.metadata" (list (index . 0) "gate") | nindent 2 }}
+type: kubernetes.io/tls
+data:
+  {{- toYaml (index . 1) | nindent 2 }}
+{{- end }}
+
+{{/* The labels of the exporter's pod, or of the second replica's: (list . IS-SECOND). */}}
+{{- define "faultline.replica-selector" -}}
+{{- $name := index . 1 | ternary "faultline-gate" "faultline" -}}
+{{ set (include "faultline.selector" (list (index . 0) "exporter") | fromYaml) "app.kubernetes.io/name" $name | toYaml }}
+{{- end }}
+
+{{/* The labels that both replicas have. An exporter of an earlier chart has them too, and so answers during the upgrade. */}}
+{{- define "faultline.gate-selector" -}}
+{{ omit (include "faultline.selector" (list . "exporter") | fromYaml) "app.kubernetes.io/name" | toYaml }}
+{{- end }}
+
+{{/* Keeps a pod away from the machine of the other replica, if there are several: (list . IS-SECOND). */}}
+{{- define "faultline.apart-from" -}}
+affinity:
+  podAntiAffinity:
+    preferredDuringSchedulingIgnoredDuringExecution:
+      - weight: 100
+        podAffinityTerm:
+          topologyKey: kubernetes.io/hostname
+          labelSelector:
+            matchLabels:
+              {{- include "faultline.replica-selector" . | nindent 14 }}
+{{- end }}
+
 {{- define "faultline.gate-args" -}}
 - --gate.mode={{ include "faultline.gate-mode" . }}
 - --gate.cert-file=/run/exporter/gate/tls.crt
@@ -40,7 +76,7 @@
       {{- end }}
 {{- end }}
 
-{{/* What both webhooks have: (list . CA-IN-BASE64 NAMESPACES). */}}
+{{/* What all webhooks have: (list . CA-IN-BASE64 PORT PATH). */}}
 {{- define "faultline.webhook" -}}
 {{- $root := index . 0 -}}
 admissionReviewVersions: [v1]
@@ -50,13 +86,13 @@ clientConfig:
   service:
     name: {{ include "faultline.name" (list $root "gate") }}
     namespace: {{ $root.Release.Namespace | quote }}
-    path: /review
-    port: 443
+    port: {{ index . 2 }}
+    path: {{ index . 3 }}
   {{- with index . 1 }}
   caBundle: {{ . }}
   {{- end }}
 namespaceSelector:
   matchExpressions:
-    - {key: kubernetes.io/metadata.name, operator: In, values: {{ index . 2 | uniq | toJson }}}
+    - {key: kubernetes.io/metadata.name, operator: In, values: [{{ include "faultline.nodes" $root | quote }}]}
     - {key: io.faultline.gate, operator: NotIn, values: ["off"]}
 {{- end }}

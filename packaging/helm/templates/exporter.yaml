@@ -11,15 +11,22 @@
 {{- $reservations := include "faultline.reservations" . }}
 {{- $tokens := include "faultline.exporter-tokens" . }}
 {{- $gate := include "faultline.gate-mode" . }}
+{{- /* The gate's second replica is an exporter that nobody but the API server asks. */}}
+{{- $root := . }}
+{{- range $second := empty $gate | not | ternary (list false true) (list false) }}
+{{- with $root }}
+{{- $claims := and $claims (not $second) }}
+{{- $selector := include "faultline.replica-selector" (list . $second) | fromYaml }}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  {{- include "faultline.metadata" $part | nindent 2 }}
+  {{- include "faultline.metadata" (list . ($second | ternary "gate" "exporter")) | nindent 2 }}
 spec:
   replicas: 1
   # Two exporters can share a ConfigMap, but neither a volume nor a folder of reservations.
   strategy:
-    {{- if and $reservations (not $claims) }}
+    {{- if or $second (and $reservations (not $claims)) }}
     type: RollingUpdate
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
     {{- else if and $claims (hasPrefix "v3." .Capabilities.HelmVersion.Version) }}
@@ -32,16 +39,20 @@ spec:
     {{- end }}
   selector:
     matchLabels:
-      {{- include "faultline.selector" $part | nindent 6 }}
+      {{- toYaml $selector | nindent 6 }}
   template:
     metadata:
-      {{- include "faultline.pod-metadata" $part | nindent 6 }}
+      {{- mergeOverwrite (include "faultline.pod-metadata" $part | fromYaml) (dict "labels" $selector) | toYaml | nindent 6 }}
     spec:
       serviceAccountName: {{ include "faultline.name" $part }}
       # Kubernetes would fill this in, and keep it in a rollback to a release without the account.
       serviceAccount: {{ include "faultline.name" $part }}
       automountServiceAccountToken: true
-      {{- include "faultline.pod" $part | nindent 6 }}
+      {{- $pod := include "faultline.pod" $part | fromYaml }}
+      {{- if $gate }}
+      {{- $pod = merge $pod (include "faultline.apart-from" (list . (not $second)) | fromYaml) }}
+      {{- end }}
+      {{- toYaml $pod | nindent 6 }}
       containers:
         - name: exporter
           {{- include "faultline.container" $part | nindent 10 }}
@@ -87,6 +98,9 @@ spec:
             {{- range .Values.exporter.args }}
             - {{ . | quote }}
             {{- end }}
+            {{- if $second }}
+            - --no-collector.probe
+            {{- end }}
           {{- if or $reservations $gate $crdb.urlSecret .Values.exporter.extraEnv }}
           env:
             {{- /* A variable, so that an earlier image still starts. */}}
@@ -95,6 +109,7 @@ spec:
             {{- end }}
             {{- if $gate }}
             - {name: OWN_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: FAULTLINE_GATE_CONFIGMAP, value: {{ include "faultline.name" (list . "gate") | quote }}}
             {{- end }}
             {{- with $crdb.urlSecret }}
             - name: COCKROACH_URL
@@ -108,11 +123,10 @@ spec:
           ports:
             - {name: http, containerPort: 8095}
             {{- if $gate }}
-            - {name: gate, containerPort: 10250}
+            - {name: {{ $second | ternary "second-gate" "gate" }}, containerPort: 10250}
             {{- end }}
-          {{- $enforces := eq $gate "enforce" }}
-          {{- if $enforces }}
-          # It goes on answering, and its machine's drain goes on, while the next pod starts.
+          {{- if eq $gate "enforce" }}
+          # It answers the reviews that are under way, or that reach it before the Service has changed.
           lifecycle:
             preStop:
               exec: {command: [sleep, "20"]}
@@ -122,12 +136,12 @@ spec:
           livenessProbe:
             {{ if $protected }}tcpSocket: {port: http}{{ else }}httpGet: {path: /-/healthy, port: http}{{ end }}
             periodSeconds: 10
-            # On a busy machine a restart does not help, and evictions pass unchecked during it.
+            # On a busy machine a restart does not help.
             timeoutSeconds: 10
             failureThreshold: 6
-          {{- /* A gate that cannot read the cluster must still be called, so that it can deny. */}}
+          {{- /* The gate opens its port when it can decide. */}}
           readinessProbe:
-            {{ if or $protected $enforces }}tcpSocket: {port: http}{{ else }}httpGet: {path: /-/ready, port: http}{{ end }}
+            {{ if $gate }}tcpSocket: {port: 10250}{{ else if $protected }}tcpSocket: {port: http}{{ else }}httpGet: {path: /-/ready, port: http}{{ end }}
             periodSeconds: 5
             timeoutSeconds: 5
           volumeMounts:
@@ -207,9 +221,12 @@ spec:
         {{- if $gate }}
         {{- include "faultline.gate-volume" . | nindent 8 }}
         {{- end }}
-        {{- with .Values.exporter.extraVolumes }}
-        {{- toYaml . | nindent 8 }}
+        {{- range .Values.exporter.extraVolumes }}
+        {{- /* A claim may allow only one machine, and holds what the exporter alone records. */}}
+        {{- list (and $second (hasKey . "persistentVolumeClaim") | ternary (dict "name" .name "emptyDir" dict) .) | toYaml | nindent 8 }}
         {{- end }}
+{{- end }}
+{{- end }}
 ---
 {{ include "faultline.service" (append $part 8095) }}
 {{- if $claims }}

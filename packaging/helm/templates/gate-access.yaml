@@ -2,7 +2,6 @@
 {{- $part := list . "gate" }}
 {{- $exporter := list . "exporter" }}
 {{- $nodes := include "faultline.nodes" . }}
-{{- /* In the release's namespace, the gate only reads its own pod. */}}
 {{- range $space := list $nodes .Release.Namespace | uniq }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -10,7 +9,14 @@ kind: Role
 metadata:
   {{- include "faultline.metadata" (append $part (dict "namespace" $space)) | nindent 2 }}
 rules:
-  - {apiGroups: [""], resources: [pods], verbs: [get{{ if eq $space $nodes }}, list{{ end }}]}
+  {{- if eq $space $nodes }}
+  - {apiGroups: [""], resources: [pods], verbs: [get, list]}
+  # To report the label that turns the gate off.
+  - {apiGroups: [""], resources: [namespaces], resourceNames: [{{ quote $space }}], verbs: [get]}
+  {{- end }}
+  {{- if eq $space $.Release.Namespace }}
+  - {apiGroups: [""], resources: [configmaps], resourceNames: [{{ include "faultline.name" $part | quote }}], verbs: [get, update]}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -34,11 +40,13 @@ metadata:
 spec:
   podSelector:
     matchLabels:
-      {{- include "faultline.selector" $exporter | nindent 6 }}
+      {{- include "faultline.gate-selector" $ | nindent 6 }}
+    matchExpressions:
+      - {key: app.kubernetes.io/name, operator: In, values: [faultline, faultline-gate]}
   policyTypes: [Ingress]
   ingress:
     - ports: [{port: http}]
-    - ports: [{port: gate}]
+    - ports: [{port: 10250}]
       from:
         {{- toYaml . | nindent 8 }}
 {{- end }}

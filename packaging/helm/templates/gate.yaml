@@ -3,7 +3,6 @@
 {{- $gate := .Values.gate }}
 {{- $part := list . "gate" }}
 {{- $name := include "faultline.name" $part }}
-{{- $nodes := include "faultline.nodes" . }}
 {{- if semverCompare "<1.28.0-0" .Capabilities.KubeVersion.Version }}
 {{- fail "gate.mode needs Kubernetes 1.28 or later, which can tell a rollout from a deletion by hand" }}
 {{- end }}
@@ -24,14 +23,7 @@
 {{- $data = dict "ca.crt" (b64enc $issuer.Cert) "tls.crt" (b64enc $issued.Cert) "tls.key" (b64enc $issued.Key) }}
 {{- end }}
 {{- $ca = get $data "ca.crt" }}
-# Made once for ten years, and kept when the release is upgraded.
-apiVersion: v1
-kind: Secret
-metadata:
-  {{- include "faultline.metadata" $part | nindent 2 }}
-type: kubernetes.io/tls
-data:
-  {{- toYaml $data | nindent 2 }}
+{{ include "faultline.gate-certificate" (list . $data) }}
 {{- end }}
 ---
 # Unlike the exporter's Service, it has only pods that listen: a failed call lets an eviction pass.
@@ -41,9 +33,31 @@ metadata:
   {{- include "faultline.metadata" $part | nindent 2 }}
 spec:
   selector:
-    {{- include "faultline.selector" (list . "exporter") | nindent 4 }}
+    {{- include "faultline.gate-selector" . | nindent 4 }}
   ports:
+    # Only the pods that have a port of that name get its calls, so one certificate serves all three.
     - {name: gate, port: 443, targetPort: gate}
+    - {name: second, port: 444, targetPort: second-gate}
+    - {name: either, port: 445, targetPort: 10250}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  {{- include "faultline.metadata" $part | nindent 2 }}
+spec:
+  minAvailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      {{- include "faultline.gate-selector" . | nindent 6 }}
+    matchExpressions:
+      - {key: app.kubernetes.io/name, operator: In, values: [faultline, faultline-gate]}
+---
+# The replicas write the data: which pods they delay, and whether they can decide.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "faultline.metadata" $part | nindent 2 }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
@@ -62,22 +76,27 @@ metadata:
   ownerReferences:
     - {apiVersion: v1, kind: Namespace, name: {{ quote .name }}, uid: {{ quote .uid }}}
   {{- end }}
+# Kubernetes asks each replica, and a pod goes if neither denies it. If it chose one of them, then
+# for 40 seconds after the loss of a machine, half of the evictions would meet no answer and pass.
+# The two webhooks without a prefix only show that some replica answers.
 webhooks:
+  {{- range $prefix, $port := dict "exporter." 443 "second." 444 "" 445 }}
+  {{- $webhook := include "faultline.webhook" (list $ $ca $port (empty $prefix | ternary "/present" "/review")) }}
   # An eviction does not carry its pod's labels, so failing closed would hold up all other pods too.
-  - name: evictions.gate.faultline.io
+  - name: {{ $prefix }}evictions.gate.faultline.io
     failurePolicy: Ignore
-    {{- include "faultline.webhook" (list . $ca (list $nodes .Release.Namespace)) | nindent 4 }}
+    {{- $webhook | nindent 4 }}
     rules:
       - {operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods/eviction]}
-  # A rollout ignores disruption budgets, so it must wait while there is no exporter.
-  - name: rollouts.gate.faultline.io
-    failurePolicy: {{ eq $mode "enforce" | ternary "Fail" "Ignore" }}
-    {{- include "faultline.webhook" (list . $ca (list $nodes)) | nindent 4 }}
+  # A rollout ignores disruption budgets, so it must wait while no replica answers.
+  - name: {{ $prefix }}rollouts.gate.faultline.io
+    failurePolicy: {{ and (eq $mode "enforce") (empty $prefix) | ternary "Fail" "Ignore" }}
+    {{- $webhook | nindent 4 }}
     rules:
       - {operations: [DELETE], apiGroups: [""], apiVersions: [v1], resources: [pods]}
     objectSelector:
       matchLabels:
-        {{- include "faultline.node-labels" . | nindent 8 }}
+        {{- include "faultline.node-labels" $ | nindent 8 }}
       matchExpressions:
         - {key: io.faultline.gate, operator: NotIn, values: ["off"]}
     matchConditions:
@@ -93,4 +112,11 @@ webhooks:
           has(oldObject.status.containerStatuses) &&
           oldObject.status.containerStatuses.exists(c, has(c.state.running)) &&
           !oldObject.status.containerStatuses.exists(c, c.name in ['db', 'cockroachdb'] && !has(c.state.running))
+  {{- end }}
+{{- else }}
+{{- /* With a new CA, a rollback to the earlier one would leave evictions unchecked for a minute. */}}
+{{- $secret := lookup "v1" "Secret" .Release.Namespace (include "faultline.name" (list . "gate")) }}
+{{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $secret) .Release.Name }}
+{{ include "faultline.gate-certificate" (list . $secret.data) }}
+{{- end }}
 {{- end }}

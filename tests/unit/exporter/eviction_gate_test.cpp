@@ -28,11 +28,44 @@ TEST_F(GatedCluster, RetriesShareOneReservationWhichEndsIfThePodStays) {
   EXPECT_TRUE(store.records.empty());
 }
 
+TEST_F(GatedCluster, AYesThatIsNotUsedMakesWayButOnlyOnceItCanNoLongerAct) {
+  ASSERT_EQ(evict("db-1"), allowed);
+  watch(10s);
+  ASSERT_EQ(evict("db-1"), allowed) << "nobody else waits";
+  const auto last_yes = steady();
+  while (evict("db-2") == denied) {
+    ASSERT_LT(steady(), last_yes + 75s);
+    EXPECT_THAT(sentence,
+                HasSubstr("pod db-1 has not used its yes, probably because a disruption budget"));
+    watch(4s);
+    ASSERT_EQ(evict("db-1"), denied);
+    EXPECT_THAT(sentence, HasSubstr("so pod db-2 goes first"));
+  }
+  EXPECT_GE(steady(), last_yes + 60s);
+  EXPECT_EQ(evict("db-1"), denied);
+}
+
+TEST_F(GatedCluster, TwoPodsThatNeverUseTheirYesDoNotStarveAThirdThatAsksSeldom) {
+  ASSERT_EQ(evict("db-1"), allowed);
+  int denials = 0;
+  for (; denials < 8 && evict("db-3") == denied; ++denials) {
+    for (const auto until = steady() + 40s; steady() < until; watch(5s))
+      evict_all({"db-1", "db-2"});
+  }
+  EXPECT_LT(denials, 5);
+}
+
+TEST_F(GatedCluster, APodThatHasStoppedAskingHoldsUpNobody) {
+  ASSERT_THAT(evict_all({"db-1", "db-2"}), ElementsAre(allowed, denied));
+  watch(62s);
+  EXPECT_EQ(evict("db-1"), allowed);
+}
+
 TEST_F(GatedCluster, AReservationStaysIfItsPodTerminatesOrIsGoneOrCannotBeRead) {
   ASSERT_EQ(evict("db-1"), allowed);
   are_pods_readable = false;
   watch(62s);
-  are_pods_readable = pods["db-1"].is_terminating = true;
+  are_pods_readable = running["db-1"].is_terminating = true;
   watch(62s);
   add_pod("db-1").uid = "another";
   watch(62s);
@@ -53,15 +86,40 @@ TEST_F(GatedCluster, ARunMayEvictItsOwnNodeAndKeepsItsReservation) {
 }
 
 TEST_F(GatedCluster, APodThatWasDeletedPastTheGateCountsAsGoneWhileItServes) {
-  pods["db-1"].is_terminating = true;
+  running["db-1"].is_terminating = true;
   EXPECT_THAT(evict_all({"db-1", "db-2"}), ElementsAre(passed, denied));
+}
+
+TEST_F(GatedCluster, SoDoesOneWithoutTheLabelsThatIsDeletedWhileTheAnswerWaits) {
+  running["db-1"].labels.clear();
+  meanwhile = [&, at = steady() + 1s] { running["db-1"].is_terminating = steady() >= at; };
+  EXPECT_EQ(evict("db-2"), denied);
+  EXPECT_THAT(sentence, HasSubstr("n1 is draining"));
+}
+
+TEST_F(GatedCluster, AReviewThatIsNotDecidedInTimeIsCountedAndShown) {
+  does_store_hang = true;
+  EXPECT_EQ(evict("db-1"), denied);
+  EXPECT_EQ(history.stats().reviews.at({"eviction", "denied"}), 1U);
+  EXPECT_THAT(shown.at(0).reason, HasSubstr("could not decide in time"));
+}
+
+TEST_F(GatedCluster, ADenialNamesAPodThatIsDownAndSaysWhetherWaitingCanHelp) {
+  ASSERT_THAT(evict_all({"db-3", "db-2"}), ElementsAre(allowed, denied));
+  EXPECT_THAT(sentence, HasSubstr("; waiting can help; "));
+  nodes.toy.set(3, ToyCluster::State::killed);
+  add_pod("db-3").uid = "pending";
+  running["db-3"].is_running = false;
+  watch(15s);
+  EXPECT_EQ(evict("db-2"), denied);
+  EXPECT_THAT(sentence, HasSubstr("n3 is down in pod db-3; waiting helps if that pod recovers"));
 }
 
 TEST_F(GatedCluster, ADryRunChangesNothing) {
   is_dry_run = true;
   const auto counted = history.stats().reviews;
   EXPECT_EQ(evict("db-1"), allowed);
-  pods["db-1"].is_terminating = true;
+  running["db-1"].is_terminating = true;
   EXPECT_EQ(evict("db-2"), denied);
   EXPECT_EQ(store.version, 0);
   EXPECT_TRUE(shown.empty());
@@ -72,7 +130,7 @@ TEST_F(GatedCluster, WarningShowsWhatWouldHaveWaitedAndReservesNothing) {
   options.mode = "warn";
   restart_exporter();
   EXPECT_EQ(evict("db-1"), allowed);
-  pods["db-1"].is_terminating = true;
+  running["db-1"].is_terminating = true;
   EXPECT_THAT(evict_all({"exporter", "db-2"}), ElementsAre(passed, would_deny));
   EXPECT_THAT(sentence, HasSubstr("would delay pod db-2"));
   EXPECT_FALSE(shown.at(0).enforced);
@@ -81,7 +139,7 @@ TEST_F(GatedCluster, WarningShowsWhatWouldHaveWaitedAndReservesNothing) {
 }
 
 TEST_F(GatedCluster, APodThatWasRefusedOnlyOnceWaitsInTheMetricUntilItIsReplacedOrForAnHour) {
-  pods["db-1"].is_terminating = true;
+  running["db-1"].is_terminating = true;
   const auto waiting_after = [&](milliseconds time) {
     nodes.pass(time);
     watch(500ms);
@@ -90,7 +148,7 @@ TEST_F(GatedCluster, APodThatWasRefusedOnlyOnceWaitsInTheMetricUntilItIsReplaced
   EXPECT_THAT(evict_all({"db-2", "db-3", "db-3"}), ElementsAre(denied, denied, denied));
   EXPECT_THAT(waiting_after(10min), ElementsAre(testing::Pair("crdb/db-2", testing::Ge(600))));
   EXPECT_TRUE(shown.empty());
-  pods["db-2"].uid = "its-successor";
+  running["db-2"].uid = "its-successor";
   EXPECT_TRUE(waiting_after(1min).empty());
 
   EXPECT_EQ(evict("db-2"), denied);
@@ -101,15 +159,15 @@ TEST_F(GatedCluster, APodThatWasRefusedOnlyOnceWaitsInTheMetricUntilItIsReplaced
 TEST_F(GatedCluster, InAnOutageOnlyThePodsWhoseNodeMayRunWait) {
   for (const int id : {1, 2}) nodes.toy.set(id, ToyCluster::State::killed);
   watch(15s);
-  pods["db-1"].is_running = false;
-  pods["db-2"].is_ready = pods["db-3"].is_ready = add_pod("never-joined").is_ready = false;
+  running["db-1"].is_running = false;
+  running["db-2"].is_ready = running["db-3"].is_ready = false;
   add_pod("init").owner_kind = "Job";
   add_pod("web").labels.clear();
-  for (const auto* name : {"db-1", "never-joined", "init", "web", "missing"})
+  for (const auto* name : {"db-1", "init", "web", "missing"})
     EXPECT_EQ(evict(name), passed) << name;
   EXPECT_EQ(evict("db-2"), denied) << "its container runs, and no live node says that it is down";
   EXPECT_EQ(evict("db-3"), denied);
-  pods["db-3"].labels.insert("io.faultline.gate=off");
+  running["db-3"].labels.insert("io.faultline.gate=off");
   EXPECT_EQ(evict("db-3"), overridden);
   EXPECT_THAT(shown, ElementsAre(testing::Field(&DelayedStop::pod, "db-2")));
 }
@@ -117,14 +175,14 @@ TEST_F(GatedCluster, InAnOutageOnlyThePodsWhoseNodeMayRunWait) {
 TEST_F(GatedCluster, AnUnreadyPodWaitsWhileTheExporterIsCutOff) {
   nodes.toy.reachable.emplace();
   watch(1min);
-  pods["db-1"].is_ready = add_pod("joined-since").is_ready = false;
+  running["db-1"].is_ready = add_pod("joined-since").is_ready = false;
   EXPECT_THAT(evict_all({"db-1", "joined-since"}), ElementsAre(denied, denied));
 }
 
 TEST_F(GatedCluster, AnUnreadyPodWaitsIfItsNodeOnlyRefusesOurConnections) {
   nodes.toy.set(2, ToyCluster::State::killed);
   watch(15s);
-  pods["db-1"].is_ready = false;
+  running["db-1"].is_ready = false;
   nodes.toy.others_refuse = true;
   for (const auto& reachable : {std::set{NodeId{3}}, std::set<NodeId>{}}) {
     nodes.toy.reachable = reachable;
@@ -137,15 +195,43 @@ TEST_F(GatedCluster, AnUnreadyPodWaitsIfOnlyAnIsolatedNodeTakesItForDown) {
   nodes.toy.set(3, ToyCluster::State::isolated);
   nodes.toy.reachable = std::set{NodeId{3}};
   watch(1min);
-  pods["db-1"].is_ready = false;
+  running["db-1"].is_ready = false;
   EXPECT_EQ(evict("db-1"), denied);
 }
 
 TEST_F(GatedCluster, TheUnreadyPodOfAFrozenNodePassesOnceTheOthersMissIt) {
   nodes.toy.set(1, ToyCluster::State::paused);
   watch(15s);
-  pods["db-1"].is_ready = false;
+  running["db-1"].is_ready = false;
   EXPECT_EQ(evict("db-1"), passed);
+}
+
+TEST_F(GatedCluster, APodHasNoNodeOnlyIfEveryNodeIsKnownToRunElsewhere) {
+  add_pod("db-4").is_ready = false;
+  add_pod("client");
+  EXPECT_THAT(evict_all({"db-4", "client"}), ElementsAre(passed, passed));
+  running.erase("db-4");
+  running.erase("client");
+
+  advertised[3] = "own-service.crdb.svc.cluster.local";
+  running["db-3"].is_ready = false;
+  running["db-1"].is_terminating = true;
+  watch(1s);
+  EXPECT_EQ(evict("db-3"), denied);
+  EXPECT_THAT(sentence, HasSubstr("it may run n3"));
+  running["db-1"].is_terminating = false;
+  running["db-3"].is_ready = true;
+  EXPECT_THAT(evict_all({"db-3", "db-2"}), ElementsAre(allowed, denied));
+  EXPECT_EQ(problems(), "");
+}
+
+TEST_F(GatedCluster, IfNoNodeNamesItsPodNoPodGoesAndTheGateSaysWhy) {
+  for (const int id : {1, 2, 3}) advertised[id] = "node" + std::to_string(id) + ".example.org";
+  running["db-3"].is_ready = false;
+  watch(1s);
+  EXPECT_EQ(evict("db-3"), denied);
+  EXPECT_THAT(sentence, HasSubstr("waiting does not help"));
+  EXPECT_THAT(problems(), HasSubstr("finds no pod for n1, n2 and n3 in the namespace crdb"));
 }
 
 TEST_F(GatedCluster, ThePodOfADecommissionedNodePasses) {
@@ -156,8 +242,27 @@ TEST_F(GatedCluster, ThePodOfADecommissionedNodePasses) {
 }
 
 TEST_F(GatedCluster, ANodesPodIsRecognisedWithoutTheLabels) {
-  pods["db-1"].labels.clear();
+  running["db-1"].labels.clear();
   EXPECT_EQ(evict("db-1"), allowed);
+  EXPECT_THAT(problems(), HasSubstr("unseen_pods: the gate does not see rollouts of n1"));
+  watch(62s);
+  EXPECT_TRUE(store.records.empty()) << "its yes ends too if it is not used";
+}
+
+TEST_F(GatedCluster, ANodeOfADaemonSetIsReportedBecauseItsRolloutIsNotSeen) {
+  running["db-2"].owner_kind = "DaemonSet";
+  watch(1s);
+  EXPECT_THAT(problems(),
+              HasSubstr("does not see rollouts of n2, whose pods belong to a DaemonSet"));
+}
+
+TEST_F(GatedCluster, AnOverrideThatWasLeftBehindIsReported) {
+  running["db-2"].labels.insert("io.faultline.gate=off");
+  watch(1s);
+  EXPECT_THAT(problems(), HasSubstr("does not check n2, because their pods have the label"));
+  is_namespace_overridden = true;
+  watch(1s);
+  EXPECT_THAT(problems(), HasSubstr("n1, n2 and n3, because the namespace crdb has the label"));
 }
 
 TEST_F(GatedCluster, WhatIsNotKnownOrNotStoredIsADenial) {
@@ -165,51 +270,74 @@ TEST_F(GatedCluster, WhatIsNotKnownOrNotStoredIsADenial) {
     EXPECT_EQ(evict(pod), denied);
     EXPECT_THAT(sentence, HasSubstr(why));
   };
-  add_pod("db-4");
-  expect_denial("db-4", "no node advertises its name");
   store.refuses_writes = true;
   expect_denial("db-1", "no writing");
   store.refuses_reads = true;
   expect_denial("db-1", "no reading");
+}
+
+TEST_F(GatedCluster, WithoutTheApiServerOtherPodsPassAndADenialNamesAnOverrideThatWorks) {
   are_pods_readable = false;
-  expect_denial("db-1", "it cannot be read");
-  EXPECT_EQ(evict("web"), passed);
-  are_pods_readable = true;
-  board().publish(std::make_shared<ClusterSnapshot>(), {});
-  expect_denial("db-1", "nothing has been read");
+  watch(1s);
+  EXPECT_THAT(evict_all({"exporter", "web-5f7c", "db-client", "db-4", "db-1"}),
+              ElementsAre(passed, passed, passed, denied, denied));
+  EXPECT_THAT(sentence, HasSubstr("`kubectl label namespace crdb io.faultline.gate=off`"));
+  operation = exporter::GateOperation::deletion;
+  EXPECT_EQ(evict("db-1"), denied);
+  EXPECT_THAT(sentence, HasSubstr("label pod db-1")) << "the webhook's selector reads that label";
+  EXPECT_EQ(problems(),
+            "cannot_decide: the gate cannot decide, because the pods cannot be read (no answer)\n");
 }
 
-TEST_F(GatedCluster, TheExporterLeavesItsMachineAfterTheNodeEvenIfItsReviewComesFirst) {
-  EXPECT_EQ(evict("exporter"), passed);
-  EXPECT_THAT(evict_all({"exporter", "db-1"}), ElementsAre(denied, allowed));
-  nodes.toy.set(1, ToyCluster::State::killed);
-  EXPECT_THAT(evict_all({"exporter", "db-2"}), ElementsAre(denied, denied));
-  watch(1min);
-  EXPECT_EQ(evict("exporter"), passed);
-}
-
-TEST_F(GatedCluster, TheExporterWaitsWhileItCannotReadTheReservations) {
-  store.refuses_reads = true;
-  EXPECT_EQ(evict("exporter"), denied);
-  EXPECT_THAT(sentence, HasSubstr("no reading"));
-  store.refuses_reads = false;
-  EXPECT_EQ(evict("exporter"), passed);
-}
-
-TEST_F(GatedCluster, TheExporterWaitsForAReservedNodeThatItCannotSee) {
-  ASSERT_TRUE(reservations().renew(nodes.toy.basis, {{NodeId{1}}, 1h, "ops", "r-1"}));
-  nodes.toy.reachable.emplace();
-  watch(1min);
-  EXPECT_EQ(evict("exporter"), denied);
-}
-
-TEST_F(GatedCluster, TheExporterWaitsForTenMinutesAtMost) {
-  ASSERT_TRUE(reservations().renew(nodes.toy.basis, {{NodeId{1}}, 1h, "ops", "r-1"}));
-  int denials = 0;
-  for (; denials < 30 && evict("exporter") == denied; nodes.pass(47s)) {
-    EXPECT_NEAR(history.stats().waiting_seconds.at("crdb/exporter"), 50 * denials++, 1);
+/// The same cluster, seen by one of two replicas.
+struct GateReplica : GatedCluster {
+  GateReplica() {
+    options.config_map = "gate";
+    other_note = {"second", {}, true};
   }
-  EXPECT_EQ(denials, 13);
+};
+
+TEST_F(GateReplica, ItIsReadyOnceItCanDecideAndStepsBackOnlyWhileTheOtherCan) {
+  are_pods_readable = false;
+  restart_exporter();
+  watch(1min);
+  EXPECT_FALSE(is_ready());
+  are_pods_readable = true;
+  watch(1s);
+  EXPECT_TRUE(is_ready());
+  EXPECT_EQ(problems(), "");
+
+  nodes.toy.reachable.emplace();
+  other_note->cannot_decide = "it is blind too";
+  watch(2min);
+  EXPECT_TRUE(is_ready());
+  EXPECT_THAT(problems(), HasSubstr("replica second cannot decide, because it is blind too"));
+  other_note->cannot_decide.clear();
+  watch(1s);
+  EXPECT_FALSE(is_ready());
+  other_note.reset();
+  watch(1s);
+  EXPECT_TRUE(is_ready());
+  EXPECT_THAT(problems(), HasSubstr("one_replica"));
+}
+
+TEST_F(GateReplica, APodThatTheOtherDelaysIsShownWithItsWholeWait) {
+  const auto since = wall() - 11min;
+  other_note->waiting = {
+      {{NodeId{2}, "db-2", "ops", since, "its reason"}, "uid-db-2", wall(), wall() + 1min}};
+  watch(1s);
+  EXPECT_EQ(shown, std::vector{other_note->waiting.front().stop});
+  EXPECT_EQ(history.stats().waiting_seconds.at("crdb/db-2"), 660);
+
+  running["db-1"].is_terminating = true;
+  EXPECT_EQ(evict("db-2"), denied);
+  other_note.reset();
+  watch(1s);
+  EXPECT_EQ(shown.at(0).since, since);
+  EXPECT_EQ(own_note.waiting.at(0).stop.since, since);
+  running["db-2"].is_terminating = true;
+  watch(1s);
+  EXPECT_TRUE(shown.empty());
 }
 
 TEST(NodeInPod, ItIsFoundByNameNamespaceDomainOrAddress) {

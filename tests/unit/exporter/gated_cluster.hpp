@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -19,7 +20,7 @@ namespace faultline::test {
 class GatedCluster : public testing::Test,
                      public Clock,
                      public questions::Cluster,
-                     public exporter::Pods {
+                     public exporter::KubernetesView {
  public:
   using Case = exporter::EvictionGate::Case;
 
@@ -29,18 +30,12 @@ class GatedCluster : public testing::Test,
   questions::Reservations& reservations() override { return *reservations_; }
   [[nodiscard]] const Clock& clock() const override { return *this; }
 
-  Result<exporter::Pod> get(const std::string& /*space*/, const std::string& name) override {
-    if (!are_pods_readable) return Error{ErrorCode::timeout, "no answer"};
-    if (!pods.contains(name)) return Error{ErrorCode::not_found, ""};
-    return pods.at(name);
-  }
-  Result<std::vector<exporter::Pod>> list(const std::string& /*space*/,
-                                          const std::vector<std::string>& /*labels*/) override {
-    if (!are_pods_readable) return Error{ErrorCode::timeout, "no answer"};
-    std::vector<exporter::Pod> all;
-    all.reserve(pods.size());
-    for (const auto& each : pods) all.push_back(each.second);
-    return all;
+  [[nodiscard]] poll::Reading<exporter::PodList> pods() const override { return listed_; }
+  void read_pods_soon() override {}
+  std::vector<exporter::ReplicaNote> exchange(const exporter::ReplicaNote& own) override {
+    own_note = own;
+    if (other_note) other_note->at = wall();
+    return other_note ? std::vector{*other_note} : std::vector<exporter::ReplicaNote>{};
   }
 
  protected:
@@ -57,16 +52,17 @@ class GatedCluster : public testing::Test,
   }
 
   exporter::Pod& add_pod(const std::string& name) {
-    return pods[name] = {.space = "crdb",
-                         .name = name,
-                         .uid = "uid-" + name,
-                         .labels = {options.pod_labels.front()},
-                         .is_running = true,
-                         .is_ready = true};
+    return running[name] = {.space = "crdb",
+                            .name = name,
+                            .uid = "uid-" + name,
+                            .labels = {options.pod_labels.front()},
+                            .is_running = true,
+                            .is_ready = true};
   }
   void restart_exporter() {
     reservations_ = std::make_unique<questions::Reservations>(std::make_shared<SharedStore>(store),
                                                               *this, silent_);
+    reservations_->synchronize();
     gate_ = std::make_unique<exporter::EvictionGate>(options, *this, *this, history);
   }
   void watch(milliseconds time) {
@@ -74,11 +70,17 @@ class GatedCluster : public testing::Test,
       nodes.pass(500ms);
       nodes.read();
       auto snapshot = std::make_shared<ClusterSnapshot>(*nodes.toy.memory.previous);
-      for (auto& node : snapshot->nodes)
-        node.address = "db-" + std::to_string(node.id.value) + ".db.crdb.svc.cluster.local:26257";
+      for (auto& node : snapshot->nodes) {
+        const auto id = static_cast<int>(node.id.value);
+        node.address = advertised.contains(id)
+                           ? advertised.at(id)
+                           : "db-" + std::to_string(id) + ".db.crdb.svc.cluster.local";
+        node.address += ":26257";
+      }
       board_.set_basis(std::make_shared<const observe::ImpactBasis>(nodes.toy.basis));
       board_.publish(snapshot, {});
       reservations_->follow(nodes.toy.basis);
+      list_pods();
       gate_->tidy_up();
       reservations_->synchronize();
     }
@@ -88,37 +90,68 @@ class GatedCluster : public testing::Test,
     nodes.pass(1ms);
     std::map<std::size_t, Case> open;
     for (const auto& name : names) {
-      open.emplace(open.size(),
-                   Case{{"u", exporter::GateOperation::eviction, "crdb", name, "ops", is_dry_run},
-                        steady()});
+      open.emplace(open.size(), Case{{"u", operation, "crdb", name, "ops", is_dry_run},
+                                     steady(),
+                                     steady() + exporter::EvictionGate::kAnswersWithin});
     }
     std::vector<exporter::GateResult> results(names.size());
-    for (const auto due = steady() + 10s; steady() < due; watch(500ms)) {
+    for (const auto due = steady() + 12s; steady() < due; watch(500ms)) {
       for (auto each = open.begin(); each != open.end();) {
-        const auto answer = gate_->attempt(each->second);
-        if (answer) results[each->first] = answer->result;
-        if (answer) sentence = answer->sentence;
-        each = answer ? open.erase(each) : std::next(each);
+        auto found = gate_->look(each->second);
+        if (!found && !does_store_hang) found = gate_->ask(each->second);
+        if (found) {
+          const auto answer = gate_->conclude(each->second, *found);
+          results[each->first] = answer.result;
+          sentence = answer.sentence;
+        }
+        each = found ? open.erase(each) : std::next(each);
       }
+      if (meanwhile) meanwhile();
       if (open.empty()) break;
     }
     EXPECT_TRUE(open.empty());
     return results;
   }
   exporter::GateResult evict(const std::string& name) { return evict_all({name}).front(); }
+  [[nodiscard]] bool is_ready() const { return gate_->is_ready(); }
+  /// All sentences of the gate about itself.
+  [[nodiscard]] std::string problems() const {
+    std::string all;
+    for (const auto& one : history.stats().problems) all += one.kind + ": " + one.sentence + "\n";
+    return all;
+  }
 
   AskedCluster nodes;
   exporter::GateOptions options;
-  std::map<std::string, exporter::Pod> pods;
+  std::map<std::string, exporter::Pod> running;
   bool are_pods_readable = true;
+  bool is_namespace_overridden = false;
+  bool does_store_hang = false;
   bool is_dry_run = false;
+  exporter::GateOperation operation = exporter::GateOperation::eviction;
+  std::function<void()> meanwhile;        ///< Runs twice a second while a review is open.
+  std::map<int, std::string> advertised;  ///< The nodes' hosts, if they do not name their pods.
+  exporter::ReplicaNote own_note;
+  std::optional<exporter::ReplicaNote> other_note;
   SharedStore::Shared store;
   std::string sentence;
   std::vector<DelayedStop> shown;
-  exporter::GateHistory history{*this, [this](auto stops) { shown = std::move(stops); },
+  exporter::GateHistory history{*this, "crdb", [this](auto stops) { shown = std::move(stops); },
                                 std::make_shared<spdlog::logger>("silent")};
 
  private:
+  void list_pods() {
+    ++listed_.reads;
+    listed_.health.ok = are_pods_readable;
+    listed_.health.error = "no answer";
+    if (!are_pods_readable) return;
+    exporter::PodList list{{}, is_namespace_overridden};
+    for (const auto& each : running) list.pods.push_back(each.second);
+    listed_.part = std::make_shared<const exporter::PodList>(std::move(list));
+    listed_.health.began = steady();
+  }
+
+  poll::Reading<exporter::PodList> listed_;
   Logger silent_ = std::make_shared<spdlog::logger>("silent");
   observe::SnapshotBoard board_;
   std::unique_ptr<questions::Reservations> reservations_;
