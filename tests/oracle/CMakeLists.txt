@@ -4,5 +4,6 @@ faultline_test(oracle LABEL scenario ONE_THREAD STEPS_MUCH
     run_checks.cpp stage.cpp truth.cpp way.cpp world.cpp operator.cpp
     headline_check.cpp true_numbers.cpp
     restart_history.cpp restart_machines.cpp restart_operator.cpp restart_test.cpp
+    gate_replicas.cpp gate_scenario.cpp gate_kubernetes.cpp gate_test.cpp
   # The optimised library first: the linker takes the first copy of each template.
   LINKS faultline_sim_cluster faultline_exporter_observe faultline_cli)

@@ -111,7 +111,7 @@ struct Exporter::Parts {
   Turns<sources::GossipView> witness{witness_source, witness_time, exporter::kWitness, news};
 
   ReadTime placement_time{around.clock};
-  sources::StatusTables status_tables{roster, around.clock, {}};
+  sources::StatusTables status_tables{roster, around.clock, {.watchers = around.watchers}};
   sources::GatewaySession placement_session =
       session("placement", placement_time, sources::kKvCheckBudget, false);
   sources::PlacementSource placement_source{placement_session, status_tables, placement_time.clock};

@@ -30,6 +30,7 @@ class Exporter final : public questions::Cluster {
     ProbedTable* table;       ///< Null: the probe is off.
     observe::SnapshotBoard::Subscriber on_publish;
     std::shared_ptr<questions::ReservationStore> reservations;
+    int watchers = 1;  ///< As in CollectorConfig.
   };
 
   Exporter(const std::string& boot, const Surroundings& surroundings);

@@ -5,6 +5,10 @@ namespace faultline::oracle {
 Result<model::Node*> Way::reach(Connection& connection) {
   const Error silence{ErrorCode::timeout, "no answer from " + connection.address};
   if (drops(connection.address)) return silence;
+  if (is_reset) {
+    connection.host = 0;
+    return Error{ErrorCode::unavailable, "connection refused"};
+  }
   if (connection.host == 0) {
     const int host = one_address_ ? next_behind_balancer() : World::host_at(connection.address);
     if (host == 0 || !world_.hosts().at(host).node) {

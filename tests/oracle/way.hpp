@@ -55,7 +55,8 @@ class Way {
   [[nodiscard]] World& world() const { return world_; }
 
   bool cut_off = false;
-  int gossip_host = 0;  ///< The last one that the exporter read gossip from.
+  bool is_reset = false;  ///< A firewall on our side answers every packet with a TCP reset.
+  int gossip_host = 0;    ///< The last one that the exporter read gossip from.
 
  private:
   [[nodiscard]] int next_behind_balancer();

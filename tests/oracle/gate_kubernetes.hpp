@@ -1,0 +1,74 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tests/oracle/dice.hpp"
+#include "tests/oracle/findings.hpp"
+#include "tests/oracle/gate_replicas.hpp"
+
+namespace faultline::oracle {
+
+/// Plays the API server, the kubelets, the StatefulSet controller and `kubectl drain` around the
+/// shipped gate. It checks that no stop which the gate has let through costs a quorum.
+class Kubernetes {
+ public:
+  /// Both outlive this.
+  Kubernetes(const GateScenario& scenario, Findings& findings);
+
+  void step();
+  [[nodiscard]] milliseconds now() const { return now_; }
+  /// Whether all drains and rollouts have ended, and all pods are ready.
+  [[nodiscard]] bool is_done() const;
+  [[nodiscard]] const std::string& log() const { return log_; }
+
+ private:
+  struct Pod {
+    int uid = 0;
+    std::size_t revision = 0;  ///< 0 is the first template, and the others count the rollouts.
+    std::optional<milliseconds> starts_at = {};  ///< Empty: it has started.
+    std::optional<milliseconds> stops_at = {};   ///< Not empty: it terminates.
+    milliseconds asked_at{0};                    ///< When the review began that let it go.
+  };
+  /// A caller that tries to remove one pod.
+  struct Request {
+    exporter::GateOperation operation;
+    int host = 0;
+    int uid = 0;
+    milliseconds next_at{0};
+    int denials = 0;
+    std::optional<GateReplicas::Admission> admission = {};
+    std::optional<milliseconds> acts_at = {};  ///< It was admitted, and is still on its way.
+    std::string last_answer = {};
+  };
+
+  void run_kubelet(int host, Pod& pod);
+  void run_controller();
+  void send(Request& request);
+  void refuse(Request& request, const std::string& answer);
+  void check_stop(int host, const Pod& pod);
+  [[nodiscard]] exporter::PodList list_pods() const;
+  [[nodiscard]] std::size_t wanted_revision() const;
+  [[nodiscard]] Template template_of(int host) const;
+  [[nodiscard]] bool does_container_run(int host) const;
+  [[nodiscard]] bool is_pod_ready(int host) const;
+  [[nodiscard]] bool does_budget_allow(int host) const;
+  void note(const std::string& line) { log_ += "  " + time_text(now_) + " " + line + "\n"; }
+
+  const GateScenario& scenario_;
+  Findings& findings_;
+  Dice dice_{scenario_.cluster.seed};
+  World world_{scenario_.cluster};
+  GateReplicas replicas_{scenario_, world_, [this] { return list_pods(); }};
+  milliseconds now_{0};
+  int uids_ = 0;
+  std::map<int, Pod> pods_;  // By host.
+  std::vector<Request> drains_;
+  std::optional<Request> rollout_;
+  milliseconds broke_at_ = milliseconds::min();
+  std::string log_;
+};
+
+}  // namespace faultline::oracle
