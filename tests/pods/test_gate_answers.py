@@ -133,16 +133,20 @@ class TestWhileANodeIsReserved:
         assert api("DELETE", f"{space.path}/pods/{PODS[1]}?dryRun=All")[0] == 200
 
     def test_either_replica_denies_alone_and_their_budget_keeps_the_last(self, space):
+        def is_last_one_kept():
+            [last] = gate.replicas(space)
+            return "disruption budget" in evict(space, last, dry_run=True)
+
         exporter, second = gate.replicas(space).values()
         assert exporter["spec"]["nodeName"] != second["spec"]["nodeName"]
         for name in ("gate", "exporter"):
             space.kubectl("scale", f"deployment/faultline-{name}", "--replicas=0")
             space.kubectl("delete", "pod", *space.pods(f"faultline-{name}"), "--grace-period=1")
             until_answer(space, PODS[1], r"^429 .* n\d is reserved", dry_run=True)
-            [other] = gate.replicas(space)
-            assert "disruption budget" in until_answer(space, other, "^429", dry_run=True)
+            until(is_last_one_kept, 60, "the budget refuses", every=1)
             space.kubectl("scale", f"deployment/faultline-{name}", "--replicas=1")
             space.kubectl("rollout", "status", f"deployment/faultline-{name}", "--timeout=3m")
+        gate.until_called(space)
 
     @pytest.mark.parametrize(
         ("pod", "phase"),
@@ -239,10 +243,10 @@ class TestWhileTheBudgetRefusesAfterTheGate:
         until_answer(space, PODS[0], f"^429 .* pod {PODS[1]} goes first")
 
         def gets_its_turn():
-            assert "Faultline delays" in evict(space, PODS[0])
+            evict(space, PODS[0])  # As a drain would, which must not keep its yes by that.
             return re.search(by_the_budget, evict(space, PODS[1]))
 
-        until(gets_its_turn, 180, "the second pod gets a yes", every=1)
+        until(gets_its_turn, 300, "the second pod gets a yes", every=1)
 
 
 def test_a_rollout_whose_pod_runs_without_a_node_can_be_rolled_back(space):

@@ -17,13 +17,18 @@ def install(space: Namespace, mode: str, *values: str) -> None:
     # All machines claim the same cores, so a request buys far less here than it says.
     share = "exporter.resources.requests.cpu=200m"
     space.install(f"gate.mode={mode}", "page.enabled=false", share, *values)
+    if mode != "off":
+        until_called(space)
+
+
+def until_called(space: Namespace) -> None:
+    """A Service follows its pods with a delay, so a ready exporter may not get reviews yet."""
 
     def is_called() -> bool:
         evict(space, "missing")
         return reviews(space, "eviction", "passed") > 0
 
-    if mode != "off":
-        until(is_called, 120, "the API server calls the gate", every=1)
+    until(is_called, 120, "the API server calls the gate", every=1)
 
 
 def token(space: Namespace) -> str:
