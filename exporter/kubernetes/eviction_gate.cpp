@@ -28,7 +28,7 @@ constexpr seconds kNameDecidesAfter{4};
 constexpr minutes kGateReservesFor{10};
 /// The API server gives up on a request by then, so a yes that is older can no longer act.
 constexpr minutes kYesIsUsedWithin{1};
-/// A pod that is still there so long after its first yes has been refused by somebody else.
+/// A pod that is still there so long after its first yes was refused by a budget or a webhook.
 constexpr seconds kYesSeemsUnusedAfter{10};
 /// A replica that cannot decide for so long leaves the reviews to the other.
 constexpr seconds kStepsBackAfter{30};
@@ -276,8 +276,8 @@ void EvictionGate::end_unused_reservations(const poll::Reading<PodList>& pods) {
 }
 
 /// Kubernetes asks every ready replica, and one denial is enough. So a replica that cannot decide
-/// must not be ready while the other can. If neither can, both stay and deny, because an eviction
-/// that nobody answers passes.
+/// must not be ready while the other can. If neither can, both stay and deny, because Kubernetes
+/// allows an eviction if no replica answers.
 void EvictionGate::follow_readiness(bool can_decide, const std::vector<ReplicaNote>& others) {
   const auto now = cluster_.clock().steady();
   if (can_decide) could_decide_at_ = now;

@@ -13,7 +13,7 @@ namespace {
 constexpr std::size_t kWaitingPodsMax = 200;
 /// Long enough for the alert. It must end by itself, because a drain may have been cancelled.
 constexpr std::chrono::hours kAbandonedFor{1};
-/// Until then it is no news that something has not been read.
+/// Problems are not logged for this long after the start, while the first reads are under way.
 constexpr std::chrono::seconds kStartTakes{10};
 
 /// The StatefulSet controller pauses for ever longer between its attempts, up to 1,000 seconds.

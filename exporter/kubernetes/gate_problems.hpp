@@ -14,8 +14,8 @@ namespace faultline::exporter {
                                                         const ClusterSnapshot& snapshot,
                                                         const GateOptions& options);
 
-/// Returns the replicas that cannot decide, and says if fewer than `wanted` are ready. The first
-/// note is this replica's own. Pure.
+/// Returns the replicas that cannot decide, and says if only one is ready although more are
+/// `wanted`. The first note is this replica's own. Pure.
 [[nodiscard]] std::vector<api::GateProblem> failing_replicas(const std::vector<ReplicaNote>& notes,
                                                              int wanted);
 

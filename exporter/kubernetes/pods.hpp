@@ -36,7 +36,7 @@ struct PodList {
   std::vector<Pod> pods;
   bool is_overridden = false;  ///< The namespace has the label that turns the gate off.
 
-  /// Whether the pod with this uid is there, and nobody has deleted it.
+  /// Whether the pod with this uid exists and is not terminating.
   [[nodiscard]] bool stays(const std::string& uid) const;
 };
 

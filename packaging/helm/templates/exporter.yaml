@@ -11,7 +11,7 @@
 {{- $reservations := include "faultline.reservations" . }}
 {{- $tokens := include "faultline.exporter-tokens" . }}
 {{- $gate := include "faultline.gate-mode" . }}
-{{- /* The gate's second replica is an exporter that nobody but the API server asks. */}}
+{{- /* The gate's second replica is an exporter that only the API server calls. */}}
 {{- $root := . }}
 {{- range $second := empty $gate | not | ternary (list false true) (list false) }}
 {{- with $root }}

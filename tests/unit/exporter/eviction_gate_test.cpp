@@ -31,7 +31,7 @@ TEST_F(GatedCluster, RetriesShareOneReservationWhichEndsIfThePodStays) {
 TEST_F(GatedCluster, AYesThatIsNotUsedMakesWayButOnlyOnceItCanNoLongerAct) {
   ASSERT_EQ(evict("db-1"), allowed);
   watch(10s);
-  ASSERT_EQ(evict("db-1"), allowed) << "nobody else waits";
+  ASSERT_EQ(evict("db-1"), allowed) << "no other pod waits";
   const auto last_yes = steady();
   while (evict("db-2") == denied) {
     ASSERT_LT(steady(), last_yes + 75s);
