@@ -5,7 +5,7 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(FAULTLINE_SANITIZE "" CACHE STRING "Sanitizers for everything of ours, as address,undefined")
 # Ninja compiles in this order. The largest libraries come first, so that no core is idle at the end.
-set(FAULTLINE_PARTS "exporter;cli;chaosd;simulator;bench" CACHE STRING "Which parts to build beside common")
+set(FAULTLINE_PARTS "exporter;cli;chaosd;simulator;bench" CACHE STRING "Which parts to build beside common and judge")
 option(FAULTLINE_TESTS "Build the tests" ON)
 # Off for users: a newer compiler's new warning must not stop their build.
 option(FAULTLINE_WERROR "Fail on warnings" OFF)
@@ -43,6 +43,7 @@ if(FAULTLINE_TESTS)
 endif()
 
 add_subdirectory(common)
+add_subdirectory(judge)
 foreach(part IN LISTS FAULTLINE_PARTS)
   if(EXISTS ${PROJECT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})

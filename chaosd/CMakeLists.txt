@@ -25,33 +25,34 @@ faultline_library(chaosd_fault_points_none SOURCES runtime/fault_point_none.cpp)
 
 faultline_library(chaosd_core
   SOURCES
+    experiments/conditions.cpp experiments/experiment.cpp experiments/experiment_book.cpp experiments/experiment_lines.cpp
+    experiments/experiment_queries.cpp experiments/experiment_runner.cpp experiments/experiment_service.cpp experiments/metric_query.cpp
+    experiments/schedule.cpp experiments/steps.cpp
     faults/catalogue.cpp faults/chaos_mesh.cpp faults/disk_faults.cpp faults/fault_params.cpp faults/held_fault.cpp faults/limits_faults.cpp
     faults/net_change.cpp faults/net_faults.cpp faults/overlap.cpp faults/pod_faults.cpp faults/state_faults.cpp
-    store/audit.cpp store/audit_check.cpp store/durable_file.cpp store/saved_lines.cpp
     service/chaos_clock.cpp service/chaos_service.cpp service/container_watch.cpp service/event_feed.cpp service/exporter_client.cpp
     service/fault_check.cpp service/fault_marks.cpp service/fault_ownership.cpp service/fault_record.cpp service/fault_worker.cpp
     service/guard.cpp service/journal.cpp service/ledger.cpp service/ledger_jobs.cpp service/lever.cpp service/mark_folder.cpp
     service/outcome.cpp service/plan.cpp service/plan_desk.cpp service/reconcile.cpp service/selection.cpp service/target_board.cpp
     service/vigil.cpp
-    experiments/conditions.cpp experiments/experiment.cpp experiments/experiment_book.cpp experiments/experiment_lines.cpp
-    experiments/experiment_runner.cpp experiments/experiment_service.cpp experiments/metric_query.cpp experiments/schedule.cpp
-    experiments/steps.cpp experiments/experiment_queries.cpp
+    store/audit.cpp store/audit_check.cpp store/durable_file.cpp store/saved_lines.cpp
   LINKS chaosd_engine)
 
 # What talks to others: the runtimes, and the API.
 faultline_library(faultline_chaosd
   SOURCES
-    config.cpp service_flags.cpp runtimes.cpp
-    docker/docker_holds.cpp docker/docker_limits.cpp
-    docker/docker_marks.cpp docker/docker_runtime.cpp docker/holder_json.cpp docker/holder_specs.cpp
-    kubernetes/chaos_objects.cpp kubernetes/kubernetes_runtime.cpp kubernetes/node_container.cpp kubernetes/opt_in.cpp kubernetes/pod_json.cpp kubernetes/pod_rules.cpp
-    process/launch.cpp process/pidfd.cpp process/proc_entry.cpp process/process_file.cpp process/process_runtime.cpp process/simulator_holds.cpp
+    config.cpp runtimes.cpp service_flags.cpp
+    docker/docker_holds.cpp docker/docker_limits.cpp docker/docker_marks.cpp docker/docker_runtime.cpp docker/holder_json.cpp
+    docker/holder_specs.cpp
+    http/access.cpp http/api.cpp http/body_reader.cpp http/chunked_body.cpp http/documents.cpp http/experiment_request.cpp
+    http/experiment_routes.cpp http/fault_request.cpp http/fault_routes.cpp http/idempotency.cpp http/reply.cpp http/request.cpp
+    http/request_reader.cpp http/router.cpp http/server.cpp http/service_routes.cpp http/target_routes.cpp
+    kubernetes/chaos_objects.cpp kubernetes/kubernetes_runtime.cpp kubernetes/node_container.cpp kubernetes/opt_in.cpp
+    kubernetes/pod_json.cpp kubernetes/pod_rules.cpp
     metrics/page.cpp
-    http/access.cpp http/api.cpp http/body_reader.cpp http/documents.cpp http/experiment_request.cpp http/experiment_routes.cpp
-    http/fault_request.cpp http/fault_routes.cpp http/idempotency.cpp http/reply.cpp http/request.cpp http/request_reader.cpp
-    http/chunked_body.cpp http/server.cpp http/service_routes.cpp http/target_routes.cpp
+    process/launch.cpp process/pidfd.cpp process/proc_entry.cpp process/process_file.cpp process/process_runtime.cpp
+    process/simulator_holds.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
-    http/router.cpp
   LINKS chaosd_core PkgConfig::PISTACHE prometheus-cpp::core faultline_kubernetes)
 
 add_subdirectory(nethold)

@@ -6,39 +6,37 @@ pkg_check_modules(PQXX REQUIRED IMPORTED_TARGET libpqxx libpq)  # It has no CMak
 # What reads and judges a cluster.
 faultline_library(faultline_exporter_observe
   SOURCES
-    sources/access.cpp sources/cells.cpp sources/cluster_log.cpp sources/cluster_settings.cpp
-    sources/connection_url.cpp sources/login.cpp sources/system_cluster.cpp
-    sources/containers.cpp sources/dialect.cpp sources/gateway_session.cpp
-    sources/gossip.cpp sources/kv_status.cpp sources/kv_tier.cpp sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp
-    sources/node_metrics.cpp sources/placement.cpp sources/pqxx_session.cpp sources/probe.cpp sources/probe_ledger.cpp
-    sources/probe_reading.cpp sources/probe_table.cpp sources/process.cpp sources/roster.cpp sources/session_pool.cpp sources/statement_counts.cpp
-    sources/node_pages.cpp sources/vars_text.cpp sources/voter_groups.cpp
-    observe/assemble.cpp observe/client_load.cpp observe/connectivity.cpp observe/descriptors.cpp observe/diff.cpp observe/healing.cpp
-    observe/healing_words.cpp observe/impact_basis.cpp
-    observe/inventory.cpp observe/liveness.cpp observe/log_events.cpp
-    observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp observe/opinions.cpp observe/outage.cpp observe/quorum.cpp observe/ranges.cpp
-    observe/snapshot_board.cpp observe/standing.cpp observe/verdict.cpp
-    observe/backlog_counts.cpp observe/catch_up_words.cpp
-    observe/catch_up.cpp observe/lost_stores.cpp observe/raft_backlog.cpp observe/returns.cpp observe/store_gauges.cpp observe/stuck_writes.cpp observe/wanted_replicas.cpp
-    sources/keys.cpp sources/table_names.cpp sources/placement_tables.cpp
-    sources/connection_keywords.cpp sources/drains.cpp sources/open_connections.cpp
-    questions/ask.cpp questions/batches.cpp questions/decommission.cpp questions/evidence.cpp questions/impact.cpp questions/impact_answer.cpp
-    questions/impact_words.cpp questions/restart_plan.cpp questions/survival.cpp questions/survival_answer.cpp sources/balancers.cpp
-    sources/pqxx_connection.cpp sources/session_options.cpp
-    questions/reservation_book.cpp questions/reservation_store.cpp questions/reservations.cpp sources/lease_watch.cpp observe/contents.cpp
-  LINKS faultline_common PkgConfig::PQXX)
+    observe/assemble.cpp observe/backlog_counts.cpp observe/catch_up.cpp observe/catch_up_words.cpp observe/client_load.cpp
+    observe/connectivity.cpp observe/contents.cpp observe/descriptors.cpp observe/diff.cpp observe/healing.cpp observe/healing_words.cpp
+    observe/impact_basis.cpp observe/inventory.cpp observe/liveness.cpp observe/log_events.cpp observe/lost_stores.cpp
+    observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp observe/opinions.cpp observe/outage.cpp observe/quorum.cpp
+    observe/raft_backlog.cpp observe/ranges.cpp observe/returns.cpp observe/snapshot_board.cpp observe/standing.cpp observe/store_gauges.cpp
+    observe/stuck_writes.cpp observe/verdict.cpp observe/wanted_replicas.cpp
+    questions/ask.cpp questions/batches.cpp questions/decommission.cpp questions/evidence.cpp questions/impact.cpp
+    questions/impact_answer.cpp questions/impact_words.cpp questions/reservation_book.cpp questions/reservation_store.cpp
+    questions/reservations.cpp questions/restart_plan.cpp questions/survival.cpp questions/survival_answer.cpp
+    sources/access.cpp sources/balancers.cpp sources/cells.cpp sources/cluster_log.cpp sources/cluster_settings.cpp
+    sources/connection_keywords.cpp sources/connection_url.cpp sources/containers.cpp sources/dialect.cpp sources/drains.cpp
+    sources/gateway_session.cpp sources/gossip.cpp sources/keys.cpp sources/kv_status.cpp sources/kv_tier.cpp sources/lease_watch.cpp
+    sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/login.cpp sources/node_http.cpp sources/node_metrics.cpp
+    sources/node_pages.cpp sources/open_connections.cpp sources/placement.cpp sources/placement_tables.cpp sources/pqxx_connection.cpp
+    sources/pqxx_session.cpp sources/probe.cpp sources/probe_ledger.cpp sources/probe_reading.cpp sources/probe_table.cpp
+    sources/process.cpp sources/roster.cpp sources/session_options.cpp sources/session_pool.cpp sources/statement_counts.cpp
+    sources/system_cluster.cpp sources/table_names.cpp sources/vars_text.cpp sources/voter_groups.cpp
+  LINKS faultline_judge PkgConfig::PQXX)
 
 faultline_library(faultline_exporter
   SOURCES
-    cluster_config.cpp cluster_url.cpp collectors.cpp config.cpp targets.cpp targets_file.cpp watched_cluster.cpp
-    kubernetes/eviction_gate.cpp kubernetes/gate_history.cpp kubernetes/gate_server.cpp kubernetes/pods.cpp
-    kubernetes/gate_problems.cpp kubernetes/replica_notes.cpp kubernetes/reservation_config_map.cpp kubernetes/review.cpp stream/listener.cpp
+    cluster_config.cpp cluster_url.cpp collectors.cpp config.cpp reservation_files.cpp targets.cpp targets_file.cpp watched_cluster.cpp
+    kubernetes/eviction_gate.cpp kubernetes/gate_history.cpp kubernetes/gate_problems.cpp kubernetes/gate_server.cpp kubernetes/pods.cpp
+    kubernetes/replica_notes.cpp kubernetes/reservation_config_map.cpp kubernetes/review.cpp
     metrics/page.cpp metrics/self_stats.cpp metrics/to_families.cpp
     recorder/recorder.cpp recorder/segment_files.cpp
     reports/reports.cpp reports/shelf.cpp
-    stream/gate.cpp stream/http_session.cpp stream/hub.cpp stream/outbox.cpp stream/pages.cpp stream/publication.cpp stream/query.cpp
-    stream/ranges_news.cpp stream/routes.cpp stream/stream_server.cpp stream/tls_pump.cpp stream/web.cpp stream/web_config.cpp stream/ws_client.cpp
-    stream/question_pages.cpp stream/reservation_access.cpp stream/ws_frame.cpp stream/ws_upgrade.cpp reservation_files.cpp
+    stream/gate.cpp stream/http_session.cpp stream/hub.cpp stream/listener.cpp stream/outbox.cpp stream/pages.cpp stream/publication.cpp
+    stream/query.cpp stream/question_pages.cpp stream/ranges_news.cpp stream/reservation_access.cpp stream/routes.cpp
+    stream/stream_server.cpp stream/tls_pump.cpp stream/web.cpp stream/web_config.cpp stream/ws_client.cpp stream/ws_frame.cpp
+    stream/ws_upgrade.cpp
   LINKS faultline_exporter_observe prometheus-cpp::core faultline_kubernetes crypt)
 
 faultline_program(exporter OUTPUT faultline-exporter SOURCES main.cpp LINKS faultline_exporter)

@@ -9,59 +9,68 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 
-# folder -> folders whose headers it may include (besides its own). The longest matching folder applies.
+# folder -> the folders directly below it. It may include their headers, and all that they may include.
+# The longest matching folder applies, and a folder stands for everything in it.
 MAY_INCLUDE = {
     "common/base": [],
     "common/cluster": ["common/base"],
-    "common/wire": ["common/base", "common/cluster"],
-    "common/api": ["common/base", "common/cluster", "common/wire"],
-    "common/client": ["common/base", "common/cluster", "common/wire", "common/api", "common/net", "common/report"],
     "common/input": ["common/base"],
-    "common/recording": ["common/base", "common/input", "common/wire"],
-    "common/report": ["common/base", "common/cluster", "common/wire", "common/recording"],
-    "common/judge": ["common/base", "common/cluster", "common/wire", "common/recording", "common/report"],
-    "common/net": ["common/base", "common/input"],
     "common/poll": ["common/base"],
-    "common/config": ["common/base", "common/input", "common/net"],
-    "common/kubernetes": ["common/base", "common/input", "common/net", "common/poll", "common/wire"],
-    "exporter/kubernetes": ["common", "exporter/metrics", "exporter/stream", "exporter/observe", "exporter/questions"],
-    "exporter/sources": ["common"],
-    "exporter/observe": ["common", "exporter/sources"],
-    "exporter/questions": ["common", "exporter/sources", "exporter/observe"],
-    "exporter/metrics": ["common", "exporter/observe", "exporter/questions"],
-    "exporter/recorder": ["common"],
-    "exporter/reports": ["common", "exporter/recorder"],
-    "exporter/stream": ["common", "exporter/observe", "exporter/questions", "exporter/recorder", "exporter/reports"],
-    "exporter": ["common", "exporter/kubernetes", "exporter/recorder", "exporter/reports", "exporter/sources", "exporter/observe", "exporter/questions", "exporter/metrics", "exporter/stream"],
+    "common/wire": ["common/cluster"],
+    "common/net": ["common/input"],
+    "common/api": ["common/wire"],
+    "common/config": ["common/net"],
+    "common/kubernetes": ["common/net", "common/poll", "common/wire"],
+    "common/recording": ["common/input", "common/wire"],
+    "common/report": ["common/recording"],
+    "common/client": ["common/api", "common/net", "common/report"],
+    "judge": ["common/report"],
+    "exporter/sql": ["common"],
+    "exporter/sources": ["exporter/sql"],
+    "exporter/probe": ["exporter/sources"],
+    "exporter/observe": ["exporter/probe", "judge"],
+    "exporter/safety": ["exporter/observe"],
+    "exporter/reservations": ["exporter/safety"],
+    "exporter/questions": ["exporter/reservations"],
+    "exporter/metrics": ["exporter/safety"],
+    "exporter/recorder": ["common", "judge"],
+    "exporter/reports": ["exporter/recorder"],
+    "exporter/websocket": ["exporter/questions", "exporter/recorder"],
+    "exporter/http": ["exporter/websocket", "exporter/reports"],
+    "exporter/admission": ["exporter/http", "exporter/metrics"],
+    "exporter/config": ["exporter/admission"],
+    "exporter": ["common", "judge"],
     "chaosd/runtime": ["common"],
-    "chaosd/docker": ["common", "chaosd/runtime"],
-    "chaosd/process": ["common", "chaosd/runtime"],
-    "chaosd/kubernetes": ["common", "chaosd/runtime"],
-    "chaosd/nethold": ["common/base", "chaosd/runtime"],
-    "chaosd/faults": ["common", "chaosd/runtime"],
     "chaosd/store": ["common"],
-    "chaosd/service": ["common", "chaosd/runtime", "chaosd/faults", "chaosd/store"],
-    "chaosd/experiments": ["common", "chaosd/runtime", "chaosd/store", "chaosd/service"],
-    "chaosd/metrics": ["common", "chaosd/service", "chaosd/experiments"],
-    "chaosd/http": ["common", "chaosd/store", "chaosd/service", "chaosd/experiments", "chaosd/metrics"],
-    "chaosd": ["common", "chaosd/runtime", "chaosd/docker", "chaosd/process", "chaosd/kubernetes", "chaosd/faults", "chaosd/store", "chaosd/service",
-               "chaosd/experiments", "chaosd/http"],
-    "simulator/pgwire": ["common/base", "simulator/sql"],
+    "chaosd/docker": ["chaosd/runtime"],
+    "chaosd/process": ["chaosd/runtime"],
+    "chaosd/kubernetes": ["chaosd/runtime"],
+    "chaosd/nethold": ["chaosd/runtime"],
+    "chaosd/faults": ["chaosd/runtime"],
+    "chaosd/targets": ["chaosd/faults", "chaosd/store"],
+    "chaosd/planning": ["chaosd/targets"],
+    "chaosd/lifecycle": ["chaosd/planning"],
+    "chaosd/experiments": ["chaosd/lifecycle"],
+    "chaosd/metrics": ["chaosd/experiments"],
+    "chaosd/http": ["chaosd/metrics"],
+    "chaosd": ["common"],
     "simulator/sql": ["common/base"],
     "simulator/cluster": ["common/base"],
-    "simulator/tables": ["common/base", "simulator/sql", "simulator/cluster"],
-    "simulator/http": ["common/base", "simulator/cluster"],
-    "simulator/host": ["common/base", "simulator/cluster"],
-    "simulator/fleet": ["common/base", "simulator/sql", "simulator/cluster", "simulator/tables", "simulator/http"],
     "simulator/client": ["common/base"],
-    "simulator": ["common", "simulator/client", "simulator/pgwire", "simulator/sql", "simulator/cluster", "simulator/tables", "simulator/http", "simulator/host", "simulator/fleet"],
+    "simulator/pgwire": ["simulator/sql"],
+    "simulator/tables": ["simulator/sql", "simulator/cluster"],
+    "simulator/http": ["simulator/cluster"],
+    "simulator/host": ["simulator/cluster"],
+    "simulator/fleet": ["simulator/tables", "simulator/http"],
+    "simulator": ["common"],
     "cli/view": ["common"],
-    "cli/client": ["common", "cli/view", "exporter"],
-    "cli/containers": ["common", "cli", "chaosd/docker", "chaosd/store"],
-    "cli": ["common", "exporter"],
-    "bench": ["common", "exporter", "chaosd", "simulator", "tests"],
-    "tests": ["common", "exporter", "chaosd", "simulator", "cli", "tests"],
+    "cli/client": ["cli/view", "exporter"],
+    "cli/containers": ["cli", "chaosd/docker", "chaosd/store"],
+    "cli": ["exporter"],
+    "bench": ["tests"],
+    "tests": ["cli", "chaosd", "simulator"],
 }
+TOPS = sorted({folder.split("/")[0] for folder in MAY_INCLUDE})
 
 # third-party header prefix -> folders (or files) that may include it.
 FENCES = {
@@ -71,7 +80,7 @@ FENCES = {
     "prometheus/": ["exporter/metrics", "chaosd/metrics", "tests"],
     "boost/beast": ["common/net", "exporter/kubernetes/gate_server.cpp", "chaosd/http/request_reader", "exporter/stream", "simulator", "bench", "tests"],
     "boost/asio": ["common/net", "exporter/kubernetes/gate_server.cpp", "chaosd/http/request_reader", "chaosd/nethold/relay", "chaosd/process/simulator_holds", "exporter/stream", "exporter/main.cpp", "simulator", "bench", "tests"],
-    "nlohmann/": ["common/wire", "common/kubernetes", "exporter/kubernetes", "common/api/codec", "common/client", "common/judge/recorded", "common/recording", "common/report", "chaosd/http", "chaosd/docker", "chaosd/kubernetes", "chaosd/faults/chaos_mesh", "chaosd/process/simulator_holds", "chaosd/service/journal", "simulator", "bench", "tests", "exporter/stream", "cli"],
+    "nlohmann/": ["common/wire", "common/kubernetes", "exporter/kubernetes", "common/api/codec", "common/client", "judge/recorded", "common/recording", "common/report", "chaosd/http", "chaosd/docker", "chaosd/kubernetes", "chaosd/faults/chaos_mesh", "chaosd/process/simulator_holds", "chaosd/service/journal", "simulator", "bench", "tests", "exporter/stream", "cli"],
     "netlink/": ["chaosd/nethold"],
     "yaml.h": ["common/input"],
     "CLI/": ["common/config", "exporter/config", "chaosd/config", "simulator/main.cpp", "simulator/config", "bench", "cli", "tests/unit/cli"],
@@ -91,12 +100,16 @@ BANNED = {
 INCLUDE = re.compile(r'^\s*#\s*include\s*(["<])([^">]+)[">]', re.M)
 
 
+def below(folder: str) -> set[str]:
+    return {name for direct in MAY_INCLUDE.get(folder, []) for name in (direct, *below(direct))}
+
+
 def folder_rule(path: str) -> tuple[str, list[str]]:
     matches = [folder for folder in MAY_INCLUDE if path == folder or path.startswith(folder + "/")]
     if not matches:
         return "", []
     best = max(matches, key=len)
-    return best, MAY_INCLUDE[best]
+    return best, sorted(below(best))
 
 
 def way_to(prefix: str, text: str, seen: set[str]) -> list[str]:
@@ -119,7 +132,7 @@ def problems_of(path: str, text: str) -> list[str]:
     for kind, header in INCLUDE.findall(text):
         if kind == '"':
             top = header.split("/")[0]
-            if top not in {"common", "exporter", "chaosd", "simulator", "bench", "tests", "cli"}:
+            if top not in TOPS:
                 found.append(f'{path}: "{header}": write the path from the root of the repository')
                 continue
             home = [folder, *allowed]
@@ -143,7 +156,7 @@ def problems_of(path: str, text: str) -> list[str]:
 def main() -> int:
     files = [
         path
-        for top in ("common", "exporter", "chaosd", "simulator", "bench", "tests", "cli")
+        for top in TOPS
         for path in sorted((ROOT / top).rglob("*"))
         if path.suffix in {".cpp", ".hpp"} and "node_modules" not in path.parts
     ]

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "common/client/received.hpp"
-#include "common/judge/judge.hpp"
+#include "judge/judge.hpp"
 
 namespace faultline::cli {
 

@@ -8,11 +8,11 @@
 #include "cli/view/report_text.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/standard_output.hpp"
-#include "common/judge/recorded.hpp"
 #include "common/recording/line_reader.hpp"
 #include "common/recording/recording.hpp"
 #include "common/report/formats.hpp"
 #include "common/wire/json_write.hpp"
+#include "judge/recorded.hpp"
 
 namespace faultline::cli {
 

@@ -13,7 +13,7 @@
 #include "cli/view/status_text.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/standard_output.hpp"
-#include "common/judge/judge.hpp"
+#include "judge/judge.hpp"
 
 namespace faultline::cli {
 

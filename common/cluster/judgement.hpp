@@ -14,7 +14,7 @@
 
 namespace faultline {
 
-// What the facts of a snapshot mean. Only common/judge writes these; the page, the command line and
+// What the facts of a snapshot mean. Only judge writes these; the page, the command line and
 // chaosd show them or act on them. schema/stream.schema.json documents each field. An empty
 // optional means unknown, never zero.
 

@@ -67,7 +67,7 @@ struct MaintenanceNode {
   bool operator==(const MaintenanceNode&) const = default;
 };
 
-/// Restarts that belong together. Written by common/judge; its texts have no number that moves with
+/// Restarts that belong together. Written by judge; its texts have no number that moves with
 /// the clock.
 struct MaintenanceView {
   WallTime started_at;

@@ -138,7 +138,7 @@ struct NodeView {
   bool serving = true;                       ///< A load balancer would send clients to it.
   std::optional<WallTime> ready_since = {};  ///< What `serving` follows from; not in the stream.
   std::optional<std::string> sql_dial_address = {};  ///< If it differs from `sql_address`.
-  NodeStatus status = {};                            ///< Written by common/judge.
+  NodeStatus status = {};                            ///< Written by judge.
 };
 
 /// One of the three ways to count ranges without quorum.
@@ -279,7 +279,7 @@ struct ClusterSnapshot {
   std::vector<ExperimentView> experiments;  ///< Those that run, or ended in the last minute.
   Outage outage;
   std::vector<Outlook> outlook;                ///< By time.
-  Judgement judgement;                         ///< Written by common/judge.
+  Judgement judgement;                         ///< Written by judge.
   std::vector<Reservation> reservations = {};  ///< Oldest first.
   std::vector<DelayedStop> delayed_stops = {};
 };

@@ -4,9 +4,9 @@
 #include <memory>
 #include <utility>
 
-#include "common/judge/node_status.hpp"
 #include "exporter/observe/outage.hpp"
 #include "exporter/observe/verdict.hpp"
+#include "judge/node_status.hpp"
 
 namespace faultline::observe {
 

@@ -5,9 +5,9 @@
 
 #include "common/base/ensure.hpp"
 #include "common/base/text.hpp"
-#include "common/judge/words.hpp"
 #include "exporter/observe/liveness.hpp"
 #include "exporter/observe/standing.hpp"
+#include "judge/words.hpp"
 
 namespace faultline::observe {
 

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "common/cluster/timings.hpp"
-#include "common/judge/node_status.hpp"
 #include "exporter/observe/diff.hpp"
+#include "judge/node_status.hpp"
 
 namespace faultline::observe {
 

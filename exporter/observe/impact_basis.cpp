@@ -5,10 +5,10 @@
 
 #include "common/cluster/identity.hpp"
 #include "common/cluster/timings.hpp"
-#include "common/judge/node_status.hpp"
 #include "exporter/observe/opinions.hpp"
 #include "exporter/observe/verdict.hpp"
 #include "exporter/sources/keys.hpp"
+#include "judge/node_status.hpp"
 
 namespace faultline::observe {
 

@@ -5,11 +5,11 @@
 #include <set>
 
 #include "common/base/text.hpp"
-#include "common/judge/node_status.hpp"
 #include "exporter/observe/connectivity.hpp"
 #include "exporter/observe/node_fields.hpp"
 #include "exporter/observe/store_gauges.hpp"
 #include "exporter/observe/verdict.hpp"
+#include "judge/node_status.hpp"
 
 namespace faultline::observe {
 

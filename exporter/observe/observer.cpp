@@ -5,9 +5,9 @@
 
 #include "common/base/ensure.hpp"
 #include "common/cluster/fields.hpp"
-#include "common/judge/node_status.hpp"
 #include "exporter/observe/connectivity.hpp"
 #include "exporter/observe/log_events.hpp"
+#include "judge/node_status.hpp"
 
 namespace faultline::observe {
 

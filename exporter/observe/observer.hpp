@@ -9,11 +9,11 @@
 #include <vector>
 
 #include "common/base/log.hpp"
-#include "common/judge/judge.hpp"
 #include "common/poll/poller.hpp"
 #include "exporter/observe/assemble.hpp"
 #include "exporter/observe/diff.hpp"
 #include "exporter/observe/snapshot_board.hpp"
+#include "judge/judge.hpp"
 
 namespace faultline::observe {
 

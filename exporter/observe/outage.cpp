@@ -4,8 +4,8 @@
 #include <set>
 #include <utility>
 
-#include "common/judge/node_status.hpp"
 #include "exporter/sources/probe_table.hpp"
+#include "judge/node_status.hpp"
 
 namespace faultline::observe {
 

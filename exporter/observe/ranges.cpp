@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/judge/node_status.hpp"
+#include "judge/node_status.hpp"
 
 namespace faultline::observe {
 

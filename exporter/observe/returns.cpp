@@ -6,8 +6,8 @@
 #include <set>
 #include <utility>
 
-#include "common/judge/node_status.hpp"
 #include "exporter/observe/connectivity.hpp"
+#include "judge/node_status.hpp"
 
 namespace faultline::observe {
 

@@ -2,8 +2,8 @@
 
 #include "common/base/ensure.hpp"
 #include "common/base/text.hpp"
-#include "common/judge/words.hpp"
 #include "exporter/questions/impact.hpp"
+#include "judge/words.hpp"
 
 namespace faultline::questions {
 

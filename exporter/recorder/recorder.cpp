@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "common/base/read_file.hpp"
-#include "common/judge/recorded.hpp"
+#include "judge/recorded.hpp"
 
 namespace faultline::recorder {
 

@@ -4,10 +4,10 @@
 #include <chrono>
 #include <utility>
 
-#include "common/judge/recorded.hpp"
-#include "common/judge/window.hpp"
 #include "common/report/formats.hpp"
 #include "common/wire/snapshot_read.hpp"
+#include "judge/recorded.hpp"
+#include "judge/window.hpp"
 
 namespace faultline::reports {
 

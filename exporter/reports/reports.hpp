@@ -10,10 +10,10 @@
 #include "common/base/clock.hpp"
 #include "common/base/log.hpp"
 #include "common/base/result.hpp"
-#include "common/judge/judge.hpp"
 #include "common/poll/wakeup.hpp"
 #include "exporter/recorder/recorder.hpp"
 #include "exporter/reports/shelf.hpp"
+#include "judge/judge.hpp"
 
 namespace faultline::reports {
 

@@ -7,12 +7,12 @@
 
 #include "common/base/number.hpp"
 #include "common/base/text.hpp"
-#include "common/judge/recorded.hpp"
 #include "common/recording/gzip.hpp"
 #include "common/recording/line_reader.hpp"
 #include "common/recording/recording.hpp"
 #include "common/report/formats.hpp"
 #include "common/wire/json_write.hpp"
+#include "judge/recorded.hpp"
 
 namespace faultline::stream {
 

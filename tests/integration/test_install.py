@@ -63,7 +63,7 @@ def test_the_installed_manual_has_an_index_and_no_dead_link(tmp_path):
     assert pages - {target for target, _ in links(index)} == {index}
     assert [link for page in share.rglob("*.md") for link in broken_links(page)] == []
     assert (share / "faultline/compose/tutorial.yml", "") in links(index.with_name("TUTORIAL.md"))
-    assert (index.parent / "details/common/judge.md").exists()
+    assert (index.parent / "details/judge.md").exists()
     assert "(`Caddyfile` in the source)" in index.with_name("CONFIGURATION.md").read_text()
 
 

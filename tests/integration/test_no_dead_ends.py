@@ -46,7 +46,7 @@ def test_no_message_names_a_file_that_only_a_clone_has():
     )
     found = [
         f"{path}: {line.strip()}"
-        for folder in ("cli", "chaosd", "exporter", "common")
+        for folder in ("cli", "chaosd", "exporter", "judge", "common")
         for path in (ROOT / folder).rglob("*.[ch]pp")
         for line in in_a_text.findall(path.read_text())
     ]

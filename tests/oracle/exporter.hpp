@@ -6,10 +6,10 @@
 #include "common/cluster/advice.hpp"
 #include "common/cluster/fault.hpp"
 #include "common/cluster/impact.hpp"
-#include "common/judge/judge.hpp"
 #include "exporter/observe/inventory.hpp"
 #include "exporter/observe/snapshot_board.hpp"
 #include "exporter/questions/ask.hpp"
+#include "judge/judge.hpp"
 #include "tests/oracle/probed_table.hpp"
 #include "tests/oracle/way.hpp"
 

@@ -1,9 +1,9 @@
 #include "tests/oracle/recorded.hpp"
 
-#include "common/judge/recorded.hpp"
 #include "common/wire/frame_json.hpp"
 #include "common/wire/json_write.hpp"
 #include "common/wire/snapshot_diff.hpp"
+#include "judge/recorded.hpp"
 
 namespace faultline::oracle {
 

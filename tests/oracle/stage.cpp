@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "common/judge/recorded.hpp"
+#include "judge/recorded.hpp"
 #include "tests/oracle/truth.hpp"
 
 namespace faultline::oracle {

@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 
 #include "common/base/read_file.hpp"
-#include "common/judge/node_status.hpp"
 #include "common/recording/gzip.hpp"
+#include "judge/node_status.hpp"
 #include "tests/unit/common/judged.hpp"
 
 namespace faultline::judge {

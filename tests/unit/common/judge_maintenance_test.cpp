@@ -6,10 +6,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "common/judge/maintenance.hpp"
 #include "common/report/sentences.hpp"
 #include "common/wire/json_write.hpp"
 #include "common/wire/snapshot_read.hpp"
+#include "judge/maintenance.hpp"
 
 namespace faultline::judge {
 namespace {

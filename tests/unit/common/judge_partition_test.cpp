@@ -4,8 +4,8 @@
 
 #include <gmock/gmock.h>
 
-#include "common/judge/partition.hpp"
 #include "common/report/formats.hpp"
+#include "judge/partition.hpp"
 #include "tests/unit/common/judged.hpp"
 
 namespace faultline::judge {

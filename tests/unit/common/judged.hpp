@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "common/judge/recorded.hpp"
 #include "common/recording/recording.hpp"
 #include "common/wire/snapshot_read.hpp"
+#include "judge/recorded.hpp"
 #include "tests/unit/common/story.hpp"
 
 namespace faultline::judge {

@@ -8,9 +8,9 @@
 #include <gtest/gtest.h>
 
 #include "common/base/read_file.hpp"
-#include "common/judge/recorded.hpp"
 #include "common/recording/gzip.hpp"
 #include "common/recording/recording.hpp"
+#include "judge/recorded.hpp"
 #include "tests/unit/common/story.hpp"
 
 namespace faultline::report {

@@ -5,9 +5,9 @@
 
 #include <gtest/gtest.h>
 
-#include "common/judge/recorded.hpp"
 #include "common/recording/recording.hpp"
 #include "common/report/formats.hpp"
+#include "judge/recorded.hpp"
 #include "tests/unit/common/story.hpp"
 
 namespace faultline::report {

@@ -1,0 +1,93 @@
+#include "judge/headline.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "common/report/sentences.hpp"
+#include "judge/clients.hpp"
+#include "judge/headline_rules.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+/// The figures beside a headline that is held are already those of `now`.
+Headline as_held(Headline held, const Headline& now, const HeadlineFacts& facts) {
+  const auto& computed = facts.snapshot.verdict.computed;
+  const bool has_quorum =
+      facts.sample.without_quorum.value_or(computed.ranges_unavailable.value_or(1)) == 0;
+  const bool still_down = held.code <= HeadlineCode::leases_moving && held.nodes == facts.nodes;
+  if (held.code > now.code && held.code >= HeadlineCode::node_down && has_quorum && !still_down) {
+    held.text = "That was a moment ago. The latest readings are better; checking that this lasts.";
+    if (held.code == HeadlineCode::quorum_lost) held.title = "Quorum was lost";
+  }
+  return held;
+}
+
+/// It has an older count of an outage that goes on, or calls tables available while that is not
+/// known, or a node down that is seen to be back.
+bool is_refuted(const Headline& held, const HeadlineFacts& facts) {
+  if (held.code == HeadlineCode::quorum_lost) return facts.sample.without_quorum > 0;
+  if (held.code == HeadlineCode::replicas_missing)
+    return facts.snapshot.judgement.tables_with_quorum == Availability::unknown;
+  const auto is_back = [&](NodeId id) {
+    return std::ranges::count(facts.sample.catch_up.nodes, id) > 0 &&
+           std::ranges::binary_search(facts.sample.up, id);
+  };
+  return (held.code == HeadlineCode::node_down || held.code == HeadlineCode::leases_moving) &&
+         std::ranges::any_of(held.nodes, is_back);
+}
+
+/// A loss does not heal, so it comes first for good, and must not hide what happens `now`.
+Headline with_loss(Headline now, const Sample& sample) {
+  const auto lost = sample.ledger ? sample.ledger->lost : 0;
+  if (lost == 0) return now;
+  std::string text =
+      "The database confirmed them to the probe, and a later read did not find them.";
+  if (now.code != HeadlineCode::all_well) text += " Now: " + now.title + ".";
+  if (now.code == HeadlineCode::quorum_lost) text += " " + now.text;
+  return {HeadlineCode::writes_lost,
+          Tone::hurt,
+          false,
+          report::count(lost, "acknowledged write was", "acknowledged writes were") + " lost",
+          std::move(text),
+          std::move(now.nodes)};
+}
+
+}  // namespace
+
+Headline Headlines::next(const ClusterSnapshot& snapshot, const Sample& sample,
+                         const Reconnection& reconnection) {
+  const auto source = snapshot.judgement.clients.source;
+  const auto failed = snapshot.judgement.all_clients->failed_share;
+  // Some statements of an application always fail.
+  const double normal = source == ClientSource::probe ? 0 : 1 - kBackAt;
+  HeadlineFacts facts{snapshot, sample, shown_, reconnection, source, failed > normal};
+  name_nodes(facts);
+  const Headline found = headline_of(facts);
+
+  // That nodes have caught up has evidence of its own, and the next restart begins at once.
+  const bool have_caught_up = std::exchange(awaits_nodes_, !sample.catch_up.nodes.empty()) &&
+                              found.code < HeadlineCode::not_known;
+
+  // Each was true until the next came. Not knowing anything yet is no bad news.
+  if (!recent_.empty()) recent_.back().until = sample.at;
+  std::erase_if(recent_, [&](const Candidate& old) {
+    // What follows the end of a cut has evidence of its own.
+    if (old.of_cut && !reconnection.nodes().empty()) return true;
+    if (have_caught_up && old.headline.code == HeadlineCode::replicas_missing) return true;
+    if (is_refuted(old.headline, facts)) return true;
+    return !knows_ || old.until > sample.at || sample.at - old.until >= kGoodNewsAfter;
+  });
+  knows_ = knows_ || found.code != HeadlineCode::not_known;
+  const auto weight = std::ssize(found.nodes);
+  const bool is_cut = sample.partition || !reconnection.awaited().empty();
+  recent_.push_back({found, weight, sample.at, is_cut && found.code <= HeadlineCode::clients_fail});
+  shown_ = std::max_element(recent_.rbegin(), recent_.rend(), [](const auto& a, const auto& b) {
+             return std::tie(a.headline.code, a.weight) < std::tie(b.headline.code, b.weight);
+           })->headline;
+  return with_loss(as_held(shown_, found, facts), sample);
+}
+
+}  // namespace faultline::judge

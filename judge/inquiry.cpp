@@ -1,0 +1,380 @@
+#include "judge/inquiry.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/report/sentences.hpp"
+#include "judge/expectations.hpp"
+#include "judge/titles.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+constexpr std::size_t kEventsMax = 300;
+
+/// The start of the next fault that did not begin together with this one.
+WallTime next_after(const FaultView& fault, const Incident& incident) {
+  for (const auto& other : incident.faults) {
+    if (other.created_at > fault.created_at + kTogether) return other.created_at;
+  }
+  return WallTime::max();
+}
+
+/// Of the faults of this run; empty: none has ended.
+std::optional<WallTime> last_end_of(const ExperimentView& run, const Incident& incident) {
+  std::optional<WallTime> last;
+  for (const auto& fault : incident.faults) {
+    if (belongs_to(fault, run)) last = std::max(last, fault.ended_at);
+  }
+  return last;
+}
+
+/// Plans count the ranges that lose quorum in addition. Faults that begin together have one effect,
+/// so it cannot be held against one of several different plans.
+std::string grade(const FaultView& fault, const report::Forecast& score, const Incident& incident) {
+  if (!score.expected || !score.actual || fault.state == FaultState::failed) return "unknown";
+  if (score.actual == score.expected) return "as forecast";
+  const bool mixed = std::any_of(incident.faults.begin(), incident.faults.end(), [&](auto& other) {
+    return std::chrono::abs(other.created_at - fault.created_at) <= 2 * kTogether &&
+           (!other.forecast || other.forecast->quorum_lost != score.expected);
+  });
+  return mixed ? "unknown" : (score.actual > score.expected ? "worse" : "better");
+}
+
+}  // namespace
+
+Inquiry::Inquiry(Incident incident, const std::deque<Moment>& recent,
+                 const std::vector<NodeView>& nodes)
+    : incident_(std::move(incident)),
+      coverage_(incident_.started_at),
+      proof_(incident_.has_report()) {
+  const WallTime started = incident_.started_at;
+  window_.from = window_.to = std::max(started - kBefore, recent.front().sample.at);
+  // The first is the one as of the window's start: its figures and events are older.
+  auto first = recent.begin();
+  while (first + 1 != recent.end() && (first + 1)->sample.at <= window_.from) ++first;
+  std::vector<const Sample*> before;
+  for (auto moment = first + 1; moment != recent.end(); ++moment) {
+    const auto& load = moment->sample.load;
+    if (load && load->at <= started) before.push_back(&moment->sample);
+  }
+  // An application may have less to do at any time.
+  const bool by_probe = !before.empty() && before.back()->load->source == ClientSource::probe;
+  if (incident_.has_report() || by_probe) baseline_ = baseline_of(before);
+  Sample oldest = first->sample;
+  oldest.load.reset();
+  add(oldest, nodes);
+  for (auto moment = first + 1; moment != recent.end(); ++moment) {
+    add(moment->sample, nodes);
+    for (const auto& event : moment->events) add(event);
+  }
+}
+
+void Inquiry::add(const Sample& sample, const std::vector<NodeView>& nodes) {
+  if (is_closed()) return;
+  if (is_open()) window_.check_end(sample, incident_);
+  proof_.add(last_ ? &*last_ : nullptr, sample, incident_.started_at, is_open());
+  if (is_open()) measure(sample, nodes);
+  if (proof_.writes()) story_.add_losses(sample.at, proof_.writes()->lost);
+  auto stale = consistency_.add(last_ ? &*last_ : nullptr, sample, incident_.started_at, is_open());
+  if (stale) story_.append(std::move(*stale));
+  last_ = sample;
+  if (!is_open() && proof_.is_done(window_.to, sample.at)) close(sample.at);
+}
+
+void Inquiry::add(const report::Event& event) {
+  if (!is_open() || !incident_.has_report()) return;
+  if (++events_seen_ <= static_cast<std::int64_t>(kEventsMax)) events_.push_back(event);
+}
+
+void Inquiry::interrupt(WallTime at) {
+  if (is_open()) {
+    window_.end(std::max({at, incident_.started_at, window_.to}),
+                "another fault began before everything had healed");
+  }
+}
+
+bool Inquiry::has_findings() const {
+  const auto all = figures(nullptr);
+  const auto is_of_clients = [](const Unseen& one) { return one.what == UnseenPart::clients; };
+  return (all.writes && all.writes->lost > 0) || (all.reads && all.reads->stale > 0) ||
+         all.ranges.without_quorum_max > 0 || !std::ranges::all_of(all.unseen, is_of_clients);
+}
+
+void Inquiry::measure(const Sample& sample, const std::vector<NodeView>& nodes) {
+  const WallTime started = incident_.started_at;
+  const bool begun = sample.at > started || (sample.at == started && !incident_.has_report());
+  const bool after_gap = begun && coverage_.add(last_ ? &*last_ : nullptr, sample, incident_);
+  damaged_ |= sample.damaged;
+  if (sample.cluster.nodes > 0) cluster_ = sample.cluster;
+  if (sample.ranges) ranges_ = sample.ranges;
+  if (after_gap || (clients_ && sample.at - clients_->at > kGap)) clients_.reset();
+  if (sample.load) clients_ = compare(*sample.load, baseline_);
+  // The probe is a client; of the nodes' own counts it shows only that there are any.
+  const bool has_clients = sample.load && (sample.load->source == ClientSource::probe ||
+                                           baseline_.total || clients_->is_below());
+  if (has_clients) source_ = sample.load->source;
+  if (incident_.has_report()) {
+    charts_.add(sample, after_gap || (last_ && sample.at - last_->at > kGap));
+    if (sample.load) charts_.add(*clients_);
+  }
+  if (!begun) {
+    at_start_ = sample;
+    if (sample.without_quorum) lost_ = sample.without_quorum;
+    window_.add(sample, incident_, false, false);
+    return;
+  }
+  // No client was affected before the start, although the period began earlier.
+  if (sample.load && clients_->at > started) clients_->from = std::max(clients_->from, started);
+  const ClientRow* row = has_clients && sample.load->at > started ? &*clients_ : nullptr;
+  effect_.add(sample, after_gap);
+  if (row != nullptr) {
+    coverage_.add(*row);
+    effect_.add(*row);
+    dips_.add(*row);
+    phases_.add(*row, incident_);
+    const auto ended = incident_.ended_at();
+    node_meter_.add(*sample.load, !ended || row->at <= *ended);
+  }
+  measure_faults(sample, row, after_gap);
+  tell(sample, nodes);
+  window_.add(sample, incident_, clients_ && clients_->is_below(), after_gap);
+}
+
+void Inquiry::tell(const Sample& sample, const std::vector<NodeView>& nodes) {
+  if (at_start_ && last_->at == at_start_->at) {
+    story_.begin_after(*at_start_);
+    phases_.begin_after(*at_start_);
+  }
+  phases_.add(sample);
+  story_.add_faults(incident_, sample.at, nodes);
+  story_.add_unseen(coverage_.unseen());
+  if (incident_.faults.empty() && incident_.has_report()) return;
+  if (incident_.has_report()) {
+    for (auto& line : other_causes_.add(last_ ? &*last_ : nullptr, sample, incident_)) {
+      story_.append(std::move(line));
+    }
+  }
+  const bool has_row = clients_ && clients_->at > incident_.started_at;
+  story_.add(sample, effect_, has_row ? &*clients_ : nullptr, nodes);
+  std::vector<NodeId> targets;
+  targets.reserve(incident_.faults.size());
+  for (const auto& fault : incident_.faults) targets.push_back(fault.node_id.value_or(NodeId{}));
+  if (nodes.empty() || targets.size() < 2) return;
+  const auto subject = subject_of(targets, nodes);
+  place_ = subject.is_one && std::ranges::count(targets, NodeId{}) == 0 ? subject.name : "";
+}
+
+void Inquiry::measure_faults(const Sample& sample, const ClientRow* row, bool after_gap) {
+  if (at_start_) {
+    const bool ranges_hit = sample.underreplicated > at_start_->underreplicated.value_or(0) ||
+                            sample.without_quorum > at_start_->without_quorum.value_or(0);
+    if (!ranges_hit_at_ && ranges_hit) ranges_hit_at_ = sample.at;
+    if (!not_live_at_ && sample.not_live > at_start_->not_live) not_live_at_ = sample.at;
+  }
+  for (const auto& fault : incident_.faults) {
+    if (sample.at < fault.created_at || sample.at > next_after(fault, incident_)) continue;
+    auto& own =
+        fault_effects_.try_emplace(fault.id.value, FaultEffect{{}, lost_, {}}).first->second;
+    own.until_next.add(sample, after_gap);
+    if (row != nullptr && row->at > fault.created_at) own.until_next.add(*row);
+    if (!fault.ended_at || sample.at <= *fault.ended_at) {
+      own.lost_most = std::max(own.lost_most, sample.without_quorum);
+    }
+  }
+  if (sample.without_quorum) lost_ = sample.without_quorum;
+}
+
+void Inquiry::close(WallTime at) {
+  closed_at_ = at;
+  coverage_.finish(window_.to, window_.well_since.value_or(window_.to), source_);
+  proof_.finish(incident_.started_at, window_.to, coverage_);
+  story_.add_unseen(coverage_.unseen());
+  const auto& writes = proof_.writes();
+  if (writes && writes->read_back == true && writes->lost == 0 && writes->acknowledged > 0) {
+    story_.append({window_.to,
+                   LineCode::writes_proven,
+                   Tone::none,
+                   "No acknowledged write of the probe was lost",
+                   {},
+                   {},
+                   writes->acknowledged});
+  }
+}
+
+report::Fault Inquiry::fault_of(const FaultView& view) const {
+  const auto known = fault_effects_.find(view.id.value);
+  const FaultEffect own = known == fault_effects_.end() ? FaultEffect{} : known->second;
+  report::Forecast score;
+  if (view.forecast) score.expected = view.forecast->quorum_lost;
+  if (own.lost_most) {
+    score.actual = std::max<std::int64_t>(0, *own.lost_most - own.lost_before.value_or(0));
+  }
+  const bool partly = is_partly_seen(coverage_.unseen());
+  score.result = grade(view, score, incident_);
+  if (partly && score.result != "worse") score.result = "unknown";
+  // The plan did not know of the other cause.
+  const auto other = other_causes_.since();
+  if (other && *other <= view.ended_at.value_or(*other) && score.result == "worse") {
+    score.result = "unknown";
+  }
+  // One whose end was never seen is still open as far as the recording shows.
+  const auto ended = faultline::is_open(view.state) ? std::nullopt : view.ended_at;
+  return {view.id.value,   view.kind,
+          view.target,     view.node_id,
+          view.created_at, view.expires_at,
+          ended,           view.state,
+          view.reason,     effect_text(own.until_next, source_, partly),
+          score,           view.simulated};
+}
+
+report::Report Inquiry::figures(const ExperimentView* run) const {
+  const WallTime started = incident_.started_at;
+  const auto after = [&](const std::optional<WallTime>& at, bool ever) {
+    return at ? std::optional{ever ? *at - started : milliseconds{0}} : std::nullopt;
+  };
+  report::Report all;
+  all.id = run != nullptr ? id_of(*run) : incident_.id();
+  all.state = is_closed() ? window_.state : report::State::running;
+  all.reason = is_open() || is_closed() ? window_.reason : "reading back the probe's writes";
+  all.cluster = cluster_;
+  all.from = window_.from;
+  all.to = std::max(window_.to, window_.from);
+  all.started_at = started;
+  if (!is_open()) all.healed_at = window_.well_since;
+  all.closed_at = closed_at_;
+  if (run != nullptr) {
+    all.experiment = report::Run{run->id, run->name, run->run, run->state, run->reason};
+  }
+  for (const auto& fault : incident_.faults) all.faults.push_back(fault_of(fault));
+  all.unseen = coverage_.unseen();
+  // "It never was otherwise" needs that all of it was seen.
+  const bool partly = is_partly_seen(all.unseen);
+  const auto dip = baseline_.total ? dips_.longest(started, incident_.changes()) : std::nullopt;
+  // The exporter counts a node's replicas as missing before the cluster calls the node not live.
+  all.times.detected = after(not_live_at_ ? not_live_at_ : ranges_hit_at_, true);
+  if (dip && !dip->open_since && !partly) all.times.clients_back = dip->time;
+  if (!partly || effect_.without_quorum_max > 0) {
+    all.times.quorum = after(effect_.quorum_since, effect_.without_quorum_max > 0);
+  }
+  if (!partly || effect_.underreplicated_max > 0) {
+    all.times.replicated = after(effect_.replicated_since, effect_.underreplicated_max > 0);
+  }
+  all.clients = {source_, effect_.failed_share(), effect_.failed_share_max, {},
+                 {},      baseline_.p99_ms,       effect_.p99_max_ms,       {}};
+  if (effect_.failed_share()) all.clients.affected = effect_.affected;
+  all.clients.all = effect_.all_clients.result();
+  if (baseline_.total) all.clients.rate_before = round_to(*baseline_.total, 1);
+  all.ranges = {effect_.ranges_at_peak ? effect_.ranges_at_peak : ranges_,
+                effect_.without_quorum_max,
+                effect_.underreplicated_max,
+                {},
+                {effect_.tables.begin(), effect_.tables.end()},
+                {effect_.system.begin(), effect_.system.end()}};
+  if (effect_.without_quorum_max) all.ranges.without_quorum = effect_.without_quorum();
+  all.writes = proof_.writes();
+  consistency_.write_to(all);
+  all.story = story_.lines();
+  if (!incident_.faults.empty()) all.phases = phases_.of(all, effect_);
+  const auto any_end = incident_.faults_ended_at();
+  const auto own_end = run != nullptr ? last_end_of(*run, incident_) : std::nullopt;
+  const bool overlapped = any_end && own_end && own_end < std::ranges::max(incident_.changes());
+  const auto last_end = overlapped ? own_end : any_end;
+  check_expectations(
+      all, run != nullptr ? run->expect : Expectations{},
+      {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_, overlapped});
+  write_title(all, {incident_, run, other_causes_, place_}, effect_);
+  return all;
+}
+
+IncidentView Inquiry::view() const {
+  auto all = figures(incident_.runs.empty() ? nullptr : &incident_.runs.front());
+  return {
+      all.id,
+      incident_.has_report(),
+      all.started_at,
+      window_.well_since,
+      closed_at_,
+      all.title,
+      all.summary,
+      all.clients.affected,
+      all.times.clients_back,
+      all.clients.failed_share_max,
+      all.clients.p99_before_ms,
+      all.ranges.without_quorum,
+      all.ranges.without_quorum_max,
+      all.writes ? Count{all.writes->lost} : std::nullopt,
+      is_partly_seen(all.unseen) || effect_.at_least,
+      report::result_of(all),
+      std::move(all.expectations),
+      std::move(all.unseen),
+      std::move(all.story),
+      all.writes ? Count{all.reads.value_or(report::Reads{}).checked} : std::nullopt,
+      all.reads ? Count{all.reads->stale} : std::nullopt,
+      all.writes && all.writes->read_back == true ? Count{all.writes->acknowledged} : std::nullopt,
+      std::move(all.phases),
+      std::move(all.clients.all)};
+}
+
+std::vector<std::string> Inquiry::notes() const {
+  std::vector<std::string> all;
+  for (const auto& unseen : coverage_.unseen()) all.push_back(sentence(unseen.sentence));
+  if (damaged_) all.emplace_back("A part of the recording is damaged and was left out.");
+  for (const auto& fault : incident_.faults) {
+    const auto name = report::describe(fault);
+    const auto simulated = "The " + name + " was simulated.";
+    if (fault.simulated == true && std::ranges::count(all, simulated) == 0)
+      all.push_back(simulated);
+    if (!fault.degraded.empty())
+      all.push_back(sentence("the " + name + " was degraded: " + fault.degraded));
+    if (fault.ended_at && faultline::is_open(fault.state)) {
+      all.push_back("The recording does not show how the " + name + " ended.");
+    }
+  }
+  if (events_seen_ > std::ssize(events_)) {
+    all.push_back("Only the first " + std::to_string(kEventsMax) + " of " +
+                  report::with_commas(events_seen_) + " events are listed.");
+  }
+  return all;
+}
+
+std::vector<const ExperimentView*> Inquiry::runs() const {
+  std::vector<const ExperimentView*> all;
+  all.reserve(incident_.runs.size());
+  for (const auto& run : incident_.runs) all.push_back(&run);
+  if (all.empty() && incident_.has_report()) all.push_back(nullptr);
+  return all;
+}
+
+std::vector<report::Report> Inquiry::reports() const {
+  std::vector<report::Report> all;
+  for (const auto* run : runs()) all.push_back(report(run));
+  return all;
+}
+
+report::Report Inquiry::report_of(std::string_view id) const {
+  const auto named = std::ranges::find(incident_.runs, id, id_of);
+  return report(named != incident_.runs.end() ? &*named : runs().front());
+}
+
+std::vector<report::Entry> Inquiry::entries() const {
+  std::vector<report::Entry> all;
+  for (const auto* run : runs()) all.push_back(report::entry_of(figures(run)));
+  return all;
+}
+
+report::Report Inquiry::report(const ExperimentView* run) const {
+  auto all = figures(run);
+  all.clients.nodes = node_meter_.nodes(baseline_);
+  all.series = charts_.series();
+  all.events = events_;
+  std::stable_sort(all.events.begin(), all.events.end(),
+                   [](const auto& a, const auto& b) { return a.at < b.at; });
+  all.notes = notes();
+  if (const auto cut = report::cut_short(all); !cut.empty()) all.notes.push_back(sentence(cut));
+  return all;
+}
+
+}  // namespace faultline::judge

@@ -1,0 +1,339 @@
+#include "judge/judge.hpp"
+
+#include <algorithm>
+#include <deque>
+#include <iterator>
+#include <map>
+#include <utility>
+
+#include "common/cluster/node_history.hpp"
+#include "judge/all_clients.hpp"
+#include "judge/headline.hpp"
+#include "judge/inquiry.hpp"
+#include "judge/maintenance.hpp"
+#include "judge/next.hpp"
+#include "judge/node_clients.hpp"
+#include "judge/node_status.hpp"
+#include "judge/partition.hpp"
+#include "judge/reconnection.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+/// chaosd may tell of a fault so much later than it began.
+constexpr std::chrono::seconds kHeardLate{30};
+/// The exporter may see the effect of a fault before it hears of the fault.
+constexpr milliseconds kTroubleFor{3'000};
+
+bool is_partitioned(const Sample& sample) {
+  return !sample.gone.empty() &&
+         std::all_of(sample.gone.begin(), sample.gone.end(),
+                     [](const auto& node) { return node.second == NodeCode::cut_off; });
+}
+
+}  // namespace
+
+class Judge::State {
+ public:
+  void see(ClusterSnapshot& snapshot);
+  void hear(const ClusterEvent& event);
+
+  bool damaged = false;
+  std::deque<Inquiry> inquiries;  ///< Oldest first. Only the last one can be open.
+  std::vector<report::Report> closed;
+
+ private:
+  void follow_nodes(ClusterSnapshot& snapshot);
+  Sample take_sample(const ClusterSnapshot& snapshot, const Sides& sides);
+  void hold_blip(Sample& sample, const ClusterSnapshot& snapshot);
+  /// Faults and runs that were not listed before, as incidents of their own, by their start.
+  std::vector<Incident> news_of(const ClusterSnapshot& snapshot, Now now);
+  void take(Incident news, const ClusterSnapshot& snapshot);
+  void follow_trouble(const Sample& sample, const ClusterSnapshot& snapshot);
+  void put_away();
+  [[nodiscard]] Inquiry* open() {
+    return !inquiries.empty() && inquiries.back().is_open() ? &inquiries.back() : nullptr;
+  }
+
+  milliseconds shift_{0};  ///< By so much the clock was set back during the open inquiries.
+  std::optional<WallTime> began_;
+  std::deque<Moment> recent_;
+  std::optional<ClientRow> clients_;
+  std::map<std::string, WallTime> known_;  ///< Faults and runs, and when they were last listed.
+  bool chaosd_heard_ = false;
+  std::ptrdiff_t doubted_ = 0;  ///< Nodes that answer and are called not live.
+  WallTime doubted_at_;         ///< When there were last more of them than before.
+  std::optional<WallTime> trouble_since_;
+  std::optional<IncidentView> incident_;
+  Headlines headlines_;
+  PartitionMeter partitions_;
+  Reconnection reconnection_;
+  NodeHistories histories_;
+  ClientsOfNodes node_clients_;
+  OldSuccesses old_successes_;
+  MaintenanceStory maintenance_;
+};
+
+/// While the liveness range has no leaseholder or no quorum, the records of all nodes expire, and
+/// each is suspect for a while afterwards. But only a node that was away can be back.
+void Judge::State::follow_nodes(ClusterSnapshot& snapshot) {
+  for (auto& node : snapshot.nodes) {
+    auto& history = histories_[node.id];
+    history = follow_node(history, node, snapshot.at);
+    if (history.is_untouched && node.status.code == NodeCode::back)
+      node.status.code = NodeCode::live;
+  }
+}
+
+Sample Judge::State::take_sample(const ClusterSnapshot& snapshot, const Sides& sides) {
+  const bool set_back = !recent_.empty() && snapshot.at + shift_ < recent_.back().sample.at;
+  const bool busy = !inquiries.empty();
+  if (set_back && busy) {
+    shift_ = recent_.back().sample.at + std::chrono::seconds{1} - snapshot.at;
+  } else if (!busy && (set_back || shift_.count() > 0)) {
+    shift_ = {};
+    recent_.clear();
+    clients_.reset();
+    trouble_since_.reset();
+    began_.reset();
+  }
+  Sample sample = sample_of(snapshot, shift_, !sides.empty());
+  if (!began_) began_ = sample.at;
+  sample.set_back = set_back && busy;
+  sample.damaged = std::exchange(damaged, false);
+  if (sample.load && sample.load->at > sample.at + kTogether) sample.load.reset();
+  if (!sample.load) clients_.reset();
+  // Each period counts once.
+  if (clients_ && sample.load->at <= clients_->at) sample.load.reset();
+  if (sample.load && sample.load->source == ClientSource::probe) {
+    sample.load->sides = client_sides(sides.empty() ? reconnection_.sides() : sides, snapshot);
+  }
+  hold_blip(sample, snapshot);
+  return sample;
+}
+
+/// Gossip may call a node that answers not live for a single look. While ranges are in trouble
+/// already, that makes no new peak until it has lasted.
+void Judge::State::hold_blip(Sample& sample, const ClusterSnapshot& snapshot) {
+  constexpr milliseconds kBlip{1'000};
+  const auto doubted = std::ranges::count_if(snapshot.nodes, [](const NodeView& node) {
+    return !node.up && node.process.state == ProcessState::reachable;
+  });
+  if (doubted > std::exchange(doubted_, doubted)) doubted_at_ = sample.at;
+  if (doubted == 0 || recent_.empty() || std::chrono::abs(sample.at - doubted_at_) >= kBlip) return;
+  const Sample& before = recent_.back().sample;
+  if (before.underreplicated > 0 && sample.underreplicated > before.underreplicated) {
+    sample.underreplicated = before.underreplicated;
+  }
+  if (before.without_quorum > 0 && sample.without_quorum > before.without_quorum) {
+    sample.without_quorum = before.without_quorum;
+    sample.outage = before.outage;
+  }
+}
+
+std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, Now now) {
+  constexpr std::chrono::hours kRemember{1};
+  std::erase_if(known_, [&](const auto& known) { return now.at - known.second > kRemember; });
+  const auto is_new = [&](const std::string& id) {
+    return known_.insert_or_assign(id, now.at).second;
+  };
+  const auto* healing = open();
+  const bool heals =
+      healing != nullptr && healing->incident().has_report() && healing->incident().ended_at();
+  std::vector<Incident> news;
+  for (const auto& listed : snapshot.experiments) {
+    const bool has_fault = std::ranges::any_of(
+        snapshot.faults, [&](const FaultView& fault) { return belongs_to(fault, listed); });
+    // Without a run it only waits for its time; without a fault, for the cluster to heal.
+    const bool waits = !listed.started_at || (heals && !has_fault && !listed.ended_at);
+    if (listed.run == 0 || waits || !is_new(id_of(listed))) continue;
+    auto run = as_of(listed, now);
+    // While it waited, the incident before it has seen what is no longer recent.
+    const auto oldest = run.started_at >= began_ ? recent_.front().sample.at : WallTime{};
+    news.push_back({{}, {run}, std::max(*run.started_at, oldest)});
+  }
+  for (const auto& listed : snapshot.faults) {
+    if (!is_new(listed.id.value)) continue;
+    auto fault = as_of(listed, now);
+    // It began before our first look, whatever chaosd's clock says.
+    if (!chaosd_heard_ && listed.created_at > snapshot.at) {
+      fault.created_at = *began_ - milliseconds{1};
+    }
+    // chaosd lists a fault for a while after its end. Only a run is owed a report of that.
+    if (fault.ended_at && fault.ended_at < began_ && !fault.experiment) continue;
+    news.push_back({{fault}, {}, fault.created_at});
+  }
+  chaosd_heard_ = chaosd_heard_ || std::ranges::none_of(snapshot.sources, [](const auto& source) {
+                    return source.name == "containers" && !source.read_at;
+                  });
+  std::stable_sort(news.begin(), news.end(),
+                   [](const auto& a, const auto& b) { return a.started_at < b.started_at; });
+  return news;
+}
+
+void Judge::State::take(Incident news, const ClusterSnapshot& snapshot) {
+  auto* current = open();
+  if (current != nullptr && current->incident().has_report()) {
+    Incident& incident = current->incident();
+    const auto ended = incident.ended_at();
+    if (!ended || news.started_at <= *ended) {
+      for (auto& fault : news.faults) {
+        // No fault begins before its run, unless chaosd's clock was set back meanwhile.
+        if (!fault.experiment || incident.runs.empty()) continue;
+        if (fault.created_at >= incident.runs.front().started_at) continue;
+        news.started_at = recent_.back().sample.at;
+        fault.expires_at += news.started_at - fault.created_at;
+        fault.created_at = news.started_at;
+        if (fault.ended_at) fault.ended_at = news.started_at;
+      }
+      // It counts from the first fault, unless that would hide what happened to the run until then.
+      const Sample& last = recent_.back().sample;
+      const bool was_blind =
+          last.ledger && news.started_at - std::max(last.at, incident.started_at) >= kStoodStill;
+      const bool begins_anew =
+          incident.faults.empty() && !news.faults.empty() && !was_blind && !current->has_findings();
+      incident.faults.insert(incident.faults.end(), news.faults.begin(), news.faults.end());
+      incident.runs.insert(incident.runs.end(), news.runs.begin(), news.runs.end());
+      if (!begins_anew) return;
+      incident.started_at = news.started_at;
+      *current = Inquiry{incident, recent_, snapshot.nodes};
+      return;
+    }
+  }
+  if (current != nullptr) {
+    const auto& faults = news.faults;
+    current->interrupt(faults.empty() ? recent_.back().sample.at : news.started_at);
+  }
+  inquiries.emplace_back(std::move(news), recent_, snapshot.nodes);
+}
+
+void Judge::State::follow_trouble(const Sample& sample, const ClusterSnapshot& snapshot) {
+  const bool wrong = !trouble_of(sample, clients_ && clients_->is_below()).empty();
+  trouble_since_ =
+      wrong && open() == nullptr ? std::optional{trouble_since_.value_or(sample.at)} : std::nullopt;
+  if (!trouble_since_ || sample.at - *trouble_since_ < kTroubleFor) return;
+  inquiries.emplace_back(Incident{{}, {}, *trouble_since_}, recent_, snapshot.nodes);
+}
+
+void Judge::State::put_away() {
+  constexpr std::size_t kClosedMax = 1'000;
+  if (inquiries.empty()) return;
+  incident_ = inquiries.back().view();
+  // In order: one that has closed waits for those before it.
+  while (!inquiries.empty() && inquiries.front().is_closed()) {
+    std::ranges::move(inquiries.front().reports(), std::back_inserter(closed));
+    while (closed.size() > kClosedMax) closed.erase(closed.begin());
+    inquiries.pop_front();
+  }
+}
+
+void Judge::State::see(ClusterSnapshot& snapshot) {
+  for (auto& node : snapshot.nodes) node.status = status_of(node, snapshot);
+  const Sides sides = sides_of(snapshot);
+  mark_cut_off(snapshot, sides);
+  reconnection_.follow(snapshot, sides);
+  follow_nodes(snapshot);
+  Sample sample = take_sample(snapshot, sides);
+  sample.partition = partitions_.next(snapshot, sample, sides);
+  const Now now{sample.at, shift_};
+  if (auto* current = open()) current->incident().update(snapshot, now);
+  // A new inquiry looks at what is recent, so each sees this sample once.
+  const bool is_first = recent_.empty();
+  if (is_first) recent_.push_back({sample});
+  for (auto& news : news_of(snapshot, now)) take(std::move(news), snapshot);
+  if (!is_first) {
+    for (auto& inquiry : inquiries) inquiry.add(sample, snapshot.nodes);
+    recent_.push_back({sample});
+  }
+  while (recent_.size() > 1 && recent_[1].sample.at <= sample.at - kBefore - kHeardLate) {
+    recent_.pop_front();
+  }
+  if (sample.load) {
+    const auto* current = open();
+    clients_ = compare(*sample.load, current != nullptr ? current->baseline() : Baseline{});
+  }
+  follow_trouble(sample, snapshot);
+  put_away();
+
+  Judgement& judgement = snapshot.judgement;
+  const ClientRow clients = old_successes_.withhold(clients_.value_or(ClientRow{}), sample);
+  judgement.clients = clients.figures;
+  node_clients_.judge(snapshot, clients);
+  judgement.all_clients = all_clients_now(clients, snapshot);
+  const bool suspected = sample.quorum == Quorum::suspected;
+  judgement.ranges_without_quorum = suspected ? 1 : sample.without_quorum;
+  judgement.at_least = suspected || sample.at_least;
+  judgement.partitioned = is_partitioned(sample);
+  judgement.partition = sample.partition;
+  judgement.writes = write_outcomes(snapshot);
+  judgement.tables_with_quorum = availability_by(*judgement.writes);
+  reconnection_.keep_known(snapshot, sample, histories_);
+  if (snapshot.verdict.ranges_may_stall > 0 || !snapshot.verdict.stuck_nodes.empty()) {
+    judgement.tables_with_quorum = Availability::unknown;
+    for (auto& side : *judgement.writes) {
+      if (side.with_quorum == WriteOutcome::commits) side.with_quorum = WriteOutcome::unsure;
+    }
+  }
+  judgement.headline = headlines_.next(snapshot, sample, reconnection_);
+  judgement.not_healed = why_not_healed(sample, snapshot);
+  judgement.healed = judgement.not_healed.empty();
+  judgement.next = expected_next(snapshot);
+  judgement.incident = incident_;
+  maintenance_.follow(snapshot);
+}
+
+void Judge::State::hear(const ClusterEvent& event) {
+  if (recent_.empty()) return;
+  const report::Event heard{event.at + shift_, std::string{to_string(event.kind)}, event.node_id,
+                            event.sentence, event.cause};
+  recent_.back().events.push_back(heard);
+  if (auto* current = open()) current->add(heard);
+}
+
+Judge::Judge() : state_(std::make_unique<State>()) {}
+Judge::~Judge() = default;
+
+void Judge::see(ClusterSnapshot& snapshot) {
+  const std::lock_guard lock(mutex_);
+  state_->see(snapshot);
+}
+
+void Judge::hear(const ClusterEvent& event) {
+  const std::lock_guard lock(mutex_);
+  state_->hear(event);
+}
+
+void Judge::miss() {
+  const std::lock_guard lock(mutex_);
+  state_->damaged = true;
+}
+
+std::vector<report::Entry> Judge::entries() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<report::Entry> all;
+  std::ranges::transform(state_->closed, std::back_inserter(all), report::entry_of);
+  for (const auto& inquiry : state_->inquiries) {
+    std::ranges::move(inquiry.entries(), std::back_inserter(all));
+  }
+  return all;
+}
+
+std::optional<report::Report> Judge::report(std::string_view id) const {
+  const std::lock_guard lock(mutex_);
+  for (const auto& closed : state_->closed) {
+    if (report::is_about(closed, id)) return closed;
+  }
+  for (const auto& inquiry : state_->inquiries) {
+    if (inquiry.incident().has(id)) return inquiry.report_of(id);
+  }
+  return std::nullopt;
+}
+
+std::vector<report::Report> Judge::take_closed() {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(state_->closed, {});
+}
+
+}  // namespace faultline::judge

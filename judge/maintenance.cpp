@@ -1,0 +1,261 @@
+#include "judge/maintenance.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "common/base/read_time.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+/// A run renews its reservation every 3 s.
+constexpr milliseconds kRunRenewsWithin = std::chrono::seconds{30};
+constexpr milliseconds kNextTurnWithin = std::chrono::minutes{2};
+/// After its end. The page's time axis reaches as far back.
+constexpr milliseconds kMaintenanceIsToldFor = std::chrono::minutes{15};
+/// Even an exporter at rest publishes more often.
+constexpr milliseconds kMaintenanceGap = std::chrono::seconds{15};
+constexpr std::size_t kMaintainersMax = 100;
+
+/// A run of an earlier release shows only in the holder.
+Maintainer maintainer_of(const Reservation& reservation) {
+  const auto& holder = reservation.holder;
+  const auto mark = holder.rfind(RestartRun::kHolderMark);
+  Maintainer who{holder.substr(0, mark), reservation.run};
+  if (who.run || mark == std::string::npos) return who;
+  if (const auto before = read_time(holder.substr(mark + RestartRun::kHolderMark.size())))
+    who.run = RestartRun{{}, *before};
+  return who;
+}
+
+bool may_share_nodes(const Maintainer& a, const Maintainer& b) {
+  return a.run && b.run &&
+         (a.run->nodes.empty() || b.run->nodes.empty() ||
+          std::ranges::find_first_of(a.run->nodes, b.run->nodes) != a.run->nodes.end());
+}
+
+/// Anybody can resume a run.
+bool is_same_maintainer(const Maintainer& a, const Maintainer& b) {
+  if (!a.run || !b.run) return !a.run && !b.run && a.name == b.name;
+  return may_share_nodes(a, b) && a.run->started_before == b.run->started_before;
+}
+
+bool is_wanted_again(const MaintenanceTurn& turn, const Reservation& claim) {
+  return turn.restart_seen_at && claim.since > *turn.restart_seen_at;
+}
+
+bool has_gone_on_since(const MaintenanceView& view, WallTime at) {
+  return std::ranges::any_of(view.nodes, [&](const MaintenanceNode& node) {
+    return node.began_at.value_or(view.started_at) > at;
+  });
+}
+
+bool is_part_of_restart(const StoryLine& line, const MaintenanceView& view) {
+  if (line.code != LineCode::fault_began && line.code != LineCode::node_gone)
+    return line.tone != Tone::hurt || line.code == LineCode::clients_fail;
+  return std::ranges::all_of(line.nodes, [&](NodeId id) {
+    const auto node = std::ranges::find(view.nodes, id, &MaintenanceNode::node_id);
+    return node != view.nodes.end() && node->began_at &&
+           node->caught_up_at.value_or(line.at) >= line.at;
+  });
+}
+
+/// Each restart makes an incident, which is then only a detail. One that concerns other nodes, or
+/// has done harm, comes first until the maintenance has gone on after it.
+bool is_main_story(const MaintenanceView& view, const std::optional<IncidentView>& incident) {
+  if (!incident || (incident->closed_at && has_gone_on_since(view, *incident->closed_at)))
+    return true;
+  if (view.ended_at && incident->started_at > *view.ended_at) return false;
+  const auto is_detail = [&](const StoryLine& line) {
+    return is_part_of_restart(line, view) ||
+           (line.code == LineCode::node_gone && has_gone_on_since(view, line.at));
+  };
+  return incident->expectations.empty() && std::ranges::all_of(incident->story, is_detail);
+}
+
+/// Without a fault, the rest of the judge takes a restart for trouble, and forecasts that the node
+/// stays away until its replicas are replaced.
+void mark_as_planned(Judgement& judgement, const MaintenanceView& view) {
+  auto& incident = judgement.incident;
+  const auto is_planned = [&](const StoryLine& line) { return is_part_of_restart(line, view); };
+  if (incident && !incident->has_report && incident->started_at >= view.started_at &&
+      std::ranges::count(incident->story, LineCode::node_gone, &StoryLine::code) > 0 &&
+      std::ranges::all_of(incident->story, is_planned)) {
+    incident->title = "Planned restarts";
+  }
+  if (view.ended_at ||
+      std::ranges::count(view.nodes, NodeStage::down, &MaintenanceNode::stage) == 0)
+    return;
+  std::erase_if(judgement.next,
+                [](const StoryLine& line) { return line.code == LineCode::replicas_back; });
+}
+
+}  // namespace
+
+void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
+  snapshot.judgement.maintenance.reset();
+  if (!snapshot.cluster.nodes_known || snapshot.nodes.empty()) return;
+  notice_gap(snapshot);
+  take_claims(snapshot);
+  follow_turns(snapshot);
+  find_end();
+  const bool is_over = ended_at_ && std::ranges::none_of(maintainers_, &Maintainer::has_work_left);
+  for (auto& node : snapshot.nodes) {
+    const auto turn = turns_.find(node.id);
+    auto stage = turn == turns_.end() ? NodeStage::none : turn->second.shown.stage;
+    if (is_over && stage == NodeStage::restarted) stage = NodeStage::none;
+    node.status.stage = is_catching_up(node, snapshot) ? NodeStage::catching_up : stage;
+    if (node.started_at) starts_[node.id] = std::max(starts_[node.id], *node.started_at);
+  }
+  if (maintainers_.empty()) return;
+
+  auto& view = snapshot.judgement.maintenance.emplace();
+  view.started_at = started_at_;
+  view.ended_at = ended_at_;
+  for (const auto& [id, turn] : turns_) view.nodes.push_back(turn.shown);
+  std::ranges::stable_sort(view.nodes, {}, [](const MaintenanceNode& node) {
+    return node.began_at.value_or(node.stage > NodeStage::down ? WallTime::min() : WallTime::max());
+  });
+  view.is_main_story = is_main_story(view, snapshot.judgement.incident);
+  if (view.is_main_story) mark_as_planned(snapshot.judgement, view);
+  describe_maintenance(view, maintainers_, snapshot);
+}
+
+void MaintenanceStory::notice_gap(const ClusterSnapshot& snapshot) {
+  if (snapshot.at < now_) *this = {};  // The clock was set back, so no kept time fits.
+  const auto unseen = snapshot.at - std::exchange(now_, snapshot.at);
+  if (std::exchange(boot_, snapshot.boot) == snapshot.boot && unseen <= kMaintenanceGap) return;
+  for (auto& [id, turn] : turns_) {
+    if (!turn.shown.began_at || turn.shown.caught_up_at) continue;
+    turn.has_gap = true;
+    turn.shown.down_at = turn.shown.back_at = std::nullopt;
+  }
+  // Nobody can renew while the exporter is away.
+  for (auto& who : maintainers_) {
+    if (who.is_listed && !who.is_silent) who.heard_at = now_;
+  }
+}
+
+void MaintenanceStory::take_claims(const ClusterSnapshot& snapshot) {
+  std::vector<std::pair<Reservation, TurnClaim>> claims;
+  for (const auto& one : snapshot.reservations) {
+    if (!one.nodes.empty()) claims.emplace_back(one, TurnClaim::reserved);
+  }
+  for (const auto& stop : snapshot.delayed_stops) {
+    const auto nodes = stop.node_id ? std::vector{*stop.node_id} : std::vector<NodeId>{};
+    claims.emplace_back(Reservation{"", nodes, stop.holder, stop.since, now_},
+                        stop.enforced ? TurnClaim::waits : TurnClaim::let_go);
+  }
+  const auto begins_anew = [&](const auto& each) {
+    return is_another_story(maintainer_of(each.first), each.first);
+  };
+  if (std::ranges::any_of(claims, begins_anew)) {
+    maintainers_.clear();
+    std::erase_if(turns_, [](const auto& each) {
+      return each.second.claim < TurnClaim::let_go || each.second.shown.caught_up_at;
+    });
+  }
+  if (maintainers_.empty()) started_at_ = now_;
+  for (auto& who : maintainers_) who.is_listed = false;
+  for (auto& [id, turn] : turns_) turn.claim = TurnClaim::none;
+  for (const auto& [claim, kind] : claims) take_claim(maintainer_of(claim), claim, kind);
+}
+
+/// While a run is at work, only another run of its nodes ends its story. Otherwise a new run does,
+/// or a second round, or somebody else after the end.
+bool MaintenanceStory::is_another_story(const Maintainer& who, const Reservation& claim) const {
+  const auto anyone = [&](const auto& test) { return std::ranges::any_of(maintainers_, test); };
+  const bool is_known = anyone([&](const auto& one) { return is_same_maintainer(one, who); });
+  if (anyone([](const auto& one) { return one.run && !one.is_done && !one.is_silent; }))
+    return !is_known && anyone([&](const auto& one) { return may_share_nodes(one, who); });
+  if (who.run) return !is_known;
+  return (!is_known && ended_at_) || std::ranges::any_of(claim.nodes, [&](NodeId id) {
+           return turns_.contains(id) && is_wanted_again(turns_.at(id), claim);
+         });
+}
+
+void MaintenanceStory::take_claim(const Maintainer& who, const Reservation& claim, TurnClaim kind) {
+  auto known = std::ranges::find_if(
+      maintainers_, [&](const Maintainer& one) { return is_same_maintainer(one, who); });
+  if (known == maintainers_.end()) {
+    if (maintainers_.size() == kMaintainersMax)
+      maintainers_.erase(std::ranges::min_element(maintainers_, {}, &Maintainer::heard_at));
+    known = maintainers_.insert(maintainers_.end(), who);
+  }
+  if (!who.has_total() || known->reserved_until != claim.until)
+    *known = {who.name, who.run, now_, claim.until};
+  known->is_listed = true;
+  started_at_ = std::min(started_at_, claim.since);
+
+  for (const auto id : claim.nodes) {
+    if (turns_.contains(id) && is_wanted_again(turns_.at(id), claim)) turns_.erase(id);
+    auto& turn = turn_of(id, claim.since);
+    turn.claim = std::max(turn.claim, kind);
+    if (kind == TurnClaim::waits || turn.shown.began_at) continue;
+    turn.shown.began_at = std::min(claim.since, now_);
+    turn.has_gap = !starts_.contains(id) || now_ - claim.since > kMaintenanceGap;
+  }
+}
+
+/// Our clock is compared with the node's only if its start before `since` was not seen.
+MaintenanceTurn& MaintenanceStory::turn_of(NodeId id, WallTime since) {
+  const auto old_start = starts_.contains(id) ? starts_.at(id) : since;
+  return turns_.try_emplace(id, MaintenanceTurn{{id}, old_start}).first->second;
+}
+
+void MaintenanceStory::follow_turns(const ClusterSnapshot& snapshot) {
+  for (auto& who : maintainers_) {
+    const auto between_turns = kNextTurnWithin + (who.run ? who.run->pause : milliseconds{0});
+    who.is_silent =
+        who.is_silent || now_ - who.heard_at > (who.is_listed ? kRunRenewsWithin : between_turns);
+  }
+  for (const auto& node : snapshot.nodes) {
+    for (const auto& who : maintainers_) {
+      if (!who.run || std::ranges::count(who.run->nodes, node.id) == 0) continue;
+      auto& turn = turn_of(node.id, now_);
+      if (!turn.shown.began_at) turn.old_start = who.run->started_before - milliseconds{1};
+      turn.claim = std::max(turn.claim, who.is_silent ? TurnClaim::left : TurnClaim::waits);
+    }
+    if (!turns_.contains(node.id)) continue;
+    auto& turn = turns_.at(node.id);
+    turn = follow_turn(std::move(turn), node, snapshot);
+    const auto code = node.status.code;
+    const bool is_given_back = turn.claim < TurnClaim::let_go && code != NodeCode::draining &&
+                               turn.shown.stage <= NodeStage::waiting && node.up.has_value();
+    if (is_given_back) turn.shown.began_at.reset();
+    if (code == NodeCode::decommissioned || (is_given_back && turn.claim == TurnClaim::none))
+      turns_.erase(node.id);
+  }
+  std::erase_if(turns_, [&](const auto& each) {
+    return !std::ranges::binary_search(snapshot.nodes, each.first, {}, &NodeView::id);
+  });
+}
+
+void MaintenanceStory::find_end() {
+  const auto needs_restart = [&](NodeId id) {
+    return turns_.contains(id) && turns_.at(id).shown.stage != NodeStage::restarted;
+  };
+  bool goes_on = false;
+  WallTime last{};
+  milliseconds pause{0};
+  for (auto& who : maintainers_) {
+    who.is_done = who.is_done || (who.has_total() && !who.is_listed &&
+                                  std::ranges::none_of(who.run->nodes, needs_restart));
+    goes_on = goes_on || (!who.is_done && !who.is_silent);
+    last = std::max(last, who.heard_at);
+    if (who.run && !who.is_done) pause = std::max(pause, who.run->pause);
+  }
+  for (const auto& [id, turn] : turns_)
+    last = std::max(last, turn.shown.caught_up_at.value_or(last));
+  ended_at_ = goes_on ? std::nullopt : std::optional{last};
+
+  const bool is_old = !goes_on && now_ - last > pause + kMaintenanceIsToldFor;
+  if (std::ranges::none_of(maintainers_, &Maintainer::is_listed) && (is_old || turns_.empty())) {
+    maintainers_.clear();
+    turns_.clear();
+  }
+}
+
+}  // namespace faultline::judge

@@ -1,0 +1,56 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "judge/maintenance_turn.hpp"
+
+namespace faultline::judge {
+
+/// Somebody who has reserved a node, or whose pod the gate has delayed.
+struct Maintainer {
+  std::string name;
+  std::optional<RestartRun> run;  ///< An earlier release names no nodes in it, and does not renew.
+  WallTime heard_at = {};         ///< The last sign that it is at work.
+  WallTime reserved_until = {};   ///< Each renewal moves it.
+  bool is_listed = false;         ///< It has a reservation or a delayed pod now.
+  bool is_done = false;           ///< All the nodes of its run have restarted.
+  bool is_silent = false;         ///< The next sign is overdue.
+
+  [[nodiscard]] bool has_total() const { return run && !run->nodes.empty(); }
+  [[nodiscard]] bool has_work_left() const { return has_total() && !is_done; }
+};
+
+/// Follows reservations and delayed pods from one snapshot to the next, and tells them as one
+/// story. README.md has the rules. The judge owns it.
+class MaintenanceStory {
+ public:
+  /// Writes `judgement.maintenance` and each node's `status.stage`. Needs the rest of the
+  /// judgement.
+  void follow(ClusterSnapshot& snapshot);
+
+ private:
+  void notice_gap(const ClusterSnapshot& snapshot);
+  void take_claims(const ClusterSnapshot& snapshot);
+  [[nodiscard]] bool is_another_story(const Maintainer& who, const Reservation& claim) const;
+  void take_claim(const Maintainer& who, const Reservation& claim, TurnClaim kind);
+  MaintenanceTurn& turn_of(NodeId id, WallTime since);
+  void follow_turns(const ClusterSnapshot& snapshot);
+  void find_end();
+
+  std::vector<Maintainer> maintainers_;  ///< Empty: there is no story.
+  std::map<NodeId, MaintenanceTurn> turns_;
+  WallTime started_at_;
+  std::optional<WallTime> ended_at_;
+  std::map<NodeId, WallTime> starts_;  ///< Of the nodes, as of the snapshot before.
+  std::string boot_;
+  WallTime now_;
+};
+
+/// Adds the title and the text to a view that has its nodes. Pure.
+void describe_maintenance(MaintenanceView& view, const std::vector<Maintainer>& maintainers,
+                          const ClusterSnapshot& snapshot);
+
+}  // namespace faultline::judge

@@ -1,0 +1,111 @@
+// The one line for what maintenance.cpp has found.
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "common/base/text.hpp"
+#include "common/report/sentences.hpp"
+#include "judge/maintenance.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+std::vector<NodeId> nodes_at_stage(const MaintenanceView& view, NodeStage stage) {
+  std::vector<NodeId> nodes;
+  for (const auto& node : view.nodes) {
+    if (node.stage == stage) nodes.push_back(node.node_id);
+  }
+  std::ranges::sort(nodes);
+  return nodes;
+}
+
+std::string maintainer_names(const std::vector<Maintainer>& maintainers) {
+  constexpr std::size_t kNamedMax = 2;
+  std::vector<std::string> names;
+  for (const auto& who : maintainers) {
+    if (std::ranges::count(names, who.name) == 0) names.push_back(who.name);
+  }
+  if (names.size() <= kNamedMax) return listed(names);
+  return names.front() + " and " + counted(std::ssize(names) - 1, "other");
+}
+
+/// Only a run knows how many nodes it will take.
+std::string maintenance_title(const MaintenanceView& view,
+                              const std::vector<Maintainer>& maintainers) {
+  const auto is_run = [](const Maintainer& who) { return who.run.has_value(); };
+  const std::string what =
+      std::ranges::all_of(maintainers, is_run) ? "Rolling restart" : "Maintenance";
+  auto title = what + " by " + maintainer_names(maintainers);
+  const auto done = nodes_at_stage(view, NodeStage::restarted);
+  if (std::ranges::any_of(maintainers, &Maintainer::has_total) && !view.nodes.empty()) {
+    return title + ": " + std::to_string(done.size()) + " of " +
+           counted(std::ssize(view.nodes), "node") + " restarted";
+  }
+  return done.empty() ? title : title + ": " + subject_of(done, {}).name + " restarted";
+}
+
+/// Empty: no node has its turn.
+std::string awaited_nodes_sentence(const MaintenanceView& view) {
+  std::vector<std::string> parts;
+  const auto add = [&](NodeStage stage, const std::string& awaited, const std::string& state) {
+    const auto nodes = nodes_at_stage(view, stage);
+    if (nodes.empty()) return;
+    const auto who = subject_of(nodes, {});
+    parts.push_back(view.ended_at ? who.with("is", "are") + " still " + state
+                                  : "for " + who.name + " to " + awaited);
+  };
+  add(NodeStage::reserved, "restart", "reserved");
+  add(NodeStage::down, "come back", "down");
+  add(NodeStage::catching_up, "catch up", "catching up");
+  return parts.empty() ? "" : sentence((view.ended_at ? "" : "waiting ") + listed(parts));
+}
+
+/// Of the pod that has waited longest, or else of the last that was let go. The reason is as
+/// old as the last attempt, so the nodes that are waited for now say it better.
+std::string delays_sentence(const std::vector<DelayedStop>& stops, bool with_reason) {
+  if (stops.empty()) return "";
+  const auto& first = *std::ranges::min_element(stops, [](const auto& a, const auto& b) {
+    return a.enforced ? a.since < b.since : a.since > b.since;
+  });
+  const auto more = std::ssize(stops) - 1;
+  const auto pods = delay_words(first) + (more > 0 ? " and " + counted(more, "other pod") : "");
+  return sentence(with_reason ? pods + ". At the last attempt, " + first.reason : pods);
+}
+
+std::string between_turns_sentence(const std::vector<Maintainer>& maintainers,
+                                   const ClusterSnapshot& snapshot) {
+  if (std::ranges::all_of(maintainers, &Maintainer::is_done)) return "It is done.";
+  if (std::ranges::any_of(maintainers, &Maintainer::is_listed))
+    return "Waiting for the reservation to end.";
+  for (const auto& who : maintainers) {
+    if (!who.has_work_left()) continue;
+    if (who.run->pause.count() > 0 && snapshot.at - who.heard_at < who.run->pause)
+      return "It pauses for " + report::duration(who.run->pause) + " between batches.";
+    return "It has not reserved the next node yet.";
+  }
+  return "No node is reserved now.";
+}
+
+}  // namespace
+
+void describe_maintenance(MaintenanceView& view, const std::vector<Maintainer>& maintainers,
+                          const ClusterSnapshot& snapshot) {
+  view.title = maintenance_title(view, maintainers);
+  const auto add = [&](const std::string& more) {
+    view.text += (view.text.empty() || more.empty() ? "" : " ") + more;
+  };
+  const auto silent = std::ranges::find_if(
+      maintainers, [](const Maintainer& who) { return who.is_silent && who.has_work_left(); });
+  if (silent != maintainers.end()) {
+    add("The run has not gone on. If it has stopped, resume it with --started-before " +
+        report::iso_time(silent->run->started_before) + ".");
+  }
+  const auto awaited = awaited_nodes_sentence(view);
+  add(awaited);
+  add(delays_sentence(snapshot.delayed_stops, awaited.empty()));
+  if (view.text.empty()) add(between_turns_sentence(maintainers, snapshot));
+}
+
+}  // namespace faultline::judge

@@ -1,0 +1,122 @@
+#include "judge/node_status.hpp"
+
+#include <algorithm>
+
+#include "common/cluster/timings.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+bool has_fault(const NodeView& node, const ClusterSnapshot& snapshot, FaultKind kind, bool open) {
+  return std::any_of(snapshot.faults.begin(), snapshot.faults.end(), [&](const FaultView& fault) {
+    return fault.kind == kind && is_on(fault, node) && (!open || fault.state == FaultState::active);
+  });
+}
+
+/// It cannot connect to most of the others.
+bool is_cut_off(const NodeView& node, const ClusterSnapshot& snapshot) {
+  const auto& peers = node.connectivity.peers;
+  const auto lost = std::count_if(peers.begin(), peers.end(), [](const PeerLink& link) {
+    return link.state == LinkState::cut;
+  });
+  return (lost > 0 && lost * 2 >= snapshot.cluster.nodes_expected) ||
+         has_fault(node, snapshot, FaultKind::net_isolate, true);
+}
+
+/// One that was paused is the same process as before.
+bool has_just_started(const NodeView& node, const ClusterSnapshot& snapshot) {
+  const auto& container = node.container;
+  return container.state == ContainerState::running && container.since &&
+         snapshot.at - *container.since < timings::kReturnTakesMax &&
+         !has_fault(node, snapshot, FaultKind::pause, false);
+}
+
+/// The record that it left when it stopped expires soon, so one that expired later was
+/// renewed by this process.
+bool was_live_since_start(const NodeView& node, WallTime now) {
+  const auto& liveness = node.liveness;
+  const WallTime start = node.container.since.value_or(WallTime{});
+  return (liveness.epoch && liveness.since > start) ||
+         (liveness.expires_at > start + timings::kRecordHoldsMax && liveness.expires_at <= now);
+}
+
+NodeCode code_by_liveness(const NodeView& node) {
+  switch (node.liveness.state) {
+    case Liveness::dead: return NodeCode::dead;
+    case Liveness::draining: return NodeCode::draining;
+    case Liveness::decommissioning: return NodeCode::leaving;
+    case Liveness::decommissioned: return NodeCode::decommissioned;
+    case Liveness::unknown: return NodeCode::unknown;
+    case Liveness::suspect: return is_live(node) ? NodeCode::back : NodeCode::suspect;
+    case Liveness::live: return NodeCode::live;
+  }
+  return NodeCode::unknown;
+}
+
+NodeCode code_of(const NodeView& node, const ClusterSnapshot& snapshot) {
+  const auto by_liveness = code_by_liveness(node);
+  if (by_liveness == NodeCode::decommissioned) return by_liveness;
+  // A node that is up although its container has ended was matched to the wrong container.
+  const auto container = node.up == true ? ContainerState::unknown : node.container.state;
+  if (container == ContainerState::paused) return NodeCode::paused;
+  if (container == ContainerState::restarting) return NodeCode::restarting;
+  if (container == ContainerState::exited || container == ContainerState::removed) {
+    return NodeCode::down;
+  }
+  if (is_cut_off(node, snapshot)) return NodeCode::cut_off;
+  if (node.up == true) return by_liveness;
+  if (has_just_started(node, snapshot) && node.process.state != ProcessState::unknown &&
+      !was_live_since_start(node, snapshot.at)) {
+    return NodeCode::starting;
+  }
+  if (by_liveness == NodeCode::dead) return by_liveness;
+  if (node.process.state == ProcessState::unresponsive) return NodeCode::silent;
+  if (node.process.state == ProcessState::unreachable && node.up == false) return NodeCode::down;
+  return by_liveness;
+}
+
+}  // namespace
+
+bool is_live(const NodeView& node) {
+  const auto& liveness = node.liveness;
+  return liveness.state == Liveness::live ||
+         (liveness.state == Liveness::suspect && liveness.next_state == Liveness::live);
+}
+
+bool is_on(const FaultView& fault, const NodeView& node) {
+  return fault.node_id ? fault.node_id == node.id : fault.target == node.container.name;
+}
+
+bool ends_as_planned(const FaultView& fault, const ClusterSnapshot& snapshot) {
+  const auto& sources = snapshot.sources;
+  const bool silent = std::any_of(sources.begin(), sources.end(), [](const SourceHealth& source) {
+    return source.name == "containers" && (!source.ok || source.stale);
+  });
+  return !silent && !fault.overdue && fault.state != FaultState::revert_failed;
+}
+
+NodeStatus status_of(const NodeView& node, const ClusterSnapshot& snapshot) {
+  NodeStatus status;
+  status.code = code_of(node, snapshot);
+  status.ours = std::any_of(
+      snapshot.faults.begin(), snapshot.faults.end(),
+      [&](const FaultView& fault) { return is_open(fault.state) && is_on(fault, node); });
+  // When a node dies, the others may be called not live for some seconds: the verdict settles.
+  const auto by_liveness = code_by_liveness(node);
+  const bool given_up = by_liveness == NodeCode::suspect || by_liveness == NodeCode::dead;
+  const bool settling = snapshot.verdict.state == VerdictState::settling;
+  status.gone = node.up == false || (!node.up && given_up && !settling);
+  status.unsure = !status.gone && (!node.up || status.code == NodeCode::cut_off);
+  return status;
+}
+
+std::set<NodeId> nodes_out_of_reach(const ClusterSnapshot& snapshot) {
+  std::set<NodeId> nodes;
+  for (const auto& node : snapshot.nodes) {
+    if (node.status.gone || node.status.code == NodeCode::cut_off) nodes.insert(node.id);
+  }
+  return nodes;
+}
+
+}  // namespace faultline::judge

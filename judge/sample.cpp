@@ -1,0 +1,186 @@
+#include "judge/sample.hpp"
+
+#include <algorithm>
+
+#include "common/cluster/node_history.hpp"
+#include "common/cluster/timings.hpp"
+#include "judge/node_status.hpp"
+#include "judge/partition.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+std::optional<Load> load_of(const ClientLoad& load) {
+  if (!load.valid || !load.rate) return std::nullopt;
+  return Load{*load.rate, load.errors.value_or(0), load.p99_ms};
+}
+
+std::optional<LoadRow> row_of(const ClusterSnapshot& snapshot, milliseconds shift) {
+  const bool probe = snapshot.ledger || snapshot.clients.valid;
+  const auto& all = probe ? snapshot.clients : snapshot.traffic;
+  const auto total = load_of(all);
+  const auto period = all.period.value_or(std::chrono::seconds{1});
+  if (!total || !all.at || (probe && period >= kStoodStill)) return std::nullopt;
+  const WallTime at = *all.at + shift;
+  LoadRow row{probe ? ClientSource::probe : ClientSource::cluster, at - period, at, *total, {}};
+  // While the lease of the liveness range moves, no node is ready. Clients then stay with the nodes
+  // that run.
+  const bool any_ready = std::ranges::any_of(snapshot.nodes, &NodeView::serving);
+  for (const auto& node : snapshot.nodes) {
+    if (const auto load = load_of(probe ? node.clients : node.traffic)) {
+      row.nodes.push_back({node.id, any_ready ? node.serving : may_be_running(node), *load});
+    }
+  }
+  return row;
+}
+
+/// Whether the node may have taken the quorum of a range with it while the verdict settles: it is
+/// silent, or has a fault that no plan has called safe.
+bool may_cost_quorum(const NodeView& node, const ClusterSnapshot& snapshot) {
+  if (node.up.has_value()) return false;
+  if (!node.status.ours) return node.process.state != ProcessState::reachable;
+  return std::any_of(snapshot.faults.begin(), snapshot.faults.end(), [&](const FaultView& fault) {
+    const bool safe = fault.forecast && fault.forecast->quorum_lost == 0;
+    return is_open(fault.state) && is_on(fault, node) && !safe;
+  });
+}
+
+/// The probe's figures still show it.
+bool has_just_ended(const FaultView& fault, const ClusterSnapshot& snapshot) {
+  constexpr milliseconds kShowsLater{2'000};
+  return fault.ended_at && snapshot.at - *fault.ended_at < kShowsLater;
+}
+
+/// It is on the node, or cuts others off from it.
+bool concerns(const FaultView& fault, const NodeView& node) {
+  return is_on(fault, node) || (cuts_connections(fault) && names_as_peer(fault, node));
+}
+
+/// Whether the fault may keep the node from its ranges while it still counts as up: until its
+/// liveness record expires, or for good if it reaches some of the others. What only slows a node
+/// down does so if the probe's writes through it do not succeed; without the probe, if it ends
+/// before a liveness record that is not renewed would show.
+bool may_hinder(const FaultView& fault, const NodeView& node, const ClusterSnapshot& snapshot,
+                bool has_sides) {
+  const bool open = is_open(fault.state);
+  if (node.status.code == NodeCode::cut_off && open && concerns(fault, node)) return true;
+  if (!is_on(fault, node) || stops_node(fault.kind) || fault.kind == FaultKind::restart)
+    return false;
+  if (cuts_connections(fault)) return open && !has_sides;
+  if (fault.kind == FaultKind::disk_stall) return open;
+  if (!snapshot.ledger) {
+    constexpr milliseconds kLivenessShows = timings::kRecordExpiredAfter + milliseconds{1'000};
+    const auto end = fault.ended_at.value_or(fault.expires_at);
+    return open && (fault.kind == FaultKind::net_loss || end - fault.created_at < kLivenessShows);
+  }
+  const auto& writes = node.clients;
+  const bool succeed = writes.valid && writes.rate > 0 && writes.errors.value_or(0) <= 0;
+  return !succeed && (open || has_just_ended(fault, snapshot));
+}
+
+/// Whether more nodes may be hindered than the ranges can lose, unless plans have called all that
+/// is broken safe.
+bool faults_may_cost_quorum(const ClusterSnapshot& snapshot, bool has_sides) {
+  std::int64_t hindered = 0;
+  bool all_planned = true;
+  for (const auto& node : snapshot.nodes) {
+    const auto hinders = [&](const FaultView& fault) {
+      return may_hinder(fault, node, snapshot, has_sides);
+    };
+    const auto is_safe = [&](const FaultView& fault) {
+      return (is_open(fault.state) || has_just_ended(fault, snapshot)) && concerns(fault, node) &&
+             fault.forecast && fault.forecast->quorum_lost == 0;
+    };
+    const bool is_hindered = node.up != false && std::ranges::any_of(snapshot.faults, hinders);
+    hindered += is_hindered ? 1 : 0;
+    const bool is_gone = node.status.gone && node.status.code != NodeCode::decommissioned;
+    if (is_hindered || is_gone) all_planned &= std::ranges::any_of(snapshot.faults, is_safe);
+  }
+  return !all_planned && hindered > snapshot.verdict.can_lose_nodes.value_or(0);
+}
+
+Quorum quorum_of(const ClusterSnapshot& snapshot, bool quorum_computed, bool has_sides) {
+  const auto& verdict = snapshot.verdict;
+  if (snapshot.ranges_unavailable <= 0 && faults_may_cost_quorum(snapshot, has_sides))
+    return Quorum::unseen;
+  if (verdict.state == VerdictState::settling) {
+    const bool doubt =
+        std::any_of(snapshot.nodes.begin(), snapshot.nodes.end(),
+                    [&](const NodeView& node) { return may_cost_quorum(node, snapshot); });
+    return doubt && !quorum_computed ? Quorum::unseen : Quorum::settling;
+  }
+  const auto finds = [](const Opinion& one) { return one.valid && one.ranges_unavailable > 0; };
+  const bool only_probe =
+      finds(verdict.probe) && !finds(verdict.computed) && !finds(verdict.native);
+  const auto& count = snapshot.ranges_unavailable;
+  if (only_probe || (!count && verdict.state == VerdictState::unavailable)) {
+    return Quorum::suspected;
+  }
+  const bool blind = verdict.state == VerdictState::unreachable && count == 0;
+  return count && !blind ? Quorum::counted : Quorum::unseen;
+}
+
+bool is_stray(const NodeView& node, const ClusterSnapshot& snapshot) {
+  const auto explains = [&](const FaultView& fault) {
+    return (is_on(fault, node) || fault.kind == FaultKind::net_partition) &&
+           snapshot.at - fault.ended_at.value_or(snapshot.at) < timings::kReturnTakesMax;
+  };
+  const auto code = node.status.code;
+  return !node.up && (code == NodeCode::suspect || code == NodeCode::cut_off) &&
+         node.process.state == ProcessState::reachable &&
+         std::ranges::none_of(snapshot.faults, explains);
+}
+
+bool is_not_live(const NodeView& node) {
+  const auto state = node.liveness.state;
+  return state == Liveness::suspect || state == Liveness::draining || state == Liveness::dead;
+}
+
+}  // namespace
+
+Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_sides) {
+  Sample sample;
+  sample.at = snapshot.at + shift;
+  sample.boot = snapshot.boot;
+  const auto& computed = snapshot.verdict.computed;
+  sample.quorum_computed = computed.valid && computed.ranges_unavailable == 0;
+  sample.quorum = quorum_of(snapshot, sample.quorum_computed, has_sides);
+  if (sample.quorum == Quorum::counted) sample.without_quorum = snapshot.ranges_unavailable;
+  sample.at_least = sample.without_quorum > 0 && snapshot.verdict.native.valid && !computed.valid;
+  sample.ranges = snapshot.ranges_total;
+  sample.underreplicated = snapshot.ranges_underreplicated;
+  for (const auto& node : snapshot.nodes) {
+    sample.not_live += is_not_live(node) ? 1 : 0;
+    sample.has_stray = sample.has_stray || is_stray(node, snapshot);
+    const auto& status = node.status;
+    if (is_not_live(node) && !is_live(node)) sample.out_of_service[node.id] = status.code;
+    if (status.gone && status.code != NodeCode::decommissioned) sample.gone[node.id] = status.code;
+    if (!status.gone && !status.unsure) sample.up.push_back(node.id);
+  }
+  sample.none_live = std::ranges::none_of(snapshot.nodes, is_live);
+  sample.outage = snapshot.outage;
+  sample.catch_up = snapshot.healing.catch_up;
+  const auto& links = snapshot.connectivity;
+  if (!links.sentence.empty() || (links.valid && links.cuts.empty())) sample.cuts = links.sentence;
+  sample.ledger = snapshot.ledger;
+  if (sample.ledger && sample.ledger->checked_until) *sample.ledger->checked_until += shift;
+  // Lost writes show in the verdict, and do not heal.
+  const bool only_lost = sample.ledger && sample.ledger->lost > 0 && sample.without_quorum == 0 &&
+                         sample.underreplicated == 0 && sample.gone.empty();
+  sample.available = snapshot.verdict.state == VerdictState::available || only_lost;
+  sample.calm = sample.available &&
+                std::all_of(snapshot.faults.begin(), snapshot.faults.end(),
+                            [](const FaultView& fault) { return fault.ended_at.has_value(); });
+  sample.load = row_of(snapshot, shift);
+  const auto& cluster = snapshot.cluster;
+  sample.cluster = {cluster.cluster_id, cluster.version, cluster.simulated, cluster.nodes_expected};
+  return sample;
+}
+
+LedgerCounts counted_before(const Sample* before, const Sample& sample) {
+  if (before == nullptr) return *sample.ledger;
+  return before->boot == sample.boot && before->ledger ? *before->ledger : LedgerCounts{};
+}
+
+}  // namespace faultline::judge
