@@ -12,17 +12,18 @@ faultline_library(faultline_exporter_observe
     observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp observe/opinions.cpp observe/outage.cpp observe/quorum.cpp
     observe/raft_backlog.cpp observe/ranges.cpp observe/returns.cpp observe/snapshot_board.cpp observe/standing.cpp observe/store_gauges.cpp
     observe/stuck_writes.cpp observe/verdict.cpp observe/wanted_replicas.cpp
+    probe/probe.cpp probe/probe_ledger.cpp probe/probe_reading.cpp probe/probe_table.cpp
     questions/ask.cpp questions/batches.cpp questions/decommission.cpp questions/evidence.cpp questions/impact.cpp
     questions/impact_answer.cpp questions/impact_words.cpp questions/reservation_book.cpp questions/reservation_store.cpp
     questions/reservations.cpp questions/restart_plan.cpp questions/survival.cpp questions/survival_answer.cpp
-    sources/access.cpp sources/balancers.cpp sources/cells.cpp sources/cluster_log.cpp sources/cluster_settings.cpp
-    sources/connection_keywords.cpp sources/connection_url.cpp sources/containers.cpp sources/dialect.cpp sources/drains.cpp
-    sources/gateway_session.cpp sources/gossip.cpp sources/keys.cpp sources/kv_status.cpp sources/kv_tier.cpp sources/lease_watch.cpp
-    sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/login.cpp sources/node_http.cpp sources/node_metrics.cpp
-    sources/node_pages.cpp sources/open_connections.cpp sources/placement.cpp sources/placement_tables.cpp sources/pqxx_connection.cpp
-    sources/pqxx_session.cpp sources/probe.cpp sources/probe_ledger.cpp sources/probe_reading.cpp sources/probe_table.cpp
-    sources/process.cpp sources/roster.cpp sources/session_options.cpp sources/session_pool.cpp sources/statement_counts.cpp
-    sources/system_cluster.cpp sources/table_names.cpp sources/vars_text.cpp sources/voter_groups.cpp
+    sources/balancers.cpp sources/cluster_log.cpp sources/cluster_settings.cpp sources/containers.cpp sources/drains.cpp
+    sources/gateway_session.cpp sources/gossip.cpp sources/kv_status.cpp sources/kv_tier.cpp sources/lease_watch.cpp
+    sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp sources/node_pages.cpp
+    sources/placement.cpp sources/placement_tables.cpp sources/process.cpp sources/roster.cpp sources/statement_counts.cpp
+    sources/table_names.cpp sources/vars_text.cpp sources/voter_groups.cpp
+    sql/access.cpp sql/cells.cpp sql/connection_keywords.cpp sql/connection_url.cpp sql/dialect.cpp sql/keys.cpp sql/login.cpp
+    sql/open_connections.cpp sql/pqxx_connection.cpp sql/pqxx_session.cpp sql/session_options.cpp sql/session_pool.cpp
+    sql/system_cluster.cpp
   LINKS faultline_judge PkgConfig::PQXX)
 
 faultline_library(faultline_exporter

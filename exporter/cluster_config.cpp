@@ -6,8 +6,8 @@
 
 #include "common/base/text.hpp"
 #include "exporter/cluster_url.hpp"
-#include "exporter/sources/connection_keywords.hpp"
-#include "exporter/sources/connection_url.hpp"
+#include "exporter/sql/connection_keywords.hpp"
+#include "exporter/sql/connection_url.hpp"
 
 namespace faultline::exporter {
 

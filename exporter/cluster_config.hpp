@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "common/config/options.hpp"
-#include "exporter/sources/pqxx_session.hpp"
+#include "exporter/sql/pqxx_session.hpp"
 
 namespace faultline::exporter {
 

@@ -10,8 +10,8 @@
 
 #include "common/net/address_book.hpp"
 #include "common/net/system_ca.hpp"
-#include "exporter/sources/connection_keywords.hpp"
-#include "exporter/sources/connection_url.hpp"
+#include "exporter/sql/connection_keywords.hpp"
+#include "exporter/sql/connection_url.hpp"
 
 namespace faultline::exporter {
 

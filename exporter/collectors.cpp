@@ -9,7 +9,7 @@
 #include "exporter/sources/containers.hpp"
 #include "exporter/sources/drains.hpp"
 #include "exporter/sources/kv_tier.hpp"
-#include "exporter/sources/system_cluster.hpp"
+#include "exporter/sql/system_cluster.hpp"
 
 namespace faultline::exporter {
 

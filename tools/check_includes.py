@@ -74,8 +74,8 @@ TOPS = sorted({folder.split("/")[0] for folder in MAY_INCLUDE})
 
 # third-party header prefix -> folders (or files) that may include it.
 FENCES = {
-    "pqxx/": ["exporter/sources", "tests"],
-    "libpq-fe.h": ["exporter/sources", "tests"],
+    "pqxx/": ["exporter/sql", "tests"],
+    "libpq-fe.h": ["exporter/sql", "tests"],
     "pistache/": ["chaosd/http", "chaosd/main.cpp"],
     "prometheus/": ["exporter/metrics", "chaosd/metrics", "tests"],
     "boost/beast": ["common/net", "exporter/kubernetes/gate_server.cpp", "chaosd/http/request_reader", "exporter/stream", "simulator", "bench", "tests"],

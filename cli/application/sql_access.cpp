@@ -8,7 +8,7 @@
 #include "common/base/text.hpp"
 #include "common/net/names_file.hpp"
 #include "exporter/cluster_config.hpp"
-#include "exporter/sources/connection_url.hpp"
+#include "exporter/sql/connection_url.hpp"
 
 namespace faultline::cli::application {
 

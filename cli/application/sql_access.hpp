@@ -6,7 +6,7 @@
 
 #include "common/base/result.hpp"
 #include "common/cluster/snapshot.hpp"
-#include "exporter/sources/login.hpp"
+#include "exporter/sql/login.hpp"
 
 namespace faultline::cli::application {
 

@@ -8,7 +8,7 @@
 #include "cli/application/definition.hpp"
 #include "cli/application/history.hpp"
 #include "cli/application/sql_access.hpp"
-#include "exporter/sources/pqxx_session.hpp"
+#include "exporter/sql/pqxx_session.hpp"
 
 namespace faultline::cli::application {
 

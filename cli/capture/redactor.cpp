@@ -11,9 +11,9 @@
 #include "common/net/address_book.hpp"
 #include "common/wire/activity_json.hpp"
 #include "exporter/sources/gossip.hpp"
-#include "exporter/sources/keys.hpp"
 #include "exporter/sources/node_metrics.hpp"
 #include "exporter/sources/placement.hpp"
+#include "exporter/sql/keys.hpp"
 
 namespace faultline::capture {
 

@@ -7,9 +7,9 @@
 #include "common/api/codec.hpp"
 #include "exporter/observe/standing.hpp"
 #include "exporter/questions/ask.hpp"
-#include "exporter/sources/dialect.hpp"
 #include "exporter/sources/gateway_session.hpp"
 #include "exporter/sources/table_names.hpp"
+#include "exporter/sql/dialect.hpp"
 
 namespace faultline::cli {
 

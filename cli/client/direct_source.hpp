@@ -9,7 +9,7 @@
 #include "cli/client/cluster_source.hpp"
 #include "common/cluster/snapshot.hpp"
 #include "common/poll/wakeup.hpp"
-#include "exporter/sources/system_cluster.hpp"
+#include "exporter/sql/system_cluster.hpp"
 #include "exporter/watched_cluster.hpp"
 
 namespace faultline::cli {

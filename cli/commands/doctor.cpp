@@ -10,8 +10,8 @@
 #include "cli/doctor/range_checks.hpp"
 #include "cli/doctor/wiring_checks.hpp"
 #include "cli/program/program.hpp"
-#include "exporter/sources/dialect.hpp"
-#include "exporter/sources/login.hpp"
+#include "exporter/sql/dialect.hpp"
+#include "exporter/sql/login.hpp"
 
 namespace faultline::cli {
 

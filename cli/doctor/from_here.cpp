@@ -6,9 +6,9 @@
 #include <cmath>
 
 #include "cli/view/words.hpp"
-#include "exporter/sources/dialect.hpp"
 #include "exporter/sources/node_http.hpp"
-#include "exporter/sources/throttling.hpp"
+#include "exporter/sql/dialect.hpp"
+#include "exporter/sql/throttling.hpp"
 
 namespace faultline::cli {
 

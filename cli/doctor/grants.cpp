@@ -4,7 +4,7 @@
 #include <optional>
 #include <set>
 
-#include "exporter/sources/dialect.hpp"
+#include "exporter/sql/dialect.hpp"
 
 namespace faultline::cli {
 

@@ -7,7 +7,7 @@
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/opinions.hpp"
 #include "exporter/observe/verdict.hpp"
-#include "exporter/sources/keys.hpp"
+#include "exporter/sql/keys.hpp"
 #include "judge/node_status.hpp"
 
 namespace faultline::observe {

@@ -6,7 +6,7 @@
 #include "common/base/ensure.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
-#include "exporter/sources/dialect.hpp"
+#include "exporter/sql/dialect.hpp"
 
 namespace faultline::observe {
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "exporter/sources/probe_table.hpp"
+#include "exporter/probe/probe_table.hpp"
 #include "judge/node_status.hpp"
 
 namespace faultline::observe {

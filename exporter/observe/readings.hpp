@@ -4,12 +4,12 @@
 
 #include "common/cluster/fault.hpp"
 #include "common/poll/source.hpp"
+#include "exporter/probe/probe.hpp"
 #include "exporter/sources/cluster_log.hpp"
 #include "exporter/sources/gossip.hpp"
 #include "exporter/sources/kv_status.hpp"
 #include "exporter/sources/node_metrics.hpp"
 #include "exporter/sources/placement.hpp"
-#include "exporter/sources/probe.hpp"
 #include "exporter/sources/process.hpp"
 
 namespace faultline::observe {

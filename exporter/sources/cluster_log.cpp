@@ -4,8 +4,8 @@
 
 #include <spdlog/fmt/chrono.h>
 
-#include "exporter/sources/cells.hpp"
-#include "exporter/sources/keys.hpp"
+#include "exporter/sql/cells.hpp"
+#include "exporter/sql/keys.hpp"
 
 namespace faultline::sources {
 

@@ -3,7 +3,7 @@
 #include <optional>
 
 #include "common/cluster/snapshot.hpp"
-#include "exporter/sources/sql_session.hpp"
+#include "exporter/sql/sql_session.hpp"
 
 namespace faultline::sources {
 

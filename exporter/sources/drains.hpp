@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "exporter/sources/gossip.hpp"
-#include "exporter/sources/open_connections.hpp"
 #include "exporter/sources/process.hpp"
 #include "exporter/sources/roster.hpp"
+#include "exporter/sql/open_connections.hpp"
 
 namespace faultline::sources {
 

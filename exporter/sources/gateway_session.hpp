@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "exporter/sources/dialect.hpp"
 #include "exporter/sources/roster.hpp"
-#include "exporter/sources/sql_session.hpp"
+#include "exporter/sql/dialect.hpp"
+#include "exporter/sql/sql_session.hpp"
 
 namespace faultline::sources {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "exporter/sources/cells.hpp"
+#include "exporter/sql/cells.hpp"
 
 namespace faultline::sources {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "common/wire/activity_json.hpp"
-#include "exporter/sources/cells.hpp"
+#include "exporter/sql/cells.hpp"
 
 namespace faultline::sources {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "exporter/sources/cells.hpp"
-#include "exporter/sources/dialect.hpp"
+#include "exporter/sql/cells.hpp"
+#include "exporter/sql/dialect.hpp"
 
 namespace faultline::sources {
 

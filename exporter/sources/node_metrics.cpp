@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "common/net/address_book.hpp"
-#include "exporter/sources/cells.hpp"
 #include "exporter/sources/gossip.hpp"
+#include "exporter/sql/cells.hpp"
 
 namespace faultline::sources {
 

@@ -12,8 +12,8 @@
 #include "exporter/sources/node_http.hpp"
 #include "exporter/sources/node_pages.hpp"
 #include "exporter/sources/roster.hpp"
-#include "exporter/sources/sql_session.hpp"
 #include "exporter/sources/vars_text.hpp"
+#include "exporter/sql/sql_session.hpp"
 
 namespace faultline::sources {
 

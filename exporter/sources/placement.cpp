@@ -5,9 +5,9 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
-#include "exporter/sources/cells.hpp"
-#include "exporter/sources/dialect.hpp"
 #include "exporter/sources/key_coverage.hpp"
+#include "exporter/sql/cells.hpp"
+#include "exporter/sql/dialect.hpp"
 
 namespace faultline::sources {
 

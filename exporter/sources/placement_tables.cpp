@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "exporter/sources/dialect.hpp"
 #include "exporter/sources/placement.hpp"
+#include "exporter/sql/dialect.hpp"
 
 namespace faultline::sources {
 

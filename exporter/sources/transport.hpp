@@ -4,7 +4,7 @@
 #include <string>
 
 #include "common/net/calls.hpp"
-#include "exporter/sources/sql_session.hpp"
+#include "exporter/sql/sql_session.hpp"
 
 namespace faultline::sources {
 

@@ -11,8 +11,8 @@
 
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
-#include "exporter/sources/dialect.hpp"
 #include "exporter/sources/statement_counts.hpp"
+#include "exporter/sql/dialect.hpp"
 
 namespace faultline::sources {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "exporter/sources/keys.hpp"
+#include "exporter/sql/keys.hpp"
 
 namespace faultline::sources {
 

@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/clock.hpp"
-#include "exporter/sources/sql_session.hpp"
+#include "exporter/sql/sql_session.hpp"
 
 namespace faultline::capture {
 

@@ -12,7 +12,7 @@
 #include "exporter/sources/gossip.hpp"
 #include "exporter/sources/node_metrics.hpp"
 #include "exporter/sources/placement.hpp"
-#include "exporter/sources/throttling.hpp"
+#include "exporter/sql/throttling.hpp"
 #include "tests/captures/capture_file.hpp"
 #include "tests/captures/scratch_file.hpp"
 

@@ -7,7 +7,7 @@
 #include "exporter/sources/node_metrics.hpp"
 #include "exporter/sources/process.hpp"
 #include "exporter/sources/roster.hpp"
-#include "exporter/sources/sql_session.hpp"
+#include "exporter/sql/sql_session.hpp"
 #include "tests/oracle/way.hpp"
 
 namespace faultline::oracle {

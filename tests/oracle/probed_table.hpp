@@ -7,7 +7,7 @@
 #include <tuple>
 #include <vector>
 
-#include "exporter/sources/session_pool.hpp"
+#include "exporter/sql/session_pool.hpp"
 #include "tests/oracle/way.hpp"
 
 namespace faultline::oracle {

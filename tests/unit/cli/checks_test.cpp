@@ -7,8 +7,8 @@
 #include "cli/doctor/grants.hpp"
 #include "cli/doctor/wiring_checks.hpp"
 #include "common/client/exporter_client.hpp"
-#include "exporter/sources/access.hpp"
-#include "exporter/sources/throttling.hpp"
+#include "exporter/sql/access.hpp"
+#include "exporter/sql/throttling.hpp"
 #include "tests/unit/cli/fixture.hpp"
 
 namespace faultline::cli {

@@ -1,4 +1,4 @@
-#include "exporter/sources/access.hpp"
+#include "exporter/sql/access.hpp"
 
 #include <fstream>
 #include <sstream>
@@ -6,8 +6,8 @@
 #include <gmock/gmock.h>
 
 #include "common/base/secret.hpp"
-#include "exporter/sources/dialect.hpp"
-#include "exporter/sources/pqxx_session.hpp"
+#include "exporter/sql/dialect.hpp"
+#include "exporter/sql/pqxx_session.hpp"
 
 namespace faultline::sql {
 namespace {

@@ -1,4 +1,4 @@
-#include "exporter/sources/cells.hpp"
+#include "exporter/sql/cells.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "exporter/sources/connection_url.hpp"
+#include "exporter/sql/connection_url.hpp"
 
 #include <map>
 #include <string>

@@ -7,7 +7,7 @@
 
 #include "common/net/calls.hpp"
 #include "exporter/sources/node_metrics.hpp"
-#include "exporter/sources/pqxx_session.hpp"
+#include "exporter/sql/pqxx_session.hpp"
 #include "tests/unit/exporter/canned_server.hpp"
 #include "tests/unit/exporter/fake_sources.hpp"
 #include "tests/unit/exporter/scripted_postgres.hpp"

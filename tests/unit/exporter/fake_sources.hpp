@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "exporter/sources/node_http.hpp"
-#include "exporter/sources/sql_session.hpp"
+#include "exporter/sql/sql_session.hpp"
 #include "tests/unit/exporter/sql_error.hpp"
 
 namespace faultline::test {

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "exporter/observe/ranges.hpp"
-#include "exporter/sources/dialect.hpp"
 #include "exporter/sources/lease_watch.hpp"
+#include "exporter/sql/dialect.hpp"
 #include "tests/unit/exporter/stepped_clock.hpp"
 
 namespace faultline::sources {

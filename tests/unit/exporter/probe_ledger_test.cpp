@@ -1,4 +1,4 @@
-#include "exporter/sources/probe_ledger.hpp"
+#include "exporter/probe/probe_ledger.hpp"
 
 #include <random>
 #include <set>

@@ -1,4 +1,4 @@
-#include "exporter/sources/probe.hpp"
+#include "exporter/probe/probe.hpp"
 
 #include <gmock/gmock.h>
 

@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "exporter/observe/opinions.hpp"
-#include "exporter/sources/probe.hpp"
+#include "exporter/probe/probe.hpp"
 #include "tests/unit/exporter/probed_database.hpp"
 
 namespace faultline::sources::probed {

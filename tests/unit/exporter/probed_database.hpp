@@ -12,7 +12,7 @@
 
 #include <gtest/gtest.h>
 
-#include "exporter/sources/session_pool.hpp"
+#include "exporter/sql/session_pool.hpp"
 #include "tests/unit/exporter/sql_error.hpp"
 
 namespace faultline::sources::probed {

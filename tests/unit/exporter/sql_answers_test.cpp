@@ -5,8 +5,8 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/sources/pqxx_session.hpp"
-#include "exporter/sources/probe_ledger.hpp"
+#include "exporter/probe/probe_ledger.hpp"
+#include "exporter/sql/pqxx_session.hpp"
 #include "tests/unit/exporter/scripted_postgres.hpp"
 
 namespace faultline::sql {

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/sources/pqxx_session.hpp"
+#include "exporter/sql/pqxx_session.hpp"
 #include "tests/unit/exporter/fake_postgres.hpp"
 #include "tests/unit/exporter/silent_listener.hpp"
 

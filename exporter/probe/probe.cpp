@@ -1,9 +1,9 @@
-#include "exporter/sources/probe.hpp"
+#include "exporter/probe/probe.hpp"
 
 #include <algorithm>
 #include <utility>
 
-#include "exporter/sources/cells.hpp"
+#include "exporter/sql/cells.hpp"
 
 #include <poll.h>
 

@@ -1,4 +1,4 @@
-#include "exporter/sources/pqxx_connection.hpp"
+#include "exporter/sql/pqxx_connection.hpp"
 
 #include <exception>
 #include <utility>

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "common/base/log.hpp"
-#include "exporter/sources/probe_ledger.hpp"
-#include "exporter/sources/session_pool.hpp"
+#include "exporter/probe/probe_ledger.hpp"
+#include "exporter/sql/session_pool.hpp"
 
 namespace faultline::sources {
 

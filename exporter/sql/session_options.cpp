@@ -1,4 +1,4 @@
-#include "exporter/sources/session_options.hpp"
+#include "exporter/sql/session_options.hpp"
 
 #include <algorithm>
 #include <string_view>

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "exporter/sources/login.hpp"
-#include "exporter/sources/sql_session.hpp"
+#include "exporter/sql/login.hpp"
+#include "exporter/sql/sql_session.hpp"
 
 struct pg_conn;
 

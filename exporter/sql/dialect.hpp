@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "exporter/sources/sql_session.hpp"
+#include "exporter/sql/sql_session.hpp"
 
 namespace faultline::sql {
 

@@ -1,4 +1,4 @@
-#include "exporter/sources/keys.hpp"
+#include "exporter/sql/keys.hpp"
 
 #include <algorithm>
 #include <cstddef>

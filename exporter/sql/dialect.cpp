@@ -1,4 +1,4 @@
-#include "exporter/sources/dialect.hpp"
+#include "exporter/sql/dialect.hpp"
 
 #include <algorithm>
 #include <cstdio>

@@ -6,8 +6,8 @@
 
 #include "common/net/address_fallback.hpp"
 #include "common/poll/wakeup.hpp"
-#include "exporter/sources/session_options.hpp"
-#include "exporter/sources/sql_session.hpp"
+#include "exporter/sql/session_options.hpp"
+#include "exporter/sql/sql_session.hpp"
 
 namespace faultline::sql {
 

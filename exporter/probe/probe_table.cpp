@@ -1,11 +1,11 @@
-#include "exporter/sources/probe_table.hpp"
+#include "exporter/probe/probe_table.hpp"
 
 #include <algorithm>
 #include <array>
 #include <string_view>
 
 #include "common/base/ensure.hpp"
-#include "exporter/sources/dialect.hpp"
+#include "exporter/sql/dialect.hpp"
 
 namespace faultline::sources {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "common/base/clock.hpp"
-#include "exporter/sources/sql_session.hpp"
+#include "exporter/sql/sql_session.hpp"
 
 namespace faultline::sql {
 

@@ -3,7 +3,7 @@
 #include <memory>
 #include <utility>
 
-#include "exporter/sources/probe.hpp"
+#include "exporter/probe/probe.hpp"
 
 namespace faultline::sources {
 

@@ -1,4 +1,4 @@
-#include "exporter/sources/open_connections.hpp"
+#include "exporter/sql/open_connections.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "exporter/sources/login.hpp"
+#include "exporter/sql/login.hpp"
 
 #include <algorithm>
 #include <array>
@@ -15,7 +15,7 @@
 #include "common/base/read_file.hpp"
 #include "common/base/text.hpp"
 #include "common/input/pem.hpp"
-#include "exporter/sources/access.hpp"
+#include "exporter/sql/access.hpp"
 
 #include <sys/mman.h>
 #include <sys/stat.h>

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "common/net/address_book.hpp"
-#include "exporter/sources/login.hpp"
-#include "exporter/sources/open_connections.hpp"
+#include "exporter/sql/login.hpp"
+#include "exporter/sql/open_connections.hpp"
 
 namespace faultline::sql {
 

@@ -2,8 +2,8 @@
 
 #include <atomic>
 
-#include "exporter/sources/pqxx_session.hpp"
-#include "exporter/sources/sql_session.hpp"
+#include "exporter/sql/pqxx_session.hpp"
+#include "exporter/sql/sql_session.hpp"
 
 namespace faultline::sql {
 

@@ -6,7 +6,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
-#include "exporter/sources/dialect.hpp"
+#include "exporter/sql/dialect.hpp"
 
 namespace faultline::sql {
 

@@ -1,4 +1,4 @@
-#include "exporter/sources/session_pool.hpp"
+#include "exporter/sql/session_pool.hpp"
 
 #include <algorithm>
 #include <utility>

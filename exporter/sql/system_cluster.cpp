@@ -1,4 +1,4 @@
-#include "exporter/sources/system_cluster.hpp"
+#include "exporter/sql/system_cluster.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "exporter/sources/access.hpp"
+#include "exporter/sql/access.hpp"
 
 namespace faultline::sql {
 

@@ -1,4 +1,4 @@
-#include "exporter/sources/connection_url.hpp"
+#include "exporter/sql/connection_url.hpp"
 
 #include <algorithm>
 #include <array>
@@ -11,7 +11,7 @@
 #include "common/input/text.hpp"
 #include "common/net/address_book.hpp"
 #include "common/net/system_ca.hpp"
-#include "exporter/sources/connection_keywords.hpp"
+#include "exporter/sql/connection_keywords.hpp"
 
 #include <arpa/inet.h>
 

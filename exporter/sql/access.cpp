@@ -1,10 +1,10 @@
-#include "exporter/sources/access.hpp"
+#include "exporter/sql/access.hpp"
 
 #include <algorithm>
 #include <string_view>
 
 #include "common/base/text.hpp"
-#include "exporter/sources/throttling.hpp"
+#include "exporter/sql/throttling.hpp"
 
 namespace faultline::sql {
 

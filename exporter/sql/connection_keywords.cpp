@@ -1,4 +1,4 @@
-#include "exporter/sources/connection_keywords.hpp"
+#include "exporter/sql/connection_keywords.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -14,11 +14,11 @@
 #include "common/base/log.hpp"
 #include "common/poll/source.hpp"
 #include "common/poll/wakeup.hpp"
-#include "exporter/sources/probe_ledger.hpp"
-#include "exporter/sources/probe_table.hpp"
+#include "exporter/probe/probe_ledger.hpp"
+#include "exporter/probe/probe_table.hpp"
 #include "exporter/sources/roster.hpp"
-#include "exporter/sources/session_pool.hpp"
 #include "exporter/sources/statement_counts.hpp"
+#include "exporter/sql/session_pool.hpp"
 
 namespace faultline::sources {
 

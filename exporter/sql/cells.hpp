@@ -8,7 +8,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
-#include "exporter/sources/sql_session.hpp"
+#include "exporter/sql/sql_session.hpp"
 
 namespace faultline::sources {
 

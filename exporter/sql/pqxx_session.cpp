@@ -1,4 +1,4 @@
-#include "exporter/sources/pqxx_session.hpp"
+#include "exporter/sql/pqxx_session.hpp"
 
 #include <algorithm>
 #include <array>
@@ -10,9 +10,9 @@
 #include <openssl/ssl.h>
 
 #include "common/base/ensure.hpp"
-#include "exporter/sources/access.hpp"
-#include "exporter/sources/keys.hpp"
-#include "exporter/sources/pqxx_connection.hpp"
+#include "exporter/sql/access.hpp"
+#include "exporter/sql/keys.hpp"
+#include "exporter/sql/pqxx_connection.hpp"
 
 #include <linux/tcp.h>
 #include <netinet/in.h>

@@ -7,7 +7,7 @@
 
 #include "common/base/result.hpp"
 #include "common/base/secret.hpp"
-#include "exporter/sources/login.hpp"
+#include "exporter/sql/login.hpp"
 
 namespace faultline::sql {
 
