@@ -13,9 +13,10 @@ faultline_library(faultline_exporter_observe
     observe/raft_backlog.cpp observe/ranges.cpp observe/returns.cpp observe/snapshot_board.cpp observe/standing.cpp observe/store_gauges.cpp
     observe/stuck_writes.cpp observe/verdict.cpp observe/wanted_replicas.cpp
     probe/probe.cpp probe/probe_ledger.cpp probe/probe_reading.cpp probe/probe_table.cpp
-    questions/ask.cpp questions/batches.cpp questions/decommission.cpp questions/evidence.cpp questions/impact.cpp
-    questions/impact_answer.cpp questions/impact_words.cpp questions/reservation_book.cpp questions/reservation_store.cpp
-    questions/reservations.cpp questions/restart_plan.cpp questions/survival.cpp questions/survival_answer.cpp
+    questions/ask.cpp
+    reservations/reservation_store.cpp reservations/reservation_table.cpp reservations/reservations.cpp
+    safety/batches.cpp safety/decommission.cpp safety/evidence.cpp safety/impact.cpp safety/impact_answer.cpp safety/impact_words.cpp
+    safety/restart_plan.cpp safety/survival.cpp safety/survival_answer.cpp
     sources/balancers.cpp sources/cluster_log.cpp sources/cluster_settings.cpp sources/containers.cpp sources/drains.cpp
     sources/gateway_session.cpp sources/gossip.cpp sources/kv_status.cpp sources/kv_tier.cpp sources/lease_watch.cpp
     sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp sources/node_pages.cpp
@@ -28,12 +29,13 @@ faultline_library(faultline_exporter_observe
 
 faultline_library(faultline_exporter
   SOURCES
-    cluster_config.cpp cluster_url.cpp collectors.cpp config.cpp reservation_files.cpp targets.cpp targets_file.cpp watched_cluster.cpp
+    cluster_config.cpp cluster_url.cpp collectors.cpp config.cpp targets.cpp targets_file.cpp watched_cluster.cpp
     kubernetes/eviction_gate.cpp kubernetes/gate_history.cpp kubernetes/gate_problems.cpp kubernetes/gate_server.cpp kubernetes/pods.cpp
-    kubernetes/replica_notes.cpp kubernetes/reservation_config_map.cpp kubernetes/review.cpp
+    kubernetes/replica_notes.cpp kubernetes/review.cpp
     metrics/page.cpp metrics/self_stats.cpp metrics/to_families.cpp
     recorder/recorder.cpp recorder/segment_files.cpp
     reports/reports.cpp reports/shelf.cpp
+    reservations/reservation_config_map.cpp reservations/reservation_files.cpp
     stream/gate.cpp stream/http_session.cpp stream/hub.cpp stream/listener.cpp stream/outbox.cpp stream/pages.cpp stream/publication.cpp
     stream/query.cpp stream/question_pages.cpp stream/ranges_news.cpp stream/reservation_access.cpp stream/routes.cpp
     stream/stream_server.cpp stream/tls_pump.cpp stream/web.cpp stream/web_config.cpp stream/ws_client.cpp stream/ws_frame.cpp

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "exporter/stream/clusters.hpp"
+#include "exporter/questions/clusters.hpp"
 #include "exporter/targets_file.hpp"
 #include "exporter/watched_cluster.hpp"
 

@@ -3,10 +3,10 @@
 #include <cstdio>
 #include <random>
 
-#include "exporter/kubernetes/reservation_config_map.hpp"
 #include "exporter/metrics/page.hpp"
 #include "exporter/observe/ranges.hpp"
-#include "exporter/reservation_files.hpp"
+#include "exporter/reservations/reservation_config_map.hpp"
+#include "exporter/reservations/reservation_files.hpp"
 
 namespace faultline::exporter {
 

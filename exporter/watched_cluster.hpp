@@ -9,8 +9,8 @@
 #include "common/cluster/table_leases.hpp"
 #include "exporter/collectors.hpp"
 #include "exporter/observe/observer.hpp"
-#include "exporter/questions/survival.hpp"
-#include "exporter/stream/clusters.hpp"
+#include "exporter/questions/clusters.hpp"
+#include "exporter/safety/survival.hpp"
 
 namespace faultline::exporter {
 

@@ -11,7 +11,7 @@
 #include "common/cluster/pod_name.hpp"
 #include "exporter/kubernetes/gate_problems.hpp"
 #include "exporter/observe/standing.hpp"
-#include "exporter/questions/evidence.hpp"
+#include "exporter/safety/evidence.hpp"
 
 namespace faultline::exporter {
 

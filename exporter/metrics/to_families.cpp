@@ -10,7 +10,7 @@
 #include "common/base/utf8.hpp"
 #include "exporter/metrics/catalogue.hpp"
 #include "exporter/observe/standing.hpp"
-#include "exporter/questions/survival.hpp"
+#include "exporter/safety/survival.hpp"
 
 namespace faultline::metrics {
 

@@ -3,9 +3,9 @@
 #include <cstddef>
 #include <utility>
 
-#include "exporter/questions/decommission.hpp"
-#include "exporter/questions/restart_plan.hpp"
-#include "exporter/questions/survival.hpp"
+#include "exporter/safety/decommission.hpp"
+#include "exporter/safety/restart_plan.hpp"
+#include "exporter/safety/survival.hpp"
 
 namespace faultline::questions {
 

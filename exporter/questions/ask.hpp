@@ -5,8 +5,8 @@
 
 #include "common/api/questions.hpp"
 #include "exporter/observe/snapshot_board.hpp"
-#include "exporter/questions/impact.hpp"
-#include "exporter/questions/reservations.hpp"
+#include "exporter/reservations/reservations.hpp"
+#include "exporter/safety/impact.hpp"
 
 namespace faultline::questions {
 

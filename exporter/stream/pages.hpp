@@ -8,9 +8,9 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "exporter/questions/clusters.hpp"
 #include "exporter/recorder/recorder.hpp"
 #include "exporter/reports/reports.hpp"
-#include "exporter/stream/clusters.hpp"
 #include "exporter/stream/query.hpp"
 
 namespace faultline::stream {

@@ -12,9 +12,9 @@
 #include "common/base/log.hpp"
 #include "common/base/result.hpp"
 #include "common/input/token_book.hpp"
+#include "exporter/questions/clusters.hpp"
 #include "exporter/recorder/recorder.hpp"
 #include "exporter/reports/reports.hpp"
-#include "exporter/stream/clusters.hpp"
 #include "exporter/stream/counters.hpp"
 
 namespace faultline::stream {

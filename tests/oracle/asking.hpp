@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/impact.hpp"
 #include "tests/oracle/findings.hpp"
 #include "tests/oracle/stage.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "exporter/cadences.hpp"
 #include "exporter/observe/observer.hpp"
-#include "exporter/questions/restart_plan.hpp"
+#include "exporter/safety/restart_plan.hpp"
 #include "exporter/sources/containers.hpp"
 #include "exporter/sources/kv_tier.hpp"
 #include "tests/oracle/answers.hpp"

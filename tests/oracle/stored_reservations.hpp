@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "exporter/questions/reservations.hpp"
+#include "exporter/reservations/reservations.hpp"
 
 namespace faultline::oracle {
 

@@ -11,7 +11,7 @@
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 #include "exporter/metrics/page.hpp"
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/impact.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 // Files that others read are written here, from one fixed cluster: three nodes, the

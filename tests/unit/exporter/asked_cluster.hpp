@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/impact.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::test {

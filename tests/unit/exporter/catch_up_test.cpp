@@ -4,7 +4,7 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/questions/restart_plan.hpp"
+#include "exporter/safety/restart_plan.hpp"
 #include "tests/unit/exporter/loaded_cluster.hpp"
 
 namespace faultline::observe {

@@ -1,4 +1,4 @@
-#include "exporter/questions/decommission.hpp"
+#include "exporter/safety/decommission.hpp"
 
 #include <gmock/gmock.h>
 

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/impact.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::observe {

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "exporter/stream/clusters.hpp"
+#include "exporter/questions/clusters.hpp"
 
 namespace faultline::stream {
 

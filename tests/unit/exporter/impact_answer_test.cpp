@@ -3,7 +3,7 @@
 #include <chrono>
 #include <functional>
 
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/impact.hpp"
 #include "exporter/stream/question_pages.hpp"
 #include "tests/unit/exporter/asked_cluster.hpp"
 #include "tests/unit/exporter/fake_cluster.hpp"

@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/impact.hpp"
 
 namespace faultline::test {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/impact.hpp"
 #include "tests/unit/exporter/placed.hpp"
 
 namespace faultline::test {

@@ -1,4 +1,4 @@
-#include "exporter/questions/reservations.hpp"
+#include "exporter/reservations/reservations.hpp"
 
 #include <cstdlib>
 #include <filesystem>
@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "common/base/text.hpp"
-#include "exporter/reservation_files.hpp"
+#include "exporter/reservations/reservation_files.hpp"
 #include "tests/unit/exporter/asked_cluster.hpp"
 #include "tests/unit/exporter/shared_store.hpp"
 

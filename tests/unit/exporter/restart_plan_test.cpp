@@ -1,4 +1,4 @@
-#include "exporter/questions/restart_plan.hpp"
+#include "exporter/safety/restart_plan.hpp"
 
 #include <numeric>
 

@@ -7,7 +7,7 @@
 #include "exporter/observe/contents.hpp"
 #include "exporter/observe/outage.hpp"
 #include "exporter/observe/ranges.hpp"
-#include "exporter/questions/survival.hpp"
+#include "exporter/safety/survival.hpp"
 #include "tests/unit/exporter/fake_sources.hpp"
 #include "tests/unit/exporter/laid_out.hpp"
 

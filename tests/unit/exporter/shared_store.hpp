@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "exporter/questions/reservation_store.hpp"
+#include "exporter/reservations/reservation_store.hpp"
 
 namespace faultline::test {
 

@@ -9,7 +9,7 @@
 
 #include "common/base/log.hpp"
 #include "common/poll/wakeup.hpp"
-#include "exporter/questions/reservation_book.hpp"
+#include "exporter/reservations/reservation_table.hpp"
 
 namespace faultline::questions {
 

@@ -1,4 +1,4 @@
-#include "exporter/questions/evidence.hpp"
+#include "exporter/safety/evidence.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "exporter/questions/decommission.hpp"
+#include "exporter/safety/decommission.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -6,7 +6,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/locality.hpp"
-#include "exporter/questions/evidence.hpp"
+#include "exporter/safety/evidence.hpp"
 
 namespace faultline::questions {
 

@@ -1,4 +1,4 @@
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/impact.hpp"
 
 #include <algorithm>
 #include <set>

@@ -1,4 +1,4 @@
-#include "exporter/questions/reservation_book.hpp"
+#include "exporter/reservations/reservation_table.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -2,8 +2,8 @@
 #include <optional>
 
 #include "common/base/text.hpp"
-#include "exporter/questions/evidence.hpp"
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/evidence.hpp"
+#include "exporter/safety/impact.hpp"
 
 namespace faultline::questions {
 

@@ -3,7 +3,7 @@
 #include <cstddef>
 
 #include "common/cluster/advice.hpp"
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/impact.hpp"
 
 namespace faultline::questions {
 

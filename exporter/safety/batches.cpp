@@ -1,4 +1,4 @@
-#include "exporter/questions/batches.hpp"
+#include "exporter/safety/batches.hpp"
 
 #include <algorithm>
 #include <random>

@@ -1,4 +1,4 @@
-#include "exporter/kubernetes/reservation_config_map.hpp"
+#include "exporter/reservations/reservation_config_map.hpp"
 
 #include <chrono>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "exporter/questions/survival.hpp"
+#include "exporter/safety/survival.hpp"
 
 #include <algorithm>
 #include <map>

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "exporter/questions/reservation_store.hpp"
+#include "exporter/reservations/reservation_store.hpp"
 
 namespace faultline::exporter {
 

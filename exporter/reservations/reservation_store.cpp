@@ -1,4 +1,4 @@
-#include "exporter/questions/reservation_store.hpp"
+#include "exporter/reservations/reservation_store.hpp"
 
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"

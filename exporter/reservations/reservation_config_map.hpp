@@ -5,7 +5,7 @@
 #include <string>
 
 #include "common/kubernetes/api_server.hpp"
-#include "exporter/questions/reservation_store.hpp"
+#include "exporter/reservations/reservation_store.hpp"
 
 namespace faultline::exporter {
 

@@ -1,4 +1,4 @@
-#include "exporter/questions/reservations.hpp"
+#include "exporter/reservations/reservations.hpp"
 
 #include <algorithm>
 #include <utility>

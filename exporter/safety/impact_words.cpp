@@ -2,7 +2,7 @@
 
 #include "common/base/ensure.hpp"
 #include "common/base/text.hpp"
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/impact.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::questions {

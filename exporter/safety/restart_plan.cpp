@@ -1,4 +1,4 @@
-#include "exporter/questions/restart_plan.hpp"
+#include "exporter/safety/restart_plan.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -7,8 +7,8 @@
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
 #include "common/cluster/locality.hpp"
-#include "exporter/questions/batches.hpp"
-#include "exporter/questions/evidence.hpp"
+#include "exporter/safety/batches.hpp"
+#include "exporter/safety/evidence.hpp"
 
 namespace faultline::questions {
 

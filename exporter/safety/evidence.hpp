@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/cluster/advice.hpp"
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/impact.hpp"
 
 namespace faultline::questions {
 

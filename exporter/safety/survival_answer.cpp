@@ -2,8 +2,8 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "exporter/questions/evidence.hpp"
-#include "exporter/questions/survival.hpp"
+#include "exporter/safety/evidence.hpp"
+#include "exporter/safety/survival.hpp"
 
 namespace faultline::questions {
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "common/cluster/advice.hpp"
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/impact.hpp"
 
 namespace faultline::questions {
 

@@ -1,4 +1,4 @@
-#include "exporter/reservation_files.hpp"
+#include "exporter/reservations/reservation_files.hpp"
 
 #include <cerrno>
 #include <cstring>

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "exporter/questions/impact.hpp"
-#include "exporter/questions/reservation_store.hpp"
+#include "exporter/reservations/reservation_store.hpp"
+#include "exporter/safety/impact.hpp"
 
 namespace faultline::questions {
 

@@ -10,7 +10,7 @@
 
 #include "common/api/questions.hpp"
 #include "common/cluster/advice.hpp"
-#include "exporter/questions/impact.hpp"
+#include "exporter/safety/impact.hpp"
 
 namespace faultline::questions {
 
