@@ -29,17 +29,18 @@ faultline_library(faultline_exporter_observe
 
 faultline_library(faultline_exporter
   SOURCES
-    cluster_config.cpp cluster_url.cpp collectors.cpp config.cpp targets.cpp targets_file.cpp watched_cluster.cpp
-    kubernetes/eviction_gate.cpp kubernetes/gate_history.cpp kubernetes/gate_problems.cpp kubernetes/gate_server.cpp kubernetes/pods.cpp
-    kubernetes/replica_notes.cpp kubernetes/review.cpp
+    collectors.cpp targets.cpp watched_cluster.cpp
+    admission/eviction_gate.cpp admission/gate_history.cpp admission/gate_problems.cpp admission/gate_server.cpp admission/pods.cpp
+    admission/replica_notes.cpp admission/review.cpp
+    config/cluster_config.cpp config/cluster_url.cpp config/config.cpp config/targets_file.cpp
+    http/gate.cpp http/http_session.cpp http/listener.cpp http/pages.cpp http/query.cpp http/question_pages.cpp http/reservation_access.cpp
+    http/routes.cpp http/stream_server.cpp http/tls_pump.cpp http/web.cpp http/web_config.cpp
     metrics/page.cpp metrics/self_stats.cpp metrics/to_families.cpp
     recorder/recorder.cpp recorder/segment_files.cpp
     reports/reports.cpp reports/shelf.cpp
     reservations/reservation_config_map.cpp reservations/reservation_files.cpp
-    stream/gate.cpp stream/http_session.cpp stream/hub.cpp stream/listener.cpp stream/outbox.cpp stream/pages.cpp stream/publication.cpp
-    stream/query.cpp stream/question_pages.cpp stream/ranges_news.cpp stream/reservation_access.cpp stream/routes.cpp
-    stream/stream_server.cpp stream/tls_pump.cpp stream/web.cpp stream/web_config.cpp stream/ws_client.cpp stream/ws_frame.cpp
-    stream/ws_upgrade.cpp
+    websocket/hub.cpp websocket/outbox.cpp websocket/publication.cpp websocket/ranges_news.cpp websocket/ws_client.cpp
+    websocket/ws_frame.cpp websocket/ws_upgrade.cpp
   LINKS faultline_exporter_observe prometheus-cpp::core faultline_kubernetes crypt)
 
 faultline_program(exporter OUTPUT faultline-exporter SOURCES main.cpp LINKS faultline_exporter)

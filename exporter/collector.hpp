@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/poll/poller.hpp"
-#include "exporter/config.hpp"
+#include "exporter/config/config.hpp"
 #include "exporter/sources/transport.hpp"
 
 namespace faultline::exporter {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "exporter/config.hpp"
+#include "exporter/config/config.hpp"
 #include "exporter/observe/observer.hpp"
 #include "exporter/sources/lease_watch.hpp"
 #include "exporter/sources/transport.hpp"

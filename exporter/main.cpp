@@ -12,10 +12,10 @@
 #include "common/base/startup_pages.hpp"
 #include "common/config/options.hpp"
 #include "common/net/names_file.hpp"
-#include "exporter/config.hpp"
-#include "exporter/kubernetes/gate_server.hpp"
+#include "exporter/admission/gate_server.hpp"
+#include "exporter/config/config.hpp"
+#include "exporter/http/stream_server.hpp"
 #include "exporter/metrics/page.hpp"
-#include "exporter/stream/stream_server.hpp"
 #include "exporter/targets.hpp"
 
 using namespace faultline;

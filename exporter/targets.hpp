@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "exporter/config/targets_file.hpp"
 #include "exporter/questions/clusters.hpp"
-#include "exporter/targets_file.hpp"
 #include "exporter/watched_cluster.hpp"
 
 namespace faultline::exporter {

@@ -11,8 +11,8 @@
 
 #include "bench/stream/shared.hpp"
 #include "common/base/ensure.hpp"
-#include "exporter/stream/publication.hpp"
-#include "exporter/stream/stream_server.hpp"
+#include "exporter/http/stream_server.hpp"
+#include "exporter/websocket/publication.hpp"
 #include "tests/unit/exporter/fake_cluster.hpp"
 #include "tests/unit/exporter/stream_samples.hpp"
 

@@ -7,7 +7,7 @@
 #include "common/base/percent_encode.hpp"
 #include "common/base/text.hpp"
 #include "common/net/names_file.hpp"
-#include "exporter/cluster_config.hpp"
+#include "exporter/config/cluster_config.hpp"
 #include "exporter/sql/connection_url.hpp"
 
 namespace faultline::cli::application {

@@ -12,7 +12,7 @@
 
 #include "cli/capture/redactor.hpp"
 #include "common/recording/gzip.hpp"
-#include "exporter/cluster_config.hpp"
+#include "exporter/config/cluster_config.hpp"
 #include "exporter/questions/ask.hpp"
 #include "exporter/sources/transport.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
-#include "exporter/cluster_config.hpp"
+#include "exporter/config/cluster_config.hpp"
 #include "exporter/sql/connection_keywords.hpp"
 
 namespace faultline::cli::launch {

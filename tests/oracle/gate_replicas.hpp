@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "exporter/kubernetes/eviction_gate.hpp"
+#include "exporter/admission/eviction_gate.hpp"
 #include "tests/oracle/exporter.hpp"
 #include "tests/oracle/gate_scenario.hpp"
 #include "tests/unit/exporter/shared_store.hpp"

@@ -5,7 +5,7 @@
 #include <random>
 #include <string>
 
-#include "exporter/stream/stream_server.hpp"
+#include "exporter/http/stream_server.hpp"
 #include "tests/unit/exporter/fake_cluster.hpp"
 #include "tests/unit/exporter/stream_samples.hpp"
 

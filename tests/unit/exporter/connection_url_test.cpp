@@ -6,7 +6,7 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/cluster_config.hpp"
+#include "exporter/config/cluster_config.hpp"
 
 namespace faultline::exporter {
 namespace {

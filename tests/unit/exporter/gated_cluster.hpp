@@ -10,7 +10,7 @@
 
 #include <gtest/gtest.h>
 
-#include "exporter/kubernetes/eviction_gate.hpp"
+#include "exporter/admission/eviction_gate.hpp"
 #include "tests/unit/exporter/asked_cluster.hpp"
 #include "tests/unit/exporter/shared_store.hpp"
 

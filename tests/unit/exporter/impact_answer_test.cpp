@@ -3,8 +3,8 @@
 #include <chrono>
 #include <functional>
 
+#include "exporter/http/question_pages.hpp"
 #include "exporter/safety/impact.hpp"
-#include "exporter/stream/question_pages.hpp"
 #include "tests/unit/exporter/asked_cluster.hpp"
 #include "tests/unit/exporter/fake_cluster.hpp"
 #include "tests/unit/exporter/good_reading.hpp"

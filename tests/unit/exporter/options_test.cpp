@@ -9,7 +9,7 @@
 #include <gmock/gmock.h>
 #include <unistd.h>
 
-#include "exporter/config.hpp"
+#include "exporter/config/config.hpp"
 
 namespace faultline::config {
 namespace {

@@ -1,4 +1,4 @@
-#include "exporter/stream/ws_frame.hpp"
+#include "exporter/websocket/ws_frame.hpp"
 
 #include <gtest/gtest.h>
 

@@ -4,9 +4,9 @@
 
 #include "common/net/allowed_host.hpp"
 #include "common/recording/gzip.hpp"
-#include "exporter/stream/question_pages.hpp"
-#include "exporter/stream/routes.hpp"
-#include "exporter/stream/ws_upgrade.hpp"
+#include "exporter/http/question_pages.hpp"
+#include "exporter/http/routes.hpp"
+#include "exporter/websocket/ws_upgrade.hpp"
 #include "tests/unit/exporter/fake_cluster.hpp"
 #include "tests/unit/exporter/stream_samples.hpp"
 

@@ -1,4 +1,4 @@
-#include "exporter/stream/outbox.hpp"
+#include "exporter/websocket/outbox.hpp"
 
 #include <gtest/gtest.h>
 

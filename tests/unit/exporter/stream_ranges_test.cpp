@@ -6,7 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "exporter/stream/stream_server.hpp"
+#include "exporter/http/stream_server.hpp"
 #include "tests/unit/exporter/fake_cluster.hpp"
 #include "tests/unit/exporter/stream_peer.hpp"
 #include "tests/unit/exporter/stream_samples.hpp"

@@ -1,4 +1,4 @@
-#include "exporter/stream/stream_server.hpp"
+#include "exporter/http/stream_server.hpp"
 
 #include <gtest/gtest.h>
 

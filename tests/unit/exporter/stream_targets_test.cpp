@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "exporter/stream/routes.hpp"
+#include "exporter/http/routes.hpp"
 #include "tests/unit/exporter/fake_cluster.hpp"
 #include "tests/unit/exporter/stream_samples.hpp"
 

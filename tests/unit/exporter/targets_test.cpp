@@ -6,7 +6,7 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/config.hpp"
+#include "exporter/config/config.hpp"
 
 namespace faultline::exporter {
 namespace {

@@ -1,4 +1,4 @@
-#include "exporter/stream/web_config.hpp"
+#include "exporter/http/web_config.hpp"
 
 #include <cstdlib>
 #include <filesystem>
@@ -6,8 +6,8 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/stream/gate.hpp"
-#include "exporter/stream/pages.hpp"
+#include "exporter/http/gate.hpp"
+#include "exporter/http/pages.hpp"
 #include "tests/unit/exporter/fake_cluster.hpp"
 #include "tests/unit/exporter/stream_samples.hpp"
 

@@ -1,0 +1,343 @@
+#include "exporter/admission/eviction_gate.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <cstddef>
+#include <memory>
+#include <string_view>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "common/cluster/pod_name.hpp"
+#include "exporter/admission/gate_problems.hpp"
+#include "exporter/observe/standing.hpp"
+#include "exporter/safety/evidence.hpp"
+
+namespace faultline::exporter {
+
+namespace {
+
+using enum GateResult;
+using std::chrono::minutes;
+using std::chrono::seconds;
+
+constexpr seconds kGateWaitsForEvidence{8};
+/// If the pods cannot be listed by then, the name decides whether a pod may be the database's.
+constexpr seconds kNameDecidesAfter{4};
+/// In addition to the pod's grace period.
+constexpr minutes kGateReservesFor{10};
+/// The API server gives up on a request by then, so a yes that is older can no longer act.
+constexpr minutes kYesIsUsedWithin{1};
+/// A pod that is still there so long after its first yes was refused by a budget or a webhook.
+constexpr seconds kYesSeemsUnusedAfter{10};
+/// A replica that cannot decide for so long leaves the reviews to the other.
+constexpr seconds kStepsBackAfter{30};
+
+constexpr auto kRepairHelps = "waiting helps only if that passes, so run `faultline doctor`";
+constexpr auto kBudgetRefuses = "probably because a disruption budget refuses the eviction";
+
+std::string evictions_holder(const Review& review) {
+  return "Kubernetes (evictions by " + review.user + ")";
+}
+
+api::ReserveRequest request_for(const Review& review, const Pod& pod, std::vector<NodeId> nodes) {
+  const bool is_rollout = review.operation == GateOperation::deletion;
+  return {
+      .nodes = std::move(nodes),
+      .duration = kGateReservesFor + std::min<seconds>(pod.grace, std::chrono::hours{1}),
+      .holder = is_rollout ? "Kubernetes (rollout of " + pod.owner + ")" : evictions_holder(review),
+      .pod_uid = pod.uid};
+}
+
+/// Whether a pod that cannot be read is named like a pod of the database, but for its ordinal.
+bool may_be_database(const EvictionGate::Case& one, const ClusterSnapshot& snapshot) {
+  const auto is_alike = [&](std::string_view name) {
+    const auto stem = [](std::string_view text) {
+      return text.substr(0, text.find_last_not_of("0123456789") + 1);
+    };
+    return stem(name) == stem(one.review.pod);
+  };
+  return one.review.operation == GateOperation::deletion ||
+         std::ranges::any_of(one.database.pods,
+                             [&](auto& each) { return is_alike(each.pod.name); }) ||
+         std::ranges::any_of(snapshot.nodes,
+                             [&](auto& node) { return is_alike(pod_name_of(node).pod); });
+}
+
+}  // namespace
+
+EvictionGate::EvictionGate(GateOptions options, questions::Cluster& cluster,
+                           KubernetesView& kubernetes, GateHistory& history)
+    : options_(std::move(options)),
+      cluster_(cluster),
+      kubernetes_(kubernetes),
+      history_(history),
+      is_ready_(options_.replicas() == 1) {}
+
+std::optional<EvictionGate::Finding> EvictionGate::look(Case& one) {
+  if (one.review.operation == GateOperation::other || one.review.space != options_.space)
+    return Finding{passed};
+  one.request.reset();
+  auto found = look_at_pod(one);
+  if (found || cluster_.clock().steady() < one.due) return found;
+  return Finding{denied, one.is_pod_read ? "it could not decide in time"
+                                         : "the pods could not be read in time"};
+}
+
+std::optional<EvictionGate::Finding> EvictionGate::look_at_pod(Case& one) {
+  const auto reading = kubernetes_.pods();
+  const PodList none;
+  const auto& list = reading.part ? *reading.part : none;
+  const auto snapshot = latest();
+  one.is_pod_read = reading.health.ok && reading.health.began >= one.arrived;
+  one.database = find_database(list, *snapshot, options_);
+  const auto& pods = one.database.pods;
+  const auto found =
+      std::ranges::find_if(pods, [&](auto& each) { return each.pod.name == one.review.pod; });
+  if (found != pods.end()) {
+    one.pod_uid = found->pod.uid;
+  } else if (one.is_pod_read || std::ranges::count(list.pods, one.review.pod, &Pod::name) > 0) {
+    return Finding{passed};
+  }
+  want_pods(reading);
+  if (!one.is_pod_read) {
+    const bool has_failed = reading.reads > 0 && !reading.health.ok;
+    const bool is_slow =
+        cluster_.clock().steady() >= std::min(one.due, one.arrived + kNameDecidesAfter);
+    if ((has_failed || is_slow) && !may_be_database(one, *snapshot)) return Finding{passed};
+    if (!has_failed) return std::nullopt;
+    return Finding{denied, "it cannot be read (" + reading.health.error + ")", kRepairHelps};
+  }
+  if (found->pod.labels.contains(kOverrideLabel)) return Finding{overridden};
+  if (found->pod.is_terminating || !found->pod.is_running) return Finding{passed};
+  return look_at_node(one, *found);
+}
+
+std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one,
+                                                                const DatabasePod& found) {
+  const auto& [pod, node, has_labels] = found;
+  if (node && !observe::is_expected(*node)) return Finding{passed};
+  if (auto why = why_it_cannot_decide(); !why.empty()) return Finding{denied, why, kRepairHelps};
+  auto nodes = running_nodes_in(found, one);
+  if (!node && node.error().code == ErrorCode::conflict)
+    return Finding{denied, node.error().message, "waiting does not help"};
+  // Being unready is not enough, because such a node may still vote. Live nodes must say, after the
+  // review has arrived, that no node runs in the pod.
+  if (nodes.empty() && (!node || !pod.is_ready)) {
+    const auto basis = cluster_.board().basis();
+    if (!basis || !basis->liveness_known)
+      return Finding{denied, "its container runs, and no live node says that its node is down",
+                     kRepairHelps};
+    if (basis->looks.gossip >= one.arrived) return Finding{passed};
+    cluster_.read_again({.nodes = {}, .from = {}, .asked = one.arrived});
+    return std::nullopt;
+  }
+  if (node) nodes = {node->id};
+
+  // The yes is not renewed, so it runs out, and the other pod gets its turn.
+  const auto own = reservation_of(pod.uid);
+  const bool has_had_its_turn =
+      !own || cluster_.clock().wall() >= own->since + kYesSeemsUnusedAfter;
+  if (const auto next = history_.waiting_behind(pod.uid); next && has_had_its_turn) {
+    return Finding{denied, std::string{"its last yes was not used, "} + kBudgetRefuses +
+                               ", so pod " + *next + " goes first"};
+  }
+  // A pod that was deleted past the gate may serve until its grace period is over.
+  one.leaving.clear();
+  for (const auto& other : one.database.pods) {
+    if (!other.pod.is_terminating) continue;
+    for (const auto id : running_nodes_in(other, one))
+      one.leaving.push_back({id, ReasonCode::draining});
+  }
+  one.request = request_for(one.review, pod, std::move(nodes));
+  return std::nullopt;
+}
+
+std::optional<EvictionGate::Finding> EvictionGate::ask(const Case& one) const {
+  if (!one.request) return std::nullopt;
+  const questions::AskOptions how{one.arrived, kGateWaitsForEvidence, false, one.leaving};
+  questions::Attempt<Impact> answer;
+  if (!options_.enforces() || one.review.is_dry_run) {
+    answer =
+        questions::ask(cluster_, api::ImpactRequest{one.request->nodes, ImpactFault::stop}, how);
+  } else if (const auto reserved = questions::ask(cluster_, *one.request, how)) {
+    answer = *reserved ? Result<Impact>{(*reserved)->impact} : reserved->error();
+  }
+  if (!answer) return std::nullopt;
+  if (!*answer) return Finding{denied, answer->error().message, kRepairHelps};
+  return (*answer)->answer == ImpactAnswer::yes ? Finding{allowed} : explain_denial(one, **answer);
+}
+
+/// A drain prints this every five seconds, so it names the nodes that are gone, and not the ranges.
+EvictionGate::Finding EvictionGate::explain_denial(const Case& one, const Impact& answer) const {
+  Finding found{denied, answer.answer_sentence};
+  std::vector<std::string> sentences;
+  std::vector<NodeId> gone;
+  for (std::size_t i = 1; i < answer.reasons.size(); ++i) {
+    sentences.push_back(answer.reasons[i].sentence);
+    gone.insert(gone.end(), answer.reasons[i].nodes.begin(), answer.reasons[i].nodes.end());
+  }
+  if (answer.answer == ImpactAnswer::no && !gone.empty()) {
+    found.reason = "ranges would have no quorum while " + listed(sentences);
+    if (const auto behind = latest()->healing.catch_up.nodes; !behind.empty())
+      found.reason += "; " + node_names(behind) + " must catch up first";
+  }
+  for (const auto& [pod, node, has_labels] : one.database.pods) {
+    if (pod.uid == one.pod_uid) {
+      if (node) continue;
+      found.reason = "it may run " + node_names(answer.nodes) + ", as " + node.error().message +
+                     ", and " + found.reason;
+    } else if (node && node->up == false && std::ranges::count(gone, node->id) > 0) {
+      found.reason += "; " + node_name(node->id) + " is down in pod " + pod.name;
+      found.outlook = "waiting helps if that pod recovers";
+    } else if (const auto yes = reservation_of(pod.uid); yes && !pod.is_terminating) {
+      found.behind.push_back(pod.uid);
+      if (answer.at < yes->since + kYesSeemsUnusedAfter) continue;
+      found.reason += "; pod " + pod.name + " has not used its yes, " + kBudgetRefuses +
+                      ", and makes way in about a minute";
+    }
+  }
+  const bool is_guess =
+      answer.answer == ImpactAnswer::no && answer.nodes.size() > 1 && gone.empty();
+  if (is_guess || answer.wait_for == questions::kWaitingDoesNotHelp)
+    found.outlook = "waiting does not help";
+  return found;
+}
+
+GateAnswer EvictionGate::conclude(const Case& one, const Finding& found) {
+  const auto& review = one.review;
+  const bool is_eviction = review.operation == GateOperation::eviction;
+  GateAnswer answer{found.result};
+  const auto why = " pod " + review.pod + " because " + found.reason + "; " + found.outlook;
+  if (found.result == overridden) {
+    answer.sentence = "Faultline has not checked whether pod " + review.pod +
+                      " can stop, because it has the label " + kOverrideLabel;
+  } else if (found.result == denied && !options_.enforces()) {
+    answer = {would_deny, "Faultline would delay" + why};
+  } else if (found.result == denied) {
+    // Kubernetes itself reads the label of a namespace, and that of a pod that is deleted.
+    const auto command = is_eviction && !one.is_pod_read
+                             ? "label namespace " + review.space
+                             : "-n " + review.space + " label pod " + review.pod;
+    answer.sentence = "Faultline delays" + why + "; to override, run `kubectl " + command + " " +
+                      kOverrideLabel + "`";
+  }
+  if (review.is_dry_run || review.operation == GateOperation::other) return answer;
+  DelayedStop stop;
+  stop.pod = review.pod;
+  stop.reason = found.reason;
+  stop.holder = is_eviction ? evictions_holder(review) : "Kubernetes";
+  for (const auto& [pod, node, has_labels] : one.database.pods) {
+    if (pod.name != review.pod) continue;
+    stop.holder = request_for(review, pod, {}).holder;
+    if (node) stop.node_id = node->id;
+  }
+  history_.add(review, answer.result,
+               {.stop = std::move(stop), .uid = one.pod_uid, .behind = found.behind});
+  return answer;
+}
+
+void EvictionGate::tidy_up() {
+  const auto pods = kubernetes_.pods();
+  end_unused_reservations(pods);
+  const auto now = cluster_.clock().wall();
+  const ReplicaNote own{options_.replica_name(), now, is_ready_, why_it_cannot_decide(),
+                        history_.own_waiting()};
+  auto notes = kubernetes_.exchange(own);
+  std::erase_if(notes, [&](const ReplicaNote& note) { return note.has_expired(now); });
+  history_.follow(notes, pods.part.get());
+  follow_readiness(own.cannot_decide.empty(), notes);
+
+  notes.insert(notes.begin(), own)->is_ready = is_ready_;
+  auto problems = failing_replicas(notes, options_.replicas());
+  if (pods.health.ok) {
+    for (auto& problem : unseen_pods(*pods.part, *latest(), options_))
+      problems.push_back(std::move(problem));
+  }
+  history_.set_problems(std::move(problems));
+}
+
+/// The gate never learns whether a disruption budget or another webhook has refused after its yes.
+/// It is sure of that only when the yes is too old to act, and the pod is still there afterwards.
+void EvictionGate::end_unused_reservations(const poll::Reading<PodList>& pods) {
+  const auto now = cluster_.clock().steady();
+  const auto before = std::exchange(granted_, {});
+  for (const auto& record : cluster_.reservations().book().standing()) {
+    if (!record.pod_uid) continue;
+    const auto same = std::ranges::find(before, record, &Granted::record);
+    const auto check_at = same != before.end() ? same->check_at : now + kYesIsUsedWithin;
+    granted_.push_back({record, check_at});
+    if (pods.health.began >= check_at) {
+      if (pods.part->stays(*record.pod_uid)) cluster_.reservations().end({record, "unused"});
+    } else if (now >= check_at) {
+      want_pods(pods);
+    }
+  }
+}
+
+/// Kubernetes asks every ready replica, and one denial is enough. So a replica that cannot decide
+/// must not be ready while the other can. If neither can, both stay and deny, because Kubernetes
+/// allows an eviction if no replica answers.
+void EvictionGate::follow_readiness(bool can_decide, const std::vector<ReplicaNote>& others) {
+  const auto now = cluster_.clock().steady();
+  if (can_decide) could_decide_at_ = now;
+  if (!could_decide_at_) return;
+  is_ready_ = now < *could_decide_at_ + kStepsBackAfter ||
+              std::ranges::none_of(others, [](const ReplicaNote& other) {
+                return other.is_ready && other.cannot_decide.empty();
+              });
+}
+
+/// Returns an empty text if it can.
+std::string EvictionGate::why_it_cannot_decide() const {
+  constexpr seconds kReservationsAgeMax{15};
+  if (const auto pods = kubernetes_.pods(); !pods.health.ok)
+    return "the pods cannot be read (" + pods.health.error + ")";
+  const auto snapshot = latest();
+  const auto basis = cluster_.board().basis();
+  for (const auto& source : snapshot->sources) {
+    const bool is_missed = source.name == "gossip"
+                               ? source.stale
+                               : source.name == "placement" && basis && basis->looks.ranges_refused;
+    if (is_missed) return "the database cannot be read (" + source.error + ")";
+  }
+  if (snapshot->nodes.empty()) return "nothing has been read from the cluster yet";
+  const auto now = cluster_.clock().steady();
+  return cluster_.reservations().why_unknown(now - kReservationsAgeMax);
+}
+
+/// Returns the nodes that may run in a pod, without those of which live nodes say that they are
+/// down.
+std::vector<NodeId> EvictionGate::running_nodes_in(const DatabasePod& found,
+                                                   const Case& one) const {
+  auto nodes = found.node ? std::vector{found.node->id} : one.database.unplaced;
+  if (const auto basis = cluster_.board().basis()) {
+    for (const auto& node : basis->nodes) {
+      if (node.is_surely_down) std::erase(nodes, node.id);
+    }
+  }
+  return nodes;
+}
+
+std::optional<Reservation> EvictionGate::reservation_of(const std::string& pod_uid) const {
+  for (const auto& record : cluster_.reservations().book().standing()) {
+    if (record.pod_uid == pod_uid) return record.reservation;
+  }
+  return std::nullopt;
+}
+
+/// However many reviews wait, listing takes at most half of the time, and happens once a second.
+void EvictionGate::want_pods(const poll::Reading<PodList>& pods) {
+  const auto now = cluster_.clock().steady();
+  if (now < next_pods_) return;
+  const milliseconds took{std::llround(pods.health.took_ms.value_or(0))};
+  next_pods_ = now + std::max<milliseconds>(seconds{1}, 2 * took);
+  kubernetes_.read_pods_soon();
+}
+
+SnapshotPtr EvictionGate::latest() const {
+  auto snapshot = cluster_.board().latest();
+  return snapshot ? snapshot : std::make_shared<const ClusterSnapshot>();
+}
+
+}  // namespace faultline::exporter

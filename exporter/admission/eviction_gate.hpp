@@ -1,0 +1,98 @@
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "exporter/admission/gate_history.hpp"
+#include "exporter/admission/gate_options.hpp"
+#include "exporter/admission/pods.hpp"
+#include "exporter/questions/ask.hpp"
+
+namespace faultline::exporter {
+
+/// What has been read from Kubernetes for the gate. No call waits for the API server.
+class KubernetesView {
+ public:
+  virtual ~KubernetesView() = default;
+  [[nodiscard]] virtual poll::Reading<PodList> pods() const = 0;
+  virtual void read_pods_soon() = 0;
+  /// Has this replica's note stored, and returns the latest notes of the others.
+  [[nodiscard]] virtual std::vector<ReplicaNote> exchange(const ReplicaNote& own) = 0;
+};
+
+/// Decides whether Kubernetes may stop a pod now. It has no rule about quorum: it finds the pod's
+/// node, and asks and reserves as `can-i --reserve` does. README.md has its table.
+///
+/// For each review, call `look` again and again, and `ask` whenever that leaves a request, until
+/// one of them has a finding. `conclude` makes the answer of it. Only `ask` can wait for the API
+/// server, so it may run on a second thread. All other calls belong to one thread.
+class EvictionGate {
+ public:
+  /// The API server waits 15 seconds from its first packet.
+  static constexpr std::chrono::seconds kAnswersWithin{11};
+
+  /// A review, with what the last look has found out.
+  struct Case {
+    Review review;
+    SteadyTime arrived;
+    SteadyTime due;
+    bool is_pod_read = false;  ///< The pods were listed after the review had arrived.
+    std::string pod_uid = {};
+    DatabasePods database = {};
+    std::optional<api::ReserveRequest> request = {};
+    std::vector<observe::Absence> leaving = {};
+  };
+  struct Finding {
+    GateResult result;
+    std::string reason = {};
+    std::string outlook = "waiting can help";
+    std::vector<std::string> behind = {};  ///< As in WaitingPod.
+  };
+
+  /// The references outlive this.
+  EvictionGate(GateOptions options, questions::Cluster& cluster, KubernetesView& kubernetes,
+               GateHistory& history);
+
+  /// Finds what needs no question. It has a finding at the latest when the case is due.
+  [[nodiscard]] std::optional<Finding> look(Case& one);
+  /// Asks the case's request, and reserves after a yes. Empty: the answer waits for evidence.
+  [[nodiscard]] std::optional<Finding> ask(const Case& one) const;
+  /// Records the finding, and returns its answer. Call it once for each review.
+  [[nodiscard]] GateAnswer conclude(const Case& one, const Finding& found);
+
+  /// Ends the reservations that were not used, and checks the gate itself. Call it every second.
+  void tidy_up();
+  /// Whether Kubernetes should call this replica, as of the last `tidy_up`.
+  [[nodiscard]] bool is_ready() const { return is_ready_; }
+
+ private:
+  struct Granted {
+    questions::ReservationRecord record;
+    SteadyTime check_at;
+  };
+
+  [[nodiscard]] std::optional<Finding> look_at_pod(Case& one);
+  [[nodiscard]] std::optional<Finding> look_at_node(Case& one, const DatabasePod& found);
+  [[nodiscard]] Finding explain_denial(const Case& one, const Impact& answer) const;
+  [[nodiscard]] std::optional<Reservation> reservation_of(const std::string& pod_uid) const;
+  [[nodiscard]] std::vector<NodeId> running_nodes_in(const DatabasePod& found,
+                                                     const Case& one) const;
+  [[nodiscard]] std::string why_it_cannot_decide() const;
+  void end_unused_reservations(const poll::Reading<PodList>& pods);
+  void follow_readiness(bool can_decide, const std::vector<ReplicaNote>& others);
+  void want_pods(const poll::Reading<PodList>& pods);
+  [[nodiscard]] SnapshotPtr latest() const;
+
+  const GateOptions options_;
+  questions::Cluster& cluster_;
+  KubernetesView& kubernetes_;
+  GateHistory& history_;
+  SteadyTime next_pods_ = SteadyTime::min();  // When the pods may be listed again.
+  std::optional<SteadyTime> could_decide_at_;
+  bool is_ready_;
+  std::vector<Granted> granted_;
+};
+
+}  // namespace faultline::exporter

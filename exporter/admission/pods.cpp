@@ -1,0 +1,156 @@
+#include "exporter/admission/pods.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "common/cluster/identity.hpp"
+#include "common/cluster/node_names.hpp"
+#include "common/cluster/pod_name.hpp"
+#include "common/wire/json_at.hpp"
+#include "common/wire/json_read.hpp"
+#include "exporter/observe/standing.hpp"
+
+namespace faultline::exporter {
+
+namespace {
+
+using wire::list_at;
+using wire::text_at;
+
+/// The label of the namespace only tells whether the gate is off, so it is read seldom.
+constexpr std::chrono::seconds kNamespaceIsReadEvery{10};
+
+std::set<std::string> labels_in(const nlohmann::json& object) {
+  std::set<std::string> labels;
+  for (const auto& label : wire::at(object, "metadata/labels").items()) {
+    if (label.value().is_string())
+      labels.insert(label.key() + "=" + label.value().get<std::string>());
+  }
+  return labels;
+}
+
+/// CockroachDB's chart, manifests and operators use these two names. The chart's webhook for
+/// deletions repeats this rule, so that it holds while the exporter is dead.
+bool database_runs(const nlohmann::json& statuses) {
+  const auto is_database = [](const nlohmann::json& status) {
+    const auto name = text_at(status, "name");
+    return name == "db" || name == "cockroachdb";
+  };
+  const bool is_named = std::any_of(statuses.begin(), statuses.end(), is_database);
+  return std::any_of(statuses.begin(), statuses.end(), [&](const nlohmann::json& status) {
+    return (!is_named || is_database(status)) && wire::at(status, "state/running").is_object();
+  });
+}
+
+Result<Pod> pod_in(const nlohmann::json& object) {
+  Pod pod{text_at(object, "metadata/namespace"), text_at(object, "metadata/name"),
+          text_at(object, "metadata/uid"), labels_in(object)};
+  if (pod.uid.empty())
+    return Error{ErrorCode::upstream, "the Kubernetes API server's answer is not a pod"};
+  for (const auto& ip : list_at(object, "status/podIPs")) pod.ips.push_back(text_at(ip, "ip"));
+  for (const auto& owner : list_at(object, "metadata/ownerReferences")) {
+    if (!wire::is_true_at(owner, "controller")) continue;
+    pod.owner_kind = text_at(owner, "kind");
+    pod.owner = text_at(owner, "name");
+  }
+  pod.grace = std::chrono::seconds{
+      wire::number_at(object, "spec/terminationGracePeriodSeconds").value_or(0)};
+  pod.is_terminating = !text_at(object, "metadata/deletionTimestamp").empty();
+  // A pod is still pending while a sidecar cannot start, although its node may serve.
+  const auto phase = text_at(object, "status/phase");
+  pod.is_running = phase != "Succeeded" && phase != "Failed" &&
+                   database_runs(list_at(object, "status/containerStatuses"));
+  for (const auto& condition : list_at(object, "status/conditions")) {
+    if (text_at(condition, "type") == "Ready")
+      pod.is_ready = text_at(condition, "status") == "True";
+  }
+  return pod;
+}
+
+bool advertises(const NodeView& node, const Pod& pod, const std::string& domain) {
+  const auto [name, space] = pod_name_of(node);
+  return name == pod.name && (space.empty() || space == pod.space) &&
+         (domain.empty() || host_in(node.address).ends_with("." + domain));
+}
+
+}  // namespace
+
+bool PodList::stays(const std::string& uid) const {
+  return std::ranges::any_of(pods,
+                             [&](const Pod& pod) { return pod.uid == uid && !pod.is_terminating; });
+}
+
+Result<PodList> PodSource::read(Deadline deadline) {
+  const auto pages = server_.list(server_.in_space("api/v1", "pods"), deadline);
+  if (!pages) return pages.error();
+  PodList list;
+  for (const auto& page : *pages) {
+    const auto document = wire::parse_json(page);
+    if (!document) return document.error();
+    if (wire::text_at(*document, "kind") != "PodList")
+      return Error{ErrorCode::upstream, "the Kubernetes API server's answer is not a list of pods"};
+    for (const auto& item : list_at(*document, "items")) {
+      auto pod = pod_in(item);
+      if (!pod) return pod.error();
+      list.pods.push_back(std::move(pod).value());
+    }
+  }
+  if (const auto now = std::chrono::steady_clock::now(); now >= namespace_due_) {
+    namespace_due_ = now + kNamespaceIsReadEvery;
+    const auto text = server_.get("/api/v1/namespaces/" + server_.space(), deadline);
+    const auto object = text ? wire::parse_json(*text) : text.error();
+    if (object) is_overridden_ = labels_in(*object).contains(kOverrideLabel);
+  }
+  list.is_overridden = is_overridden_;
+  return list;
+}
+
+DatabasePods find_database(const PodList& list, const ClusterSnapshot& snapshot,
+                           const GateOptions& options) {
+  std::set<std::string> advertised;
+  for (const auto& node : snapshot.nodes) advertised.insert(pod_name_of(node).pod);
+  DatabasePods database;
+  std::set<NodeId> placed;
+  for (const auto& pod : list.pods) {
+    const bool has_labels = std::ranges::all_of(
+        options.pod_labels, [&](const auto& each) { return pod.labels.contains(each); });
+    if (!has_labels && !advertised.contains(pod.name)) continue;
+    // Jobs and clients often have the database's labels, and other pods may get a node's old
+    // address.
+    auto node = node_in_pod(has_labels ? pod : Pod{pod.space, pod.name}, snapshot, options.domain);
+    const bool keeps_no_data = pod.owner_kind == "Job" || pod.owner_kind == "ReplicaSet";
+    if (!node && node.error().code == ErrorCode::not_found && (!has_labels || keeps_no_data))
+      continue;
+    if (node) placed.insert(node->id);
+    database.pods.push_back({pod, std::move(node), has_labels});
+  }
+  for (const auto& node : snapshot.nodes) {
+    // A node that names a pod runs in no other. But if no node is here, the settings may be wrong.
+    const bool is_elsewhere = !placed.empty() && !pod_name_of(node).space.empty();
+    if (observe::is_expected(node) && !placed.contains(node.id) && !is_elsewhere)
+      database.unplaced.push_back(node.id);
+  }
+  return database;
+}
+
+Result<NodeView> node_in_pod(const Pod& pod, const ClusterSnapshot& snapshot,
+                             const std::string& domain) {
+  auto names = pod.ips;
+  names.insert(names.begin(), pod.name);
+  for (const auto& name : names) {
+    ClusterSnapshot fitting;
+    for (const auto& node : snapshot.nodes) {
+      if (name == pod.name ? advertises(node, pod, domain) : host_in(node.address) == name)
+        fitting.nodes.push_back(node);
+    }
+    if (fitting.nodes.empty()) continue;
+    // This leaves out the nodes that have been replaced at their address.
+    if (const auto found = find_named(named_nodes(fitting), name)) return fitting.nodes[*found];
+    return Error{ErrorCode::conflict, "several nodes advertise " + name + " (see gate.domain)"};
+  }
+  return Error{ErrorCode::not_found, "no node advertises its name or its address"};
+}
+
+}  // namespace faultline::exporter

@@ -1,0 +1,82 @@
+#pragma once
+
+#include <chrono>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/cluster/snapshot.hpp"
+#include "common/kubernetes/api_server.hpp"
+#include "common/poll/source.hpp"
+#include "exporter/admission/gate_options.hpp"
+
+namespace faultline::exporter {
+
+/// A pod or a namespace with this label is not checked.
+inline constexpr auto kOverrideLabel = "io.faultline.gate=off";
+
+/// What the gate needs to know of a pod.
+struct Pod {
+  std::string space;
+  std::string name;
+  std::string uid = {};
+  std::set<std::string> labels = {};  ///< Each as "key=value".
+  std::vector<std::string> ips = {};
+  std::string owner_kind = {};
+  std::string owner = {};
+  std::chrono::seconds grace{0};
+  bool is_terminating = false;
+  bool is_running = false;  ///< The database's container, or any if none has a known name.
+  bool is_ready = false;
+};
+
+/// All pods in the namespace of the nodes.
+struct PodList {
+  std::vector<Pod> pods;
+  bool is_overridden = false;  ///< The namespace has the label that turns the gate off.
+
+  /// Whether the pod with this uid exists and is not terminating.
+  [[nodiscard]] bool stays(const std::string& uid) const;
+};
+
+/// Lists the pods of one namespace. It selects no labels, because a node's pod may lack them.
+class PodSource final : public poll::Source<PodList> {
+ public:
+  /// `book` outlives this.
+  PodSource(const Renewed<kube::Login>& logins, std::string space, net::AddressBook& book)
+      : server_(logins, std::move(space), book) {}
+
+  [[nodiscard]] Result<PodList> read(Deadline deadline) override;
+
+ private:
+  kube::ApiServer server_;
+  bool is_overridden_ = false;
+  SteadyTime namespace_due_ = SteadyTime::min();
+};
+
+/// A pod of the database, with the node that runs in it.
+struct DatabasePod {
+  Pod pod;
+  Result<NodeView> node;
+  bool has_labels = false;  ///< Without them, Kubernetes does not show its rollout to the gate.
+};
+
+struct DatabasePods {
+  std::vector<DatabasePod> pods;
+  /// The nodes whose pod is not known. Any of them may run in a pod whose node is not known.
+  std::vector<NodeId> unplaced;
+};
+
+/// Finds the pods whose name a node advertises, and those that have the labels and belong to no
+/// Job or Deployment. Pure.
+[[nodiscard]] DatabasePods find_database(const PodList& list, const ClusterSnapshot& snapshot,
+                                         const GateOptions& options);
+
+/// The node that advertises the pod's name, or else one of its IP addresses. Pods in several
+/// regions may have one name, so a `domain` leaves out the hosts that do not end with it. Fails
+/// with `not_found`, or with `conflict` if several nodes fit. Pure.
+[[nodiscard]] Result<NodeView> node_in_pod(const Pod& pod, const ClusterSnapshot& snapshot,
+                                           const std::string& domain);
+
+}  // namespace faultline::exporter

@@ -1,0 +1,88 @@
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/clock.hpp"
+#include "common/base/log.hpp"
+#include "common/input/token_book.hpp"
+#include "common/kubernetes/login.hpp"
+#include "exporter/admission/gate_options.hpp"
+#include "exporter/config/cluster_config.hpp"
+#include "exporter/config/targets_file.hpp"
+#include "exporter/recorder/recorder.hpp"
+
+namespace faultline::exporter {
+
+/// A collector that --[no-]collector.NAME switches, for every cluster alike.
+struct CollectorSwitch {
+  std::string_view name;  ///< That of the source, with dashes instead of underscores.
+  std::string_view help;
+  bool on = true;  ///< By default.
+};
+inline constexpr std::array kCollectorSwitches{
+    CollectorSwitch{"process", "Check whether every process answers"},
+    CollectorSwitch{"metrics", "Read every node's own gauges"},
+    CollectorSwitch{"gossip", "Read nodes and liveness from gossip"},
+    CollectorSwitch{"placement", "Read where the ranges are"},
+    CollectorSwitch{"containers", "Follow containers and faults of chaosd"},
+    CollectorSwitch{"kv-status", "Read what nodes and stores report about themselves"},
+    CollectorSwitch{"cluster-log",
+                    "Read what the cluster logs about its ranges and nodes; needs the privilege "
+                    "VIEWSYSTEMTABLE, which opens every system table",
+                    false}};
+
+struct CollectorConfig {
+  std::array<bool, kCollectorSwitches.size()> switches = [] {
+    std::array<bool, kCollectorSwitches.size()> defaults{};
+    std::transform(kCollectorSwitches.begin(), kCollectorSwitches.end(), defaults.begin(),
+                   [](const CollectorSwitch& one) { return one.on; });
+    return defaults;
+  }();
+  std::int64_t probe_rate = 4;
+  milliseconds probe_interval{0};  ///< Deprecated; replaces the rate unless it is 0.
+  milliseconds probe_timeout{2000};
+  /// For `doctor`: the descriptors are read only if they are known to be few, and the status
+  /// always has the Raft gauges.
+  bool is_examination = false;
+  int watchers = 1;  ///< So many exporters share the limit on scans of the liveness range.
+
+  [[nodiscard]] double probe_writes_per_second() const;
+  [[nodiscard]] bool is_on(std::string source) const;
+};
+
+/// Flags and environment of faultline-exporter, checked; const after parsing.
+struct Config {
+  ClusterConfig main;      ///< What /metrics, /ws and the API show without a target.
+  bool watch_main = true;  ///< False with a targets file and no flag about this cluster.
+  std::string targets_file;
+  TargetConfigs targets;   ///< From that file; read again on reload.
+  std::string names_file;  ///< Empty: only DNS is asked.
+  CollectorConfig collect;
+  std::string listen_address = "127.0.0.1:8095";
+  std::string telemetry_path = "/metrics";
+  std::vector<std::string> allowed_origins;
+  std::vector<std::string> allowed_hosts;
+  std::string page_url;         ///< Where / links to; empty: the first of the origins.
+  std::string web_config_file;  ///< TLS and logins; empty: neither.
+  std::string token_file;
+  std::optional<TokenBook> tokens;  ///< Of that file.
+  bool enable_lifecycle = false;
+  recorder::RecorderOptions recorder;
+  std::string reservations_dir;  ///< Empty: they do not survive a restart.
+  std::string reservations_config_map;
+  std::string kubernetes_config;
+  Renewed<kube::Login> kubernetes = Renewed<kube::Login>{};  ///< Only if it is needed.
+  GateOptions gate;
+  LogOptions log;
+};
+
+/// Fills `config`. Returns an exit code when the program must end: help, version, or an invalid
+/// value, which it has reported on stderr.
+[[nodiscard]] std::optional<int> parse_config(int argc, const char* const* argv, Config& config);
+
+}  // namespace faultline::exporter

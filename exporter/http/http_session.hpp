@@ -1,0 +1,72 @@
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/thread_pool.hpp>
+
+#include "exporter/http/routes.hpp"
+#include "exporter/http/web.hpp"
+#include "exporter/websocket/counters.hpp"
+#include "exporter/websocket/hub.hpp"
+
+namespace faultline::stream {
+
+/// Does on a thread of its own, which starts when it is first needed, what would hold up the
+/// server's. One thread.
+class Aside {
+ public:
+  /// `io` is the server's, and outlives this.
+  explicit Aside(boost::asio::io_context& io) : io_(io) {}
+
+  /// Runs `work` there, then `then` on the server's thread. False: too much is waiting.
+  [[nodiscard]] bool run(std::function<void()> work, std::function<void()> then) {
+    if (waiting_ >= kWaitingMax) return false;
+    ++waiting_;
+    if (!thread_) thread_.emplace(1);
+    boost::asio::post(*thread_, [this, work = std::move(work), then = std::move(then)]() mutable {
+      work();
+      boost::asio::post(io_, [this, then = std::move(then)] {
+        --waiting_;
+        then();
+      });
+    });
+    return true;
+  }
+
+ private:
+  static constexpr std::size_t kWaitingMax = 16;
+
+  boost::asio::io_context& io_;
+  std::size_t waiting_ = 0;
+  std::optional<boost::asio::thread_pool> thread_;
+};
+
+/// What every HTTP connection works with; outlives them all.
+struct HttpContext {
+  const StreamOptions& options;
+  Routes& routes;
+  Hub& hub;
+  const Renewed<Web>& web;
+  Logger log;
+  // Apart, because a report may take seconds, and a login of Prometheus must not wait for it.
+  Aside logins;        ///< Some 50 ms each.
+  Aside history;       ///< Recordings and reports.
+  Aside reservations;  ///< Their changes, which wait for the disk.
+  /// Each recording that is being sent or judged holds a copy.
+  std::shared_ptr<const int> uploads = std::make_shared<const int>();
+};
+
+/// Serves one connection until it ends or becomes a WebSocket. Boost.Beast is seen
+/// by this file's implementation only: it is half a minute of compiling. Behind TLS, the socket
+/// does not know its `peer`.
+void serve_http(boost::asio::ip::tcp::socket socket, const boost::asio::ip::address& peer,
+                ConnectionSlot slot, HttpContext& context);
+
+}  // namespace faultline::stream

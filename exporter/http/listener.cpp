@@ -1,0 +1,136 @@
+#include "exporter/http/listener.hpp"
+
+#include <algorithm>
+#include <exception>
+#include <tuple>
+
+#include <boost/asio/ip/v6_only.hpp>
+
+#include "common/base/clock.hpp"
+#include "common/base/number.hpp"
+#include "common/cluster/identity.hpp"
+#include "common/net/allowed_host.hpp"
+
+namespace faultline::stream {
+
+namespace asio = boost::asio;
+using asio::ip::tcp;
+using boost::system::error_code;
+
+namespace {
+
+constexpr int kBacklog = 4096;  // What the kernel allows; thousands may come back at once.
+constexpr milliseconds kAcceptPause{100};
+
+/// Not net::parse_endpoint: port 0 is valid here.
+Result<tcp::endpoint> listen_endpoint(asio::io_context& io, const std::string& flag,
+                                      const std::string& address) {
+  const auto host_size = net::without_port(address).size();
+  const auto port_text = address.substr(std::min(host_size + 1, address.size()));
+  const auto port = parse_integer<std::uint16_t>(port_text);
+  if (!port) {
+    return Error{ErrorCode::invalid,
+                 flag + " is \"" + address +
+                     "\"; use host:port, as 127.0.0.1:8095, or :8095 for every address",
+                 flag};
+  }
+  if (host_size == 0) return tcp::endpoint{tcp::v6(), *port};
+  const std::string host{host_in(address)};
+  error_code error;
+  tcp::resolver resolver{io};
+  const auto found = resolver.resolve(host, port_text, tcp::resolver::passive, error);
+  if (error || found.empty()) {
+    return Error{ErrorCode::invalid, flag + " is \"" + address + "\", an unknown host", flag};
+  }
+  return found.begin()->endpoint();
+}
+
+/// On a socket for all addresses, an IPv4 address is written as ::ffff:10.0.0.1.
+asio::ip::address unmapped(const asio::ip::address& address) {
+  if (!address.is_v6() || !address.to_v6().is_v4_mapped()) return address;
+  return asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
+}
+
+}  // namespace
+
+Status Listener::open(const std::string& flag, const std::string& address) {
+  const auto endpoint = listen_endpoint(io_, flag, address);
+  if (!endpoint) return endpoint.error();
+  auto error = bind(*endpoint);
+  // Of a machine without IPv6 every address is one of the other kind.
+  const bool everywhere = address.starts_with(':');
+  if (everywhere && error && error != asio::error::address_in_use) {
+    error = bind({tcp::v4(), endpoint->port()});
+  }
+  if (error) {
+    return Error{ErrorCode::unavailable,
+                 "cannot listen on " + flag + " " + address + ": " + error.message(), flag};
+  }
+  local_ = acceptor_.local_endpoint();
+  return kDone;
+}
+
+void Listener::accept(Serve serve) {
+  serve_ = std::move(serve);
+  accept_next();
+}
+
+void Listener::close() {
+  error_code ignored;
+  std::ignore = acceptor_.close(ignored);
+}
+
+bool Listener::is_on_loopback() const { return unmapped(local_.address()).is_loopback(); }
+
+error_code Listener::bind(const tcp::endpoint& endpoint) {
+  error_code error;
+  close();
+  std::ignore = acceptor_.open(endpoint.protocol(), error);
+  if (!error) std::ignore = acceptor_.set_option(tcp::acceptor::reuse_address(true), error);
+  if (!error && endpoint.address() == asio::ip::address_v6::any()) {
+    std::ignore =
+        acceptor_.set_option(asio::ip::v6_only(false), error);  // Whatever the system's default is.
+  }
+  // Accepted sockets inherit it.
+  const asio::socket_base::send_buffer_size send_buffer(limits_.send_buffer_bytes);
+  if (!error) std::ignore = acceptor_.set_option(send_buffer, error);
+  if (!error) std::ignore = acceptor_.bind(endpoint, error);
+  if (!error) std::ignore = acceptor_.listen(kBacklog, error);
+  return error;
+}
+
+void Listener::run() {
+  while (!io_.stopped()) {
+    try {
+      io_.run();
+    } catch (const std::exception& error) {
+      // One connection's trouble, such as no memory for it; the others go on.
+      log_->error("stream handler failed error={}", error.what());
+    }
+  }
+}
+
+void Listener::accept_next() {
+  acceptor_.async_accept(peer_, [this](const error_code& error, tcp::socket socket) {
+    if (!acceptor_.is_open()) return;
+    if (error) return pause_accepting(error);
+    accept_failing_ = false;
+    // One of them is ours.
+    const auto connections = static_cast<std::size_t>(open_.use_count() - 1);
+    if (connections < limits_.connections_max)
+      serve_(std::move(socket), unmapped(peer_.address()), open_);
+    accept_next();
+  });
+}
+
+/// Out of file descriptors, most likely: to try at once again would only spin.
+void Listener::pause_accepting(const error_code& error) {
+  if (!accept_failing_) log_->warn("cannot accept error={}", error.message());
+  accept_failing_ = true;
+  pause_.expires_after(kAcceptPause);
+  pause_.async_wait([this](const error_code& cancelled) {
+    if (!cancelled) accept_next();
+  });
+}
+
+}  // namespace faultline::stream

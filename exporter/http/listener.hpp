@@ -1,0 +1,62 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/steady_timer.hpp>
+
+#include "common/base/log.hpp"
+#include "common/base/result.hpp"
+#include "exporter/websocket/counters.hpp"
+
+namespace faultline::stream {
+
+/// Accepts the connections of one port. It belongs to the thread that calls `run`.
+class Listener {
+ public:
+  struct Limits {
+    std::size_t connections_max = 0;  ///< One more is closed at once.
+    int send_buffer_bytes = 64 * 1024;
+  };
+  using Serve = std::function<void(boost::asio::ip::tcp::socket,
+                                   const boost::asio::ip::address& peer, ConnectionSlot)>;
+
+  /// `io` outlives this.
+  Listener(boost::asio::io_context& io, Limits limits, Logger log)
+      : io_(io), limits_(limits), log_(std::move(log)) {}
+
+  /// host:port, or :port for every address. Fails with `invalid` or `unavailable`, and names
+  /// `flag`.
+  [[nodiscard]] Status open(const std::string& flag, const std::string& address);
+  void accept(Serve serve);
+  /// Runs all handlers of the `io_context` until that is stopped.
+  void run();
+  void close();
+
+  [[nodiscard]] std::uint16_t port() const { return local_.port(); }
+  [[nodiscard]] bool is_on_loopback() const;
+
+ private:
+  boost::system::error_code bind(const boost::asio::ip::tcp::endpoint& endpoint);
+  void accept_next();
+  void pause_accepting(const boost::system::error_code& error);
+
+  boost::asio::io_context& io_;
+  const Limits limits_;
+  const Logger log_;
+  Serve serve_;
+  const ConnectionSlot open_ = std::make_shared<const int>();
+  boost::asio::ip::tcp::acceptor acceptor_{io_};
+  boost::asio::ip::tcp::endpoint local_;
+  boost::asio::ip::tcp::endpoint peer_;  // Of the connection that was accepted last.
+  boost::asio::steady_timer pause_{io_};
+  bool accept_failing_ = false;
+};
+
+}  // namespace faultline::stream

@@ -1,0 +1,247 @@
+#include "exporter/http/pages.hpp"
+
+#include <algorithm>
+
+#include <boost/beast/http/status.hpp>
+#include <nlohmann/json.hpp>
+
+#include "common/base/number.hpp"
+#include "common/base/text.hpp"
+#include "common/recording/gzip.hpp"
+#include "common/recording/line_reader.hpp"
+#include "common/recording/recording.hpp"
+#include "common/report/formats.hpp"
+#include "common/wire/json_write.hpp"
+#include "judge/recorded.hpp"
+
+namespace faultline::stream {
+
+using nlohmann::json;
+
+namespace {
+
+int status_of(ErrorCode code) {
+  switch (code) {
+    case ErrorCode::forbidden: return 403;
+    case ErrorCode::not_found: return 404;
+    case ErrorCode::conflict: return 409;
+    case ErrorCode::unsupported: return 426;  // Of an upgrade.
+    case ErrorCode::unavailable: return 503;
+    default: return 400;
+  }
+}
+
+}  // namespace
+
+Reply json_page(const json& body) {
+  return {.content_type = "application/json", .body = wire::dump(body)};
+}
+
+Reply problem(int status, std::string_view code, std::string_view detail) {
+  namespace http = boost::beast::http;
+  const auto title = http::obsolete_reason(http::int_to_status(static_cast<unsigned>(status)));
+  Reply reply = json_page({{"type", "about:blank"},
+                           {"title", std::string_view{title.data(), title.size()}},
+                           {"status", status},
+                           {"code", code},
+                           {"detail", detail}});
+  reply.status = status;
+  reply.content_type = "application/problem+json";
+  return reply;
+}
+
+Reply problem(const Error& error) {
+  const auto detail = error.field.empty() ? error.message : error.field + " " + error.message;
+  Reply reply = problem(status_of(error.code), to_string(error.code), detail);
+  if (reply.status == 503) reply.headers.emplace_back("Retry-After", "1");
+  return reply;
+}
+
+Reply not_yet(std::string_view what) {
+  Reply reply = problem(503, "no_snapshot_yet", what);
+  reply.headers.emplace_back("Retry-After", "1");
+  return reply;
+}
+
+bool accepts_gzip(std::string_view accept_encoding) {
+  std::string header = lower(accept_encoding);
+  std::erase(header, ' ');
+  bool any = false;
+  for (const auto one : split(header, ',')) {
+    const auto coding = one.substr(0, one.find(';'));
+    const auto q = one.find(";q=");
+    // "q=0", "q=0.0" and so on.
+    const bool taken =
+        q == std::string_view::npos || one.find_first_of("123456789", q) != std::string_view::npos;
+    if (coding == "gzip") return taken;
+    if (coding == "*") any = taken;
+  }
+  return any;
+}
+
+void compress(Reply& reply, std::string_view accept_encoding) {
+  constexpr std::size_t kGzipMin = 1024;  // Less fits one packet anyway.
+  reply.headers.emplace_back("Vary", "Accept-Encoding");
+  if (reply.body.size() < kGzipMin || !accepts_gzip(accept_encoding)) return;
+  recording::GzipWriter writer{1};  // The fastest level: every scrape is compressed.
+  auto small = writer.add(reply.body);
+  reply.body = std::move(small) + writer.finish();
+  reply.headers.emplace_back("Content-Encoding", "gzip");
+}
+
+Reply ranges_page(const Subject& subject, Query& query) {
+  const bool wants_leases = query.number("leases", 1, 0, 1) == 1;
+  if (query.error()) return problem(*query.error());
+  const auto basis = subject.cluster->board().basis();
+  // They are only read while someone asks: the next answer has them.
+  const bool read = wants_leases && basis && basis->placement &&
+                    basis->placement->groups.ranges() <= sources::LeaseholdersSource::kRangesMax;
+  const auto leases = subject.name.empty() ? subject.cluster->range_leases(read) : nullptr;
+  return json_page(
+      wire::to_json(observe::list_ranges(basis.get(), leases.get(), SystemClock{}.wall())));
+}
+
+Reply timeline_page(const Subject& subject, Query& query) {
+  const auto since = query.number("since", 0, 0, INT64_MAX);
+  const auto limit = query.number("limit", 100, 1, 1'000);
+  if (query.error()) return problem(*query.error());
+  auto page = subject.cluster->board().timeline(since, static_cast<std::size_t>(limit));
+  page.boot = subject.cluster->boot();
+  return json_page(wire::to_json(page));
+}
+
+Reply nodes_page(const Subject& subject, Query& /*query*/) {
+  const SnapshotPtr latest = subject.cluster->board().latest();
+  // An empty list would take the nodes away; after a failure Prometheus keeps them.
+  if (!latest || latest->nodes.empty()) return not_yet("no node of the cluster is known yet");
+  json groups = json::array();
+  for (const auto& node : latest->nodes) {
+    if (!node.http_address || node.liveness.state == Liveness::decommissioned) continue;
+    json labels{{"__metrics_path__", "/_status/vars"},
+                {"__scheme__", subject.cluster->over_tls(*node.http_address) ? "https" : "http"},
+                {"__meta_faultline_node_id", std::to_string(node.id.value)},
+                {"__meta_faultline_address", node.address},
+                {"__meta_faultline_locality", node.locality},
+                {"__meta_faultline_version", node.version},
+                {"__meta_faultline_cluster_id", latest->cluster.cluster_id.value_or("")}};
+    if (!subject.name.empty()) labels["cluster"] = subject.name;
+    groups.push_back({{"targets", json::array({*node.http_address})}, {"labels", labels}});
+  }
+  return json_page(groups);
+}
+
+Reply leaseholders_page(const Clusters& clusters, Query& query) {
+  const auto table = query.one("table");
+  if (!table || table->empty()) {
+    query.fail("table", "is missing; say which, as table=database.schema.table");
+  }
+  if (query.error()) return problem(*query.error());
+  if (!clusters.has_main || !query.all("target").empty()) {
+    return problem(404, "not_found",
+                   "leaseholders are available for the main cluster only, and over SQL "
+                   "(--cockroach.sql)");
+  }
+  const auto answer = clusters.main.leaseholders(*table);
+  if (!answer) return problem(answer.error());
+  Reply reply = json_page(wire::to_json(*answer));
+  if (answer->state == TableLeases::State::reading) reply.headers.emplace_back("Retry-After", "1");
+  return reply;
+}
+
+Reply targets_page(const Targets& targets, std::string_view host) {
+  if (host.empty()) {
+    return problem(400, "invalid",
+                   "the Host header is missing: the list contains it as an address");
+  }
+  json groups = json::array();
+  for (const auto& [name, cluster] : targets) {
+    groups.push_back({{"targets", json::array({host})},
+                      {"labels",
+                       {{"__metrics_path__", kProbePath},
+                        {"__param_target", name},
+                        {"instance", name},
+                        {"cluster", name},
+                        {"__meta_faultline_target", name}}}});
+  }
+  return json_page(groups);
+}
+
+Reply recording_page(recorder::Recorder& recorder, Query& query) {
+  constexpr std::int64_t kYearMs = 366LL * 24 * 3'600 * 1'000;
+  constexpr std::int64_t kLatest = 200 * kYearMs;
+  constexpr std::int64_t kSpanMs = 15LL * 60 * 1'000;
+  const auto to = query.number("to", to_ms(SystemClock{}.wall()), 0, kLatest);
+  const auto from = query.number("from", to - kSpanMs, 0, kLatest);
+  const auto step = query.number("step", 0, 0, kYearMs);
+  if (from > to) query.fail("from", "is after to; give the earlier time first");
+  const auto detail = query.one("detail").value_or("full");
+  const bool is_summary = detail == "summary";
+  if (!is_summary && detail != "full") {
+    query.fail("detail", "is \"" + detail + "\"; use full or summary");
+  }
+  if (is_summary && step > 0)
+    query.fail("step", "cannot be used with detail=summary; leave it out");
+  if (query.error()) return problem(*query.error());
+  auto lines = is_summary ? Result<std::string>{recorder.read_summary(from_ms(from), from_ms(to))}
+                          : recorder.read({from_ms(from), from_ms(to), milliseconds{step}});
+  if (!lines) return problem(lines.error());
+  return {.content_type = "application/x-ndjson",
+          .body = is_summary ? std::move(lines).value() : judge::with_judgement(*lines)};
+}
+
+Reply upload_too_large() {
+  return problem(413, "too_large",
+                 "the recording is over 64 MiB; use `faultline report FILE --format html`");
+}
+
+Reply judgement_page(std::string_view body) {
+  constexpr std::string_view kGzip = "\x1f\x8b";
+  // Unpacked here, because the reader has no limit for the whole.
+  const auto unpacked = body.starts_with(kGzip) ? recording::gunzip(body, kUploadMax + 1).text : "";
+  if (body.starts_with(kGzip)) body = unpacked;
+  if (body.size() > kUploadMax) return upload_too_large();
+  if (body.starts_with(kGzip)) return problem(400, "malformed", "this file is packed twice");
+  recording::Replay replay;
+  std::string lines;
+  const auto ending = recording::LineReader::of(body).each([&](std::string_view line) {
+    if (replay.snapshot().is_null()) (void)replay.feed(line);
+    lines.append(line).push_back('\n');
+  });
+  if (!ending) return problem(400, to_string(ending.error().code), ending.error().message);
+  if (replay.snapshot().is_null()) {
+    return problem(400, "malformed", "this is no recording of Faultline: it has no snapshot");
+  }
+  return {.content_type = "application/x-ndjson", .body = judge::with_judgement(lines)};
+}
+
+Reply reports_page(reports::Reports& reports, std::string_view path, Query& query) {
+  const auto id = path.substr(std::min(path.size(), kReportsPath.size() + 1));
+  if (id.empty()) {
+    return {.content_type = "application/json", .body = report::to_json_text(reports.entries())};
+  }
+  const auto name = query.one("format").value_or("json");
+  const auto format = parse_enum<report::Format>(name);
+  if (!format) {
+    query.fail("format", "is \"" + name + "\"; use " + names_in_words<report::Format>());
+  }
+  if (query.error()) return problem(*query.error());
+  const auto report = reports.find(id);
+  if (!report) {
+    const int status = report.error().code == ErrorCode::not_found ? 404 : 500;
+    return problem(status, to_string(report.error().code), report.error().message);
+  }
+  Reply reply{.content_type = std::string{report::content_type(*format)}};
+  if (*format != report::Format::html) {
+    reply.body = report::write(*report, *format);
+    return reply;
+  }
+  const auto replay = report::replay_with(report::page_folder(),
+                                          judge::with_judgement(reports.recording_of(*report)));
+  const auto* carried = replay ? &*replay : nullptr;
+  reply.body = report::to_html(*report, carried);
+  reply.headers.emplace_back("Content-Security-Policy",
+                             report::html_policy(carried) + "; frame-ancestors 'none'");
+  return reply;
+}
+
+}  // namespace faultline::stream

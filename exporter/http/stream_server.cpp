@@ -1,0 +1,126 @@
+#include "exporter/http/stream_server.hpp"
+
+#include <string>
+#include <thread>
+#include <utility>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
+
+#include "exporter/http/http_session.hpp"
+#include "exporter/http/listener.hpp"
+#include "exporter/http/web.hpp"
+
+namespace faultline::stream {
+
+namespace asio = boost::asio;
+using asio::ip::tcp;
+
+class StreamServer::Impl {
+ public:
+  Impl(StreamOptions options, Clusters clusters, RenderMetrics render_metrics, Logger log,
+       History history)
+      : options_(std::move(options)),
+        log_(log),
+        clusters_(std::move(clusters)),
+        hub_(io_, options_, clusters_.main, history.recorder, log),
+        routes_(
+            options_, clusters_, std::move(render_metrics), hub_.stats(), log,
+            [this] { return reload(); }, history) {}
+
+  ~Impl() {
+    asio::post(io_, [this] {
+      listener_.close();
+      hub_.say_goodbye();
+      io_.stop();
+    });
+  }
+  Impl(const Impl&) = delete;
+  Impl& operator=(const Impl&) = delete;
+
+  Status listen() {
+    auto web = watch_web(options_.web_config_file);
+    if (!web) return web.error();
+    web_ = std::move(web).value();
+    with_tls_ = web_.current()->tls != nullptr;
+    if (auto open = listener_.open("--web.listen-address", options_.listen_address); !open)
+      return open;
+    routes_.set_listens_beyond_loopback(!listener_.is_on_loopback());
+    return kDone;
+  }
+
+  void start() {
+    clusters_.main.board().subscribe(
+        [this](const SnapshotPtr& snapshot, const std::vector<ClusterEvent>& events) {
+          hub_.publish(snapshot, events);
+        });
+    listener_.accept(std::bind_front(&Impl::serve, this));
+    thread_ = std::jthread{[this] { listener_.run(); }};
+  }
+
+  Status reload() {
+    auto web = watch_web(options_.web_config_file);
+    if (!web) return web.error();
+    if ((web->current()->tls != nullptr) != with_tls_) {
+      return Error{ErrorCode::invalid,
+                   "--web.config.file: tls_server_config cannot be added or removed by a reload; "
+                   "restart the exporter",
+                   "--web.config.file"};
+    }
+    if (clusters_.read_targets) {
+      const auto set_targets = clusters_.read_targets();
+      if (!set_targets) return set_targets.error();
+      (*set_targets)();
+    }
+    asio::post(io_, [this, fresh = std::move(web).value()] { web_ = fresh; });
+    return kDone;
+  }
+
+  [[nodiscard]] std::uint16_t port() const { return listener_.port(); }
+  [[nodiscard]] const StreamStats& stats() const { return hub_.stats(); }
+
+ private:
+  void serve(tcp::socket socket, const asio::ip::address& peer, const ConnectionSlot& slot) {
+    const auto tls = web_.current()->tls;
+    if (!tls) return serve_http(std::move(socket), peer, slot, context_);
+    serve_tls(std::move(socket), slot, tls, {options_.header_max, 3 * options_.write_max},
+              [this, peer](tcp::socket clear, ConnectionSlot passed_on) {
+                serve_http(std::move(clear), peer, std::move(passed_on), context_);
+              });
+  }
+
+  const StreamOptions options_;
+  const Logger log_;
+  const Clusters clusters_;
+  asio::io_context io_{1};
+  Hub hub_;
+  Routes routes_;
+  Renewed<Web> web_;       // The server's thread, once it runs.
+  bool with_tls_ = false;  // As at the start.
+  HttpContext context_{options_, routes_, hub_, web_, log_, Aside{io_}, Aside{io_}, Aside{io_}};
+  Listener listener_{io_, {options_.connections_max, options_.send_buffer_bytes}, log_};
+  std::jthread thread_;  // Last: the others outlive it.
+};
+
+Result<std::unique_ptr<StreamServer>> StreamServer::create(StreamOptions options, Clusters clusters,
+                                                           RenderMetrics render_metrics, Logger log,
+                                                           History history) {
+  const auto path = check_telemetry_path(options.telemetry_path);
+  if (!path) return path.error();
+  auto impl = std::make_unique<Impl>(std::move(options), std::move(clusters),
+                                     std::move(render_metrics), std::move(log), history);
+  const auto listening = impl->listen();
+  if (!listening) return listening.error();
+  impl->start();
+  return std::unique_ptr<StreamServer>{new StreamServer{std::move(impl)}};
+}
+
+StreamServer::StreamServer(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+StreamServer::~StreamServer() = default;
+
+Status StreamServer::reload() { return impl_->reload(); }
+std::uint16_t StreamServer::port() const { return impl_->port(); }
+const StreamStats& StreamServer::stats() const { return impl_->stats(); }
+
+}  // namespace faultline::stream

@@ -1,0 +1,90 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/base/clock.hpp"
+#include "common/base/log.hpp"
+#include "common/base/result.hpp"
+#include "common/input/token_book.hpp"
+#include "exporter/questions/clusters.hpp"
+#include "exporter/recorder/recorder.hpp"
+#include "exporter/reports/reports.hpp"
+#include "exporter/websocket/counters.hpp"
+
+namespace faultline::stream {
+
+struct StreamOptions {
+  /// host:port or [v6]:port; :port is every address, IPv6 and IPv4; port 0 takes a free one.
+  std::string listen_address = "127.0.0.1:8095";
+  std::string telemetry_path = "/metrics";
+  /// As a browser sends them: scheme://host[:port].
+  std::vector<std::string> allowed_origins = {};
+  /// "name" or "name:port", besides localhost, IP addresses and the hosts of the origins.
+  std::vector<std::string> allowed_hosts = {};
+  /// TLS and logins, as exporter-toolkit has them; empty: neither.
+  std::string web_config_file = {};
+  std::optional<TokenBook> tokens = {};  ///< Empty: whoever can read can reserve and release.
+  bool enable_lifecycle = false;         ///< POST /-/reload is answered.
+  /// Name and version, sent to clients.
+  std::string server = "faultline-exporter";
+  std::string page_url = {};  ///< Where / links to; empty: the first of the origins.
+
+  std::size_t clients_max = 10'000;      ///< WebSocket clients; one more is answered 503.
+  std::size_t connections_max = 10'500;  ///< All connections; one more is closed at once.
+  std::size_t events_max = 256;          ///< Events waiting for one client; one more drops it.
+  int send_buffer_bytes = 256 * 1024;    ///< The kernel's: how far back a slow client may read.
+  milliseconds write_max{10'000};        ///< One message that takes longer drops the client.
+  milliseconds heartbeat{5'000};         ///< After so much silence clients get a sign of life.
+  milliseconds ranges_every{1'000};      ///< At most one frame of ranges in that time.
+  milliseconds header_max{10'000};       ///< For the header of the first request.
+  milliseconds idle_max{75'000};         ///< Until the next request on the same connection.
+};
+
+/// The text of GET /metrics. Called on the server's thread, so it must answer from
+/// memory. The stats are passed in, because it exists before the server does.
+using RenderMetrics = std::function<std::string(const StreamStats&, const Collect&)>;
+
+/// What is kept of the stream, and made from it. Both or neither; they outlive the server.
+struct History {
+  recorder::Recorder* recorder = nullptr;
+  reports::Reports* reports = nullptr;
+};
+
+/// The exporter's one port: the metrics, the WebSocket stream, the state and the
+/// health pages, on one thread of its own. It reads the boards and nothing else, so
+/// no client ever waits for the database, nor for another client.
+class StreamServer {
+ public:
+  /// Listens when it returns. Fails with `invalid` (address or web config cannot be read) or
+  /// `unavailable` (address in use). Call it before the first publication on the main cluster's
+  /// board; the last one must be over before this goes. The clusters outlive this.
+  [[nodiscard]] static Result<std::unique_ptr<StreamServer>> create(StreamOptions options,
+                                                                    Clusters clusters,
+                                                                    RenderMetrics render_metrics,
+                                                                    Logger log,
+                                                                    History history = {});
+  /// Says goodbye to the clients, closes everything, joins; within 1 s.
+  ~StreamServer();
+  StreamServer(const StreamServer&) = delete;
+  StreamServer& operator=(const StreamServer&) = delete;
+
+  /// Reloads the targets file, and the web config even if it protects less than before (see
+  /// watch_web). Open connections stay. Fails with `invalid` and leaves all as it was. Any thread.
+  [[nodiscard]] Status reload();
+
+  [[nodiscard]] std::uint16_t port() const;  ///< The real one when 0 was asked for.
+  [[nodiscard]] const StreamStats& stats() const;
+
+ private:
+  class Impl;
+  explicit StreamServer(std::unique_ptr<Impl> impl);
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace faultline::stream
