@@ -30,12 +30,14 @@ faultline_library(chaosd_core
     experiments/schedule.cpp experiments/steps.cpp
     faults/catalogue.cpp faults/chaos_mesh.cpp faults/disk_faults.cpp faults/fault_params.cpp faults/held_fault.cpp faults/limits_faults.cpp
     faults/net_change.cpp faults/net_faults.cpp faults/overlap.cpp faults/pod_faults.cpp faults/state_faults.cpp
-    service/chaos_clock.cpp service/chaos_service.cpp service/container_watch.cpp service/event_feed.cpp service/exporter_client.cpp
-    service/fault_check.cpp service/fault_marks.cpp service/fault_ownership.cpp service/fault_record.cpp service/fault_worker.cpp
-    service/guard.cpp service/journal.cpp service/ledger.cpp service/ledger_jobs.cpp service/lever.cpp service/mark_folder.cpp
-    service/outcome.cpp service/plan.cpp service/plan_desk.cpp service/reconcile.cpp service/selection.cpp service/target_board.cpp
-    service/vigil.cpp
-    store/audit.cpp store/audit_check.cpp store/durable_file.cpp store/saved_lines.cpp
+    lifecycle/chaos_service.cpp lifecycle/container_watch.cpp lifecycle/fault_marks.cpp lifecycle/fault_ownership.cpp
+    lifecycle/fault_record.cpp lifecycle/fault_worker.cpp lifecycle/guard.cpp lifecycle/journal.cpp lifecycle/ledger.cpp
+    lifecycle/ledger_jobs.cpp lifecycle/lever.cpp lifecycle/mark_folder.cpp lifecycle/outcome.cpp lifecycle/reconcile.cpp
+    lifecycle/vigil.cpp
+    planning/exporter_client.cpp planning/fault_check.cpp planning/plan.cpp planning/plan_desk.cpp
+    runtime/chaos_clock.cpp
+    store/audit.cpp store/audit_check.cpp store/durable_file.cpp store/event_feed.cpp store/saved_lines.cpp
+    targets/selection.cpp targets/target_board.cpp
   LINKS chaosd_engine)
 
 # What talks to others: the runtimes, and the API.

@@ -1,9 +1,9 @@
 #include "chaosd/runtimes.hpp"
 
 #include "chaosd/kubernetes/kubernetes_runtime.hpp"
+#include "chaosd/lifecycle/mark_folder.hpp"
+#include "chaosd/lifecycle/reconcile.hpp"
 #include "chaosd/process/process_runtime.hpp"
-#include "chaosd/service/mark_folder.hpp"
-#include "chaosd/service/reconcile.hpp"
 
 namespace faultline::chaos {
 

@@ -7,8 +7,8 @@
 
 #include "chaosd/config.hpp"
 #include "chaosd/docker/docker_runtime.hpp"
+#include "chaosd/lifecycle/container_watch.hpp"
 #include "chaosd/process/process_file.hpp"
-#include "chaosd/service/container_watch.hpp"
 
 namespace faultline::chaos {
 

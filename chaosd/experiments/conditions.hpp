@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "chaosd/experiments/metric_query.hpp"
-#include "chaosd/service/exporter_client.hpp"
+#include "chaosd/planning/exporter_client.hpp"
 #include "common/base/clock.hpp"
 #include "common/cluster/states.hpp"
 #include "common/cluster/steady_state.hpp"

@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "chaosd/experiments/experiment_lines.hpp"
-#include "chaosd/service/chaos_clock.hpp"
-#include "chaosd/service/event_feed.hpp"
+#include "chaosd/runtime/chaos_clock.hpp"
 #include "chaosd/store/durable_file.hpp"
+#include "chaosd/store/event_feed.hpp"
 #include "common/base/log.hpp"
 
 namespace faultline::chaos {

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "chaosd/experiments/experiment_book.hpp"
-#include "chaosd/service/exporter_client.hpp"
-#include "chaosd/service/guard.hpp"
-#include "chaosd/service/ledger.hpp"
+#include "chaosd/lifecycle/guard.hpp"
+#include "chaosd/lifecycle/ledger.hpp"
+#include "chaosd/planning/exporter_client.hpp"
 #include "common/base/log.hpp"
 
 namespace faultline::chaos {

@@ -8,7 +8,7 @@
 
 #include "chaosd/experiments/experiment_book.hpp"
 #include "chaosd/experiments/experiment_runner.hpp"
-#include "chaosd/service/guard.hpp"
+#include "chaosd/lifecycle/guard.hpp"
 
 namespace faultline::chaos {
 

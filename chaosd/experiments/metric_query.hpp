@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "chaosd/service/chaos_clock.hpp"
+#include "chaosd/runtime/chaos_clock.hpp"
 #include "common/base/result.hpp"
 #include "common/net/http_service.hpp"
 

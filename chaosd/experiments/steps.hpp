@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "chaosd/service/chaos_service.hpp"
-#include "chaosd/service/exporter_client.hpp"
+#include "chaosd/lifecycle/chaos_service.hpp"
+#include "chaosd/planning/exporter_client.hpp"
 
 namespace faultline::chaos {
 

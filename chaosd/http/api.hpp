@@ -13,12 +13,12 @@
 #include "chaosd/http/request.hpp"
 #include "chaosd/http/request_counts.hpp"
 #include "chaosd/http/router.hpp"
-#include "chaosd/service/chaos_clock.hpp"
-#include "chaosd/service/chaos_service.hpp"
-#include "chaosd/service/event_feed.hpp"
-#include "chaosd/service/guard.hpp"
-#include "chaosd/service/plan_desk.hpp"
+#include "chaosd/lifecycle/chaos_service.hpp"
+#include "chaosd/lifecycle/guard.hpp"
+#include "chaosd/planning/plan_desk.hpp"
+#include "chaosd/runtime/chaos_clock.hpp"
 #include "chaosd/store/audit.hpp"
+#include "chaosd/store/event_feed.hpp"
 #include "common/base/log.hpp"
 
 namespace faultline::chaos {

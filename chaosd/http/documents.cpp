@@ -4,7 +4,7 @@
 #include <tuple>
 
 #include "chaosd/http/reply.hpp"
-#include "chaosd/service/outcome.hpp"
+#include "chaosd/lifecycle/outcome.hpp"
 #include "common/api/codec.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"

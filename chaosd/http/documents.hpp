@@ -2,7 +2,7 @@
 
 #include "chaosd/experiments/experiment_service.hpp"
 #include "chaosd/http/request.hpp"
-#include "chaosd/service/guard.hpp"
+#include "chaosd/lifecycle/guard.hpp"
 #include "common/api/chaos_status.hpp"
 
 namespace faultline::chaos {

@@ -8,7 +8,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "chaosd/service/chaos_service.hpp"
+#include "chaosd/lifecycle/chaos_service.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::chaos {

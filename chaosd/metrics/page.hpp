@@ -5,7 +5,7 @@
 #include <string>
 
 #include "chaosd/experiments/experiment_book.hpp"
-#include "chaosd/service/ledger.hpp"
+#include "chaosd/lifecycle/ledger.hpp"
 
 namespace faultline::chaos::metrics {
 

@@ -1,4 +1,4 @@
-#include "chaosd/service/chaos_service.hpp"
+#include "chaosd/lifecycle/chaos_service.hpp"
 
 #include <gmock/gmock.h>
 

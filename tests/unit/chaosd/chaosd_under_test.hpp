@@ -10,12 +10,12 @@
 
 #include "chaosd/experiments/experiment_service.hpp"
 #include "chaosd/http/experiment_request.hpp"
-#include "chaosd/service/chaos_service.hpp"
-#include "chaosd/service/container_watch.hpp"
-#include "chaosd/service/fault_worker.hpp"
-#include "chaosd/service/guard.hpp"
-#include "chaosd/service/plan_desk.hpp"
-#include "chaosd/service/reconcile.hpp"
+#include "chaosd/lifecycle/chaos_service.hpp"
+#include "chaosd/lifecycle/container_watch.hpp"
+#include "chaosd/lifecycle/fault_worker.hpp"
+#include "chaosd/lifecycle/guard.hpp"
+#include "chaosd/lifecycle/reconcile.hpp"
+#include "chaosd/planning/plan_desk.hpp"
 #include "tests/unit/chaosd/fake_world.hpp"
 #include "tests/unit/chaosd/temporary_folder.hpp"
 

@@ -1,4 +1,4 @@
-#include "chaosd/service/event_feed.hpp"
+#include "chaosd/store/event_feed.hpp"
 
 #include <future>
 #include <thread>

@@ -1,4 +1,4 @@
-#include "chaosd/service/exporter_client.hpp"
+#include "chaosd/planning/exporter_client.hpp"
 
 #include <gmock/gmock.h>
 

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "chaosd/service/exporter_client.hpp"
+#include "chaosd/planning/exporter_client.hpp"
 
 namespace faultline::chaos {
 

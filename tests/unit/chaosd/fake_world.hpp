@@ -8,9 +8,9 @@
 #include <variant>
 #include <vector>
 
+#include "chaosd/runtime/chaos_clock.hpp"
 #include "chaosd/runtime/hosts.hpp"
 #include "chaosd/runtime/text.hpp"
-#include "chaosd/service/chaos_clock.hpp"
 
 namespace faultline::chaos {
 

@@ -1,4 +1,4 @@
-#include "chaosd/service/fault_check.hpp"
+#include "chaosd/planning/fault_check.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "chaosd/service/fault_worker.hpp"
+#include "chaosd/lifecycle/fault_worker.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "chaosd/service/guard.hpp"
+#include "chaosd/lifecycle/guard.hpp"
 
 #include <future>
 

@@ -1,4 +1,4 @@
-#include "chaosd/service/journal.hpp"
+#include "chaosd/lifecycle/journal.hpp"
 
 #include <filesystem>
 #include <fstream>

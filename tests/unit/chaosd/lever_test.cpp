@@ -1,4 +1,4 @@
-#include "chaosd/service/lever.hpp"
+#include "chaosd/lifecycle/lever.hpp"
 
 #include <filesystem>
 #include <fstream>

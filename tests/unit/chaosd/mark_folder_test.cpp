@@ -1,4 +1,4 @@
-#include "chaosd/service/mark_folder.hpp"
+#include "chaosd/lifecycle/mark_folder.hpp"
 
 #include <fstream>
 

@@ -1,8 +1,8 @@
-#include "chaosd/service/outcome.hpp"
+#include "chaosd/lifecycle/outcome.hpp"
 
 #include <gmock/gmock.h>
 
-#include "chaosd/service/vigil.hpp"
+#include "chaosd/lifecycle/vigil.hpp"
 #include "tests/unit/chaosd/api_under_test.hpp"
 #include "tests/unit/chaosd/fake_exporter.hpp"
 

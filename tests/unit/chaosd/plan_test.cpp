@@ -1,4 +1,4 @@
-#include "chaosd/service/plan.hpp"
+#include "chaosd/planning/plan.hpp"
 
 #include <gmock/gmock.h>
 

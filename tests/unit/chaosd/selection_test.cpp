@@ -1,4 +1,4 @@
-#include "chaosd/service/selection.hpp"
+#include "chaosd/targets/selection.hpp"
 
 #include <algorithm>
 #include <set>

@@ -1,4 +1,4 @@
-#include "chaosd/service/target_board.hpp"
+#include "chaosd/targets/target_board.hpp"
 
 #include <gmock/gmock.h>
 

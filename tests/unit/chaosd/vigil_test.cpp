@@ -1,4 +1,4 @@
-#include "chaosd/service/vigil.hpp"
+#include "chaosd/lifecycle/vigil.hpp"
 
 #include <gmock/gmock.h>
 

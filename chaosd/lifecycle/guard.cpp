@@ -1,0 +1,199 @@
+#include "chaosd/lifecycle/guard.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace faultline::chaos {
+
+namespace {
+
+PlanNote note_of(const Plan& plan, bool accepted) {
+  return {plan.forecast.value_or(api::Forecast{}), plan.hash, std::string{to_string(plan.verdict)},
+          accepted};
+}
+
+}  // namespace
+
+/// Signs of life take up to seconds for each question, and those of now say nothing about a later
+/// step. So its counts are enough; the plan at its turn waits for evidence.
+Result<Impact> Guard::later_impact(ImpactQuestion question) const {
+  question.at_once = true;
+  auto known = exporter_->impact(question, false);
+  if (!known || !known->pending || known->quorum_lost > 0) return known;
+  if (known->valid && known->answer != ImpactAnswer::no && known->quorum_lost_already == 0) {
+    Impact kept = std::move(known).value();
+    kept.answer = ImpactAnswer::yes;
+    return kept;
+  }
+  question.at_once = false;
+  return exporter_->impact(question, true);
+}
+
+Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultId>& itself,
+                    Forecast forecast) const {
+  PlanInput input;
+  input.mode = mode_;
+  input.nodes_known = board_.nodes_known();
+  for (const auto& fault : ledger_.faults(true)) {
+    if (fault.node_id && fault.id != itself) input.broken_already.insert(*fault.node_id);
+  }
+  if (const auto begin = service_.may_begin(); !begin) input.refusal = begin.error().message;
+  for (const auto& draft : drafts) {
+    const auto& view = draft.record.view;
+    PlannedTarget target{view.kind,
+                         view.target,
+                         draft.record.target_id,
+                         view.node_id,
+                         draft.target.state,
+                         "",
+                         view.detail,
+                         board_.nodes_of(draft.record.params.peers)};
+    if (!itself) {
+      if (const auto free = service_.check_obstacle(draft); !free) {
+        target.obstacle = free.error().message;
+      }
+    }
+    target.manifests = draft.manifests;
+    input.targets.push_back(std::move(target));
+  }
+  if (forecast == Forecast::none) {
+    return make_plan(input, Error{ErrorCode::unavailable, "no forecast was asked for"});
+  }
+  if (exporter_ != nullptr && nodes_of(input).empty()) {
+    return make_plan(input, Error{ErrorCode::unavailable, board_.nodes_failure()});
+  }
+  if (exporter_ == nullptr) {
+    return make_plan(
+        input, Error{ErrorCode::unavailable, "no exporter is configured (--exporter.address)"});
+  }
+  if (forecast == Forecast::for_later) return make_plan(input, later_impact(question_of(input)));
+  return checked_plan(input, forecast);
+}
+
+Guard::Check Guard::take_check(const ImpactQuestion& question) const {
+  const auto now = clock_.now().steady;
+  const std::lock_guard lock(checks_mutex_);
+  const auto found = std::ranges::find(checks_, question, &Check::question);
+  auto check = found != checks_.end() && now <= found->ends ? *found : Check{question, now};
+  std::erase_if(checks_,
+                [&](const Check& one) { return one.question == question || now > one.ends; });
+  return check;
+}
+
+Plan Guard::checked_plan(const PlanInput& input, Forecast forecast) const {
+  auto question = question_of(input);
+  auto check = take_check(question);
+  const auto now = clock_.now().steady;
+  if (forecast == Forecast::with_new_evidence) check = {question, now};
+  question.renewed_within = std::chrono::floor<milliseconds>(now - check.began);
+  const bool waits = forecast != Forecast::at_once || question.renewed_within >= kCheckTakes;
+  const auto impact = exporter_->impact(question, waits);
+  const auto answer = impact ? impact->answer : ImpactAnswer::cannot_tell;
+  if (answer == ImpactAnswer::yes && !std::exchange(check.has_passed, true))
+    check.ends = clock_.now().steady + kYesServesFor;
+  auto plan = make_plan(input, impact);
+  plan.is_checking = !waits && impact && impact->pending && answer == ImpactAnswer::cannot_tell;
+  const std::lock_guard lock(checks_mutex_);
+  if (plan.is_checking || check.has_passed) checks_.push_back(std::move(check));
+  return plan;
+}
+
+Status Guard::confirm_over(std::optional<NodeId> node, bool late) const {
+  if (exporter_ == nullptr) {
+    return Error{ErrorCode::unsupported, "no exporter is configured (--exporter.address)"};
+  }
+  if (!node) return Error{ErrorCode::unsupported, "the node id of the target is not known"};
+  const auto state = exporter_->state();
+  if (!state) return state.error();
+  if (state->well.contains(*node) && (late || !state->down.contains(*node))) return kDone;
+  return Error{ErrorCode::conflict, "CockroachDB does not call n" + std::to_string(node->value) +
+                                        " live with all its connections"};
+}
+
+Result<InjectOrder> Guard::with_leaseholders(InjectOrder order) const {
+  for (std::size_t i = 0; i < order.faults.size(); ++i) {
+    auto& select = order.faults[i].select;
+    if (!select || select->role != NodeRole::leaseholder || select->table.empty()) continue;
+    const std::string field =
+        (order.as_list ? "/faults/" + std::to_string(i) : std::string{}) + "/select/table";
+    if (exporter_ == nullptr) {
+      return Error{ErrorCode::unsupported,
+                   "role leaseholder needs an exporter; start chaosd with --exporter.address",
+                   field};
+    }
+    auto leases = exporter_->leaseholders(select->table);
+    if (!leases) {
+      const bool invalid = leases.error().code == ErrorCode::invalid;
+      return Error{leases.error().code,
+                   (invalid ? "" : "the leaseholders of " + select->table + " are not known: ") +
+                       leases.error().message,
+                   field};
+    }
+    select->holders = std::move(leases->nodes);
+  }
+  return order;
+}
+
+Result<Plan> Guard::plan_order(const InjectOrder& asked, Forecast forecast) const {
+  const auto order = with_leaseholders(asked);
+  if (!order) return order.error();
+  const auto drafts = service_.resolve(*order);
+  if (!drafts) return drafts.error();
+  return plan_of(*drafts, std::nullopt, forecast);
+}
+
+Result<Plan> Guard::plan_without_forecast(const InjectOrder& order) const {
+  return plan_order(order, Forecast::none);
+}
+
+Result<Plan> Guard::plan(const InjectOrder& order, const Plan* before) const {
+  // If evidence is missing now, it may be at this step's turn too, and that must be accepted.
+  const bool is_later = before != nullptr && std::ranges::count(before->risks, Risk::unknown_impact,
+                                                                &PlannedRisk::kind) == 0;
+  return plan_order(order, is_later ? Forecast::for_later : Forecast::with_evidence);
+}
+
+Result<Injection> Guard::inject(const InjectOrder& asked) {
+  if (auto begin = service_.may_begin(); !begin) return begin.error();
+  const auto order = with_leaseholders(asked);
+  if (!order) return order.error();
+  std::unique_lock one_order(one_order_, std::defer_lock);
+  if (mode_ != GuardMode::off) one_order.lock();
+  auto drafts = service_.resolve(*order);
+  if (!drafts) return drafts.error();
+  Injection injection;
+  std::optional<PlanNote> note;
+  std::optional<GuardTicket> ticket;
+  if (mode_ != GuardMode::off) {
+    for (const auto& draft : *drafts) {  // The exporter is not asked about what is impossible.
+      if (auto free = service_.check_obstacle(draft); !free) return free.error();
+    }
+    injection.plan = plan_of(*drafts, std::nullopt);
+    const bool accepted = order->accept_plan == injection.plan.hash;
+    if (injection.plan.verdict == GuardVerdict::needs_acceptance && !accepted) {
+      asked_to_accept_ += 1;
+      return injection;
+    }
+    note = note_of(injection.plan, accepted);
+    if (mode_ == GuardMode::enforce) {
+      ticket = GuardTicket{clock_.now().steady, {}};
+      if (accepted) {
+        for (const auto& risk : injection.plan.risks) ticket->accepted.insert(*risk.kind.known());
+      }
+    }
+  }
+  auto opened = service_.open(std::move(drafts).value(), note, ticket);
+  if (!opened) return opened.error();
+  injection.faults = std::move(opened).value();
+  return injection;
+}
+
+Status Guard::recheck(const FaultRecord& record, const GuardTicket& ticket) const {
+  if (clock_.now().steady - ticket.planned_at <= kFresh) return kDone;
+  const Plan now = plan_of({{record, {}, ""}}, record.view.id);
+  const std::string risks = new_risks(now, ticket.accepted);
+  if (risks.empty()) return kDone;
+  return Error{ErrorCode::conflict, "there are new risks since the fault was planned: " + risks};
+}
+
+}  // namespace faultline::chaos

@@ -1,0 +1,107 @@
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "chaosd/lifecycle/chaos_service.hpp"
+#include "chaosd/planning/plan.hpp"
+
+namespace faultline::chaos {
+
+/// The result of an order that was planned first.
+struct Injection {
+  Plan plan;
+  std::vector<FaultView> faults;  ///< Empty: the plan needs acceptance and nothing was done.
+};
+
+/// Plans every fault before it is injected, and decides whether it may be. Asks the exporter, so
+/// that a call may block for HttpExporter::kImpactLimit and twice kEvidenceLimit, and for
+/// kLeaseholdersLimit if a selection needs it: called from the PlanDesk, the fault workers and the
+/// ExperimentRunner, never from a thread of the HTTP server. Any of these threads.
+class Guard {
+ public:
+  /// All outlive this. Without an exporter (null) the impact of a fault is not known.
+  Guard(GuardMode mode, ChaosService& service, const TargetBoard& board, const Ledger& ledger,
+        Exporter* exporter, const ChaosClock& clock)
+      : mode_(mode),
+        service_(service),
+        board_(board),
+        ledger_(ledger),
+        exporter_(exporter),
+        clock_(clock) {}
+
+  [[nodiscard]] GuardMode mode() const { return mode_; }
+  /// How many injections were answered with a plan to accept.
+  [[nodiscard]] std::int64_t asked_to_accept() const { return asked_to_accept_; }
+  /// Whether a call may wait for the exporter.
+  [[nodiscard]] bool may_block() const { return exporter_ != nullptr; }
+
+  /// Which evidence a plan waits for. A yes needs liveness records that were renewed after the
+  /// question, which takes seconds. So that a fault begins at once when it is confirmed, the same
+  /// question continues the check that was begun for it, until `kYesServesFor` after its yes.
+  enum class Forecast {
+    with_evidence,      ///< Continues a check, or begins one, and waits for it.
+    with_new_evidence,  ///< Begins a check, and waits for it.
+    at_once,            ///< As `with_evidence`, but for `kCheckTakes` it returns `is_checking`.
+    for_later,
+    none
+  };
+  [[nodiscard]] Result<Plan> plan_order(const InjectOrder& order, Forecast forecast) const;
+  /// What the order would do. Changes nothing. `before`: the plan, made just now, of a step that
+  /// comes before this one; null if there is none.
+  [[nodiscard]] Result<Plan> plan(const InjectOrder& order, const Plan* before = nullptr) const;
+  /// Only whether it is possible: the exporter is not asked, so the impact is unknown.
+  [[nodiscard]] Result<Plan> plan_without_forecast(const InjectOrder& order) const;
+  /// Opens the faults, unless the plan needs acceptance and `accept_plan` is not its hash. With
+  /// the guard off there is no plan.
+  Result<Injection> inject(const InjectOrder& order);
+  /// Plans again just before the injection if the plan is older than `kFresh`: an error names the
+  /// risks that are new.
+  [[nodiscard]] Status recheck(const FaultRecord& record, const GuardTicket& ticket) const;
+
+  /// Whether the database says that no fault affects this node any more. `conflict`: it says
+  /// otherwise; `unsupported`: it cannot be asked. A node that died a moment ago is still called
+  /// live; so its process must answer as well, unless it had its time (`late`).
+  [[nodiscard]] Status confirm_over(std::optional<NodeId> node, bool late) const;
+
+  static constexpr milliseconds kFresh{500};
+  static constexpr milliseconds kCheckTakes{4'000};
+  static constexpr milliseconds kYesServesFor{6'000};
+
+ private:
+  struct Check {
+    ImpactQuestion question;
+    SteadyTime began;
+    SteadyTime ends = began + kCheckTakes + kYesServesFor;
+    bool has_passed = false;
+  };
+  /// Removes the question's check from `checks_`, or begins one.
+  [[nodiscard]] Check take_check(const ImpactQuestion& question) const;
+  [[nodiscard]] Plan checked_plan(const PlanInput& input, Forecast forecast) const;
+  /// Looks up the leaseholders for selections that need them.
+  [[nodiscard]] Result<InjectOrder> with_leaseholders(InjectOrder order) const;
+  /// `itself`: the fault, if it is open already and only its plan is made again.
+  [[nodiscard]] Plan plan_of(const std::vector<Draft>& drafts, const std::optional<FaultId>& itself,
+                             Forecast forecast = Forecast::with_evidence) const;
+  [[nodiscard]] Result<Impact> later_impact(ImpactQuestion question) const;
+
+  std::atomic<std::int64_t> asked_to_accept_ = 0;
+  /// One order at a time, so that each plan counts the faults of those before it. Held while the
+  /// exporter is asked, which has a deadline; callers of inject() hold no mutex.
+  std::mutex one_order_;
+  mutable std::mutex checks_mutex_;  // Guards checks_.
+  mutable std::vector<Check> checks_;
+  const GuardMode mode_;
+  ChaosService& service_;
+  const TargetBoard& board_;
+  const Ledger& ledger_;
+  Exporter* const exporter_;
+  const ChaosClock& clock_;
+};
+
+}  // namespace faultline::chaos

@@ -1,0 +1,205 @@
+#include "chaosd/lifecycle/journal.hpp"
+
+#include <filesystem>
+#include <optional>
+#include <unordered_map>
+#include <utility>
+
+#include "chaosd/store/drop_ended.hpp"
+#include "chaosd/store/line_version.hpp"
+#include "common/base/descriptor.hpp"
+#include "common/wire/json_lenient.hpp"
+#include "common/wire/json_read.hpp"
+#include "common/wire/json_write.hpp"
+
+namespace faultline::chaos {
+
+namespace {
+
+using nlohmann::json;
+
+/// What is read of any line, also of a newer version's.
+struct JournalHead {
+  StoredId fault;
+  FAULTLINE_FIELDS(fault);
+};
+
+/// The parts of a line without which the fault can still be undone.
+struct JournalNotes {
+  std::optional<PlanNote> plan;
+  std::optional<Outcome> outcome;
+  FAULTLINE_FIELDS(plan, outcome);
+};
+
+json to_json(const FaultParams& params) {
+  json peers = json::array();
+  for (const auto& peer : params.peers) peers.push_back({{"name", peer.name}, {"id", peer.id}});
+  return {{"peers", peers},
+          {"direction", to_string(params.direction)},
+          {"on_restart", to_string(params.on_restart)},
+          {"path", to_string(params.path)},
+          {"numbers", params.numbers}};
+}
+
+/// Records of earlier versions may have no parameters.
+Result<FaultParams> read_params(const json& object) {
+  FaultParams params;
+  if (!object.contains("params")) return params;
+  const json& given = object["params"];
+  wire::ObjectReader reader{given, "/params"};
+  params.direction = reader.get<NetDirection>("direction");
+  params.on_restart = reader.get<OnRestart>("on_restart");
+  // Earlier versions had one path.
+  params.path = given.contains("path") ? reader.get<NetPath>("path") : NetPath::all;
+  if (reader.error()) return *reader.error();
+  const json peers = given.value("peers", json::array());
+  for (const auto& peer : peers) {
+    wire::ObjectReader one{peer, "/params/peers"};
+    params.peers.push_back({one.text("name"), one.text("id")});
+    if (one.error()) return *one.error();
+  }
+  const json numbers = given.value("numbers", json::object());
+  for (const auto& [name, value] : numbers.items()) {
+    if (!value.is_number_integer()) {
+      return Error{ErrorCode::invalid, name + " is not a whole number", "/params/numbers"};
+    }
+    params.numbers[name] = value.get<std::int64_t>();
+  }
+  return params;
+}
+
+json to_json(const FaultRecord& record) {
+  return {{"v", kLineVersion},
+          {"fault", wire::to_json(record.view)},
+          {"plan", wire::to_json(record.plan)},
+          {"outcome", wire::to_json(record.outcome)},
+          {"target_id", record.target_id},
+          {"instance", record.instance},
+          {"touched_instance", record.touched_instance},
+          {"grace_s", record.grace.count()},
+          {"params", to_json(record.params)},
+          {"saved", record.saved},
+          {"boot_id", record.deadline.boot_id},
+          {"deadline_since_boot_ms", record.deadline.since_boot.count()}};
+}
+
+Result<FaultRecord> from_json(const json& object) {
+  if (!object.is_object() || !object.contains("fault")) {
+    return Error{ErrorCode::invalid, "the record has no fault", "/fault"};
+  }
+  auto view = wire::read<FaultView>(object["fault"]);
+  if (!view) return view.error();
+  wire::ObjectReader reader{object, ""};
+  FaultRecord record;
+  record.view = std::move(view).value();
+  record.target_id = reader.text("target_id");
+  record.instance = reader.text("instance");
+  record.touched_instance = reader.text("touched_instance");
+  record.grace = std::chrono::seconds{reader.integer("grace_s")};
+  record.deadline.boot_id = reader.text("boot_id");
+  record.deadline.since_boot = milliseconds{reader.integer("deadline_since_boot_ms")};
+  record.saved = reader.text_or("saved", "");
+  if (reader.error()) return *reader.error();
+  auto notes = wire::read_leniently<JournalNotes>(object, wire::Texts::verbatim);
+  record.plan = std::move(notes.plan);
+  record.outcome = std::move(notes.outcome);
+  auto params = read_params(object);
+  if (!params) return params.error();
+  record.params = std::move(params).value();
+  return record;
+}
+
+/// Collects the latest record of each fault.
+class JournalReader {
+ public:
+  void read(std::string_view line) {
+    const auto document = wire::parse_json(body_of_line(line).value_or(""));
+    if (!document) {
+      contents_.corrupt_lines += 1;
+      return;
+    }
+    const bool is_known = has_known_version(*document);
+    const std::string id =
+        wire::read_leniently<JournalHead>(*document, wire::Texts::verbatim).fault.id;
+    auto record = from_json(*document);
+    if (is_known && record) return keep(id, std::move(record).value());
+    if (is_known && id.empty()) {
+      contents_.corrupt_lines += 1;
+      return;
+    }
+    // It is as it was written, so its version, kind or state is one that only its writer knows.
+    // What we know of this fault is then out of date, and stays before it.
+    if (const auto place = places_.find(id); place != places_.end()) {
+      auto& known = records_[place->second];
+      if (known) contents_.newer_lines += journal_line(*known);
+      known.reset();
+    }
+    contents_.newer_lines.append(line).push_back('\n');
+  }
+
+  [[nodiscard]] JournalContents finish() {
+    for (auto& record : records_) {
+      if (record) contents_.records.push_back(std::move(*record));
+    }
+    return std::move(contents_);
+  }
+
+ private:
+  void keep(const std::string& id, FaultRecord record) {
+    const auto [place, is_new] = places_.try_emplace(id, records_.size());
+    if (is_new) records_.emplace_back();
+    records_[place->second] = std::move(record);
+  }
+
+  JournalContents contents_;
+  std::vector<std::optional<FaultRecord>> records_;
+  std::unordered_map<std::string, std::size_t> places_;
+};
+
+}  // namespace
+
+std::string journal_line(const FaultRecord& record) {
+  return checked_line(wire::dump(to_json(record)));
+}
+
+JournalContents read_journal(std::string_view text) {
+  JournalReader reader;
+  for (auto end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
+    reader.read(text.substr(0, end));
+    text.remove_prefix(end + 1);
+  }
+  JournalContents contents = reader.finish();
+  contents.torn_tail = !text.empty();  // Its append never returned, so it had no effect.
+  return contents;
+}
+
+Result<Journal::Opened> Journal::open(const std::string& directory, std::size_t ended_kept) {
+  std::error_code problem;
+  std::filesystem::create_directories(directory, problem);
+  if (problem) {
+    return Error{ErrorCode::unavailable, "cannot create " + directory + ": " + problem.message()};
+  }
+  auto lock = lock_directory(directory, "faultline-chaosd");
+  if (!lock) return lock.error();
+  Opened opened{{DurableFile{directory + "/journal.jsonl"}, std::move(lock).value()}, {}};
+  DurableFile& file = opened.journal.file;
+
+  const bool is_first = !std::filesystem::exists(file.path(), problem);
+  FileDamage damage;
+  const auto text = file.load(damage);
+  if (!text) return text.error();
+  JournalContents& contents = opened.contents;
+  contents = read_journal(*text);
+  contents.unreadable = damage.unreadable;
+  drop_ended(contents.records, ended_kept,
+             [](const FaultRecord& record) { return !is_open(record.view.state); });
+  std::string kept;
+  for (const auto& record : contents.records) kept += journal_line(record);
+  file.renew(kept, contents);
+  if (is_first && !contents.unwritten.empty()) {
+    return Error{ErrorCode::unavailable, contents.unwritten};
+  }
+  return opened;
+}
+
+}  // namespace faultline::chaos

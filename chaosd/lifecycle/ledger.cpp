@@ -1,0 +1,341 @@
+#include "chaosd/lifecycle/ledger.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "chaosd/lifecycle/outcome.hpp"
+#include "chaosd/runtime/fault_point.hpp"
+#include "chaosd/store/drop_ended.hpp"
+
+namespace faultline::chaos {
+
+namespace {
+
+// Undoing takes a moment; an alarm for each would be a false one.
+constexpr milliseconds kOverdueAfter{2000};
+constexpr std::size_t kEndedKept = 200;
+constexpr milliseconds kOutcomeEvery{10'000};
+constexpr std::size_t kOpenMax = 256;
+
+}  // namespace
+
+Ledger::Ledger(Journal journal, const ChaosClock& clock, EventFeed& feed, Logger log)
+    : clock_(clock), feed_(feed), log_(std::move(log)), journal_(std::move(journal)) {}
+
+void Ledger::adopt(std::vector<Recovered> recovered) {
+  const std::lock_guard lock(mutex_);
+  for (auto& [record, progress, changed] : recovered) {
+    entries_.push_back({record, progress, false});
+    if (!is_open(record.view.state) && !changed) continue;
+    log_->warn("fault of an earlier run fault={} state={} target={} reason={}",
+               record.view.id.value, to_string(record.view.state), record.view.target,
+               record.view.reason);
+    if (changed) (void)write(entries_.back(), record);  // Logged there; healing goes on.
+  }
+}
+
+bool Ledger::adopt_found(const Recovered& found) {
+  const std::lock_guard lock(mutex_);
+  Entry* entry = entry_of(found.record.view.id);
+  if (entry != nullptr && !entry->progress.never_begun) return false;
+  if (entry == nullptr) entry = &entries_.emplace_back();
+  *entry = {found.record, found.progress, false};
+  const auto& view = found.record.view;
+  log_->warn("found a fault by its mark that is missing in the journal fault={} kind={} target={}",
+             view.id.value, to_string(view.kind), view.target);
+  (void)write(*entry, found.record);  // Logged there; healing goes on.
+  wake_workers();
+  return true;
+}
+
+void Ledger::wake_workers() {
+  version_ += 1;
+  changed_.notify_all();
+}
+
+Status Ledger::conflict_with_open(const FaultRecord& record) const {
+  for (const auto& entry : entries_) {
+    if (!is_open(entry.record.view.state)) continue;
+    if (auto together = overlap(entry.record, record); !together) return together;
+  }
+  return kDone;
+}
+
+Status Ledger::open(const std::vector<FaultRecord>& records,
+                    const std::optional<GuardTicket>& ticket) {
+  const std::lock_guard lock(mutex_);
+  for (const auto& record : records) {
+    if (auto free = conflict_with_open(record); !free) return free;
+  }
+  const auto open = static_cast<std::size_t>(std::ranges::count_if(
+      entries_, [](const Entry& entry) { return is_open(entry.record.view.state); }));
+  if (open + records.size() > kOpenMax) {
+    return Error{ErrorCode::conflict,
+                 std::to_string(open) + " faults are active; revert some first"};
+  }
+  const std::size_t before = entries_.size();
+  for (const auto& record : records) {
+    Entry entry{record, {}, false};
+    entry.progress.ticket = ticket;
+    auto written = append_missing_states();
+    if (written) written = write(entry, record);
+    if (!written) {
+      // The records before it are on disk as queued, and no worker has claimed them yet.
+      for (std::size_t i = before; i < entries_.size(); ++i) {
+        undo_entry(entries_[i], "the other faults could not be recorded");
+      }
+      return Error{ErrorCode::unavailable,
+                   "nothing was done, because the fault could not be recorded first: " +
+                       written.error().message};
+    }
+    entries_.push_back(std::move(entry));
+  }
+  drop_ended(entries_, kEndedKept, [](const Entry& entry) {
+    return !is_open(entry.record.view.state) && !entry.claimed;
+  });
+  compact_journal();
+  wake_workers();
+  return kDone;
+}
+
+void Ledger::compact_journal() {
+  if (!journal_.file.wants_compaction()) return;
+  std::string lines;
+  for (const auto& entry : entries_) lines += journal_line(entry.record);
+  if (auto compacted = journal_.file.replace(lines); !compacted) {
+    log_->warn("cannot compact the journal, it keeps growing error={}", compacted.error().message);
+  }
+}
+
+Ledger::Entry* Ledger::entry_of(const FaultId& id) {
+  const auto entry =
+      std::ranges::find_if(entries_, [&](const Entry& one) { return one.record.view.id == id; });
+  return entry == entries_.end() ? nullptr : &*entry;
+}
+
+FaultView Ledger::undo_entry(Entry& entry, const std::string& reason) {
+  if (!is_open(entry.record.view.state)) return entry.record.view;
+  if (!entry.progress.undo_requested) entry.progress.undo_reason = reason;
+  entry.progress.undo_requested = true;
+  entry.progress.not_before = {};
+  if (entry.claimed) return entry.record.view;  // release() passes the request on.
+  FaultRecord record = entry.record;
+  if (record.view.state == FaultState::queued) {
+    record.view.state = FaultState::failed;
+    record.view.reason = reason + ", before it was injected";
+    record.view.ended_at = clock_.now().wall;
+    (void)write(entry, record);
+  } else if (record.view.state == FaultState::active) {
+    record.view.state = FaultState::reverting;
+    record.view.reason = reason;
+    (void)write(entry, record);
+  }
+  return entry.record.view;
+}
+
+std::vector<FaultView> Ledger::undo_open(const Wanted& wanted, const std::string& reason) {
+  const std::lock_guard lock(mutex_);
+  std::vector<FaultView> views;
+  for (auto& entry : entries_) {
+    if (!is_open(entry.record.view.state) || !wanted(entry.record)) continue;
+    views.push_back(undo_entry(entry, reason));
+  }
+  wake_workers();
+  return views;
+}
+
+Result<FaultView> Ledger::request_undo(const FaultId& id, const std::string& reason) {
+  const std::lock_guard lock(mutex_);
+  Entry* entry = entry_of(id);
+  if (entry == nullptr) return Error{ErrorCode::not_found, "unknown fault " + id.value};
+  FaultView view = undo_entry(*entry, reason);
+  wake_workers();
+  return view;
+}
+
+std::vector<FaultView> Ledger::request_undo_all(const std::string& reason) {
+  auto undone = undo_open([](const FaultRecord&) { return true; }, reason);
+  request_sweep();
+  return undone;
+}
+
+std::vector<FaultView> Ledger::request_undo_on(const std::string& target_id,
+                                               const std::string& reason) {
+  return undo_open([&](const FaultRecord& record) { return record.target_id == target_id; },
+                   reason);
+}
+
+std::vector<FaultView> Ledger::request_undo_of(const std::string& experiment,
+                                               const std::string& reason) {
+  return undo_open(
+      [&](const FaultRecord& record) {
+        return record.view.experiment && record.view.experiment->id == experiment;
+      },
+      reason);
+}
+
+void Ledger::request_sweep() {
+  const std::lock_guard lock(mutex_);
+  sweep_asked_ = true;
+  wake_workers();
+}
+
+bool Ledger::take_sweep_request() {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(sweep_asked_, false);
+}
+
+void Ledger::note_outcome(const FaultId& id, const Outcome& outcome) {
+  const std::lock_guard lock(mutex_);
+  Entry* entry = entry_of(id);
+  if (entry == nullptr) return;  // Dropped meanwhile.
+  auto& kept = entry->record.outcome;
+  const bool news = !kept || !same_facts(*kept, outcome);
+  kept = outcome;
+  if (!news && outcome.watched - entry->outcome_on_disk < kOutcomeEvery) return;
+  entry->outcome_on_disk = outcome.watched;
+  (void)append(entry->record);
+  compact_journal();
+}
+
+void Ledger::target_changed(const std::string& target_id) {
+  const std::lock_guard lock(mutex_);
+  for (auto& entry : entries_) {
+    if (!is_open(entry.record.view.state) || !concerns(entry.record, target_id)) continue;
+    entry.progress.suspect = true;
+    wake_workers();
+  }
+}
+
+Status Ledger::append(const FaultRecord& record) {
+  auto written = journal_.file.append(journal_line(record));
+  (written ? journal_lines_ : journal_failures_) += 1;
+  if (!written) {
+    log_->error("cannot write to the journal fault={} error={}", record.view.id.value,
+                written.error().message);
+  }
+  return written;
+}
+
+/// A fault whose end is missing in the journal is undone again after a restart, which would also
+/// undo a newer fault on the same target.
+Status Ledger::append_missing_states() {
+  for (auto& entry : entries_) {
+    if (entry.is_on_disk) continue;
+    if (auto written = append(entry.record); !written) return written;
+    entry.is_on_disk = true;
+  }
+  return kDone;
+}
+
+Status Ledger::write(Entry& entry, const FaultRecord& record) {
+  const std::string state{to_string(record.view.state)};
+  fault_point("before:" + state);
+  auto written = append(record);
+  fault_point("after:" + state);
+  // Nothing new is begun unless it is on disk; ending and undoing go on without.
+  const bool begins =
+      record.view.state == FaultState::queued || record.view.state == FaultState::injecting;
+  if (!written && begins) return written;
+  entry.record = record;
+  entry.is_on_disk = written.has_value();
+  publish(record.view);
+  return written;
+}
+
+Status Ledger::commit(const FaultRecord& record) {
+  const std::lock_guard lock(mutex_);
+  Entry* entry = entry_of(record.view.id);
+  FAULTLINE_ENSURE(entry != nullptr && entry->claimed, "a fault is changed by its worker only");
+  FaultRecord merged = record;
+  merged.outcome = entry->record.outcome;  // Written by the Vigil, which does not claim faults.
+  merged.view.overdue = entry->record.view.overdue && is_open(record.view.state);
+  return write(*entry, merged);
+}
+
+void Ledger::mark_overdue(const Now& now) {
+  for (auto& entry : entries_) {
+    auto& view = entry.record.view;
+    if (view.overdue || !is_open(view.state) || entry.progress.ending) continue;
+    if (time_left(entry.record, now) > -kOverdueAfter) continue;
+    if (now.steady < entry.progress.confirm_until.value_or(now.steady)) continue;
+    // It has been removed, and is only watched for a late effect.
+    if (entry.progress.undone && now.steady < entry.progress.settle_until + kOverdueAfter) continue;
+    view.overdue = true;
+    log_->error("fault is overdue fault={} target={} state={}", view.id.value, view.target,
+                to_string(view.state));
+    publish(view);
+  }
+}
+
+void Ledger::publish(const FaultView& fault) {
+  log_->info("fault fault={} kind={} target={} state={} reason={}", fault.id.value,
+             to_string(fault.kind), fault.target, to_string(fault.state), fault.reason);
+  feed_.publish({0, clock_.now().wall, ChaosEvent::Kind::fault_state, fault.target, fault.node_id,
+                 fault.id, std::string{to_string(fault.state)}, describe(fault),
+                 fault.experiment ? std::optional{fault.experiment->id} : std::nullopt});
+}
+
+std::vector<FaultRecord> Ledger::records(const Wanted& wanted) const {
+  const std::lock_guard lock(mutex_);
+  std::vector<FaultRecord> records;
+  for (const auto& entry : entries_) {
+    if (wanted(entry.record)) records.push_back(entry.record);
+  }
+  return records;
+}
+
+std::vector<FaultView> Ledger::faults(bool open_only) const {
+  const std::lock_guard lock(mutex_);
+  std::vector<FaultView> views;
+  for (const auto& entry : entries_) {
+    if (!open_only || is_open(entry.record.view.state)) views.push_back(entry.record.view);
+  }
+  return views;
+}
+
+std::vector<FaultRecord> Ledger::records_since(WallTime since) const {
+  return records([&](const FaultRecord& record) {
+    const FaultView& view = record.view;
+    return is_open(view.state) || view.ended_at.value_or(view.created_at) >= since;
+  });
+}
+
+std::vector<FaultRecord> Ledger::records_of_run(const std::string& experiment,
+                                                std::int64_t run) const {
+  return records([&](const FaultRecord& record) {
+    const auto& mark = record.view.experiment;
+    return mark && mark->id == experiment && mark->run == run;
+  });
+}
+
+std::optional<FaultRecord> Ledger::record_of(const FaultId& id) const {
+  auto found = records([&](const FaultRecord& record) { return record.view.id == id; });
+  if (found.empty()) return std::nullopt;
+  return std::move(found.front());
+}
+
+Status Ledger::check_conflicts(const FaultRecord& record) const {
+  const std::lock_guard lock(mutex_);
+  return conflict_with_open(record);
+}
+
+LedgerStats Ledger::stats() const {
+  const std::lock_guard lock(mutex_);
+  LedgerStats stats;
+  for (const FaultState state :
+       {FaultState::queued, FaultState::injecting, FaultState::active, FaultState::reverting,
+        FaultState::reverted, FaultState::failed, FaultState::revert_failed}) {
+    stats.by_state[state] = 0;
+  }
+  for (const auto& entry : entries_) {
+    stats.by_state[entry.record.view.state] += 1;
+    stats.overdue += entry.record.view.overdue ? 1 : 0;
+  }
+  stats.targets_worked_on = static_cast<std::int64_t>(busy_targets_.size());
+  stats.journal_lines = journal_lines_;
+  stats.journal_failures = journal_failures_;
+  return stats;
+}
+
+}  // namespace faultline::chaos

@@ -1,0 +1,123 @@
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "chaosd/runtime/chaos_clock.hpp"
+#include "chaosd/targets/target_board.hpp"
+#include "common/base/ids.hpp"
+#include "common/base/result.hpp"
+#include "common/client/exporter_client.hpp"
+#include "common/cluster/impact.hpp"
+#include "common/cluster/measured.hpp"
+#include "common/cluster/states.hpp"
+#include "common/cluster/table_leases.hpp"
+
+namespace faultline::chaos {
+
+/// The cluster as GET /api/v1/state shows it. An empty optional means unknown, not zero.
+struct ClusterState {
+  VerdictState verdict = VerdictState::unknown;
+  std::string sentence;
+  std::optional<std::int64_t> ranges_unavailable;  ///< By the worst valid opinion.
+  std::optional<std::int64_t> under_replicated;
+  std::optional<std::int64_t> can_lose_nodes;
+  /// Nodes whose status is gone. One that is cut off or suspect, perhaps by our own fault, is not
+  /// among them.
+  std::set<NodeId> down;
+  /// Nodes that the cluster calls live and that can connect to each other. Of a decommissioned one
+  /// nothing else is expected.
+  std::set<NodeId> well = {};
+  std::vector<NodeAddress> nodes = {};
+  std::optional<std::int64_t> nodes_up = {};
+  Measured measured = {};
+  std::optional<bool> healed = {};  ///< Empty: an exporter of an earlier release does not say.
+  std::string not_healed = {};      ///< What is missing for that.
+};
+
+/// "What would happen if these nodes failed, or were cut off from those?"
+struct ImpactQuestion {
+  std::set<NodeId> nodes;
+  ImpactFault fault = ImpactFault::kill;
+  std::set<NodeId> from;           ///< Of a partition; empty: from all others.
+  bool at_once = false;            ///< By what the exporter knows already, without new evidence.
+  milliseconds renewed_within{0};  ///< As in api::ImpactRequest.
+  bool operator==(const ImpactQuestion&) const = default;
+};
+
+/// What the exporter's report says of one fault. An empty optional means unknown, not zero.
+struct FaultFigures {
+  std::optional<std::int64_t> ranges_unavailable;  ///< At most, as is the next.
+  std::optional<std::int64_t> under_replicated;
+  std::optional<milliseconds> watched;  ///< Empty: an earlier release does not say what it missed.
+  bool has_ended = false;
+  std::string grade = {};  ///< "as forecast", "better", "worse" or "unknown".
+};
+
+// What chaosd takes from the exporter's documents; `upstream` if one cannot be used. Pure.
+[[nodiscard]] Result<ClusterState> state_of(const client::Received<ClusterSnapshot>& snapshot);
+/// A valid impact has all counts that are not optional in schema/impact.schema.json, and another
+/// one has none.
+[[nodiscard]] Result<Impact> usable_impact(const client::Received<Impact>& impact);
+/// Whether the answer only waits to see if a node that has returned has caught up.
+[[nodiscard]] bool awaits_raft_gauges(const Impact& impact);
+[[nodiscard]] Result<FaultFigures> figures_of(const report::Report& report, const FaultId& fault);
+
+/// What chaosd asks the exporter. Every call may block, for a bounded time. An error means that
+/// the answer is not known, and says why. The other implementation is in the tests.
+class Exporter {
+ public:
+  virtual ~Exporter() = default;
+  [[nodiscard]] virtual Result<ClusterState> state() = 0;
+  /// `patient`: the answer is needed and not just the counts, so evidence is worth seconds.
+  [[nodiscard]] virtual Result<Impact> impact(const ImpactQuestion& question, bool patient) = 0;
+  [[nodiscard]] virtual Result<FaultFigures> figures(const FaultId& fault) = 0;
+  /// At least one holder. `invalid`: `table` is not the full name of a table.
+  [[nodiscard]] virtual Result<TableLeases> leaseholders(const std::string& table) = 0;
+};
+
+/// Keeps `board` up to date with the nodes and their addresses until `stop`, so that a fault can
+/// name a node id.
+void keep_nodes_known(const std::stop_token& stop, Exporter& exporter, TargetBoard& board,
+                      const ChaosClock& clock);
+
+/// Asks faultline-exporter over HTTP. Any thread.
+class HttpExporter final : public Exporter {
+ public:
+  /// `book` and `clock` outlive this.
+  HttpExporter(net::HttpService service, net::AddressBook& book, const ChaosClock& clock)
+      : service_(std::move(service)), book_(book), clock_(clock) {}
+
+  [[nodiscard]] Result<ClusterState> state() override;
+  /// After a timeout the exporter is not asked again for `kRestAfterTimeout`, so that a plan does
+  /// not wait for it each time.
+  [[nodiscard]] Result<Impact> impact(const ImpactQuestion& question, bool patient) override;
+  [[nodiscard]] Result<FaultFigures> figures(const FaultId& fault) override;
+  /// The exporter asks the database; this repeats the question until the answer is there.
+  [[nodiscard]] Result<TableLeases> leaseholders(const std::string& table) override;
+
+  static constexpr milliseconds kStateLimit{1000};
+  static constexpr milliseconds kImpactLimit{1000};
+  static constexpr milliseconds kEvidenceLimit{8000};  ///< More, if the exporter says that it pays.
+  static constexpr milliseconds kLeaseholdersLimit{4000};  ///< More than the exporter's own.
+  static constexpr milliseconds kRestAfterTimeout{3000};
+
+ private:
+  [[nodiscard]] Result<Impact> ask(const ImpactQuestion& question, SteadyTime first_asked,
+                                   milliseconds wait, Deadline deadline);
+  /// Why the client's last call has failed, with the flags of chaosd.
+  [[nodiscard]] Error failure_of(client::ExporterClient& exporter, std::string_view path) const;
+
+  const net::HttpService service_;
+  net::AddressBook& book_;
+  const ChaosClock& clock_;
+  std::atomic<SteadyTime> no_impact_before_ = SteadyTime{};
+};
+
+}  // namespace faultline::chaos

@@ -1,0 +1,187 @@
+#include "chaosd/planning/plan.hpp"
+
+#include <algorithm>
+
+#include "chaosd/faults/fault.hpp"
+#include "chaosd/store/digest.hpp"
+
+namespace faultline::chaos {
+
+namespace {
+
+std::string ranges_text(std::int64_t count) {
+  return std::to_string(count) + (count == 1 ? " range" : " ranges");
+}
+
+api::Forecast forecast_of(const Impact& impact) {
+  return {{.lease_lost = impact.lease_lost,
+           .quorum_lost = impact.quorum_lost,
+           .under_replicated = impact.under_replicated,
+           .sentence = impact.sentence,
+           .quorum_lost_already = impact.quorum_lost_already,
+           .can_lose_nodes_after = impact.can_lose_nodes_after},
+          impact.ranges_total,
+          impact.system_ranges};
+}
+
+std::string quorum_sentence(const Impact& impact) {
+  std::string text = ranges_text(*impact.quorum_lost) + " would lose quorum";
+  if (!impact.system_ranges.empty()) {
+    text += ", among them ranges that the cluster itself needs:";
+    for (const auto& name : impact.system_ranges) text += " " + name;
+  }
+  for (const auto& reason : impact.reasons) {
+    if (reason.code == ReasonCode::reserved) text += " (" + reason.sentence + ")";
+  }
+  return text + "; reads and writes to them hang until quorum is back";
+}
+
+void add_ranges(std::vector<PlannedRisk>& risks, const Impact& impact) {
+  if (impact.lease_lost.value_or(0) > 0) {
+    risks.push_back({Risk::lease_loss, impact.lease_lost,
+                     ranges_text(*impact.lease_lost) + " would lose their lease for a moment"});
+  }
+  if (impact.under_replicated.value_or(0) > 0) {
+    risks.push_back({Risk::under_replication, impact.under_replicated,
+                     ranges_text(*impact.under_replicated) + " would be under-replicated"});
+  }
+  if (impact.quorum_lost.value_or(0) > 0) {
+    risks.push_back({Risk::quorum_loss, impact.quorum_lost, quorum_sentence(impact)});
+  } else if (impact.answer != ImpactAnswer::yes) {
+    const auto risk = impact.answer == ImpactAnswer::no ? Risk::quorum_loss : Risk::unknown_impact;
+    risks.push_back({risk, std::nullopt, impact.answer_sentence});
+  }
+}
+
+std::string unknown_reason(const PlanInput& input, const Result<Impact>& impact) {
+  for (const auto& target : input.targets) {
+    if (target.node_id) continue;
+    const std::string cause = impact ? "" : impact.error().message;
+    return "the node id of " + target.name + " is not known" + (cause.empty() ? "" : ": " + cause);
+  }
+  if (!impact) return impact.error().message;
+  return impact->reason.empty() ? "the exporter cannot judge it now" : impact->reason;
+}
+
+/// The closest fault that the exporter can judge, and not a milder one.
+ImpactFault as_judged(const PlannedTarget& target) {
+  const ImpactFault closest = fault_of(target.kind).traits().judged_as;
+  const bool no_peers = closest == ImpactFault::partition && target.cut_from.empty();
+  return no_peers ? ImpactFault::kill : closest;
+}
+
+/// A fault that only hinders a node is planned as its loss, and the forecast says so.
+std::string condition_of(const PlanInput& input) {
+  const auto hindered = std::ranges::count_if(input.targets, [](const PlannedTarget& one) {
+    return one.kind != FaultKind::kill &&
+           fault_of(one.kind).traits().judged_as == ImpactFault::kill;
+  });
+  if (hindered == 0) return "";
+  return hindered == 1 ? "If the node fails because of it: " : "If the nodes fail because of it: ";
+}
+
+/// What must stay the same for an acceptance to hold, in a fixed order.
+std::string fingerprint(const PlanInput& input, const Plan& plan) {
+  std::set<std::string> lines;
+  for (const auto& target : input.targets) {
+    lines.insert("target " + std::string{to_string(target.kind)} + " " + target.id + " " +
+                 target.details);
+  }
+  for (const NodeId node : input.broken_already) {
+    lines.insert("broken " + std::to_string(node.value));
+  }
+  for (const auto& risk : plan.risks) {
+    // The others change with every lease that moves, and need no acceptance.
+    if (risk.needs_acceptance) lines.insert("risk " + risk.kind.spelling);
+    if (risk.kind == Risk::quorum_loss && !plan.forecast->system_ranges.empty()) {
+      lines.insert("risk of system ranges");
+    }
+  }
+  std::string text;
+  for (const auto& line : lines) text += line + "\n";
+  return text;
+}
+
+void judge(const PlanInput& input, Plan& plan) {
+  if (!input.refusal.empty()) plan.reasons.push_back(input.refusal);
+  for (const auto& target : input.targets) {
+    if (!target.obstacle.empty()) plan.reasons.push_back(target.obstacle);
+  }
+  if (!plan.reasons.empty()) {
+    plan.verdict = GuardVerdict::refuse;
+    return;
+  }
+  for (const auto& risk : plan.risks) {
+    if (risk.needs_acceptance) plan.reasons.push_back(risk.sentence);
+  }
+  if (input.mode != GuardMode::enforce) {
+    plan.reasons.push_back("--guard is " + std::string{to_string(input.mode)} +
+                           ": no plan needs acceptance");
+  } else if (!plan.reasons.empty()) {
+    plan.verdict = GuardVerdict::needs_acceptance;
+  }
+}
+
+}  // namespace
+
+std::set<NodeId> nodes_of(const PlanInput& input) {
+  std::set<NodeId> nodes = input.broken_already;
+  for (const auto& target : input.targets) {
+    if (target.node_id) nodes.insert(*target.node_id);
+  }
+  return nodes;
+}
+
+ImpactQuestion question_of(const PlanInput& input) {
+  ImpactQuestion question{nodes_of(input), ImpactFault::kill, {}};
+  if (input.targets.empty()) return question;
+  const PlannedTarget& first = input.targets.front();
+  const auto fault = as_judged(first);
+  const bool all_alike = std::ranges::all_of(input.targets, [&](const auto& one) {
+    return as_judged(one) == fault && one.cut_from == first.cut_from;
+  });
+  const bool cut = fault == ImpactFault::partition || fault == ImpactFault::isolate;
+  // Nodes that are broken already are gone, not cut off.
+  if (!all_alike || (cut && !input.broken_already.empty())) return question;
+  question.fault = fault;
+  if (fault == ImpactFault::partition) question.from = first.cut_from;
+  return question;
+}
+
+Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
+  Plan plan;
+  plan.targets = input.targets;
+  const bool all_nodes_known =
+      std::ranges::all_of(input.targets, [](const auto& one) { return one.node_id.has_value(); });
+  if (all_nodes_known && impact && impact->valid) {
+    plan.forecast = forecast_of(*impact);
+    plan.forecast->sentence.insert(0, condition_of(input));
+    plan.awaits_raft_gauges = awaits_raft_gauges(*impact);
+    add_ranges(plan.risks, *impact);
+  }
+  const std::size_t broken = nodes_of(input).size();
+  if (input.nodes_known >= 2 && broken * 2 > input.nodes_known) {
+    plan.risks.push_back({Risk::majority_of_nodes, std::nullopt,
+                          std::to_string(broken) + " of " + std::to_string(input.nodes_known) +
+                              " nodes, a majority, would be broken at the same time"});
+  }
+  if (!plan.forecast) {
+    plan.risks.push_back({Risk::unknown_impact, std::nullopt,
+                          "the impact is not known: " + unknown_reason(input, impact)});
+  }
+  plan.answer = api::assess_risks(plan.risks, plan.forecast.has_value());
+  judge(input, plan);
+  plan.hash = short_hash(fingerprint(input, plan));
+  return plan;
+}
+
+std::string new_risks(const Plan& plan, const std::set<Risk>& accepted) {
+  std::string text;
+  for (const auto& risk : plan.risks) {
+    if (!risk.needs_acceptance || accepted.contains(*risk.kind.known())) continue;
+    text += (text.empty() ? "" : "; ") + risk.sentence;
+  }
+  return text;
+}
+
+}  // namespace faultline::chaos

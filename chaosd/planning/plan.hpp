@@ -1,0 +1,72 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "chaosd/planning/exporter_client.hpp"
+#include "chaosd/runtime/pod.hpp"
+#include "common/api/plan.hpp"
+#include "common/cluster/states.hpp"
+
+namespace faultline::chaos {
+
+using api::GuardMode;
+using api::GuardVerdict;
+using api::PlannedRisk;
+using api::Risk;
+
+struct PlannedTarget {
+  FaultKind kind = FaultKind::stop;
+  std::string name;
+  std::string id;
+  std::optional<NodeId> node_id;
+  ContainerState state = ContainerState::unknown;
+  std::string obstacle;            ///< Why the fault is not possible now; empty: it is.
+  std::string details = {};        ///< The fault's parameters; part of the hash.
+  std::set<NodeId> cut_from = {};  ///< Of a partition; empty when one of them is not known.
+  Manifests manifests = {};        ///< What another engine would be asked to create.
+};
+
+/// What is known when a plan is made.
+struct PlanInput {
+  std::vector<PlannedTarget> targets;
+  /// Nodes with an open fault, whether the cluster has noticed it or not.
+  std::set<NodeId> broken_already;
+  std::size_t nodes_known = 0;  ///< 0: the number of nodes is not known.
+  /// Why no new fault is accepted at all (lever, mode); empty: faults are accepted.
+  std::string refusal;
+  GuardMode mode = GuardMode::off;
+};
+
+/// What a fault would do, before it is injected.
+struct Plan {
+  /// Of kinds, targets, what is broken already and the risks that need acceptance. Counts are
+  /// left out, as they change all the time.
+  std::string hash;
+  std::vector<PlannedTarget> targets;
+  std::vector<PlannedRisk> risks;
+  GuardVerdict verdict = GuardVerdict::allow;
+  std::vector<std::string> reasons;                 ///< Of the verdict; sentences.
+  std::optional<api::Forecast> forecast;            ///< Empty when it is not known.
+  ImpactAnswer answer = ImpactAnswer::cannot_tell;  ///< Whether it is safe.
+  bool awaits_raft_gauges = false;  ///< Its only doubt is whether a node has caught up.
+  bool is_checking = false;         ///< As api::Plan::checking.
+};
+
+/// The nodes that would be broken: the targets and those with an open fault.
+[[nodiscard]] std::set<NodeId> nodes_of(const PlanInput& input);
+/// What to ask the exporter. A mixture of kinds, a partition beside other open faults, and a node
+/// that is only slowed down are judged as if the nodes were killed, which is the worst case.
+[[nodiscard]] ImpactQuestion question_of(const PlanInput& input);
+/// Pure. `impact` is the exporter's answer, or why there is none.
+[[nodiscard]] Plan make_plan(const PlanInput& input, const Result<Impact>& impact);
+
+/// The risks that need acceptance and are not in `accepted`, as sentences; empty: there are none.
+[[nodiscard]] std::string new_risks(const Plan& plan, const std::set<Risk>& accepted);
+
+}  // namespace faultline::chaos
