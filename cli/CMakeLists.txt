@@ -5,8 +5,6 @@ configure_file(scenario/scenario_schema.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/scena
 
 faultline_library(faultline_cli
   SOURCES
-    application/command.cpp application/definition.cpp application/history.cpp application/http_check.cpp application/keeper.cpp
-    application/output.cpp application/pulse.cpp application/sql_access.cpp application/sql_check.cpp application/trial.cpp
     capture/capture.cpp capture/capture_run.cpp capture/redactor.cpp
     client/direct_source.cpp client/event_poll.cpp client/exporter_source.cpp client/fault_watch.cpp client/interrupt.cpp
     client/node_choice.cpp client/run_watch.cpp client/with_judgement.cpp
@@ -30,6 +28,8 @@ faultline_library(faultline_cli
     scenario/scenario_file.cpp scenario/scenario_library.cpp scenario/scenario_values.cpp scenario/schema_check.cpp
     view/advice_text.cpp view/fault_text.cpp view/live_text.cpp view/plan_text.cpp view/report_text.cpp view/restart_text.cpp
     view/status_text.cpp view/table.cpp view/words.cpp
+    workload/command.cpp workload/definition.cpp workload/history.cpp workload/http_check.cpp workload/keeper.cpp workload/output.cpp
+    workload/pulse.cpp workload/sql_access.cpp workload/sql_check.cpp workload/trial.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/scenario_schema.cpp
   LINKS faultline_common faultline_exporter chaosd_engine)
 

@@ -46,7 +46,7 @@ RunEnd dry_run(Session& session, ScenarioRunner& runner, const Scenario& scenari
   const auto plan = runner.plan(scenario);
   if (!plan) return {exit_code_of(plan.error()), scenario.path, plan.error().message};
   end.plan = plan->document;
-  std::string text = application::definition_text(scenario.application);
+  std::string text = workload::definition_text(scenario.application);
   if (!scenario.application.first_command().empty()) text += "Commands need --allow-commands.\n";
   std::size_t number = 0;
   std::string refusal;
@@ -84,7 +84,7 @@ std::string why_not_caught_up(Session& session) {
   return state ? state->healing.catch_up.sentence : "";
 }
 
-Result<application::SqlAccess> find_sql_access(const std::vector<std::string>& arguments) {
+Result<workload::SqlAccess> find_sql_access(const std::vector<std::string>& arguments) {
   const auto meant =
       launch::meant_run(launch::announced_runs(launch::temporary_prefix(launch::own_variable)));
   const auto run = meant ? *meant : std::nullopt;
@@ -96,7 +96,7 @@ Result<application::SqlAccess> find_sql_access(const std::vector<std::string>& a
   }
   // A workload that is meant for the demo must not reach the cluster of COCKROACH_URL.
   const bool is_demo = run && run->command == "demo";
-  return application::SqlAccess::create(arguments, !is_demo || !arguments.empty());
+  return workload::SqlAccess::create(arguments, !is_demo || !arguments.empty());
 }
 
 }  // namespace faultline::cli

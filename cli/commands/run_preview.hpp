@@ -25,7 +25,7 @@ namespace faultline::cli {
 [[nodiscard]] std::string why_not_caught_up(Session& session);
 
 /// Where the user's SQL goes. `arguments`: of DirectFlags. Before the first thread.
-[[nodiscard]] Result<application::SqlAccess> find_sql_access(
+[[nodiscard]] Result<workload::SqlAccess> find_sql_access(
     const std::vector<std::string>& arguments);
 
 }  // namespace faultline::cli

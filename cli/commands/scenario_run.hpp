@@ -7,15 +7,15 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cli/application/sql_access.hpp"
 #include "cli/client/run_watch.hpp"
 #include "cli/program/session.hpp"
 #include "cli/scenario/scenario_file.hpp"
+#include "cli/workload/sql_access.hpp"
 #include "common/report/report.hpp"
 
 namespace faultline::cli {
 
-namespace application {
+namespace workload {
 class Trial;
 }
 
@@ -41,7 +41,7 @@ class ScenarioRunner {
     bool yes = false;                       ///< Accept every plan.
     milliseconds steady_timeout{60'000};    ///< How long to wait for the steady state.
     milliseconds exporter_timeout{60'000};  ///< And for an exporter that is away after a run.
-    application::SqlAccess sql = {};        ///< For the workload and the checks.
+    workload::SqlAccess sql = {};           ///< For the workload and the checks.
   };
 
   /// Both outlive this.
@@ -63,17 +63,17 @@ class ScenarioRunner {
   [[nodiscard]] Status check_alone();
   /// The exporter's state, once the workload and the checks may begin.
   [[nodiscard]] Result<client::Received<ClusterSnapshot>> await_steady(const Scenario& scenario);
-  [[nodiscard]] RunEnd run_faults(const Scenario& scenario, application::Trial& trial);
-  [[nodiscard]] Result<client::Received<api::ExperimentRecord>> begin(
-      const Scenario& scenario, const application::Trial& trial);
+  [[nodiscard]] RunEnd run_faults(const Scenario& scenario, workload::Trial& trial);
+  [[nodiscard]] Result<client::Received<api::ExperimentRecord>> begin(const Scenario& scenario,
+                                                                      const workload::Trial& trial);
   [[nodiscard]] Status agree(const Scenario& scenario, const std::vector<api::Plan>& plans) const;
   /// After Ctrl-C.
   [[nodiscard]] RunEnd revert(RunEnd result, const std::string& id, RunWatch& watch);
   [[nodiscard]] RunEnd conclude(RunEnd result, const api::Experiment& experiment, milliseconds took,
-                                application::Trial& trial);
+                                workload::Trial& trial);
   /// After Ctrl-C: adds the open report, if the exporter has one in time.
   [[nodiscard]] RunEnd with_report_so_far(RunEnd result, const std::string& id,
-                                          application::Trial& trial);
+                                          workload::Trial& trial);
   /// Waits until it is closed.
   [[nodiscard]] Result<report::Report> await_report(const std::string& id);
 

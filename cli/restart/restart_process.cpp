@@ -13,9 +13,9 @@
 #include <cstring>
 #include <utility>
 
-#include "cli/application/output.hpp"
 #include "cli/launch/child.hpp"
 #include "cli/launch/folders.hpp"
+#include "cli/workload/output.hpp"
 #include "common/base/descriptor.hpp"
 
 namespace faultline::cli {
@@ -65,7 +65,7 @@ class SpawnedRestart final : public RestartProcess {
     const auto from = std::max<off_t>(0, lseek(output_.get(), 0, SEEK_END) - kEnd);
     const auto size = pread(output_.get(), text.data(), text.size(), from);
     text.resize(static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
-    return application::shown_output(text, {});
+    return workload::shown_output(text, {});
   }
 
  private:

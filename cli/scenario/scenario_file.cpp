@@ -82,7 +82,7 @@ Result<Scenario> read_scenario(const std::string& path, ErrorPlace place) {
   scenario.accept = wire::read_leniently<WrittenConsent>(read, wire::Texts::verbatim).accept;
   std::error_code ignored;
   const auto folder = std::filesystem::absolute(path, ignored).parent_path();
-  auto own = application::read_definition(*root, read, folder);
+  auto own = workload::read_definition(*root, read, folder);
   if (!own) return at_line(scenario, own.error().field, own.error().message);
   scenario.application = std::move(own).value();
   return scenario;
@@ -95,7 +95,7 @@ Status check_application(const Scenario& scenario, bool may_run_commands) {
                    "this scenario runs commands on this machine; read them with --dry-run, and "
                    "allow them with --allow-commands");
   }
-  const auto files = application::check_files(scenario.application);
+  const auto files = workload::check_files(scenario.application);
   return files ? files : at_line(scenario, files.error().field, files.error().message);
 }
 

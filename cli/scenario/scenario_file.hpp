@@ -5,7 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cli/application/definition.hpp"
+#include "cli/workload/definition.hpp"
 #include "common/api/experiments.hpp"
 #include "common/base/result.hpp"
 #include "common/input/yaml.hpp"
@@ -22,7 +22,7 @@ struct Scenario {
   api::ExperimentOrder experiment;  ///< The same for reading, with printable texts.
   std::vector<std::string> accept;  ///< Risks of a plan that it accepts.
   input::Yaml written;              ///< For the line of each value.
-  application::Definition application = {};
+  workload::Definition application = {};
   ErrorPlace error_place = ErrorPlace::shown;
 
   [[nodiscard]] SteadyState steady_state() const {

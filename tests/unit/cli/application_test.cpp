@@ -4,16 +4,16 @@
 
 #include <gmock/gmock.h>
 
-#include "cli/application/command.hpp"
-#include "cli/application/http_check.hpp"
-#include "cli/application/output.hpp"
-#include "cli/application/sql_check.hpp"
-#include "cli/application/trial.hpp"
 #include "cli/scenario/scenario_file.hpp"
+#include "cli/workload/command.hpp"
+#include "cli/workload/http_check.hpp"
+#include "cli/workload/output.hpp"
+#include "cli/workload/sql_check.hpp"
+#include "cli/workload/trial.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 namespace {
 
 using namespace std::chrono_literals;
@@ -247,4 +247,4 @@ TEST(Application, WhatACommandLeavesInAnotherSessionIsEnded) {
 }
 
 }  // namespace
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

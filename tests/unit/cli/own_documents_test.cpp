@@ -7,10 +7,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cli/application/sql_access.hpp"
 #include "cli/commands/run_files.hpp"
 #include "cli/launch/cluster_access.hpp"
 #include "cli/launch/run_record.hpp"
+#include "cli/workload/sql_access.hpp"
 #include "common/client/exporter_client.hpp"
 #include "common/report/checks.hpp"
 #include "common/wire/json_write.hpp"
@@ -43,7 +43,7 @@ TEST(OwnDocuments, ChecksDialTheNodesThatAreUpFirstAndNoneThatHasLeft) {
   state.nodes[1].liveness.state = Liveness::decommissioned;
   state.nodes[2].up = true;
   state.nodes[2].sql_dial_address = "dialled:1";
-  application::SqlAccess access;
+  workload::SqlAccess access;
   access.find_nodes(client::read_state(wire::to_json(state)));
   EXPECT_THAT(access.found, testing::ElementsAre("dialled:1", "down:1"));
 }

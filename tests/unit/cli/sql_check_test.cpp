@@ -1,10 +1,10 @@
-#include "cli/application/sql_check.hpp"
+#include "cli/workload/sql_check.hpp"
 
 #include <gtest/gtest.h>
 
 #include "tests/unit/exporter/scripted_postgres.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 namespace {
 
 /// A check without `equals` whose answer has one column of this type, and no row.
@@ -35,4 +35,4 @@ TEST(SqlCheck, AnyOtherStatementOnlyHasToSucceed) {
 }
 
 }  // namespace
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

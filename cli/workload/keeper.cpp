@@ -1,4 +1,4 @@
-#include "cli/application/keeper.hpp"
+#include "cli/workload/keeper.hpp"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -18,7 +18,7 @@
 #include "common/base/descriptor.hpp"
 #include "common/base/number.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 namespace {
 
@@ -169,4 +169,4 @@ void become_keeper(const KeeperOrder& order) {
   _exit(0);
 }
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

@@ -4,7 +4,7 @@
 
 #include "common/base/clock.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 // The keeper is a process between us and a user's command. It inherits whatever the command leaves
 // behind, also in other sessions, and ends all of it when the command ends, when we ask, and when
@@ -34,4 +34,4 @@ struct KeeperOrder {
 /// For the child of a fork, with all signals blocked. It does not allocate.
 [[noreturn]] void become_keeper(const KeeperOrder& order);
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

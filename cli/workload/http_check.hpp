@@ -1,10 +1,10 @@
 #pragma once
 
-#include "cli/application/definition.hpp"
-#include "cli/application/history.hpp"
+#include "cli/workload/definition.hpp"
+#include "cli/workload/history.hpp"
 #include "common/net/http_call.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 /// The GET of a check. Fails with `invalid`, and repeats nothing of the URL.
 [[nodiscard]] Result<net::HttpRequest> request_of(const Check& check);
@@ -13,4 +13,4 @@ namespace faultline::cli::application {
 [[nodiscard]] Attempt attempt_http(const Check& check, net::HttpClient& client,
                                    milliseconds timeout);
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

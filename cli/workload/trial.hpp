@@ -8,15 +8,15 @@
 #include <thread>
 #include <vector>
 
-#include "cli/application/command.hpp"
-#include "cli/application/history.hpp"
-#include "cli/application/pulse.hpp"
-#include "cli/application/sql_check.hpp"
 #include "cli/client/interrupt.hpp"
+#include "cli/workload/command.hpp"
+#include "cli/workload/history.hpp"
+#include "cli/workload/pulse.hpp"
+#include "cli/workload/sql_check.hpp"
 #include "common/net/http_call.hpp"
 #include "common/poll/wakeup.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 /// The user's workload and checks in one run of a scenario. One thread calls it, in this order:
 /// `prepare`, `watch`, `finish`, `results`; it may go to `results` from anywhere. The workload and
@@ -94,4 +94,4 @@ class Trial {
   std::jthread workload_thread_;
 };
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

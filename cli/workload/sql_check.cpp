@@ -1,4 +1,4 @@
-#include "cli/application/sql_check.hpp"
+#include "cli/workload/sql_check.hpp"
 
 #include <poll.h>
 
@@ -6,12 +6,12 @@
 #include <array>
 #include <string_view>
 
-#include "cli/application/output.hpp"
+#include "cli/workload/output.hpp"
 #include "common/base/number.hpp"
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 namespace {
 
@@ -175,4 +175,4 @@ bool SqlCheck::wait(const std::vector<Asked>& asked) const {
   return waits.front().revents == 0;
 }
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

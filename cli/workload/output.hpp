@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 // What a user's program or server wrote may be any bytes, and any number of them. Pure.
 
@@ -16,4 +16,4 @@ void keep_end(std::string& kept, std::string_view more);
 [[nodiscard]] std::string shown_output(std::string_view kept,
                                        const std::vector<std::string>& secrets);
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

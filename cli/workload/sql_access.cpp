@@ -1,4 +1,4 @@
-#include "cli/application/sql_access.hpp"
+#include "cli/workload/sql_access.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -10,7 +10,7 @@
 #include "exporter/config/cluster_config.hpp"
 #include "exporter/sql/connection_url.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 namespace {
 
@@ -115,4 +115,4 @@ std::vector<std::string> SqlAccess::secrets() const {
   return {password, percent_encoded(password), of_key, percent_encoded(of_key)};
 }
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

@@ -13,7 +13,7 @@
 #include "common/input/yaml.hpp"
 #include "common/report/report.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 // `workload` and `checks` of schema/scenario.schema.json, which explains the fields.
 
@@ -71,4 +71,4 @@ struct Definition {
 /// What would run, a line each, without passwords. Pure.
 [[nodiscard]] std::string definition_text(const Definition& definition);
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "cli/application/definition.hpp"
+#include "cli/workload/definition.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 /// If `faultline run` is later than this, it has missed something.
 inline constexpr milliseconds kLateMost{5'000};
@@ -67,4 +67,4 @@ class History {
   bool failed_by_gap_ = false;
 };
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

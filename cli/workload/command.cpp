@@ -1,4 +1,4 @@
-#include "cli/application/command.hpp"
+#include "cli/workload/command.hpp"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -14,15 +14,15 @@
 #include <optional>
 #include <utility>
 
-#include "cli/application/keeper.hpp"
-#include "cli/application/output.hpp"
 #include "cli/launch/child.hpp"
 #include "cli/launch/folders.hpp"
 #include "cli/program/installation.hpp"
+#include "cli/workload/keeper.hpp"
+#include "cli/workload/output.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/text.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 namespace {
 
@@ -200,4 +200,4 @@ Result<CommandEnd> run_command(const Command& command) {
   return kept.await_end();
 }
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

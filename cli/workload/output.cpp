@@ -1,4 +1,4 @@
-#include "cli/application/output.hpp"
+#include "cli/workload/output.hpp"
 
 #include <algorithm>
 
@@ -7,7 +7,7 @@
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 namespace {
 
@@ -54,4 +54,4 @@ std::string shown_output(std::string_view kept, const std::vector<std::string>& 
   return "…" + shown.substr(begin);
 }
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

@@ -1,4 +1,4 @@
-#include "cli/application/history.hpp"
+#include "cli/workload/history.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 namespace {
 
@@ -126,4 +126,4 @@ report::Check History::result(bool is_whole) const {
   return made;
 }
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

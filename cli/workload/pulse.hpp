@@ -6,7 +6,7 @@
 
 #include "common/base/clock.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 /// Notices when this process stands still, as after Ctrl-Z. To a thread that waits for an answer
 /// that looks like a slow answer. Any thread.
@@ -24,4 +24,4 @@ class Pulse {
   std::jthread thread_;
 };
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

@@ -1,18 +1,18 @@
-#include "cli/application/definition.hpp"
+#include "cli/workload/definition.hpp"
 
 #include <filesystem>
 #include <tuple>
 #include <utility>
 
-#include "cli/application/command.hpp"
-#include "cli/application/http_check.hpp"
+#include "cli/workload/command.hpp"
+#include "cli/workload/http_check.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/member_json.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 namespace {
 
@@ -131,7 +131,7 @@ Result<CheckKind> kind_of_check(const WrittenCheck& values, bool has_equals,
         OnlyFor{"status", values.status.has_value(), CheckKind::http},
         OnlyFor{"ca_file", values.ca_file.has_value(), CheckKind::http}}) {
     if (!is_given || kind == kinds.front()) continue;
-    return only_for_checks(pointer, key, "with " + std::string{to_string(kind)});
+    return only_for_checks(pointer, key, "with " + std::string{faultline::to_string(kind)});
   }
   return kinds.front();
 }
@@ -236,7 +236,7 @@ std::string definition_text(const Definition& definition) {
   for (const auto& check : definition.checks) {
     std::vector<std::string> times;
     times.reserve(check.when.size());
-    for (const When when : check.when) times.emplace_back(to_string(when));
+    for (const When when : check.when) times.emplace_back(faultline::to_string(when));
     const std::string what =
         check.kind == CheckKind::command ? command_text(check.command) : check.sql + check.url;
     text += line("Check \"" + check.name + "\", " + listed(times) + ": " + what +
@@ -245,4 +245,4 @@ std::string definition_text(const Definition& definition) {
   return text;
 }
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

@@ -8,7 +8,7 @@
 #include "common/cluster/snapshot.hpp"
 #include "exporter/sql/login.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 /// Where the user's checks and commands find the cluster.
 struct SqlAccess {
@@ -32,4 +32,4 @@ struct SqlAccess {
   [[nodiscard]] std::vector<std::string> secrets() const;
 };
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

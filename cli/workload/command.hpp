@@ -8,7 +8,7 @@
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 /// PATH, and then our other programs, such as `crdbsim sql` for a machine without psql.
 [[nodiscard]] std::string search_path();
@@ -39,4 +39,4 @@ struct CommandEnd {
 /// That also happens if this program is killed. Fails if it cannot be started. Any thread.
 [[nodiscard]] Result<CommandEnd> run_command(const Command& command);
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

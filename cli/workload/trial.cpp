@@ -1,4 +1,4 @@
-#include "cli/application/trial.hpp"
+#include "cli/workload/trial.hpp"
 
 #include <poll.h>
 
@@ -6,15 +6,15 @@
 #include <array>
 #include <utility>
 
-#include "cli/application/http_check.hpp"
-#include "cli/application/output.hpp"
 #include "cli/launch/child.hpp"
+#include "cli/workload/http_check.hpp"
+#include "cli/workload/output.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/net/http_service.hpp"
 #include "common/report/sentences.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 namespace {
 
@@ -263,7 +263,7 @@ void Trial::cancel() {
 
 Command Trial::command_of(const std::vector<std::string>& argv, When when) const {
   Command command{argv, definition_.folder, access_.variables()};
-  command.variables["FAULTLINE_WHEN"] = to_string(when);
+  command.variables["FAULTLINE_WHEN"] = faultline::to_string(when);
   command.variables["PATH"] = search_path();
   command.variables["PWD"] = definition_.folder;
   command.cancel = cancel_.descriptor();
@@ -279,4 +279,4 @@ std::string Trial::shown(std::string sentence) const {
   return printable(without_secrets(sentence));
 }
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "cli/application/definition.hpp"
-#include "cli/application/history.hpp"
-#include "cli/application/sql_access.hpp"
+#include "cli/workload/definition.hpp"
+#include "cli/workload/history.hpp"
+#include "cli/workload/sql_access.hpp"
 #include "exporter/sql/pqxx_session.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 /// Numbers are compared by their exact value: 1000000 is 1000000.00 and 1E+6. Pure.
 [[nodiscard]] bool is_expected(const std::string& value, const Expected& expected);
@@ -46,4 +46,4 @@ class SqlCheck {
   std::size_t first_ = 0;  ///< The node to begin with.
 };
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

@@ -1,15 +1,15 @@
-#include "cli/application/http_check.hpp"
+#include "cli/workload/http_check.hpp"
 
 #include <algorithm>
 
-#include "cli/application/output.hpp"
+#include "cli/workload/output.hpp"
 #include "common/base/base64.hpp"
 #include "common/base/percent_encode.hpp"
 #include "common/net/http_service.hpp"
 #include "common/net/system_ca.hpp"
 #include "common/report/sentences.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 Result<net::HttpRequest> request_of(const Check& check) {
   const std::string_view url = check.url;
@@ -52,4 +52,4 @@ Attempt attempt_http(const Check& check, net::HttpClient& client, milliseconds t
   return attempt;
 }
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload

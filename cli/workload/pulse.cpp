@@ -1,11 +1,11 @@
-#include "cli/application/pulse.hpp"
+#include "cli/workload/pulse.hpp"
 
 #include <condition_variable>
 #include <utility>
 
-#include "cli/application/history.hpp"
+#include "cli/workload/history.hpp"
 
-namespace faultline::cli::application {
+namespace faultline::cli::workload {
 
 Pulse::Pulse()
     : thread_([this](const std::stop_token& stop) {
@@ -26,4 +26,4 @@ milliseconds Pulse::stood_still() {
   return stood_still_;
 }
 
-}  // namespace faultline::cli::application
+}  // namespace faultline::cli::workload
