@@ -80,7 +80,7 @@ FENCES = {
     "prometheus/": ["exporter/metrics", "chaosd/metrics", "tests"],
     "boost/beast": ["common/net", "exporter/admission/gate_server.cpp", "chaosd/http/request_reader", "exporter/http", "simulator", "bench", "tests"],
     "boost/asio": ["common/net", "exporter/admission/gate_server.cpp", "chaosd/http/request_reader", "chaosd/nethold/relay", "chaosd/process/simulator_holds", "exporter/http", "exporter/websocket", "exporter/main.cpp", "simulator", "bench", "tests"],
-    "nlohmann/": ["common/wire", "common/kubernetes", "exporter/admission", "exporter/reservations", "common/api/codec", "common/client", "judge/recorded", "common/recording", "common/report", "chaosd/http", "chaosd/docker", "chaosd/kubernetes", "chaosd/faults/chaos_mesh", "chaosd/process/simulator_holds", "chaosd/lifecycle/journal", "simulator", "bench", "tests", "exporter/http", "cli"],
+    "nlohmann/": ["common/wire", "common/kubernetes", "exporter/admission", "exporter/reservations", "common/api/codec", "common/client", "judge/recorded", "common/recording", "common/report", "chaosd/http", "chaosd/docker", "chaosd/kubernetes", "chaosd/faults/chaos_mesh", "chaosd/process/simulator_holds", "chaosd/lifecycle/journal", "simulator", "bench", "tests", "exporter/http", "exporter/websocket", "cli"],
     "netlink/": ["chaosd/nethold"],
     "yaml.h": ["common/input"],
     "CLI/": ["common/config", "exporter/config", "chaosd/config", "simulator/main.cpp", "simulator/config", "bench", "cli", "tests/unit/cli"],

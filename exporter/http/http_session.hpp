@@ -13,8 +13,8 @@
 
 #include "exporter/http/routes.hpp"
 #include "exporter/http/web.hpp"
-#include "exporter/websocket/counters.hpp"
 #include "exporter/websocket/hub.hpp"
+#include "exporter/websocket/options_and_stats.hpp"
 
 namespace faultline::stream {
 

@@ -13,7 +13,7 @@
 
 #include "common/base/log.hpp"
 #include "common/base/result.hpp"
-#include "exporter/websocket/counters.hpp"
+#include "exporter/websocket/options_and_stats.hpp"
 
 namespace faultline::stream {
 

@@ -15,11 +15,11 @@
 #include "exporter/questions/clusters.hpp"
 #include "exporter/recorder/recorder.hpp"
 #include "exporter/reports/reports.hpp"
-#include "exporter/websocket/counters.hpp"
+#include "exporter/websocket/options_and_stats.hpp"
 
 namespace faultline::stream {
 
-struct StreamOptions {
+struct StreamOptions : HubOptions {
   /// host:port or [v6]:port; :port is every address, IPv6 and IPv4; port 0 takes a free one.
   std::string listen_address = "127.0.0.1:8095";
   std::string telemetry_path = "/metrics";
@@ -31,17 +31,11 @@ struct StreamOptions {
   std::string web_config_file = {};
   std::optional<TokenBook> tokens = {};  ///< Empty: whoever can read can reserve and release.
   bool enable_lifecycle = false;         ///< POST /-/reload is answered.
-  /// Name and version, sent to clients.
-  std::string server = "faultline-exporter";
-  std::string page_url = {};  ///< Where / links to; empty: the first of the origins.
+  std::string page_url = {};             ///< Where / links to; empty: the first of the origins.
 
   std::size_t clients_max = 10'000;      ///< WebSocket clients; one more is answered 503.
   std::size_t connections_max = 10'500;  ///< All connections; one more is closed at once.
-  std::size_t events_max = 256;          ///< Events waiting for one client; one more drops it.
   int send_buffer_bytes = 256 * 1024;    ///< The kernel's: how far back a slow client may read.
-  milliseconds write_max{10'000};        ///< One message that takes longer drops the client.
-  milliseconds heartbeat{5'000};         ///< After so much silence clients get a sign of life.
-  milliseconds ranges_every{1'000};      ///< At most one frame of ranges in that time.
   milliseconds header_max{10'000};       ///< For the header of the first request.
   milliseconds idle_max{75'000};         ///< Until the next request on the same connection.
 };

@@ -8,7 +8,7 @@
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
 #include "exporter/http/web_config.hpp"
-#include "exporter/websocket/counters.hpp"
+#include "exporter/websocket/options_and_stats.hpp"
 
 namespace boost::asio::ssl {
 class context;

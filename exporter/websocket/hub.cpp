@@ -20,7 +20,7 @@ constexpr std::size_t kEventsOnConnect = 50;  // Enough to see what led to now.
 
 }  // namespace
 
-Hub::Hub(asio::io_context& io, const StreamOptions& options, Cluster& cluster,
+Hub::Hub(asio::io_context& io, const HubOptions& options, Cluster& cluster,
          recorder::Recorder* recorder, Logger log)
     : io_(io),
       options_(options),

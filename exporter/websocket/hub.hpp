@@ -12,10 +12,10 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/log.hpp"
-#include "exporter/http/stream_server.hpp"
 #include "exporter/observe/snapshot_board.hpp"
+#include "exporter/questions/clusters.hpp"
 #include "exporter/recorder/recorder.hpp"
-#include "exporter/websocket/counters.hpp"
+#include "exporter/websocket/options_and_stats.hpp"
 #include "exporter/websocket/publication.hpp"
 #include "exporter/websocket/ranges_news.hpp"
 #include "exporter/websocket/ws_client.hpp"
@@ -28,7 +28,7 @@ namespace faultline::stream {
 class Hub {
  public:
   /// All outlive this, but for the thread of `io`, which has stopped. `recorder` may be null.
-  Hub(boost::asio::io_context& io, const StreamOptions& options, Cluster& cluster,
+  Hub(boost::asio::io_context& io, const HubOptions& options, Cluster& cluster,
       recorder::Recorder* recorder, Logger log);
 
   /// Has it broadcast. If the stream falls behind, snapshots replace one another and events add up.
@@ -41,7 +41,7 @@ class Hub {
   void say_goodbye();
 
   // For the clients.
-  [[nodiscard]] const StreamOptions& options() const { return options_; }
+  [[nodiscard]] const HubOptions& options() const { return options_; }
   [[nodiscard]] const Publication* current() const { return current_.get(); }
   /// The ranges now, for a client that begins to watch them.
   [[nodiscard]] const RangesNews& ranges();
@@ -82,7 +82,7 @@ class Hub {
   void tick();
 
   boost::asio::io_context& io_;
-  const StreamOptions& options_;
+  const HubOptions& options_;
   Cluster& cluster_;
   recorder::Recorder* recorder_;
   Logger log_;

@@ -9,7 +9,7 @@
 #include <boost/asio/ip/tcp.hpp>
 
 #include "common/base/clock.hpp"
-#include "exporter/websocket/counters.hpp"
+#include "exporter/websocket/options_and_stats.hpp"
 #include "exporter/websocket/outbox.hpp"
 #include "exporter/websocket/publication.hpp"
 #include "exporter/websocket/ws_frame.hpp"
