@@ -9,7 +9,7 @@
 #include "common/cluster/node_history.hpp"
 #include "judge/all_clients.hpp"
 #include "judge/headline.hpp"
-#include "judge/inquiry.hpp"
+#include "judge/incident_tracker.hpp"
 #include "judge/maintenance.hpp"
 #include "judge/next.hpp"
 #include "judge/node_clients.hpp"

@@ -1,4 +1,4 @@
-#include "judge/inquiry.hpp"
+#include "judge/incident_tracker.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -11,10 +11,10 @@
 #include "judge/effect.hpp"
 #include "judge/other_causes.hpp"
 #include "judge/phases.hpp"
-#include "judge/proof.hpp"
 #include "judge/series.hpp"
 #include "judge/story.hpp"
 #include "judge/window.hpp"
+#include "judge/write_check.hpp"
 
 namespace faultline::judge {
 

@@ -1,4 +1,4 @@
-#include "judge/proof.hpp"
+#include "judge/write_check.hpp"
 
 #include <algorithm>
 
