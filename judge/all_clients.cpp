@@ -13,7 +13,7 @@ namespace faultline::judge {
 std::vector<ClientSide> client_sides(const Sides& sides, const ClusterSnapshot& snapshot) {
   std::vector<ClientSide> all;
   for (const auto& nodes : sides) {
-    const auto subject = subject_of(nodes, snapshot.nodes);
+    const auto subject = named_nodes(nodes, snapshot.nodes);
     const bool is_place = subject.is_one && nodes.size() > 1;
     const bool majority = is_majority(nodes, snapshot);
     const std::string unnamed = majority ? "in the majority" : "on " + subject.name;
@@ -34,7 +34,7 @@ AllClientsNow all_clients_now(const ClientRow& row, const ClusterSnapshot& snaps
   }
   AllClientsNow now{row.all_failed_share, ""};
   if (!left_out.empty()) {
-    now.where = "except " + subject_of(left_out, nodes).name;
+    now.where = "except " + named_nodes(left_out, nodes).name;
   } else if (now.failed_share > 0 && !failing.empty()) {
     now.where = failing.size() < row.sides.size() ? "all " + listed(failing) : "on every side";
   } else if (row.figures.source == ClientSource::probe && snapshot.outage.tables_unavailable > 0) {

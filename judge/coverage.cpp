@@ -43,9 +43,9 @@ std::string why_gap(const Sample& before, const Sample& sample, const Incident& 
 
 }  // namespace
 
-bool is_partly_seen(const std::vector<Unseen>& unseen) {
+bool is_partly_seen(const std::vector<UnseenPeriod>& unseen) {
   return std::any_of(unseen.begin(), unseen.end(),
-                     [](const Unseen& one) { return one.what != UnseenPart::writes; });
+                     [](const UnseenPeriod& one) { return one.what != UnseenPart::writes; });
 }
 
 bool Coverage::add(const Sample* before, const Sample& sample, const Incident& incident) {
@@ -121,7 +121,7 @@ void Coverage::end_doubt(WallTime to) {
 
 void Coverage::add(WallTime from, WallTime to, UnseenPart what, const std::string& why) {
   const auto same = std::count_if(unseen_.begin(), unseen_.end(),
-                                  [&](const Unseen& one) { return one.what == what; });
+                                  [&](const UnseenPeriod& one) { return one.what == what; });
   if (static_cast<std::size_t>(same) >= kUnseenMax) return;
   constexpr std::array kSubjects{"nothing was seen", "quorum was not seen",
                                  "clients were not measured", "writes were not read back"};
@@ -132,8 +132,8 @@ void Coverage::add(WallTime from, WallTime to, UnseenPart what, const std::strin
       {from, to, what, kSubjects.at(static_cast<std::size_t>(what)) + when + ": " + why});
 }
 
-const Unseen* Coverage::first(UnseenPart what) const {
-  const auto found = std::find_if(unseen_.begin(), unseen_.end(), [&](const Unseen& one) {
+const UnseenPeriod* Coverage::first(UnseenPart what) const {
+  const auto found = std::find_if(unseen_.begin(), unseen_.end(), [&](const UnseenPeriod& one) {
     return one.what == what || one.what == UnseenPart::everything;
   });
   return found == unseen_.end() ? nullptr : &*found;

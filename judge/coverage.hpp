@@ -13,7 +13,7 @@ namespace faultline::judge {
 inline constexpr milliseconds kGap{12'000};
 
 /// Durations and peaks are lower bounds then.
-[[nodiscard]] bool is_partly_seen(const std::vector<Unseen>& unseen);
+[[nodiscard]] bool is_partly_seen(const std::vector<UnseenPeriod>& unseen);
 
 /// Which seconds of an incident were not seen.
 class Coverage {
@@ -27,9 +27,9 @@ class Coverage {
   void finish(WallTime to, WallTime healed, ClientSource source);
   void add(WallTime from, WallTime to, UnseenPart what, const std::string& why);
 
-  [[nodiscard]] const std::vector<Unseen>& unseen() const { return unseen_; }
+  [[nodiscard]] const std::vector<UnseenPeriod>& unseen() const { return unseen_; }
   /// The first time in which `what`, or everything, was not seen; null: there is none.
-  [[nodiscard]] const Unseen* first(UnseenPart what) const;
+  [[nodiscard]] const UnseenPeriod* first(UnseenPart what) const;
 
  private:
   struct Stray {
@@ -47,7 +47,7 @@ class Coverage {
   bool suspected_ = false;               ///< During that doubt.
   std::optional<WallTime> lapse_since_;  ///< The verdict settles, and no node is live.
   std::optional<Stray> stray_;
-  std::vector<Unseen> unseen_;
+  std::vector<UnseenPeriod> unseen_;
 };
 
 }  // namespace faultline::judge

@@ -120,7 +120,7 @@ Found one_side_writes(const Facts& facts) {
   const Side& larger = partition->sides.front();
   const Side& smaller = partition->sides.back();
   if (larger.state != SideState::serves || smaller.state != SideState::refuses) return std::nullopt;
-  const auto cut_off = subject_of(smaller.nodes, facts.snapshot.nodes).with("is", "are");
+  const auto cut_off = named_nodes(smaller.nodes, facts.snapshot.nodes).with("is", "are");
   return Headline{Code::clients_fail,
                   Tone::hurt,
                   false,
@@ -137,7 +137,7 @@ Found nodes_reconnect(const Facts& facts) {
       facts.failing ? Code::clients_fail : Code::node_down,
       facts.failing ? Tone::hurt : Tone::risk,
       true,
-      capital(subject_of(nodes, facts.snapshot.nodes).with("is", "are")) + " reconnecting",
+      capital(named_nodes(nodes, facts.snapshot.nodes).with("is", "are")) + " reconnecting",
       std::string{"The cut has ended. "} + (commits ? "The majority goes on. " : "") +
           "A node counts as cut off until it is seen to work again.",
       nodes};
@@ -152,7 +152,7 @@ Found gauges_lag(const Facts& facts) {
       judgement.tables_with_quorum != Availability::available) {
     return std::nullopt;
   }
-  const auto who = capital(subject_of(nodes, facts.snapshot.nodes).with("is", "are"));
+  const auto who = capital(named_nodes(nodes, facts.snapshot.nodes).with("is", "are"));
   return Headline{
       Code::replicas_missing,
       Tone::risk,
@@ -169,7 +169,7 @@ Found writes_stall(const Facts& facts) {
   if (stuck.empty() && verdict.ranges_may_stall.value_or(0) == 0) return std::nullopt;
   const auto what = stuck.empty()
                         ? "writes may stall"
-                        : "writes are stuck on " + subject_of(stuck, facts.snapshot.nodes).name;
+                        : "writes are stuck on " + named_nodes(stuck, facts.snapshot.nodes).name;
   const bool all_up = facts.nodes.empty();
   const auto code = all_up ? Code::replicas_missing : Code::node_down;
   return Headline{facts.failing ? Code::clients_fail : code,
@@ -244,7 +244,7 @@ Found nodes_catch_up(const Facts& facts) {
   const auto who =
       catch_up.nodes.empty()
           ? "Replicas are"
-          : capital(subject_of(catch_up.nodes, facts.snapshot.nodes).with("is", "are"));
+          : capital(named_nodes(catch_up.nodes, facts.snapshot.nodes).with("is", "are"));
   const bool is_behind = catch_up.state == CatchUpState::behind;
   const auto* what = catch_up.nodes.empty() ? " being checked; " : " back; ";
   if (is_behind) what = " catching up; ";
@@ -333,7 +333,7 @@ std::string starting_sentence(const Facts& facts) {
     if (node.status.gone && node.status.code == NodeCode::starting) starting.push_back(node.id);
   }
   if (starting.empty()) return "";
-  return " " + sentence(subject_of(starting, facts.snapshot.nodes).with("is", "are") +
+  return " " + sentence(named_nodes(starting, facts.snapshot.nodes).with("is", "are") +
                         " starting, but not serving yet");
 }
 

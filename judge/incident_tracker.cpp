@@ -45,11 +45,11 @@ std::string grade(const FaultView& fault, const report::Forecast& score, const I
 
 }  // namespace
 
-Inquiry::Inquiry(Incident incident, const std::deque<Moment>& recent,
-                 const std::vector<NodeView>& nodes)
+IncidentTracker::IncidentTracker(Incident incident, const std::deque<Moment>& recent,
+                                 const std::vector<NodeView>& nodes)
     : incident_(std::move(incident)),
       coverage_(incident_.started_at),
-      proof_(incident_.has_report()) {
+      write_check_(incident_.has_report()) {
   const WallTime started = incident_.started_at;
   window_.from = window_.to = std::max(started - kBefore, recent.front().sample.at);
   // The first is the one as of the window's start: its figures and events are older.
@@ -72,38 +72,40 @@ Inquiry::Inquiry(Incident incident, const std::deque<Moment>& recent,
   }
 }
 
-void Inquiry::add(const Sample& sample, const std::vector<NodeView>& nodes) {
+void IncidentTracker::add(const Sample& sample, const std::vector<NodeView>& nodes) {
   if (is_closed()) return;
   if (is_open()) window_.check_end(sample, incident_);
-  proof_.add(last_ ? &*last_ : nullptr, sample, incident_.started_at, is_open());
+  write_check_.add(last_ ? &*last_ : nullptr, sample, incident_.started_at, is_open());
   if (is_open()) measure(sample, nodes);
-  if (proof_.writes()) story_.add_losses(sample.at, proof_.writes()->lost);
+  if (write_check_.writes()) story_.add_losses(sample.at, write_check_.writes()->lost);
   auto stale = consistency_.add(last_ ? &*last_ : nullptr, sample, incident_.started_at, is_open());
   if (stale) story_.append(std::move(*stale));
   last_ = sample;
-  if (!is_open() && proof_.is_done(window_.to, sample.at)) close(sample.at);
+  if (!is_open() && write_check_.is_done(window_.to, sample.at)) close(sample.at);
 }
 
-void Inquiry::add(const report::Event& event) {
+void IncidentTracker::add(const report::Event& event) {
   if (!is_open() || !incident_.has_report()) return;
   if (++events_seen_ <= static_cast<std::int64_t>(kEventsMax)) events_.push_back(event);
 }
 
-void Inquiry::interrupt(WallTime at) {
+void IncidentTracker::interrupt(WallTime at) {
   if (is_open()) {
     window_.end(std::max({at, incident_.started_at, window_.to}),
                 "another fault began before everything had healed");
   }
 }
 
-bool Inquiry::has_findings() const {
+bool IncidentTracker::has_findings() const {
   const auto all = figures(nullptr);
-  const auto is_of_clients = [](const Unseen& one) { return one.what == UnseenPart::clients; };
+  const auto is_of_clients = [](const UnseenPeriod& one) {
+    return one.what == UnseenPart::clients;
+  };
   return (all.writes && all.writes->lost > 0) || (all.reads && all.reads->stale > 0) ||
          all.ranges.without_quorum_max > 0 || !std::ranges::all_of(all.unseen, is_of_clients);
 }
 
-void Inquiry::measure(const Sample& sample, const std::vector<NodeView>& nodes) {
+void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>& nodes) {
   const WallTime started = incident_.started_at;
   const bool begun = sample.at > started || (sample.at == started && !incident_.has_report());
   const bool after_gap = begun && coverage_.add(last_ ? &*last_ : nullptr, sample, incident_);
@@ -143,7 +145,7 @@ void Inquiry::measure(const Sample& sample, const std::vector<NodeView>& nodes) 
   window_.add(sample, incident_, clients_ && clients_->is_below(), after_gap);
 }
 
-void Inquiry::tell(const Sample& sample, const std::vector<NodeView>& nodes) {
+void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& nodes) {
   if (at_start_ && last_->at == at_start_->at) {
     story_.begin_after(*at_start_);
     phases_.begin_after(*at_start_);
@@ -163,11 +165,11 @@ void Inquiry::tell(const Sample& sample, const std::vector<NodeView>& nodes) {
   targets.reserve(incident_.faults.size());
   for (const auto& fault : incident_.faults) targets.push_back(fault.node_id.value_or(NodeId{}));
   if (nodes.empty() || targets.size() < 2) return;
-  const auto subject = subject_of(targets, nodes);
+  const auto subject = named_nodes(targets, nodes);
   place_ = subject.is_one && std::ranges::count(targets, NodeId{}) == 0 ? subject.name : "";
 }
 
-void Inquiry::measure_faults(const Sample& sample, const ClientRow* row, bool after_gap) {
+void IncidentTracker::measure_faults(const Sample& sample, const ClientRow* row, bool after_gap) {
   if (at_start_) {
     const bool ranges_hit = sample.underreplicated > at_start_->underreplicated.value_or(0) ||
                             sample.without_quorum > at_start_->without_quorum.value_or(0);
@@ -187,12 +189,12 @@ void Inquiry::measure_faults(const Sample& sample, const ClientRow* row, bool af
   if (sample.without_quorum) lost_ = sample.without_quorum;
 }
 
-void Inquiry::close(WallTime at) {
+void IncidentTracker::close(WallTime at) {
   closed_at_ = at;
   coverage_.finish(window_.to, window_.well_since.value_or(window_.to), source_);
-  proof_.finish(incident_.started_at, window_.to, coverage_);
+  write_check_.finish(incident_.started_at, window_.to, coverage_);
   story_.add_unseen(coverage_.unseen());
-  const auto& writes = proof_.writes();
+  const auto& writes = write_check_.writes();
   if (writes && writes->read_back == true && writes->lost == 0 && writes->acknowledged > 0) {
     story_.append({window_.to,
                    LineCode::writes_proven,
@@ -204,7 +206,7 @@ void Inquiry::close(WallTime at) {
   }
 }
 
-report::Fault Inquiry::fault_of(const FaultView& view) const {
+report::Fault IncidentTracker::fault_of(const FaultView& view) const {
   const auto known = fault_effects_.find(view.id.value);
   const FaultEffect own = known == fault_effects_.end() ? FaultEffect{} : known->second;
   report::Forecast score;
@@ -230,7 +232,7 @@ report::Fault Inquiry::fault_of(const FaultView& view) const {
           score,           view.simulated};
 }
 
-report::Report Inquiry::figures(const ExperimentView* run) const {
+report::Report IncidentTracker::figures(const ExperimentView* run) const {
   const WallTime started = incident_.started_at;
   const auto after = [&](const std::optional<WallTime>& at, bool ever) {
     return at ? std::optional{ever ? *at - started : milliseconds{0}} : std::nullopt;
@@ -274,7 +276,7 @@ report::Report Inquiry::figures(const ExperimentView* run) const {
                 {effect_.tables.begin(), effect_.tables.end()},
                 {effect_.system.begin(), effect_.system.end()}};
   if (effect_.without_quorum_max) all.ranges.without_quorum = effect_.without_quorum();
-  all.writes = proof_.writes();
+  all.writes = write_check_.writes();
   consistency_.write_to(all);
   all.story = story_.lines();
   if (!incident_.faults.empty()) all.phases = phases_.of(all, effect_);
@@ -289,7 +291,7 @@ report::Report Inquiry::figures(const ExperimentView* run) const {
   return all;
 }
 
-IncidentView Inquiry::view() const {
+IncidentView IncidentTracker::view() const {
   auto all = figures(incident_.runs.empty() ? nullptr : &incident_.runs.front());
   return {
       all.id,
@@ -318,7 +320,7 @@ IncidentView Inquiry::view() const {
       std::move(all.clients.all)};
 }
 
-std::vector<std::string> Inquiry::notes() const {
+std::vector<std::string> IncidentTracker::notes() const {
   std::vector<std::string> all;
   for (const auto& unseen : coverage_.unseen()) all.push_back(sentence(unseen.sentence));
   if (damaged_) all.emplace_back("A part of the recording is damaged and was left out.");
@@ -340,7 +342,7 @@ std::vector<std::string> Inquiry::notes() const {
   return all;
 }
 
-std::vector<const ExperimentView*> Inquiry::runs() const {
+std::vector<const ExperimentView*> IncidentTracker::runs() const {
   std::vector<const ExperimentView*> all;
   all.reserve(incident_.runs.size());
   for (const auto& run : incident_.runs) all.push_back(&run);
@@ -348,24 +350,24 @@ std::vector<const ExperimentView*> Inquiry::runs() const {
   return all;
 }
 
-std::vector<report::Report> Inquiry::reports() const {
+std::vector<report::Report> IncidentTracker::reports() const {
   std::vector<report::Report> all;
   for (const auto* run : runs()) all.push_back(report(run));
   return all;
 }
 
-report::Report Inquiry::report_of(std::string_view id) const {
+report::Report IncidentTracker::report_of(std::string_view id) const {
   const auto named = std::ranges::find(incident_.runs, id, id_of);
   return report(named != incident_.runs.end() ? &*named : runs().front());
 }
 
-std::vector<report::Entry> Inquiry::entries() const {
+std::vector<report::Entry> IncidentTracker::entries() const {
   std::vector<report::Entry> all;
   for (const auto* run : runs()) all.push_back(report::entry_of(figures(run)));
   return all;
 }
 
-report::Report Inquiry::report(const ExperimentView* run) const {
+report::Report IncidentTracker::report(const ExperimentView* run) const {
   auto all = figures(run);
   all.clients.nodes = node_meter_.nodes(baseline_);
   all.series = charts_.series();

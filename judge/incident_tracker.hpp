@@ -25,11 +25,12 @@ struct Moment {
 };
 
 /// Follows one incident: until it has healed, and then until its writes have been read back.
-class Inquiry {
+class IncidentTracker {
  public:
   /// `recent`: what was seen until now, which may begin long before the incident. `nodes`, here and
   /// below: those of the cluster.
-  Inquiry(Incident incident, const std::deque<Moment>& recent, const std::vector<NodeView>& nodes);
+  IncidentTracker(Incident incident, const std::deque<Moment>& recent,
+                  const std::vector<NodeView>& nodes);
 
   void add(const Sample& sample, const std::vector<NodeView>& nodes);
   void add(const report::Event& event);
@@ -90,7 +91,7 @@ class Inquiry {
   std::map<std::string, FaultEffect> fault_effects_;
   Dips dips_;
   NodeMeter node_meter_;
-  Proof proof_;
+  WriteCheck write_check_;
   Consistency consistency_;
   Story story_;
   Phases phases_;

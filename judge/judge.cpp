@@ -41,7 +41,7 @@ class Judge::State {
   void hear(const ClusterEvent& event);
 
   bool damaged = false;
-  std::deque<Inquiry> inquiries;  ///< Oldest first. Only the last one can be open.
+  std::deque<IncidentTracker> trackers;  ///< Oldest first. Only the last one can be open.
   std::vector<report::Report> closed;
 
  private:
@@ -53,11 +53,11 @@ class Judge::State {
   void take(Incident news, const ClusterSnapshot& snapshot);
   void follow_trouble(const Sample& sample, const ClusterSnapshot& snapshot);
   void put_away();
-  [[nodiscard]] Inquiry* open() {
-    return !inquiries.empty() && inquiries.back().is_open() ? &inquiries.back() : nullptr;
+  [[nodiscard]] IncidentTracker* open() {
+    return !trackers.empty() && trackers.back().is_open() ? &trackers.back() : nullptr;
   }
 
-  milliseconds shift_{0};  ///< By so much the clock was set back during the open inquiries.
+  milliseconds shift_{0};  ///< By so much the clock was set back during the open trackers.
   std::optional<WallTime> began_;
   std::deque<Moment> recent_;
   std::optional<ClientRow> clients_;
@@ -89,7 +89,7 @@ void Judge::State::follow_nodes(ClusterSnapshot& snapshot) {
 
 Sample Judge::State::take_sample(const ClusterSnapshot& snapshot, const Sides& sides) {
   const bool set_back = !recent_.empty() && snapshot.at + shift_ < recent_.back().sample.at;
-  const bool busy = !inquiries.empty();
+  const bool busy = !trackers.empty();
   if (set_back && busy) {
     shift_ = recent_.back().sample.at + std::chrono::seconds{1} - snapshot.at;
   } else if (!busy && (set_back || shift_.count() > 0)) {
@@ -198,7 +198,7 @@ void Judge::State::take(Incident news, const ClusterSnapshot& snapshot) {
       incident.runs.insert(incident.runs.end(), news.runs.begin(), news.runs.end());
       if (!begins_anew) return;
       incident.started_at = news.started_at;
-      *current = Inquiry{incident, recent_, snapshot.nodes};
+      *current = IncidentTracker{incident, recent_, snapshot.nodes};
       return;
     }
   }
@@ -206,7 +206,7 @@ void Judge::State::take(Incident news, const ClusterSnapshot& snapshot) {
     const auto& faults = news.faults;
     current->interrupt(faults.empty() ? recent_.back().sample.at : news.started_at);
   }
-  inquiries.emplace_back(std::move(news), recent_, snapshot.nodes);
+  trackers.emplace_back(std::move(news), recent_, snapshot.nodes);
 }
 
 void Judge::State::follow_trouble(const Sample& sample, const ClusterSnapshot& snapshot) {
@@ -214,18 +214,18 @@ void Judge::State::follow_trouble(const Sample& sample, const ClusterSnapshot& s
   trouble_since_ =
       wrong && open() == nullptr ? std::optional{trouble_since_.value_or(sample.at)} : std::nullopt;
   if (!trouble_since_ || sample.at - *trouble_since_ < kTroubleFor) return;
-  inquiries.emplace_back(Incident{{}, {}, *trouble_since_}, recent_, snapshot.nodes);
+  trackers.emplace_back(Incident{{}, {}, *trouble_since_}, recent_, snapshot.nodes);
 }
 
 void Judge::State::put_away() {
   constexpr std::size_t kClosedMax = 1'000;
-  if (inquiries.empty()) return;
-  incident_ = inquiries.back().view();
+  if (trackers.empty()) return;
+  incident_ = trackers.back().view();
   // In order: one that has closed waits for those before it.
-  while (!inquiries.empty() && inquiries.front().is_closed()) {
-    std::ranges::move(inquiries.front().reports(), std::back_inserter(closed));
+  while (!trackers.empty() && trackers.front().is_closed()) {
+    std::ranges::move(trackers.front().reports(), std::back_inserter(closed));
     while (closed.size() > kClosedMax) closed.erase(closed.begin());
-    inquiries.pop_front();
+    trackers.pop_front();
   }
 }
 
@@ -239,12 +239,12 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   sample.partition = partitions_.next(snapshot, sample, sides);
   const Now now{sample.at, shift_};
   if (auto* current = open()) current->incident().update(snapshot, now);
-  // A new inquiry looks at what is recent, so each sees this sample once.
+  // A new tracker looks at what is recent, so each sees this sample once.
   const bool is_first = recent_.empty();
   if (is_first) recent_.push_back({sample});
   for (auto& news : news_of(snapshot, now)) take(std::move(news), snapshot);
   if (!is_first) {
-    for (auto& inquiry : inquiries) inquiry.add(sample, snapshot.nodes);
+    for (auto& tracker : trackers) tracker.add(sample, snapshot.nodes);
     recent_.push_back({sample});
   }
   while (recent_.size() > 1 && recent_[1].sample.at <= sample.at - kBefore - kHeardLate) {
@@ -314,8 +314,8 @@ std::vector<report::Entry> Judge::entries() const {
   const std::lock_guard lock(mutex_);
   std::vector<report::Entry> all;
   std::ranges::transform(state_->closed, std::back_inserter(all), report::entry_of);
-  for (const auto& inquiry : state_->inquiries) {
-    std::ranges::move(inquiry.entries(), std::back_inserter(all));
+  for (const auto& tracker : state_->trackers) {
+    std::ranges::move(tracker.entries(), std::back_inserter(all));
   }
   return all;
 }
@@ -325,8 +325,8 @@ std::optional<report::Report> Judge::report(std::string_view id) const {
   for (const auto& closed : state_->closed) {
     if (report::is_about(closed, id)) return closed;
   }
-  for (const auto& inquiry : state_->inquiries) {
-    if (inquiry.incident().has(id)) return inquiry.report_of(id);
+  for (const auto& tracker : state_->trackers) {
+    if (tracker.incident().has(id)) return tracker.report_of(id);
   }
   return std::nullopt;
 }

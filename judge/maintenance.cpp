@@ -17,27 +17,27 @@ constexpr milliseconds kNextTurnWithin = std::chrono::minutes{2};
 constexpr milliseconds kMaintenanceIsToldFor = std::chrono::minutes{15};
 /// Even an exporter at rest publishes more often.
 constexpr milliseconds kMaintenanceGap = std::chrono::seconds{15};
-constexpr std::size_t kMaintainersMax = 100;
+constexpr std::size_t kOwnersMax = 100;
 
 /// A run of an earlier release shows only in the holder.
-Maintainer maintainer_of(const Reservation& reservation) {
+MaintenanceOwner owner_of(const Reservation& reservation) {
   const auto& holder = reservation.holder;
   const auto mark = holder.rfind(RestartRun::kHolderMark);
-  Maintainer who{holder.substr(0, mark), reservation.run};
+  MaintenanceOwner who{holder.substr(0, mark), reservation.run};
   if (who.run || mark == std::string::npos) return who;
   if (const auto before = read_time(holder.substr(mark + RestartRun::kHolderMark.size())))
     who.run = RestartRun{{}, *before};
   return who;
 }
 
-bool may_share_nodes(const Maintainer& a, const Maintainer& b) {
+bool may_share_nodes(const MaintenanceOwner& a, const MaintenanceOwner& b) {
   return a.run && b.run &&
          (a.run->nodes.empty() || b.run->nodes.empty() ||
           std::ranges::find_first_of(a.run->nodes, b.run->nodes) != a.run->nodes.end());
 }
 
 /// Anybody can resume a run.
-bool is_same_maintainer(const Maintainer& a, const Maintainer& b) {
+bool is_same_owner(const MaintenanceOwner& a, const MaintenanceOwner& b) {
   if (!a.run || !b.run) return !a.run && !b.run && a.name == b.name;
   return may_share_nodes(a, b) && a.run->started_before == b.run->started_before;
 }
@@ -101,7 +101,7 @@ void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
   take_claims(snapshot);
   follow_turns(snapshot);
   find_end();
-  const bool is_over = ended_at_ && std::ranges::none_of(maintainers_, &Maintainer::has_work_left);
+  const bool is_over = ended_at_ && std::ranges::none_of(owners_, &MaintenanceOwner::has_work_left);
   for (auto& node : snapshot.nodes) {
     const auto turn = turns_.find(node.id);
     auto stage = turn == turns_.end() ? NodeStage::none : turn->second.shown.stage;
@@ -109,7 +109,7 @@ void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
     node.status.stage = is_catching_up(node, snapshot) ? NodeStage::catching_up : stage;
     if (node.started_at) starts_[node.id] = std::max(starts_[node.id], *node.started_at);
   }
-  if (maintainers_.empty()) return;
+  if (owners_.empty()) return;
 
   auto& view = snapshot.judgement.maintenance.emplace();
   view.started_at = started_at_;
@@ -120,7 +120,7 @@ void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
   });
   view.is_main_story = is_main_story(view, snapshot.judgement.incident);
   if (view.is_main_story) mark_as_planned(snapshot.judgement, view);
-  describe_maintenance(view, maintainers_, snapshot);
+  describe_maintenance(view, owners_, snapshot);
 }
 
 void MaintenanceStory::notice_gap(const ClusterSnapshot& snapshot) {
@@ -133,7 +133,7 @@ void MaintenanceStory::notice_gap(const ClusterSnapshot& snapshot) {
     turn.shown.down_at = turn.shown.back_at = std::nullopt;
   }
   // Nobody can renew while the exporter is away.
-  for (auto& who : maintainers_) {
+  for (auto& who : owners_) {
     if (who.is_listed && !who.is_silent) who.heard_at = now_;
   }
 }
@@ -149,25 +149,26 @@ void MaintenanceStory::take_claims(const ClusterSnapshot& snapshot) {
                         stop.enforced ? TurnClaim::waits : TurnClaim::let_go);
   }
   const auto begins_anew = [&](const auto& each) {
-    return is_another_story(maintainer_of(each.first), each.first);
+    return is_another_story(owner_of(each.first), each.first);
   };
   if (std::ranges::any_of(claims, begins_anew)) {
-    maintainers_.clear();
+    owners_.clear();
     std::erase_if(turns_, [](const auto& each) {
       return each.second.claim < TurnClaim::let_go || each.second.shown.caught_up_at;
     });
   }
-  if (maintainers_.empty()) started_at_ = now_;
-  for (auto& who : maintainers_) who.is_listed = false;
+  if (owners_.empty()) started_at_ = now_;
+  for (auto& who : owners_) who.is_listed = false;
   for (auto& [id, turn] : turns_) turn.claim = TurnClaim::none;
-  for (const auto& [claim, kind] : claims) take_claim(maintainer_of(claim), claim, kind);
+  for (const auto& [claim, kind] : claims) take_claim(owner_of(claim), claim, kind);
 }
 
 /// While a run is at work, only another run of its nodes ends its story. Otherwise a new run does,
 /// or a second round, or somebody else after the end.
-bool MaintenanceStory::is_another_story(const Maintainer& who, const Reservation& claim) const {
-  const auto anyone = [&](const auto& test) { return std::ranges::any_of(maintainers_, test); };
-  const bool is_known = anyone([&](const auto& one) { return is_same_maintainer(one, who); });
+bool MaintenanceStory::is_another_story(const MaintenanceOwner& who,
+                                        const Reservation& claim) const {
+  const auto anyone = [&](const auto& test) { return std::ranges::any_of(owners_, test); };
+  const bool is_known = anyone([&](const auto& one) { return is_same_owner(one, who); });
   if (anyone([](const auto& one) { return one.run && !one.is_done && !one.is_silent; }))
     return !is_known && anyone([&](const auto& one) { return may_share_nodes(one, who); });
   if (who.run) return !is_known;
@@ -176,13 +177,14 @@ bool MaintenanceStory::is_another_story(const Maintainer& who, const Reservation
          });
 }
 
-void MaintenanceStory::take_claim(const Maintainer& who, const Reservation& claim, TurnClaim kind) {
+void MaintenanceStory::take_claim(const MaintenanceOwner& who, const Reservation& claim,
+                                  TurnClaim kind) {
   auto known = std::ranges::find_if(
-      maintainers_, [&](const Maintainer& one) { return is_same_maintainer(one, who); });
-  if (known == maintainers_.end()) {
-    if (maintainers_.size() == kMaintainersMax)
-      maintainers_.erase(std::ranges::min_element(maintainers_, {}, &Maintainer::heard_at));
-    known = maintainers_.insert(maintainers_.end(), who);
+      owners_, [&](const MaintenanceOwner& one) { return is_same_owner(one, who); });
+  if (known == owners_.end()) {
+    if (owners_.size() == kOwnersMax)
+      owners_.erase(std::ranges::min_element(owners_, {}, &MaintenanceOwner::heard_at));
+    known = owners_.insert(owners_.end(), who);
   }
   if (!who.has_total() || known->reserved_until != claim.until)
     *known = {who.name, who.run, now_, claim.until};
@@ -206,13 +208,13 @@ MaintenanceTurn& MaintenanceStory::turn_of(NodeId id, WallTime since) {
 }
 
 void MaintenanceStory::follow_turns(const ClusterSnapshot& snapshot) {
-  for (auto& who : maintainers_) {
+  for (auto& who : owners_) {
     const auto between_turns = kNextTurnWithin + (who.run ? who.run->pause : milliseconds{0});
     who.is_silent =
         who.is_silent || now_ - who.heard_at > (who.is_listed ? kRunRenewsWithin : between_turns);
   }
   for (const auto& node : snapshot.nodes) {
-    for (const auto& who : maintainers_) {
+    for (const auto& who : owners_) {
       if (!who.run || std::ranges::count(who.run->nodes, node.id) == 0) continue;
       auto& turn = turn_of(node.id, now_);
       if (!turn.shown.began_at) turn.old_start = who.run->started_before - milliseconds{1};
@@ -240,7 +242,7 @@ void MaintenanceStory::find_end() {
   bool goes_on = false;
   WallTime last{};
   milliseconds pause{0};
-  for (auto& who : maintainers_) {
+  for (auto& who : owners_) {
     who.is_done = who.is_done || (who.has_total() && !who.is_listed &&
                                   std::ranges::none_of(who.run->nodes, needs_restart));
     goes_on = goes_on || (!who.is_done && !who.is_silent);
@@ -252,8 +254,8 @@ void MaintenanceStory::find_end() {
   ended_at_ = goes_on ? std::nullopt : std::optional{last};
 
   const bool is_old = !goes_on && now_ - last > pause + kMaintenanceIsToldFor;
-  if (std::ranges::none_of(maintainers_, &Maintainer::is_listed) && (is_old || turns_.empty())) {
-    maintainers_.clear();
+  if (std::ranges::none_of(owners_, &MaintenanceOwner::is_listed) && (is_old || turns_.empty())) {
+    owners_.clear();
     turns_.clear();
   }
 }

@@ -10,7 +10,7 @@
 namespace faultline::judge {
 
 /// Somebody who has reserved a node, or whose pod the gate has delayed.
-struct Maintainer {
+struct MaintenanceOwner {
   std::string name;
   std::optional<RestartRun> run;  ///< An earlier release names no nodes in it, and does not renew.
   WallTime heard_at = {};         ///< The last sign that it is at work.
@@ -34,13 +34,13 @@ class MaintenanceStory {
  private:
   void notice_gap(const ClusterSnapshot& snapshot);
   void take_claims(const ClusterSnapshot& snapshot);
-  [[nodiscard]] bool is_another_story(const Maintainer& who, const Reservation& claim) const;
-  void take_claim(const Maintainer& who, const Reservation& claim, TurnClaim kind);
+  [[nodiscard]] bool is_another_story(const MaintenanceOwner& who, const Reservation& claim) const;
+  void take_claim(const MaintenanceOwner& who, const Reservation& claim, TurnClaim kind);
   MaintenanceTurn& turn_of(NodeId id, WallTime since);
   void follow_turns(const ClusterSnapshot& snapshot);
   void find_end();
 
-  std::vector<Maintainer> maintainers_;  ///< Empty: there is no story.
+  std::vector<MaintenanceOwner> owners_;  ///< Empty: there is no story.
   std::map<NodeId, MaintenanceTurn> turns_;
   WallTime started_at_;
   std::optional<WallTime> ended_at_;
@@ -50,7 +50,7 @@ class MaintenanceStory {
 };
 
 /// Adds the title and the text to a view that has its nodes. Pure.
-void describe_maintenance(MaintenanceView& view, const std::vector<Maintainer>& maintainers,
+void describe_maintenance(MaintenanceView& view, const std::vector<MaintenanceOwner>& owners,
                           const ClusterSnapshot& snapshot);
 
 }  // namespace faultline::judge

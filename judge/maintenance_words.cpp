@@ -21,10 +21,10 @@ std::vector<NodeId> nodes_at_stage(const MaintenanceView& view, NodeStage stage)
   return nodes;
 }
 
-std::string maintainer_names(const std::vector<Maintainer>& maintainers) {
+std::string owner_names(const std::vector<MaintenanceOwner>& owners) {
   constexpr std::size_t kNamedMax = 2;
   std::vector<std::string> names;
-  for (const auto& who : maintainers) {
+  for (const auto& who : owners) {
     if (std::ranges::count(names, who.name) == 0) names.push_back(who.name);
   }
   if (names.size() <= kNamedMax) return listed(names);
@@ -33,17 +33,16 @@ std::string maintainer_names(const std::vector<Maintainer>& maintainers) {
 
 /// Only a run knows how many nodes it will take.
 std::string maintenance_title(const MaintenanceView& view,
-                              const std::vector<Maintainer>& maintainers) {
-  const auto is_run = [](const Maintainer& who) { return who.run.has_value(); };
-  const std::string what =
-      std::ranges::all_of(maintainers, is_run) ? "Rolling restart" : "Maintenance";
-  auto title = what + " by " + maintainer_names(maintainers);
+                              const std::vector<MaintenanceOwner>& owners) {
+  const auto is_run = [](const MaintenanceOwner& who) { return who.run.has_value(); };
+  const std::string what = std::ranges::all_of(owners, is_run) ? "Rolling restart" : "Maintenance";
+  auto title = what + " by " + owner_names(owners);
   const auto done = nodes_at_stage(view, NodeStage::restarted);
-  if (std::ranges::any_of(maintainers, &Maintainer::has_total) && !view.nodes.empty()) {
+  if (std::ranges::any_of(owners, &MaintenanceOwner::has_total) && !view.nodes.empty()) {
     return title + ": " + std::to_string(done.size()) + " of " +
            counted(std::ssize(view.nodes), "node") + " restarted";
   }
-  return done.empty() ? title : title + ": " + subject_of(done, {}).name + " restarted";
+  return done.empty() ? title : title + ": " + named_nodes(done, {}).name + " restarted";
 }
 
 /// Empty: no node has its turn.
@@ -52,7 +51,7 @@ std::string awaited_nodes_sentence(const MaintenanceView& view) {
   const auto add = [&](NodeStage stage, const std::string& awaited, const std::string& state) {
     const auto nodes = nodes_at_stage(view, stage);
     if (nodes.empty()) return;
-    const auto who = subject_of(nodes, {});
+    const auto who = named_nodes(nodes, {});
     parts.push_back(view.ended_at ? who.with("is", "are") + " still " + state
                                   : "for " + who.name + " to " + awaited);
   };
@@ -74,12 +73,12 @@ std::string delays_sentence(const std::vector<DelayedStop>& stops, bool with_rea
   return sentence(with_reason ? pods + ". At the last attempt, " + first.reason : pods);
 }
 
-std::string between_turns_sentence(const std::vector<Maintainer>& maintainers,
+std::string between_turns_sentence(const std::vector<MaintenanceOwner>& owners,
                                    const ClusterSnapshot& snapshot) {
-  if (std::ranges::all_of(maintainers, &Maintainer::is_done)) return "It is done.";
-  if (std::ranges::any_of(maintainers, &Maintainer::is_listed))
+  if (std::ranges::all_of(owners, &MaintenanceOwner::is_done)) return "It is done.";
+  if (std::ranges::any_of(owners, &MaintenanceOwner::is_listed))
     return "Waiting for the reservation to end.";
-  for (const auto& who : maintainers) {
+  for (const auto& who : owners) {
     if (!who.has_work_left()) continue;
     if (who.run->pause.count() > 0 && snapshot.at - who.heard_at < who.run->pause)
       return "It pauses for " + report::duration(who.run->pause) + " between batches.";
@@ -90,22 +89,22 @@ std::string between_turns_sentence(const std::vector<Maintainer>& maintainers,
 
 }  // namespace
 
-void describe_maintenance(MaintenanceView& view, const std::vector<Maintainer>& maintainers,
+void describe_maintenance(MaintenanceView& view, const std::vector<MaintenanceOwner>& owners,
                           const ClusterSnapshot& snapshot) {
-  view.title = maintenance_title(view, maintainers);
+  view.title = maintenance_title(view, owners);
   const auto add = [&](const std::string& more) {
     view.text += (view.text.empty() || more.empty() ? "" : " ") + more;
   };
   const auto silent = std::ranges::find_if(
-      maintainers, [](const Maintainer& who) { return who.is_silent && who.has_work_left(); });
-  if (silent != maintainers.end()) {
+      owners, [](const MaintenanceOwner& who) { return who.is_silent && who.has_work_left(); });
+  if (silent != owners.end()) {
     add("The run has not gone on. If it has stopped, resume it with --started-before " +
         report::iso_time(silent->run->started_before) + ".");
   }
   const auto awaited = awaited_nodes_sentence(view);
   add(awaited);
   add(delays_sentence(snapshot.delayed_stops, awaited.empty()));
-  if (view.text.empty()) add(between_turns_sentence(maintainers, snapshot));
+  if (view.text.empty()) add(between_turns_sentence(owners, snapshot));
 }
 
 }  // namespace faultline::judge

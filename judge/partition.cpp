@@ -56,7 +56,7 @@ void add_measured_cuts(const ClusterSnapshot& snapshot, CutPairs& cuts) {
 
 /// With leader leases a minority goes on with the ranges of which it has most replicas. "Instead of
 /// answering with old data" needs that none of its answers was old.
-std::string sentence_of_side(const Side& side, const Subject& subject, bool answers_reads) {
+std::string sentence_of_side(const Side& side, const NamedNodes& subject, bool answers_reads) {
   const auto verb = [&](const char* one, const char* many) {
     return std::string{subject.is_one ? one : many};
   };
@@ -247,7 +247,7 @@ Side PartitionMeter::side_at(std::size_t index, const ClusterSnapshot& snapshot)
   const Track& track = tracks_[index];
   Side side;
   side.nodes = sides_[index];
-  const Subject subject = subject_of(side.nodes, snapshot.nodes);
+  const NamedNodes subject = named_nodes(side.nodes, snapshot.nodes);
   side.name = subject.name;
   side.majority = is_majority(side.nodes, snapshot);
   side.clients = track.clients;

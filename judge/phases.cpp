@@ -26,8 +26,9 @@ RecoveryPhase as_not_seen(const RecoveryPhase& phase, std::string why) {
 }
 
 /// Seconds that were not seen between `from` and `to`, in which the phase may lie; else null.
-const Unseen* gap_of(PhaseCode code, const report::Report& report, WallTime from, WallTime to) {
-  const auto found = std::ranges::find_if(report.unseen, [&](const Unseen& one) {
+const UnseenPeriod* gap_of(PhaseCode code, const report::Report& report, WallTime from,
+                           WallTime to) {
+  const auto found = std::ranges::find_if(report.unseen, [&](const UnseenPeriod& one) {
     const bool matters = one.what == UnseenPart::everything ||
                          (one.what == UnseenPart::clients && code == PhaseCode::clients_back);
     return matters && one.to > from && one.from < to;
@@ -171,8 +172,8 @@ RecoveryPhase Phases::caught_up(const report::Report& report) const {
 }
 
 std::vector<RecoveryPhase> Phases::of(const report::Report& report, const Effect& effect) const {
-  const auto who = ever_away_.empty() ? Subject{"every node"}
-                                      : subject_of({ever_away_.begin(), ever_away_.end()}, {});
+  const auto who = ever_away_.empty() ? NamedNodes{"every node"}
+                                      : named_nodes({ever_away_.begin(), ever_away_.end()}, {});
   return {noticed(report), clients_back(report, effect),
           nodes_.date(new_phase(PhaseCode::node_back, who.is_one ? "Node back" : "Nodes back",
                                 "none was down", "when " + who.with("was", "were") + " up again"),

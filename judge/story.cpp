@@ -148,7 +148,7 @@ void Story::add_nodes(const Sample& sample, const std::vector<NodeView>& nodes) 
     back.nodes.push_back(id);
   }
   if (back.nodes.empty()) return;
-  back.sentence = capital(subject_of(back.nodes, nodes).with("is", "are")) +
+  back.sentence = capital(named_nodes(back.nodes, nodes).with("is", "are")) +
                   (all_were_away ? " back" : " live again");
   news_.push_back(std::move(back));
 }
@@ -252,7 +252,7 @@ void Story::add_losses(WallTime at, std::int64_t lost) {
           lost});
 }
 
-void Story::add_unseen(const std::vector<Unseen>& unseen) {
+void Story::add_unseen(const std::vector<UnseenPeriod>& unseen) {
   for (; unseen_ < unseen.size(); ++unseen_) {
     const auto& one = unseen[unseen_];
     append({one.to, LineCode::unseen, Tone::risk, capital(one.sentence)});

@@ -25,7 +25,7 @@ class Story {
   void add(const Sample& sample, const Effect& effect, const ClientRow* clients,
            const std::vector<NodeView>& nodes);
   void add_losses(WallTime at, std::int64_t lost);
-  void add_unseen(const std::vector<Unseen>& unseen);
+  void add_unseen(const std::vector<UnseenPeriod>& unseen);
   void append(StoryLine line);
 
   [[nodiscard]] const std::vector<StoryLine>& lines() const { return lines_; }

@@ -44,7 +44,7 @@ std::map<std::string, std::vector<NodeId>> nodes_by_word(const std::map<NodeId, 
   return all;
 }
 
-std::string end_words(FaultKind kind, const Subject& subject) {
+std::string end_words(FaultKind kind, const NamedNodes& subject) {
   switch (kind) {
     case FaultKind::stop:
     case FaultKind::kill:
@@ -71,7 +71,7 @@ std::string sentence(std::string text) {
   return capital(std::move(text));
 }
 
-Subject subject_of(const std::vector<NodeId>& nodes, const std::vector<NodeView>& all) {
+NamedNodes named_nodes(const std::vector<NodeId>& nodes, const std::vector<NodeView>& all) {
   constexpr std::size_t kNamedMax = 5;
   const std::set<NodeId> unique{nodes.begin(), nodes.end()};
   if (unique.size() > 1) {
@@ -84,7 +84,7 @@ Subject subject_of(const std::vector<NodeId>& nodes, const std::vector<NodeView>
 std::string gone_words(const std::map<NodeId, NodeCode>& gone, const std::vector<NodeView>& all) {
   std::string text;
   for (const auto& [word, nodes] : nodes_by_word(gone)) {
-    text += (text.empty() ? "" : ", ") + subject_of(nodes, all).with("is", "are") + " " + word;
+    text += (text.empty() ? "" : ", ") + named_nodes(nodes, all).with("is", "are") + " " + word;
   }
   return text;
 }
@@ -92,7 +92,7 @@ std::string gone_words(const std::map<NodeId, NodeCode>& gone, const std::vector
 std::string past_gone_words(const std::map<NodeId, NodeCode>& gone) {
   std::vector<std::string> parts;
   for (const auto& [word, nodes] : nodes_by_word(gone)) {
-    parts.push_back(subject_of(nodes, {}).with("was", "were") + " " + word);
+    parts.push_back(named_nodes(nodes, {}).with("was", "were") + " " + word);
   }
   return listed(parts);
 }
@@ -119,8 +119,8 @@ StoryLine line_of(const FaultGroup& group, LineCode code, WallTime at,
     names.push_back(report::node_name(*fault));
   }
   const auto subject = line.nodes.size() == group.size()
-                           ? subject_of(line.nodes, all)
-                           : Subject{listed(names), names.size() == 1};
+                           ? named_nodes(line.nodes, all)
+                           : NamedNodes{listed(names), names.size() == 1};
   const auto& first = *group.front();
   line.sentence = code == LineCode::fault_ended
                       ? end_words(first.kind, subject)

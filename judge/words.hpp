@@ -16,15 +16,15 @@ namespace faultline::judge {
 [[nodiscard]] std::string sentence(std::string text);
 
 /// Some nodes by name: "n2 and n3", or "region us" if they are all of it.
-struct Subject {
+struct NamedNodes {
   std::string name;
   bool is_one = true;
   [[nodiscard]] std::string with(const char* one, const char* many) const {
     return name + " " + (is_one ? one : many);
   }
 };
-[[nodiscard]] Subject subject_of(const std::vector<NodeId>& nodes,
-                                 const std::vector<NodeView>& all);
+[[nodiscard]] NamedNodes named_nodes(const std::vector<NodeId>& nodes,
+                                     const std::vector<NodeView>& all);
 
 /// "n2 and n3 are down, n4 is paused".
 [[nodiscard]] std::string gone_words(const std::map<NodeId, NodeCode>& gone,

@@ -4,7 +4,7 @@
 
 namespace faultline::judge {
 
-void Proof::add(const Sample* before, const Sample& sample, WallTime started, bool in_window) {
+void WriteCheck::add(const Sample* before, const Sample& sample, WallTime started, bool in_window) {
   const bool restarted = before != nullptr && before->boot != sample.boot;
   const bool begun = sample.at > started;
   if (restarted) ledger_.reset();
@@ -34,13 +34,13 @@ void Proof::add(const Sample* before, const Sample& sample, WallTime started, bo
   writes_->ambiguous += now.ambiguous - base.ambiguous;
 }
 
-bool Proof::is_done(WallTime to, WallTime now) const {
+bool WriteCheck::is_done(WallTime to, WallTime now) const {
   constexpr std::chrono::seconds kWaitMax{30};
   if (!ledger_ || !ledger_->checked_from || now - to >= kWaitMax) return true;
   return ledger_->checked_until >= to && ledger_->checked_until <= now;
 }
 
-void Proof::finish(WallTime started, WallTime to, Coverage& coverage) {
+void WriteCheck::finish(WallTime started, WallTime to, Coverage& coverage) {
   if (!writes_) return;
   const auto ledger = ledger_.value_or(LedgerCounts{});
   const auto missing = [&](WallTime from, WallTime until, const char* why) {

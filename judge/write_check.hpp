@@ -8,10 +8,10 @@
 namespace faultline::judge {
 
 /// What became of the probe's writes. "None was lost" needs a read that looked for all of them.
-class Proof {
+class WriteCheck {
  public:
   /// Without a fault, another cluster after a restart is the user's choice, and no loss.
-  explicit Proof(bool has_faults) : has_faults_(has_faults) {}
+  explicit WriteCheck(bool has_faults) : has_faults_(has_faults) {}
 
   /// `before`: the sample before, or null. Losses count from `started` on, and also after the
   /// window has ended: they are found later than they happen.

@@ -25,7 +25,7 @@ struct RunEnd {
   std::string scenario;  ///< Its file.
   std::string trouble;   ///< One sentence; empty when the report says it all.
   std::optional<report::Report> report = {};
-  std::vector<Unseen> unseen = {};          ///< The report's; the whole run if there is none.
+  std::vector<UnseenPeriod> unseen = {};    ///< The report's; the whole run if there is none.
   std::vector<report::Check> checks = {};   ///< The report has them too.
   bool is_skipped = false;                  ///< `trouble` says why.
   std::optional<nlohmann::json> plan = {};  ///< Of a dry run, as chaosd sent it.

@@ -22,7 +22,7 @@ struct Scenario {
   api::ExperimentOrder experiment;  ///< The same for reading, with printable texts.
   std::vector<std::string> accept;  ///< Risks of a plan that it accepts.
   input::Yaml written;              ///< For the line of each value.
-  workload::Definition application = {};
+  workload::WorkloadAndChecks application = {};
   ErrorPlace error_place = ErrorPlace::shown;
 
   [[nodiscard]] SteadyState steady_state() const {

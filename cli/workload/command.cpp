@@ -120,11 +120,11 @@ class Kept {
 
   /// False: the keeper has ended.
   bool take_note() {
-    KeeperNote note;
+    CommandStatus note;
     if (recv(socket_.get(), &note, sizeof note, MSG_WAITALL) != ssize_t{sizeof note}) return false;
-    if (note.kind == KeeperNote::Kind::started) group_ = note.value;
-    if (note.kind == KeeperNote::Kind::cannot_start) failure_ = note.value;
-    if (note.kind == KeeperNote::Kind::ended) {
+    if (note.kind == CommandStatus::Kind::started) group_ = note.value;
+    if (note.kind == CommandStatus::Kind::cannot_start) failure_ = note.value;
+    if (note.kind == CommandStatus::Kind::ended) {
       status_ = note.value;
       note_end(CommandEnd::By::itself);
     }

@@ -179,16 +179,16 @@ milliseconds Check::timeout_in(When now, milliseconds gap) const {
   return std::clamp(left / 2, std::min(kLeast, *max_gap / 2), kDefault);
 }
 
-std::string Definition::first_command() const {
+std::string WorkloadAndChecks::first_command() const {
   if (workload) return "/workload";
   const auto found = std::ranges::find(checks, CheckKind::command, &Check::kind);
   if (found == checks.end()) return "";
   return check_pointer(static_cast<std::size_t>(found - checks.begin())) + "/command";
 }
 
-Result<Definition> read_definition(const input::Yaml& written, const json& values,
-                                   std::string folder) {
-  Definition definition{std::move(folder)};
+Result<WorkloadAndChecks> read_definition(const input::Yaml& written, const json& values,
+                                          std::string folder) {
+  WorkloadAndChecks definition{std::move(folder)};
   const auto read = wire::read_leniently<WrittenApplication>(values, wire::Texts::verbatim);
   if (read.workload) {
     const auto workload =
@@ -211,7 +211,7 @@ Result<Definition> read_definition(const input::Yaml& written, const json& value
   return definition;
 }
 
-Status check_files(const Definition& definition) {
+Status check_files(const WorkloadAndChecks& definition) {
   if (definition.workload) {
     const auto program = find_program(definition.workload->command.front(), definition.folder);
     if (!program) return wrong_key("/workload/command", program.error().message);
@@ -229,7 +229,7 @@ Status check_files(const Definition& definition) {
   return kDone;
 }
 
-std::string definition_text(const Definition& definition) {
+std::string definition_text(const WorkloadAndChecks& definition) {
   const auto line = [](const std::string& text) { return printable(without_secrets(text)) + "\n"; };
   std::string text;
   if (definition.workload) text += line("Workload: " + command_text(definition.workload->command));

@@ -50,7 +50,7 @@ struct Check {
   [[nodiscard]] milliseconds timeout_in(When now, milliseconds gap) const;
 };
 
-struct Definition {
+struct WorkloadAndChecks {
   std::string folder;  ///< The scenario's: commands run in it.
   std::optional<Workload> workload = {};
   std::vector<Check> checks = {};
@@ -62,13 +62,14 @@ struct Definition {
 
 /// `values` is `written` as JSON, and agrees with the schema. Fails with `invalid` and a JSON
 /// pointer. Pure.
-[[nodiscard]] Result<Definition> read_definition(const input::Yaml& written,
-                                                 const nlohmann::json& values, std::string folder);
+[[nodiscard]] Result<WorkloadAndChecks> read_definition(const input::Yaml& written,
+                                                        const nlohmann::json& values,
+                                                        std::string folder);
 
 /// Whether its programs and certificates are there. Fails with `invalid` and a JSON pointer.
-[[nodiscard]] Status check_files(const Definition& definition);
+[[nodiscard]] Status check_files(const WorkloadAndChecks& definition);
 
 /// What would run, a line each, without passwords. Pure.
-[[nodiscard]] std::string definition_text(const Definition& definition);
+[[nodiscard]] std::string definition_text(const WorkloadAndChecks& definition);
 
 }  // namespace faultline::cli::workload

@@ -24,10 +24,10 @@ namespace {
 
 constexpr int kKeeperSocket = STDIN_FILENO;
 
-void send_note(int socket, KeeperNote note) { ::send(socket, &note, sizeof note, MSG_NOSIGNAL); }
+void send_note(int socket, CommandStatus note) { ::send(socket, &note, sizeof note, MSG_NOSIGNAL); }
 
 /// Our copies of the parent's sockets would hide that it has closed them.
-void keep_only_own_files(const KeeperOrder& order) {
+void keep_only_own_files(const SupervisedCommand& order) {
   const int socket = fcntl(order.socket, F_DUPFD, STDERR_FILENO + 1);
   const int output = fcntl(order.output, F_DUPFD, STDERR_FILENO + 1);
   dup2(socket, kKeeperSocket);
@@ -38,7 +38,7 @@ void keep_only_own_files(const KeeperOrder& order) {
   for (int file = STDERR_FILENO + 1; file < kFilesMost; ++file) close(file);
 }
 
-[[noreturn]] void become_command(const KeeperOrder& order) {
+[[noreturn]] void become_command(const SupervisedCommand& order) {
   setpgid(0, 0);
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   const int socket = fcntl(kKeeperSocket, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
@@ -49,7 +49,7 @@ void keep_only_own_files(const KeeperOrder& order) {
   if (open("/dev/null", O_RDONLY) == STDIN_FILENO && chdir(order.folder) == 0) {
     execve(order.program, order.argv, order.envp);
   }
-  send_note(socket, {KeeperNote::Kind::cannot_start, errno});
+  send_note(socket, {CommandStatus::Kind::cannot_start, errno});
   _exit(127);
 }
 
@@ -128,7 +128,7 @@ class Family {
     while ((pid = waitpid(-1, &status, WNOHANG)) > 0) {
       if (pid != command_) continue;
       is_command_running_ = false;
-      send_note(kKeeperSocket, {KeeperNote::Kind::ended, status});
+      send_note(kKeeperSocket, {CommandStatus::Kind::ended, status});
     }
     return pid == 0;
   }
@@ -149,7 +149,7 @@ class Family {
 
 }  // namespace
 
-void become_keeper(const KeeperOrder& order) {
+void become_keeper(const SupervisedCommand& order) {
   // What is sent to our parent's group, or to all of its name, must not reach us.
   setsid();
   prctl(PR_SET_NAME, "command-keeper");
@@ -159,11 +159,11 @@ void become_keeper(const KeeperOrder& order) {
   const pid_t command = fork();
   if (command == 0) become_command(order);
   if (command < 0) {
-    send_note(kKeeperSocket, {KeeperNote::Kind::cannot_start, errno});
+    send_note(kKeeperSocket, {CommandStatus::Kind::cannot_start, errno});
     _exit(1);
   }
   setpgid(command, command);  // Whoever comes first.
-  send_note(kKeeperSocket, {KeeperNote::Kind::started, command});
+  send_note(kKeeperSocket, {CommandStatus::Kind::started, command});
   Family family{command};
   family.end(family.await_end() ? order.grace : kShortGrace);
   _exit(0);

@@ -11,7 +11,7 @@ namespace faultline::cli::workload {
 // we are killed. It ends last.
 
 /// What the keeper writes to its socket.
-struct KeeperNote {
+struct CommandStatus {
   enum class Kind : std::int32_t { started, cannot_start, ended };
   Kind kind = Kind::started;
   std::int32_t value = 0;  ///< The process group; errno; a status of waitpid.
@@ -20,7 +20,7 @@ struct KeeperNote {
 /// From SIGTERM to SIGKILL, unless we ask for the order's `grace`.
 inline constexpr milliseconds kShortGrace{1'000};
 
-struct KeeperOrder {
+struct SupervisedCommand {
   const char* folder = nullptr;
   const char* program = nullptr;
   char* const* argv = nullptr;
@@ -32,6 +32,6 @@ struct KeeperOrder {
 };
 
 /// For the child of a fork, with all signals blocked. It does not allocate.
-[[noreturn]] void become_keeper(const KeeperOrder& order);
+[[noreturn]] void become_keeper(const SupervisedCommand& order);
 
 }  // namespace faultline::cli::workload

@@ -42,7 +42,7 @@ std::string password_in(const std::string& url) {
 
 }  // namespace
 
-Trial::Trial(const Definition& definition, SqlAccess access, net::AddressBook& book,
+Trial::Trial(const WorkloadAndChecks& definition, SqlAccess access, net::AddressBook& book,
              const Interrupt& interrupt, Say say)
     : definition_(definition),
       access_(std::move(access)),

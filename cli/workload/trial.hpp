@@ -27,7 +27,7 @@ class Trial {
   using Say = std::function<void(const std::string&)>;
 
   /// `definition`, `book` and `interrupt` outlive this.
-  Trial(const Definition& definition, SqlAccess access, net::AddressBook& book,
+  Trial(const WorkloadAndChecks& definition, SqlAccess access, net::AddressBook& book,
         const Interrupt& interrupt, Say say);
   ~Trial() { cancel(); }
   Trial(const Trial&) = delete;
@@ -70,7 +70,7 @@ class Trial {
   [[nodiscard]] WallTime wall_time(SteadyTime time) const;
   [[nodiscard]] std::string shown(std::string sentence) const;
 
-  const Definition& definition_;
+  const WorkloadAndChecks& definition_;
   const SqlAccess access_;
   std::vector<std::string> secrets_;
   const Interrupt& interrupt_;

@@ -175,13 +175,13 @@ FAULTLINE_ENUM(Availability, available, one_side, unknown);
 FAULTLINE_ENUM(UnseenPart, everything, quorum, clients, writes);
 
 /// Seconds of an incident of which something is not known.
-struct Unseen {
+struct UnseenPeriod {
   WallTime from;
   WallTime to;
   UnseenPart what = UnseenPart::everything;
   std::string sentence;  ///< "nothing was recorded from +3 s to +24 s: the exporter was restarted".
   FAULTLINE_FIELDS(from, to, what, sentence);
-  bool operator==(const Unseen&) const = default;
+  bool operator==(const UnseenPeriod&) const = default;
 };
 
 /// `open`: not broken so far, and not over.
@@ -240,7 +240,7 @@ struct IncidentView {
   bool at_least = false;  ///< Something was not seen, so the numbers are lower bounds.
   RunResult result = RunResult::open;
   std::vector<Expectation> expectations;
-  std::vector<Unseen> unseen;
+  std::vector<UnseenPeriod> unseen;
   std::vector<StoryLine> story;  ///< Lines are only appended.
   std::optional<std::int64_t> reads_checked = {};
   std::optional<std::int64_t> stale_reads = {};     ///< Empty also while no read has been checked.

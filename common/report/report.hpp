@@ -208,7 +208,7 @@ struct Report {
   // Reports of earlier releases do not have these.
   std::optional<RunResult> result;    ///< See `result_of`.
   std::optional<WallTime> closed_at;  ///< After `to`: the writes until then have been read back.
-  std::vector<Unseen> unseen;
+  std::vector<UnseenPeriod> unseen;
   std::vector<StoryLine> story;
   std::optional<Reads> reads;         ///< Empty: none was checked.
   std::vector<Partition> partitions;  ///< By their start.

@@ -25,7 +25,7 @@ std::string latency_or_unknown(const std::optional<double>& ms) {
 }
 
 bool is_unseen(const Report& report, UnseenPart part) {
-  return std::ranges::any_of(report.unseen, [&](const Unseen& one) {
+  return std::ranges::any_of(report.unseen, [&](const UnseenPeriod& one) {
     return one.what == part || one.what == UnseenPart::everything;
   });
 }
@@ -183,7 +183,7 @@ std::vector<std::string> findings_of(const Report& report) {
   }
   for (const auto& note : report.notes) {
     // The notes have the missing seconds too, with a capital letter.
-    const auto repeats = [&](const Unseen& one) {
+    const auto repeats = [&](const UnseenPeriod& one) {
       return contains(lower(note), lower(one.sentence));
     };
     if (std::ranges::none_of(report.unseen, repeats)) all.push_back(note);

@@ -262,7 +262,7 @@ void EvictionGate::tidy_up() {
 void EvictionGate::end_unused_reservations(const poll::Reading<PodList>& pods) {
   const auto now = cluster_.clock().steady();
   const auto before = std::exchange(granted_, {});
-  for (const auto& record : cluster_.reservations().book().standing()) {
+  for (const auto& record : cluster_.reservations().table().standing()) {
     if (!record.pod_uid) continue;
     const auto same = std::ranges::find(before, record, &Granted::record);
     const auto check_at = same != before.end() ? same->check_at : now + kYesIsUsedWithin;
@@ -320,7 +320,7 @@ std::vector<NodeId> EvictionGate::running_nodes_in(const DatabasePod& found,
 }
 
 std::optional<Reservation> EvictionGate::reservation_of(const std::string& pod_uid) const {
-  for (const auto& record : cluster_.reservations().book().standing()) {
+  for (const auto& record : cluster_.reservations().table().standing()) {
     if (record.pod_uid == pod_uid) return record.reservation;
   }
   return std::nullopt;

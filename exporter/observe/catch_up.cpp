@@ -45,7 +45,7 @@ void restart_after_gap(CatchUpMemory& memory, bool sees_nodes, WallTime now) {
   for (auto* time : {&memory.returned_at, &memory.outage_at, &memory.wait.behind_at})
     *time += now - before.value_or(now);
   memory.counts = {};
-  memory.intakes.clear();
+  memory.progress.clear();
   memory.stuck.restart_waits(now);
   for (auto& [id, history] : memory.histories) {
     if (history.away) history.away->until = now;
@@ -65,8 +65,8 @@ CatchUpFindings read_raft_gauges(CatchUpMemory& memory, const Nodes& nodes,
       if (away && away->needs_proof) memory.returned_at = std::max(memory.returned_at, away->until);
     }
   }
-  memory.intakes = follow_intakes(memory.intakes, found.present, readings, now);
-  found.backlog = measure_backlog(nodes.views, found.present, memory.intakes, readings, now);
+  memory.progress = update_follower_progress(memory.progress, found.present, readings, now);
+  found.backlog = measure_backlog(nodes.views, found.present, memory.progress, readings, now);
   if (found.backlog.unread.empty()) memory.all_read_at = now;
   found.stays_unread = now - std::max(memory.all_read_at, memory.returned_at) >= kCountArrives;
   const bool is_only_claimed = opinions.claim == GaugeClaim::too_young && opinions.native.valid;
@@ -82,10 +82,10 @@ std::int64_t entries_in_flight(const CatchUpMemory& memory) {
   const auto was_away = [&](const auto& each) {
     return memory.histories.at(each.first).away.has_value();
   };
-  const bool all_were = std::ranges::all_of(memory.intakes, was_away);
+  const bool all_were = std::ranges::all_of(memory.progress, was_away);
   double sum = 0;
   int nodes = 0;
-  for (const auto& each : memory.intakes) {
+  for (const auto& each : memory.progress) {
     if (each.second.is_first || (was_away(each) && !all_were)) continue;
     sum += each.second.applied_per_second;
     ++nodes;

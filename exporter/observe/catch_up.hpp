@@ -29,7 +29,7 @@ struct CatchUpWait {
 /// What is kept from one run to the next.
 struct CatchUpMemory {
   NodeHistories histories;
-  Intakes intakes;
+  ProgressByFollower progress;
   std::optional<WallTime> looked_at;
   WallTime watched_since;  ///< Without a gap.
   WallTime all_read_at;    ///< When no node's gauges were last missing.

@@ -18,31 +18,31 @@ std::int64_t bounded(const std::optional<std::int64_t>& gauge) {
 }
 
 /// `before` may be null.
-Intake next_intake(const Intake* before, const StoreGauges& gauges) {
+FollowerProgress next_progress(const FollowerProgress* before, const StoreGauges& gauges) {
   // The time of a status is an estimate, which differs a little from one read to the next.
   const auto apart_min =
       gauges.is_from_status ? timings::kStatusWrittenEvery / 2 : milliseconds{1000};
   const auto at = gauges.counted_after;
   if (before != nullptr && at < before->counted_after + apart_min) return *before;
   const auto& vars = *gauges.values;
-  Intake intake{at, true, vars.commands_applied.value_or(0), vars.snapshot_bytes.value_or(0),
-                vars.recovery_bytes.value_or(0)};
+  FollowerProgress follower{at, true, vars.commands_applied.value_or(0),
+                            vars.snapshot_bytes.value_or(0), vars.recovery_bytes.value_or(0)};
   // The counters begin at 0 with each process.
-  if (before == nullptr || intake.applied < before->applied || intake.bytes < before->bytes) {
-    if (intake.bytes > 0 && vars.recovery_bytes == 0) intake.moved_at = at;
-    return intake;
+  if (before == nullptr || follower.applied < before->applied || follower.bytes < before->bytes) {
+    if (follower.bytes > 0 && vars.recovery_bytes == 0) follower.moved_at = at;
+    return follower;
   }
-  intake.is_first = false;
-  intake.applied_per_second = static_cast<double>(bounded(intake.applied - before->applied)) /
-                              std::chrono::duration<double>(at - before->counted_after).count();
-  intake.recovers = intake.recovery_bytes > before->recovery_bytes;
-  if (intake.recovers || !vars.recovery_bytes) return intake;
-  if (intake.bytes > before->bytes) {
-    intake.moved_at = at;
+  follower.is_first = false;
+  follower.applied_per_second = static_cast<double>(bounded(follower.applied - before->applied)) /
+                                std::chrono::duration<double>(at - before->counted_after).count();
+  follower.recovers = follower.recovery_bytes > before->recovery_bytes;
+  if (follower.recovers || !vars.recovery_bytes) return follower;
+  if (follower.bytes > before->bytes) {
+    follower.moved_at = at;
   } else if (before->moved_at > at - timings::kGaugesCountedEvery) {
-    intake.moved_at = before->moved_at;  // No bytes arrive while a snapshot is applied.
+    follower.moved_at = before->moved_at;  // No bytes arrive while a snapshot is applied.
   }
-  return intake;
+  return follower;
 }
 
 void add_leader(RaftBacklog& backlog, NodeId id, const sources::NodeVars& vars) {
@@ -64,32 +64,35 @@ void add_leader(RaftBacklog& backlog, NodeId id, const sources::NodeVars& vars) 
 /// Returns how many replicas are moving to the node. Neither descriptors nor uninitialized replicas
 /// tell that: the first may be old, and a voter that missed a split is uninitialized too.
 std::int64_t add_follower(RaftBacklog& backlog, NodeId id, const sources::NodeVars& vars,
-                          const Intake& intake) {
+                          const FollowerProgress& follower) {
   if (vars.stores_overloaded > 0) backlog.overloaded.insert(id);
   if (vars.snapshots_waiting > 0) backlog.queueing.insert(id);
-  if (intake.is_first && intake.applied > 0) backlog.lacks_rates = true;
+  if (follower.is_first && follower.applied > 0) backlog.lacks_rates = true;
   const auto arriving = bounded(vars.snapshots_arriving) + bounded(vars.snapshots_waiting);
-  if (intake.moved_at) return arriving;
-  if (arriving == 0 && !intake.recovers) return 0;
+  if (follower.moved_at) return arriving;
+  if (arriving == 0 && !follower.recovers) return 0;
   backlog.receivers.insert(id);
-  if (intake.is_first && intake.bytes > intake.recovery_bytes) backlog.may_be_moves = true;
+  if (follower.is_first && follower.bytes > follower.recovery_bytes) backlog.may_be_moves = true;
   return 0;
 }
 
 }  // namespace
 
-Intakes follow_intakes(const Intakes& before, const std::set<NodeId>& present,
-                       const Readings& readings, WallTime now) {
-  Intakes intakes;
+ProgressByFollower update_follower_progress(const ProgressByFollower& before,
+                                            const std::set<NodeId>& present,
+                                            const Readings& readings, WallTime now) {
+  ProgressByFollower progress;
   for (const auto id : present) {
     const auto gauges = gauges_of(id, readings, now);
-    if (gauges) intakes[id] = next_intake(before.contains(id) ? &before.at(id) : nullptr, *gauges);
+    if (gauges)
+      progress[id] = next_progress(before.contains(id) ? &before.at(id) : nullptr, *gauges);
   }
-  return intakes;
+  return progress;
 }
 
 RaftBacklog measure_backlog(const std::vector<NodeView>& nodes, const std::set<NodeId>& present,
-                            const Intakes& intakes, const Readings& readings, WallTime now) {
+                            const ProgressByFollower& progress, const Readings& readings,
+                            WallTime now) {
   RaftBacklog backlog;
   std::int64_t moves = 0;
   for (const auto& node : nodes) {
@@ -108,7 +111,7 @@ RaftBacklog measure_backlog(const std::vector<NodeView>& nodes, const std::set<N
     backlog.counted_after = std::min(backlog.counted_after, gauges->counted_after);
     backlog.uses_status = backlog.uses_status || gauges->is_from_status;
     add_leader(backlog, id, vars);
-    moves += add_follower(backlog, id, vars, intakes.at(id));
+    moves += add_follower(backlog, id, vars, progress.at(id));
   }
   // Only the flow states count a learner, in one state or the other.
   if (!backlog.has_flow_states) return backlog;

@@ -14,7 +14,7 @@ namespace faultline::observe {
 
 /// What a node has taken in as a follower. Only the growth of its counters shows how busy it is,
 /// and whether its snapshots make up for missed writes or move replicas.
-struct Intake {
+struct FollowerProgress {
   WallTime counted_after;
   bool is_first = true;  ///< There was no earlier reading of this process.
   std::int64_t applied = 0;
@@ -24,11 +24,12 @@ struct Intake {
   bool recovers = false;                  ///< `recovery_bytes` grew in the last reading.
   std::optional<WallTime> moved_at = {};  ///< When only `bytes` grew, if that was lately.
 };
-using Intakes = std::map<NodeId, Intake>;
+using ProgressByFollower = std::map<NodeId, FollowerProgress>;
 
 /// `present`: the nodes whose gauges count. Pure.
-[[nodiscard]] Intakes follow_intakes(const Intakes& before, const std::set<NodeId>& present,
-                                     const Readings& readings, WallTime now);
+[[nodiscard]] ProgressByFollower update_follower_progress(const ProgressByFollower& before,
+                                                          const std::set<NodeId>& present,
+                                                          const Readings& readings, WallTime now);
 
 /// A leader counts for all its followers together, and names none. That includes the learners of a
 /// rebalancing and the replicas on nodes that are down.
@@ -63,9 +64,10 @@ struct RaftBacklog {
   WallTime counted_after = WallTime::max();  ///< Of the oldest gauges.
 };
 
-/// `intakes` are of the same readings, and `nodes` tell the releases. Pure.
+/// `progress` are of the same readings, and `nodes` tell the releases. Pure.
 [[nodiscard]] RaftBacklog measure_backlog(const std::vector<NodeView>& nodes,
-                                          const std::set<NodeId>& present, const Intakes& intakes,
+                                          const std::set<NodeId>& present,
+                                          const ProgressByFollower& progress,
                                           const Readings& readings, WallTime now);
 
 }  // namespace faultline::observe

@@ -58,7 +58,7 @@ bool have_all_restarted(const ReservationRecord& record, const ImpactBasis& basi
 
 }  // namespace
 
-void ReservationBook::adopt(const ReservationContents& contents) {
+void ReservationTable::adopt(const ReservationContents& contents) {
   const auto known = std::exchange(held_, {});
   for (const auto& record : contents.records) {
     const auto& stored = record.reservation;
@@ -77,7 +77,7 @@ void ReservationBook::adopt(const ReservationContents& contents) {
   released_ = contents.released;
 }
 
-ReservationChange ReservationBook::changes_since(const ReservationBook& before) const {
+ReservationChange ReservationTable::changes_since(const ReservationTable& before) const {
   ReservationChange change{.released = released_};
   for (const auto& one : held_) {
     if (std::ranges::count(before.held_, one.record, &Held::record) == 0)
@@ -89,9 +89,9 @@ ReservationChange ReservationBook::changes_since(const ReservationBook& before) 
   return change;
 }
 
-Result<api::Reserved> ReservationBook::reserve(const ImpactBasis& basis,
-                                               const ImpactQuestion& question,
-                                               const api::ReserveRequest& request, bool is_due) {
+Result<api::Reserved> ReservationTable::reserve(const ImpactBasis& basis,
+                                                const ImpactQuestion& question,
+                                                const api::ReserveRequest& request, bool is_due) {
   auto found = impact(applied_to(basis), question, clock_->wall());
   if (!found) return found.error();
   if (const auto other = in_the_way_of(request)) return api::Reserved{refused_for(*other, *found)};
@@ -107,7 +107,7 @@ Result<api::Reserved> ReservationBook::reserve(const ImpactBasis& basis,
 
 /// A reservation of one of these nodes, if it or the request is exclusive. The gate may share a
 /// run's node, because the run's own command may be the one that evicts the pod.
-std::optional<Reservation> ReservationBook::in_the_way_of(
+std::optional<Reservation> ReservationTable::in_the_way_of(
     const api::ReserveRequest& request) const {
   for (const auto& record : standing()) {
     const auto& other = record.reservation;
@@ -119,8 +119,8 @@ std::optional<Reservation> ReservationBook::in_the_way_of(
   return std::nullopt;
 }
 
-Result<Reservation> ReservationBook::enter(const ImpactBasis& basis,
-                                           const api::ReserveRequest& request) {
+Result<Reservation> ReservationTable::enter(const ImpactBasis& basis,
+                                            const api::ReserveRequest& request) {
   const auto now = clock_->wall();
   if (std::ranges::count(released_, request.id) > 0) {
     return Error{ErrorCode::conflict,
@@ -158,7 +158,7 @@ Result<Reservation> ReservationBook::enter(const ImpactBasis& basis,
   return made;
 }
 
-Result<Reservation> ReservationBook::release(const std::string& id) {
+Result<Reservation> ReservationTable::release(const std::string& id) {
   const auto found = std::ranges::find(held_, id, &Held::id);
   if (found == held_.end())
     return Error{ErrorCode::not_found, "there is no such reservation; it may have ended"};
@@ -169,11 +169,11 @@ Result<Reservation> ReservationBook::release(const std::string& id) {
   return released;
 }
 
-void ReservationBook::remove(const ReservationRecord& record) {
+void ReservationTable::remove(const ReservationRecord& record) {
   std::erase_if(held_, [&](const Held& one) { return one.record == record; });
 }
 
-std::vector<ReservationBook::Ending> ReservationBook::endings(const ImpactBasis& basis) const {
+std::vector<ReservationTable::Ending> ReservationTable::endings(const ImpactBasis& basis) const {
   std::vector<Ending> over;
   for (const auto& [record, ends, hold_ends] : held_) {
     if (clock_->steady() >= ends) {
@@ -185,7 +185,7 @@ std::vector<ReservationBook::Ending> ReservationBook::endings(const ImpactBasis&
   return over;
 }
 
-std::vector<ReservationRecord> ReservationBook::standing() const {
+std::vector<ReservationRecord> ReservationTable::standing() const {
   std::vector<ReservationRecord> open;
   for (const auto& one : held_) {
     if (clock_->steady() < one.ends) open.push_back(one.record);
@@ -193,7 +193,7 @@ std::vector<ReservationRecord> ReservationBook::standing() const {
   return open;
 }
 
-ImpactBasis ReservationBook::applied_to(ImpactBasis basis) const {
+ImpactBasis ReservationTable::applied_to(ImpactBasis basis) const {
   for (const auto& record : standing()) {
     const auto& one = record.reservation;
     if (one.nodes.empty()) {

@@ -13,16 +13,16 @@ namespace faultline::questions {
 /// The rules of reservations, as a plain value without locks or storage. A reservation ends when
 /// its hold is over and all its nodes have restarted and caught up, when its time is over by the
 /// steady clock, or when it is released.
-class ReservationBook {
+class ReservationTable {
  public:
   static constexpr std::size_t kCountMax = 100;
 
   /// `clock` outlives this.
-  explicit ReservationBook(const Clock& clock) : clock_(&clock) {}
+  explicit ReservationTable(const Clock& clock) : clock_(&clock) {}
 
   /// Replaces all with what a store has. Those that are unchanged keep their steady times.
   void adopt(const ReservationContents& contents);
-  [[nodiscard]] ReservationChange changes_since(const ReservationBook& before) const;
+  [[nodiscard]] ReservationChange changes_since(const ReservationTable& before) const;
 
   /// Answers `question`, and reserves its nodes after a yes. Unless the answer `is_due`, one that
   /// is `pending` reserves nothing. Fails as `impact` and as `enter`.

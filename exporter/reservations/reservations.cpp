@@ -29,7 +29,7 @@ Result<api::Reserved> Reservations::reserve(const ImpactBasis& basis,
   const std::scoped_lock deciding{deciding_};
   Result<api::Reserved> answer = Error{};
   const auto saved = change(
-      [&](ReservationBook& next) { answer = next.reserve(basis, question, request, is_due); });
+      [&](ReservationTable& next) { answer = next.reserve(basis, question, request, is_due); });
   if (!answer || !answer->reservation) return answer;
   if (!saved && is_shared()) return not_stored(saved.error());
   answer->kept = saved.has_value();
@@ -46,19 +46,19 @@ Result<api::Reserved> Reservations::reserve(const ImpactBasis& basis,
 
 Result<Reservation> Reservations::renew(const ImpactBasis& basis,
                                         const api::ReserveRequest& request) {
-  return change_latest([&](ReservationBook& next) { return next.enter(basis, request); });
+  return change_latest([&](ReservationTable& next) { return next.enter(basis, request); });
 }
 
 Result<Reservation> Reservations::release(const std::string& id) {
-  return change_latest([&](ReservationBook& next) { return next.release(id); });
+  return change_latest([&](ReservationTable& next) { return next.release(id); });
 }
 
 Result<Reservation> Reservations::change_latest(
-    const std::function<Result<Reservation>(ReservationBook&)>& edit) {
+    const std::function<Result<Reservation>(ReservationTable&)>& edit) {
   const std::scoped_lock deciding{deciding_};
   Result<Reservation> changed = Error{};
   auto status = is_shared() ? load() : kDone;
-  if (status) status = change([&](ReservationBook& next) { changed = edit(next); });
+  if (status) status = change([&](ReservationTable& next) { changed = edit(next); });
   return !status && is_shared() ? not_stored(status.error()) : changed;
 }
 
@@ -132,7 +132,7 @@ Status Reservations::try_change(const Edit& edit) {
 }
 
 std::vector<Reservation> Reservations::follow(const ImpactBasis& basis) {
-  for (const auto& ending : book().endings(basis)) end(ending);
+  for (const auto& ending : table().endings(basis)) end(ending);
   if (!is_shared()) {
     const std::unique_lock deciding{deciding_, std::try_to_lock};  // Or else at the next look.
     if (deciding) (void)change({});
@@ -140,7 +140,7 @@ std::vector<Reservation> Reservations::follow(const ImpactBasis& basis) {
   return list();
 }
 
-void Reservations::end(const ReservationBook::Ending& ending) {
+void Reservations::end(const ReservationTable::Ending& ending) {
   log_->info("reservation ended id={} cause={}", ending.record.reservation.id, ending.cause);
   const std::scoped_lock lock{mutex_};
   ended_.push_back(ending.record);
@@ -155,7 +155,7 @@ std::string Reservations::why_unknown(SteadyTime asked) {
          (read_error_.empty() ? " in time" : " (" + read_error_ + ")");
 }
 
-ReservationBook Reservations::book() const {
+ReservationTable Reservations::table() const {
   const std::scoped_lock lock{mutex_};
   auto current = stored_;
   for (const auto& record : ended_) current.remove(record);
@@ -164,12 +164,12 @@ ReservationBook Reservations::book() const {
 
 std::vector<Reservation> Reservations::list() const {
   std::vector<Reservation> open;
-  for (auto& record : book().standing()) open.push_back(std::move(record.reservation));
+  for (auto& record : table().standing()) open.push_back(std::move(record.reservation));
   return open;
 }
 
 ImpactBasis Reservations::applied_to(ImpactBasis basis) const {
-  return book().applied_to(std::move(basis));
+  return table().applied_to(std::move(basis));
 }
 
 }  // namespace faultline::questions

@@ -13,14 +13,14 @@
 
 namespace faultline::questions {
 
-/// The reservations of one cluster. It makes each change of the book one step among all threads,
+/// The reservations of one cluster. It makes each change of the table one step among all threads,
 /// and with a shared store among all exporters. Any thread.
 class Reservations {
  public:
   /// `store` may be null. A shared one is first read by `synchronize`. `clock` outlives this.
   Reservations(std::shared_ptr<ReservationStore> store, const Clock& clock, Logger log);
 
-  // These wait for the store. They fail as the book does, and with `unavailable` if a shared store
+  // These wait for the store. They fail as the table does, and with `unavailable` if a shared store
   // does not accept the change. If another store fails, the change holds in memory.
 
   [[nodiscard]] Result<api::Reserved> reserve(const ImpactBasis& basis,
@@ -41,22 +41,22 @@ class Reservations {
   /// Ends those that are over by this look at the cluster, and returns the others.
   std::vector<Reservation> follow(const ImpactBasis& basis);
   /// Unless somebody has renewed it meanwhile.
-  void end(const ReservationBook::Ending& ending);
+  void end(const ReservationTable::Ending& ending);
   /// Empty if all reservations that were made before `asked` are known. Otherwise it says why they
   /// are not, and has them read.
   [[nodiscard]] std::string why_unknown(SteadyTime asked);
 
-  [[nodiscard]] ReservationBook book() const;
+  [[nodiscard]] ReservationTable table() const;
   /// Oldest first.
   [[nodiscard]] std::vector<Reservation> list() const;
   [[nodiscard]] ImpactBasis applied_to(ImpactBasis basis) const;
 
  private:
-  using Edit = std::function<void(ReservationBook&)>;
+  using Edit = std::function<void(ReservationTable&)>;
 
   [[nodiscard]] bool is_shared() const { return store_ && store_->is_shared(); }
   [[nodiscard]] Result<Reservation> change_latest(
-      const std::function<Result<Reservation>(ReservationBook&)>& edit);
+      const std::function<Result<Reservation>(ReservationTable&)>& edit);
   // The caller of these three holds `deciding_`.
   Status load();
   Status change(const Edit& edit);
@@ -65,9 +65,9 @@ class Reservations {
   const std::shared_ptr<ReservationStore> store_;
   const Clock& clock_;
   const Logger log_;
-  std::mutex deciding_;       // Held from reading the book until its change is stored.
+  std::mutex deciding_;       // Held from reading the table until its change is stored.
   mutable std::mutex mutex_;  // Guards the next four, for those who must not wait for that.
-  ReservationBook stored_;
+  ReservationTable stored_;
   std::vector<ReservationRecord> ended_;  // The next change removes them from the store.
   SteadyTime read_at_ = SteadyTime::min();
   std::string read_error_;

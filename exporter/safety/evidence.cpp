@@ -36,8 +36,8 @@ bool has_shown_life(const observe::Footing& node, const ImpactQuestion& question
 
 }  // namespace
 
-Witnessed witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
-  Witnessed nodes;
+NodesByEvidence witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
+  NodesByEvidence nodes;
   const bool must_renew = needs_renewal(basis, question);
   for (const auto& node : basis.nodes) {
     const bool is_asked = std::ranges::count(question.nodes, node.id) > 0;
@@ -168,8 +168,8 @@ std::optional<ImpactReason> may_get_voters(const ImpactBasis& basis, const std::
                       stopped, ranges};
 }
 
-std::optional<Witnessed> begin_advice(Advice& advice, const ImpactBasis& basis,
-                                      const ImpactQuestion& question, WallTime now) {
+std::optional<NodesByEvidence> begin_advice(Advice& advice, const ImpactBasis& basis,
+                                            const ImpactQuestion& question, WallTime now) {
   const auto cannot_tell = [&](std::string why, bool pending) {
     advice.reason = std::move(why);
     advice.wait_for = kAskAgainSoon;

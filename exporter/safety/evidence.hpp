@@ -14,7 +14,7 @@ namespace faultline::questions {
 // What an answer may rely on. Pure.
 
 /// The nodes that do not count as gone, by how much is known of them. Each set is part of the next.
-struct Witnessed {
+struct NodesByEvidence {
   std::set<NodeId> proven;    ///< Up, and alive since the question.
   std::set<NodeId> awaited;   ///< Or they may still turn out to be.
   std::set<NodeId> possible;  ///< Or they hang, and the cluster has not noticed yet.
@@ -22,7 +22,8 @@ struct Witnessed {
   std::vector<NodeId> unheard;                     ///< Possible and not proven; the same.
   std::vector<NodeId> hanging;                     ///< Gone or not.
 };
-[[nodiscard]] Witnessed witness_nodes(const ImpactBasis& basis, const ImpactQuestion& question);
+[[nodiscard]] NodesByEvidence witness_nodes(const ImpactBasis& basis,
+                                            const ImpactQuestion& question);
 
 /// "n2 is draining and counts as gone".
 [[nodiscard]] std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes,
@@ -67,8 +68,9 @@ void note_evidence(std::string& note, const ImpactBasis& basis);
 /// For advice that relies on all nodes. Sets what is known of the descriptors, and a note on the
 /// nodes that count as gone. Empty: nothing can be told, and `advice` says why. Otherwise each node
 /// is proven, gone or asked about.
-[[nodiscard]] std::optional<Witnessed> begin_advice(Advice& advice, const ImpactBasis& basis,
-                                                    const ImpactQuestion& question, WallTime now);
+[[nodiscard]] std::optional<NodesByEvidence> begin_advice(Advice& advice, const ImpactBasis& basis,
+                                                          const ImpactQuestion& question,
+                                                          WallTime now);
 /// During an outage, what `begin_advice` asks for is enough for a no, not for a yes.
 void doubt_yes_in_outage(Advice& advice, const ImpactBasis& basis, const ImpactQuestion& question);
 

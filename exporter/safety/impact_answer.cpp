@@ -13,7 +13,7 @@ namespace {
 constexpr milliseconds kFirstLook{300};
 
 /// Nodes hang, and at most half of all would be left: where the ranges are hardly matters then.
-bool are_too_few(const Witnessed& nodes, const ImpactBasis& basis, const Impact& impact) {
+bool are_too_few(const NodesByEvidence& nodes, const ImpactBasis& basis, const Impact& impact) {
   auto left = nodes.awaited;
   if (impact.fault != ImpactFault::partition) {
     for (const auto id : impact.nodes) left.erase(id);
@@ -22,7 +22,7 @@ bool are_too_few(const Witnessed& nodes, const ImpactBasis& basis, const Impact&
          2 * std::ssize(left) <= std::ranges::count(basis.nodes, true, &observe::Footing::expected);
 }
 
-std::string advice_after_no(const Witnessed& nodes, const ImpactBasis& basis,
+std::string advice_after_no(const NodesByEvidence& nodes, const ImpactBasis& basis,
                             const Impact& impact) {
   std::vector<std::string> events;
   for (const auto& [code, gone] : nodes.gone) {
@@ -97,7 +97,7 @@ std::optional<ImpactReason> needs_catching_up(const Impact& impact, const Impact
 
 /// Sets the answer and its first reason.
 void weigh_evidence(Impact& impact, const ImpactBasis& basis, const ImpactQuestion& question,
-                    const Witnessed& nodes) {
+                    const NodesByEvidence& nodes) {
   const auto cannot_tell = [&](ImpactReason reason, bool pending) {
     impact.reasons = {std::move(reason)};
     impact.pending = pending;

@@ -120,7 +120,7 @@ std::string objection(const std::string& name, const History& history, const Sta
 /// expired, a node that is well looks like one that hangs, and "cannot tell" is the right answer.
 bool could_not_be_seen(const History& history, const Stage& stage, const report::Report& run) {
   const auto start = span_of_faults(history).from;
-  const auto is_explained = [&](const Unseen& part) {
+  const auto is_explained = [&](const UnseenPeriod& part) {
     const Span span{start + (part.from - run.started_at), start + (part.to - run.started_at)};
     const auto lapsed = longest(stage, span, &Moment::lapsed);
     if (part.what != UnseenPart::quorum) return part.what != UnseenPart::everything;
@@ -130,7 +130,7 @@ bool could_not_be_seen(const History& history, const Stage& stage, const report:
     return one.met == true || one.name == "ranges_without_quorum";
   };
   return history.one_address &&
-         std::ranges::count(run.unseen, UnseenPart::quorum, &Unseen::what) > 0 &&
+         std::ranges::count(run.unseen, UnseenPart::quorum, &UnseenPeriod::what) > 0 &&
          std::ranges::all_of(run.unseen, is_explained) &&
          std::ranges::all_of(run.expectations, is_met);
 }

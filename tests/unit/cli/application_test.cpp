@@ -37,7 +37,7 @@ checks:
   - {name: b, http: "http://localhost:3000/health", max_gap_s: 1m}
 )");
   ASSERT_TRUE(scenario) << scenario.error().message;
-  const Definition& own = scenario->application;
+  const WorkloadAndChecks& own = scenario->application;
   EXPECT_THAT(own.workload.value().command, testing::ElementsAre("./load.sh", " a,b ", "007", ""));
   EXPECT_EQ(own.checks[0].when, (std::vector{When::before, When::after}));
   EXPECT_EQ(own.checks[1].when, std::vector{When::during});
@@ -227,7 +227,7 @@ TEST(Application, EveryFormatHasTheCheckAndItsOutputAsText) {
 TEST(Application, AWorkloadThatFailsAfterAllHasHealedStillFailsTheRun) {
   for (const auto& [program, state] :
        {std::pair{"true", CheckState::passed}, std::pair{"false", CheckState::failed}}) {
-    Definition definition{"/"};
+    WorkloadAndChecks definition{"/"};
     definition.workload = Workload{{program}, 1h};
     net::AddressBook book;
     const Interrupt interrupt;

@@ -182,7 +182,7 @@ TEST_F(Reserving, ADamagedFilePreventsEveryYesUntilItIsReleased) {
 TEST_F(Reserving, TheirNumberIsLimited) {
   all.emplace(nullptr, *this, silent);
   ask(3);
-  for (std::size_t i = 0; i < questions::ReservationBook::kCountMax; ++i) ASSERT_TRUE(decide(3));
+  for (std::size_t i = 0; i < questions::ReservationTable::kCountMax; ++i) ASSERT_TRUE(decide(3));
   EXPECT_EQ(decide(3).error().code, ErrorCode::conflict);
 }
 
