@@ -11,7 +11,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "cli/capture/redactor.hpp"
-#include "common/recording/gzip.hpp"
+#include "common/base/gzip.hpp"
 #include "exporter/config/cluster_config.hpp"
 #include "exporter/questions/ask.hpp"
 #include "exporter/sources/transport.hpp"
@@ -76,7 +76,7 @@ class Capture final : public sources::Transport {
   bool is_finished_ = false;
   std::map<std::string, std::string> last_sql_;  ///< By the statement's name.
   std::size_t text_bytes_ = 0;
-  recording::GzipWriter gzip_;
+  GzipWriter gzip_;
   std::string bytes_;
 };
 

@@ -7,9 +7,9 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "common/base/gzip.hpp"
 #include "common/base/text.hpp"
 #include "common/input/text.hpp"
-#include "common/recording/gzip.hpp"
 #include "common/wire/frame_json.hpp"
 #include "common/wire/json_read.hpp"
 

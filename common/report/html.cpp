@@ -8,8 +8,8 @@
 #include <openssl/evp.h>
 
 #include "common/base/base64.hpp"
+#include "common/base/gzip.hpp"
 #include "common/base/read_file.hpp"
-#include "common/recording/gzip.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
 #include "common/report/style.hpp"
@@ -107,7 +107,7 @@ std::string hash_of(std::string_view text) {
 
 /// The page's script shows the link, and the page in place of the report when it is followed.
 std::string replay_parts(const Replay& replay, WallTime started_at) {
-  recording::GzipWriter writer;
+  GzipWriter writer;
   std::string packed = writer.add(replay.lines);
   packed += writer.finish();
   return "<style media=\"not all\" id=\"page-style\">" + replay.style +

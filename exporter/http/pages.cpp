@@ -5,9 +5,9 @@
 #include <boost/beast/http/status.hpp>
 #include <nlohmann/json.hpp>
 
+#include "common/base/gzip.hpp"
 #include "common/base/number.hpp"
 #include "common/base/text.hpp"
-#include "common/recording/gzip.hpp"
 #include "common/recording/line_reader.hpp"
 #include "common/recording/recording.hpp"
 #include "common/report/formats.hpp"
@@ -83,7 +83,7 @@ void compress(Reply& reply, std::string_view accept_encoding) {
   constexpr std::size_t kGzipMin = 1024;  // Less fits one packet anyway.
   reply.headers.emplace_back("Vary", "Accept-Encoding");
   if (reply.body.size() < kGzipMin || !accepts_gzip(accept_encoding)) return;
-  recording::GzipWriter writer{1};  // The fastest level: every scrape is compressed.
+  GzipWriter writer{1};  // The fastest level: every scrape is compressed.
   auto small = writer.add(reply.body);
   reply.body = std::move(small) + writer.finish();
   reply.headers.emplace_back("Content-Encoding", "gzip");
@@ -197,7 +197,7 @@ Reply upload_too_large() {
 Reply judgement_page(std::string_view body) {
   constexpr std::string_view kGzip = "\x1f\x8b";
   // Unpacked here, because the reader has no limit for the whole.
-  const auto unpacked = body.starts_with(kGzip) ? recording::gunzip(body, kUploadMax + 1).text : "";
+  const auto unpacked = body.starts_with(kGzip) ? gunzip(body, kUploadMax + 1).text : "";
   if (body.starts_with(kGzip)) body = unpacked;
   if (body.size() > kUploadMax) return upload_too_large();
   if (body.starts_with(kGzip)) return problem(400, "malformed", "this file is packed twice");

@@ -118,7 +118,7 @@ std::vector<Recorder::Wanted> Recorder::segments_of(const recording::Window& win
 }
 
 std::string Recorder::text_of(const Wanted& segment) {
-  if (segment.path.empty()) return recording::gunzip(segment.bytes, kAnswerMax).text;
+  if (segment.path.empty()) return gunzip(segment.bytes, kAnswerMax).text;
   const auto bytes = read_file(segment.path);
   if (!bytes) {
     // One that was removed meanwhile is too old.
@@ -132,7 +132,7 @@ std::string Recorder::text_of(const Wanted& segment) {
     if (is_news) log_->warn("a file of the recording is of a newer version path={}", segment.path);
     return {};
   }
-  auto read = recording::gunzip(*bytes, kAnswerMax);
+  auto read = gunzip(*bytes, kAnswerMax);
   const bool ends = read.whole || bytes->ends_with(kFlushMark) || read.text.size() >= kAnswerMax;
   if (read.damaged || !ends) note_damage(segment.path);
   return std::move(read.text);

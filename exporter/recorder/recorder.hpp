@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "common/base/clock.hpp"
+#include "common/base/gzip.hpp"
 #include "common/base/log.hpp"
 #include "common/base/result.hpp"
-#include "common/recording/gzip.hpp"
 #include "common/recording/recording.hpp"
 #include "common/recording/summary.hpp"
 #include "exporter/recorder/segment_files.hpp"
@@ -100,7 +100,7 @@ class Recorder {
   mutable std::mutex mutex_;  // Guards all below; held for copies and for writing to a file.
   std::deque<Segment> segments_;
   std::size_t bytes_ = 0;
-  std::optional<recording::GzipWriter> writer_;  ///< Of the last segment.
+  std::optional<GzipWriter> writer_;  ///< Of the last segment.
   WallTime flushed_at_;
   milliseconds elapsed_{0};        ///< Since the first frame; a jump back takes nothing away.
   SegmentId newest_;               ///< Also of an earlier start.

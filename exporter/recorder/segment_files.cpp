@@ -11,10 +11,10 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "common/base/gzip.hpp"
 #include "common/base/number.hpp"
 #include "common/base/read_file.hpp"
 #include "common/base/text.hpp"
-#include "common/recording/gzip.hpp"
 #include "common/wire/frame_json.hpp"
 
 namespace faultline::recorder {
@@ -39,9 +39,8 @@ std::optional<SegmentId> segment_named(std::string_view name) {
 
 bool is_newer_segment(std::string_view compressed) {
   // As we write it, which saves reading a whole snapshot.
-  if (contains(recording::gunzip(compressed, 256).text, R"("type":"snapshot","v":1,)"))
-    return false;
-  const auto text = recording::gunzip(compressed, 16U << 20U).text;
+  if (contains(gunzip(compressed, 256).text, R"("type":"snapshot","v":1,)")) return false;
+  const auto text = gunzip(compressed, 16U << 20U).text;
   const auto frame = wire::read_frame(std::string_view{text}.substr(0, text.find('\n')));
   return !frame && frame.error().code == ErrorCode::invalid;
 }

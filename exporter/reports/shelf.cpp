@@ -12,9 +12,9 @@
 #include <unistd.h>
 
 #include "common/base/descriptor.hpp"
+#include "common/base/gzip.hpp"
 #include "common/base/read_file.hpp"
 #include "common/base/write_file.hpp"
-#include "common/recording/gzip.hpp"
 
 namespace faultline::reports {
 
@@ -26,13 +26,13 @@ constexpr std::string_view kEnding = ".json.gz";
 constexpr std::size_t kReportMax = 16U << 20U;
 
 std::string compressed(const std::string& text) {
-  recording::GzipWriter writer;
+  GzipWriter writer;
   std::string bytes = writer.add(text);
   return bytes + writer.finish();
 }
 
 std::optional<report::Report> read(const std::string& bytes) {
-  auto report = report::read_report(recording::gunzip(bytes, kReportMax).text);
+  auto report = report::read_report(gunzip(bytes, kReportMax).text);
   return report ? std::optional{std::move(report).value()} : std::nullopt;
 }
 
@@ -46,7 +46,7 @@ std::string name_of(const report::Entry& entry) {
 /// A file that is not damaged and yet no report that this version can read.
 bool is_of_newer_version(const std::string& path) {
   const auto bytes = read_file(path);
-  return bytes && recording::gunzip(*bytes, kReportMax).whole && !read(*bytes);
+  return bytes && gunzip(*bytes, kReportMax).whole && !read(*bytes);
 }
 
 }  // namespace

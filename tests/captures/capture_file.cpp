@@ -35,7 +35,7 @@ Result<FileText> text_of_file(const std::string& path) {
   if (!file) return input::unreadable(errno);
   std::string text;
   input::Decoder decoder;
-  std::optional<recording::GzipReader> gzip;
+  std::optional<GzipReader> gzip;
   std::size_t file_bytes = 0;
   // UTF-32 takes four bytes for a character of ours.
   const auto fits = [&] { return text.size() <= kTextBytesMax && file_bytes <= 5 * kTextBytesMax; };

@@ -89,11 +89,11 @@ INSTANTIATE_TEST_SUITE_P(Each, CaptureInFolder, testing::ValuesIn(captures()), [
 std::string unpacked(const std::string& path) {
   std::ifstream file{path, std::ios::binary};
   const std::string bytes{std::istreambuf_iterator<char>{file}, {}};
-  return recording::gunzip(bytes, kTextBytesMax).text;
+  return gunzip(bytes, kTextBytesMax).text;
 }
 
 std::string packed(std::string_view text) {
-  recording::GzipWriter gzip;
+  GzipWriter gzip;
   auto bytes = gzip.add(text);
   return bytes + gzip.finish();
 }

@@ -65,7 +65,7 @@ class Redaction : public testing::Test {
   /// Ends the capture, checks that the marker is not in it, and reads it.
   std::vector<Exchange> kept() {
     const auto bytes = capture_.finish();
-    EXPECT_THAT(lower(recording::gunzip(bytes, kTextBytesMax).text), Not(HasSubstr("marker")));
+    EXPECT_THAT(lower(gunzip(bytes, kTextBytesMax).text), Not(HasSubstr("marker")));
     const auto file = read_capture(ScratchFile{bytes}.path());
     EXPECT_TRUE(file) << file.error().message;
     return file->exchanges;

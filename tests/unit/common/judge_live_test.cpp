@@ -3,8 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include "common/base/gzip.hpp"
 #include "common/base/read_file.hpp"
-#include "common/recording/gzip.hpp"
 #include "judge/node_status.hpp"
 #include "tests/unit/common/judged.hpp"
 
@@ -83,7 +83,7 @@ TEST(Headline, KillingOneNodeGivesFourAtMostAndNoGoodNewsBeforeTheBad) {
 TEST(Headline, ARecordingOfAnEarlierReleaseGetsItsHeadlinesAndItsStory) {
   const auto file = read_file(FAULTLINE_SOURCE_DIR "/tests/unit/common/data/killed-node.ndjson.gz");
   ASSERT_TRUE(file);
-  const auto text = recording::gunzip(*file, 16U << 20U).text;
+  const auto text = gunzip(*file, 16U << 20U).text;
   const auto titles = titles_of(text);
   const auto killed = std::find(titles.begin(), titles.end(), "n3 is down: clients may wait");
   ASSERT_NE(killed, titles.end());

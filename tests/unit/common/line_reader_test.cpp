@@ -7,7 +7,7 @@
 #include <gmock/gmock.h>
 #include <unistd.h>
 
-#include "common/recording/gzip.hpp"
+#include "common/base/gzip.hpp"
 #include "common/recording/recording.hpp"
 #include "tests/unit/common/renewed_folder.hpp"
 #include "tests/unit/common/saved_as.hpp"

@@ -5,8 +5,8 @@
 
 #include <gtest/gtest.h>
 
+#include "common/base/gzip.hpp"
 #include "common/base/read_file.hpp"
-#include "common/recording/gzip.hpp"
 
 namespace faultline::recording {
 namespace {

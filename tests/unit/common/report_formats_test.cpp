@@ -7,8 +7,8 @@
 
 #include <gtest/gtest.h>
 
+#include "common/base/gzip.hpp"
 #include "common/base/read_file.hpp"
-#include "common/recording/gzip.hpp"
 #include "common/recording/recording.hpp"
 #include "judge/recorded.hpp"
 #include "tests/unit/common/story.hpp"
@@ -133,8 +133,7 @@ TEST(ReportFormats, JsonCanBeReadBackAndGivesTheSameFiles) {
 // and read the difference.
 TEST(ReportFormats, ARealRecordingGivesTheReportThatThePageReadsToo) {
   constexpr std::size_t kMuch = 16U << 20U;
-  const auto lines =
-      recording::gunzip(read("/tests/unit/common/data/killed-node.ndjson.gz"), kMuch).text;
+  const auto lines = gunzip(read("/tests/unit/common/data/killed-node.ndjson.gz"), kMuch).text;
   const auto report = make_report(lines);
   ASSERT_TRUE(report) << report.error().message;
   const auto text = json::parse(to_json_text(*report)).dump(1) + "\n";

@@ -7,7 +7,7 @@
 #include <gmock/gmock.h>
 
 #include "common/base/descriptor.hpp"
-#include "common/recording/gzip.hpp"
+#include "common/base/gzip.hpp"
 #include "exporter/sources/audience.hpp"
 #include "exporter/sources/node_metrics.hpp"
 #include "tests/unit/exporter/canned_server.hpp"
@@ -26,7 +26,7 @@ Deadline in_time() { return std::chrono::steady_clock::now() + seconds{60}; }
 Deadline in_a_moment() { return std::chrono::steady_clock::now() + milliseconds{20}; }
 
 std::string gzipped(const std::string& text) {
-  recording::GzipWriter writer{1};
+  GzipWriter writer{1};
   const auto first = writer.add(text);
   return first + writer.finish();
 }

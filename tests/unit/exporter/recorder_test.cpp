@@ -208,7 +208,7 @@ TEST_F(RecorderTest, AFileOfANewerVersionIsNeitherReadNorRemoved) {
   RecorderOptions options;
   options.dir = folder_;
   options.disk.age = std::chrono::minutes{2};
-  recording::GzipWriter writer;
+  GzipWriter writer;
   std::string newer = writer.add(R"({"type": "snapshot", "v": 2})");
   newer += writer.finish();
   std::ofstream{folder_ + "/500.ndjson.gz"} << newer;
@@ -230,7 +230,7 @@ TEST_F(RecorderTest, TheFilesOfEveryReleaseAreReadWhole) {
     fs::copy(set.path() / "recorder", options.dir);
     std::int64_t lines = 0;
     for (const auto& file : fs::directory_iterator(options.dir)) {
-      const auto text = recording::gunzip(*read_file(file.path()), Recorder::kAnswerMax).text;
+      const auto text = gunzip(*read_file(file.path()), Recorder::kAnswerMax).text;
       recording::each_line(text, [&](std::string_view) { ++lines; });
     }
     const auto recorder = make(options);

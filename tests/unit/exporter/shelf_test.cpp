@@ -7,8 +7,8 @@
 
 #include <gtest/gtest.h>
 
+#include "common/base/gzip.hpp"
 #include "common/base/read_file.hpp"
-#include "common/recording/gzip.hpp"
 #include "tests/unit/chaosd/full_disk.hpp"
 #include "tests/unit/chaosd/temporary_folder.hpp"
 
@@ -80,7 +80,7 @@ TEST_F(ShelfTest, TheLastReportStaysAfterTheClockJumpedBack) {
 
 TEST_F(ShelfTest, AReportOfANewerVersionIsNotOverwritten) {
   std::filesystem::create_directory(folder_);
-  recording::GzipWriter writer;
+  GzipWriter writer;
   std::string newer = writer.add(R"({"v":99,"id":"f-1"})");
   newer += writer.finish();
   const std::string path = folder_ + "/1000-f-1.json.gz";

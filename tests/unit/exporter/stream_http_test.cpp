@@ -2,8 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/base/gzip.hpp"
 #include "common/net/allowed_host.hpp"
-#include "common/recording/gzip.hpp"
 #include "exporter/http/question_pages.hpp"
 #include "exporter/http/routes.hpp"
 #include "exporter/websocket/ws_upgrade.hpp"
@@ -120,7 +120,7 @@ TEST_F(RoutesTest, MetricsAreCompressedOnlyForWhoAcceptsIt) {
   EXPECT_EQ(get("/metrics").content_type, "text/plain; version=0.0.4; charset=utf-8");
   const Reply small = get("/metrics", "gzip");
   EXPECT_LT(small.body.size(), 100U);
-  EXPECT_EQ(recording::gunzip(small.body, 1U << 20U).text, metrics_);
+  EXPECT_EQ(gunzip(small.body, 1U << 20U).text, metrics_);
 }
 
 TEST_F(RoutesTest, StateIs503BeforeTheFirstSnapshotAndTheSnapshotAfterIt) {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace faultline::recording {
+namespace faultline {
 
 /// Compresses a text that grows, as one gzip stream. Each call returns the bytes that are ready;
 /// after `flush` everything so far can be read, even if the stream never ends. One thread.
@@ -72,4 +72,4 @@ struct Gunzipped {
 /// The same for bytes that are all there; at most `limit` bytes of text.
 [[nodiscard]] Gunzipped gunzip(std::string_view bytes, std::size_t limit);
 
-}  // namespace faultline::recording
+}  // namespace faultline

@@ -1,4 +1,4 @@
-#include "common/recording/gzip.hpp"
+#include "common/base/gzip.hpp"
 
 #include <algorithm>
 #include <array>
@@ -8,7 +8,7 @@
 
 #include "common/base/ensure.hpp"
 
-namespace faultline::recording {
+namespace faultline {
 
 namespace {
 
@@ -128,4 +128,4 @@ Gunzipped gunzip(std::string_view bytes, std::size_t limit) {
   return out;
 }
 
-}  // namespace faultline::recording
+}  // namespace faultline
