@@ -12,8 +12,8 @@ faultline_library(faultline_common
     cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp cluster/pod_name.cpp cluster/steady_state.cpp
     config/man_page.cpp config/options.cpp
     input/pem.cpp input/secret.cpp input/text.cpp input/token_book.cpp
-    net/address_book.cpp net/allowed_host.cpp net/calls.cpp net/exchange.cpp net/http_call.cpp net/http_parser.cpp net/http_service.cpp
-    net/inflater.cpp net/names_file.cpp net/system_ca.cpp net/tls_session.cpp net/tls_trust.cpp
+    net/address_book.cpp net/allowed_host.cpp net/calls.cpp net/exchange.cpp net/http_call.cpp net/http_service.cpp net/names_file.cpp
+    net/system_ca.cpp net/tls_trust.cpp
     poll/wakeup.cpp
     recording/line_reader.cpp recording/recording.cpp recording/summary.cpp
     report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp
@@ -21,7 +21,7 @@ faultline_library(faultline_common
     wire/snapshot_read.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/version.cpp
   LINKS
-    OpenSSL::SSL ZLIB::ZLIB spdlog::spdlog nlohmann_json::nlohmann_json CLI11::CLI11
+    CURL::libcurl OpenSSL::SSL ZLIB::ZLIB spdlog::spdlog nlohmann_json::nlohmann_json CLI11::CLI11
     Threads::Threads)
 
 # Apart, so that only the programs that read YAML need libyaml.

@@ -102,7 +102,7 @@ bool GzipReader::add(std::string_view bytes, const OnText& on_text) {
     at_end_ = result == Z_STREAM_END;
     is_full = z.avail_out == 0 && !at_end_;
     is_searching_ = !at_end_ && result != Z_OK && result != Z_BUF_ERROR;
-    is_damaged_ = is_damaged_ || is_searching_;
+    if (is_searching_) damage_ = z.msg == nullptr ? zError(result) : z.msg;
     if (at_end_) {
       least_ = read_ + 1;
       inflateReset(&z);

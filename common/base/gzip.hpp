@@ -45,8 +45,10 @@ class GzipReader {
   /// False once `on_text` has said so; no call follows.
   bool add(std::string_view bytes, const OnText& on_text);
   /// The bytes so far end where a stream ends, and none was damaged.
-  [[nodiscard]] bool is_whole() const { return at_end_ && !is_damaged_; }
-  [[nodiscard]] bool is_damaged() const { return is_damaged_; }
+  [[nodiscard]] bool is_whole() const { return at_end_ && !is_damaged(); }
+  [[nodiscard]] bool is_damaged() const { return !damage_.empty(); }
+  /// Returns what zlib said about the latest damage.
+  [[nodiscard]] const std::string& damage() const { return damage_; }
 
  private:
   struct Stream;
@@ -59,7 +61,7 @@ class GzipReader {
   bool is_searching_ = false;
   bool is_in_line_ = false;
   bool at_end_ = false;
-  bool is_damaged_ = false;
+  std::string damage_;
 };
 
 struct Gunzipped {

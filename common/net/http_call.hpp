@@ -1,19 +1,20 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <stop_token>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
 #include "common/net/address_book.hpp"
-#include "common/net/http_parser.hpp"
 #include "common/net/tls_trust.hpp"
 
 namespace faultline::net {
@@ -40,6 +41,16 @@ struct HttpRequest {
   int* connect_error = nullptr;
 };
 
+struct HttpResponse {
+  int status = 0;
+  std::string body = {};
+  std::map<std::string, std::string> headers = {};  ///< Names in lower case.
+};
+
+/// Takes the next piece of a text. An error ends the reading.
+using TextSink = std::function<Status(std::string_view)>;
+
+class ConnectionPool;
 class Exchange;
 
 /// HTTP/1.1 requests that end by their deadline, even against a peer that accepts connections and
@@ -64,16 +75,12 @@ class HttpClient {
   [[nodiscard]] AddressBook& book() const { return book_; }
 
  private:
-  friend class Calls;  // It drives the connections.
-
-  /// On a connection that was kept open, if there is one.
-  [[nodiscard]] std::unique_ptr<Exchange> begin(const HttpRequest& request);
-  void keep(std::unique_ptr<Exchange> exchange);
+  friend class Calls;  // It borrows a pool, because libcurl shares none between threads.
 
   AddressBook& book_;
   const int stop_;
-  mutable std::mutex mutex_;                               // Guards kept_.
-  std::map<std::string, std::unique_ptr<Exchange>> kept_;  ///< By endpoint.
+  mutable std::mutex mutex_;  // Guards idle_pools_.
+  std::vector<std::unique_ptr<ConnectionPool>> idle_pools_;
 };
 
 /// A response that does not end, such as an event feed, read line by line. Every wait ends at its
@@ -96,10 +103,13 @@ class HttpLineStream {
                                                         const std::stop_token& stop);
 
  private:
-  HttpLineStream(std::unique_ptr<Exchange> exchange, std::size_t line_limit);
+  HttpLineStream(AddressBook& book, HttpRequest request);
+  void wait_for(const std::function<bool()>& is_done, Deadline deadline,
+                const std::stop_token& stop);
 
-  std::unique_ptr<Exchange> exchange_;
   const std::size_t line_limit_;
+  const std::unique_ptr<ConnectionPool> pool_;
+  std::unique_ptr<Exchange> exchange_;
 };
 
 }  // namespace faultline::net

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -37,8 +38,16 @@ class TlsTrust {
   [[nodiscard]] const std::string& file() const { return files_.authority; }
   [[nodiscard]] const TlsFiles& files() const { return files_; }
   [[nodiscard]] bool has_certificate() const { return !files_.certificate.empty(); }
-  /// For new connections. OpenSSL allows several threads to share it.
-  [[nodiscard]] std::shared_ptr<ssl_ctx_st> context() const { return *context_.current(); }
+  /// Gives the context of one new connection these CAs and this certificate, and makes it verify
+  /// the peer's name. Returns a reference to the context, or null if no certificate can be for
+  /// `host`.
+  [[nodiscard]] std::shared_ptr<ssl_ctx_st> configure(ssl_ctx_st* context,
+                                                      const std::string& host) const;
+  /// Returns the error of a connection that has failed, or nothing if TLS was not the cause.
+  ///
+  /// `reason` is libcurl's message.
+  [[nodiscard]] std::optional<Error> explain(const ssl_ctx_st& context, const std::string& endpoint,
+                                             const std::string& reason) const;
 
  private:
   TlsTrust(TlsFiles files, Renewed<std::shared_ptr<ssl_ctx_st>> context)
@@ -47,8 +56,5 @@ class TlsTrust {
   TlsFiles files_;
   Renewed<std::shared_ptr<ssl_ctx_st>> context_;
 };
-
-/// The first error in this thread's OpenSSL queue, which is the cause; empties the queue.
-[[nodiscard]] std::string take_tls_error(const std::string& when_none);
 
 }  // namespace faultline::net

@@ -15,13 +15,14 @@ SHIPPED = ["faultline", "faultline-exporter", "faultline-chaosd", "faultline-net
 # names e2fsprogs' GPL, but the sources in lib/et carry MIT's own terms.
 ALLOWED = {
     "Apache-2.0": "ssl crypto pistache",
-    "BSD": "pqxx sasl2 p11-kit zstd",
+    "BSD": "pqxx sasl2 p11-kit zstd ssh2",
     "MIT": "spdlog fmt yaml prometheus-cpp-core ffi krb5 krb5support k5crypto gssapi_krb5 com_err"
-    " brotlicommon brotlidec brotlienc",
+    " brotlicommon brotlidec brotlienc nghttp2 nghttp3 psl",
+    "curl": "curl",
     "OpenLDAP": "ldap lber",
     "PostgreSQL": "pq",
     "Zlib": "z",
-    "LGPL-2.1": "c m resolv crypt nl nl-route keyutils tasn1 gnutls",
+    "LGPL-2.1": "c m resolv crypt nl nl-route keyutils tasn1 gnutls rtmp",
     "LGPL-3.0-or-later": "gmp nettle hogweed idn2 unistring",
     "GPL-3.0-or-later with the GCC Runtime Library Exception": "stdc++ gcc_s atomic",
 }

@@ -1,7 +1,7 @@
 faultline_test(unit_common LABEL unit
   COMPUTES "Report.*:Summary.*:Headline.*:Story.*:FiveNodes.*:Run*:QuietRun.*:LoseOneNode.*"
   SOURCES
-    address_book_test.cpp calls_test.cpp http_call_test.cpp http_parser_test.cpp https_call_test.cpp json_read_test.cpp
+    address_book_test.cpp calls_test.cpp http_call_test.cpp http_response_test.cpp https_call_test.cpp json_read_test.cpp
     read_file_test.cpp recording_test.cpp report_formats_test.cpp report_test.cpp result_test.cpp summary_test.cpp utf8_test.cpp
     judge_live_test.cpp judge_partition_test.cpp judge_run_test.cpp url_secrets_test.cpp
     report_result_test.cpp
