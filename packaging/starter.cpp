@@ -1,13 +1,14 @@
-// What the archive has in place of each program: it starts lib/faultline/NAME with the loader and
-// the libraries of that folder, so that the machine needs none of its own.
+// The release archive has this starter in place of each program. It runs lib/faultline/NAME with
+// the loader and the libraries of that folder, so that the machine needs none of its own.
 //
-// A program names its loader by an absolute path, and the archive is unpacked anywhere. A script
-// could execute the loader, but then the process would be the loader in `ps` and in /proc/self/exe,
-// by which our programs find their installation. So this maps the loader into its own process, as
-// the kernel would, and jumps to it. Name, command line and environment stay as they are.
+// A program names its loader by an absolute path, but the archive may be unpacked anywhere. A
+// script could execute the loader, but then `ps` would show the loader, and so would
+// /proc/self/exe, by which our programs find their installation. So the starter maps the loader
+// into its own process, as the kernel would, and jumps to it. Name, command line and environment
+// stay as they are.
 //
-// It has no C library, which would have claimed the thread before the real one starts, and nobody
-// relocates it: no static data may hold a pointer. tools/archive compiles it.
+// The starter has no C library, which would claim the thread before the program's C library starts.
+// Nothing relocates the starter, so no static data may hold a pointer. tools/archive compiles it.
 
 #include <array>
 #include <cstddef>
@@ -72,7 +73,7 @@ void join(Path& path, std::initializer_list<const char*> parts) {
   path[end] = '\0';
 }
 
-/// Makes `path` its folder, and returns the name of the file.
+/// Cuts the file name off `path`, which leaves the folder, and returns the file name.
 const char* split(Path& path) {
   std::size_t at = length(path.data());
   while (at > 0 && path[at] != '/') --at;
@@ -80,14 +81,14 @@ const char* split(Path& path) {
   return &path[at + 1];
 }
 
-/// The value of one of the kernel's entries after the environment.
+/// Returns the value of an entry in the kernel's auxiliary vector, which follows the environment.
 Word& entry(Word* entries, Word type) {
   while (entries[0] != type && entries[0] != AT_NULL) entries += 2;
   return entries[1];
 }
 
-/// Opens the loader: ../lib from bin, ../../lib from libexec/faultline. Sets the path of the real
-/// program beside it.
+/// Opens the loader, which is in ../lib from bin, and in ../../lib from libexec/faultline. Sets
+/// `program` to the path of the real program beside the loader.
 Word open_loader(const char* called, Path& loader, Path& program) {
   static Path folder;
   if (failed(call(SYS_readlink, word("/proc/self/exe"), word(folder.data()), folder.size() - 1))) {
@@ -111,7 +112,7 @@ Word protection(const Elf64_Phdr& segment) {
          ((segment.p_flags & PF_X) != 0 ? PROT_EXEC : 0U);
 }
 
-/// Maps the segments of the loader. Null if that fails.
+/// Maps the segments of the loader into memory. Returns null if that fails.
 const Elf64_Ehdr* map_loader(Word file) {
   static struct {
     Elf64_Ehdr file;
@@ -126,7 +127,7 @@ const Elf64_Ehdr* map_loader(Word file) {
     const auto& segment = head.segments[i];
     if (segment.p_type == PT_LOAD) size = segment.p_vaddr + segment.p_memsz;
   }
-  // What the file does not cover stays as these pages of zeros.
+  // Memory that the file does not cover keeps these zero-filled pages.
   const Word base =
       call(SYS_mmap, 0, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, ~Word{0});
   if (failed(base)) return nullptr;
@@ -149,8 +150,9 @@ const Elf64_Ehdr* map_loader(Word file) {
 
 }  // namespace
 
-/// `stack` is the kernel's: the count of arguments, the arguments, 0, the environment, 0, and pairs
-/// that describe the program, up to AT_NULL. The loader gets the same with its options in front.
+/// Jumps to the loader. `stack` is the kernel's initial stack: argc, the arguments, 0, the
+/// environment, 0, and pairs that describe the program, up to AT_NULL. The loader gets the same
+/// stack with its own options in front.
 extern "C" [[noreturn]] void start_program(Word* stack) {
   Word* entries = stack + stack[0] + 2;
   while (*entries++ != 0) {
@@ -169,7 +171,7 @@ extern "C" [[noreturn]] void start_program(Word* stack) {
   entry(entries, AT_PHDR) = word(loader) + loader->e_phoff;
   entry(entries, AT_PHNUM) = loader->e_phnum;
 
-  // $ORIGIN is the program's folder. Its name would be split at a colon.
+  // $ORIGIN is the program's folder. The loader would split a literal path at a colon.
   const std::array front{word(loader_path.data()), word("--inhibit-cache"), word("--library-path"),
                          word("$ORIGIN"),          word("--argv0"),         stack[1],
                          word(program.data())};

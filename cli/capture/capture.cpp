@@ -35,7 +35,7 @@ json error_json(const Error& error) {
 
 }  // namespace
 
-/// A session that notes each login and each statement of the one that it wraps.
+/// Wraps an SQL session, and records each of its logins and statements.
 class Capture::Session final : public sql::Session {
  public:
   Session(Capture& capture, std::string source, const std::string& address,
@@ -60,7 +60,7 @@ class Capture::Session final : public sql::Session {
       add(row);
       return taken = on_row(row);
     });
-    // If the source has refused a row, the server has not failed, and that row is of interest.
+    // If the source rejected a row, the server has not failed, and the row is worth recording.
     write(ended(taken ? scanned : Status{kDone}));
     return scanned;
   }
@@ -116,7 +116,7 @@ class Capture::Session final : public sql::Session {
   const std::string address_;
   const std::unique_ptr<sql::Session> inner_;
   std::int64_t generation_ = 0;
-  KnownStatement statement_;  ///< The current one, with its start and its rows.
+  KnownStatement statement_;  ///< The current statement. Its start time and rows follow.
   SteadyTime began_;
   std::string rows_;
 };
@@ -158,7 +158,7 @@ sql::SessionFactory Capture::sessions(const std::string& source, sql::SessionFac
 
 std::optional<net::Call> Capture::pass(const std::string& source, net::Call call) {
   struct Page {
-    std::string begun;  ///< The line in which the last piece ended.
+    std::string begun;  ///< The unfinished line at the end of the last chunk.
     std::vector<std::string> lines;
   };
   const auto page = call.on_text ? std::make_shared<Page>() : nullptr;

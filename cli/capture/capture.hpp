@@ -20,7 +20,7 @@ namespace faultline::capture {
 
 inline constexpr auto kFormat = "faultline-capture";
 inline constexpr int kVersion = 1;
-/// The most text that a capture has. Compressed, it can be attached to a bug report.
+/// The limit on a capture's text. Compressed, that much can still be attached to a bug report.
 inline constexpr std::size_t kTextBytesMax = 64U << 20U;
 
 /// How a capture spells each ErrorCause, in their order.
@@ -29,9 +29,9 @@ inline constexpr std::array kCauseNames{
     "no_such_cluster", "turned_away",   "internals_closed", "virtual_cluster", "no_other_node"};
 static_assert(kCauseNames.size() == static_cast<std::size_t>(ErrorCause::no_other_node) + 1);
 
-/// Notes what the sources ask and what the nodes answer, as the lines that tests/captures/README.md
-/// describes. It keeps them redacted and compressed in memory, and sends nothing itself. Any
-/// thread.
+/// Records what the sources ask and what the nodes answer, in the format that
+/// tests/captures/README.md describes. It keeps the lines redacted and compressed in memory, and
+/// sends nothing itself. Any thread may call it.
 class Capture final : public sources::Transport {
  public:
   /// `clock` outlives this.
@@ -40,14 +40,14 @@ class Capture final : public sources::Transport {
 
   /// Writes the first line. Call it before anything is read.
   void begin(const exporter::ClusterConfig& cluster);
-  /// Notes what Faultline makes of the cluster now.
+  /// Records Faultline's current conclusions about the cluster.
   void conclude(questions::Cluster& cluster);
-  /// Writes the last line and returns the file's bytes. What happens afterwards is not noted.
+  /// Writes the last line and returns the file's bytes. Nothing is recorded afterwards.
   [[nodiscard]] std::string finish();
 
-  /// Whether a node has answered a statement or given its metrics.
+  /// Returns whether a node has answered a statement or served its metrics.
   [[nodiscard]] bool has_answers() const { return has_answers_; }
-  /// Whether a line did not fit. No later one is noted then.
+  /// Returns whether a line has exceeded the size limit. No later line is recorded then.
   [[nodiscard]] bool is_full() const { return is_full_; }
 
   [[nodiscard]] sql::SessionFactory sessions(const std::string& source,
@@ -60,8 +60,8 @@ class Capture final : public sources::Transport {
 
   /// Returns a line about something that has lasted from `began` until now.
   [[nodiscard]] nlohmann::json line_since(SteadyTime began) const;
-  /// `rows` is their JSON, without brackets. `sql` is written unless the last line about the same
-  /// statement had it.
+  /// Appends a line. `rows` is the JSON of the rows, without the outer brackets. `sql` is left out
+  /// if it has not changed since the last line about the same statement.
   void write(nlohmann::json line, const std::string& sql = "", const std::string* rows = nullptr);
 
   const Clock& clock_;
@@ -72,16 +72,16 @@ class Capture final : public sources::Transport {
   std::atomic<std::int64_t> connections_{0};
   std::atomic<bool> has_answers_{false};
   std::atomic<bool> is_full_{false};
-  std::mutex mutex_;  // Guards the rest.
+  std::mutex mutex_;  // Guards the members below.
   bool is_finished_ = false;
-  std::map<std::string, std::string> last_sql_;  ///< By the statement's name.
+  std::map<std::string, std::string> last_sql_;  ///< Keyed by the statement's name.
   std::size_t text_bytes_ = 0;
   GzipWriter gzip_;
   std::string bytes_;
 };
 
-/// Returns the verdict and the answers to the questions as one flat object, without any name.
-/// Whatever was read since `asked` counts as evidence, so that nothing is read for it.
+/// Returns the verdict and the answers to the questions as one flat object, without any names.
+/// Every reading since `asked` counts as fresh, so the call causes no new reads of the cluster.
 [[nodiscard]] nlohmann::json conclusions(questions::Cluster& cluster, SteadyTime asked);
 
 }  // namespace faultline::capture

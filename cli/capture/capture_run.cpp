@@ -21,7 +21,7 @@ namespace faultline::capture {
 namespace {
 
 constexpr milliseconds kConcludeEvery{1'000};
-/// The pages of nodes whose addresses had to be asked for come a moment after the first.
+/// The time to read each node's metrics twice. A node whose address must be asked for comes later.
 constexpr milliseconds kTimeForTwoPages = exporter::kMetrics.rest + milliseconds{3'000};
 
 bool is_each_source_read(const ClusterSnapshot& state) {
@@ -63,7 +63,7 @@ Result<std::string> watch_and_save(cli::DirectSource& source, Capture& capture, 
   const auto& clock = cluster.clock();
   const auto began = clock.steady();
   capture.begin(cluster.config());
-  // That a server refuses our statements is worth a capture, too.
+  // A capture is also useful if the server refuses our statements.
   const auto read = source.state();
   if (!read && !(capture.has_answers() && cluster.board().latest()))
     return Error{read.error().code, "nothing was captured: " + read.error().message};
@@ -71,7 +71,7 @@ Result<std::string> watch_and_save(cli::DirectSource& source, Capture& capture, 
               ". Ctrl-C saves the capture sooner.");
   auto all_read_at = clock.steady();
   for (std::string shown;;) {
-    cluster.look();  // Or the nodes would take turns to give their pages.
+    cluster.look();  // Otherwise the nodes' metrics would be read in turns, not all at once.
     capture.conclude(cluster);
     const auto now = clock.steady();
     const auto state = cluster.board().latest();

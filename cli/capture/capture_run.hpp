@@ -10,10 +10,10 @@
 
 namespace faultline::capture {
 
-/// What --capture and --for ask for.
+/// Holds the values of --capture and --for.
 struct Order {
   std::string path;
-  std::optional<milliseconds> duration;  ///< Empty: until each node has given its metrics twice.
+  std::optional<milliseconds> duration;  ///< If empty, until each node's metrics were read twice.
 };
 
 /// Reads the two flags, and checks that the capture can be saved, without touching a file of that

@@ -21,7 +21,7 @@ namespace {
 
 using sources::TableNameReader;
 
-/// What the server, libpq and Faultline say when something fails.
+/// The phrases that the server, libpq and Faultline use when something fails.
 constexpr std::array kPhrases{"cannot look up",
                               "cannot connect",
                               "refused",
@@ -60,8 +60,8 @@ bool is_among(std::string_view text, std::initializer_list<std::string_view> wor
   return std::ranges::count(words, text) > 0;
 }
 
-/// Keeps digits with the punctuation and the words that figures have. Four numbers with dots
-/// between them would be an address.
+/// Returns the text if it has only digits, punctuation and the words that figures use, and
+/// otherwise kLeftOut. A text with three dots is left out too, because it could be an IP address.
 std::string figure(std::string_view text) {
   constexpr std::string_view kNoLetter = "0123456789+-.,: ";
   for (auto at = text.find_first_not_of(kNoLetter); at < text.size();) {
@@ -76,7 +76,7 @@ std::string figure(std::string_view text) {
   return std::ranges::count(text, '.') < 3 ? std::string{text} : kLeftOut;
 }
 
-/// Keeps the round trips to the node's peers.
+/// Reduces a node's activity to the round-trip times to its peers.
 std::string round_trips(std::string_view activity) {
   const auto latencies = wire::read_peer_latencies(activity);
   if (!latencies) return kLeftOut;
@@ -295,7 +295,7 @@ std::string Redactor::field_value(std::string_view field, std::string_view text)
   return kLeftOut;
 }
 
-// An unknown label cannot simply go, because it makes its series a part of a total.
+// An unknown label gets an alias. Without the label, its series would look like a total.
 std::string Redactor::label(std::string_view name, std::string_view value) {
   const auto with = [](std::string_view shown, const std::string& text) {
     return std::string{shown} + "=\"" + text + "\"";

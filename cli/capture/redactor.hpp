@@ -11,10 +11,10 @@
 
 namespace faultline::capture {
 
-/// Stands for a text that no rule lets through.
+/// The placeholder for a text that no rule allows in a capture.
 inline constexpr auto kLeftOut = "(left out)";
 
-/// What a column holds, which decides what a capture keeps of it.
+/// Says what a column holds, which decides what a capture keeps of it.
 enum class Column : std::uint8_t {
   figure,  ///< A number, a list of them, a time, a duration, a truth value or a membership.
   quoted,  ///< One of the texts that the statement itself has in quotes.
@@ -25,7 +25,7 @@ enum class Column : std::uint8_t {
   database,
   schema,
   table,
-  descriptor_name,  ///< Of system.namespace: the name of a database, a schema or a table.
+  descriptor_name,  ///< A name in system.namespace: a database, a schema or a table.
   field,            ///< Says what the next column holds.
   field_value,
   activity,
@@ -33,34 +33,35 @@ enum class Column : std::uint8_t {
 
 /// A statement that a source sends, with the rule for each column of its answer.
 struct KnownStatement {
-  std::string name;  ///< Captures call it so, also after its text has changed. Empty: unknown.
+  std::string name;  ///< Stays the same when the text changes. Empty for an unknown statement.
   std::string text = {};
   std::vector<Column> columns = {};
-  std::string database = {};  ///< The one that it is about, if it names any.
+  std::string database = {};  ///< The database that the statement names, if any.
 };
 
 [[nodiscard]] const std::vector<KnownStatement>& known_statements();
-/// Returns one without a name and a text if the statement has no rule.
+/// Looks a statement up. The result has no name and no text if the statement has no rule.
 [[nodiscard]] KnownStatement recognise(const std::string& statement);
 
-/// Returns those of the phrases that we know which are in `text`, and nothing else of it.
+/// Returns the known error phrases that occur in `text`, and nothing else of the text.
 [[nodiscard]] std::string known_wording(std::string_view text);
 
-/// Makes what a cluster answered fit to be sent to a stranger. It never searches a text for names
-/// to remove. It builds a new one from figures, from words of its own, and from aliases such as
-/// "host-2", which are numbered as they come and so tell only which names are equal. Any thread.
+/// Makes a cluster's answers safe to send to a stranger. It never searches a text for names to
+/// remove. It builds a new text from figures, fixed words, and aliases such as "host-2". Aliases
+/// are numbered in order of appearance, so they reveal only which names are equal. Any thread may
+/// call it.
 class Redactor {
  public:
-  /// The port stays.
+  /// Returns the address with an alias for its host. The port is kept.
   [[nodiscard]] std::string address(std::string_view text);
-  /// The text of the statement, with the alias of its database.
+  /// Returns the text of the statement, with an alias for its database.
   [[nodiscard]] std::string text_of(const KnownStatement& statement);
   [[nodiscard]] std::string database(std::string_view name);
-  /// Cells for which the statement has no rule are left out.
+  /// Returns the redacted row. Cells for which the statement has no rule are left out.
   [[nodiscard]] sql::Row row(const KnownStatement& statement, const sql::Row& cells);
-  /// Of "CockroachDB CCL v25.4.1 (…)" it keeps the release.
+  /// Redacts a build string such as "CockroachDB CCL v25.4.1 (…)", keeping the release.
   [[nodiscard]] std::string build(std::string_view text);
-  /// A line of /_status/vars. Returns nothing unless Faultline reads that metric.
+  /// Redacts a line of /_status/vars. Returns "" unless Faultline reads that metric.
   [[nodiscard]] std::string metric(std::string_view line);
 
  private:

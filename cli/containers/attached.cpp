@@ -31,7 +31,7 @@ Status agree_to_list(const Interrupt& interrupt) {
   return Error{ErrorCode::conflict, "nothing was started"};
 }
 
-/// Its name.
+/// Builds the helper image if it is missing, and returns its name.
 Result<std::string> provide_helper_image(const Installation& installation,
                                          chaos::DockerEngine& engine) {
   const auto image = HelperImage::create(installation);

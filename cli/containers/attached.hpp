@@ -24,21 +24,22 @@ struct ContainerFlags {
   }
 };
 
-/// What the daemons need to know of the user's cluster.
+/// Holds the flags and names that the daemons need to reach the user's cluster.
 struct Attachment {
   std::vector<std::string> exporter_arguments;
-  std::vector<std::string> chaosd_arguments;  ///< Empty: it only watches.
+  std::vector<std::string> chaosd_arguments;  ///< Empty if the run only watches.
   std::unique_ptr<NameKeeper> names;          ///< Null without containers.
 };
 
+/// Holds the other settings of `faultline up` that attach_containers needs.
 struct AttachContext {
   std::vector<std::string> cluster_arguments;  ///< --url and the --cockroach flags, as given.
   bool probe = false;
-  std::string folder;  ///< Of this run's state.
+  std::string folder;  ///< The state folder of this run.
 };
 
-/// Finds the nodes, lists them on stdout, asks unless --yes, and builds the helper's image if it is
-/// missing. Without that image it goes on, and says which faults are lost.
+/// Finds the nodes, lists them on stdout, asks for consent unless --yes is given, and builds the
+/// helper image if it is missing. If the build fails, it says which faults are lost and continues.
 [[nodiscard]] Result<Attachment> attach_containers(const ContainerFlags& flags,
                                                    const AttachContext& context,
                                                    const Installation& installation,

@@ -18,7 +18,7 @@ namespace {
 
 using nlohmann::json;
 
-/// "cockroach start", also within a line of a shell; not "cockroach init".
+/// Returns whether the words run "cockroach start" (not "init"), also within a shell command.
 template <class Words>
 bool starts_a_node(const Words& words) {
   bool is_cockroach = false;
@@ -31,13 +31,13 @@ bool starts_a_node(const Words& words) {
   return false;
 }
 
-/// "HOST:PORT" as CockroachDB's flags take it: either may be left out.
+/// The "HOST:PORT" of a CockroachDB flag, in which either part may be left out.
 struct FlagAddress {
   std::string host;
   std::string port;
 };
 
-/// Of the flags, the first that gives a part decides it.
+/// Returns the host and the port, each from the first of `flags` that gives it.
 FlagAddress address_in_flags(const json& inspected, std::initializer_list<std::string_view> flags) {
   FlagAddress address;
   for (const auto flag : flags) {
@@ -66,7 +66,7 @@ NodePort port_of_node(const json& inspected, FlagAddress listen, const char* usu
   if (wire::text_at(inspected, "HostConfig/NetworkMode") == "host") {
     return {listen.port, host_and_port(listen.host, listen.port, machine)};
   }
-  // The second is all that is left of a container that is down.
+  // A container that is down has only HostConfig/PortBindings.
   for (const char* place : {"NetworkSettings/Ports", "HostConfig/PortBindings"}) {
     const json& ports = wire::at(inspected, place);
     if (!ports.contains(listen.port + "/tcp")) continue;

@@ -25,7 +25,7 @@ using NameSet = std::set<std::string>;
 
 constexpr const char* kComposeProjectLabel = "com.docker.compose.project";
 
-/// Links add further names, which have a second slash.
+/// Returns the container's own name. Docker links add further names, which have a second slash.
 std::string listed_name(const json& item) {
   for (const auto& each : wire::list_at(item, "Names")) {
     const auto name = wire::text_at(each, "");
@@ -42,7 +42,7 @@ bool matches_pattern(const json& item, const std::string& pattern) {
   return ::fnmatch(pattern.c_str(), listed_name(item).c_str(), 0) == 0;
 }
 
-/// "; there are a, b and c", with at most ten of them.
+/// Returns an ending for an error, "; this Docker Engine has a, b and c", with up to ten names.
 std::string there_are(const NameSet& names, const std::string& what) {
   constexpr std::size_t kShown = 10;
   if (names.empty()) return "; this Docker Engine has no " + what + ": start the cluster first";
@@ -54,7 +54,7 @@ std::string there_are(const NameSet& names, const std::string& what) {
   return "; this Docker Engine has " + listed(shown);
 }
 
-/// Their ids. A pattern that matches nothing is a mistake, even beside one that does.
+/// Returns the ids of the matching containers. Every pattern must match at least one container.
 Result<std::vector<std::string>> matching_ids(json all, const ContainerChoice& choice) {
   NameSet names;
   if (!choice.compose_project.empty()) {
@@ -100,7 +100,7 @@ Result<Container> look_into(chaos::DockerEngine& engine, const std::string& id,
                    : container;
 }
 
-/// The containers that a chaosd has stopped or paused, and not brought back.
+/// Returns the ids of the containers that a chaosd has stopped or paused, and not brought back.
 Result<NameSet> marked_ids(chaos::DockerEngine& engine) {
   const auto filter = chaos::label_filter({std::string{chaos::kRoleLabel} + "=mark"});
   const auto answer = engine.get("/volumes?filters=" + filter, engine_deadline());
@@ -112,7 +112,7 @@ Result<NameSet> marked_ids(chaos::DockerEngine& engine) {
   return ids;
 }
 
-/// Empty if it belongs in the list.
+/// Returns why the container is not a target, or "" if it is one.
 std::string why_left_out(const Container& container, const NameSet& marked) {
   if (container.is_ours) return "it is a part of Faultline";
   if (marked.contains(container.id)) return "";
@@ -123,8 +123,8 @@ std::string why_left_out(const Container& container, const NameSet& marked) {
          (paused ? "unpause " : "start ") + container.name + "` first";
 }
 
-/// The networks in which this machine has an address. Elsewhere, as with Docker Desktop or rootless
-/// Docker, a container's address leads to nothing, or to somebody else.
+/// Returns the networks in which this machine has an address. In other networks, as with Docker
+/// Desktop or rootless Docker, a container's address leads nowhere, or to another host.
 Result<NameSet> networks_here(chaos::DockerEngine& engine, const ThisMachine& machine) {
   const auto networks = engine.list("/networks", engine_deadline());
   if (!networks) return networks.error();
@@ -140,8 +140,8 @@ Result<NameSet> networks_here(chaos::DockerEngine& engine, const ThisMachine& ma
   return here;
 }
 
-/// A node may listen in only one of its networks. One that refuses in all has not opened its port
-/// yet.
+/// Returns the network through which to reach the node, which may listen in only one of them. A
+/// node that refuses connections in all of its networks has not opened its port yet.
 std::string network_to(const Container& node, const NameSet& here, const ThisMachine& machine) {
   std::string possible;
   for (const auto& [network, address] : node.addresses) {
@@ -154,7 +154,7 @@ std::string network_to(const Container& node, const NameSet& here, const ThisMac
   return possible;
 }
 
-/// A node that no chain of networks joins to the first one; null if there is none.
+/// Returns a node that no chain of shared networks joins to the first node, or null.
 const Container* node_apart(const std::vector<FoundNode>& nodes) {
   std::vector<const Container*> rest;
   for (const auto& node : nodes) {
@@ -241,7 +241,7 @@ Result<Discovery> discover(chaos::DockerEngine& engine, const ContainerChoice& c
   const auto all = engine.list("/containers/json?all=1", engine_deadline());
   const auto ids = all ? matching_ids(*all, choice) : all.error();
   if (!ids) return ids.error();
-  // Before the containers: a fault that is undone meanwhile loses its mark after its node runs.
+  // Read the marks before the containers: a revert removes its mark only after the node runs again.
   const auto marked = marked_ids(engine);
   if (!marked) return marked.error();
   const auto here = networks_here(engine, machine);

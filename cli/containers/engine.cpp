@@ -13,7 +13,7 @@ namespace faultline::cli {
 
 namespace {
 
-/// Empty if the file cannot be read.
+/// Returns a text field of a JSON file, or "" if the file cannot be read.
 std::string text_in_json_file(const std::string& path, std::string_view field) {
   const auto text = read_file(path);
   const auto document = text ? wire::parse_json(*text) : text.error();
@@ -26,10 +26,10 @@ std::string endpoint_of_engine(const std::string& address) {
 
 struct ChosenEngine {
   std::string address;
-  std::string tls_folder = {};  ///< The certificates of its context, if it has any.
+  std::string tls_folder = {};  ///< The certificates of the Docker context, if it has any.
 };
 
-/// Docker Desktop and rootless Docker are chosen by a context.
+/// Chooses the Engine as `docker` does. Docker Desktop and rootless Docker use a context.
 Result<ChosenEngine> chosen_engine(const Variables& variables, const std::string& folder) {
   if (const auto host = variables("DOCKER_HOST"); !host.empty()) return ChosenEngine{host};
   std::string context = variables("DOCKER_CONTEXT");
@@ -77,7 +77,7 @@ Result<EngineAddress> engine_address(const Variables& variables) {
   EngineAddress engine;
   chaos::DockerHostFlags flags{{chosen->address}, {}, false};
   if (chosen->address.starts_with(chaos::kTcp) && !chosen->tls_folder.empty()) {
-    std::error_code ignored;  // The next start may use it from another folder.
+    std::error_code ignored;  // The next start may run in another working directory.
     engine.tls_folder = std::filesystem::absolute(chosen->tls_folder, ignored).string();
     flags.tls_folders = {engine.tls_folder};
   }

@@ -16,21 +16,21 @@ struct EngineAddress {
   chaos::DockerHost host;
   std::string tls_folder;  ///< Empty without TLS.
 
-  /// `book` outlives the client.
+  /// Returns a client for this Engine. `book` must outlive the client.
   [[nodiscard]] chaos::DockerEngine client(net::AddressBook& book) const;
-  /// The machine on which its published ports are.
+  /// Returns the host on which the Engine publishes ports.
   [[nodiscard]] std::string machine() const;
   [[nodiscard]] std::vector<std::string> chaosd_arguments() const;
 };
 
-using Variables = std::function<std::string(const char* name)>;  ///< Empty if it is not set.
+using Variables = std::function<std::string(const char* name)>;  ///< Returns "" if it is not set.
 
-/// From DOCKER_HOST, else Docker's current context, else the usual socket. Fails with `invalid`.
+/// Uses DOCKER_HOST, else Docker's current context, else the usual socket. Fails with `invalid`.
 [[nodiscard]] Result<EngineAddress> engine_address(const Variables& variables);
-/// The same from this program's variables. Fails with what to do if the Engine does not answer.
+/// Finds the Engine from this program's environment and pings it. An error says what to do.
 [[nodiscard]] Result<EngineAddress> find_engine(net::AddressBook& book);
 
-/// The deadline of one request to the Engine that begins now.
+/// Returns the deadline for a request to the Engine that begins now.
 [[nodiscard]] Deadline engine_deadline();
 
 }  // namespace faultline::cli

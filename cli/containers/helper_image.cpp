@@ -33,7 +33,7 @@ namespace {
 constexpr const char* kProgramLabel = "io.faultline.program";
 constexpr std::size_t kTarBlock = 512;
 
-/// With this variable the loader prints the libraries and ends; the program itself does not run.
+/// Lists the libraries with LD_TRACE_LOADED_OBJECTS. Only the loader runs, not the program.
 Result<std::string> trace_of(std::vector<std::string> command) {
   const Error cannot{ErrorCode::unavailable, "cannot run " + command.front()};
   std::array<int, 2> ends{};
@@ -65,7 +65,7 @@ Result<std::string> trace_of(std::vector<std::string> command) {
   return trace;
 }
 
-/// Its name depends on the architecture. Empty if there is none.
+/// Returns the path of the dynamic loader, whose name depends on the architecture, or "".
 std::string loader_in(const std::string& folder) {
   std::error_code error;
   for (std::filesystem::directory_iterator entry{folder, error}, end; !error && entry != end;
@@ -75,7 +75,7 @@ std::string loader_in(const std::string& folder) {
   return {};
 }
 
-/// POSIX ustar. `type`: '0' for a file, '5' for a folder.
+/// Returns a POSIX ustar header. `type` is '0' for a file and '5' for a folder.
 std::string tar_header(const std::string& name, std::size_t size, char type) {
   std::string header(kTarBlock, '\0');
   const auto put = [&](std::size_t at, std::string_view text) {
@@ -103,7 +103,7 @@ std::string tar_header(const std::string& name, std::size_t size, char type) {
   return header;
 }
 
-/// The Engine answers 200, and then a line of JSON for each step.
+/// Checks an image import. The Engine answers 200, then reports each step in a line of JSON.
 Status check_import(const Result<net::HttpResponse>& answer) {
   if (auto accepted = chaos::expect(answer, {200}); !accepted) return accepted;
   for (const auto line : split(answer->body, '\n')) {
@@ -125,7 +125,7 @@ Result<HelperImage> HelperImage::create(const Installation& installation) {
   const auto path = installation.program("faultline-nethold");
   auto program = path ? read_file(*path) : path.error();
   if (!program) return program.error();
-  // The archive has a loader and libraries of its own.
+  // An installation from the release archive has its own loader and libraries.
   const std::string libraries = (installation.prefix() / "lib/faultline").string();
   const std::string loader = loader_in(libraries);
   std::vector<std::string> command{*path};
@@ -198,7 +198,7 @@ Result<std::map<std::string, std::string>> libraries_in(std::string_view trace) 
     if (path == "not found") {
       return Error{ErrorCode::not_found, "faultline-nethold needs " + name + "; install it"};
     }
-    // The kernel's own has no file. The loader is named by its path.
+    // The kernel's vDSO has no file. The loader is named by its path.
     if (path.starts_with('/')) libraries[name.starts_with('/') ? name : "/usr/lib/" + name] = path;
   }
   return libraries;

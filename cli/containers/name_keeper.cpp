@@ -17,11 +17,10 @@ namespace faultline::cli {
 
 namespace {
 
-/// Short, as the end of the program waits for it.
+/// Returns a short deadline, because the program cannot exit until the request has ended.
 Deadline keeper_deadline() { return std::chrono::steady_clock::now() + std::chrono::seconds{5}; }
 
-/// Whether a container of the Engine's list is one of the nodes, or may be another of their
-/// cluster.
+/// Returns whether a container in the Engine's list is a found node, or may be in the same cluster.
 bool may_be_member(const Discovery& found, const nlohmann::json& item) {
   const bool is_cockroach = contains(wire::text_at(item, "Command"), "cockroach");
   const auto& networks = wire::at(item, "NetworkSettings/Networks");
@@ -88,7 +87,7 @@ void NameKeeper::run(const std::stop_token& stop) {
   std::unique_ptr<net::HttpLineStream> events;
   while (!stop.stop_requested()) {
     if (!events) {
-      // Before the look, so that nothing happens between the two.
+      // Subscribe before listing the containers, so that no change in between is missed.
       auto opened =
           net::HttpLineStream::open(book_, engine_.request("GET", feed), keeper_deadline(), stop);
       if (opened) events = std::move(opened).value();
@@ -100,7 +99,7 @@ void NameKeeper::run(const std::stop_token& stop) {
       continue;
     }
     auto line = events->next(now + 10s, stop);
-    // One start is several events: those that have arrived are one change.
+    // One start causes several events, so all events that have arrived count as one change.
     while (line && line->has_value()) line = events->next(now, stop);
     if (line) continue;
     events.reset();

@@ -11,17 +11,17 @@
 
 namespace faultline::cli {
 
-/// Keeps the exporter's --names.file true: a container that is started again may get another
-/// address, even that of its neighbour. The file has every node in the cluster's networks, also
-/// those that may not be broken. It only reads from the Engine.
+/// Keeps the exporter's --names.file up to date, because a restarted container may get another
+/// address, even its neighbour's. The file lists every node in the cluster's networks, including
+/// nodes that Faultline must not break. This class only reads from the Engine.
 class NameKeeper {
  public:
   NameKeeper(EngineAddress address, Discovery found, std::string path);
 
-  /// Writes the file if it would change. Not after `follow`.
+  /// Writes the file if its contents would change. Do not call it after `follow`.
   [[nodiscard]] Status step();
-  /// From now on a thread of its own does that, whenever a container starts or ends. While the
-  /// Engine does not answer, the file stays.
+  /// Starts a thread that updates the file whenever a container starts or ends. While the Engine
+  /// does not answer, the file stays as it is.
   void follow();
 
  private:
@@ -35,7 +35,7 @@ class NameKeeper {
   net::AddressBook book_;
   chaos::DockerEngine engine_;
   std::string written_;
-  std::jthread thread_;  // Last: stops and joins before the rest is destroyed.
+  std::jthread thread_;  // Declared last, so that it joins before the rest is destroyed.
 };
 
 }  // namespace faultline::cli

@@ -24,7 +24,7 @@ std::string way_text(const FoundNode& node) {
   return container.sql.published + (container.addresses.empty() ? "" : ", published");
 }
 
-/// What it costs that the containers' own addresses cannot be reached.
+/// Explains what the user loses if this machine cannot reach the containers' own addresses.
 std::string cost_of_published_ports(const Discovery& found) {
   std::vector<std::string> hidden;
   bool uses_them = false;
@@ -45,7 +45,7 @@ std::string cost_of_published_ports(const Discovery& found) {
          "\"cannot tell\".\nPublish the SQL and HTTP port of each node to see everything.\n";
 }
 
-/// In the network that was chosen for it; for a node that came later, in one chosen for another.
+/// Returns the container's address in its chosen network, or, if it came later, in another node's.
 std::string address_from_here(const Discovery& found, const Container& container) {
   std::string address;
   for (const auto& node : found.nodes) {
@@ -116,7 +116,7 @@ std::string names_file_text(const Discovery& found, const std::vector<Container>
   }
   std::string text;
   for (const auto& [name, all] : addresses) {
-    // An alias may be any text.
+    // A network alias may be any text, so skip aliases that are not valid host names.
     if (name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-") != std::string::npos) {
       continue;
     }

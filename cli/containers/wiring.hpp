@@ -7,19 +7,19 @@
 
 namespace faultline::cli {
 
-// What follows from a discovery, for the user and for the daemons. Pure.
+// These pure functions turn a Discovery into text for the user and settings for the daemons.
 
-/// The containers that may be broken, those that were left out, and what cannot be done here.
+/// Describes the containers that may be broken, those left out, and the limits of this setup.
 [[nodiscard]] std::string discovery_text(const Discovery& found);
 
-/// The exporter's flags that say where the nodes are.
+/// Returns the exporter's flags that say where the nodes are.
 [[nodiscard]] std::vector<std::string> seed_arguments(const Discovery& found);
 
-/// chaosd's flag with the closed list.
+/// Returns chaosd's flag --docker.containers, which lists the only containers that it may break.
 [[nodiscard]] std::string closed_list_argument(const Discovery& found);
 
-/// The exporter's --names.file for `present`: the nodes in the networks of `found`, as they are
-/// now. A name that several of them answer to has no address.
+/// Returns the contents of the exporter's --names.file. `present` holds the nodes that are now in
+/// the networks of `found`. A name that several nodes share gets no address.
 [[nodiscard]] std::string names_file_text(const Discovery& found,
                                           const std::vector<Container>& present);
 

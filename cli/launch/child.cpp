@@ -62,7 +62,7 @@ Result<pid_t> spawn(const Child& child, const std::string& log_file) {
   const pid_t parent = getpid();
   const pid_t pid = fork();
   if (pid < 0) return cannot(words.front(), errno);
-  if (pid == 0) {  // A copy of a program with threads: it may not allocate.
+  if (pid == 0) {  // The parent has threads, so the forked child must not allocate.
     setsid();
     std::signal(SIGTERM, SIG_DFL);
     prctl(PR_SET_PDEATHSIG, child.grace.count() > 0 ? SIGTERM : SIGKILL);

@@ -41,12 +41,12 @@ void give_cluster(Child& exporter, const std::vector<std::string>& arguments) {
     const auto equals = argument.find('=');
     auto& value =
         exporter.variables[config::Options::environment_name(argument.substr(2, equals - 2))];
-    // Keywords cannot be joined with commas.
+    // Addresses in libpq's keyword=value form cannot be joined with commas, so they become URLs.
     const auto address = argument.substr(equals + 1);
     const auto url = sql::url_of_keywords(address);
     value += (value.empty() ? "" : ",") + (sql::has_keywords(address) && url ? *url : address);
   }
-  // As a flag the address would have won over these.
+  // A flag would have overridden these variables, so the exporter must not inherit them.
   if (has_password) {
     exporter.not_inherited.insert(
         exporter.not_inherited.end(),

@@ -13,7 +13,7 @@ namespace faultline::cli::launch {
 
 namespace {
 
-/// With two regions a range is in both. With three, none of them has half of its voters.
+/// Returns whether the range has voters in both of two regions, or under half in each of three.
 bool is_spread(const RangeView& range, int nodes_count) {
   std::map<std::string, std::size_t> regions;
   std::size_t most = 0;

@@ -7,9 +7,9 @@
 
 namespace faultline::cli::launch {
 
-/// The demo's steps that lose a quorum and get it back. They name the two nodes that the most
-/// tables of the database bank need, other than n1, to which psql connects. Nothing while the
-/// replicas are not yet where the demo wants them. Pure.
+/// Returns the steps with which a user of the demo loses a quorum and gets it back. They name the
+/// two nodes that share the most tables of the database `bank`, other than n1, to which psql
+/// connects. Returns nothing until the replicas are spread over the regions. Pure.
 [[nodiscard]] std::optional<std::string> demo_advice(const Ranges& ranges, int nodes_count,
                                                      const std::string& command);
 

@@ -52,7 +52,7 @@ Child bank_maker(const DemoCluster& cluster) {
   return command;
 }
 
-/// So that every table keeps its quorum without region us, or without any one of three regions.
+/// Returns the command that lets every table survive without region "us", or any of three regions.
 Child placer_of(const DemoCluster& cluster) {
   const std::string shares = cluster.nodes_count <= kTwoRegionsNodesMax
                                  ? "+region=eu: 2, +region=us: 1"
@@ -65,8 +65,8 @@ Child placer_of(const DemoCluster& cluster) {
   return command;
 }
 
-/// At the pace of a real cluster the first replicas would take a quarter of a minute. It ends by
-/// itself, so that faults heal at the real pace.
+/// Returns the command that speeds up the first replication, which would take about 15 s. The
+/// setting expires by itself, so that faults heal at the real pace.
 Child hurry_of(const DemoCluster& cluster) {
   constexpr std::int64_t kHurrySeconds = 10;
   const auto until = to_ms(SystemClock{}.wall()) / 1000 + kHurrySeconds;
@@ -76,7 +76,7 @@ Child hurry_of(const DemoCluster& cluster) {
   return command;
 }
 
-/// The folder may be the user's: nothing is removed unless a demo has run in it.
+/// Removes an earlier demo's files. It refuses if no demo made them, as they may be the user's.
 Status forget_earlier_cluster(const DemoCluster& cluster) {
   std::vector<std::string> paths;
   for (const char* name :
@@ -119,7 +119,7 @@ Child DemoCluster::node(int number) const {
                "--http-addr=" + on_loopback(http_port + number - 1), "--join=" + join,
                "--locality=" + demo_locality(number, nodes_count),
                "--pid-file=" + node_file(*this, number, ".pid"), "--profile=" + release}};
-  child.is_restarted = false;  // That is the point of killing one.
+  child.is_restarted = false;  // A node that a fault has killed must stay down.
   return child;
 }
 
@@ -181,12 +181,12 @@ Status DemoCluster::start(Supervisor& supervisor, const std::function<Status()>&
   if (status) status = supervisor.run(bank_maker(*this));
   if (status) status = supervisor.run(placer_of(*this));
   if (status) status = beside();
-  // One after another: node ids are given in the order of joining.
+  // The nodes start one after another, because node ids are assigned in the order of joining.
   for (int number = 2; status && number <= nodes_count; ++number) {
     status = supervisor.start(node(number));
     if (status) status = await(number, "/health?ready=1");
   }
-  // Not before all have joined: the first three would get every replica.
+  // Speed up only after all nodes have joined, or the first three would get every replica.
   return status ? supervisor.run(hurry_of(*this)) : status;
 }
 

@@ -13,31 +13,32 @@ inline constexpr int kTwoRegionsNodesMax = 5;
 
 /// The simulated nodes of the demo. They are counted from 1, and node n is crdb-n.
 struct DemoCluster {
-  std::string program;  ///< crdbsim.
+  std::string program;  ///< The path of crdbsim.
   std::string folder;
-  std::string release;  ///< That it plays.
+  std::string release;  ///< The CockroachDB release to simulate.
   int nodes_count = 0;
-  int sql_port = 0;  ///< Of the first node; the others follow.
+  int sql_port = 0;  ///< The first node's port; the other nodes use the next ports.
   int http_port = 0;
 
   [[nodiscard]] Child node(int number) const;
-  /// For chaosd's --process.file. Pure.
+  /// Returns the contents of chaosd's --process.file. Pure.
   [[nodiscard]] std::string process_file() const;
-  /// What the exporter and chaosd need to know of the nodes.
+  /// These two return the flags that tell the exporter and chaosd about the nodes.
   [[nodiscard]] std::vector<std::string> exporter_arguments() const;
   [[nodiscard]] std::vector<std::string> chaosd_arguments() const;
-  /// Whether the exporter's state has all of every node. Pure.
+  /// Returns whether the exporter shows every node as live, reachable and running. Pure.
   [[nodiscard]] bool is_shown_in(const ClusterSnapshot& state) const;
 
-  /// Starts a new cluster with the database bank. `beside` starts what needs only the first node.
+  /// Starts a new cluster with the database `bank`. It calls `beside` to start the programs that
+  /// need only the first node.
   [[nodiscard]] Status start(Supervisor& supervisor, const std::function<Status()>& beside) const;
 };
 
-/// Up to five nodes are in two regions, of which eu has the majority; more are spread evenly over
-/// three. Pure.
+/// Returns the --locality of a node. Up to five nodes are in two regions, of which eu has the
+/// majority. More nodes are spread evenly over three regions. Pure.
 [[nodiscard]] std::string demo_locality(int number, int nodes_count);
 
-/// How many tables the database bank has.
+/// Returns the number of tables in the database `bank`.
 [[nodiscard]] std::size_t bank_tables_count();
 
 }  // namespace faultline::cli::launch

@@ -39,7 +39,7 @@ std::string temporary_prefix(const Variables& variables) {
 }
 
 std::string lasting_folder(const Variables& variables) {
-  // The specification has relative paths ignored.
+  // The XDG specification says to ignore a relative path.
   const auto state = variables("XDG_STATE_HOME");
   if (state && state->starts_with('/')) return *state + "/faultline/up";
   const auto home = variables("HOME");

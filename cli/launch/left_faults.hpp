@@ -8,16 +8,16 @@
 
 namespace faultline::cli::launch {
 
-// A fault on a real cluster must end, whatever happens to us. Before chaosd first runs, a file in
-// the state folder says how it reaches the nodes. The file is removed only after chaosd has said
-// that no fault is open.
+// A fault on a real cluster must end, whatever happens to this program. Before chaosd first runs, a
+// file in the state folder records how chaosd reaches the nodes. The file is removed only after
+// chaosd has said that no fault is open.
 
-/// `arguments` are chaosd's own about its runtime and its targets.
+/// Writes that file. `arguments` are chaosd's flags for its runtime and its targets.
 [[nodiscard]] Status note_faults_may_be_left(const StateFolder& folder,
                                              const std::vector<std::string>& arguments);
 
-/// If that file is there: runs chaosd with those arguments until it has reverted everything. No
-/// other chaosd may run in the folder. Fails if a fault may be left; the file then stays.
+/// Runs chaosd with the recorded flags, if the file exists, until every fault is reverted. No other
+/// chaosd may run in the folder. Fails if a fault may be left; the file then stays.
 [[nodiscard]] Status revert_left_faults(Supervisor& supervisor, const Installation& installation,
                                         int chaosd_port);
 

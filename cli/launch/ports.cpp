@@ -24,7 +24,7 @@ int error_of_bind(const Descriptor& socket, const Address& address) {
   return socket && bind(socket.get(), generic, sizeof address) == 0 ? 0 : errno;
 }
 
-/// 0 if a server could listen there now, else errno.
+/// Returns 0 if a server could listen on the port now, and otherwise errno.
 int error_of_listening(const std::string& host, int port) {
   const Descriptor trial{socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
   const int on = 1;
@@ -36,7 +36,8 @@ int error_of_listening(const std::string& host, int port) {
   return error_of_bind(trial, address);
 }
 
-/// A name without a file, which the kernel frees when its holder ends in whatever way.
+/// Claims the port by binding an abstract Unix socket, which the kernel frees however its holder
+/// ends. Returns true if the port is already claimed.
 bool is_claimed_by_another(const Descriptor& claim, int port) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;

@@ -10,21 +10,21 @@ namespace faultline::cli::launch {
 
 inline constexpr const char* kLoopback = "127.0.0.1";
 
-/// Ports in a row that a part is to listen on.
+/// A request for consecutive ports on which a program will listen.
 struct PortWish {
   int first = 0;
-  std::string user;       ///< "the web UI".
-  std::string setting;    ///< How to choose another: "--port or FAULTLINE_DEMO_PORT".
-  bool is_fixed = false;  ///< Else the next free ones will do.
+  std::string user;       ///< Who needs the ports, such as "the web UI".
+  std::string setting;    ///< How to choose another port: "--port or FAULTLINE_DEMO_PORT".
+  bool is_fixed = false;  ///< If false, the next free ports will do.
   int count = 1;
   std::string host = kLoopback;
 };
 
-/// Finds free ports. While this lives no other Faultline takes them, not even between the start of
-/// a part and its first `listen`, or while a fault has killed a node.
+/// Finds and reserves free ports. While this object lives, no other Faultline takes them, not even
+/// before a program first listens, or while a fault has killed a node.
 class Ports {
  public:
-  /// Sets `first` of each wish, or fails with a sentence that names the port that is in use.
+  /// Reserves the ports and sets `first` in each wish. The error names the port that is in use.
   [[nodiscard]] Status take(const std::vector<PortWish*>& wishes);
 
  private:

@@ -7,10 +7,10 @@
 
 namespace faultline::cli::launch {
 
-/// The other processes that have an argument that begins with `prefix`.
+/// Returns the other processes that have an argument that begins with `prefix`.
 [[nodiscard]] std::vector<ProcessId> processes_with_argument(const std::string& prefix);
 
-/// Differs after each start of the machine; empty if it is not known.
+/// Returns the kernel's boot id, which changes with each reboot, or "" if it is not known.
 [[nodiscard]] std::string boot_of_machine();
 
 }  // namespace faultline::cli::launch

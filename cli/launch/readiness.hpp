@@ -12,12 +12,12 @@
 
 namespace faultline::cli::launch {
 
-/// Asks the children on this machine. Each question is over within seconds. One thread.
+/// Sends requests to the children on this machine. Each ends within seconds. Use it on one thread.
 class LocalClient {
  public:
-  /// Whether the status is 200.
+  /// Returns whether a GET of `path` is answered with status 200.
   [[nodiscard]] bool answers(int port, const std::string& path);
-  /// This outlives what these two return.
+  /// These two return API clients, which must not outlive this object.
   [[nodiscard]] client::ExporterClient exporter(int port);
   [[nodiscard]] client::ChaosClient chaosd(const Wiring& wiring);
 
@@ -27,25 +27,25 @@ class LocalClient {
   std::optional<client::Connection> to_chaosd_;
 };
 
-/// Waits until chaosd, if there is one, the exporter and the page answer.
+/// Waits until the exporter, the web UI and, if it was started, chaosd answer.
 [[nodiscard]] Status await_daemons(Supervisor& supervisor, const Wiring& wiring);
 
-/// The exporter reads where the ranges are only every ten seconds, unless somebody asks what a
-/// fault would do. That is load, which only a simulated cluster gets for the sake of a line.
+/// Says whether to make the exporter read the ranges sooner than every ten seconds, by asking what
+/// a fault would do. That adds load only to print a line sooner, so it is for simulated clusters.
 enum class Haste { none, asks_for_ranges };
 
-/// What to print before the headline; nothing if the ranges must still move.
+/// Returns the text to print before the headline, or nothing if the ranges must still move.
 using Preface = std::function<std::optional<std::string>(const Ranges&)>;
 
-/// Prints the judge's headline once all is well and a node can fail, or whatever it is after two
-/// minutes. Whoever injects a fault meanwhile does not wait for this line, and gets none.
+/// Prints the exporter's headline once all is well and the cluster can lose a node, or in any case
+/// after two minutes. Prints nothing if a fault is injected first, since then nobody is waiting.
 void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, Haste haste,
                    const Preface& preface = {});
 
 [[nodiscard]] double seconds_since(SteadyTime began);
 
-/// What to type so that a command reaches this run: "faultline", with its folder if PATH does not
-/// lead there, and behind two variables if it would not find this run by itself.
+/// Returns what to type so that a command reaches this run. That is "faultline", with its folder if
+/// it is not in PATH, and preceded by two variables if it would not find this run by itself.
 [[nodiscard]] std::string command_for(const RunRecord& run, const Installation& installation);
 
 }  // namespace faultline::cli::launch

@@ -29,7 +29,7 @@ struct StoredProcess : StoredId {
   FAULTLINE_FIELDS(name, grace);
 };
 
-/// The file. It has the supervisor under the name of its command.
+/// The layout of run.json. The supervisor is stored under the name of its command, `demo` or `up`.
 struct StoredRun {
   std::int64_t port = 0;
   std::string folder;

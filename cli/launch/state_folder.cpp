@@ -34,7 +34,7 @@ Status check_not_running(const std::string& folder) {
                "`faultline up`" + where + ", or give this one its own --dir and --port"};
 }
 
-/// The janitor of a killed run may still hold the lock, and then remove the folder.
+/// Waits for the folder's lock. A killed run's janitor may still hold it, and remove the folder.
 Result<Descriptor> lock_when_free(const std::string& folder, const Interrupt& interrupt) {
   const auto deadline = std::chrono::steady_clock::now() + kJanitorPatience;
   while (true) {
@@ -51,14 +51,14 @@ Result<Descriptor> lock_when_free(const std::string& folder, const Interrupt& in
   }
 }
 
-/// `is_patient`: the kernel has sent SIGTERM to those with a grace. A second one would make chaosd
-/// end before it has reverted its faults.
+/// Kills the run's processes. With `is_patient` it first waits out each grace: the kernel has sent
+/// SIGTERM already, and a second one would make chaosd exit before it has reverted its faults.
 void end_processes_of(const RunRecord& run, const std::string& folder, bool is_patient) {
   for (const auto& process : run.processes) {
     if (!is_patient || !process.id.ends_within(process.grace)) process.id.kill();
   }
-  // A simulated node that chaosd has started again is in no record. Until it is executed it has
-  // chaosd's arguments.
+  // A simulated node that chaosd has restarted is in no record, so it is found by its arguments.
+  // Between fork and exec it still has chaosd's arguments.
   for (const auto& mark : {"--process.file=" + folder + "/", "--pid-file=" + folder + "/crdb-"}) {
     if (run.command != "demo") break;
     for (const auto& process : processes_with_argument(mark)) process.kill();
@@ -69,7 +69,7 @@ void end_processes_of(const RunRecord& run, const std::string& folder, bool is_p
   unlink((folder + kRunFile).c_str());
 }
 
-/// The lock goes last: the next run may begin as soon as it is gone.
+/// Removes the folder. The lock file goes last, because the next run may begin once it is gone.
 void remove_with_lock(const std::string& folder) {
   std::error_code error;
   for (std::filesystem::directory_iterator entry{folder, error}, end; !error && entry != end;
@@ -91,7 +91,7 @@ Result<std::unique_ptr<StateFolder>> StateFolder::open(RunRecord run, bool is_te
                                                        const Interrupt& interrupt) {
   const auto self = ProcessId::of(getpid());
   if (!self) return Error{ErrorCode::unavailable, "cannot read /proc, which must be mounted"};
-  umask(0077);  // Also for what the children write.
+  umask(0077);  // The children inherit this mask.
   auto lock = lock_when_free(run.folder, interrupt);
   if (!lock) return lock.error();
   std::error_code error;
@@ -121,7 +121,7 @@ Status StateFolder::note(const Child& child, pid_t pid) {
   std::erase_if(run_.processes,
                 [&](const auto& one) { return one.name == child.name || !one.id.is_running(); });
   if (const auto id = ProcessId::of(pid)) {
-    // The last to start is the first to end: chaosd could start a node again.
+    // Processes end in reverse order of starting, or chaosd could restart a node.
     run_.processes.insert(run_.processes.begin(), {child.name, *id, child.grace});
   }
   return write_run_record(run_.folder + kRunFile, run_);
@@ -145,7 +145,7 @@ Status StateFolder::start_janitor() {
     janitor_ = ProcessId::of(pid).value_or(ProcessId{});
     return kDone;
   }
-  // What is meant for us, by process group or by name, must not hit the janitor.
+  // A signal sent to this program, by process group or by name, must not reach the janitor.
   setsid();
   prctl(PR_SET_NAME, "janitor");
   for (const int signal : {SIGINT, SIGTERM, SIGHUP}) std::signal(signal, SIG_IGN);

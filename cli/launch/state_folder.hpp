@@ -12,14 +12,15 @@
 
 namespace faultline::cli::launch {
 
-/// The folder of one run, and the promise that no process of that run outlives it.
+/// Owns the state folder of one run, and makes sure that no process of the run outlives it.
 ///
-/// The same clean-up runs at three times: when this is destroyed; in a janitor process as soon as
-/// we are killed; and, if the janitor was killed as well, when the folder is opened again.
+/// The same clean-up runs in the destructor; in a janitor process as soon as this program is
+/// killed; and, if the janitor was killed as well, when the folder is opened again.
 class StateFolder {
  public:
-  /// `run` has command, port and folder. A temporary folder is removed at the end. `conflict` if a
-  /// run uses it. It forks: call it before the first thread.
+  /// Creates and locks the folder. `run` must have its command, port and folder set. A temporary
+  /// folder is removed at the end. Fails with `conflict` if another run uses the folder. It forks,
+  /// so call it before starting any thread.
   [[nodiscard]] static Result<std::unique_ptr<StateFolder>> open(RunRecord run, bool is_temporary,
                                                                  const Interrupt& interrupt);
   ~StateFolder();
@@ -27,12 +28,12 @@ class StateFolder {
   StateFolder& operator=(const StateFolder&) = delete;
 
   [[nodiscard]] const RunRecord& run() const { return run_; }
-  /// The absolute path of a file in it.
+  /// Returns the absolute path of a file in the folder.
   [[nodiscard]] std::string file(const std::string& name) const { return run_.folder + "/" + name; }
 
-  /// Notes the process, in place of an earlier one of that name.
+  /// Records the process in run.json, replacing an earlier process of the same name.
   [[nodiscard]] Status note(const Child& child, pid_t pid);
-  /// From now on other commands find this run.
+  /// Publishes a copy of the record, so that other commands find this run.
   [[nodiscard]] Status announce() const;
 
  private:
@@ -43,11 +44,11 @@ class StateFolder {
   RunRecord run_;
   bool is_temporary_;
   Descriptor lock_;
-  Descriptor lifeline_;  ///< The janitor begins when this closes.
+  Descriptor lifeline_;  ///< The janitor cleans up when this pipe closes.
   ProcessId janitor_;
 };
 
-/// The record in that folder, if there is one.
+/// Returns the record of the run in `folder`, if there is one.
 [[nodiscard]] std::optional<RunRecord> run_in(const std::string& folder);
 
 }  // namespace faultline::cli::launch

@@ -28,7 +28,7 @@ SteadyTime steady_now() { return std::chrono::steady_clock::now(); }
 Result<std::unique_ptr<Supervisor>> Supervisor::open(RunRecord run, bool is_temporary) {
   std::unique_ptr<Supervisor> supervisor{new Supervisor};
   std::signal(SIGCHLD, SIG_DFL);
-  // Nodes that chaosd starts become our children: in a container no init would wait for them.
+  // Adopt the nodes that chaosd starts, because a container may have no init to reap them.
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   auto folder = StateFolder::open(std::move(run), is_temporary, supervisor->interrupt_);
   if (!folder) return folder.error();

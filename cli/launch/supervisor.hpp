@@ -16,37 +16,37 @@ namespace faultline::cli::launch {
 /// A child that ends is an error in `await`; `supervise` starts it again. Main thread only.
 class Supervisor {
  public:
-  /// As StateFolder::open.
+  /// Opens the state folder with StateFolder::open, and returns a supervisor without children.
   [[nodiscard]] static Result<std::unique_ptr<Supervisor>> open(RunRecord run, bool is_temporary);
 
   [[nodiscard]] const StateFolder& folder() const { return *folder_; }
-  /// Ctrl-C, SIGTERM, or a terminal that went away.
+  /// Returns the object that notices Ctrl-C, SIGTERM and a closed terminal.
   [[nodiscard]] Interrupt& interrupt() { return interrupt_; }
 
-  /// In place of one of that name that has ended.
+  /// Starts a child. It replaces an earlier child of the same name, which must have ended.
   [[nodiscard]] Status start(Child child);
-  /// Runs a command to its end, which must be exit code 0.
+  /// Runs a command and waits for it to end. Fails unless the exit code is 0.
   [[nodiscard]] Status run(Child command);
   /// Waits until a child is ready. Fails when a child ends, after a minute, or with Ctrl-C.
   [[nodiscard]] Status await(const std::string& name, const std::function<bool()>& is_ready);
-  /// Ends a child, with its grace unless Ctrl-C comes. Does nothing if there is none of that name.
+  /// Stops the named child, if there is one. The child gets its grace period unless Ctrl-C comes.
   void stop(const std::string& name);
 
-  /// From now on other commands find this run.
+  /// Lets other commands find this run. If that fails, it prints a warning.
   void announce();
-  /// Looks after the children until `is_done`, Ctrl-C, or the deadline. Returns whether it is done.
+  /// Restarts ended children until `is_done`, Ctrl-C or the deadline. Returns true if it is done.
   bool supervise(const std::function<bool()>& is_done, Deadline deadline = Deadline::max());
 
-  /// A line on stderr, with the name of the command before it.
+  /// Prints a line on stderr, prefixed with the name of the command.
   void tell(const std::string& sentence) const;
 
  private:
   struct Running {
     Child child;
-    pid_t pid = 0;  ///< 0: it has ended.
+    pid_t pid = 0;  ///< 0 once the child has ended.
     int status = 0;
     SteadyTime started_at = {};
-    milliseconds pause{0};  ///< Before its last restart.
+    milliseconds pause{0};  ///< The wait before the last restart.
     std::optional<SteadyTime> restart_at = {};
   };
 
@@ -54,7 +54,7 @@ class Supervisor {
   [[nodiscard]] Status launch(Running& one);
   void reap();
   void restart_ended();
-  /// ": " and the last line of its log; empty if there is none.
+  /// Returns ": " and the last line of the child's log, or "" if the log is empty.
   [[nodiscard]] std::string last_words(const std::string& name) const;
   [[nodiscard]] Error ended(const Running& one) const;
   [[nodiscard]] Running* find(const std::string& name);
@@ -64,8 +64,8 @@ class Supervisor {
   std::vector<Running> children_;
 };
 
-/// How long to wait before a child is started again: a second, or twice as long as last time, up to
-/// half a minute, if it did not even run for ten seconds. Pure.
+/// Returns how long to wait before restarting a child. That is one second, or, if the child ran for
+/// less than ten seconds, twice the last pause, up to 30 seconds. Pure.
 [[nodiscard]] milliseconds pause_before_restart(milliseconds last_pause, milliseconds ran_for);
 
 }  // namespace faultline::cli::launch

@@ -15,7 +15,7 @@ namespace {
 constexpr const char* kTokensFile = "/chaosd.tokens";
 constexpr const char* kViewerTokenFile = "/exporter.token";
 
-/// Variables that were set for other daemons of this user would cut ours off from each other.
+/// Returns the prefixes of variables that, if inherited, could disconnect our daemons.
 std::vector<std::string> variables_of_wiring() {
   return {"FAULTLINE_WEB_", "FAULTLINE_EXPORTER", "FAULTLINE_CHAOS", "FAULTLINE_TARGETS_FILE"};
 }

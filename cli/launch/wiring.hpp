@@ -17,15 +17,15 @@ struct Parts {
   std::string page;
   std::string runbooks;
 
-  /// `page` replaces the installed one unless it is empty.
+  /// Finds the files. Unless `page` is empty, it replaces the installed web UI.
   [[nodiscard]] static Result<Parts> of(const Installation& installation, const std::string& page);
 };
 
-/// How exporter, chaosd and Caddy know of each other. Each function returns a child to which the
-/// caller adds what is about the cluster. They are pure.
+/// Holds the ports and paths that connect the exporter, chaosd and Caddy. Each function is pure,
+/// and returns a child to which the caller adds the flags for the cluster.
 struct Wiring {
   Parts parts;
-  std::string chaosd_program;  ///< Empty: it only watches.
+  std::string chaosd_program;  ///< Empty if the run only watches, without chaosd.
   std::string folder;
   std::string page_host = kLoopback;  ///< The daemons listen on loopback in any case.
   int page_port = 0;
@@ -34,14 +34,14 @@ struct Wiring {
   std::string operator_token = {};
 
   [[nodiscard]] Child exporter() const;
-  /// With its guard, which asks the exporter.
+  /// Returns a chaosd whose guard asks the exporter whether a fault is safe.
   [[nodiscard]] Child chaosd() const;
-  /// One that needs no exporter, and only reverts.
+  /// Returns a chaosd that only reverts faults, and needs no exporter.
   [[nodiscard]] Child healing_chaosd() const;
   [[nodiscard]] Child caddy() const;
 };
 
-/// "127.0.0.1:8095".
+/// Returns the loopback address with this port, such as "127.0.0.1:8095".
 [[nodiscard]] std::string on_loopback(int port);
 
 /// Writes new tokens for chaosd and the exporter into the folder, and returns the operator's.

@@ -41,7 +41,7 @@ Error cannot_start(const Command& command, int code) {
               (is_script ? "; a script must begin with a line such as #!/bin/sh, without CR" : "")};
 }
 
-/// Our side of a keeper.
+/// Starts the keeper process of one command (see keeper.hpp), and collects output and status.
 class Kept {
  public:
   explicit Kept(const Command& command) : command_(command) {}
@@ -85,7 +85,7 @@ class Kept {
                                    {is_cancelled ? -1 : command_.cancel, POLLIN, 0},
                                    {by_ ? -1 : command_.finish, POLLIN, 0}}};
       ::poll(waits.data(), waits.size(), poll_ms(by_ ? give_up_at_ : command_.deadline));
-      // A flood of output gets a pipe's worth each millisecond, and not a whole core.
+      // The pause limits a flood of output to one read per millisecond, and so saves CPU.
       if (waits[1].revents != 0 && take_output()) ::poll(nullptr, 0, 1);
       if (waits[0].revents != 0 && !take_note()) break;
       const auto now = std::chrono::steady_clock::now();
@@ -105,7 +105,7 @@ class Kept {
  private:
   void note_end(CommandEnd::By by) {
     if (by_) return;
-    constexpr std::chrono::seconds kKeeperMost{30};  // It needs 6 s at most, unless it is stopped.
+    constexpr std::chrono::seconds kKeeperMost{30};  // A running keeper needs 6 s at most.
     by_ = by;
     ended_at_ = std::chrono::steady_clock::now();
     give_up_at_ = ended_at_ + command_.grace + kKeeperMost;
@@ -118,7 +118,7 @@ class Kept {
     return size > 0;
   }
 
-  /// False: the keeper has ended.
+  /// Reads one status message from the keeper. Returns false if the keeper has ended.
   bool take_note() {
     CommandStatus note;
     if (recv(socket_.get(), &note, sizeof note, MSG_WAITALL) != ssize_t{sizeof note}) return false;

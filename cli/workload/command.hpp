@@ -10,33 +10,36 @@
 
 namespace faultline::cli::workload {
 
-/// PATH, and then our other programs, such as `crdbsim sql` for a machine without psql.
+/// Returns PATH with Faultline's programs last, so that `crdbsim sql` can stand in for psql.
 [[nodiscard]] std::string search_path();
 
-/// The absolute path of a program: a name with a slash is in `folder`, any other in `search_path`.
-/// Fails with `invalid`.
+/// Returns the absolute path of a program. A name with a slash is relative to `folder`; any other
+/// name is looked up in `search_path`. Fails with `invalid`.
 [[nodiscard]] Result<std::string> find_program(const std::string& name, const std::string& folder);
 
+/// A user's command, with the conditions under which it is stopped.
 struct Command {
   std::vector<std::string> argv;
   std::string folder;
-  std::map<std::string, std::string> variables = {};  ///< On top of our own.
+  std::map<std::string, std::string> variables = {};  ///< Added to our own environment.
   Deadline deadline = Deadline::max();
-  int cancel = -1;  ///< When this descriptor is readable, it is ended at once.
-  int finish = -1;  ///< When this one is, it gets `grace` to end.
+  int cancel = -1;  ///< When this descriptor is readable, the command is stopped at once.
+  int finish = -1;  ///< When this descriptor is readable, the command gets `grace` to end.
   milliseconds grace{0};
 };
 
+/// Describes how and when a command ended.
 struct CommandEnd {
   enum class By : std::uint8_t { itself, deadline, cancel, finish };
   By by = By::itself;
-  int status = 0;      ///< Of waitpid.
+  int status = 0;      ///< The status from waitpid.
   std::string output;  ///< The end of stdout and stderr, as written.
-  SteadyTime at;       ///< When it ended by itself, or was asked to.
+  SteadyTime at;       ///< When the command ended by itself, or was asked to end.
 };
 
-/// Returns when the command and all that it has started have ended: with SIGTERM, and then SIGKILL.
-/// That also happens if this program is killed. Fails if it cannot be started. Any thread.
+/// Runs the command and waits until it and all that it has started have ended. Remaining processes
+/// get SIGTERM and then SIGKILL, even if this program is killed. Fails if the command cannot be
+/// started. Any thread may call it.
 [[nodiscard]] Result<CommandEnd> run_command(const Command& command);
 
 }  // namespace faultline::cli::workload

@@ -19,8 +19,8 @@ namespace {
 using nlohmann::json;
 using report::CheckKind;
 
-// The keys of the file. The words of `command` and the value of `equals` are taken from its YAML,
-// which has them as they were typed.
+// These structs mirror the keys of the scenario file. The words of `command` and the value of
+// `equals` are taken from the YAML, which has them as they were typed.
 
 struct WrittenWorkload {
   std::optional<std::chrono::seconds> warmup;
@@ -68,7 +68,7 @@ Error only_for_checks(const std::string& pointer, const std::string& key,
 
 std::string check_pointer(std::size_t index) { return "/checks/" + std::to_string(index); }
 
-/// From the file itself: blanks and commas in an argument count.
+/// Reads a command from the YAML itself, so that spaces and commas in an argument are kept.
 Result<std::vector<std::string>> read_command(const input::Yaml& list, const std::string& pointer) {
   if (!list.is_list()) {
     return wrong_key(pointer,

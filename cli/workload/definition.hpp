@@ -15,7 +15,7 @@
 
 namespace faultline::cli::workload {
 
-// `workload` and `checks` of schema/scenario.schema.json, which explains the fields.
+// These types hold a scenario's `workload` and `checks`. See schema/scenario.schema.json.
 
 FAULTLINE_ENUM(When, before, during, after);
 
@@ -26,9 +26,10 @@ struct Workload {
   milliseconds grace{10'000};
 };
 
+/// The value that an SQL check must return.
 struct Expected {
   std::string text;
-  bool is_quoted = false;  ///< Then it is text, even if it looks like a number.
+  bool is_quoted = false;  ///< A quoted value is text, even if it looks like a number.
 };
 
 struct Check {
@@ -37,7 +38,7 @@ struct Check {
   std::vector<When> when = {};
   std::string sql = {};
   std::optional<Expected> equals = {};
-  std::string url = {};  ///< It may hold a password.
+  std::string url = {};  ///< The URL may contain a password.
   std::optional<std::int64_t> status = {};
   std::string ca_file = {};
   std::vector<std::string> command = {};
@@ -46,30 +47,30 @@ struct Check {
   std::optional<milliseconds> timeout = {};
 
   [[nodiscard]] bool runs(When now) const { return std::ranges::count(when, now) > 0; }
-  /// `gap`: for so long no attempt has succeeded.
+  /// Returns the timeout of one attempt. `gap` is how long no attempt has succeeded.
   [[nodiscard]] milliseconds timeout_in(When now, milliseconds gap) const;
 };
 
 struct WorkloadAndChecks {
-  std::string folder;  ///< The scenario's: commands run in it.
+  std::string folder;  ///< The scenario's folder, in which commands run.
   std::optional<Workload> workload = {};
   std::vector<Check> checks = {};
 
   [[nodiscard]] bool empty() const { return !workload && checks.empty(); }
-  /// The JSON pointer of the first command; empty if there is none.
+  /// Returns the JSON pointer of the first command, or "" if there is none.
   [[nodiscard]] std::string first_command() const;
 };
 
-/// `values` is `written` as JSON, and agrees with the schema. Fails with `invalid` and a JSON
-/// pointer. Pure.
+/// Reads the workload and the checks of a scenario. `values` is `written` as JSON, and must agree
+/// with the schema. Fails with `invalid` and a JSON pointer. Pure.
 [[nodiscard]] Result<WorkloadAndChecks> read_definition(const input::Yaml& written,
                                                         const nlohmann::json& values,
                                                         std::string folder);
 
-/// Whether its programs and certificates are there. Fails with `invalid` and a JSON pointer.
+/// Checks that the programs and certificates exist. Fails with `invalid` and a JSON pointer.
 [[nodiscard]] Status check_files(const WorkloadAndChecks& definition);
 
-/// What would run, a line each, without passwords. Pure.
+/// Returns one line of text for the workload and for each check, without passwords. Pure.
 [[nodiscard]] std::string definition_text(const WorkloadAndChecks& definition);
 
 }  // namespace faultline::cli::workload

@@ -22,7 +22,7 @@ std::string time_in_words(When when) {
 
 void History::add(When when, const Attempt& attempt) {
   if (when == When::during) notice_delay(attempt);
-  // Its deadline may have passed meanwhile. Only an answer is still worth something.
+  // The deadline may have passed while this process was suspended, so a failure proves nothing.
   const bool was_missed = attempt.stood_still.count() > 0 && attempt.end != Attempt::End::wrong &&
                           (when == When::during || attempt.end != Attempt::End::passed);
   if (was_missed) return miss(when, attempt.from, attempt.to, attempt.stood_still);
@@ -58,7 +58,7 @@ void History::miss(When when, WallTime from, WallTime to, milliseconds time) {
                        "", from, to};
   add_span(when, missed);
   if (!unknown_) unknown_ = missed;
-  // An attempt might have succeeded meanwhile.
+  // An attempt might have succeeded in the missed time, so the gap is forgotten.
   gap_since_.reset();
   gap_cause_.reset();
 }

@@ -6,10 +6,10 @@
 
 namespace faultline::cli::workload {
 
-/// The GET of a check. Fails with `invalid`, and repeats nothing of the URL.
+/// Builds the GET request of a check. Fails with `invalid`; the error never quotes the URL.
 [[nodiscard]] Result<net::HttpRequest> request_of(const Check& check);
 
-/// On a new connection, as a new client would.
+/// Runs an HTTP check once. It opens a new connection, as a new client would.
 [[nodiscard]] Attempt attempt_http(const Check& check, net::HttpClient& client,
                                    milliseconds timeout);
 

@@ -26,7 +26,7 @@ constexpr int kKeeperSocket = STDIN_FILENO;
 
 void send_note(int socket, CommandStatus note) { ::send(socket, &note, sizeof note, MSG_NOSIGNAL); }
 
-/// Our copies of the parent's sockets would hide that it has closed them.
+/// Closes inherited descriptors, whose copies would hide that the parent has closed its sockets.
 void keep_only_own_files(const SupervisedCommand& order) {
   const int socket = fcntl(order.socket, F_DUPFD, STDERR_FILENO + 1);
   const int output = fcntl(order.output, F_DUPFD, STDERR_FILENO + 1);
@@ -34,7 +34,7 @@ void keep_only_own_files(const SupervisedCommand& order) {
   dup2(output, STDOUT_FILENO);
   dup2(output, STDERR_FILENO);
   if (syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, 0) == 0) return;
-  constexpr int kFilesMost = 65'536;  // Before Linux 5.9.
+  constexpr int kFilesMost = 65'536;  // close_range needs Linux 5.9.
   for (int file = STDERR_FILENO + 1; file < kFilesMost; ++file) close(file);
 }
 
@@ -53,7 +53,7 @@ void keep_only_own_files(const SupervisedCommand& order) {
   _exit(127);
 }
 
-/// `name`: of an entry of /proc.
+/// Returns whether the entry `name` of /proc is a child of this process.
 bool is_own_child(int proc, const char* name) {
   const Descriptor folder{openat(proc, name, O_RDONLY | O_DIRECTORY)};
   const Descriptor file{openat(folder.get(), "stat", O_RDONLY)};
@@ -67,7 +67,7 @@ bool is_own_child(int proc, const char* name) {
   return parse_integer<pid_t>(line.substr(0, line.find(' '))) == getpid();
 }
 
-/// Only we can reap a child of ours, so its id cannot have gone to another process.
+/// Signals our children. Only we can reap them, so their ids cannot have been reused.
 void signal_children(int number, pid_t except_group) {
   const Descriptor proc{open("/proc", O_RDONLY | O_DIRECTORY)};
   alignas(dirent64) std::array<char, 8192> entries{};
@@ -83,6 +83,7 @@ void signal_children(int number, pid_t except_group) {
   }
 }
 
+/// Tracks and ends the command and all of its descendants.
 class Family {
  public:
   explicit Family(pid_t command) : command_(command) {
@@ -91,7 +92,7 @@ class Family {
     deaths_ = Descriptor{signalfd(-1, &child, SFD_NONBLOCK)};
   }
 
-  /// Until the command ends or its end is asked for. True: with the order's grace.
+  /// Waits until the command ends or must be stopped. Returns true if it gets its full `grace`.
   bool await_end() {
     while (reap() && is_command_running_) {
       if (!wait(kKeeperSocket)) continue;
@@ -112,7 +113,7 @@ class Family {
       deadline = std::min(deadline, std::chrono::steady_clock::now() + kShortGrace);
     }
     if (is_command_running_) kill(-command_, SIGKILL);
-    // The children of each one that dies become ours. One of another user may never die.
+    // We adopt the children of each process that dies. Another user's process may never die.
     deadline = std::chrono::steady_clock::now() + std::chrono::seconds{5};
     while (reap() && std::chrono::steady_clock::now() < deadline) {
       signal_children(SIGKILL, 0);
@@ -121,7 +122,7 @@ class Family {
   }
 
  private:
-  /// False: no process is left.
+  /// Reaps the children that have ended. Returns false if no child is left.
   bool reap() {
     int status = 0;
     pid_t pid = 0;
@@ -133,7 +134,7 @@ class Family {
     return pid == 0;
   }
 
-  /// For a moment. True: the socket is readable or closed.
+  /// Waits up to 200 ms for an event. Returns true if the socket is readable or closed.
   bool wait(int socket) {
     std::array<pollfd, 2> both{{{socket, POLLIN, 0}, {deaths_.get(), POLLIN, 0}}};
     ::poll(both.data(), both.size(), 200);
@@ -150,7 +151,7 @@ class Family {
 }  // namespace
 
 void become_keeper(const SupervisedCommand& order) {
-  // What is sent to our parent's group, or to all of its name, must not reach us.
+  // A signal sent to the parent's process group, or by process name, must not reach the keeper.
   setsid();
   prctl(PR_SET_NAME, "command-keeper");
   prctl(PR_SET_CHILD_SUBREAPER, 1);
@@ -162,7 +163,7 @@ void become_keeper(const SupervisedCommand& order) {
     send_note(kKeeperSocket, {CommandStatus::Kind::cannot_start, errno});
     _exit(1);
   }
-  setpgid(command, command);  // Whoever comes first.
+  setpgid(command, command);  // The child does this too, because either may run first.
   send_note(kKeeperSocket, {CommandStatus::Kind::started, command});
   Family family{command};
   family.end(family.await_end() ? order.grace : kShortGrace);

@@ -6,32 +6,33 @@
 
 namespace faultline::cli::workload {
 
-// The keeper is a process between us and a user's command. It inherits whatever the command leaves
-// behind, also in other sessions, and ends all of it when the command ends, when we ask, and when
-// we are killed. It ends last.
+// The keeper is a process between this program and a user's command. It adopts every process that
+// the command leaves behind, even in other sessions. It ends them all when the command ends, when
+// this program asks, or when this program is killed. The keeper exits last.
 
-/// What the keeper writes to its socket.
+/// The message in which the keeper reports on the command through its socket.
 struct CommandStatus {
   enum class Kind : std::int32_t { started, cannot_start, ended };
   Kind kind = Kind::started;
-  std::int32_t value = 0;  ///< The process group; errno; a status of waitpid.
+  std::int32_t value = 0;  ///< Depending on `kind`: the process group, errno, or waitpid's status.
 };
 
-/// From SIGTERM to SIGKILL, unless we ask for the order's `grace`.
+/// The time from SIGTERM to SIGKILL, unless the keeper is asked to use the command's `grace`.
 inline constexpr milliseconds kShortGrace{1'000};
 
+/// The command that a keeper runs, prepared so that nothing is allocated after the fork.
 struct SupervisedCommand {
   const char* folder = nullptr;
   const char* program = nullptr;
   char* const* argv = nullptr;
   char* const* envp = nullptr;
-  int output = -1;  ///< For stdout and stderr of the command.
-  /// A byte on it asks for the end with `grace`; its end asks for the end with kShortGrace.
+  int output = -1;  ///< Receives the command's stdout and stderr.
+  /// A byte on this socket stops the command with `grace`; end of file stops it with kShortGrace.
   int socket = -1;
   milliseconds grace{0};
 };
 
-/// For the child of a fork, with all signals blocked. It does not allocate.
+/// Runs the keeper. Call it in the child of a fork, with all signals blocked. It does not allocate.
 [[noreturn]] void become_keeper(const SupervisedCommand& order);
 
 }  // namespace faultline::cli::workload

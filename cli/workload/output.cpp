@@ -15,7 +15,7 @@ constexpr std::size_t kOutputKeptBytes = 16U << 10U;
 constexpr std::size_t kOutputShownBytes = 4'000;
 constexpr std::size_t kOutputShownLines = 40;
 
-/// Without ESC [ ... m and its like; a progress bar's CR begins a line, and a tab is blanks.
+/// Removes escape sequences such as colours, and turns a lone CR into a newline, a tab into spaces.
 std::string as_plain_lines(std::string_view text) {
   std::string plain;
   for (std::size_t at = 0; at < text.size(); ++at) {
@@ -38,7 +38,7 @@ void keep_end(std::string& kept, std::string_view more) {
 }
 
 std::string shown_output(std::string_view kept, const std::vector<std::string>& secrets) {
-  // Far more is kept than shown: a password that was cut in two is no longer recognised.
+  // Far more is kept than shown, because a password that is cut in two would not be recognised.
   std::string plain = as_plain_lines(kept);
   for (const auto& secret : secrets) plain = Secret{secret}.redact(std::move(plain));
   plain.erase(plain.find_last_not_of("\n ") + 1);
@@ -50,7 +50,7 @@ std::string shown_output(std::string_view kept, const std::vector<std::string>& 
   }
   if (shown.size() <= kOutputShownBytes) return shown;
   auto begin = shown.size() - kOutputShownBytes;
-  while ((static_cast<unsigned char>(shown[begin]) & 0xC0U) == 0x80U) ++begin;  // In a character.
+  while ((static_cast<unsigned char>(shown[begin]) & 0xC0U) == 0x80U) ++begin;  // Mid-character.
   return "…" + shown.substr(begin);
 }
 

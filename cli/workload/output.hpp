@@ -6,13 +6,13 @@
 
 namespace faultline::cli::workload {
 
-// What a user's program or server wrote may be any bytes, and any number of them. Pure.
+// These pure functions handle the output of a user's program or server: any bytes, of any length.
 
-/// Appends, and drops all but the last 16 KiB.
+/// Appends `more` to `kept`, and drops all but the last 16 KiB.
 void keep_end(std::string& kept, std::string_view more);
 
-/// The last 40 lines, of 4,000 bytes at most: printable, without colours, without the passwords of
-/// URLs and without `secrets`.
+/// Returns the last 40 lines, at most 4,000 bytes, as printable text. Colours, passwords in URLs
+/// and `secrets` are removed.
 [[nodiscard]] std::string shown_output(std::string_view kept,
                                        const std::vector<std::string>& secrets);
 

@@ -8,13 +8,13 @@
 
 namespace faultline::cli::workload {
 
-/// Notices when this process stands still, as after Ctrl-Z. To a thread that waits for an answer
-/// that looks like a slow answer. Any thread.
+/// Detects that this process was suspended, as by Ctrl-Z. A thread that waits for an answer cannot
+/// tell that from a slow answer. Any thread may call it.
 class Pulse {
  public:
   Pulse();
 
-  /// The sum of the times, each longer than `kLateMost`, in which it did not run.
+  /// Returns the total of all pauses of this process that were longer than `kLateMost`.
   [[nodiscard]] milliseconds stood_still();
 
  private:

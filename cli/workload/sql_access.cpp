@@ -14,7 +14,7 @@ namespace faultline::cli::workload {
 
 namespace {
 
-/// Other programs do not know the names of containers.
+/// Replaces a container's name by its IP address, because other programs cannot resolve the name.
 std::string address_for_commands(const std::string& address) {
   const auto to = net::parse_endpoint(address);
   const auto numeric = to ? net::address_in_names_file(to->host).value_or("") : "";
@@ -22,7 +22,7 @@ std::string address_for_commands(const std::string& address) {
   return (contains(numeric, ":") ? "[" + numeric + "]" : numeric) + ":" + to->port;
 }
 
-/// With absolute paths: commands run in another folder.
+/// Returns the query part of the SQL URL. Paths are absolute, as commands run in another folder.
 std::string query_for_commands(const sql::Login& login) {
   sql::Parameters all = login.tls;
   all["sslmode"] = login.sslmode();

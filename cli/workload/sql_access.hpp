@@ -10,25 +10,25 @@
 
 namespace faultline::cli::workload {
 
-/// Where the user's checks and commands find the cluster.
+/// Holds the addresses and the login with which the user's checks and commands reach the cluster.
 struct SqlAccess {
   std::vector<std::string> given = {};  ///< Addresses that the user named.
-  std::vector<std::string> found = {};  ///< Those of the exporter's nodes.
+  std::vector<std::string> found = {};  ///< Addresses of the nodes that the exporter knows.
   sql::Login login = {};
-  std::vector<std::string> settings = {};  ///< Of the checks' sessions, as name=value.
+  std::vector<std::string> settings = {};  ///< Session settings for the checks, as name=value.
   std::string database = "defaultdb";
 
-  /// `arguments`: the exporter's, as --url=postgresql://root@n1:26257. Fails with `invalid`.
+  /// Reads the exporter's flags, such as --url=postgresql://root@n1:26257. Fails with `invalid`.
   [[nodiscard]] static Result<SqlAccess> create(const std::vector<std::string>& arguments,
                                                 bool reads_variables);
 
-  /// From the exporter's state.
+  /// Fills `found` from the exporter's state, with the nodes that are up first.
   void find_nodes(const ClusterSnapshot& state);
-  /// The given ones first.
+  /// Returns all addresses, starting with those that the user named.
   [[nodiscard]] std::vector<std::string> addresses() const;
-  /// FAULTLINE_SQL_URL and its like.
+  /// Returns the environment variables for commands, such as FAULTLINE_SQL_URL.
   [[nodiscard]] std::map<std::string, std::string> variables() const;
-  /// As they may stand in the output of a command.
+  /// Returns the passwords, plain and percent-encoded, as a command might print them.
   [[nodiscard]] std::vector<std::string> secrets() const;
 };
 

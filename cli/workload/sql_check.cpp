@@ -15,7 +15,7 @@ namespace faultline::cli::workload {
 
 namespace {
 
-/// "-15e-1" for -1.50: the same text for the same number. Empty if it is none.
+/// Returns a number's canonical form, such as "-15e-1" for -1.50, or nothing if it is not a number.
 std::optional<std::string> exact_number(std::string_view written) {
   std::string text = lower(written);
   const bool is_negative = text.starts_with('-');
@@ -48,8 +48,8 @@ std::string shown_value(const sql::Cell& cell) {
   return cell->size() > kBytesMost ? "a text of " + std::to_string(cell->size()) + " bytes" : *cell;
 }
 
-/// "false" or "NULL", if the rows have nothing but truth values, and one is not true. A comparison
-/// with the sum of no rows is NULL.
+/// Returns "false" or "NULL" if the rows hold only booleans and one is not true, and otherwise "".
+/// NULL counts because a comparison with the sum of no rows is NULL.
 std::string denial_in(const sql::Rows& rows) {
   std::string denial;
   for (const auto& row : rows) {
@@ -61,7 +61,7 @@ std::string denial_in(const sql::Rows& rows) {
   return denial;
 }
 
-/// Whether every node would say the same: the statement or the login is wrong.
+/// Returns whether every node would give this error, because the statement or the login is wrong.
 bool is_same_everywhere(const Error& error) {
   constexpr std::array<std::string_view, 5> kClasses{"0A", "22", "25", "3D", "42"};
   return error.code == ErrorCode::too_large || sql::is_login_refused(error) ||
@@ -140,7 +140,7 @@ Result<Attempt> SqlCheck::ask_nodes(Deadline deadline) {
     if (begun < addresses_.size() && now >= next_at && now < deadline &&
         asked.size() < kAtOnceMost) {
       const std::size_t node = (first + begun++) % addresses_.size();
-      first_ = node + 1;  // If none answers, the next attempt asks others.
+      first_ = node + 1;  // If no node answers, the next attempt starts with other nodes.
       asked.push_back(
           {node, std::make_unique<sql::PqxxSession>(addresses_[node], options_, book_, cancel_)});
       asked.back().session->start(check_.sql, deadline);
@@ -154,7 +154,7 @@ Result<Attempt> SqlCheck::ask_nodes(Deadline deadline) {
         if (!*answer) return answer->error();
         return judge_rows(**answer, check_.equals, one.session->has_only_boolean_columns());
       }
-      // What a server said tells more than that another is away.
+      // An error from a server is more useful than the news that another server is unreachable.
       if (!error || error->code == ErrorCode::unavailable) error = answer->error();
       one.session.reset();
       next_at = now;

@@ -12,17 +12,18 @@
 
 namespace faultline::cli::workload {
 
-/// Numbers are compared by their exact value: 1000000 is 1000000.00 and 1E+6. Pure.
+/// Returns whether `value` matches. Numbers compare by value: 1000000 is 1000000.00 and 1E+6. Pure.
 [[nodiscard]] bool is_expected(const std::string& value, const Expected& expected);
-/// What the answer means for the check. A condition that no row has met is not true. Pure.
+/// Decides whether the rows pass the check. A condition that returns no row is not true. Pure.
 [[nodiscard]] Attempt judge_rows(const sql::Rows& rows, const std::optional<Expected>& expected,
                                  bool has_only_boolean_columns = false);
 
-/// Asks the node that answered last. If that one fails or is slow, it asks the next as well, and
-/// the first answer counts; the statement only reads. One thread at a time.
+/// Runs an SQL check, starting with the node that answered last. If that node fails or is slow, the
+/// next is asked as well, and the first answer counts. This is safe because the statement only
+/// reads. Only one thread may call it at a time.
 class SqlCheck {
  public:
-  /// All outlive this. A ring of `cancel` ends every attempt.
+  /// All arguments outlive this object. Ringing `cancel` ends every attempt.
   SqlCheck(const Check& check, const SqlAccess& access, net::AddressBook& book,
            const poll::Wakeup& cancel);
 
@@ -35,7 +36,7 @@ class SqlCheck {
   };
 
   [[nodiscard]] Result<Attempt> ask_nodes(Deadline deadline);
-  /// False: cancelled.
+  /// Waits briefly for one of the sessions. Returns false if the check was cancelled.
   [[nodiscard]] bool wait(const std::vector<Asked>& asked) const;
 
   const Check& check_;

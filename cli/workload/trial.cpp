@@ -25,7 +25,7 @@ constexpr milliseconds kLookAgain{50};
 
 SteadyTime steady_now() { return std::chrono::steady_clock::now(); }
 
-/// Waits until one of them is rung; false if `until` comes first.
+/// Waits until either wakeup is rung. Returns false if `until` comes first.
 bool is_rung(const poll::Wakeup& one, const poll::Wakeup& other, SteadyTime until = {}) {
   std::array<pollfd, 2> both{{{one.descriptor(), POLLIN, 0}, {other.descriptor(), POLLIN, 0}}};
   do {
@@ -102,7 +102,7 @@ void Trial::finish(std::optional<WallTime> healed_at) {
   stop_workload_.ring();
   await(is_workload_running_);
   for (auto& lane : lanes_) {
-    // The result says what failed.
+    // The status can be ignored, because the check's history records a failure.
     if (lane->check.runs(When::after) && !interrupt_.seen()) (void)make(*lane, When::after, {});
   }
   is_whole_ = !interrupt_.seen();
@@ -136,7 +136,7 @@ Status Trial::make(Lane& lane, When when, Deadline until) {
   }};
   await(lane.is_busy);
   lane.thread.join();
-  // The first success of `during` comes before the first fault, too.
+  // The first success of a `during` check also comes before the first fault.
   lane.history.add(when == When::after ? when : When::before, last);
   const std::string name = "check \"" + lane.check.name + "\"";
   if (last.end == Attempt::End::passed) {
@@ -160,7 +160,7 @@ void Trial::repeat(Lane& lane) {
       say_(shown("The check \"" + lane.check.name + "\" " +
                  (passes ? "passes again" : made.sentence)));
     }
-    // A gap is followed to its end: only that says whether it was too long.
+    // The check continues until a gap ends, because only then is the length of the gap known.
     const bool must_go_on = lane.history.is_in_gap() && made.end != Attempt::End::unknown;
     if (is_rung(cancel_, must_go_on ? cancel_ : stop_watching_, next)) return;
   }

@@ -18,12 +18,12 @@
 
 namespace faultline::cli::workload {
 
-/// The user's workload and checks in one run of a scenario. One thread calls it, in this order:
-/// `prepare`, `watch`, `finish`, `results`; it may go to `results` from anywhere. The workload and
-/// each running check have a thread of their own, so that Ctrl-C is noticed meanwhile.
+/// Runs the user's workload and checks during one run of a scenario. One thread calls `prepare`,
+/// `watch`, `finish` and `results` in this order, and may skip to `results` at any point. The
+/// workload and each running check have their own thread, so that Ctrl-C is noticed meanwhile.
 class Trial {
  public:
-  /// Gets lines of progress, from any thread.
+  /// A callback that receives lines of progress. It may be called from any thread.
   using Say = std::function<void(const std::string&)>;
 
   /// `definition`, `book` and `interrupt` outlive this.
@@ -33,37 +33,39 @@ class Trial {
   Trial(const Trial&) = delete;
   Trial& operator=(const Trial&) = delete;
 
-  /// Makes the checks of `before`, starts the workload, and waits until those of `during` pass.
-  /// Fails with the reason for breaking nothing.
+  /// Runs the `before` checks, starts the workload, and waits until the `during` checks pass. Fails
+  /// with the reason why no fault should be injected.
   [[nodiscard]] Status prepare();
-  /// Fails once the workload has ended, and after Ctrl-C.
+  /// Checks that the run may continue. Fails once the workload has ended, and after Ctrl-C.
   [[nodiscard]] Status may_go_on() const;
-  /// Begins to repeat the checks of `during`.
+  /// Starts repeating the `during` checks.
   void watch();
-  /// Ends that and the workload, and makes the checks of `after`. Ctrl-C cuts it short.
+  /// Stops the `during` checks and the workload, then runs the `after` checks, unless Ctrl-C comes.
   void finish(std::optional<WallTime> healed_at);
-  /// Ends whatever still runs. The workload has its grace, until a second Ctrl-C.
+  /// Stops what still runs and returns the results. The workload gets its grace period, unless a
+  /// second Ctrl-C comes.
   [[nodiscard]] std::vector<report::Check> results();
-  /// Tells all to end, without waiting.
+  /// Tells the checks and the workload to stop, without waiting for them.
   void interrupt();
 
  private:
+  /// Holds one check, its history and the thread that runs it.
   struct Lane {
     const Check& check;
     History history;
     SqlCheck sql;
-    std::atomic<bool> is_busy{false};  ///< Meanwhile the others are its thread's.
+    std::atomic<bool> is_busy{false};  ///< While true, only `thread` may use the other fields.
     std::jthread thread = {};
   };
 
   [[nodiscard]] Attempt attempt(Lane& lane, When when);
   [[nodiscard]] Attempt attempt_command(const Check& check, When when, milliseconds timeout) const;
-  /// With the timeout of `when`, and again until it passes or `until` is past.
+  /// Runs a check with the timeout for `when`, and retries until it passes or `until` is past.
   [[nodiscard]] Status make(Lane& lane, When when, Deadline until);
   void repeat(Lane& lane);
   void start_workload(const Workload& workload);
   [[nodiscard]] report::Check workload_result() const;
-  /// After Ctrl-C it cancels, and waits for that.
+  /// Waits until `is_busy` is false. Ctrl-C cancels the checks; a second one kills the workload.
   void await(const std::atomic<bool>& is_busy);
   void cancel();
   [[nodiscard]] Command command_of(const std::vector<std::string>& argv, When when) const;
@@ -77,7 +79,7 @@ class Trial {
   const Say say_;
   const WallTime wall_zero_ = SystemClock{}.wall();
   const SteadyTime steady_zero_ = std::chrono::steady_clock::now();
-  // Nobody takes a ring off these, so each stays readable.
+  // These wakeups are never reset, so each stays readable once it has been rung.
   poll::Wakeup cancel_;
   poll::Wakeup stop_watching_;
   poll::Wakeup stop_workload_;
@@ -86,10 +88,10 @@ class Trial {
   Pulse pulse_;
   std::vector<std::unique_ptr<Lane>> lanes_;
   bool is_whole_ = false;
-  bool has_workload_lasted_ = false;  ///< It was stopped because the run was over.
+  bool has_workload_lasted_ = false;  ///< The workload was stopped because the run was over.
   std::optional<WallTime> healed_at_;
   std::optional<SteadyTime> workload_since_;
-  std::optional<Result<CommandEnd>> workload_end_;  ///< Its thread's, while it runs.
+  std::optional<Result<CommandEnd>> workload_end_;  ///< Owned by workload_thread_ while it runs.
   std::atomic<bool> is_workload_running_{false};
   std::jthread workload_thread_;
 };
