@@ -36,13 +36,13 @@ std::string ServiceFlags::read_into(std::optional<net::HttpService>& service) co
   if (address_.empty()) return "";
   auto found = service_at(address_);
   if (!found) {
-    // What is no URL may hold a password where it is not recognised.
+    // An address that is not a valid URL may hold a password that we cannot find, so hide it.
     const bool may_hold_login = address_.find('@') != std::string::npos;
     return "--" + flag("address") + " is " + (may_hold_login ? "not valid" : '"' + address_ + '"') +
            "; " + found.error().message;
   }
   service = std::move(found).value();
-  // What stands beside the URL wins over what is in it, but no variable wins over a flag.
+  // A separate setting overrides the URL's login, but an environment variable overrides no flag.
   const auto wins = [&](const char* part, const std::string& value, bool is_in_url) {
     return !value.empty() && (!is_in_url || is_from_variable(flag("address"), address_) ||
                               !is_from_variable(flag(part), value));

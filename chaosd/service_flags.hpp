@@ -9,16 +9,16 @@
 
 namespace faultline::chaos {
 
-/// The flags --NAME.address, .user, .password-file, .ca-file, .cert-file and .key-file of a server
-/// that chaosd asks. Outlives the options that it is added to.
+/// Holds the flags --NAME.address, .user, .password-file, .ca-file, .cert-file and .key-file of a
+/// server that chaosd queries. It must outlive the options that it is added to.
 class ServiceFlags {
  public:
   ServiceFlags(std::string name, std::string example)
       : name_(std::move(name)), example_(std::move(example)) {}
 
   void add_to(config::Options& options, const std::string& address_help);
-  /// After the options are parsed. `service` stays empty without an address. Returns what is wrong;
-  /// empty: nothing.
+  /// Sets `service` from the parsed flags, or leaves it empty if no address was given. Returns an
+  /// error message, or an empty string on success.
   [[nodiscard]] std::string read_into(std::optional<net::HttpService>& service) const;
 
  private:

@@ -1,4 +1,4 @@
-// What the runner asks the exporter and Prometheus.
+// The part of ExperimentRunner that queries the exporter and Prometheus.
 #include <string>
 #include <variant>
 #include <vector>
@@ -18,8 +18,8 @@ std::vector<Result<QueryAnswer>> ExperimentRunner::ask_prometheus(
   auto answers = sources_.prometheus->ask(queries);
   for (const auto& answer : answers) {
     if (answer) continue;
-    // Other errors are about that query. A connection that cannot be made is `unavailable`, and may
-    // have taken as long as a timeout.
+    // Only these two errors mean that Prometheus is silent; others concern one query. A failed
+    // connection is `unavailable`, and may have taken as long as a timeout.
     const ErrorCode code = answer.error().code;
     if (code == ErrorCode::timeout || code == ErrorCode::unavailable) {
       prometheus_silent_ = answer.error();

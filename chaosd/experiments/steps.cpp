@@ -37,7 +37,7 @@ ExperimentStep turn_of(ExperimentStep step, NodeId node) {
   return step;
 }
 
-/// By node ids: a locality would also select the containers of decommissioned nodes.
+/// Selects the zone by node ids. A locality would also select decommissioned nodes' containers.
 ExperimentStep turn_of(ExperimentStep step, const Zone& zone) {
   step.turn = zone.name;
   Selector selector;

@@ -13,19 +13,19 @@ namespace faultline::chaos {
 
 FAULTLINE_ENUM(ForEach, node, zone);
 
-/// Faults that are injected together, a pause after the last of them has ended, and the wait for
-/// the cluster to heal. Any of the three may be missing.
+/// Describes one step of an experiment: faults that are injected together, a pause after the last
+/// fault has ended, and a wait for the cluster to heal. Any of the three may be missing.
 struct ExperimentStep {
   std::vector<FaultRequest> faults;
   std::chrono::seconds wait{0};
-  std::optional<std::chrono::seconds> heal_timeout = {};  ///< Empty: it does not wait for that.
+  std::optional<std::chrono::seconds> heal_timeout = {};  ///< Empty: no wait for healing.
   std::optional<ForEach> for_each = {};
-  // Set by expand().
-  std::size_t written_as = 0;  ///< The step of the request, from 0.
+  // expand() sets these two fields.
+  std::size_t written_as = 0;  ///< The index of the step in the request, from 0.
   std::string turn = {};       ///< The node or zone of `for_each`.
 };
 
-/// A locality up to its zone, so that zone a of two regions are two zones.
+/// Holds the nodes of a zone. The name is the locality up to the zone, so regions share no zone.
 struct Zone {
   std::string name;  ///< "region=eu,zone=a".
   std::vector<NodeId> nodes;
@@ -33,7 +33,7 @@ struct Zone {
   bool operator==(const Zone&) const = default;
 };
 
-/// What `for_each` goes through, in this order. A list is empty if no step needs it.
+/// Holds the nodes and zones that `for_each` visits, in order. A list that no step needs is empty.
 struct Turns {
   std::vector<NodeId> nodes;
   std::vector<Zone> zones;
@@ -41,25 +41,25 @@ struct Turns {
   bool operator==(const Turns&) const = default;
 };
 
-// All pure.
+// All of these functions are pure.
 
-/// Whether a step has `for_each`, or waits until the cluster has healed.
+/// Returns whether any step has `for_each` or waits until the cluster has healed.
 [[nodiscard]] bool needs_cluster(const std::vector<ExperimentStep>& written);
-/// Of the nodes that are not decommissioned. None of them is left out: a node without a zone is an
-/// error, `unsupported`, if a step goes through the zones. Also an error if a step waits until the
-/// cluster has healed, and the exporter does not tell.
+/// Returns the nodes and zones to visit. Only decommissioned nodes are left out: if a step goes
+/// through the zones, a node without a zone is the error `unsupported`. Also fails if a step waits
+/// until the cluster has healed, and the exporter does not report healing.
 [[nodiscard]] Result<Turns> turns_of(const std::vector<ExperimentStep>& written,
                                      const Result<ClusterState>& state);
-/// The steps as they run: one for each turn, with its nodes as the targets.
+/// Returns the steps as they run: a `for_each` step is repeated with each node or zone as target.
 [[nodiscard]] std::vector<ExperimentStep> expand(const std::vector<ExperimentStep>& written,
                                                  const Turns& turns);
 
-/// The longest duration by its own times, without the time that undoing takes.
+/// Returns the longest time that a step can take, not counting the time to undo its faults.
 [[nodiscard]] std::chrono::seconds longest(const ExperimentStep& step);
 [[nodiscard]] std::chrono::seconds longest(const std::vector<ExperimentStep>& steps);
-/// As an order, like one of POST /faults.
+/// Returns the faults of the step as an order, like that of POST /faults.
 [[nodiscard]] InjectOrder order_of(const ExperimentStep& step);
-/// "step 2", "step 3 (n3)". `index`: from 0.
+/// Returns the name of a step, such as "step 2" or "step 3 (n3)". `index` counts from 0.
 [[nodiscard]] std::string name_of(const std::vector<ExperimentStep>& steps, std::size_t index);
 
 }  // namespace faultline::chaos

@@ -24,12 +24,12 @@ class MatchHeader final : public Http::Header::Header {
   NAME("Faultline-Match")
 
   explicit MatchHeader(std::optional<Router::Match>& result) : match(result) {}
-  void write(std::ostream& /*out*/) const override {}  // It is never sent.
+  void write(std::ostream& /*out*/) const override {}  // This header is never sent.
 
   std::optional<Router::Match>& match;
 };
 
-/// Only Pistache's parser can make a request. It gets neither the client's headers nor its body.
+/// Builds a request with Pistache's parser, the only way. The client's headers and body stay out.
 std::optional<Http::Request> request_for(const std::string& method, const std::string& path) {
   if (path.find_first_of(" ?\r\n") != std::string::npos) return std::nullopt;
   const std::string line = method + " " + path + " HTTP/1.1\r\n\r\n";
@@ -45,12 +45,12 @@ std::optional<Http::Request> request_for(const std::string& method, const std::s
 struct Router::State {
   std::shared_ptr<Rest::Router> router = std::make_shared<Rest::Router>();
   std::shared_ptr<Http::Handler> handler = Rest::Router::handler(router);
-  std::vector<std::string> methods;  ///< Those that have a route.
+  std::vector<std::string> methods;  ///< The HTTP methods that have a route.
   std::size_t routes_count = 0;
 };
 
 Router::Router() : state_(std::make_unique<State>()) {
-  // Without it Pistache would write 404 and 405 itself, as plain text.
+  // Without this handler, Pistache would write 404 and 405 itself, as plain text.
   state_->router->addCustomHandler(
       [](const Rest::Request&, const Http::ResponseWriter&) { return Rest::Route::Result::Ok; });
 }
@@ -74,7 +74,7 @@ void Router::add(const std::string& method, std::string path) {
 
 std::optional<Router::Match> Router::find(const std::string& method,
                                           const std::string& path) const {
-  // For another method Pistache would add to its table, without a lock.
+  // For a method that has no route, Pistache would add to its table without a lock.
   if (std::ranges::count(state_->methods, method) == 0) return std::nullopt;
   // Pistache drops empty segments, so such a path could get past a proxy's rule for the route.
   if (!path.starts_with('/') || path.ends_with('/') || contains(path, "//")) return std::nullopt;

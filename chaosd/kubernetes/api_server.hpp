@@ -7,7 +7,7 @@
 
 namespace faultline::chaos::kubernetes {
 
-/// The API server, with the label that makes pods this chaosd's targets.
+/// The client of the Kubernetes API server, with the label that makes pods this chaosd's targets.
 class ApiServer : public kube::ApiServer {
  public:
   ApiServer(Renewed<kube::Login> logins, std::string space, std::string label,

@@ -20,7 +20,7 @@ bool is_one_of(std::string_view word, std::initializer_list<std::string_view> al
 
 std::string_view without_folders(std::string_view path) { return path.substr(path.rfind('/') + 1); }
 
-/// "cockroach" of "registry:5000/cockroachdb/cockroach:v25.4.11@sha256:…".
+/// Returns "cockroach" for "registry:5000/cockroachdb/cockroach:v25.4.11@sha256:…".
 std::string_view image_name(std::string_view image) {
   const auto name = without_folders(image.substr(0, image.find('@')));
   return name.substr(0, name.find(':'));
@@ -35,12 +35,12 @@ bool is_node_program(std::string_view word) {
   return is_one_of(without_folders(word), {"cockroach", "cockroach.sh", "crdbsim"});
 }
 
-/// "shell" is the command of CockroachDB's entry point that runs one.
+/// "shell" counts because it is the command with which CockroachDB's entry point runs a shell.
 bool is_shell_program(std::string_view word) {
   return is_one_of(without_folders(word), {"sh", "bash", "ash", "dash", "shell"});
 }
 
-/// It runs the program that follows.
+/// Returns whether `word` is a program or keyword that runs the program that follows it.
 bool is_wrapper_program(std::string_view word) {
   return is_one_of(without_folders(word),
                    {"exec", "env", "nice", "ionice", "nohup", "taskset", "numactl", "tini",
@@ -48,7 +48,7 @@ bool is_wrapper_program(std::string_view word) {
                     "else", "do", "{", "linkerd-await"});
 }
 
-/// The simple commands of a shell script, without quotes and comments. Nothing is expanded.
+/// Splits a shell script into simple commands, without quotes and comments. Nothing is expanded.
 std::vector<CommandWords> commands_of_script(std::string_view script) {
   std::vector<CommandWords> commands(1);
   std::string word;
@@ -102,7 +102,7 @@ bool starts_node(std::span<const std::string> words, int shells = 0) {
                      [&](const auto& command) { return starts_node(command, shells + 1); });
 }
 
-/// For an entry point that is not known, as that of a copy of the image under another name.
+/// Recognises a node by its flags when the entry point is unknown, as in a renamed image.
 bool are_flags_of_a_node(const CommandWords& words) {
   const auto has = [&](std::string_view flag) {
     return std::any_of(words.begin(), words.end(),

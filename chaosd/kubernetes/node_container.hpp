@@ -7,24 +7,24 @@
 
 namespace faultline::chaos::kubernetes {
 
-/// What the spec of a pod says that one of its containers runs.
+/// Describes what one container runs, according to the spec of its pod.
 struct ContainerSpec {
   std::string image;
   std::vector<std::string> command = {};  ///< Empty: the image's entry point.
   std::vector<std::string> args = {};
-  bool has_node_port = false;  ///< It declares CockroachDB's port.
+  bool has_node_port = false;  ///< The container declares CockroachDB's port.
 };
 
-/// From weak to strong.
+/// Says what shows that a container is a CockroachDB node. Later values are stronger evidence.
 enum class NodeEvidence : std::uint8_t { none, image, command };
 
-/// Whether the container is a node. Its command says so if it runs `cockroach start`, also through
-/// shells and wrappers. Its image says so if that is CockroachDB's and is either left to its entry
-/// point or has a node's port: clients and sidecars use the same image. A mere mention of the name,
-/// as in a connection string or a registry, says nothing.
+/// Returns the evidence that the container is a node. The command counts if it runs `cockroach
+/// start`, also through shells and wrappers. CockroachDB's image counts only if the container uses
+/// the default entry point or has a node's port, because clients and sidecars use the same image. A
+/// mere mention of the name, as in a connection string or a registry, does not count.
 [[nodiscard]] NodeEvidence node_evidence(const ContainerSpec& container);
 
-/// Whether it runs one of Faultline's own programs.
+/// Returns whether the container runs one of Faultline's own programs.
 [[nodiscard]] bool runs_faultline(const ContainerSpec& container);
 
 }  // namespace faultline::chaos::kubernetes

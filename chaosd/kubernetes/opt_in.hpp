@@ -7,23 +7,23 @@
 
 namespace faultline::chaos::kubernetes {
 
-/// Asks who has the opt-in label: the namespace, StatefulSets, and the objects of the CockroachDB
-/// operator where there is one. One caller at a time.
+/// Asks Kubernetes which objects have the opt-in label: the namespace, StatefulSets, and the
+/// CockroachDB operator's objects, if any. Only one thread may call it at a time.
 class OptInReader {
  public:
   /// `server` outlives this.
   explicit OptInReader(ApiServer& server) : server_(server) {}
 
   [[nodiscard]] Result<OptedIn> ask(Deadline deadline);
-  /// Whether the last answer could have had any.
+  /// Returns whether the API server served the operator's CrdbNode objects when it was last asked.
   [[nodiscard]] bool knows_crdb_nodes() const { return !crdb_nodes_.version.empty(); }
 
  private:
   /// A kind of the operator's objects.
   struct Resource {
     std::string name;
-    std::string version = {};  ///< That was served last; empty: none was.
-    SteadyTime not_before{};   ///< Of the next search for a version.
+    std::string version = {};  ///< The API version that was served last; empty if none was.
+    SteadyTime not_before{};   ///< The earliest time of the next search for a version.
   };
   [[nodiscard]] Status ask_operator(Resource& resource, PodOwners& all, Deadline deadline);
 

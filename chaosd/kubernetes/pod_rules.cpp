@@ -12,7 +12,7 @@ namespace faultline::chaos::kubernetes {
 
 namespace {
 
-/// Each list in the spec has rules, and each rule names the fault that it comes from.
+/// Erases the rules that come from the fault `source` from every list in the spec, and counts them.
 std::size_t erase_rules_from(const std::string& source, nlohmann::json& rules) {
   std::size_t erased = 0;
   if (!wire::at(rules, "spec").is_object()) return erased;
@@ -32,7 +32,7 @@ Status withdraw_at(ApiServer& server, const std::string& path, const ChaosObject
   auto rules = wire::parse_json(*body);
   if (!rules) return rules.error();
   if (erase_rules_from(server.space() + "/" + object.name, *rules) == 0) return kDone;
-  // It has the resourceVersion that was read, so nobody else's change is lost.
+  // The body has the resourceVersion that was read, so nobody else's change is lost.
   const auto written = server.call("PUT", path, deadline, rules->dump());
   return written ? Status{kDone} : written.error();
 }

@@ -12,7 +12,7 @@ namespace faultline::chaos::kubernetes {
 /// that Chaos Mesh would make. Its daemon must still confirm the result before the finalizer goes.
 /// Deleting the pod's object instead would leave the rules of other faults in the kernel.
 ///
-/// `object` must have been deleted, or Chaos Mesh would call it injected. Idempotent.
+/// `object` must already be deleted, or Chaos Mesh would call it injected. The call is idempotent.
 Status withdraw_rules(ApiServer& server, const ChaosObject& object, Deadline deadline);
 
 }  // namespace faultline::chaos::kubernetes

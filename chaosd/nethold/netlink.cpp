@@ -43,7 +43,7 @@ Error error_of(int reason) {
   return {code, std::string{"nftables: "} + std::strerror(reason)};
 }
 
-/// Adds to `answers`, and returns the first errno that the datagram reports, or 0.
+/// Appends the datagram's messages to `answers`. Returns the first errno that it reports, or 0.
 int read_datagram(std::string_view bytes, std::vector<std::string>& answers) {
   while (!bytes.empty()) {
     const auto head = value_at<nlmsghdr>(bytes);
@@ -96,10 +96,10 @@ std::string message(int type, int flags, std::string_view attributes) {
 Result<Socket> Socket::create() {
   Descriptor file{::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_NETFILTER)};
   if (!file) return error_of(errno);
-  // An error then does not repeat the request.
+  // With this option, an error message from the kernel does not repeat the request.
   const int yes = 1;
   ::setsockopt(file.get(), SOL_NETLINK, NETLINK_CAP_ACK, &yes, sizeof yes);
-  // A transaction is one datagram. In a user namespace, the system's limit cannot be exceeded.
+  // A transaction must fit one datagram. In a user namespace, the system's limit on buffers holds.
   const int room = 4 << 20;
   if (::setsockopt(file.get(), SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof room) != 0) {
     ::setsockopt(file.get(), SOL_SOCKET, SO_SNDBUF, &room, sizeof room);
@@ -114,8 +114,8 @@ Status Socket::commit(const std::string& messages) {
   return answer ? Status{kDone} : answer.error();
 }
 
-/// The kernel answers within send(), and continues a list within recv(), so there is nothing to
-/// wait for. All is read even after an error, or it would be taken for the next answer.
+/// The kernel answers within send(), and continues a list within recv(), so there is no wait.
+/// Everything is read even after an error, or the rest would be taken for the next answer.
 Result<std::vector<std::string>> Socket::ask(const std::string& request) {
   if (::send(file_.get(), request.data(), request.size(), 0) < 0) return error_of(errno);
   std::vector<std::string> answers;

@@ -18,7 +18,7 @@ namespace faultline::nethold::netlink {
 
 namespace {
 
-/// The kernel only stores it, so that `nft list` can print the keys of a set.
+/// The type of a set's keys. The kernel only stores it, so that `nft list` can print the keys.
 enum class KeyType : std::uint8_t { ipv4 = 7, ipv6 = 8, protocol = 12, port = 13 };
 
 /// The kernel numbers anonymous sets itself. Within a transaction, they are known by an id.
@@ -66,8 +66,8 @@ std::string meta_is(nft_meta_keys key, const std::string& bytes) {
   return load_meta(key) + compare(NFT_CMP_EQ, bytes);
 }
 
-/// `meta random` is in the core of nftables, while some kernels leave out the module for `numgen`.
-/// The comparison is of bytes, of which the first counts most.
+/// Matches `percent` of the packets. It uses `meta random` from the core of nftables, because some
+/// kernels lack the module for `numgen`. The kernel compares bytes, most significant first.
 std::string by_chance(std::uint64_t percent) {
   const auto highest = static_cast<std::uint32_t>(percent * UINT32_MAX / 100);
   return load_meta(NFT_META_PRANDOM) + compare(NFT_CMP_LTE, bytes_of(htonl(highest)));
@@ -91,7 +91,7 @@ std::string action_of(const Rule& rule) {
   return verdict(NFT_RETURN);
 }
 
-/// Collects the messages of rules, each after those of the sets that it uses.
+/// Collects the messages that add rules. Each rule follows the messages of the sets that it uses.
 class RuleWriter {
  public:
   explicit RuleWriter(std::string table) : table_(std::move(table)) {}
@@ -121,7 +121,7 @@ class RuleWriter {
   std::string match_peers(const Rule& rule, bool incoming) {
     const bool ipv4 = rule.family == Rule::Family::ipv4;
     const std::uint32_t size = ipv4 ? 4 : 16;
-    const std::uint32_t source_at = ipv4 ? 12 : 8;  // In both headers, the destination follows.
+    const std::uint32_t source_at = ipv4 ? 12 : 8;  // The destination address follows the source.
     std::set<std::string> keys;
     for (const auto& peer : rule.peers) {
       std::string key(size, '\0');
@@ -151,7 +151,7 @@ class RuleWriter {
                                     number(NFTA_LOOKUP_SET_ID, set_id_));
   }
 
-  /// The kernel removes it with its rule.
+  /// Adds an anonymous set, which the kernel removes together with its rule.
   void add_set(KeyType type, const std::set<std::string>& keys) {
     constexpr std::size_t kListBytes = 32'768;
     set_id_ += 1;

@@ -36,9 +36,9 @@ std::string control_address(const ProcessSpec& spec) {
   return found == spec.addresses.end() ? "" : *found;
 }
 
-/// One request on the node's control port; simulator/host/README.md has the protocol. `not_found`:
-/// the node does not run or does not listen, so it holds nothing. `conflict`: it is paused; with
-/// `for_later` the request is sent all the same, and read when the node runs again.
+/// Sends one request to the node's control port; simulator/host/README.md has the protocol. Fails
+/// with `not_found` if the node does not run or listen, and so holds no fault. Fails with
+/// `conflict` if the node is paused; `for_later` still sends the request, to be read on resuming.
 Result<SimulatorAnswer> ask_simulator(const ProcessSpec& spec, json request, Deadline deadline,
                                       bool for_later = false) {
   const auto process = Pidfd::of(spec);
@@ -147,7 +147,7 @@ Result<HoldReport> SimulatorHolds::renew(const FaultId& fault, Deadline deadline
   for (const auto& [id, spec] : nodes_) {
     const auto answer = ask_simulator(spec, {{"verb", "renew"}, {"fault", fault.value}}, deadline);
     if (answer && answer->held) return report_in(*answer);
-    // A node may end because of its fault just as it is asked, and that does not end the fault.
+    // A node may exit because of its fault just as it is asked, and that does not end the fault.
     if (answer || (answer.error().code == ErrorCode::not_found && !own_exit_code(spec))) continue;
     missing = {ErrorCode::unavailable, answer.error().message};
   }
@@ -160,7 +160,7 @@ Status SimulatorHolds::release(const Hold& hold, Deadline deadline) {
   const auto answer =
       ask_simulator(**node, {{"verb", "release"}, {"fault", hold.fault.value}}, deadline, true);
   if (answer) return kDone;
-  // A node that cannot simulate faults has none.
+  // Other errors count as success: a node that cannot simulate faults has none to release.
   if (answer.error().code == ErrorCode::unavailable) return answer.error();
   return kDone;
 }

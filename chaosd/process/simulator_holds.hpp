@@ -11,19 +11,19 @@
 
 namespace faultline::chaos {
 
-/// Whether it is `crdbsim start`, with an address at which it can be asked.
+/// Returns whether the process is `crdbsim start` and has an address for control requests.
 [[nodiscard]] bool is_simulator(const ProcessSpec& spec);
 
-/// The exit code of a simulated node that ended itself, which it has written to its log. Empty: it
-/// did not, or the log is that of another run.
+/// Returns the exit code that a simulated node wrote to its log when it ended itself. Returns
+/// nothing if the node did not end itself, or if the log is from another run.
 [[nodiscard]] std::optional<std::int64_t> own_exit_code(const ProcessSpec& spec);
 
-/// Faults of the network and the disk of simulated nodes. Each node is its own helper: it holds the
-/// fault in memory, counts what it applies to, and ends it at the deadline or after a lease without
-/// renew(). The machine's network and disk are not touched. One caller at a time.
+/// Applies network and disk faults to simulated nodes. Each node holds its fault in memory, counts
+/// what the fault affects, and ends it at the deadline or after a lease without renew(). The
+/// machine's network and disk are not touched. Only one thread may call it at a time.
 class SimulatorHolds final : public Holds {
  public:
-  /// The simulators among the processes, by the ids of their targets.
+  /// `nodes` holds the processes that are simulators, by target id.
   explicit SimulatorHolds(std::map<std::string, ProcessSpec> nodes) : nodes_(std::move(nodes)) {}
 
   [[nodiscard]] bool has(const std::string& target_id) const { return nodes_.contains(target_id); }
@@ -32,7 +32,7 @@ class SimulatorHolds final : public Holds {
   Result<HoldReport> hold(const HoldOrder& order, Deadline deadline) override;
   Result<HoldReport> renew(const FaultId& fault, Deadline deadline) override;
   Status release(const Hold& hold, Deadline deadline) override;
-  /// Without those of nodes that are paused.
+  /// Returns the faults that the nodes hold, except those of paused nodes.
   Result<std::vector<Hold>> all(Deadline deadline) override;
   Result<DiskThrottle> look_at_disk(const FaultId& fault, const std::string& target_id,
                                     Deadline deadline) override;

@@ -8,7 +8,7 @@ namespace faultline::chaos {
 
 namespace {
 
-/// What chains an entry to the one before it.
+/// Holds the fields that link an entry of the audit log to the entry before it.
 struct AuditLink {
   std::optional<std::int64_t> seq;
   std::string prev;
@@ -18,7 +18,7 @@ struct AuditLink {
 }  // namespace
 
 void AuditCheck::follow(std::string_view text, const std::string& path) {
-  // A last line without its end was cut short by a crash, or is being written.
+  // A last line without a newline is skipped: a crash cut it short, or it is being written.
   std::int64_t number = 1;
   for (auto end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
     follow_line(text.substr(0, end), "line " + std::to_string(number++) + " of " + path);

@@ -4,16 +4,16 @@
 
 namespace faultline::chaos {
 
-/// Of the lines of the journal and of experiments.jsonl, as their member `v`.
+/// The format version of the lines in the journal and in experiments.jsonl, stored as `v`.
 inline constexpr int kLineVersion = 1;
 
-/// All that can be read of a record of any version.
+/// Holds the id of a stored record, which is the only field that can be read in every version.
 struct StoredId {
   std::string id;
   FAULTLINE_FIELDS(id);
 };
 
-/// A line without a version has version 1.
+/// Returns whether chaosd can read this line's version. A line without a version has version 1.
 [[nodiscard]] inline bool has_known_version(const nlohmann::json& line) {
   return !line.contains("v") || wire::ObjectReader{line, ""}.integer("v") == kLineVersion;
 }

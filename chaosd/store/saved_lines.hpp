@@ -5,9 +5,9 @@
 
 namespace faultline::chaos {
 
-/// A file under --state-dir as chaosd wrote it, also after an editor or a copy for Windows: without
-/// byte order mark, CR, blank lines and blanks at the end of a line. Only a last line that a crash
-/// cut short has no line end. Pure.
+/// Returns the text of a file under --state-dir as chaosd wrote it, even after an editor or Windows
+/// changed it: without byte order mark, CR, blank lines and trailing blanks. Only a last line that
+/// a crash cut short has no newline. The function is pure.
 [[nodiscard]] std::string as_written(std::string_view saved);
 
 }  // namespace faultline::chaos

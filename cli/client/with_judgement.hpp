@@ -5,8 +5,8 @@
 
 namespace faultline::cli {
 
-/// An exporter of an earlier release sends a Snapshot without its judgement and its nodes' status:
-/// `judge` adds them. Any other is returned as it is.
+/// Returns the snapshot with a judgement and each node's status. An exporter of an earlier release
+/// does not send them, so `judge` adds them. Any other snapshot is returned unchanged.
 [[nodiscard]] client::Received<ClusterSnapshot> with_judgement(
     client::Received<ClusterSnapshot> state, judge::Judge& judge);
 

@@ -1,4 +1,4 @@
-// restart-plan and survival: one question about all nodes, and its answer.
+// The commands restart-plan and survival. Each asks one question about all nodes.
 
 #include <memory>
 

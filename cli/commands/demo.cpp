@@ -52,14 +52,14 @@ Status start_demo(launch::Supervisor& supervisor, const launch::DemoCluster& clu
   });
   if (status) status = launch::await_daemons(supervisor, wiring);
   if (!status) return status;
-  // The page must be complete when it is first opened.
+  // Wait for the exporter, so that the web UI is complete when it is first opened.
   launch::LocalClient client;
   status = supervisor.await("exporter", [&] {
     const auto state = client.exporter(wiring.exporter_port).state();
     return state && cluster.is_shown_in(*state);
   });
   if (!status) return status;
-  // And a fault must find its node by id.
+  // Wait until chaosd knows the node ids, so that a fault can find its node by id.
   return supervisor.await("chaosd", [&] {
     const auto list = client.chaosd(wiring).targets();
     const auto has_id = [](const api::Target& one) { return one.node_id.has_value(); };
@@ -119,7 +119,7 @@ Status run_demo(DemoFlags& flags) {
                           return launch::demo_advice(ranges, cluster.nodes_count, command);
                         });
   supervisor.supervise([] { return false; });
-  // Its faults end with its nodes.
+  // No fault needs to be reverted, because the demo's faults end with its nodes.
   supervisor.tell("cleaning up");
   return kDone;
 }
@@ -147,7 +147,7 @@ Status stop_demo(const DemoFlags& flags) {
   (void)run->supervisor.send(SIGTERM);
   if (!run->supervisor.ends_within(std::chrono::seconds{20})) run->supervisor.kill();
   if (!launch::run_in(wanted.folder)) return kDone;
-  // Opening the folder ends what remains in it.
+  // Opening the folder ends the processes that remain from the demo.
   const auto folder = launch::Supervisor::open(wanted, is_temporary);
   return folder ? Status{kDone} : folder.error();
 }

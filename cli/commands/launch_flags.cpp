@@ -13,7 +13,7 @@ std::string variable_of_flag(const CLI::App& command, const std::string& flag) {
   return config::Options::environment_name(command.get_name() + "." + flag);
 }
 
-/// Not with a validator of CLI11: its later versions ignore a variable that fails one.
+/// Adds a flag that `take` checks. With a validator, newer CLI11 would ignore an invalid variable.
 CLI::Option& add_checked_flag(CLI::App& command, const std::string& flag, const std::string& help,
                               const std::string& expected,
                               std::function<bool(const std::string&)> take) {

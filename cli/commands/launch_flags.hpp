@@ -12,7 +12,7 @@
 
 namespace faultline::cli {
 
-/// The flags that `demo` and `up` share. It outlives the command.
+/// Holds the flags that `demo` and `up` share. It must outlive the command.
 struct LaunchFlags {
   launch::PortWish page_port{launch::kDefaultPagePort, "the web UI", "", true};
   launch::PortWish exporter_port{8095, "the exporter", ""};
@@ -20,20 +20,20 @@ struct LaunchFlags {
   std::string dir;
   std::string page;
 
-  /// Their variables are FAULTLINE_COMMAND_FLAG.
+  /// Adds the flags to `command`. Their environment variables are named FAULTLINE_COMMAND_FLAG.
   void add_to(CLI::App& command, const std::string& dir_help);
-  /// Once the ports are taken; it writes new tokens if there is a chaosd.
+  /// Returns the daemons' wiring, and writes new tokens if there is a chaosd. Take the ports first.
   [[nodiscard]] Result<launch::Wiring> wiring(launch::Parts parts, std::string chaosd_program,
                                               const std::string& folder) const;
-  /// A paragraph for the first output if the page is open to other machines; else empty.
+  /// Returns a warning for the first output if other machines can reach the web UI, or else "".
   [[nodiscard]] std::string warning() const;
 };
 
-/// --FLAG N, or its variable, which makes the wish a fixed one.
+/// Adds --FLAG N and its environment variable. If either is given, only that port is used.
 void add_port_flag(CLI::App& command, const std::string& flag, launch::PortWish& wish);
 
-/// --FLAG N, or its variable. `take` gets a number within the limits; all else is an error of
-/// usage.
+/// Adds --FLAG N and its environment variable. `take` gets a number within `limits`; any other
+/// value is a usage error.
 CLI::Option& add_number_flag(CLI::App& command, const std::string& flag, const std::string& help,
                              std::pair<int, int> limits, std::function<void(int)> take);
 

@@ -18,11 +18,11 @@ namespace faultline::cli {
 namespace {
 
 struct ReleaseFlags {
-  std::string name;  ///< Of a reservation or a node.
+  std::string name;  ///< The id of a reservation, or the name of a node.
   std::string holder;
 };
 
-/// A node's name stands for the holder's own reservations only: others may still rely on theirs.
+/// A node's name selects only the holder's own reservations, because others may rely on theirs.
 Result<std::vector<Reservation>> reservations_named(ClusterSource& cluster,
                                                     const ReleaseFlags& flags) {
   const auto list = cluster.reservations();

@@ -90,7 +90,7 @@ std::string choice_text(const std::vector<NodeId>& nodes, const RestartFlags& fl
          listed(flags.locality) + ".";
 }
 
-/// Beside --url, an exporter is used if it watches the same cluster. Null: there is none.
+/// Returns the exporter to use, or null. With --url, the exporter must watch the same cluster.
 Result<ClusterSource*> exporter_for(Session& session, ClusterSource& cluster,
                                     const ClusterSnapshot& state) {
   auto& exporter = session.cluster();
@@ -169,7 +169,7 @@ Result<RestartSummary> restart_nodes(Session& session, ClusterSource& cluster,
   return summary;
 }
 
-/// Empty: nothing.
+/// Returns what is wrong with the flags, or an empty string.
 std::string mistake_in(const RestartFlags& flags) {
   const auto& options = flags.options;
   if (options.command.empty()) {
@@ -193,7 +193,7 @@ std::string mistake_in(const RestartFlags& flags) {
 
 int rolling_restart(Session& session, const RestartFlags& flags) {
   if (const auto mistake = mistake_in(flags); !mistake.empty()) return fail(kUsage, mistake);
-  // Later looks must not wait for a node that is restarting.
+  // Only the first read waits for the nodes. Later reads must not wait for a restarting node.
   const auto is_enough = [was_read = false](const auto& snapshot, const auto& basis) mutable {
     was_read = was_read || is_read(snapshot, basis);
     return was_read;

@@ -23,7 +23,7 @@ report::Unreported unreported(const RunEnd& run) {
   return {printable(run.scenario), printable(without_secrets(run.trouble)), result, run.checks};
 }
 
-/// The exporter's own file would lack the checks, and that the run was interrupted.
+/// Builds the HTML here, because the exporter's file would lack the checks and the interruption.
 std::string html_with_additions(const report::Report& report, client::ExporterClient& exporter) {
   const auto window = report::replay_window(report);
   const auto lines = exporter.recording({window.from, window.to, window.step}, kReportPatience);

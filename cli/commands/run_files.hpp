@@ -9,18 +9,18 @@
 
 namespace faultline::cli {
 
-// What `faultline run` writes of its runs. There is at least one.
+// These functions make the files that `faultline run` writes. `runs` must not be empty.
 
-/// A run that did not pass before one that did; then one with a report; then by exit code, and by
-/// how long clients suffered.
+/// Returns the worst run. Runs that did not pass come first, then runs with a report, then the
+/// highest exit code, and then the longest time until clients recovered.
 [[nodiscard]] const RunEnd& worst_of(const std::vector<RunEnd>& runs);
 
 [[nodiscard]] std::string runs_junit(const std::vector<RunEnd>& runs);
 [[nodiscard]] nlohmann::json runs_json(const std::vector<RunEnd>& runs);
-/// With `session` it has the replay, if the exporter still answers.
+/// Returns the run's HTML report. With `session` it has the replay, if the exporter still answers.
 [[nodiscard]] std::string run_html(const RunEnd& run, Session* session);
 
-/// For a report that is open, and is written as it is after Ctrl-C.
+/// Marks a report that is still open as interrupted, so that it can be written after Ctrl-C.
 void mark_interrupted(report::Report& report);
 
 }  // namespace faultline::cli

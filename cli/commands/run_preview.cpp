@@ -36,7 +36,7 @@ std::string why_unsupported(Session& session, const Scenario& scenario, const St
            std::to_string(nodes);
   }
   if (checked) return "";
-  // Without a cluster every node is missing.
+  // If no cluster is known, every node seems to be missing, which says nothing about the scenario.
   return nodes > 0 && is_lacking_here(checked.error()) ? checked.error().message : "";
 }
 

@@ -25,7 +25,7 @@ struct ScenarioEntry {
 
 ScenarioEntry scenario_entry(const ShippedScenario& shipped, ScenarioRunner* runner) {
   ScenarioEntry entry{shipped.name, shipped.path};
-  // The file and the line are of no use in a list of shipped scenarios.
+  // An error's file and line number are of no use in a list of shipped scenarios.
   const auto scenario = read_scenario(shipped.path, ErrorPlace::hidden);
   if (scenario) entry.title = scenario->experiment.name;
   if (scenario && runner == nullptr) return entry;

@@ -83,7 +83,7 @@ void print_addresses(const launch::RunRecord& run, const launch::Wiring& wiring,
   print_out(text + "\n");
 }
 
-/// A wrong address or password should not have to be found on the page.
+/// Prints what the exporter first sees, so that a wrong address or password shows in the terminal.
 void say_what_is_seen(launch::Supervisor& supervisor, int exporter_port) {
   launch::LocalClient client;
   std::string line;
@@ -98,7 +98,7 @@ void say_what_is_seen(launch::Supervisor& supervisor, int exporter_port) {
   print_out(line + "\n");
 }
 
-/// The page goes first, so that no new fault comes; the exporter last, so that it records the end.
+/// Stops the web UI first, so that no new fault comes, and the exporter last, to record the end.
 int shut_down(launch::Supervisor& supervisor, const Installation& installation,
               const launch::Wiring& wiring) {
   supervisor.interrupt().reset();
@@ -137,7 +137,7 @@ int run_up(UpFlags& flags) {
   launch::Ports ports;
   auto status = ports.take({&shared.page_port, &shared.exporter_port, &shared.chaosd_port});
   if (!status) return cannot(status.error());
-  // Before anything looks at the cluster: a node that a fault has stopped would be missing.
+  // Revert old faults before reading the cluster, or a node that a fault stopped would be missing.
   status = launch::revert_left_faults(supervisor, installation, shared.chaosd_port.first);
   if (!status) {
     return fail(kNotReverted, "a fault of the last run may still be in effect (" +

@@ -22,21 +22,21 @@ namespace {
 
 using Outcome = Assumption::Outcome;
 
-/// What one test found: an Assumption without its name and claim.
+/// Holds what one test found: an Assumption without its name and claim.
 struct Tested {
   Outcome outcome;
   std::string detail;
   bool may_change = false;
 };
 
-/// How a node's liveness record has changed while we watched.
+/// Tracks how a node's liveness record has changed while `doctor` watched.
 struct Renewals {
   WallTime expires_at;
   milliseconds holds_most{0};  ///< The longest time that a record had left.
   std::optional<milliseconds> apart_least = {};
 };
 
-/// All that the server has answered.
+/// Holds everything that the server has answered.
 struct Answers {
   DirectSource::Look now;
   std::map<NodeId, Renewals> renewals = {};
@@ -90,7 +90,7 @@ Tested test_key_coverage(const Answers& answers) {
   return after_failure(health.code, health.error);
 }
 
-/// A node counts its replicas every ten seconds, and keeps those that it has lost for a while.
+/// Allows some slack: a node counts its replicas every ten seconds, and drops lost replicas late.
 bool differ(std::int64_t one, std::int64_t other) {
   return std::abs(one - other) > 2 + (std::max(one, other) / 20);
 }
@@ -111,7 +111,7 @@ Tested test_range_counts(const Answers& answers) {
                   true};
   };
   std::int64_t replicas = 0;
-  std::optional<std::int64_t> ranges = 0;  // Each range is counted by one node, on its page.
+  std::optional<std::int64_t> ranges = 0;  // Exactly one node counts each range in its metrics.
   for (const auto& node : snapshot->nodes) {
     if (!observe::is_expected(node)) continue;
     const auto& own = node.replication;
@@ -131,7 +131,7 @@ Tested test_range_counts(const Answers& answers) {
   return {Outcome::holds, counted(replicas, "replica")};
 }
 
-/// Returns what `vars` lacks in words, such as "n2 has no raftlog.behind". Empty: nothing.
+/// Returns the metrics that `vars` lacks in words, such as "n2 has no raftlog.behind", or "".
 std::string lacks(const std::string& who, const sources::NodeVars& vars, const std::string& tag) {
   const auto missing = sources::missing_gauges(vars, sql::parse_build_tag(tag));
   return missing.empty() ? "" : who + " has no " + listed({missing.begin(), missing.end()});
@@ -180,8 +180,8 @@ Tested test_gauges_in_sql(const Answers& answers) {
   return {Outcome::cannot_be_tested, "no node has written its status lately"};
 }
 
-/// A record that holds for longer than we assume would pass for one that is newer than a question.
-/// One that is renewed less often makes a yes late, or prevents it.
+/// Tests how long liveness records last. A record that lasts longer than assumed would seem newer
+/// than a question. A record that is renewed less often delays or prevents a yes from `can-i`.
 Tested test_liveness_pace(const Answers& answers) {
   constexpr milliseconds kHeartbeatTakes{1'000};
   std::optional<Tested> late;
@@ -294,7 +294,7 @@ std::string sentence_of(const Assumption& one) {
 
 std::vector<Assumption> test_assumptions(ClusterSource& cluster, DirectSource* direct,
                                          const Result<ClusterSnapshot>& state) {
-  constexpr std::chrono::seconds kWatchMost{25};  // The nodes count twice in that time.
+  constexpr std::chrono::seconds kWatchMost{25};  // Nodes count their replicas twice in this time.
   const auto deadline = std::chrono::steady_clock::now() + kWatchMost;
   std::vector<Assumption> all;
   all.reserve(kAssumptionTests.size() + 1);

@@ -11,18 +11,18 @@
 
 namespace faultline::cli {
 
-/// Something that every yes takes for granted about the server, and what `doctor` found.
+/// Holds one thing that every yes from `can-i` assumes about the server, and what `doctor` found.
 struct Assumption {
   enum class Outcome : unsigned char { holds, does_not_hold, cannot_be_tested };
-  std::string name;   ///< For programs.
-  std::string claim;  ///< For people.
+  std::string name;   ///< The identifier in JSON output.
+  std::string claim;  ///< The assumption in words, for people.
   Outcome outcome = Outcome::cannot_be_tested;
   std::string detail = {};
   bool may_change = false;  ///< Watching for longer may still show that it holds.
 };
 
-/// Tests each assumption, which only reads and takes 30 seconds at most after `state` was read.
-/// `direct` is `cluster` itself. It is null with an exporter, whose readings are out of our reach.
+/// Tests each assumption. It only reads, and takes at most 30 seconds after `state` was read.
+/// `direct` is `cluster` itself, or null with an exporter, whose raw readings are not available.
 [[nodiscard]] std::vector<Assumption> test_assumptions(ClusterSource& cluster, DirectSource* direct,
                                                        const Result<ClusterSnapshot>& state);
 
@@ -32,7 +32,7 @@ struct Assumption {
                                                    const Result<ClusterSnapshot>& state);
 
 [[nodiscard]] std::string assumptions_text(const std::vector<Assumption>& assumptions, Paint paint);
-/// [{"name", "result": "holds"|"does_not_hold"|"cannot_be_tested", "sentence"}]
+/// Returns [{"name", "result": "holds"|"does_not_hold"|"cannot_be_tested", "sentence"}].
 [[nodiscard]] nlohmann::json assumptions_json(const std::vector<Assumption>& assumptions);
 
 }  // namespace faultline::cli

@@ -15,7 +15,7 @@ namespace {
 
 constexpr auto kRangesOfLargeScan = sources::PlacementSource::kManyRanges;
 
-/// Without the descriptors, as if each range had three replicas. 0: not known.
+/// Returns the number of ranges, or 0 if unknown. Without descriptors, it assumes three replicas.
 std::int64_t estimate_ranges(const ClusterSnapshot& state) {
   const auto& nodes = state.nodes;
   std::int64_t replicas = 0;
@@ -24,8 +24,8 @@ std::int64_t estimate_ranges(const ClusterSnapshot& state) {
   return state.ranges_total.value_or(replicas / each);
 }
 
-/// A store that is gone is in no status table. But nodes usually have equally many, and their ids
-/// have no gaps until a node leaves. Empty: there is no such sign.
+/// Returns why a store seems to be missing, or "". No status table lists a lost store. But nodes
+/// usually have equally many stores, and store ids have no gaps until a node leaves.
 std::string sign_of_missing_store(const ClusterSnapshot& state) {
   std::map<std::size_t, std::vector<NodeId>> by_count;
   std::set<std::int64_t> ids;
@@ -62,7 +62,7 @@ std::vector<Check> check_stores(const ClusterSnapshot& state) {
          "restart " + node +
              " with all its --store flags, or stop no node until those replicas are replaced"});
   }
-  // That opinion is valid only if every replica is on a store that is known.
+  // The computed verdict is valid only if every replica is on a known store, so none is missing.
   if (!checks.empty() || state.verdict.computed.valid) return checks;
   const auto sign = sign_of_missing_store(state);
   if (sign.empty()) return {};

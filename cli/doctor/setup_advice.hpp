@@ -6,7 +6,7 @@
 
 namespace faultline::cli {
 
-/// How to get each part of Faultline, which depends on where the cluster runs.
+/// Holds the advice on how to set up each part of Faultline, which depends on where the nodes run.
 struct SetupAdvice {
   const char* chaosd;
   const char* targets;
@@ -34,7 +34,8 @@ inline constexpr SetupAdvice kInKubernetes{
     .reports = "start the exporter with --chaosd.address, as the Helm chart does",
     .way_to_nodes = "run the exporter inside Kubernetes, and check the network policies"};
 
-/// That for Kubernetes if chaosd breaks pods or, without chaosd, if a node has a namespace. Pure.
+/// Returns the advice for Kubernetes if chaosd breaks pods or, without chaosd, if a node has a
+/// namespace. Otherwise returns the advice for machines. The function is pure.
 [[nodiscard]] SetupAdvice setup_advice_for(const Result<ClusterSnapshot>& state,
                                            const Result<api::Capabilities>& capabilities);
 

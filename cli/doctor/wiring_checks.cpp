@@ -9,7 +9,7 @@ namespace faultline::cli {
 
 namespace {
 
-/// An exporter that only watches needs no probe.
+/// Checks that the probe is on. Without chaosd the exporter only watches, and needs no probe.
 Check check_probe(const ClusterSnapshot& state, bool has_chaosd, const SetupAdvice& advice) {
   if (state.ledger) return {Finding::ok, "the probe is on", ""};
   for (const auto& source : state.sources) {
@@ -41,7 +41,7 @@ std::vector<Check> check_targets_are_nodes(const ClusterSnapshot& state,
   for (const auto& target : targets) {
     if (const auto id = target.node_id) matched.insert(*id);
   }
-  if (targets.empty()) return {};  // check_targets says so.
+  if (targets.empty()) return {};  // check_targets reports that case.
   if (matched.empty()) {
     return {{Finding::warning, "chaosd knows the node of no target: no plan can be judged",
              "start chaosd with --exporter.address; if it has that, check that the targets' names "

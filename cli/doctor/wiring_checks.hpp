@@ -6,8 +6,8 @@
 
 namespace faultline::cli {
 
-/// Whether the exporter and chaosd know of each other, every node has a target, and the probe is
-/// on. `targets` is chaosd's list, or why there is none. Pure.
+/// Checks that the exporter and chaosd know of each other, that every node has a target, and that
+/// the probe is on. `targets` is chaosd's list, or the error from asking. The function is pure.
 [[nodiscard]] std::vector<Check> check_wiring(const ClusterSnapshot& state,
                                               const Result<api::TargetList>& targets,
                                               const SetupAdvice& advice = kOnMachines);

@@ -11,7 +11,7 @@ namespace {
 
 using nlohmann::json;
 
-/// Quoted if YAML could take it for anything but a text, as a namespace called "no".
+/// Quotes a key that YAML could read as something other than a string, such as the namespace "no".
 std::string key_text(const std::string& key) {
   constexpr std::array<std::string_view, 9> kWords{"y",   "n",    "yes",   "no",  "on",
                                                    "off", "true", "false", "null"};
@@ -22,7 +22,7 @@ std::string key_text(const std::string& key) {
   return plain && !is_word && !key.empty() ? key : json(key).dump();
 }
 
-/// All but an object is written as in JSON, which YAML reads as well.
+/// Appends an object as YAML. Values other than objects are written as JSON, which is valid YAML.
 void append_yaml(const json& object, std::size_t depth, std::string& text) {
   for (const auto& [key, value] : object.items()) {
     text += std::string(2 * depth, ' ') + key_text(key) + ":";

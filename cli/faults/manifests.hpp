@@ -6,8 +6,8 @@
 
 namespace faultline::cli {
 
-/// The objects of Chaos Mesh that a plan has, as YAML for `kubectl apply -f -`; empty: it has none.
-/// Pure.
+/// Returns the Chaos Mesh objects of a plan as YAML for `kubectl apply -f -`, or an empty string if
+/// the plan has none. The function is pure.
 [[nodiscard]] std::string manifests_text(const api::Plan& plan);
 
 }  // namespace faultline::cli

@@ -34,7 +34,7 @@ std::vector<std::string> running_without_id(const std::vector<NamedNode>& target
   return names;
 }
 
-/// Every name and id by which the fault means a target.
+/// Returns every name and node id by which the fault refers to a target.
 std::vector<std::string> names_in_fault(const TargetChoice& fault) {
   const auto select = fault.select.value_or(TargetSelector{});
   auto names = select.names;
@@ -100,7 +100,7 @@ Status await_node_ids(Session& session, const json& order, const Interrupt* inte
                    "cannot tell which target is meant: " + unknown +
                        "; give the target's name, or see `faultline doctor`"};
     }
-    // Not to stdout, where `plan --export` prints manifests.
+    // This goes to stderr, because `plan --export` prints manifests to stdout.
     if (!std::exchange(is_said, true)) {
       std::fprintf(stderr, "Waiting: %s yet\n", printable(unknown).c_str());
     }

@@ -9,7 +9,7 @@
 
 namespace faultline::cli {
 
-// How the fault of an order means its targets, as far as the command line writes or reads that.
+// These types hold the fields by which a fault names its targets, as far as the CLI uses them.
 // schema/chaos-api.yaml documents each field.
 
 struct TargetSelector {
@@ -31,7 +31,7 @@ struct TargetChoice : api::FaultRequest {
   FAULTLINE_FIELDS(select, peers);
 };
 
-/// An InjectOrder, an ExperimentOrder, or a step of one.
+/// Holds the faults of an InjectOrder, of an ExperimentOrder, or of one step of an experiment.
 struct TargetChoices {
   std::vector<TargetChoice> faults;
   std::vector<TargetChoices> steps;

@@ -4,7 +4,7 @@
 
 namespace faultline::cli {
 
-/// user@host: in whose name nodes are reserved, unless another is given.
+/// Returns user@host, the name in which nodes are reserved unless the user gives another.
 [[nodiscard]] std::string default_holder();
 
 }  // namespace faultline::cli

@@ -10,7 +10,7 @@ namespace faultline::cli {
 
 namespace {
 
-/// Unlike an ambiguous name or an empty choice, which no new node can mend.
+/// Returns whether a new node could satisfy the choice. An ambiguous or empty choice stays wrong.
 bool names_missing_node(const ClusterSnapshot& state, const std::vector<std::string>& names,
                         const std::vector<std::string>& locality) {
   if (!check_no_urls(names)) return false;
@@ -22,8 +22,8 @@ bool names_missing_node(const ClusterSnapshot& state, const std::vector<std::str
   return !locality.empty();
 }
 
-/// There are too few nodes for three replicas, gossip has not described one yet, or chaosd has a
-/// target that is no node.
+/// Returns whether nodes are evidently missing: there are too few for three replicas, gossip has
+/// not described a node yet, or chaosd has a target without a node.
 bool lacks_nodes(const ClusterSnapshot& state) {
   constexpr std::size_t kUsualReplicas = 3;
   return state.nodes.size() < kUsualReplicas ||

@@ -23,7 +23,7 @@ milliseconds SteadyYes::waited(SteadyTime now) const {
 }
 
 bool SteadyYes::is_decisive(SteadyTime asked) const {
-  // The evidence of an answer is newer than its question, and older than itself.
+  // The evidence for an answer dates from between the question and the answer.
   return stable_.count() == 0 || (yes_since_ && asked - *yes_since_ >= stable_);
 }
 
@@ -61,14 +61,14 @@ void SteadyYes::end_at_limit(SteadyTime asked) {
 std::string SteadyYes::hear(CanIAnswer answer, SteadyTime asked, SteadyTime now) {
   const bool is_late = waited(now) >= limit_;
   const auto word = answer.answer;
-  // The limit has cut this question short, so the one before it says more.
+  // The limit has cut this question short, so the previous answer says more.
   const bool is_cut = is_late && word == AdviceAnswer::unknown && answer_ && answer.pending;
   if (!is_cut) {
     answer_ = std::move(answer);
     yes_since_ = word == AdviceAnswer::yes ? std::optional{yes_since_.value_or(now)} : std::nullopt;
     is_over_ = yes_since_ && is_decisive(asked);
   }
-  // The yes has become old enough during this question, so one more decides.
+  // The yes has lasted long enough only during this question, so one more question decides.
   const bool needs_one_more = !is_cut && yes_since_ && is_decisive(now);
   if (is_late && !is_over_ && !needs_one_more) end_at_limit(asked);
   if (is_over_) return "";

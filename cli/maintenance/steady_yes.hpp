@@ -8,24 +8,24 @@
 
 namespace faultline::cli {
 
-/// The course of `can-i --wait`: it is over when the answer has been yes for `stable`, or at the
-/// limit. Has no clock of its own.
+/// Tracks the answers during `can-i --wait`. The wait is over when the answer has been yes for
+/// `stable`, or when `limit` has passed. The class has no clock of its own.
 class SteadyYes {
  public:
   SteadyYes(milliseconds limit, milliseconds stable, SteadyTime now)
       : limit_(limit), stable_(stable), began_(now) {}
 
-  /// Takes the answer to a question of that time. Returns a line for people; empty: nothing new.
+  /// Records the answer to the question sent at `asked`. Returns a progress line, or "" if no news.
   std::string hear(CanIAnswer answer, SteadyTime asked, SteadyTime now);
   [[nodiscard]] bool is_over() const { return is_over_; }
-  /// Once it is over. A yes that has not held for long enough is unknown.
+  /// Returns the result once the wait is over. A yes that has not held long enough is `unknown`.
   [[nodiscard]] const CanIAnswer& answer() const { return *answer_; }
 
-  /// Whether a yes to a question of this time ends the wait.
+  /// Returns whether a yes to a question sent at `asked` would end the wait.
   [[nodiscard]] bool is_decisive(SteadyTime asked) const;
-  /// How long a question of this time may wait for evidence.
+  /// Returns how long a question that is sent now may wait for evidence.
   [[nodiscard]] milliseconds patience(SteadyTime now) const;
-  /// Until the next question.
+  /// Returns how long to pause before the next question.
   [[nodiscard]] milliseconds pause(SteadyTime now) const;
 
  private:

@@ -9,27 +9,27 @@
 
 namespace faultline::cli {
 
-/// Where the other parts of Faultline are: below the prefix of this program, wherever that has been
-/// moved to. A build folder has the same layout. Paths are absolute. What is missing is
-/// `not_found`, with a sentence that says how to get it.
+/// Finds the other parts of Faultline below the prefix of this program, wherever that has been
+/// moved to. A build folder has the same layout. Paths are absolute. A missing part is the error
+/// `not_found`, with a sentence that says how to get the part.
 class Installation {
  public:
-  /// That of the running program, PREFIX/bin/faultline.
+  /// Returns the installation of the running program, which is PREFIX/bin/faultline.
   [[nodiscard]] static Installation of_this_program();
-  /// `search_path`: as PATH, for Caddy.
+  /// `search_path` lists the folders in which to look for Caddy, in the format of PATH.
   explicit Installation(std::filesystem::path prefix, std::string search_path = {})
       : prefix_(std::move(prefix)), search_path_(std::move(search_path)) {}
 
   [[nodiscard]] const std::filesystem::path& prefix() const { return prefix_; }
 
-  /// One of ours, such as "crdbsim" or "faultline-nethold": in bin, libexec/faultline or
-  /// lib/faultline-chaosd.
+  /// Returns the path of a Faultline program, such as "crdbsim" or "faultline-nethold". It looks in
+  /// bin, libexec/faultline and lib/faultline-chaosd.
   [[nodiscard]] Result<std::string> program(std::string_view name) const;
-  /// The one that comes with Faultline, else the system's.
+  /// Returns the path of the Caddy that comes with Faultline, or else of the system's Caddy.
   [[nodiscard]] Result<std::string> caddy() const;
-  /// A file or folder in share/faultline: "scenarios", "runbooks", "Caddyfile".
+  /// Returns the path of an entry of share/faultline: "scenarios", "runbooks" or "Caddyfile".
   [[nodiscard]] Result<std::string> shared(std::string_view name) const;
-  /// The folder of the built page; `chosen` replaces ours unless it is empty.
+  /// Returns the folder of the built web UI: `chosen`, or the installed one if `chosen` is empty.
   [[nodiscard]] Result<std::string> page(const std::string& chosen = {}) const;
 
  private:

@@ -11,7 +11,7 @@ namespace faultline::cli {
 
 namespace {
 
-/// CockroachDB calls v25.2 and v25.3 different major releases.
+/// Identifies a major release. CockroachDB calls v25.2 and v25.3 different major releases.
 struct MajorRelease {
   int year = 0;
   int number = 0;  ///< 0: only the year was given.
@@ -34,7 +34,7 @@ std::optional<MajorRelease> major_release_of(std::string_view version) {
 std::string finalization_warning(const ClusterSnapshot& state, std::string_view expected_version) {
   const auto& settings = state.cluster.upgrade;
   const auto active_version = settings.active_version.value_or("");
-  // As "25.2-upgrading-to-25.3-step-004": finalization has begun, and no setting holds it.
+  // A version like "25.2-upgrading-to-25.3-step-004" is already finalizing; no setting stops that.
   if (active_version.find('-') != std::string::npos) return {};
 
   std::set<MajorRelease> releases;

@@ -7,9 +7,9 @@
 
 namespace faultline::cli {
 
-/// One sentence without a full stop if a major upgrade may finalize itself; otherwise empty. It
-/// depends only on the release that the cluster leaves, so it stays the same during a run.
-/// `expected_version` is empty, or as "25.4", "v25.4.1" or "v26". Pure.
+/// Returns a warning, without a full stop, if a major upgrade may finalize itself, or else "". The
+/// text depends only on the release that the cluster leaves, so it stays the same during a run.
+/// `expected_version` is empty, or like "25.4", "v25.4.1" or "v26". The function is pure.
 [[nodiscard]] std::string finalization_warning(const ClusterSnapshot& state,
                                                std::string_view expected_version);
 

@@ -9,11 +9,11 @@ namespace faultline::cli {
 
 namespace {
 
-/// Without --reboot, a command's effects begin so soon after its end.
+/// Without --reboot, a command is assumed to affect its node within this time after it ends.
 constexpr milliseconds kNodeReactsWithin{30'000};
 /// A command that goes on for longer after its node has started is doing something else.
 constexpr milliseconds kLongBeforeEnd{3'000};
-/// In place of `kChangeShowsWithin` for a node to which we cannot connect.
+/// Replaces `kChangeShowsWithin` for a node to which we cannot connect.
 constexpr milliseconds kChangeShowsInGossipWithin =
     timings::kRecordExpiredAfter + milliseconds{2'000};
 
@@ -35,9 +35,10 @@ void end_command(NodeState& node, const CommandEnded& ended, const RestartRules&
   }
 }
 
-/// A package that restarts the service looks like the reboot that follows it. So a reboot counts
-/// only if the node started after the command's end, and is watched unless it also stopped after
-/// it. Serving does not show that, because a new process may serve before gossip has its start.
+/// Decides whether a new start is the command's last. A package that restarts the service looks
+/// like the reboot that follows it. So a reboot counts only if the node started after the command
+/// ended, and the node is watched unless it also stopped after that. That the node serves proves
+/// nothing, because a new process may serve before gossip shows its start.
 void weigh_start(NodeState& node, WallTime start, const RestartRules& rules, SteadyTime now) {
   // Two clocks are compared only where gossip may have been slow to show an earlier start.
   const bool is_before_end =
@@ -56,7 +57,7 @@ void weigh_start(NodeState& node, WallTime start, const RestartRules& rules, Ste
   }
 }
 
-/// A node that was back has stopped again. Unless its command explains that, it may have crashed.
+/// Handles a node that was back and stopped again: unless its command explains that, the run fails.
 void weigh_second_stop(NodeState& node, const NodeSighting& seen, const RestartRules& rules,
                        SteadyTime now) {
   const bool is_expected = rules.reboots

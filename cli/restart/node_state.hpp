@@ -9,8 +9,8 @@
 
 namespace faultline::cli {
 
-/// Where one node is in a rolling restart. Once its command has started, the node may stop at any
-/// time, whatever the command reports. Only seeing it restart and catch up ends that.
+/// Says where one node is in a rolling restart. Once its command has started, the node may stop at
+/// any time, whatever the command reports, until it is seen to restart and catch up.
 ///
 ///   waiting ─▶ command_running ─▶ outcome_unknown ◀─▶ catching_up ─▶ done
 ///      └─▶ restarted_earlier ───────────────────────────────────────▶ done
@@ -18,16 +18,16 @@ enum class RestartState {
   waiting,
   command_running,
   outcome_unknown,    ///< The command has ended, and the node is not back from a restart.
-  catching_up,        ///< It is back. It is also watched here, if it may stop once more.
-  restarted_earlier,  ///< It needs no command, and may still have to catch up.
+  catching_up,        ///< The node is back. It is watched in this state if it may stop again.
+  restarted_earlier,  ///< The node needs no command, but may still have to catch up.
   done,
 };
 
-/// Whether the node's latest start is the last one that its command causes.
+/// Says how sure it is that the node's latest start is the last one that its command causes.
 enum class RestartSign {
   none,
-  too_early,  ///< Another is to come.
-  likely,     ///< It came with the command, or the node was already away when that ended.
+  too_early,  ///< Another start is still to come.
+  likely,     ///< The start came with the command, or the node was away when the command ended.
   certain,    ///< The node still served after the command had ended, and was then seen to go.
 };
 
@@ -35,19 +35,19 @@ enum class CommandEnd {
   succeeded,
   failed,
   disconnected,  ///< Exit code 255, with which ssh reports a lost connection.
-  cut_short,     ///< We ended it, so it may go on at the other end.
+  cut_short,     ///< Faultline ended the command, which may go on at the remote end.
   not_started,
 };
 
-/// How late a command is assumed to act when nothing shows whether it will: `shutdown -r +1`, and
-/// the time that it takes to see the node go.
+/// How late a command is assumed to act when nothing shows whether it will. This covers `shutdown
+/// -r +1` and the time that it takes to see the node stop.
 inline constexpr milliseconds kCommandActsWithin{75'000};
 /// How soon a snapshot shows that a node has stopped or started.
 inline constexpr milliseconds kChangeShowsWithin{5'000};
 
 struct RestartRules {
   bool reboots = false;
-  milliseconds wait = std::chrono::minutes{10};  ///< For each yes, and for each batch to catch up.
+  milliseconds wait = std::chrono::minutes{10};  ///< Limits the wait for a yes or a catch-up.
 };
 
 struct CommandStarted {};
@@ -55,18 +55,20 @@ struct CommandEnded {
   CommandEnd how = CommandEnd::succeeded;
   std::string words = {};  ///< Such as "ended with exit code 7".
 };
+/// The event that the node has already restarted without a command of this run.
 struct FoundRestarted {};
-/// What one look at the cluster shows of the node. By default, nothing.
+/// Holds what one snapshot of the cluster shows of the node. The default value shows nothing.
 struct NodeSighting {
   std::optional<WallTime> at = {};  ///< Empty: the cluster cannot be seen.
   bool is_serving = false;
   bool is_down = false;
-  bool is_reachable = false;  ///< Otherwise only its liveness record shows that it has stopped.
+  bool is_reachable = false;  ///< If false, only the liveness record shows a stop.
   bool has_caught_up = false;
-  std::optional<WallTime> new_start = {};  ///< If this look is the first to show it.
+  std::optional<WallTime> new_start = {};  ///< Set only in the first snapshot with this start.
 };
 using RestartEvent = std::variant<CommandStarted, CommandEnded, FoundRestarted, NodeSighting>;
 
+/// Tracks the restart of one node. advance() computes each next value.
 struct NodeState {
   NodeId id;
   RestartState state = RestartState::waiting;
@@ -75,26 +77,27 @@ struct NodeState {
 
   CommandEnd end = CommandEnd::succeeded;
   SteadyTime ended_at = {};
-  std::optional<WallTime> ran_at = {};  ///< The last look before the command ended.
-  SteadyTime unchanged_at = {};         ///< The last look that showed no restart.
-  SteadyTime away_at = {};              ///< The last look at which it did not serve.
-  bool served_after_end = false;        ///< So late that an earlier stop would have shown.
-  bool left_after_end = false;          ///< It was seen to go after that.
+  std::optional<WallTime> ran_at = {};  ///< The last snapshot before the command ended.
+  SteadyTime unchanged_at = {};         ///< The last snapshot that showed no restart.
+  SteadyTime away_at = {};              ///< The last snapshot in which the node did not serve.
+  bool served_after_end = false;        ///< The node served so late that a stop would have shown.
+  bool left_after_end = false;          ///< The node was seen to stop after `served_after_end`.
   SteadyTime watch_until = {};
 };
 
-/// Every transition. Pure.
+/// Returns the node's state after `event`. This pure function makes every transition.
 [[nodiscard]] NodeState advance(NodeState node, const RestartEvent& event,
                                 const RestartRules& rules, SteadyTime now);
 
-/// While this is true, the run does not release the node's reservation.
+/// Returns whether the run must keep the reservation of a node in this state.
 [[nodiscard]] bool must_stay_reserved(RestartState state);
 
-/// For how long the exporter must not take a restart of the node for the end of its reservation.
-/// This is what protects the node if the run ends or dies now.
+/// Returns for how long the exporter must keep the reservation even if it sees the node restart.
+/// This protects the node if the run ends or dies now.
 [[nodiscard]] milliseconds hold_for(const NodeState& node, const RestartRules& rules,
                                     SteadyTime now);
 
+/// Returns the stage that the command's output shows for a node in this state.
 [[nodiscard]] RestartStage published_stage(RestartState state);
 
 }  // namespace faultline::cli

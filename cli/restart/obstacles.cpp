@@ -11,7 +11,7 @@ namespace {
 
 std::string advice_without_restart(const RestartTracker::Node& node) {
   const auto name = node_name(node.course.id);
-  if (node.is_drained()) return {};  // `what_is_left` says that.
+  if (node.is_drained()) return {};  // `what_is_left` reports a drained node.
   if (!node.seen.is_serving) {
     return "Start " + name + ", or decommission it if it has lost its store";
   }
@@ -22,7 +22,7 @@ std::string advice_without_restart(const RestartTracker::Node& node) {
   return "Check that the command reaches " + name;
 }
 
-/// At another address, nothing tells a node that has lost its store from one that was added.
+/// Mentions new nodes. At a new address, a node that lost its store looks like an added node.
 std::string newcomers(const RestartTracker& tracker, NodeId away) {
   const auto joined = tracker.all_that(std::mem_fn(&RestartTracker::Node::has_joined));
   if (joined.empty() || tracker.node(away).seen.is_serving) return {};

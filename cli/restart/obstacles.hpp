@@ -9,43 +9,43 @@
 
 namespace faultline::cli {
 
-/// Why a rolling restart cannot go on yet, and what it ends with if that stays so.
+/// Says why a rolling restart cannot go on yet, and the run's result if that does not change.
 struct Obstacle {
   enum class Lasts {
-    perhaps,     ///< The run waits for --wait.
-    for_a_time,  ///< It ends at a known time, which does not count towards --wait.
+    perhaps,     ///< The obstacle may pass, so the run waits for up to --wait.
+    for_a_time,  ///< The obstacle ends at a known time, and does not use up --wait.
     for_good,
   };
   std::string reason;
   RestartResult result = RestartResult::cannot_tell;
   Lasts lasts = Lasts::perhaps;
   std::string advice = {};  ///< The next step, if the run ends here.
-  bool is_yes = false;      ///< The yes has only not held for long enough.
+  bool is_yes = false;      ///< The answer is yes, but has not held for --stable yet.
 };
 
-/// A refusal is for good, and other errors may pass.
+/// Turns an error into an obstacle. `forbidden` is permanent, and other errors may pass.
 [[nodiscard]] Obstacle obstacle_from(const Error& error);
 
-/// Empty: all nodes that were restarted are done. Pure.
+/// Returns why the restarted nodes are not done yet, or nothing if all are. The function is pure.
 [[nodiscard]] std::optional<Obstacle> obstacle_to_return(const RestartTracker& tracker,
                                                          const CatchUp& catch_up, SteadyTime now);
 
-/// Why the plan has no batch for the nodes that are left. Pure.
+/// Returns why the plan has no batch for the remaining nodes. The function is pure.
 [[nodiscard]] Obstacle obstacle_in_plan(const RestartPlan& plan, const RestartTracker& tracker,
                                         bool others_have_reserved);
 
-/// What to say when the run must stop while commands are still running.
+/// Returns the message for a run that must stop while commands are still running.
 [[nodiscard]] std::string while_commands_run(const Obstacle& obstacle,
                                              const RestartTracker& tracker);
 
-/// What a run leaves behind, and what to do about it; empty: nothing.
+/// Returns a text on what the run leaves behind and what to do about it, or "" if nothing is left.
 [[nodiscard]] std::string what_is_left(const RestartTracker& tracker,
                                        const std::vector<std::string>& reservations);
 
-/// Those of `some`, in their order, that are also among `others`.
+/// Returns the nodes of `some`, in their order, that are also in `others`.
 [[nodiscard]] std::vector<NodeId> nodes_in_both(std::vector<NodeId> some,
                                                 const std::vector<NodeId>& others);
-/// Two sentences, of which the second may be empty.
+/// Joins two sentences with a full stop. `note` may be empty.
 [[nodiscard]] std::string with_note(const std::string& reason, const std::string& note);
 
 }  // namespace faultline::cli

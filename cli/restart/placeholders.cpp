@@ -21,12 +21,12 @@ bool is_alphanumeric_or(std::string_view text, std::string_view others) {
   });
 }
 
-/// Neither a shell nor a parser of flags or paths gives it a meaning. Colons are for IPv6.
+/// Returns whether no shell, flag parser or path parser can misread `value`. Colons are for IPv6.
 bool is_plain_value(std::string_view value) {
   return is_alphanumeric_or(value, "._-:") && !value.starts_with('-') && !value.starts_with('.');
 }
 
-/// An empty text if the node has no such value; nothing if there is no such placeholder.
+/// Returns the placeholder's value: "" if the node has none, or nothing if the name is unknown.
 std::optional<std::string> placeholder_value(std::string_view name, const NodeView& node) {
   constexpr std::string_view kLocality = "locality.";
   if (name == "id") return std::to_string(node.id.value);
@@ -58,7 +58,7 @@ Result<std::string> plain_value(const std::string& name, const NodeView& node) {
                          "\", which is not a plain name, so a remote shell could misread it"};
 }
 
-/// Other braces stay, as in ${HOME}, {{end}}, {.metadata.name} and {print $1}.
+/// Replaces placeholders. Other braces stay: ${HOME}, {{end}}, {.metadata.name} and {print $1}.
 Result<std::string> with_values(const std::string& word, const NodeView& node) {
   std::string text;
   for (std::size_t at = 0; at < word.size(); ++at) {
@@ -82,14 +82,14 @@ bool mentions(const std::vector<std::string>& pattern, std::string_view text) {
   return std::ranges::any_of(pattern, [&](const auto& word) { return contains(word, text); });
 }
 
-/// A warning about nodes on one host; empty: the command is not about that host.
+/// Returns a warning about nodes that share a host, or "" if the command is not about that host.
 Result<std::string> check_shared_host(const std::vector<std::string>& pattern,
                                       const std::string& host, const std::vector<NodeView>& nodes,
                                       bool reboots) {
   std::vector<NodeId> ids(nodes.size());
   std::ranges::transform(nodes, ids.begin(), &NodeView::id);
   const auto share = node_names(ids) + " share the host " + host;
-  // A command cannot reboot the machine on which this run goes on.
+  // A command cannot be meant to reboot the machine on which the rolling restart itself runs.
   const bool is_remote = !net::Endpoint{host, "", ""}.is_loopback();
   if (reboots && is_remote) {
     return Error{ErrorCode::invalid,

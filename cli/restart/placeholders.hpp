@@ -11,10 +11,10 @@ namespace faultline::cli {
 
 using NodeCommands = std::map<NodeId, std::vector<std::string>>;
 
-/// The user's command for each node, with {id}, {host}, {pod}, {namespace} and {locality.KEY}
-/// replaced. It is empty for a node that is down and whose address is not known. Fails with
-/// `invalid` for an unknown placeholder, a value that is missing or is not a plain name, and two
-/// equal commands.
+/// Returns the user's command for each node, with {id}, {host}, {pod}, {namespace} and
+/// {locality.KEY} replaced. A node that is down and has no known address gets an empty command.
+/// Fails with `invalid` for an unknown placeholder, a value that is missing or is not a plain name,
+/// and two equal commands.
 [[nodiscard]] Result<NodeCommands> commands_for(const std::vector<std::string>& pattern,
                                                 const std::vector<NodeView>& nodes);
 
@@ -23,8 +23,8 @@ struct PlannedCommands {
   std::vector<std::string> warnings;  ///< One for each host that a chosen node shares.
 };
 
-/// The commands for those `members` that are `chosen`. It also fails if a command would evidently
-/// stop another node on the same host.
+/// Returns the commands for the `members` that are `chosen`. Fails as commands_for() does, and also
+/// if a command would evidently stop another node on the same host.
 [[nodiscard]] Result<PlannedCommands> plan_commands(const std::vector<std::string>& pattern,
                                                     const std::vector<NodeView>& members,
                                                     const std::vector<NodeId>& chosen,

@@ -9,13 +9,13 @@
 
 namespace faultline::cli {
 
-/// What a rolling restart needs of this machine.
+/// Gives a rolling restart what it needs from this machine: a clock, a terminal and processes.
 class RestartHost {
  public:
   virtual ~RestartHost() = default;
   [[nodiscard]] virtual SteadyTime now() const = 0;
   virtual void pause(milliseconds duration) = 0;
-  /// How often the user has pressed Ctrl-C.
+  /// Returns how many times the user has pressed Ctrl-C.
   [[nodiscard]] virtual int interrupts() const = 0;
   virtual void say(const std::string& line) = 0;
   [[nodiscard]] virtual std::unique_ptr<RestartProcess> start(

@@ -25,7 +25,7 @@ namespace {
 class SpawnedRestart final : public RestartProcess {
  public:
   explicit SpawnedRestart(std::vector<std::string> argv) {
-    // With a pipe, a node that the command has started would die of SIGPIPE when we end.
+    // Output goes to a file. With a pipe, a node that the command starts would get SIGPIPE later.
     auto path = launch::own_variable("TMPDIR").value_or("/tmp") + "/faultline-restart-XXXXXX";
     output_ = Descriptor{mkostemp(path.data(), O_CLOEXEC | O_APPEND)};
     if (!output_) {
@@ -86,7 +86,7 @@ class SpawnedRestart final : public RestartProcess {
     posix_spawnattr_setsigdefault(&options, &all);
     posix_spawnattr_setflags(&options,
                              POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK);
-    std::signal(SIGCHLD, SIG_DFL);  // While it is ignored, there is no exit code to wait for.
+    std::signal(SIGCHLD, SIG_DFL);  // While SIGCHLD is ignored, waitpid() gets no exit code.
     const int code = posix_spawnp(&pid_, argv.front(), &files, &options, argv.data(), environ);
     posix_spawnattr_destroy(&options);
     posix_spawn_file_actions_destroy(&files);

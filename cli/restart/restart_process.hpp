@@ -9,20 +9,21 @@
 
 namespace faultline::cli {
 
-/// The user's command for one node.
+/// The process that runs the user's restart command for one node.
 class RestartProcess {
  public:
   virtual ~RestartProcess() = default;
-  /// Nothing while it runs.
+  /// Returns how the command ended, or nothing while it runs.
   [[nodiscard]] virtual std::optional<CommandEnded> ended() = 0;
-  /// Ends its process group with SIGTERM, and a second later with SIGKILL.
+  /// Ends the command's process group with SIGTERM, and a second later with SIGKILL.
   virtual void terminate() = 0;
-  /// The end of what it wrote, fit to be shown.
+  /// Returns the end of the command's output, in a form that is safe to show.
   [[nodiscard]] virtual std::string output() const = 0;
 };
 
-/// Unlike a scenario's workload, it outlives this program, and what it starts outlives it: that may
-/// be the node, and half a restart is worse than a whole one. It has no terminal and no input.
+/// Starts the command, with no terminal and no input. Unlike a scenario's workload, the command
+/// outlives this program, and its children outlive the command: a child may be the node, and half a
+/// restart is worse than a whole one.
 [[nodiscard]] std::unique_ptr<RestartProcess> start_restart_process(std::vector<std::string> argv);
 
 }  // namespace faultline::cli

@@ -11,20 +11,20 @@
 
 namespace faultline::cli {
 
-/// Says each thing once, with how far the run is.
+/// Prints the progress of a rolling restart, without repeating a message.
 class RestartProgress {
  public:
-  /// Both outlive this.
+  /// `host` and `tracker` must outlive this object.
   RestartProgress(RestartHost& host, const RestartTracker& tracker)
       : host_(host), tracker_(tracker) {}
 
-  /// Once for each batch. An empty text says nothing.
+  /// Prints `news` with how far the run is, at most once per batch. An empty text prints nothing.
   void say(const std::string& news);
-  /// The same, but figures that change after a colon are said only now and then.
+  /// Prints why the run waits, as say() does. Changes after a colon are printed only every 30 s.
   void wait_for(const std::string& reason);
-  /// Once in the run.
+  /// Prints a warning, at most once per run.
   void warn(const std::string& warning);
-  /// `left` includes the batch that begins.
+  /// Starts a batch and estimates the remaining time. `left` counts batches, including this one.
   void begin_batch(std::int64_t left);
 
  private:
@@ -34,7 +34,7 @@ class RestartProgress {
   std::optional<SteadyTime> first_batch_at_;
   std::optional<SteadyTime> expected_end_;
   std::set<std::string> said_;
-  std::map<std::string, SteadyTime> quiet_until_;  ///< By a reason without its details.
+  std::map<std::string, SteadyTime> quiet_until_;  ///< The key is a reason without its details.
   std::set<std::string> warned_;
 };
 

@@ -30,7 +30,7 @@ void read_view(RestartTracker::Node& node, const NodeView& view, const ClusterSn
   if (has_restarted(node.history.started_at, view.started_at)) seen.new_start = view.started_at;
   node.history = follow_node(node.history, view, snapshot.at);
   node.shown.up = view.up;
-  // Another gateway may still gossip the earlier process.
+  // The node that answers may still have the version of the earlier process in its gossip.
   if (view.started_at == node.history.started_at) node.shown.version = view.version;
 }
 
@@ -149,7 +149,8 @@ void RestartTracker::check_identity(Node& node, const NodeView& view,
   }
 }
 
-/// Until the first command has run, nodes may come and go: an earlier run may still be at work.
+/// Fails the run if a node stops or restarts out of turn. Until the first command has run, nodes
+/// may come and go, because an earlier run may still be at work.
 void RestartTracker::check_bystander(const Node& node) {
   if (!node.must_stay_up || (!node.seen.new_start && !node.seen.is_down)) return;
   const auto what = node_name(node.course.id) + (node.seen.new_start ? " restarted" : " went down");
@@ -232,7 +233,7 @@ void RestartTracker::end_command(NodeId id, const CommandEnded& ended, std::stri
   node.shown.output = std::move(output);
   apply(node, ended, now);
   if (ended.how != CommandEnd::disconnected || !goal_.rules.reboots) return;
-  // A login that was refused ends in the same way, so the user should see what ssh said.
+  // A refused ssh login has the same exit code, so the user should see what ssh said.
   const auto last_line = split(node.shown.output, '\n').back();
   news_.push_back("The command for " + node_name(id) + " " + ended.words +
                   ", as it may in a reboot" +

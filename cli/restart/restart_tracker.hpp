@@ -12,60 +12,63 @@
 
 namespace faultline::cli {
 
-/// The second after the youngest node started. It comes from the cluster, so that the clock of
-/// this machine does not matter.
+/// Returns the first whole second after the latest start of a node. The time comes from the
+/// cluster, so the clock of this machine does not matter.
 [[nodiscard]] WallTime after_last_start(const ClusterSnapshot& snapshot);
 
-/// Without those that have been decommissioned or replaced.
+/// Returns the nodes of the cluster, except those that have been decommissioned or replaced.
 [[nodiscard]] std::vector<NodeView> members_of(const ClusterSnapshot& snapshot);
 
-/// Turns snapshots into each node's events, and notices what should not happen meanwhile: to other
-/// nodes, or to a node's identity. It has no clock.
+/// Tracks every node during a rolling restart. It turns snapshots into events, and fails the run if
+/// another node stops or a node's identity changes. It has no clock of its own.
 class RestartTracker {
  public:
   struct Goal {
     std::vector<NodeId> chosen;
     RestartRules rules;
-    std::optional<WallTime> done_since;  ///< Of a resumed run: a later start is a restart.
-    std::string version;  ///< That restarted nodes must run, or its beginning; empty: any.
+    std::optional<WallTime> done_since;  ///< In a resumed run, a later start counts as a restart.
+    std::string version;  ///< The version or prefix that restarted nodes must run; empty: any.
   };
 
   RestartTracker(Goal goal, const ClusterSnapshot& first);
 
-  /// An empty snapshot: nothing could be seen. `excused` are nodes that others have reserved.
+  /// Updates the nodes from a snapshot, which is empty if the cluster could not be read. `excused`
+  /// lists the nodes that others have reserved.
   void see(const ClusterSnapshot& snapshot, const std::vector<NodeId>& excused, SteadyTime now);
+  /// Sets the command of each node whose batch has not begun.
   void use_commands(const NodeCommands& commands);
   void begin_batch(const std::vector<NodeId>& nodes, SteadyTime now);
   void end_command(NodeId id, const CommandEnded& ended, std::string output, SteadyTime now);
-  /// The first reason stays.
+  /// Records that the run has failed. Only the first reason is kept.
   void fail(std::string why);
 
-  /// Why no further node may be touched; empty: nothing has gone wrong.
+  /// Returns why no further node may be touched, or an empty string if nothing has gone wrong.
   [[nodiscard]] const std::string& failure() const { return failure_; }
-  /// What the user should hear of since the last call.
+  /// Returns the messages for the user that have come up since the last call.
   [[nodiscard]] std::vector<std::string> take_news();
 
+  /// Holds what is known of one node. `course` is its state, and `shown` is what the user sees.
   struct Node {
     NodeState course;
     NodeRestart shown;
     NodeHistory history = {};
     NodeSighting seen = {};
     bool is_chosen = false;
-    bool has_joined = false;   ///< During the run.
-    bool has_served = false;   ///< When a batch began. So a drain is not the resumed run's.
+    bool has_joined = false;   ///< The node joined the cluster during the run.
+    bool has_served = false;   ///< It served when a batch began, so no earlier run drained it.
     bool is_replaced = false;  ///< Another node answers at its address.
     bool must_stay_up = false;
-    SteadyTime served_at = {};  ///< When its old process last served, and then its new one first.
+    SteadyTime served_at = {};  ///< When the old process last served, then the new one first.
     std::optional<SteadyTime> caught_up_at = {};
 
     [[nodiscard]] bool has_stopped() const { return seen.is_down || is_replaced; }
-    /// It runs, and takes no clients.
+    /// Returns whether the node runs but accepts no clients.
     [[nodiscard]] bool is_drained() const {
       return history.liveness == Liveness::draining && (seen.is_reachable || shown.up == true);
     }
   };
   [[nodiscard]] const Node& node(NodeId id) const { return nodes_.at(id); }
-  /// Chosen or not.
+  /// Returns the nodes for which `holds` is true, whether or not they are chosen for a restart.
   template <class Condition>
   [[nodiscard]] std::vector<NodeId> all_that(const Condition& holds) const {
     std::vector<NodeId> found;
@@ -74,10 +77,10 @@ class RestartTracker {
     }
     return found;
   }
-  /// Of the chosen ones.
+  /// Returns the nodes that are chosen for a restart and are in `state`.
   [[nodiscard]] std::vector<NodeId> in_state(RestartState state) const;
   [[nodiscard]] std::vector<NodeRestart> chosen() const;
-  /// The processes that serve, each with its start.
+  /// Returns the nodes that serve, each with the start time of its process.
   [[nodiscard]] std::map<NodeId, std::optional<WallTime>> running() const;
   [[nodiscard]] std::int64_t batches() const { return batches_; }
 

@@ -19,10 +19,10 @@ using Lasts = Obstacle::Lasts;
 
 constexpr milliseconds kRestartLookEvery{500};
 constexpr milliseconds kRenewEvery{3'000};
-/// No command starts on an older yes, as it would after Ctrl-Z.
+/// No command starts on a yes that is older than this, as it otherwise would after Ctrl-Z.
 constexpr milliseconds kYesServesFor{5'000};
 
-/// Any part of a batch can be down together as well. The largest come first.
+/// Returns batches of `wanted`, largest first. Any part of a planned batch can be down together.
 std::vector<std::vector<NodeId>> batches_among(const RestartPlan& plan,
                                                const std::vector<NodeId>& wanted,
                                                std::size_t most) {
@@ -48,7 +48,7 @@ RunReservations::Terms terms_of(const RestartOptions& options, WallTime started_
            std::min(options.pause + options.stable, api::ReserveRequest::kDurationMax)}};
 }
 
-/// It needs its command, and its restart could be checked.
+/// Returns whether the node still needs its command, and its restart could be verified.
 bool can_restart(const TrackedNode& node) {
   const auto state = node.course.state;
   return node.is_chosen && node.history.started_at && !node.shown.command.empty() &&
@@ -161,9 +161,9 @@ RollingRestart::Step RollingRestart::look() {
   return unread.empty() ? Step{} : Obstacle{unread};
 }
 
-/// Leaves nothing planned when all is done.
+/// Plans the next batch and gets a yes for it. Leaves `planned_` empty when all nodes are done.
 RollingRestart::Step RollingRestart::choose_batch() {
-  reservations_.release();  // No command has started on it.
+  reservations_.release();  // No running command needs this reservation.
   if (auto obstacle = check_preconditions()) return obstacle;
   if (auto obstacle = wait_for_turn()) return obstacle;
   if (auto obstacle = see_batch_back(); obstacle && inherited().empty()) return obstacle;
@@ -200,7 +200,7 @@ RollingRestart::Step RollingRestart::check_preconditions() {
                       other->id + "`"};
 }
 
-/// Nothing shows whether a command of the resumed run will still act, so it gets the time to do so.
+/// Waits for --pause, and for the resumed run's command: nothing shows whether that will still act.
 RollingRestart::Step RollingRestart::wait_for_turn() const {
   const auto idle = host_.now() - idle_since_;
   const auto patience = std::max(kCommandActsWithin, options_.pause);
@@ -224,8 +224,8 @@ RollingRestart::Step RollingRestart::wait_for_turn() const {
   return watch("the nodes are watched for " + duration_text(options_.pause) + " (--pause)");
 }
 
-/// What the resumed run has left reserved or drained. These count as gone, so no plan has them.
-/// Taking over ends the whole reservation, so that waits while it has a node that is still away.
+/// Returns the nodes that the resumed run left reserved or drained. They count as gone, so no plan
+/// has them. A takeover ends the whole reservation, so it waits while one of its nodes is away.
 std::vector<NodeId> RollingRestart::inherited() const {
   const auto held = reservations_.of_earlier_run();
   const auto of_others = reservations_.of_others();
@@ -299,7 +299,7 @@ Result<CanIAnswer> RollingRestart::ask_about_batch(bool reserves) {
   return ask_about_batch(false);
 }
 
-/// Whatever happens meanwhile, a command may finish: ending it could leave its node stopped.
+/// Runs the batch's commands. They go on if the run fails: ending one could leave its node down.
 void RollingRestart::run_commands() {
   const auto& batch = planned_.front();
   const auto began = renewed_at_ = host_.now();

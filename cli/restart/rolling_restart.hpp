@@ -15,36 +15,36 @@ namespace faultline::cli {
 
 struct RestartOptions {
   std::vector<NodeId> chosen = {};
-  std::vector<std::string> command = {};  ///< With its placeholders.
-  std::string user = {};                  ///< As user@host.
+  std::vector<std::string> command = {};  ///< The user's command, with its placeholders.
+  std::string user = {};                  ///< Who runs the restart, as user@host.
   RestartRules rules = {};
   std::size_t max_parallel = 1;
   milliseconds command_timeout = std::chrono::minutes{10};
   milliseconds pause{0};
   milliseconds stable{0};
   std::string version = {};
-  std::optional<WallTime> started_before = {};  ///< Of the run that this one resumes.
+  std::optional<WallTime> started_before = {};  ///< Set when this run resumes an earlier run.
   bool must_reserve = false;
 };
 
-/// For each batch:
+/// Restarts the chosen nodes batch by batch. For each batch, it takes these steps:
 ///  1. Plan from the cluster as it is now, and get a yes, which reserves the nodes exclusively.
 ///  2. Run the commands. From here on, the reservation is renewed whatever else happens.
 ///  3. Wait until the nodes have restarted and caught up, as `node_state` decides.
 ///  4. Release the reservation, and pause.
-/// A run that ends during 2 or 3 leaves its reservation standing.
+/// A run that ends during step 2 or 3 leaves its reservation in place.
 class RollingRestart {
  public:
-  /// `exporter` answers the questions and keeps the reservations. It may be `cluster` itself, or
-  /// null. Both, and `host`, outlive this. The nodes were chosen from `first`.
+  /// `exporter` answers the questions and keeps the reservations; it may be `cluster` or null.
+  /// Both, and `host`, must outlive this object. The nodes were chosen from the snapshot `first`.
   RollingRestart(ClusterSource& cluster, ClusterSource* exporter, RestartHost& host,
                  RestartOptions options, ClusterSnapshot first);
 
-  /// Makes the commands for the nodes as they were last seen, and says what the user should know
-  /// before they run. Fails with `invalid`.
+  /// Builds the commands for the nodes as they were last seen, and prints the warnings that the
+  /// user should read before they run. Fails with `invalid`.
   [[nodiscard]] Status prepare();
   [[nodiscard]] RestartSummary run();
-  /// The batches as they would be now. Runs and reserves nothing.
+  /// Returns the batches as they would be planned now. It runs and reserves nothing.
   [[nodiscard]] RestartSummary dry_run();
 
   [[nodiscard]] std::vector<NodeRestart> nodes() const { return tracker_.chosen(); }
@@ -53,7 +53,7 @@ class RollingRestart {
  private:
   using Step = std::optional<Obstacle>;
 
-  /// Repeats `step` until it meets no obstacle, or for --wait.
+  /// Repeats `step` until it meets no obstacle or a permanent one, or until --wait has passed.
   Step await(Step (RollingRestart::*step)());
   Step look();
   Step choose_batch();

@@ -97,7 +97,7 @@ void RunReservations::release_earlier() {
   give_back(id);
 }
 
-/// If this fails, `refresh` tries again.
+/// Releases a reservation. If that fails, `refresh` tries again.
 void RunReservations::give_back(const std::string& id) {
   const auto released = exporter_->release(id);
   if (released || released.error().code == ErrorCode::not_found) standing_.erase(id);

@@ -9,11 +9,11 @@
 
 namespace faultline::cli {
 
-/// "ops@bastion (rolling-restart --started-before 2026-03-01T12:00:00Z)". Runs on other machines,
-/// and of earlier releases, are recognised by this form.
+/// Returns the holder of a run's reservations. Runs on other machines and of earlier releases are
+/// recognised by its form: "ops@bastion (rolling-restart --started-before 2026-03-01T12:00:00Z)".
 [[nodiscard]] std::string run_holder(const std::string& user, WallTime started_before);
 
-/// The exporter's reservations as one run sees them: its own, those of the run that it resumes, and
+/// Tracks the exporter's reservations for one run: its own, those of the run that it resumes, and
 /// those of others. Any request may arrive late, or lose its reply.
 class RunReservations {
  public:
@@ -24,27 +24,27 @@ class RunReservations {
     RestartRun run;
   };
 
-  /// `exporter` outlives this. Without one, there are no reservations and nothing may be reserved.
+  /// `exporter` must outlive this. If it is null, there are no reservations; do not call reserve().
   RunReservations(ClusterSource* exporter, Terms terms);
 
-  /// Reads them, and releases those of ours that no command needs.
+  /// Reads the exporter's reservations, and releases those of this run that no command needs.
   Status refresh();
-  /// Takes over the earlier run's reservation of these nodes, if there is one.
+  /// Reserves the nodes, and takes over the earlier run's reservation of them, if there is one.
   [[nodiscard]] ClusterSource::Reply<api::Reserved> reserve(const std::vector<NodeId>& nodes);
-  /// Fails with `conflict` if somebody has released ours, or has taken it over.
+  /// Renews this run's reservation. Fails with `conflict` if somebody released it or took it over.
   Status renew(milliseconds hold);
   void release();
   void release_earlier();
 
-  /// Ours was missing when they were last read.
+  /// Returns whether this run's reservation was missing at the last refresh().
   [[nodiscard]] bool is_lost() const { return own_ && !standing_.contains(own_->id); }
-  /// The nodes that the resumed run has left reserved. It shows that it still runs by renewing, and
-  /// then counts as another run.
+  /// Returns the nodes that the resumed run has left reserved. If that run renews its reservation,
+  /// it is still running, and counts as another run.
   [[nodiscard]] std::vector<NodeId> of_earlier_run() const;
   [[nodiscard]] std::vector<NodeId> of_others() const;
-  /// That of another rolling restart for one of `nodes`; null: there is none.
+  /// Returns another rolling restart's reservation of one of `nodes`, or null if there is none.
   [[nodiscard]] const Reservation* of_another_run(const std::vector<NodeId>& nodes) const;
-  /// The ids of ours and of the resumed run's, unless they are known to have ended.
+  /// Returns the ids of this run's and the resumed run's reservations that may still be in force.
   [[nodiscard]] std::vector<std::string> standing() const;
 
  private:
@@ -54,12 +54,12 @@ class RunReservations {
   ClusterSource* exporter_;
   Terms terms_;
   std::optional<api::ReserveRequest> own_;
-  std::set<std::string> ids_;       ///< All that are ours if the exporter ever lists them.
-  std::set<std::string> standing_;  ///< Of these.
+  std::set<std::string> ids_;       ///< The ids that are this run's, if the exporter lists them.
+  std::set<std::string> standing_;  ///< The ids in `ids_` that are not known to have ended.
   std::optional<Reservation> earlier_;
   std::vector<Reservation> others_;
   bool was_read_ = false;
-  bool is_exporter_old_ = false;  ///< It has ignored our id, so it cannot hold or renew either.
+  bool is_exporter_old_ = false;  ///< The exporter ignored our id, so it cannot hold or renew.
 };
 
 }  // namespace faultline::cli

@@ -23,13 +23,13 @@ namespace {
 
 using nlohmann::json;
 
-/// Also 30.0, as a program writes the result of a division. Not 1.000, which is 1000 to many.
+/// Parses an integer. Accepts 30.0, as programs write it, but not 1.000, which many read as 1000.
 std::optional<std::int64_t> whole_number_in(std::string_view text) {
   if (text.ends_with(".0")) text.remove_suffix(2);
   return parse_integer(text);
 }
 
-/// "30s" or "1 m 30 s" in units of `unit_ms`, if it is a whole number of them.
+/// Parses "30s" or "1 m 30 s" into units of `unit_ms`, if it is a whole number of those units.
 std::optional<std::int64_t> duration_in(std::string_view text, std::int64_t unit_ms) {
   std::string tight;
   bool after_digit_and_space = false;
@@ -63,7 +63,7 @@ std::optional<std::int64_t> integer_of_key(std::string_view key, std::string_vie
   return std::nullopt;
 }
 
-/// "0.5", "0.5%", "2 %".
+/// Parses a percentage such as "0.5", "0.5%" or "2 %".
 std::optional<double> percent_in(std::string_view text) {
   if (text.ends_with('%')) text = input::without_blanks_after(text.substr(0, text.size() - 1));
   double number = 0;
@@ -77,7 +77,7 @@ class ScenarioValues {
  public:
   explicit ScenarioValues(const json& schema) : schema_(schema) {}
 
-  /// `key`: of the value, or of the list that it is in.
+  /// Converts `value` by the schema rule `given`. `key` names the value, or the list that it is in.
   [[nodiscard]] json of(const input::Yaml& value, const json& given, std::string_view key) const {
     const json& rule = resolved(given);
     if (value.is_text()) return of_text(value.text(), value.is_plain(), rule, key);
@@ -96,7 +96,7 @@ class ScenarioValues {
 
   [[nodiscard]] json of_map(const input::Yaml& map, const json& rule) const {
     json object = json::object();
-    std::string* locality = nullptr;  // If that was the last key.
+    std::string* locality = nullptr;  // Set only if the previous key was "locality".
     for (const auto& [key, value] : map.entries()) {
       // To YAML, {locality: region=eu, zone=b} has a key "zone=b" without a value.
       if (locality != nullptr && value.is_null() && contains(key.text(), "=")) {

@@ -15,7 +15,7 @@ Tone tone_of_answer(AdviceAnswer word) {
   return word == AdviceAnswer::no ? Tone::bad : Tone::warning;
 }
 
-/// "n1,n4", which can-i takes as it is.
+/// Returns a list such as "n1,n4", which can be passed to can-i as it is.
 std::string node_list(const std::vector<NodeId>& ids) {
   std::string text;
   for (const auto id : ids) text += (text.empty() ? "" : ",") + node_name(id);
@@ -26,14 +26,14 @@ std::string database_name(const DatabaseSurvival& database) {
   return database.name.empty() ? "(name not known)" : printable(database.name);
 }
 
-/// "r7 of bank.accounts", "r2 /System/NodeLiveness".
+/// Returns a label such as "r7 of bank.accounts" or "r2 /System/NodeLiveness".
 template <class Range>
 std::string range_label(const Range& range) {
   return "r" + std::to_string(range.range_id) + " " +
          printable(range.table.empty() ? range.name : "of " + range.table);
 }
 
-/// Which ranges keep the database from surviving at that level.
+/// Lists the ranges that keep the database from surviving a loss at that level.
 std::string weak_range_lines(const DatabaseSurvival& database, SurvivalLevel level) {
   constexpr std::size_t kPlacesMax = 6;
   constexpr std::int64_t kRangesMax = 5;
@@ -128,7 +128,7 @@ std::string survival_text(const Survival& survival, Paint paint) {
       const auto word = database.at(level).survives;
       row.push_back({std::string{to_string(word)}, tone_of_answer(word)});
       is_any_unknown = is_any_unknown || word == AdviceAnswer::unknown;
-      // The smallest loss that it does not survive, unless one is asked for.
+      // Explain only the required level or, without one, the smallest loss that is not survived.
       if (word != AdviceAnswer::no || is_explained || (required && level != required)) continue;
       details += "\n" + weak_range_lines(database, level);
       is_explained = true;

@@ -8,14 +8,15 @@
 
 namespace faultline::cli {
 
-// The answers of can-i, restart-plan and survival, for people.
+// These functions format the answers of can-i, restart-plan and survival for the terminal.
 
-/// "Yes: all 63 ranges keep their quorum without n3."
+/// Returns the line with the answer, such as "Yes: all 63 ranges keep their quorum without n3."
 [[nodiscard]] std::string answer_line(const Advice& answer, Paint paint);
-/// What to do, the note, and the age of the descriptors if that is a minute or more.
+/// Returns what to do, the note, and the age of the range descriptors if that is a minute or more.
 [[nodiscard]] std::string closing_lines(const Advice& answer);
-/// The tables and the first ranges that would lose quorum.
+/// Lists the tables and the first ranges that would lose quorum.
 [[nodiscard]] std::string quorum_loss_lines(const Impact& impact);
+/// Lists what Faultline cannot know about a decommission.
 [[nodiscard]] std::string cannot_know_lines(const Decommission& advice);
 
 [[nodiscard]] std::string restart_plan_text(const RestartPlan& plan, Paint paint);

@@ -69,8 +69,9 @@ const StoreLoad* Allocator::least_needed(const Descriptor& range, const Zone& zo
   return best;
 }
 
-// To another node, or to another store of the same node. A move never costs diversity. The
-// leaseholder's replica can stay: if it shares a locality, moving the other one gains as much.
+// Chooses a replica to move to another node or store. A move never reduces diversity. The
+// leaseholder's replica can stay on its node: if it shares a locality with another replica, moving
+// that replica gains as much.
 std::optional<Allocator::Choice> Allocator::rebalance(const Descriptor& range,
                                                       const Zone& zone) const {
   constexpr std::int64_t kToleratedDifference = 4;

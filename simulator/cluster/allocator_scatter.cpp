@@ -1,4 +1,4 @@
-// The allocator's part for ALTER TABLE ... SCATTER.
+// The part of the allocator that carries out ALTER TABLE ... SCATTER.
 #include <cstddef>
 #include <iterator>
 #include <optional>
@@ -35,8 +35,8 @@ bool Allocator::step_scatter(Replica& replica, bool& has_moved) {
   return false;
 }
 
-// Any replica to any store. Nothing moves if the store may not have it, if that costs diversity,
-// if the replica is the leaseholder's, or while a replica is down.
+// Picks a random replica and a random store to move it to. Nothing moves if the store may not have
+// the replica, if diversity would drop, if the replica has the lease, or while a replica is down.
 std::optional<Allocator::Choice> Allocator::random_move(const Descriptor& range) {
   const auto any_of = [this](const auto& all) {
     return std::next(all.begin(),

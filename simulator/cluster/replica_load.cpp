@@ -1,4 +1,4 @@
-// A busy range, and how far its followers are behind. See snapshots.hpp.
+// Simulates the load on a busy range, and counts how far its followers lag. See snapshots.hpp.
 #include <utility>
 
 #include "simulator/cluster/replica.hpp"
@@ -25,8 +25,8 @@ bool Replica::must_await_snapshot(const Accept& message) {
   return awaits_snapshot_;
 }
 
-// As calcBehindCount and calcRaftFlowStateCounts in CockroachDB's replica_metrics.go: followers
-// that are down count, and one that has never answered this leader is not behind.
+// Counts as calcBehindCount and calcRaftFlowStateCounts do in CockroachDB's replica_metrics.go.
+// Followers that are down count, and a follower that has never answered this leader is not behind.
 void Replica::count_followers(FollowerCount& count) const {
   if (role_ != Role::leader && role_ != Role::establishing) return;
   for (const auto& [node, peer] : progress_) {

@@ -25,7 +25,7 @@ json hold_fault(Impairments& faults, const json& asked, Time now) {
     return std::clamp<std::int64_t>(asked.value(name, std::int64_t{0}), 0, kMost);
   };
   const auto time = [&](const char* name) { return number(name) * cluster::kMillisecond; };
-  // Another node may have this port by now, or a proxy.
+  // Another node or a proxy may have taken this port since chaosd looked up the process id.
   if (number("pid") != ::getpid()) return refusal("another process answers at that address");
   const auto id = asked.at("fault").get<std::string>();
   Impairment what{asked.value("peers", std::vector<std::string>{}),

@@ -17,7 +17,7 @@ bool applies(const Impairment& what, const std::string& peer, Way way) {
 }
 
 Time time_for(double amount, std::int64_t per_second) {
-  constexpr double kLongest = 1e6;  // Seconds; it keeps sums of times in range.
+  constexpr double kLongest = 1e6;  // In seconds. The limit keeps sums of times from overflowing.
   if (per_second <= 0) return 0;
   return static_cast<Time>(std::min(amount / static_cast<double>(per_second), kLongest) * 1e9);
 }
@@ -40,7 +40,7 @@ std::optional<std::int64_t> Impairments::renew(const std::string& id) {
   return found->second.met;
 }
 
-// A node that is paused cannot be renewed, so a pause uses up no lease.
+// chaosd cannot renew the faults of a paused node, so a pause uses up at most a second of a lease.
 void Impairments::expire(Time now) {
   const Time passed = std::min(now - std::exchange(looked_at_, now), kSecond);
   for (auto& [id, held] : held_) held.lease_left -= passed;
@@ -74,8 +74,8 @@ void Impairments::refuse(const std::string& peer) {
   }
 }
 
-// As Linux does it: what is lost once is sent again within some milliseconds. If that is lost too,
-// it waits for 200 ms, and twice as long each time.
+// Returns the delay that packet loss adds. As in Linux, a lost packet is sent again within some
+// milliseconds. If that is lost too, the sender waits for 200 ms, and twice as long each time.
 Time Impairments::retransmission_time(std::int64_t loss_percent) {
   constexpr int kTriesMax = 10;
   std::bernoulli_distribution is_lost{static_cast<double>(loss_percent) / kAllLost};
@@ -96,7 +96,7 @@ Time Impairments::arrival(const std::string& peer, Way way, Time previous, Time 
     sent += std::max<Time>(0, what.delay + jitter);
     lost += retransmission_time(what.loss_percent);
   }
-  // What gathers behind a lost packet travels with it.
+  // Messages that queue up behind a lost packet arrive together with it.
   return previous > sent ? previous : sent + lost;
 }
 
@@ -105,7 +105,7 @@ Time Impairments::transmit(const std::string& peer, std::size_t bytes, Time now)
   Time done = now;
   for (auto& [id, held] : held_) {
     if (held.what.rate_kbit == 0 || !applies(held.what, peer, Way::out)) continue;
-    // A millisecond's worth may leave at once, or the timer would set the rate.
+    // A millisecond's worth of bytes may leave at once, or the timer would limit the rate.
     held.sending_until = std::max(held.sending_until, now - cluster::kMillisecond) +
                          time_for(static_cast<double>(bytes) / kBytesPerKbit, held.what.rate_kbit);
     done = std::max(done, held.sending_until);

@@ -13,15 +13,15 @@ namespace faultline::sim::host {
 
 using cluster::Time;
 
-/// As seen from this node.
+/// The direction of a message, as seen from this node.
 enum class Way : std::uint8_t { in, out };
 
-/// What one fault does to this node. A number of 0 means no such effect.
+/// Describes what one fault does to this node. A value of 0 turns that effect off.
 struct Impairment {
-  std::vector<std::string> peers = {};  ///< Their advertised addresses; empty: all.
-  bool in = false;                      ///< It applies to what the node receives,
-  bool out = false;                     ///< and to what it sends.
-  std::int64_t loss_percent = 0;        ///< 100 is a cut.
+  std::vector<std::string> peers = {};  ///< The affected peers' advertised addresses; empty: all.
+  bool in = false;                      ///< The fault applies to what the node receives.
+  bool out = false;                     ///< The fault applies to what the node sends.
+  std::int64_t loss_percent = 0;        ///< 100 cuts the connection.
   Time delay = 0;
   Time jitter = 0;
   std::int64_t rate_kbit = 0;
@@ -33,8 +33,8 @@ struct Impairment {
   }
 };
 
-/// The faults that chaosd has ordered on this node, and what they do to a message or a write. It
-/// has no socket and no clock: times are passed in, and never go back. One thread.
+/// Holds the faults that chaosd has ordered on this node, and computes their effect on messages and
+/// writes. It has no socket or clock: times are passed in and never go back. One thread uses it.
 ///
 /// Nodes talk over TCP, so a fault loses no message of a connection that lasts: it makes messages
 /// late, and they stay in order.
@@ -42,33 +42,34 @@ class Impairments {
  public:
   Impairments(double time_scale, std::uint64_t seed) : timing_(time_scale), random_(seed) {}
 
-  /// It ends after `lasts`, or after `lease` without renew(). False: there are too many.
+  /// Adds a fault that ends after `lasts`, or after `lease` without renew(). Returns false if the
+  /// node holds too many faults.
   bool hold(const std::string& id, Impairment what, Time lasts, Time lease, Time now);
-  /// How many messages or writes it has applied to. Empty: there is no such fault.
+  /// Renews a fault. Returns how many messages or writes it has affected, or nothing if it is gone.
   std::optional<std::int64_t> renew(const std::string& id);
   void release(const std::string& id) { held_.erase(id); }
-  /// Ends those whose time is over. To be called several times a second.
+  /// Ends the faults whose time is over. Call it several times a second.
   void expire(Time now);
   [[nodiscard]] std::vector<std::string> ids() const;
 
-  /// Whether any fault applies to the messages of that peer.
+  /// Returns whether any fault applies to the messages of that peer.
   [[nodiscard]] bool touches(const std::string& peer, Way way) const;
   [[nodiscard]] bool cuts(const std::string& peer, Way way) const;
-  /// A handshake needs both ways.
+  /// Returns whether neither direction is cut, because a handshake needs both.
   [[nodiscard]] bool lets_connect(const std::string& peer) const {
     return !cuts(peer, Way::in) && !cuts(peer, Way::out);
   }
-  /// When a message of now arrives, unless it is cut. `previous`: that of the one before it.
+  /// Returns when a message sent now arrives, unless it is cut. `previous` is the last arrival.
   Time arrival(const std::string& peer, Way way, Time previous, Time now);
-  /// When so many bytes will have left, behind those that are being sent to other peers.
+  /// Returns when `bytes` more bytes will have left, behind those being sent to other peers.
   Time transmit(const std::string& peer, std::size_t bytes, Time now);
   /// Counts an attempt to connect that a cut has stopped.
   void refuse(const std::string& peer);
 
-  /// `written`: bytes since the start. Returns how many of them are safe on the disk, which syncs
-  /// all that has gathered at once, as Pebble does.
+  /// Returns how many of the bytes `written` since the start are safe on the disk. As in Pebble,
+  /// one sync covers all writes that were waiting when it began.
   std::uint64_t sync(std::uint64_t written, Time now);
-  /// For how long the present sync has lasted.
+  /// Returns how long the current sync has lasted, or 0 if there is none.
   [[nodiscard]] Time sync_age(Time now) const { return sync_ ? now - sync_->began : 0; }
 
  private:

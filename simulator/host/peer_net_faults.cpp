@@ -1,4 +1,4 @@
-// Where messages wait while the node has a fault of its network or its disk.
+// The part of PeerNet that holds messages back while the node has a network or disk fault.
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -13,15 +13,15 @@
 namespace faultline::sim::host {
 namespace {
 
-/// RPC heartbeats and gossip go on while the disk hangs.
+/// Returns whether a message waits for the disk. RPC heartbeats and gossip go on while it hangs.
 bool needs_the_disk(const cluster::Message& message) {
   return !std::holds_alternative<cluster::Hello>(message) &&
          !std::holds_alternative<cluster::Ping>(message) &&
          !std::holds_alternative<cluster::GossipInfos>(message);
 }
 
-/// As CockroachDB does after storage.max_sync_duration. chaosd reads this line, because it is not
-/// the parent of the process and so does not get its exit code.
+/// Exits as CockroachDB does after storage.max_sync_duration. chaosd reads the exit code from the
+/// printed line, because it is not the parent of this process.
 [[noreturn]] void end_for_stalled_disk() {
   constexpr int kFatalError = 7;
   std::fprintf(stderr,
@@ -56,7 +56,7 @@ std::vector<cluster::Outgoing> PeerNet::take_sendable() {
       }
     }
   });
-  // A disk that hangs is left to the next tick.
+  // Look again soon only while the sync is recent. A disk that hangs is checked at the next tick.
   if (!unsynced_.empty() && faults_.sync_age(now) < cluster::kSecond / 4) {
     look_again(now + cluster::kMillisecond);
   }

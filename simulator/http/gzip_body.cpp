@@ -9,7 +9,7 @@
 namespace faultline::sim::http {
 namespace {
 
-/// Without a header. With Z_SYNC_FLUSH it ends at a whole byte, and more blocks may follow.
+/// Compresses `text` without a header. Z_SYNC_FLUSH ends at a whole byte, so blocks may follow.
 std::string deflate_blocks(std::string_view text, int level, int flush) {
   constexpr int kMemoryLevel = 8;
   constexpr uLong kFlushBytes = 16;
@@ -18,7 +18,7 @@ std::string deflate_blocks(std::string_view text, int level, int flush) {
       deflateInit2(&z, level, Z_DEFLATED, -MAX_WBITS, kMemoryLevel, Z_DEFAULT_STRATEGY);
   FAULTLINE_ENSURE(begun == Z_OK, "zlib fails here only without memory");
   std::string out(deflateBound(&z, text.size()) + kFlushBytes, '\0');
-  z.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(text.data()));  // It only reads.
+  z.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(text.data()));  // zlib only reads it.
   z.avail_in = static_cast<uInt>(text.size());
   z.next_out = reinterpret_cast<Bytef*>(out.data());
   z.avail_out = static_cast<uInt>(out.size());
@@ -42,7 +42,7 @@ void append_low_four_bytes(std::string& out, std::uint64_t value) {
 }  // namespace
 
 FixedText fixed_text(std::string text) {
-  // The level of Go's default, which CockroachDB uses.
+  // This is Go's default compression level, which CockroachDB uses.
   auto deflated = deflate_blocks(text, Z_DEFAULT_COMPRESSION, Z_SYNC_FLUSH);
   const auto checksum = checksum_after(0, text);
   return {std::move(text), std::move(deflated), checksum};

@@ -6,15 +6,15 @@
 
 namespace faultline::sim::http {
 
-/// The beginning of a page that is the same in every answer. It is compressed once.
+/// Holds the beginning of a page, which is the same in every answer and is compressed only once.
 struct FixedText {
   std::string text;
-  std::string deflated;  ///< Blocks of deflate, which others may follow.
+  std::string deflated;  ///< The text as deflate blocks, which more blocks may follow.
   std::uint64_t checksum = 0;
 };
 
 [[nodiscard]] FixedText fixed_text(std::string text);
-/// One gzip member that holds `fixed` and then `rest`.
+/// Returns one gzip member that holds `fixed` and then `rest`.
 [[nodiscard]] std::string gzip_of(const FixedText& fixed, std::string_view rest);
 
 }  // namespace faultline::sim::http

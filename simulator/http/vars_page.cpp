@@ -26,7 +26,7 @@ bool has_any_word(std::string_view name, std::initializer_list<std::string_view>
                      [&](std::string_view each) { return name.find(each) != name.npos; });
 }
 
-/// Whether the simulator may have a value for it. A metric that it learns to count goes here.
+/// Returns whether the simulator may have a value for the metric. List newly counted metrics here.
 bool is_live_family(const MetricName& metric) {
   const std::string_view name = metric.name;
   if (metric.kind == MetricKind::histogram) {
@@ -65,7 +65,7 @@ bool has_large_page(const cluster::Profile& profile) {
   return profile.since(cluster::Release::v25_4);
 }
 
-/// As Go prints it: the fewest digits, and an exponent from a million on.
+/// Formats a number as Go does: with the fewest digits, and an exponent from a million on.
 std::string go_number(double value) {
   std::array<char, 64> text{};
   const bool is_plain = value == 0 || (std::abs(value) >= 1e-4 && std::abs(value) < 1e6);
@@ -78,7 +78,7 @@ struct BucketLimit {
   std::string text;
 };
 
-/// Sixty limits, each by the same factor above the one before.
+/// Returns sixty bucket limits, each larger than the previous limit by the same factor.
 std::vector<BucketLimit> bucket_limits(double first, double last) {
   constexpr int kLimits = 60;
   const double factor = std::pow(last / first, 1.0 / (kLimits - 1));
@@ -100,12 +100,12 @@ const std::vector<BucketLimit>& limits_of(std::string_view name) {
 struct Family {
   MetricName metric;
   std::string name;
-  std::string shown;   ///< With underscores.
-  std::string header;  ///< Its comment lines.
+  std::string shown;   ///< The name as the page shows it, with underscores.
+  std::string header;  ///< The HELP and TYPE lines.
 };
 
-/// Two thirds of a line, of words from other metrics' names: about as long and as compressible as
-/// the first sentence of a real HELP.
+/// Makes up a HELP text from the words of other metrics' names. At two thirds of a line, it is
+/// about as long and as compressible as the first sentence of a real HELP.
 std::string made_up_help(const std::vector<MetricName>& all, std::minstd_rand& random) {
   std::string help = "Made up:";
   while (help.size() < 40) help.append(" ").append(all[random() % all.size()].name);
@@ -114,7 +114,7 @@ std::string made_up_help(const std::vector<MetricName>& all, std::minstd_rand& r
   return help;
 }
 
-/// In no order, as on a real page.
+/// Returns the live or the fixed metric families, shuffled as on a real page.
 std::vector<Family> families_of(const cluster::Profile& profile, bool live) {
   static const std::map<std::string, std::string> kHelps = {
 #include "simulator/http/metric_help.inc"
@@ -161,7 +161,7 @@ class VarsWriter {
     return first.empty() || second.empty() ? first + second : first + "," + second;
   }
 
-  /// Writes its header. Returns the store (0: none) and the labels of each of its series.
+  /// Writes the family's header. Returns the store (0: none) and the labels of each of its series.
   const std::vector<std::pair<StoreNumber, std::string>>& begin(const Family& family) {
     const bool is_system = owner_.tenant.empty() || owner_.tenant == "system";
     const auto& metric = family.metric;
@@ -198,19 +198,20 @@ class VarsWriter {
   std::vector<std::pair<StoreNumber, std::string>> none_, whole_node_, each_store_;
 };
 
-/// One to eight digits.
+/// Returns a random count of one to eight digits.
 double made_up_count(std::minstd_rand& random) {
   return std::floor(std::pow(10.0, static_cast<double>(random() % 8000) / 1000));
 }
 
-/// On the recorded page a quarter of the values is not 0. Nothing that an alert may watch is.
+/// Makes up a value. A quarter of the values on the recorded page are not 0. Metrics that an alert
+/// may watch always stay 0.
 double made_up_value(const MetricName& metric, std::minstd_rand& random) {
   if (random() % 3 != 0) return 0;
   if (metric.kind == MetricKind::gauge && !has_any_word(metric.name, {"bytes", "mem"})) return 0;
   return has_any_word(metric.name, {"err", "fail", "slow", "stall"}) ? 0 : made_up_count(random);
 }
 
-/// Half of them are empty; the others have a bell over some twenty buckets.
+/// Writes a made-up histogram. Half are empty; the others have a bell curve over some 20 buckets.
 void write_made_up_histogram(VarsWriter& writer, const Family& family, const std::string& labels,
                              std::minstd_rand& random) {
   const double peak = random() % 2 == 0 ? 0 : made_up_count(random) / 10;
@@ -228,7 +229,7 @@ void write_made_up_histogram(VarsWriter& writer, const Family& family, const std
   writer.histogram(family.shown, labels, buckets, count, sum);
 }
 
-/// The recorded server lists the buckets that are not empty; today's lists the same sixty always.
+/// Returns the buckets to list: before v25.4 those that are not empty, and since then always sixty.
 VarsWriter::Buckets buckets_of(const cluster::Histogram& histogram, const Family& family,
                                const cluster::Profile& profile) {
   VarsWriter::Buckets buckets;
@@ -251,7 +252,7 @@ VarsWriter::Buckets buckets_of(const cluster::Histogram& histogram, const Family
   return buckets;
 }
 
-/// Of the two metrics that have some of their own.
+/// Returns the extra labels of build.timestamp and node-id, the only metrics that have any.
 std::string own_labels(const std::string& name, const VarsOwner& owner, const VarsValues& values) {
   if (name == "build.timestamp") {
     return "tag=\"" + owner.profile->tag_text() + "\",go_version=\"" + owner.profile->go_version +

@@ -10,9 +10,9 @@
 
 namespace faultline::sim::pgwire {
 
-/// A node without a licence: once the grace period is over, it refuses a statement while more than
-/// five transactions of its clients are open, that of the statement included
-/// (pkg/server/license/enforcer.go). Any thread.
+/// Simulates the throttling of a node without a licence (pkg/server/license/enforcer.go). Once the
+/// grace period is over, it refuses a statement while more than five client transactions are open,
+/// including the statement's own. Any thread may call it.
 class Throttle {
  public:
   static constexpr std::int64_t kOpenMax = 5;
@@ -31,7 +31,7 @@ class Throttle {
 
   explicit Throttle(std::chrono::steady_clock::time_point grace_ends) : grace_ends_(grace_ends) {}
 
-  /// Nothing: the statement may run.
+  /// Returns the error with which the statement is refused, or nothing if it may run.
   [[nodiscard]] std::optional<sql::SqlError> refuse(const sql::Statement& statement) const;
 
  private:

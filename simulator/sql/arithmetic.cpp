@@ -1,4 +1,4 @@
-// + - * and %, and CASE.
+// Evaluates the SQL operators +, -, * and %, and CASE expressions.
 #include <algorithm>
 #include <cstdint>
 #include <string>
@@ -26,7 +26,7 @@ std::int64_t whole_result(char op, std::int64_t left, std::int64_t right) {
   return made;
 }
 
-/// A decimal of up to 18 digits: 1.50 is 150 with two places.
+/// Holds a decimal of up to 18 digits: 1.50 is 150 with two places.
 struct Fixed {
   std::int64_t digits = 0;
   std::size_t places = 0;

@@ -19,7 +19,7 @@ Value pg_sleep(const Runtime& runtime, const Arguments& values) {
   const auto until = std::chrono::steady_clock::now() +
                      std::chrono::duration_cast<std::chrono::microseconds>(
                          std::chrono::duration<double>(std::min(std::get<double>(values[0]), 1e6)));
-  // Short waits, so that a deadline or a cancel ends it soon.
+  // Sleep in short steps, so that a deadline or a cancellation ends the sleep soon.
   while (std::chrono::steady_clock::now() < until) {
     check_patience(runtime.context);
     (void)::poll(nullptr, 0, 10);
@@ -50,7 +50,7 @@ Value array_position(const Runtime&, const Arguments& values) {
   return found == all.end() ? Value(Null{}) : Value(std::int64_t{found - all.begin() + 1});
 }
 
-/// The simulator keeps neither comments nor sizes.
+/// Returns NULL, because the simulator keeps neither comments nor sizes.
 Value not_kept(const Runtime&, const Arguments&) { return Null{}; }
 
 Value owner_name(const Runtime&, const Arguments& values) {
@@ -98,7 +98,7 @@ const std::vector<Function>& functions() {
       {"array_to_string", {Type::int8_array, Type::text}, Type::text, array_to_string},
       {"array_length", {Type::int8_array, Type::int8}, Type::int8, array_length},
       {"array_position", {Type::int8_array, Type::int8}, Type::int8, array_position},
-      // Those that psql needs to list tables and databases.
+      // psql needs the following functions to list tables and databases.
       {"has_database_privilege", {Type::text, Type::text}, Type::boolean, is_privileged},
       {"obj_description", {Type::int8, Type::text}, Type::text, not_kept},
       {"pg_database_size", {Type::text}, Type::int8, not_kept},
@@ -131,7 +131,7 @@ const Function& function_named(std::string_view name) {
 }
 
 bool matches_regex(const std::string& text, const std::string& pattern) {
-  // The C library reads classes and flags in another way, and repetitions can fill its memory.
+  // The C library reads classes and flags unlike CockroachDB, and repetitions can fill its memory.
   const auto differs = [](char one, char next) {
     return (one == '\\' && std::isalnum(static_cast<unsigned char>(next)) != 0) ||
            (one == '(' && next == '?');

@@ -9,7 +9,7 @@
 
 namespace faultline::sim::sql {
 
-/// A table as one transaction sees it: as it was when it first used it, with its own writes.
+/// Shows a table as one transaction sees it: the rows at its first use, plus its own writes.
 class PendingTable final : public Table {
  public:
   /// `stored` outlives this.
@@ -24,7 +24,7 @@ class PendingTable final : public Table {
   [[nodiscard]] std::vector<RowChange> changes() const;
 
  private:
-  /// By primary key. Reads the table at the first call.
+  /// Returns the rows by primary key. The first call reads the stored table.
   std::map<Row, RowChange>& rows(Context context);
   [[nodiscard]] Row key_of(const Row& row) const;
 
@@ -32,13 +32,13 @@ class PendingTable final : public Table {
   std::optional<std::map<Row, RowChange>> rows_;
 };
 
-/// The writes of a transaction, which nobody else sees before it commits.
+/// Holds the writes of a transaction, which nobody else sees before it commits.
 class Pending {
  public:
-  /// What the transaction uses in place of that table.
+  /// Returns the table that the transaction uses in place of `stored`.
   [[nodiscard]] Table& view_of(Table& stored);
-  /// False: another transaction has changed one of the rows first, and nothing is written. Throws
-  /// 40003 if that is found when another table is written already.
+  /// Writes the changes. Returns false and writes nothing if another transaction changed one of the
+  /// rows first. Throws 40003 if that conflict is found after another table was already written.
   [[nodiscard]] bool commit(const Context& context);
 
  private:

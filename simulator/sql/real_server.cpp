@@ -7,7 +7,7 @@
 namespace faultline::sim::sql {
 namespace {
 
-// A word that ends with * stands for all that begin like it.
+// In these lists, a word that ends with * stands for every word with that prefix.
 constexpr std::string_view kRealStatements =
     "( abort alter analyse analyze backup begin call cancel check close comment commit copy "
     "create deallocate declare delete discard do drop end execute experimental explain export "
