@@ -57,7 +57,7 @@ ClientRow OldSuccesses::withhold(ClientRow row, const Sample& sample) {
 
 void AllClientsMeter::add(const ClientRow& row) {
   for (const auto& side : row.sides) {
-    // Faults that are ordered together take effect one after the other, with other sides between.
+    // A side counts when it is seen twice: the faults of one request take effect one at a time.
     if (std::ranges::count(sides_before_, side.nodes, &ClientSide::nodes) > 0) add_side(side);
   }
   sides_before_ = row.sides;
@@ -73,7 +73,7 @@ void AllClientsMeter::add(const ClientRow& row) {
   }
 }
 
-/// Its clients may have failed before the sides were known.
+/// Starts to track a side, and includes the time that its clients failed before it was known.
 void AllClientsMeter::add_side(const ClientSide& side) {
   constexpr std::size_t kSidesMax = 20;
   const bool is_known = std::ranges::count(sides_, side.nodes, &SideAffected::nodes) > 0;

@@ -9,21 +9,21 @@
 
 namespace faultline::judge {
 
-// A load balancer moves clients away from a node that is down, but not across a partition. The
-// figures of all clients therefore count every side.
+// Returns `sides`, each with words for where it is, such as "in region us". A load balancer moves
+// clients away from a node that is down, but not across a partition, so every side counts.
 
 [[nodiscard]] std::vector<ClientSide> client_sides(const Sides& sides,
                                                    const ClusterSnapshot& snapshot);
 
-/// Needs `clients_now` of the nodes. Pure.
+/// Returns the share of all clients that fail, and where. Needs the nodes' `clients_now`. Pure.
 [[nodiscard]] AllClientsNow all_clients_now(const ClientRow& row, const ClusterSnapshot& snapshot);
 
-/// Writes that succeeded before a cut, or before the probe's table lost quorum, say nothing of the
-/// time since.
+/// Hides successes that are out of date. Writes that succeeded before a partition, or before the
+/// probe's table lost quorum, say nothing about the time since.
 class OldSuccesses {
  public:
-  /// Once for each snapshot. Returns the last period, with "none failed" turned into "not known"
-  /// if the period began before such a moment. Its `figures` stay as they are.
+  /// Returns `row`, the last period, with "none failed" turned into "not known" if the period began
+  /// before such trouble. Its `figures` stay as they are. Call it once for each snapshot.
   [[nodiscard]] ClientRow withhold(ClientRow row, const Sample& sample);
 
  private:
@@ -35,9 +35,9 @@ class AllClientsMeter {
  public:
   void add(const ClientRow& row);
 
-  /// Empty: there was no partition, so the figures behind a load balancer are those of all clients.
+  /// Returns the totals, or nothing without a partition: a load balancer then serves all clients.
   [[nodiscard]] std::optional<AllClients> result() const;
-  /// The end of the last period in which some failed.
+  /// Returns the end of the last period in which some clients failed.
   [[nodiscard]] std::optional<WallTime> failing_until() const { return failing_until_; }
 
  private:

@@ -8,15 +8,15 @@ namespace faultline::judge {
 namespace {
 
 constexpr double kNoticeable = 0.005;  ///< Half a percent; less is rounding.
-/// The nodes count the exporter's statements, too: up to so many a second while it is in a hurry,
-/// and hardly any at rest. A rate or a difference of that size says nothing about clients.
+/// The nodes also count the exporter's own statements: up to this many a second while it polls
+/// fast, and hardly any at rest. A rate or a difference of this size says nothing about clients.
 constexpr double kOwnRate = 20;
 constexpr milliseconds kBackFor{2'000};
-// A single bad second long after a fault began or ended is not its doing.
+// A single bad second is not blamed on a fault that began or ended longer ago than this.
 constexpr milliseconds kAtOnce{5'000};
-constexpr double kWorstLeftOut = 0.05;  ///< Of the seconds, for the latency during a fault.
+constexpr double kWorstLeftOut = 0.05;  ///< The latency during a fault omits this share of seconds.
 
-/// The value below which `share` of the others are; empty when there are none.
+/// Returns the value below which `share` of the values lie, or nothing if there are none.
 std::optional<double> quantile(std::vector<double> values, double share) {
   if (values.empty()) return std::nullopt;
   std::sort(values.begin(), values.end());
@@ -28,18 +28,18 @@ std::optional<double> rounded(const std::optional<double>& value) {
   return value ? std::optional{round_to(*value, 1)} : std::nullopt;
 }
 
-/// What clients with a load balancer did, and what they would have done without a fault.
+/// Holds the load of clients behind a load balancer, and their expected rate without a fault.
 struct Balanced {
   Load load;
   std::optional<double> expected;
-  double ours = 0;  ///< So much of either may be the exporter's.
+  double ours = 0;  ///< This much of either rate may be the exporter's own statements.
 
-  /// Statements that wait do not fail: they are missing.
+  /// Returns whether statements hang. Those do not count as failed, but are missing from the rate.
   [[nodiscard]] bool some_wait() const { return expected > 0 && load.rate < kBackAt * *expected; }
 };
 
 Balanced balanced(const LoadRow& row, const Baseline& before) {
-  // The nodes count what reaches them; clients of a lost one have gone to others already.
+  // The nodes count what reaches them, and the clients of a lost node have already moved.
   if (row.source == ClientSource::cluster) return {row.total, before.total, kOwnRate};
   if (row.nodes.empty()) return {row.total, before.total};
   Balanced sum;
@@ -53,7 +53,7 @@ Balanced balanced(const LoadRow& row, const Baseline& before) {
   return sum;
 }
 
-/// The share that fails, less what failed before the fault. If nothing succeeds, all fail.
+/// Returns the failed share minus the share before the fault, or 1 if nothing succeeds.
 double errors_beyond(const Load& load, double failed_before) {
   return load.errors >= load.rate ? 1 : (load.errors / load.rate) - failed_before;
 }
@@ -70,8 +70,8 @@ std::optional<double> failed_share(const Balanced& now, double failed_before) {
   return failed < kNoticeable ? 0 : round_to(std::min(failed, 1.0), 3);
 }
 
-/// One node has so few statements in a period that one may be missing by chance. So they count as
-/// waiting exactly if they do in the sum.
+/// Returns one node's failed share. A node has so few statements in a period that one may be
+/// missing by chance, so they count as hanging only if the sum of all nodes shows that.
 std::optional<double> share_of_node(const NodeLoad& node, const Baseline& before, bool some_wait) {
   const auto& load = node.load;
   std::optional<double> failed;
@@ -98,7 +98,7 @@ std::optional<double> share_out(const LoadRow& row, const Baseline& before,
   return share;
 }
 
-/// Each node stands for as many clients as any other, however few of its writes end in a period.
+/// Returns the failed share over all sides. Each node weighs the same, however few writes it has.
 std::optional<double> share_of_sides(const LoadRow& row, const Baseline& before,
                                      std::map<NodeId, NodeShare>& nodes) {
   for (auto& [id, node] : nodes) node.counted = false;
@@ -109,7 +109,7 @@ std::optional<double> share_of_sides(const LoadRow& row, const Baseline& before,
     LoadRow own{row.source, row.from, row.at, {}, {}};
     for (const auto& [id, serving, load] : row.nodes) {
       if (std::ranges::count(side.nodes, id) == 0) continue;
-      // Ready or not: nodes of the majority, too, lose their liveness for some seconds.
+      // Every node counts as serving, because even the majority loses liveness for some seconds.
       own.nodes.push_back({id, true, load});
     }
     const auto share = share_out(own, before, nodes);
@@ -121,8 +121,8 @@ std::optional<double> share_of_sides(const LoadRow& row, const Baseline& before,
   return is_known && counted > 0 ? std::optional{round_to(failed / counted, 3)} : std::nullopt;
 }
 
-/// A period with more than the probe's rate has caught up on writes that had to wait, which no
-/// later period can be held to.
+/// Caps the baseline at `due`, the probe's configured rate. A higher rate means that the probe
+/// caught up on delayed writes, and later periods cannot be expected to match that.
 void leave_out_bursts(Baseline& baseline, double due) {
   constexpr double kJitter = 1.1;
   for (auto& [id, rate] : baseline.nodes) {
@@ -141,7 +141,7 @@ Baseline baseline_of(const std::vector<const Sample*>& before) {
   Baseline baseline;
   Load sum;
   std::vector<double> latencies;
-  std::map<NodeId, std::pair<double, std::vector<double>>> nodes;  // Periods, and their p99.
+  std::map<NodeId, std::pair<double, std::vector<double>>> nodes;  // Period count and p99s.
   for (const auto* sample : samples) {
     const auto& row = *sample->load;
     sum.rate += row.total.rate;

@@ -30,7 +30,7 @@ std::optional<StoryLine> Consistency::add(const Sample* before, const Sample& sa
 
 void Consistency::add_partition(const Sample& sample) {
   constexpr std::size_t kPartitionsMax = 20;
-  // Faults that are ordered together take effect one after the other.
+  // A shorter partition is dropped, because the faults of one request take effect one at a time.
   constexpr milliseconds kInPassing{1'000};
   const auto& now = sample.partition;
   if (!partitions_.empty() && !partitions_.back().until) {

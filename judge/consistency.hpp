@@ -7,11 +7,12 @@
 
 namespace faultline::judge {
 
-/// What an incident shows of consistency: the probe's stale reads, and the partitions.
+/// Collects the probe's stale reads and the partitions of one incident.
 class Consistency {
  public:
-  /// `before`: the sample before, or null. Reads count from `started` on, and also after the window
-  /// has ended: it takes a second read to show that one was stale. Returns the news for the story.
+  /// Adds a sample, and returns a story line for the first stale read. `before` is the previous
+  /// sample, or null. Reads count from `started` on, and also after the window has ended, because
+  /// it takes a second read to show that the first was stale.
   std::optional<StoryLine> add(const Sample* before, const Sample& sample, WallTime started,
                                bool in_window);
   void write_to(report::Report& report) const;

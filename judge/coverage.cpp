@@ -9,16 +9,16 @@ namespace faultline::judge {
 
 namespace {
 
-/// While something happens there is a snapshot every second.
+/// During an incident there is a snapshot every second, so a pause longer than this is a gap.
 constexpr milliseconds kGapWhileBusy{5'000};
-/// Figures come once a second, so nothing is promised of a time as short as this.
+/// Figures come once a second, so a pause this short does not count as unseen.
 constexpr milliseconds kBetweenLooks{2'000};
-/// If no node is live for longer, the liveness range may have lost its quorum, in a cut that nobody
-/// has told us of.
+/// If no node is live for longer than this, the liveness range may have lost its quorum in a
+/// partition that nobody has reported.
 constexpr milliseconds kLapseMax = timings::kLivenessLapseMax;
 constexpr std::size_t kUnseenMax = 50;
 
-/// Why the time between two samples is a gap; empty: it is none.
+/// Returns why the time between two samples is a gap, or an empty string if it is not.
 std::string why_gap(const Sample& before, const Sample& sample, const Incident& incident) {
   if (before.boot != sample.boot) return "the exporter was restarted";
   const auto& id = sample.cluster.cluster_id;
@@ -27,7 +27,7 @@ std::string why_gap(const Sample& before, const Sample& sample, const Incident& 
   if (sample.set_back) return "the clock was set back";
   const auto pause = sample.at - before.at;
   if (sample.damaged && pause > kBetweenLooks) return "the recording is damaged";
-  // Without the probe, an exporter at rest has nothing to say until a fault begins.
+  // Without the probe, an idle exporter publishes rarely until a fault begins.
   WallTime busy = before.calm && !before.ledger ? sample.at : before.at;
   bool missed = false;
   for (const auto& fault : incident.faults) {
@@ -59,7 +59,7 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
     add(from, sample.at, UnseenPart::everything, why);
     clients_until_ = std::max(clients_until_, sample.at);
   }
-  // A doubt that ends in a count of lost ranges was the beginning of that loss.
+  // If the doubt ends in a count of ranges without quorum, it was the start of that outage.
   if (sample.without_quorum > 0) doubt_since_.reset();
   const bool lapses = sample.quorum == Quorum::settling && sample.none_live;
   lapse_since_ = lapses ? std::optional{lapse_since_.value_or(sample.at)} : std::nullopt;
@@ -77,9 +77,9 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
   return !why.empty();
 }
 
-/// While the lease of the liveness range moves, the records of all nodes expire, within 3 s of each
-/// other. A node that stays not live beside live ones has a cause of its own. It may have been cut
-/// off since its last renewal, and counted as up meanwhile.
+/// Marks quorum as unseen if a node without a fault stays not live while others are live. When the
+/// lease of the liveness range moves, all records expire within 3 s of each other, so such a node
+/// has another cause. It may have been cut off since its last renewal, while it counted as up.
 void Coverage::follow_stray(const Sample& sample, const Incident& incident) {
   constexpr milliseconds kAloneMax{4'000};
   if (!sample.has_stray) return stray_.reset();

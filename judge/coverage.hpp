@@ -12,26 +12,29 @@ namespace faultline::judge {
 /// While all is well there is a snapshot every ten seconds; a longer pause is a gap.
 inline constexpr milliseconds kGap{12'000};
 
-/// Durations and peaks are lower bounds then.
+/// Returns whether anything but writes went unseen, which makes durations and peaks lower bounds.
 [[nodiscard]] bool is_partly_seen(const std::vector<UnseenPeriod>& unseen);
 
-/// Which seconds of an incident were not seen.
+/// Tracks which seconds of an incident were not seen.
 class Coverage {
  public:
   explicit Coverage(WallTime started) : started_(started), clients_until_(started) {}
 
-  /// `before`: the sample before, or null. Returns whether there is a gap between the two.
+  /// Adds a sample, and returns whether a gap lies between it and `before`, which may be null.
   bool add(const Sample* before, const Sample& sample, const Incident& incident);
+  /// Adds a period of client figures, and marks a long pause before it as unseen.
   void add(const ClientRow& row);
-  /// Nothing more comes. Clients had to be measured until `healed`.
+  /// Ends the tracking at `to`. Figures of clients were needed only until `healed`.
   void finish(WallTime to, WallTime healed, ClientSource source);
+  /// Records that `what` was not seen between `from` and `to`.
   void add(WallTime from, WallTime to, UnseenPart what, const std::string& why);
 
   [[nodiscard]] const std::vector<UnseenPeriod>& unseen() const { return unseen_; }
-  /// The first time in which `what`, or everything, was not seen; null: there is none.
+  /// Returns the first period in which `what`, or everything, was not seen, or else null.
   [[nodiscard]] const UnseenPeriod* first(UnseenPart what) const;
 
  private:
+  /// Tracks a node that answers but is not live, although no fault explains that.
   struct Stray {
     WallTime since;
     WallTime others_live_since;
@@ -43,9 +46,9 @@ class Coverage {
 
   WallTime started_;
   WallTime clients_until_;
-  std::optional<WallTime> doubt_since_;  ///< About quorum.
-  bool suspected_ = false;               ///< During that doubt.
-  std::optional<WallTime> lapse_since_;  ///< The verdict settles, and no node is live.
+  std::optional<WallTime> doubt_since_;  ///< Since when quorum has been unknown.
+  bool suspected_ = false;               ///< A loss of quorum was suspected in that time.
+  std::optional<WallTime> lapse_since_;  ///< Since when the verdict settles with no node live.
   std::optional<Stray> stray_;
   std::vector<UnseenPeriod> unseen_;
 };

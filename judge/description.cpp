@@ -9,7 +9,7 @@ namespace faultline::judge {
 
 namespace {
 
-/// " in 2 regions", if every node names its place and there are several.
+/// Returns words such as " in 2 regions", if every node names its place and there are several.
 std::string spread_words(const std::vector<NodeView>& nodes) {
   std::set<std::string> regions;
   std::set<std::string> zones;

@@ -9,38 +9,38 @@
 
 namespace faultline::judge {
 
-/// What clients and ranges went through during some time.
+/// Adds up how clients and ranges were affected over a span of time.
 class Effect {
  public:
   static constexpr std::size_t kTablesMax = 20;
 
-  /// `after_gap`: nothing was seen since the sample before, and that time does not count.
+  /// Adds a sample. If `after_gap`, the time since the previous sample was unseen and is left out.
   void add(const Sample& sample, bool after_gap);
   void add(const ClientRow& row);
 
-  /// The mean, while some failed. Empty: clients are unknown.
+  /// Returns the mean failed share of the periods with failures, or nothing if it is unknown.
   [[nodiscard]] std::optional<double> failed_share() const;
-  /// How long some range had no quorum.
+  /// Returns how long at least one range had no quorum.
   [[nodiscard]] milliseconds without_quorum() const;
 
-  std::optional<double> failed_share_max;  ///< In the worst period.
+  std::optional<double> failed_share_max;  ///< The failed share of the worst period.
   std::optional<double> p99_max_ms;
   milliseconds affected{0};  ///< How long some statements failed.
-  std::int64_t tried = 0;    ///< Statements.
+  std::int64_t tried = 0;    ///< The number of statements.
   std::int64_t failed = 0;
-  milliseconds without_p99{0};  ///< How long none succeeded, so that there is no latency.
+  milliseconds without_p99{0};  ///< How long no statement succeeded, so no latency is known.
   Count without_quorum_max;
-  Count ranges_at_peak;       ///< Of so many in all.
-  bool count_varied = false;  ///< So that peak did not last all that time.
+  Count ranges_at_peak;       ///< The total number of ranges at that peak.
+  bool count_varied = false;  ///< The count changed, so the peak did not last the whole time.
   bool at_least = false;      ///< The peak is a lower bound.
-  bool uncounted = false;     ///< Some count was a lower bound, so the peak may have been then.
+  bool uncounted = false;     ///< Some count was a lower bound, so the true peak may be higher.
   Count underreplicated_max;
-  /// Since when all ranges have had quorum, and all replicas. Empty: they do not, or it is unknown.
+  /// Since when all ranges have had quorum, and all replicas. Empty if they do not, or if unknown.
   std::optional<WallTime> quorum_since;
   std::optional<WallTime> replicated_since;
-  std::set<std::string> tables;                ///< That were unavailable, up to `kTablesMax`.
-  std::int64_t tables_max = 0;                 ///< At the same time.
-  milliseconds tables_unavailable_longest{0};  ///< Without a break.
+  std::set<std::string> tables;  ///< Tables that were unavailable, up to `kTablesMax`.
+  std::int64_t tables_max = 0;   ///< The most tables that were unavailable at once.
+  milliseconds tables_unavailable_longest{0};  ///< The longest unbroken table outage.
   std::set<std::string> system;
   AllClientsMeter all_clients;
 
@@ -52,8 +52,8 @@ class Effect {
   milliseconds lost_before_{0};
   std::optional<WallTime> lost_since_;
   std::optional<WallTime> tables_lost_since_;
-  /// After an outage the nodes' gauges lag behind the descriptors. If they come to agree, quorum
-  /// has been back since then.
+  /// Since when the range descriptors have shown quorum while the nodes' gauges lag behind. If the
+  /// gauges come to agree, quorum counts as back from this time.
   std::optional<WallTime> seems_back_;
 };
 

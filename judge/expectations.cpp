@@ -20,11 +20,11 @@ using report::Report;
 
 namespace {
 
-/// An expectation as far as it was measured.
+/// Holds what was measured for one expectation, before its state is decided.
 struct Finding {
   Expectation expectation;
   bool broken = false;
-  std::string lacks = {};  ///< Why it cannot be called met; empty: it can.
+  std::string lacks = {};  ///< Why it cannot be called met; empty if it can.
 };
 
 double in_seconds(milliseconds time) {
@@ -36,7 +36,7 @@ std::string unseen(const Evidence& evidence, UnseenPart what) {
   return first == nullptr ? "" : first->sentence;
 }
 
-/// Why the run lacks what that expectation needs; empty: it was measured.
+/// Returns why the run did not measure what the expectation needs, or an empty string if it did.
 std::string unmeasured(std::string_view name, const Report& report) {
   const auto source = report.clients.source;
   const auto* need = unmet_need(name, {.ledger = report.writes.has_value(),
@@ -76,8 +76,8 @@ Finding writes_kept(std::int64_t most, const Report& report, const Evidence& evi
   return finding;
 }
 
-/// A read that misses a write is known to be stale once a later read finds that write, so this
-/// needs that all writes were read back.
+/// Checks `stale_reads`. A read that misses a write is known to be stale only once a later read
+/// finds that write, so all writes must have been read back.
 Finding reads_fresh(std::int64_t most, const Report& report, const Evidence& evidence) {
   const auto& reads = report.reads;
   auto finding = at_most("stale_reads", most, reads ? Count{reads->stale} : std::nullopt,
@@ -87,7 +87,7 @@ Finding reads_fresh(std::int64_t most, const Report& report, const Evidence& evi
   return finding;
 }
 
-/// `time`: until it happened, or for how long it has not.
+/// Checks a time limit. `time` is how long the event took, or how long it has been awaited so far.
 Finding within(const char* name, std::chrono::seconds limit, milliseconds time, bool happened,
                const std::string& what, const std::string& since) {
   Finding finding{{name, limit.count(), {}, {}, ""}, time > limit};
@@ -133,7 +133,7 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
   return finding;
 }
 
-/// Names the phase that healing waited for, so that the two times are seen to be one.
+/// Names the phase that healing waited for, so that a reader sees that both times are the same.
 std::string last_phase_words(const Report& report, std::optional<WallTime> healed_at) {
   const auto is_then = [&](PhaseCode code) {
     const auto time = time_of(code, report);
@@ -166,7 +166,7 @@ Finding healed(std::chrono::seconds limit, const Report& report, const Evidence&
   return finding;
 }
 
-/// A second in which no write succeeded has no latency, and that is no good one.
+/// Checks `p99_ms`. A second without a successful write has no latency, so it cannot pass.
 Finding fast_enough(milliseconds limit, const Report& report, const Evidence& evidence) {
   Finding finding{{"p99_ms", limit.count(), {}, {}, ""}};
   if (!unmeasured(finding.expectation.name, report).empty()) return finding;
@@ -184,8 +184,8 @@ Finding fast_enough(milliseconds limit, const Report& report, const Evidence& ev
   return finding;
 }
 
-/// Writes that are still to come, or that were not seen, may lower the share. So only a limit of 0
-/// is broken before the whole run is known.
+/// Checks `writes_failed_percent`. Later or unseen writes may lower the share, so only a limit of 0
+/// can be broken before the whole run is known.
 Finding few_failed(double most, const Report& report, const Evidence& evidence) {
   const auto whole = static_cast<std::int64_t>(std::ceil(most));
   Finding finding{{"writes_failed_percent", whole, {}, {}, ""}};

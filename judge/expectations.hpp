@@ -8,19 +8,19 @@
 
 namespace faultline::judge {
 
-/// What a report does not say itself.
+/// Holds the facts that expectations need and that the report does not contain.
 struct Evidence {
   const Coverage& coverage;
   const Window& window;
   std::optional<Dips::Longest> dip;
-  std::optional<WallTime> last_end;  ///< Of the last fault; empty: it is still to come.
-  bool waited = false;               ///< The run went on after that.
+  std::optional<WallTime> last_end;  ///< When the last fault ended; empty if it has not.
+  bool waited = false;               ///< The run went on after its last fault.
   const Effect& effect;
-  bool overlapped = false;  ///< A fault that is not the run's ended later.
+  bool overlapped = false;  ///< A fault that is not part of the run ended later.
 };
 
-/// Sets `expectations`, `result` and `outcome` from the rest of the report. An expectation is
-/// broken as soon as that is seen. It is met only when the run is over, and all of it was seen.
+/// Sets the report's `expectations`, `result` and `outcome` from its other fields. An expectation
+/// is broken as soon as that is seen. It is met only when the run is over and was seen in full.
 void check_expectations(report::Report& report, const Expectations& expect,
                         const Evidence& evidence);
 

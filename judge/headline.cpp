@@ -12,7 +12,7 @@ namespace faultline::judge {
 
 namespace {
 
-/// The figures beside a headline that is held are already those of `now`.
+/// Rewords a held headline as past, because the figures shown beside it are those of `now`.
 Headline as_held(Headline held, const Headline& now, const HeadlineFacts& facts) {
   const auto& computed = facts.snapshot.verdict.computed;
   const bool has_quorum =
@@ -25,8 +25,8 @@ Headline as_held(Headline held, const Headline& now, const HeadlineFacts& facts)
   return held;
 }
 
-/// It has an older count of an outage that goes on, or calls tables available while that is not
-/// known, or a node down that is seen to be back.
+/// Returns whether a held headline is wrong by now: it has an old count of an ongoing outage, calls
+/// tables available while that is unknown, or calls a node down that is back.
 bool is_refuted(const Headline& held, const HeadlineFacts& facts) {
   if (held.code == HeadlineCode::quorum_lost) return facts.sample.without_quorum > 0;
   if (held.code == HeadlineCode::replicas_missing)
@@ -39,7 +39,7 @@ bool is_refuted(const Headline& held, const HeadlineFacts& facts) {
          std::ranges::any_of(held.nodes, is_back);
 }
 
-/// A loss does not heal, so it comes first for good, and must not hide what happens `now`.
+/// Puts lost writes first for good, as they never heal, and adds what is wrong `now` to the text.
 Headline with_loss(Headline now, const Sample& sample) {
   const auto lost = sample.ledger ? sample.ledger->lost : 0;
   if (lost == 0) return now;
@@ -67,14 +67,14 @@ Headline Headlines::next(const ClusterSnapshot& snapshot, const Sample& sample,
   name_nodes(facts);
   const Headline found = headline_of(facts);
 
-  // That nodes have caught up has evidence of its own, and the next restart begins at once.
+  // Catching up is measured, so this good news does not wait: the next restart may begin at once.
   const bool have_caught_up = std::exchange(awaits_nodes_, !sample.catch_up.nodes.empty()) &&
                               found.code < HeadlineCode::not_known;
 
-  // Each was true until the next came. Not knowing anything yet is no bad news.
+  // A headline was true until the next one came. The `not_known` of start-up is not held.
   if (!recent_.empty()) recent_.back().until = sample.at;
   std::erase_if(recent_, [&](const Candidate& old) {
-    // What follows the end of a cut has evidence of its own.
+    // Once a partition has ended, `Reconnection` has newer evidence than its held headline.
     if (old.of_cut && !reconnection.nodes().empty()) return true;
     if (have_caught_up && old.headline.code == HeadlineCode::replicas_missing) return true;
     if (is_refuted(old.headline, facts)) return true;

@@ -7,24 +7,24 @@
 
 namespace faultline::judge {
 
-/// Bad news comes at once, and good news waits: the headline is the worst of the last seconds.
+/// Picks the worst headline of the last seconds, so bad news shows at once and good news waits.
 class Headlines {
  public:
-  /// Needs the status of the nodes, and what the judgement says of clients and tables.
+  /// Returns the headline to show. Needs node statuses and the judgement of clients and tables.
   Headline next(const ClusterSnapshot& snapshot, const Sample& sample,
                 const Reconnection& reconnection);
 
  private:
   struct Candidate {
     Headline headline;
-    std::int64_t weight = 0;  ///< Among those of one code, more is worse.
+    std::int64_t weight = 0;  ///< Among headlines with the same code, a higher weight is worse.
     WallTime until;
-    bool of_cut = false;  ///< It says that nodes are cut off, or reconnect.
+    bool of_cut = false;  ///< The headline says that nodes are cut off or reconnecting.
   };
   std::deque<Candidate> recent_;
   Headline shown_;
-  bool knows_ = false;         ///< Something has been known.
-  bool awaits_nodes_ = false;  ///< Some were catching up in the snapshot before.
+  bool knows_ = false;         ///< Some headline was other than `not_known`.
+  bool awaits_nodes_ = false;  ///< Nodes were catching up in the previous snapshot.
 };
 
 }  // namespace faultline::judge

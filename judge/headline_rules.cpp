@@ -17,7 +17,7 @@ using Code = HeadlineCode;
 using Facts = HeadlineFacts;
 using Found = std::optional<Headline>;
 
-/// "kill n2 and latency on n3": those that have been open for `least`.
+/// Names the faults that have been open for at least `least`: "kill n2 and latency on n3".
 std::string open_fault_words(const Facts& facts, milliseconds least) {
   FaultGroup open;
   for (const auto& fault : facts.snapshot.faults) {
@@ -36,7 +36,7 @@ bool tables_are_known(const Facts& facts) {
   return facts.snapshot.judgement.tables_with_quorum != Availability::unknown;
 }
 
-/// What the marks of the tables say, while no range is known to have lost quorum.
+/// Says whether tables are available, for use while no range is known to have lost quorum.
 std::string availability_words(const Facts& facts) {
   if (tables_are_known(facts)) return "every table is available";
   return facts.snapshot.judgement.ranges_without_quorum ? "writes may wait" : "checking quorum";
@@ -47,7 +47,7 @@ Found no_node_answers(const Facts& facts) {
   return Headline{Code::unreachable, Tone::hurt, false, "No node answers", facts.verdict(), {}};
 }
 
-/// The user's tables come first.
+/// Reports a loss of quorum, and names the user's tables first.
 Found quorum_is_lost(const Facts& facts) {
   const auto& sample = facts.sample;
   if (sample.without_quorum.value_or(0) == 0) return std::nullopt;
@@ -98,8 +98,8 @@ Found reads_were_stale(const Facts& facts) {
                   {}};
 }
 
-/// From the loss of a node until clients are served again. Whether some fail meanwhile depends on
-/// the leases that it held, so both have the same words.
+/// Applies from the loss of a node until clients are served again. Whether clients fail meanwhile
+/// depends on the leases that the node held, so both cases have the same words.
 Found leases_move(const Facts& facts) {
   const bool goes_on =
       facts.shown.code == Code::leases_moving && (facts.failing || !facts.sample.without_quorum);
@@ -143,7 +143,7 @@ Found nodes_reconnect(const Facts& facts) {
       nodes};
 }
 
-/// The verdict still goes by the gauges.
+/// Applies when nodes are back, but the verdict still follows gauges that do not show that yet.
 Found gauges_lag(const Facts& facts) {
   const auto& nodes = facts.reconnection.returned();
   const auto& judgement = facts.snapshot.judgement;
@@ -162,7 +162,7 @@ Found gauges_lag(const Facts& facts) {
       nodes};
 }
 
-/// Every range has a majority of live nodes, but not all of them acknowledge writes.
+/// Applies when every range has a majority of live nodes, but not all of them acknowledge writes.
 Found writes_stall(const Facts& facts) {
   const auto& verdict = facts.snapshot.verdict;
   const auto& stuck = verdict.stuck_nodes;
@@ -210,7 +210,7 @@ Found node_is_down(const Facts& facts) {
 Found is_not_known(const Facts& facts) {
   const auto& verdict = facts.snapshot.verdict;
   if (facts.sample.without_quorum && verdict.state != VerdictState::unknown) return std::nullopt;
-  // While it settles there is no evidence that anything got better.
+  // Keep the headline while the verdict settles: nothing shows that anything got better.
   const auto shown = facts.shown.code;
   if (verdict.state == VerdictState::settling && shown >= Code::node_down &&
       shown <= Code::leases_moving) {
@@ -221,7 +221,7 @@ Found is_not_known(const Facts& facts) {
                                                                      : "Quorum is not known";
   std::string text = facts.verdict();
   for (const auto& source : facts.snapshot.sources) {
-    // As with a wrong password.
+    // A source that was tried but never read may have a wrong password, for example.
     const bool never_read = source.name == "gossip" && source.took_ms && !source.read_at;
     if (never_read) text += " The cluster cannot be read: " + source.error + ".";
   }
@@ -288,7 +288,7 @@ Found scenario_runs(const Facts& facts) {
   return std::nullopt;
 }
 
-/// Such a node still votes, so the verdict counts on it.
+/// Reports a draining or decommissioning node. It still votes, so the verdict counts on it.
 Found node_is_leaving(const Facts& facts) {
   std::map<NodeId, NodeCode> leaving;
   std::vector<NodeId> ids;
@@ -326,7 +326,7 @@ Headline all_is_well(const Facts& facts) {
       {}};
 }
 
-/// They count as down, while their own status says that they start.
+/// Explains nodes that the headline calls down while their own status says that they are starting.
 std::string starting_sentence(const Facts& facts) {
   std::vector<NodeId> starting;
   for (const auto& node : facts.snapshot.nodes) {
@@ -337,7 +337,7 @@ std::string starting_sentence(const Facts& facts) {
                         " starting, but not serving yet");
 }
 
-/// The first that applies.
+/// The first of these rules that applies gives the headline.
 constexpr std::array kRules{
     no_node_answers, quorum_is_lost, quorum_is_suspected, reads_were_stale,     one_side_writes,
     nodes_reconnect, leases_move,    writes_stall,        clients_have_errors,  node_is_down,
@@ -356,7 +356,7 @@ void name_nodes(HeadlineFacts& facts) {
     (status.code == NodeCode::suspect ? suspect : missing)[node.id] = status.code;
     facts.leases_held |= is_live(node) && status.code != NodeCode::starting;
   }
-  // Nodes become suspect because of what happened to others.
+  // Name suspect nodes only if none is missing: the loss of one node makes others suspect.
   if (missing.empty()) missing = suspect;
   for (const auto& one : missing) facts.nodes.push_back(one.first);
   facts.who = gone_words(missing, facts.snapshot.nodes);

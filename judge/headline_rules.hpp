@@ -9,7 +9,7 @@
 
 namespace faultline::judge {
 
-/// What the rules look at.
+/// Holds the inputs of the headline rules.
 struct HeadlineFacts {
   const ClusterSnapshot& snapshot;
   const Sample& sample;
@@ -17,17 +17,17 @@ struct HeadlineFacts {
   const Reconnection& reconnection;
   ClientSource source = ClientSource::none;
   bool failing = false;
-  std::vector<NodeId> nodes = {};  ///< That are gone or do not answer.
-  std::string who = {};            ///< "n2 is down"; empty: no node is.
-  bool leases_held = false;        ///< The cluster still calls one of them live.
+  std::vector<NodeId> nodes = {};  ///< The nodes that are gone or do not answer.
+  std::string who = {};            ///< Words such as "n2 is down"; empty if no node is.
+  bool leases_held = false;        ///< The cluster still calls one of `nodes` live.
 
   [[nodiscard]] std::string verdict() const { return sentence(snapshot.verdict.sentence); }
 };
 
-/// Fills `nodes`, `who` and `leases_held`.
+/// Fills in `nodes`, `who` and `leases_held` from the snapshot.
 void name_nodes(HeadlineFacts& facts);
 
-/// The worst thing that is true of one snapshot. Pure.
+/// Returns the headline for the worst thing that is true of one snapshot. Pure.
 [[nodiscard]] Headline headline_of(const HeadlineFacts& facts);
 
 }  // namespace faultline::judge

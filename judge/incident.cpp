@@ -7,7 +7,7 @@ namespace faultline::judge {
 
 namespace {
 
-/// An end that was seen stays where it is.
+/// Returns the end time on the judge's axis. An end that was already `seen` does not move.
 std::optional<WallTime> end_of(const std::optional<WallTime>& listed,
                                const std::optional<WallTime>& seen, WallTime began, Now now) {
   if (!listed) return std::nullopt;

@@ -8,43 +8,44 @@
 
 namespace faultline::judge {
 
-/// The times of chaosd on the judge's time axis, which never goes back.
+/// Holds the judge's current time, which never goes back, and maps chaosd's times onto its axis.
 struct Now {
   WallTime at;
-  milliseconds shift{0};  ///< By so much the clock was set back.
+  milliseconds shift{0};  ///< How far the clock was set back.
   [[nodiscard]] WallTime local(WallTime time) const {
     return shift.count() > 0 || time > at ? at : time;
   }
 };
 
-/// Faults and runs of experiments that overlap in time; or none, for trouble that came by itself.
+/// Holds the faults and experiment runs that overlap in time. Trouble without a fault has neither.
 struct Incident {
-  std::vector<FaultView> faults = {};  ///< By their start.
+  std::vector<FaultView> faults = {};  ///< Sorted by start time.
   std::vector<ExperimentView> runs = {};
-  WallTime started_at = {};  ///< Of the first fault; of the run if something was wrong before that.
+  WallTime started_at = {};  ///< The first fault's start, or the run's if trouble came earlier.
 
   [[nodiscard]] bool has_report() const { return !faults.empty() || !runs.empty(); }
-  /// Of the first run, "e-3.1"; else of the first fault.
+  /// Returns the id of the first run ("e-3.1"), else of the first fault, else "i-" and the start.
   [[nodiscard]] std::string id() const;
+  /// Returns whether the incident has a fault or a run with this id.
   [[nodiscard]] bool has(std::string_view id) const;
-  /// Empty: a fault is open, or a run goes on.
+  /// Returns when the last fault or run ended, or nothing while one goes on.
   [[nodiscard]] std::optional<WallTime> ended_at() const;
-  /// The same without the time in which a run only waited after its last fault.
+  /// Returns `ended_at()` without the time in which a run only waited after its last fault.
   [[nodiscard]] std::optional<WallTime> faults_ended_at() const;
-  /// When faults began and ended.
+  /// Returns the times at which faults began and ended.
   [[nodiscard]] std::vector<WallTime> changes() const;
 
-  /// Takes the states of its faults and runs from what chaosd lists. One that was open and is no
-  /// longer listed ends at its deadline, and keeps its state.
+  /// Updates the faults and runs from what chaosd lists. An open fault that is no longer listed
+  /// ends at its deadline, and such a run ends now. Both keep their state.
   void update(const ClusterSnapshot& snapshot, Now now);
 };
 
 [[nodiscard]] std::string id_of(const ExperimentView& run);
 [[nodiscard]] bool belongs_to(const FaultView& fault, const ExperimentView& run);
-/// The run has faults in the incident, and this is not one of them.
+/// Returns whether `fault` is not part of `run`, although the run has faults in the incident.
 [[nodiscard]] bool is_beside(const FaultView& fault, const ExperimentView& run,
                              const Incident& incident);
-/// With its times on the judge's axis.
+/// Returns the fault or run with its times moved onto the judge's time axis.
 [[nodiscard]] FaultView as_of(FaultView fault, Now now);
 [[nodiscard]] ExperimentView as_of(ExperimentView run, Now now);
 

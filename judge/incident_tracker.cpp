@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t kEventsMax = 300;
 
-/// The start of the next fault that did not begin together with this one.
+/// Returns the start of the next fault that did not begin together with `fault`.
 WallTime next_after(const FaultView& fault, const Incident& incident) {
   for (const auto& other : incident.faults) {
     if (other.created_at > fault.created_at + kTogether) return other.created_at;
@@ -22,7 +22,7 @@ WallTime next_after(const FaultView& fault, const Incident& incident) {
   return WallTime::max();
 }
 
-/// Of the faults of this run; empty: none has ended.
+/// Returns the latest end of the run's faults, or nothing if none has ended.
 std::optional<WallTime> last_end_of(const ExperimentView& run, const Incident& incident) {
   std::optional<WallTime> last;
   for (const auto& fault : incident.faults) {
@@ -31,8 +31,8 @@ std::optional<WallTime> last_end_of(const ExperimentView& run, const Incident& i
   return last;
 }
 
-/// Plans count the ranges that lose quorum in addition. Faults that begin together have one effect,
-/// so it cannot be held against one of several different plans.
+/// Grades a forecast, which counts only the additional ranges that lose quorum. Faults that begin
+/// together have one effect, so a mismatch is "unknown" if their forecasts differ.
 std::string grade(const FaultView& fault, const report::Forecast& score, const Incident& incident) {
   if (!score.expected || !score.actual || fault.state == FaultState::failed) return "unknown";
   if (score.actual == score.expected) return "as forecast";
@@ -52,7 +52,7 @@ IncidentTracker::IncidentTracker(Incident incident, const std::deque<Moment>& re
       write_check_(incident_.has_report()) {
   const WallTime started = incident_.started_at;
   window_.from = window_.to = std::max(started - kBefore, recent.front().sample.at);
-  // The first is the one as of the window's start: its figures and events are older.
+  // `first` gives the state at the window's start. Its load and events are older, so are skipped.
   auto first = recent.begin();
   while (first + 1 != recent.end() && (first + 1)->sample.at <= window_.from) ++first;
   std::vector<const Sample*> before;
@@ -60,7 +60,7 @@ IncidentTracker::IncidentTracker(Incident incident, const std::deque<Moment>& re
     const auto& load = moment->sample.load;
     if (load && load->at <= started) before.push_back(&moment->sample);
   }
-  // An application may have less to do at any time.
+  // An application's load may drop at any time, so without a fault only the probe has a baseline.
   const bool by_probe = !before.empty() && before.back()->load->source == ClientSource::probe;
   if (incident_.has_report() || by_probe) baseline_ = baseline_of(before);
   Sample oldest = first->sample;
@@ -114,7 +114,7 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
   if (sample.ranges) ranges_ = sample.ranges;
   if (after_gap || (clients_ && sample.at - clients_->at > kGap)) clients_.reset();
   if (sample.load) clients_ = compare(*sample.load, baseline_);
-  // The probe is a client; of the nodes' own counts it shows only that there are any.
+  // The probe is always a client. The nodes' own counts matter only if they show real clients.
   const bool has_clients = sample.load && (sample.load->source == ClientSource::probe ||
                                            baseline_.total || clients_->is_below());
   if (has_clients) source_ = sample.load->source;
@@ -217,12 +217,12 @@ report::Fault IncidentTracker::fault_of(const FaultView& view) const {
   const bool partly = is_partly_seen(coverage_.unseen());
   score.result = grade(view, score, incident_);
   if (partly && score.result != "worse") score.result = "unknown";
-  // The plan did not know of the other cause.
+  // The forecast could not know of another cause, so it is not graded as worse.
   const auto other = other_causes_.since();
   if (other && *other <= view.ended_at.value_or(*other) && score.result == "worse") {
     score.result = "unknown";
   }
-  // One whose end was never seen is still open as far as the recording shows.
+  // A fault whose end was never seen is still open as far as the recording shows.
   const auto ended = faultline::is_open(view.state) ? std::nullopt : view.ended_at;
   return {view.id.value,   view.kind,
           view.target,     view.node_id,
@@ -252,7 +252,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   }
   for (const auto& fault : incident_.faults) all.faults.push_back(fault_of(fault));
   all.unseen = coverage_.unseen();
-  // "It never was otherwise" needs that all of it was seen.
+  // A time of 0 says that nothing went wrong, which needs the whole incident to have been seen.
   const bool partly = is_partly_seen(all.unseen);
   const auto dip = baseline_.total ? dips_.longest(started, incident_.changes()) : std::nullopt;
   // The exporter counts a node's replicas as missing before the cluster calls the node not live.

@@ -18,49 +18,50 @@
 
 namespace faultline::judge {
 
-/// A sample with the events that came with it.
+/// Holds a sample and the events that came with it.
 struct Moment {
   Sample sample;
   std::vector<report::Event> events = {};
 };
 
-/// Follows one incident: until it has healed, and then until its writes have been read back.
+/// Follows one incident until it has healed and the probe has read back its writes.
 class IncidentTracker {
  public:
-  /// `recent`: what was seen until now, which may begin long before the incident. `nodes`, here and
-  /// below: those of the cluster.
+  /// Starts by replaying `recent`, the latest samples, which may begin long before the incident.
+  /// Here and below, `nodes` are all nodes of the cluster.
   IncidentTracker(Incident incident, const std::deque<Moment>& recent,
                   const std::vector<NodeView>& nodes);
 
   void add(const Sample& sample, const std::vector<NodeView>& nodes);
   void add(const report::Event& event);
-  /// Another incident begins at `at`.
+  /// Ends the report's window early, because another incident begins at `at`.
   void interrupt(WallTime at);
 
   [[nodiscard]] Incident& incident() { return incident_; }
   [[nodiscard]] const Incident& incident() const { return incident_; }
   [[nodiscard]] const Baseline& baseline() const { return baseline_; }
-  /// Its window has not ended.
+  /// Returns whether the report's window has not ended yet.
   [[nodiscard]] bool is_open() const { return window_.is_open(); }
-  /// Nothing changes any more.
+  /// Returns whether the incident's results are final.
   [[nodiscard]] bool is_closed() const { return closed_at_.has_value(); }
 
-  /// Writes were lost, reads were stale or ranges had no quorum; or that was not seen.
+  /// Returns whether writes were lost, reads were stale or ranges had no quorum, or that is unseen.
   [[nodiscard]] bool has_findings() const;
 
+  /// Returns the incident as a snapshot's judgement shows it.
   [[nodiscard]] IncidentView view() const;
-  /// One for each of its runs, with the expectations of that run; the incident's own is the first.
+  /// Returns a report for each run, with that run's expectations. The incident's own comes first.
   [[nodiscard]] std::vector<report::Report> reports() const;
-  /// The one of those with this fault or run, which the incident has.
+  /// Returns the report for the fault or run `id`, which must be part of the incident.
   [[nodiscard]] report::Report report_of(std::string_view id) const;
-  /// The same reports as a list has them.
+  /// Returns the list entry of each report.
   [[nodiscard]] std::vector<report::Entry> entries() const;
 
  private:
-  /// What followed a fault: until the next one began, and also until its own end.
+  /// Holds a fault's effect until the next fault began. `lost_most` also stops at the fault's end.
   struct FaultEffect {
     Effect until_next;
-    Count lost_before;  ///< Ranges without quorum.
+    Count lost_before;  ///< Ranges without quorum before the fault.
     Count lost_most;
   };
 
@@ -68,9 +69,9 @@ class IncidentTracker {
   void measure_faults(const Sample& sample, const ClientRow* row, bool after_gap);
   void tell(const Sample& sample, const std::vector<NodeView>& nodes);
   void close(WallTime at);
-  /// One for each report.
+  /// Returns the run of each report, which is null for a report without a run.
   [[nodiscard]] std::vector<const ExperimentView*> runs() const;
-  /// The report without its long lists. `run`: null if there is none.
+  /// Returns the report without its long lists. `run` is null if there is no run.
   [[nodiscard]] report::Report figures(const ExperimentView* run) const;
   [[nodiscard]] report::Report report(const ExperimentView* run) const;
   [[nodiscard]] report::Fault fault_of(const FaultView& view) const;
@@ -81,7 +82,7 @@ class IncidentTracker {
   Baseline baseline_;
   ClientSource source_ = ClientSource::none;
   std::optional<Sample> last_;
-  std::optional<Sample> at_start_;  ///< The last one before the first fault.
+  std::optional<Sample> at_start_;  ///< The last sample before the first fault.
   std::optional<ClientRow> clients_;
   Count lost_;  ///< Ranges without quorum, when they were last counted.
   std::optional<WallTime> not_live_at_;
@@ -96,7 +97,7 @@ class IncidentTracker {
   Story story_;
   Phases phases_;
   OtherCauses other_causes_;
-  std::string place_;  ///< See `Causes`.
+  std::string place_;  ///< See `Causes::place`.
   Charts charts_;
   std::vector<report::Event> events_;
   std::int64_t events_seen_ = 0;

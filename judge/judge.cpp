@@ -22,9 +22,9 @@ namespace faultline::judge {
 
 namespace {
 
-/// chaosd may tell of a fault so much later than it began.
+/// chaosd may report a fault up to this long after it began.
 constexpr std::chrono::seconds kHeardLate{30};
-/// The exporter may see the effect of a fault before it hears of the fault.
+/// Trouble becomes an incident only after this long: a fault's effect may show before the fault.
 constexpr milliseconds kTroubleFor{3'000};
 
 bool is_partitioned(const Sample& sample) {
@@ -48,7 +48,7 @@ class Judge::State {
   void follow_nodes(ClusterSnapshot& snapshot);
   Sample take_sample(const ClusterSnapshot& snapshot, const Sides& sides);
   void hold_blip(Sample& sample, const ClusterSnapshot& snapshot);
-  /// Faults and runs that were not listed before, as incidents of their own, by their start.
+  /// Returns each newly listed fault and run as an incident of its own, sorted by start time.
   std::vector<Incident> news_of(const ClusterSnapshot& snapshot, Now now);
   void take(Incident news, const ClusterSnapshot& snapshot);
   void follow_trouble(const Sample& sample, const ClusterSnapshot& snapshot);
@@ -57,14 +57,14 @@ class Judge::State {
     return !trackers.empty() && trackers.back().is_open() ? &trackers.back() : nullptr;
   }
 
-  milliseconds shift_{0};  ///< By so much the clock was set back during the open trackers.
+  milliseconds shift_{0};  ///< How far the clock was set back while there were trackers.
   std::optional<WallTime> began_;
   std::deque<Moment> recent_;
   std::optional<ClientRow> clients_;
-  std::map<std::string, WallTime> known_;  ///< Faults and runs, and when they were last listed.
+  std::map<std::string, WallTime> known_;  ///< When each fault and run was last listed.
   bool chaosd_heard_ = false;
-  std::ptrdiff_t doubted_ = 0;  ///< Nodes that answer and are called not live.
-  WallTime doubted_at_;         ///< When there were last more of them than before.
+  std::ptrdiff_t doubted_ = 0;  ///< The number of nodes that answer but are called not live.
+  WallTime doubted_at_;         ///< When `doubted_` last rose.
   std::optional<WallTime> trouble_since_;
   std::optional<IncidentView> incident_;
   Headlines headlines_;
@@ -76,8 +76,8 @@ class Judge::State {
   MaintenanceStory maintenance_;
 };
 
-/// While the liveness range has no leaseholder or no quorum, the records of all nodes expire, and
-/// each is suspect for a while afterwards. But only a node that was away can be back.
+/// Updates the nodes' histories, and calls a node `back` only if it was away. While the liveness
+/// range has no leaseholder or quorum, all records expire, and all nodes are then suspect.
 void Judge::State::follow_nodes(ClusterSnapshot& snapshot) {
   for (auto& node : snapshot.nodes) {
     auto& history = histories_[node.id];
@@ -114,8 +114,8 @@ Sample Judge::State::take_sample(const ClusterSnapshot& snapshot, const Sides& s
   return sample;
 }
 
-/// Gossip may call a node that answers not live for a single look. While ranges are in trouble
-/// already, that makes no new peak until it has lasted.
+/// Keeps the previous counts of ranges in trouble for a second after a node that answers is called
+/// not live. Gossip may say that for a single reading, which must not make a new peak.
 void Judge::State::hold_blip(Sample& sample, const ClusterSnapshot& snapshot) {
   constexpr milliseconds kBlip{1'000};
   const auto doubted = std::ranges::count_if(snapshot.nodes, [](const NodeView& node) {
@@ -146,22 +146,22 @@ std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, Now
   for (const auto& listed : snapshot.experiments) {
     const bool has_fault = std::ranges::any_of(
         snapshot.faults, [&](const FaultView& fault) { return belongs_to(fault, listed); });
-    // Without a run it only waits for its time; without a fault, for the cluster to heal.
+    // A run is not news yet while it waits for its start time, or for the cluster to heal.
     const bool waits = !listed.started_at || (heals && !has_fault && !listed.ended_at);
     if (listed.run == 0 || waits || !is_new(id_of(listed))) continue;
     auto run = as_of(listed, now);
-    // While it waited, the incident before it has seen what is no longer recent.
+    // The previous incident covers the part of the run's wait that is older than `recent_`.
     const auto oldest = run.started_at >= began_ ? recent_.front().sample.at : WallTime{};
     news.push_back({{}, {run}, std::max(*run.started_at, oldest)});
   }
   for (const auto& listed : snapshot.faults) {
     if (!is_new(listed.id.value)) continue;
     auto fault = as_of(listed, now);
-    // It began before our first look, whatever chaosd's clock says.
+    // The fault began before the first snapshot, whatever chaosd's clock says.
     if (!chaosd_heard_ && listed.created_at > snapshot.at) {
       fault.created_at = *began_ - milliseconds{1};
     }
-    // chaosd lists a fault for a while after its end. Only a run is owed a report of that.
+    // Skip faults that ended before the first snapshot, unless a run needs them for its report.
     if (fault.ended_at && fault.ended_at < began_ && !fault.experiment) continue;
     news.push_back({{fault}, {}, fault.created_at});
   }
@@ -188,7 +188,7 @@ void Judge::State::take(Incident news, const ClusterSnapshot& snapshot) {
         fault.created_at = news.started_at;
         if (fault.ended_at) fault.ended_at = news.started_at;
       }
-      // It counts from the first fault, unless that would hide what happened to the run until then.
+      // The report counts from the first fault, unless that would hide earlier trouble in the run.
       const Sample& last = recent_.back().sample;
       const bool was_blind =
           last.ledger && news.started_at - std::max(last.at, incident.started_at) >= kStoodStill;
@@ -221,7 +221,7 @@ void Judge::State::put_away() {
   constexpr std::size_t kClosedMax = 1'000;
   if (trackers.empty()) return;
   incident_ = trackers.back().view();
-  // In order: one that has closed waits for those before it.
+  // Reports stay in order: a tracker that has closed waits for the trackers before it.
   while (!trackers.empty() && trackers.front().is_closed()) {
     std::ranges::move(trackers.front().reports(), std::back_inserter(closed));
     while (closed.size() > kClosedMax) closed.erase(closed.begin());
@@ -239,7 +239,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   sample.partition = partitions_.next(snapshot, sample, sides);
   const Now now{sample.at, shift_};
   if (auto* current = open()) current->incident().update(snapshot, now);
-  // A new tracker looks at what is recent, so each sees this sample once.
+  // A new tracker replays `recent_`. This order makes each tracker see this sample only once.
   const bool is_first = recent_.empty();
   if (is_first) recent_.push_back({sample});
   for (auto& news : news_of(snapshot, now)) take(std::move(news), snapshot);

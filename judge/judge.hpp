@@ -12,8 +12,8 @@
 
 namespace faultline::judge {
 
-/// Says what snapshots mean. The same snapshots and events give the same judgements and reports,
-/// live or from a recording. Any thread; no call waits for anything but another call.
+/// Turns snapshots and events into judgements and reports. The same input gives the same results,
+/// live or from a recording. Any thread may call it, and a call waits only for other calls.
 class Judge {
  public:
   Judge();
@@ -23,18 +23,18 @@ class Judge {
   Judge(Judge&&) = delete;
   Judge& operator=(Judge&&) = delete;
 
-  /// The next snapshot. Writes its `judgement` and the `status` of its nodes.
+  /// Judges the next snapshot: writes its `judgement` and the `status` of its nodes.
   void see(ClusterSnapshot& snapshot);
-  /// An event, after its snapshot.
+  /// Records an event. Call it after `see` for the event's snapshot.
   void hear(const ClusterEvent& event);
-  /// A line of the recording could not be read.
+  /// Notes that a line of the recording could not be read.
   void miss();
 
-  /// The reports that go on or have not been taken, oldest first.
+  /// Lists the reports that are in progress or have not been taken yet, oldest first.
   [[nodiscard]] std::vector<report::Entry> entries() const;
-  /// The one of those that has this fault ("f-17") or run ("e-3.1").
+  /// Returns the report among `entries()` that has this fault ("f-17") or run ("e-3.1").
   [[nodiscard]] std::optional<report::Report> report(std::string_view id) const;
-  /// Hands over those that will not change any more.
+  /// Removes and returns the reports that are final.
   [[nodiscard]] std::vector<report::Report> take_closed();
 
  private:

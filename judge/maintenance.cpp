@@ -10,16 +10,16 @@ namespace faultline::judge {
 
 namespace {
 
-/// A run renews its reservation every 3 s.
+/// A run renews its reservation every 3 s, and counts as silent after this long without a renewal.
 constexpr milliseconds kRunRenewsWithin = std::chrono::seconds{30};
 constexpr milliseconds kNextTurnWithin = std::chrono::minutes{2};
-/// After its end. The page's time axis reaches as far back.
+/// A maintenance is shown for this long after its end. The page's time axis reaches as far back.
 constexpr milliseconds kMaintenanceIsToldFor = std::chrono::minutes{15};
-/// Even an exporter at rest publishes more often.
+/// A longer pause between snapshots is a gap, because even an idle exporter publishes more often.
 constexpr milliseconds kMaintenanceGap = std::chrono::seconds{15};
 constexpr std::size_t kOwnersMax = 100;
 
-/// A run of an earlier release shows only in the holder.
+/// Returns who holds the reservation. Older releases name their run only in the holder's text.
 MaintenanceOwner owner_of(const Reservation& reservation) {
   const auto& holder = reservation.holder;
   const auto mark = holder.rfind(RestartRun::kHolderMark);
@@ -36,7 +36,7 @@ bool may_share_nodes(const MaintenanceOwner& a, const MaintenanceOwner& b) {
           std::ranges::find_first_of(a.run->nodes, b.run->nodes) != a.run->nodes.end());
 }
 
-/// Anybody can resume a run.
+/// Compares runs by their nodes and start, not by name, because anybody can resume a run.
 bool is_same_owner(const MaintenanceOwner& a, const MaintenanceOwner& b) {
   if (!a.run || !b.run) return !a.run && !b.run && a.name == b.name;
   return may_share_nodes(a, b) && a.run->started_before == b.run->started_before;
@@ -62,8 +62,8 @@ bool is_part_of_restart(const StoryLine& line, const MaintenanceView& view) {
   });
 }
 
-/// Each restart makes an incident, which is then only a detail. One that concerns other nodes, or
-/// has done harm, comes first until the maintenance has gone on after it.
+/// Returns whether the maintenance is shown before the incident, which each restart causes. An
+/// incident that concerns other nodes or did harm comes first until a later turn begins.
 bool is_main_story(const MaintenanceView& view, const std::optional<IncidentView>& incident) {
   if (!incident || (incident->closed_at && has_gone_on_since(view, *incident->closed_at)))
     return true;
@@ -75,8 +75,8 @@ bool is_main_story(const MaintenanceView& view, const std::optional<IncidentView
   return incident->expectations.empty() && std::ranges::all_of(incident->story, is_detail);
 }
 
-/// Without a fault, the rest of the judge takes a restart for trouble, and forecasts that the node
-/// stays away until its replicas are replaced.
+/// Retitles an incident of planned restarts, and drops the forecast of new replicas. Without a
+/// fault, the rest of the judge takes a restart for trouble, and expects the node to stay away.
 void mark_as_planned(Judgement& judgement, const MaintenanceView& view) {
   auto& incident = judgement.incident;
   const auto is_planned = [&](const StoryLine& line) { return is_part_of_restart(line, view); };
@@ -124,7 +124,7 @@ void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
 }
 
 void MaintenanceStory::notice_gap(const ClusterSnapshot& snapshot) {
-  if (snapshot.at < now_) *this = {};  // The clock was set back, so no kept time fits.
+  if (snapshot.at < now_) *this = {};  // The clock was set back, so the stored times are wrong.
   const auto unseen = snapshot.at - std::exchange(now_, snapshot.at);
   if (std::exchange(boot_, snapshot.boot) == snapshot.boot && unseen <= kMaintenanceGap) return;
   for (auto& [id, turn] : turns_) {
@@ -163,8 +163,8 @@ void MaintenanceStory::take_claims(const ClusterSnapshot& snapshot) {
   for (const auto& [claim, kind] : claims) take_claim(owner_of(claim), claim, kind);
 }
 
-/// While a run is at work, only another run of its nodes ends its story. Otherwise a new run does,
-/// or a second round, or somebody else after the end.
+/// Returns whether the claim begins a new story. While a run is at work, only another run on its
+/// nodes does. Otherwise so does a new run, a node's second turn, or a new owner after the end.
 bool MaintenanceStory::is_another_story(const MaintenanceOwner& who,
                                         const Reservation& claim) const {
   const auto anyone = [&](const auto& test) { return std::ranges::any_of(owners_, test); };
@@ -201,7 +201,7 @@ void MaintenanceStory::take_claim(const MaintenanceOwner& who, const Reservation
   }
 }
 
-/// Our clock is compared with the node's only if its start before `since` was not seen.
+/// Finds or adds a node's turn. Our clock (`since`) is used only if no earlier start was seen.
 MaintenanceTurn& MaintenanceStory::turn_of(NodeId id, WallTime since) {
   const auto old_start = starts_.contains(id) ? starts_.at(id) : since;
   return turns_.try_emplace(id, MaintenanceTurn{{id}, old_start}).first->second;

@@ -9,15 +9,15 @@
 
 namespace faultline::judge {
 
-/// Somebody who has reserved a node, or whose pod the gate has delayed.
+/// The person or program that has reserved a node, or whose pod the gate has delayed.
 struct MaintenanceOwner {
   std::string name;
-  std::optional<RestartRun> run;  ///< An earlier release names no nodes in it, and does not renew.
-  WallTime heard_at = {};         ///< The last sign that it is at work.
-  WallTime reserved_until = {};   ///< Each renewal moves it.
-  bool is_listed = false;         ///< It has a reservation or a delayed pod now.
-  bool is_done = false;           ///< All the nodes of its run have restarted.
-  bool is_silent = false;         ///< The next sign is overdue.
+  std::optional<RestartRun> run;  ///< Older releases name no nodes in it, and do not renew.
+  WallTime heard_at = {};         ///< When the owner was last seen to be at work.
+  WallTime reserved_until = {};   ///< Each renewal moves this time.
+  bool is_listed = false;         ///< The owner has a reservation or a delayed pod now.
+  bool is_done = false;           ///< All nodes of the owner's run have restarted.
+  bool is_silent = false;         ///< The owner's next renewal or reservation is overdue.
 
   [[nodiscard]] bool has_total() const { return run && !run->nodes.empty(); }
   [[nodiscard]] bool has_work_left() const { return has_total() && !is_done; }
@@ -27,8 +27,7 @@ struct MaintenanceOwner {
 /// story. README.md has the rules. The judge owns it.
 class MaintenanceStory {
  public:
-  /// Writes `judgement.maintenance` and each node's `status.stage`. Needs the rest of the
-  /// judgement.
+  /// Writes `judgement.maintenance` and each node's `status.stage`. Needs all other judgements.
   void follow(ClusterSnapshot& snapshot);
 
  private:
@@ -40,16 +39,16 @@ class MaintenanceStory {
   void follow_turns(const ClusterSnapshot& snapshot);
   void find_end();
 
-  std::vector<MaintenanceOwner> owners_;  ///< Empty: there is no story.
+  std::vector<MaintenanceOwner> owners_;  ///< Empty if there is no maintenance.
   std::map<NodeId, MaintenanceTurn> turns_;
   WallTime started_at_;
   std::optional<WallTime> ended_at_;
-  std::map<NodeId, WallTime> starts_;  ///< Of the nodes, as of the snapshot before.
+  std::map<NodeId, WallTime> starts_;  ///< Each node's start time, as of the previous snapshot.
   std::string boot_;
   WallTime now_;
 };
 
-/// Adds the title and the text to a view that has its nodes. Pure.
+/// Writes the title and the text of `view`, whose nodes must be filled in. Pure.
 void describe_maintenance(MaintenanceView& view, const std::vector<MaintenanceOwner>& owners,
                           const ClusterSnapshot& snapshot);
 

@@ -10,7 +10,8 @@ namespace faultline::judge {
 
 namespace {
 
-/// A short restart may show only in the start time, and that may come after the node is back.
+/// Records when the node went down, came back and caught up. A short restart may show only in the
+/// node's start time, which may arrive after the node is back.
 void time_turn(MaintenanceTurn& turn, const NodeView& node, const ClusterSnapshot& snapshot) {
   auto& shown = turn.shown;
   if (node.status.gone) {
@@ -27,7 +28,7 @@ void time_turn(MaintenanceTurn& turn, const NodeView& node, const ClusterSnapsho
   } else if (turn.restart_seen_at) {
     shown.caught_up_at = shown.caught_up_at.value_or(snapshot.at);
   } else {
-    shown.down_at = shown.back_at = std::nullopt;  // It was only paused or cut off.
+    shown.down_at = shown.back_at = std::nullopt;  // The node was only paused or cut off.
   }
 }
 
@@ -66,7 +67,7 @@ MaintenanceTurn follow_turn(MaintenanceTurn turn, const NodeView& node,
                             const ClusterSnapshot& snapshot) {
   if (!turn.restart_seen_at && has_restarted(turn.old_start, node.started_at))
     turn.restart_seen_at = snapshot.at;
-  // A reserved node may stop once more. After that, what happens to it is no maintenance.
+  // A node may stop again while it is reserved. Later trouble is not part of the maintenance.
   if (turn.shown.began_at && (!turn.shown.caught_up_at || turn.claim == TurnClaim::reserved))
     time_turn(turn, node, snapshot);
   turn.shown.stage = stage_of_turn(turn, is_catching_up(node, snapshot));

@@ -1,4 +1,4 @@
-// The one line for what maintenance.cpp has found.
+// Writes the title and the text for the maintenance that maintenance.cpp has found.
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -31,7 +31,7 @@ std::string owner_names(const std::vector<MaintenanceOwner>& owners) {
   return names.front() + " and " + counted(std::ssize(names) - 1, "other");
 }
 
-/// Only a run knows how many nodes it will take.
+/// Returns the title. It has a total only for a run, which knows how many nodes it will restart.
 std::string maintenance_title(const MaintenanceView& view,
                               const std::vector<MaintenanceOwner>& owners) {
   const auto is_run = [](const MaintenanceOwner& who) { return who.run.has_value(); };
@@ -45,7 +45,7 @@ std::string maintenance_title(const MaintenanceView& view,
   return done.empty() ? title : title + ": " + named_nodes(done, {}).name + " restarted";
 }
 
-/// Empty: no node has its turn.
+/// Says which nodes the maintenance waits for. Returns an empty string if no node has its turn.
 std::string awaited_nodes_sentence(const MaintenanceView& view) {
   std::vector<std::string> parts;
   const auto add = [&](NodeStage stage, const std::string& awaited, const std::string& state) {
@@ -61,8 +61,8 @@ std::string awaited_nodes_sentence(const MaintenanceView& view) {
   return parts.empty() ? "" : sentence((view.ended_at ? "" : "waiting ") + listed(parts));
 }
 
-/// Of the pod that has waited longest, or else of the last that was let go. The reason is as
-/// old as the last attempt, so the nodes that are waited for now say it better.
+/// Describes the pod that has waited longest, or else the last that was let go. The gate's reason
+/// dates from the last attempt, so the caller omits it if it can name the nodes awaited now.
 std::string delays_sentence(const std::vector<DelayedStop>& stops, bool with_reason) {
   if (stops.empty()) return "";
   const auto& first = *std::ranges::min_element(stops, [](const auto& a, const auto& b) {

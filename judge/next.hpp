@@ -6,7 +6,7 @@
 
 namespace faultline::judge {
 
-/// What is planned, and what is expected to follow, by its time. Pure.
+/// Returns the planned ends of faults and the expected recovery, sorted by time. Pure.
 [[nodiscard]] std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot);
 
 }  // namespace faultline::judge

@@ -9,12 +9,12 @@
 
 namespace faultline::judge {
 
-/// Says what the clients of each node go through: in the period of the cluster's figures, and
-/// in the last seconds, which is steadier.
+/// Judges how the clients of each node are doing: in the last period, and over the last few
+/// seconds, which is steadier.
 class ClientsOfNodes {
  public:
-  /// Once for each snapshot. Needs the status of the nodes and the judgement's clients, and writes
-  /// the `clients` and `clients_now` of each status. `row`: the last period.
+  /// Writes `clients` and `clients_now` in each node's status. `row` is the last period. Call it
+  /// once for each snapshot, after the statuses and the judgement's `clients` are set.
   void judge(ClusterSnapshot& snapshot, const ClientRow& row);
 
  private:
@@ -24,7 +24,7 @@ class ClientsOfNodes {
     double errors = 0;
   };
 
-  /// Empty: no statement has ended.
+  /// Returns the node's failed share over the last seconds, or nothing if no statement has ended.
   [[nodiscard]] std::optional<double> failed_share(NodeId node, const ClientLoad& load);
 
   std::map<NodeId, std::vector<Period>> recent_;

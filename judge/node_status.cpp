@@ -14,7 +14,7 @@ bool has_fault(const NodeView& node, const ClusterSnapshot& snapshot, FaultKind 
   });
 }
 
-/// It cannot connect to most of the others.
+/// Returns whether the node is isolated by a fault, or cannot connect to most other nodes.
 bool is_cut_off(const NodeView& node, const ClusterSnapshot& snapshot) {
   const auto& peers = node.connectivity.peers;
   const auto lost = std::count_if(peers.begin(), peers.end(), [](const PeerLink& link) {
@@ -24,7 +24,7 @@ bool is_cut_off(const NodeView& node, const ClusterSnapshot& snapshot) {
          has_fault(node, snapshot, FaultKind::net_isolate, true);
 }
 
-/// One that was paused is the same process as before.
+/// Returns whether the node's process is new. A node that was paused still has its old process.
 bool has_just_started(const NodeView& node, const ClusterSnapshot& snapshot) {
   const auto& container = node.container;
   return container.state == ContainerState::running && container.since &&
@@ -32,8 +32,8 @@ bool has_just_started(const NodeView& node, const ClusterSnapshot& snapshot) {
          !has_fault(node, snapshot, FaultKind::pause, false);
 }
 
-/// The record that it left when it stopped expires soon, so one that expired later was
-/// renewed by this process.
+/// Returns whether the current process has been live. The liveness record that the old process left
+/// expires soon, so a record that expired later was renewed by the current process.
 bool was_live_since_start(const NodeView& node, WallTime now) {
   const auto& liveness = node.liveness;
   const WallTime start = node.container.since.value_or(WallTime{});
@@ -102,7 +102,7 @@ NodeStatus status_of(const NodeView& node, const ClusterSnapshot& snapshot) {
   status.ours = std::any_of(
       snapshot.faults.begin(), snapshot.faults.end(),
       [&](const FaultView& fault) { return is_open(fault.state) && is_on(fault, node); });
-  // When a node dies, the others may be called not live for some seconds: the verdict settles.
+  // When a node dies, others may be called not live for some seconds, while the verdict settles.
   const auto by_liveness = code_by_liveness(node);
   const bool given_up = by_liveness == NodeCode::suspect || by_liveness == NodeCode::dead;
   const bool settling = snapshot.verdict.state == VerdictState::settling;

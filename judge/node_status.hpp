@@ -6,15 +6,17 @@
 
 namespace faultline::judge {
 
-/// One word for what container, process, liveness and faults say of a node. Pure.
+/// Returns a node's status, which sums up its container, process, liveness and faults. Pure.
 [[nodiscard]] NodeStatus status_of(const NodeView& node, const ClusterSnapshot& snapshot);
 
-/// Those that are gone or cut off, by their status.
+/// Returns the nodes whose status says that they are gone or cut off.
 [[nodiscard]] std::set<NodeId> nodes_out_of_reach(const ClusterSnapshot& snapshot);
 
-/// The cluster counts on it. Since v23.1 a node that is back is suspect for a while, and serves.
+/// Returns whether the cluster counts on the node. Since v23.1, a node that is back serves although
+/// it is suspect for a while.
 [[nodiscard]] bool is_live(const NodeView& node);
 
+/// Returns whether `node` is the target of `fault`.
 [[nodiscard]] bool is_on(const FaultView& fault, const NodeView& node);
 
 [[nodiscard]] inline bool stops_node(FaultKind kind) {
@@ -25,7 +27,7 @@ namespace faultline::judge {
   return fault.kind == FaultKind::net_partition || fault.kind == FaultKind::net_isolate;
 }
 
-/// If chaosd does not answer, nobody may be there to end a fault at its deadline.
+/// Returns whether the fault should end at its deadline. If chaosd does not answer, it may not.
 [[nodiscard]] bool ends_as_planned(const FaultView& fault, const ClusterSnapshot& snapshot);
 
 }  // namespace faultline::judge

@@ -10,12 +10,12 @@ namespace faultline::judge {
 
 namespace {
 
-/// The exporter may see the effect of a fault so long before it hears of the fault.
+/// The exporter may see the effect of a fault up to this long before it hears of the fault.
 constexpr milliseconds kFaultIsHeardWithin{3'000};
-/// A liveness record may expire so long after the end of the fault that kept it from being renewed.
+/// A liveness record may expire this long after the end of the fault that blocked its renewal.
 constexpr milliseconds kEffectShowsWithin = timings::kRecordExpiredAfter;
 
-/// The process itself shows it. The other codes are the cluster's opinion of a node.
+/// Returns whether the code is observed on the process. Other codes are the cluster's opinion.
 bool is_of_process(NodeCode code) {
   return code == NodeCode::paused || code == NodeCode::down || code == NodeCode::silent ||
          code == NodeCode::restarting || code == NodeCode::draining;
@@ -27,7 +27,7 @@ StoryLine cause_line(WallTime at, LineCode code, const std::string& what) {
 
 }  // namespace
 
-/// A fault whose node is not known may be on any.
+/// Returns whether the fault explains the absence. A fault on an unknown node may be on any node.
 bool OtherCauses::explains(const FaultView& fault, NodeId node, const Absence& absence) {
   const bool is_paused = absence.code == NodeCode::paused;
   const auto shows_within = is_paused ? kTogether : kEffectShowsWithin;
@@ -37,8 +37,8 @@ bool OtherCauses::explains(const FaultView& fault, NodeId node, const Absence& a
   return fault.kind == FaultKind::net_partition && !is_of_process(absence.code);
 }
 
-/// While the liveness range has no leaseholder, no node is live. So the cluster's opinion of a node
-/// counts only when it has lasted beside nodes that are up.
+/// Updates `absent_`. While the liveness range has no leaseholder, no node is live. So the
+/// cluster's opinion of a node counts only when it has lasted while other nodes were up.
 void OtherCauses::follow_nodes(const Sample* before, const Sample& sample, WallTime started) {
   auto away = sample.gone;
   for (const auto& node : sample.out_of_service) {
@@ -63,7 +63,7 @@ void OtherCauses::follow_nodes(const Sample* before, const Sample& sample, WallT
   }
 }
 
-/// Any fault that leaves its node running may break connections.
+/// Blames a link only if all faults stop nodes, because any other fault may break connections.
 bool OtherCauses::finds_broken_link(const Sample& sample, const Incident& incident) {
   const bool is_broken = !sample.cuts.value_or("").empty() && nodes_.empty() &&
                          std::ranges::all_of(incident.faults, stops_node, &FaultView::kind);

@@ -14,24 +14,24 @@ namespace faultline::judge {
 /// frozen, drained or cut off, or a broken link. Without it a report would blame its own faults.
 class OtherCauses {
  public:
-  /// `before`: the sample before, or null. Returns the story's lines for what is new.
+  /// Returns story lines for the new causes in `sample`. `before` is the previous sample, or null.
   [[nodiscard]] std::vector<StoryLine> add(const Sample* before, const Sample& sample,
                                            const Incident& incident);
 
-  /// "n1 was paused"; empty: there is none.
+  /// Describes the causes, such as "n1 was paused". Returns an empty string if there are none.
   [[nodiscard]] std::string words() const;
-  /// When the first one began.
+  /// Returns when the first cause began.
   [[nodiscard]] std::optional<WallTime> since() const { return since_; }
 
  private:
-  /// A node that is not in service.
+  /// Tracks a node that is not in service.
   struct Absence {
-    WallTime well_at;  ///< It began between this and `since`.
+    WallTime well_at;  ///< The absence began between this time and `since`.
     WallTime since;
     WallTime alone_since;  ///< Since when other nodes have been up.
     NodeCode code = NodeCode::unknown;
-    bool is_own = false;      ///< It does not just follow from the loss of other nodes.
-    bool is_settled = false;  ///< It was told, or is nothing to tell.
+    bool is_own = false;      ///< The absence does not just follow from the loss of other nodes.
+    bool is_settled = false;  ///< The absence is in the story, or does not belong there.
   };
 
   void follow_nodes(const Sample* before, const Sample& sample, WallTime started);

@@ -19,10 +19,10 @@ namespace {
 
 using CutPairs = std::set<std::pair<NodeId, NodeId>>;
 
-/// A statement that hangs fails after 2 s, so one period alone may show nothing.
+/// A side's state uses this many periods, because a statement that hangs fails only after 2 s.
 constexpr std::size_t kPeriodsOfState = 3;
 
-/// A fault that is proven counts at once, and one way counts as both: a connection needs both.
+/// Adds the cuts of active faults at once. A one-way cut counts too: a connection needs both ways.
 void add_cuts_of_faults(const ClusterSnapshot& snapshot, CutPairs& cuts) {
   for (const auto& fault : snapshot.faults) {
     if (!cuts_connections(fault) || fault.state != FaultState::active ||
@@ -39,8 +39,8 @@ void add_cuts_of_faults(const ClusterSnapshot& snapshot, CutPairs& cuts) {
   }
 }
 
-/// The nodes' gauges show a broken connection also after a restart, and for some seconds after a
-/// fault has ended. So a cut counts when it has lasted, and outlasted the faults.
+/// Adds the cuts that the nodes' gauges show. The gauges also show one after a restart and just
+/// after a fault, so a cut counts only when it has lasted, and no fault that cuts has just ended.
 void add_measured_cuts(const ClusterSnapshot& snapshot, CutPairs& cuts) {
   constexpr std::chrono::seconds kLasted{10};
   const bool just_ended = std::ranges::any_of(snapshot.faults, [&](const FaultView& fault) {
@@ -54,8 +54,8 @@ void add_measured_cuts(const ClusterSnapshot& snapshot, CutPairs& cuts) {
   }
 }
 
-/// With leader leases a minority goes on with the ranges of which it has most replicas. "Instead of
-/// answering with old data" needs that none of its answers was old.
+/// Describes one side. With leader leases a minority serves the ranges of which it has most
+/// replicas. "Instead of answering with old data" is said only if none of its reads was stale.
 std::string sentence_of_side(const Side& side, const NamedNodes& subject, bool answers_reads) {
   const auto verb = [&](const char* one, const char* many) {
     return std::string{subject.is_one ? one : many};
@@ -79,8 +79,8 @@ std::string sentence_of_side(const Side& side, const NamedNodes& subject, bool a
   return sentence(text);
 }
 
-/// Whether a range that is listed with quorum can be relied on. A node in doubt is still counted
-/// there, and so are nodes that do not reach each other without forming sides.
+/// Returns whether a range that is listed with quorum really has it. That list also counts nodes
+/// that are in doubt, and nodes that cannot reach each other but form no sides.
 bool quorum_is_certain(const ClusterSnapshot& snapshot) {
   const bool in_doubt = std::ranges::any_of(snapshot.nodes, [](const NodeView& node) {
     return node.status.unsure && node.status.code != NodeCode::decommissioned;
@@ -143,8 +143,8 @@ void mark_cut_off(ClusterSnapshot& snapshot, const Sides& sides) {
   }
 }
 
-/// Quorum is counted among the majority. A range that has it there has none on another side; one
-/// that has lost it there may have it on a side that still serves something.
+/// Quorum is counted on the majority side. A range with quorum there has none on another side. A
+/// range without quorum there may have it on a side that still serves some statements.
 std::vector<WriteOutcomes> write_outcomes(const ClusterSnapshot& snapshot) {
   const bool certain = quorum_is_certain(snapshot);
   const WriteOutcomes of_majority{certain ? WriteOutcome::commits : WriteOutcome::unsure,
@@ -182,7 +182,7 @@ std::optional<Partition> PartitionMeter::next(const ClusterSnapshot& snapshot, c
   }
   if (sides.empty()) return std::nullopt;
   count_reads(snapshot);
-  // A period that began before the cut has writes that did not meet it.
+  // A period that began before the cut includes writes that the cut did not affect.
   if (sample.load && sample.load->from >= since_) count_writes(*sample.load);
   if (!snapshot.clients.valid && !snapshot.traffic.valid) {
     for (auto& track : tracks_) track = {track.all, {}, {}, {}};
@@ -209,7 +209,7 @@ void PartitionMeter::count_reads(const ClusterSnapshot& snapshot) {
       const Counts now{0, 0, node.probe.reads_checked, node.probe.stale_reads};
       const Counts before =
           std::exchange(reads_before_.try_emplace(node.id, now).first->second, now);
-      // They begin at 0 with each start of the exporter.
+      // The counters begin at 0 with each start of the exporter.
       const auto reads = std::max<std::int64_t>(0, now.reads - before.reads);
       tracks_[i].all.reads += reads;
       tracks_[i].pending.reads += reads;

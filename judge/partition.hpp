@@ -13,43 +13,46 @@
 
 namespace faultline::judge {
 
+/// Lists the nodes on each side of a partition.
 using Sides = std::vector<std::vector<NodeId>>;
 
-/// After its end, at most.
+/// The nodes' gauges may still show a cut for up to this long after it has ended.
 inline constexpr milliseconds kGaugesShowCutFor = 2 * timings::kGaugesCountedEvery;
 
-/// More than half of the cluster's nodes.
+/// Returns whether `side` has more than half of the cluster's nodes.
 [[nodiscard]] bool is_majority(const std::vector<NodeId>& side, const ClusterSnapshot& snapshot);
 
-/// The sides into which the nodes that run are split, the largest first. Empty: they are not split,
-/// or some nodes of one side do not reach each other either. Needs the status of the nodes. Pure.
+/// Returns the sides into which the running nodes are split, largest first. It is empty if they are
+/// not split, or if nodes within a side cannot reach each other. Needs node statuses. Pure.
 [[nodiscard]] Sides sides_of(const ClusterSnapshot& snapshot);
 
+/// Returns whether the fault lists the node's container among the peers to cut off.
 [[nodiscard]] bool names_as_peer(const FaultView& fault, const NodeView& node);
 
 void mark_cut_off(NodeView& node);
-/// Sets the status of the nodes on a side without a majority.
+/// Sets the status of each node on a side without a majority to `cut_off`.
 void mark_cut_off(ClusterSnapshot& snapshot, const Sides& sides);
 
-/// One for each side, or else one. Needs the status of the nodes, and of the judgement its
-/// partition and its count of ranges without quorum. Pure.
+/// Returns what becomes of a write on each side, or in the whole cluster if it is not split. Needs
+/// node statuses, and the judgement's `partition` and `ranges_without_quorum`. Pure.
 [[nodiscard]] std::vector<WriteOutcomes> write_outcomes(const ClusterSnapshot& snapshot);
 
-/// Of a table whose ranges all have quorum.
+/// Returns the availability of a table whose ranges all have quorum.
 [[nodiscard]] Availability availability_by(const std::vector<WriteOutcomes>& sides);
 
-/// "0 of 1,204 reads were stale".
+/// Says how many reads were stale, such as "0 of 1,204 reads were stale".
 [[nodiscard]] std::string stale_words(std::int64_t stale, std::int64_t checked);
 
-/// Follows what the clients of each side go through.
+/// Tracks the writes and reads of the clients on each side of a partition.
 class PartitionMeter {
  public:
-  /// Once for each snapshot. Other sides than before are a new partition.
+  /// Returns the current partition, if any. When the sides change, a new partition begins. Call it
+  /// once for each snapshot.
   std::optional<Partition> next(const ClusterSnapshot& snapshot, const Sample& sample,
                                 const Sides& sides);
 
  private:
-  /// Of the probe through the nodes of one side.
+  /// Counts the probe's writes and reads through the nodes of one side.
   struct Counts {
     double succeeded = 0;
     double failed = 0;
@@ -58,7 +61,7 @@ class PartitionMeter {
   };
   struct Track {
     Counts all;
-    std::deque<Counts> recent;  ///< Of the last periods.
+    std::deque<Counts> recent;  ///< One entry for each of the last periods.
     Counts pending;             ///< Reads since the last period.
     ClientsNow clients;
   };
@@ -70,7 +73,7 @@ class PartitionMeter {
   Sides sides_;
   WallTime since_;
   std::vector<Track> tracks_;
-  std::map<NodeId, Counts> reads_before_;  ///< As in the last snapshot.
+  std::map<NodeId, Counts> reads_before_;  ///< Each node's counts in the previous snapshot.
 };
 
 }  // namespace faultline::judge

@@ -25,7 +25,7 @@ RecoveryPhase as_not_seen(const RecoveryPhase& phase, std::string why) {
   return {phase.code, PhaseState::not_seen, {}, phase.name, "not seen", std::move(why)};
 }
 
-/// Seconds that were not seen between `from` and `to`, in which the phase may lie; else null.
+/// Returns an unseen period between `from` and `to` in which the phase may lie, or else null.
 const UnseenPeriod* gap_of(PhaseCode code, const report::Report& report, WallTime from,
                            WallTime to) {
   const auto found = std::ranges::find_if(report.unseen, [&](const UnseenPeriod& one) {
@@ -97,7 +97,7 @@ void Phases::add(const Sample& sample) {
   trust_.add(sample.at, suspect || (trust_.wrong_at && !away_.empty()), true);
 }
 
-/// A single bad second is nothing to recover from, unless a fault has just begun.
+/// Ignores a single bad second, unless a fault has just begun.
 void Phases::add(const ClientRow& row, const Incident& incident) {
   constexpr milliseconds kOnePeriodMax{1'500};
   constexpr milliseconds kFaultShowsWithin{5'000};
@@ -134,7 +134,7 @@ RecoveryPhase Phases::noticed(const report::Report& report) const {
   return phase;
 }
 
-/// The probe speaks for its own ranges only, so clients are not back while any range lacks quorum.
+/// The probe sees only its own ranges, so clients are not back while any range lacks quorum.
 RecoveryPhase Phases::clients_back(const report::Report& report, const Effect& effect) const {
   auto phase = new_phase(PhaseCode::clients_back, "Clients back", "none failed",
                          "when " + client_words(report.clients.source) + " stopped failing");

@@ -11,29 +11,29 @@
 
 namespace faultline::judge {
 
-/// Dates the steps of a recovery, all from the start of the incident: when the cluster first
-/// noticed, and when clients, nodes, replicas and the cluster's trust were back for the last time.
+/// Times the phases of a recovery from the start of the incident: when the cluster first noticed,
+/// and when clients, nodes, replicas and the cluster's trust were back for the last time.
 class Phases {
  public:
-  /// Nodes that were away already are not waited for.
+  /// Notes the nodes that were away before the incident, so that no phase waits for them.
   void begin_after(const Sample& before);
   void add(const Sample& sample);
   void add(const ClientRow& row, const Incident& incident);
 
-  /// Always five. Needs the state, the clients and `unseen` of `report`.
+  /// Returns all five phases. Needs the `state`, `clients` and `unseen` of `report`.
   [[nodiscard]] std::vector<RecoveryPhase> of(const report::Report& report,
                                               const Effect& effect) const;
 
  private:
-  /// Something that is wrong for a while, perhaps several times.
+  /// Tracks something that is wrong for a while, perhaps several times.
   struct Condition {
-    std::optional<WallTime> wrong_at;    ///< The last time. Empty: never.
-    std::optional<WallTime> fine_since;  ///< After that.
+    std::optional<WallTime> wrong_at;    ///< When it was last wrong; empty if never.
+    std::optional<WallTime> fine_since;  ///< Since when it has been fine again.
     std::int64_t times = 0;
 
-    /// Neither `wrong` nor `fine`: it is not known.
+    /// Records one observation. If neither `wrong` nor `fine` is set, the condition is unknown.
     void add(WallTime at, bool wrong, bool fine);
-    /// Sets state and time. `phase` comes with the text for "not needed".
+    /// Returns `phase` with its state and time. It must come with the text for "not needed".
     [[nodiscard]] RecoveryPhase date(RecoveryPhase phase, const report::Report& report) const;
   };
 
@@ -47,15 +47,15 @@ class Phases {
   std::set<NodeId> ever_away_;
   std::optional<WallTime> noticed_at_;
   Condition clients_;
-  std::optional<WallTime> failing_since_;  ///< Of the last failures without a long break.
+  std::optional<WallTime> failing_since_;  ///< When the latest series of failures began.
   WallTime failing_until_;
   Condition nodes_;
   Condition replicas_;
-  bool catch_up_seen_ = false;  ///< The Raft metrics have shown it since replicas were last behind.
+  bool catch_up_seen_ = false;  ///< Raft metrics have shown the latest catch-up to be complete.
   Condition trust_;
 };
 
-/// When that phase was reached; empty: it was not, or the report has no phases.
+/// Returns the time until that phase, or nothing if it was not reached or there are no phases.
 [[nodiscard]] std::optional<milliseconds> time_of(PhaseCode code, const report::Report& report);
 
 }  // namespace faultline::judge

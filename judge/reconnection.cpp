@@ -15,7 +15,7 @@ bool is_one_of(NodeId node, const std::vector<NodeId>& nodes) {
   return std::ranges::find(nodes, node) != nodes.end();
 }
 
-/// Whether a fault that cuts connections is being undone, or was a moment ago.
+/// Returns whether a fault that cuts connections is being undone, or was a moment ago.
 bool a_cut_is_ending(const ClusterSnapshot& snapshot) {
   return std::ranges::any_of(snapshot.faults, [&](const FaultView& fault) {
     const bool has_ended =
@@ -33,7 +33,7 @@ NodeStatus status_without_cuts(NodeView node, const ClusterSnapshot& snapshot) {
 
 void Reconnection::follow(ClusterSnapshot& snapshot, const Sides& sides) {
   if (!sides.empty()) {
-    // Faults that end together are undone one after the other, with other sides between.
+    // Faults that end together are undone one at a time. Ignore the sides that appear meanwhile.
     if (sides != cut_.sides && !cut_.sides.empty() && !cut_.ended_at && a_cut_is_ending(snapshot))
       return;
     cut_ = {};
@@ -90,8 +90,9 @@ bool Reconnection::goes_on(const ClusterSnapshot& snapshot) const {
          std::ranges::none_of(snapshot.faults, is_trouble);
 }
 
-/// It is live, and the probe's writes through it have succeeded since the end. Without the probe,
-/// or if they go on failing for another reason, its gauges must show its connections.
+/// Returns whether the node is live and the probe's writes through it have succeeded since the cut
+/// ended. Without the probe, or if they keep failing for another reason, its gauges must show its
+/// connections.
 bool Reconnection::is_back(const NodeView& node, WallTime now) const {
   constexpr std::chrono::seconds kWritesShowWithin{5};
   if (node.up != true) return false;
@@ -135,7 +136,7 @@ void Reconnection::keep_known(ClusterSnapshot& snapshot, const Sample& sample,
 
 bool Reconnection::commits_after_cut(const ClusterSnapshot& snapshot, const Sample& sample,
                                      Count lost) const {
-  // A range that has regained its quorum needs a node that was cut off, so that must be live.
+  // A range can regain quorum only through a node that was cut off, so that node must be live.
   const auto is_in_doubt = [&](const NodeView& node) {
     if (is_one_of(node.id, cut_.awaited))
       return lost != cut_.lost && !(cut_.lost && node.up.has_value());
@@ -147,8 +148,8 @@ bool Reconnection::commits_after_cut(const ClusterSnapshot& snapshot, const Samp
          std::ranges::none_of(snapshot.nodes, is_in_doubt);
 }
 
-/// The nodes that were stopped lately and are back, if nothing else is in doubt. The range
-/// descriptors decide then.
+/// Returns the nodes that were stopped recently and are back, if nothing else is in doubt. The
+/// range descriptors then decide which ranges have quorum.
 std::vector<NodeId> Reconnection::back_from_stop(const ClusterSnapshot& snapshot,
                                                  const Sample& sample,
                                                  const NodeHistories& histories) const {
@@ -160,7 +161,7 @@ std::vector<NodeId> Reconnection::back_from_stop(const ClusterSnapshot& snapshot
   std::vector<NodeId> back;
   for (const auto& node : snapshot.nodes) {
     const auto& status = node.status;
-    // A range that has regained its quorum needs a node that returned, so that must be sure.
+    // A range can regain quorum only through a node that returned, so that node must be surely up.
     const bool is_explained =
         status.code == NodeCode::decommissioned ||
         (certain_gone_.contains(node.id) && (status.gone || lost == certain_lost_));

@@ -9,24 +9,23 @@
 
 namespace faultline::judge {
 
-/// The seconds after nodes have returned from a partition or a stop, in which liveness and the
-/// nodes' gauges still show their absence. A return takes quorum from no range, so what was known
-/// of the other nodes stays known. A node that was cut off stays so until it is seen to work. Any
-/// new trouble ends this.
+/// Covers the seconds after nodes return from a partition or a stop, while liveness and the gauges
+/// still show them as away. A return takes quorum from no range, so what was known of the other
+/// nodes stays known. A node stays cut off until it is seen to work. Any new trouble ends this.
 class Reconnection {
  public:
-  /// Once for each snapshot, with the sides that it has. Corrects the status of the nodes.
+  /// Corrects the status of the nodes. Call it once for each snapshot, with that snapshot's sides.
   void follow(ClusterSnapshot& snapshot, const Sides& sides);
-  /// Then, once the judgement has `writes`: puts back what is still known.
+  /// Restores in the judgement what is still known. Call it after `follow`, once `writes` is set.
   void keep_known(ClusterSnapshot& snapshot, const Sample& sample, const NodeHistories& histories);
 
-  /// The sides of the partition, until all of its nodes are back.
+  /// Returns the sides of the partition that just ended, until all of its nodes are back.
   [[nodiscard]] Sides sides() const { return cut_.awaited.empty() ? Sides{} : cut_.sides; }
-  /// The nodes that were cut off. Empty: no partition has just ended.
+  /// Returns the nodes that were cut off, or none if no partition has just ended.
   [[nodiscard]] const std::vector<NodeId>& nodes() const { return cut_.cut_off; }
-  /// Those of them that are not back.
+  /// Returns those of `nodes()` that are not back yet.
   [[nodiscard]] const std::vector<NodeId>& awaited() const { return cut_.awaited; }
-  /// The nodes whose return explains what the last snapshot left in doubt; usually none.
+  /// Returns the nodes whose return explains the doubts of the last snapshot; usually none.
   [[nodiscard]] const std::vector<NodeId>& returned() const {
     return resumed_.empty() ? nodes() : resumed_;
   }
@@ -36,7 +35,7 @@ class Reconnection {
     Sides sides;
     WallTime seen_at;  ///< When the snapshot last had these sides.
     std::optional<WallTime> ended_at;
-    Count lost;  ///< Ranges without quorum in the majority. Empty: its writes were not sure.
+    Count lost;  ///< Ranges without quorum in the majority; empty if its writes were in doubt.
     std::vector<NodeId> cut_off;
     std::vector<NodeId> awaited;
   };
@@ -52,7 +51,7 @@ class Reconnection {
   LastPartition cut_;
   Count certain_lost_;  ///< Ranges without quorum when the other tables were last available.
   std::set<NodeId> certain_gone_;  ///< The nodes that were gone then.
-  std::vector<NodeId> resumed_;    ///< Of `back_from_stop`.
+  std::vector<NodeId> resumed_;    ///< The last result of `back_from_stop`.
 };
 
 }  // namespace faultline::judge

@@ -15,12 +15,12 @@ using nlohmann::json;
 
 namespace {
 
-/// Takes a recording line by line to a judge.
+/// Passes a recording to a judge, line by line.
 class Reader {
  public:
   explicit Reader(Judge& judge) : judge_(judge) {}
 
-  /// The snapshot that the line leads to, with its judgement.
+  /// Reads one line. If it completes a new snapshot, returns that snapshot with its judgement.
   std::optional<ClusterSnapshot> feed(std::string_view line) {
     if (!replay_.feed(line)) {
       judge_.miss();
@@ -41,7 +41,7 @@ class Reader {
 
   [[nodiscard]] const recording::Replay& replay() const { return replay_; }
   [[nodiscard]] bool has_snapshot() const { return last_.has_value(); }
-  /// The judge learns of damage with the next snapshot, and none has come.
+  /// Returns whether a damaged line follows the last snapshot, so that the judge has not seen it.
   [[nodiscard]] bool ends_damaged() const { return ends_damaged_; }
 
  private:
@@ -51,7 +51,7 @@ class Reader {
   bool ends_damaged_ = false;
 };
 
-/// What is not known to this release stays as it was recorded.
+/// Adds the judgement to the recorded JSON. Fields that this release does not know are kept.
 json with_judgement_of(json recorded, const ClusterSnapshot& judged) {
   recorded[wire::key_of<&ClusterSnapshot::judgement>()] = wire::to_json(judged.judgement);
   json& nodes = recorded.at(wire::key_of<&ClusterSnapshot::nodes>());
@@ -101,7 +101,7 @@ Result<report::Report> make_report(std::string_view recording, std::string_view 
 
 std::string with_judgement(std::string_view recording) {
   const auto& judgement_key = wire::key_of<&ClusterSnapshot::judgement>();
-  // Most recordings have their judgement. A look at the text saves parsing them.
+  // Most recordings already have judgements. Searching the text for them saves parsing it.
   const std::string judgement_mark = wire::dump(judgement_key);
   const std::string snapshot_mark = wire::dump(to_string(wire::FrameType::snapshot));
   bool any_without = false;

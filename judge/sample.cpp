@@ -35,7 +35,7 @@ std::optional<LoadRow> row_of(const ClusterSnapshot& snapshot, milliseconds shif
   return row;
 }
 
-/// Whether the node may have taken the quorum of a range with it while the verdict settles: it is
+/// Returns whether the node may have cost a range its quorum while the verdict settles: the node is
 /// silent, or has a fault that no plan has called safe.
 bool may_cost_quorum(const NodeView& node, const ClusterSnapshot& snapshot) {
   if (node.up.has_value()) return false;
@@ -46,21 +46,21 @@ bool may_cost_quorum(const NodeView& node, const ClusterSnapshot& snapshot) {
   });
 }
 
-/// The probe's figures still show it.
+/// Returns whether the fault ended so recently that the probe's figures still show it.
 bool has_just_ended(const FaultView& fault, const ClusterSnapshot& snapshot) {
   constexpr milliseconds kShowsLater{2'000};
   return fault.ended_at && snapshot.at - *fault.ended_at < kShowsLater;
 }
 
-/// It is on the node, or cuts others off from it.
+/// Returns whether the fault targets the node, or cuts its target off from the node.
 bool concerns(const FaultView& fault, const NodeView& node) {
   return is_on(fault, node) || (cuts_connections(fault) && names_as_peer(fault, node));
 }
 
-/// Whether the fault may keep the node from its ranges while it still counts as up: until its
-/// liveness record expires, or for good if it reaches some of the others. What only slows a node
-/// down does so if the probe's writes through it do not succeed; without the probe, if it ends
-/// before a liveness record that is not renewed would show.
+/// Returns whether the fault may keep the node from its ranges while it counts as up: until its
+/// liveness record expires, or for good if it reaches some nodes. A fault that only slows the node
+/// counts if the probe's writes through it do not succeed. Without the probe, such a fault counts
+/// if it ends before an expired liveness record would show.
 bool may_hinder(const FaultView& fault, const NodeView& node, const ClusterSnapshot& snapshot,
                 bool has_sides) {
   const bool open = is_open(fault.state);
@@ -79,8 +79,8 @@ bool may_hinder(const FaultView& fault, const NodeView& node, const ClusterSnaps
   return !succeed && (open || has_just_ended(fault, snapshot));
 }
 
-/// Whether more nodes may be hindered than the ranges can lose, unless plans have called all that
-/// is broken safe.
+/// Returns whether faults may hinder more nodes than the ranges can lose. It is false if plans have
+/// called the faults on all affected nodes safe.
 bool faults_may_cost_quorum(const ClusterSnapshot& snapshot, bool has_sides) {
   std::int64_t hindered = 0;
   bool all_planned = true;
@@ -165,7 +165,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
   if (!links.sentence.empty() || (links.valid && links.cuts.empty())) sample.cuts = links.sentence;
   sample.ledger = snapshot.ledger;
   if (sample.ledger && sample.ledger->checked_until) *sample.ledger->checked_until += shift;
-  // Lost writes show in the verdict, and do not heal.
+  // Lost writes stay in the verdict for good, so they alone do not count against `available`.
   const bool only_lost = sample.ledger && sample.ledger->lost > 0 && sample.without_quorum == 0 &&
                          sample.underreplicated == 0 && sample.gone.empty();
   sample.available = snapshot.verdict.state == VerdictState::available || only_lost;

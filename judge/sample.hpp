@@ -11,30 +11,31 @@
 
 namespace faultline::judge {
 
-/// The probe has figures every second. If they take so long, the exporter itself stood still.
+/// The probe has figures every second. If they take this long, the exporter itself was stalled.
 inline constexpr milliseconds kStoodStill{3'000};
 
-/// Empty: unknown.
+/// A count that is empty when it is unknown.
 using Count = std::optional<std::int64_t>;
 
-/// Statements per second, and those that failed.
+/// Holds the statements per second, how many of them failed, and their latency.
 struct Load {
   double rate = 0;
   double errors = 0;
   std::optional<double> p99_ms;
   [[nodiscard]] double succeeded() const { return rate - errors; }
 };
+/// Holds the load of the clients of one node.
 struct NodeLoad {
   NodeId node_id;
   bool serving = true;  ///< A load balancer would send clients to it.
   Load load;
 };
-/// The nodes on one side of a partition, whose clients cannot go to another side.
+/// Holds the nodes on one side of a partition, whose clients cannot go to another side.
 struct ClientSide {
   std::vector<NodeId> nodes;
-  std::string where;  ///< As in `SideAffected`.
+  std::string where;  ///< Words such as "in region us", as in `SideAffected`.
 };
-/// What clients did during one period.
+/// Holds the load of clients during one period, in total and for each node.
 struct LoadRow {
   ClientSource source = ClientSource::none;
   WallTime from;
@@ -44,44 +45,45 @@ struct LoadRow {
   std::vector<ClientSide> sides = {};  ///< Set by the judge, for the probe's writes.
 };
 
-/// What is known of quorum. `settling`: the nodes answer, and do not agree yet. `suspected`: writes
-/// hang, and nothing shows which range they wait for.
+/// Says what is known of quorum. `settling` means that the nodes answer but do not agree yet.
+/// `suspected` means that writes hang, and nothing shows which range they wait for.
 enum class Quorum : std::uint8_t { counted, settling, suspected, unseen };
 
-/// What an incident needs of one snapshot.
+/// Holds the facts of one snapshot that an incident needs.
 struct Sample {
   WallTime at;
   std::string boot;
-  bool set_back = false;   ///< The clock went back since the sample before.
-  bool damaged = false;    ///< A line since the sample before could not be read.
+  bool set_back = false;   ///< The clock went back since the previous sample.
+  bool damaged = false;    ///< A recorded line since the previous sample could not be read.
   bool available = false;  ///< Every range has quorum and all replicas.
-  bool calm = false;       ///< And no fault is open.
+  bool calm = false;       ///< The cluster is `available`, and no fault is open.
   Quorum quorum = Quorum::unseen;
-  Count without_quorum;          ///< Only if `quorum` is counted.
-  bool at_least = false;         ///< By the nodes' gauges, which miss some.
+  Count without_quorum;          ///< Ranges without quorum; set only if `quorum` is `counted`.
+  bool at_least = false;         ///< That count is from the nodes' gauges, which miss some ranges.
   bool quorum_computed = false;  ///< By the range descriptors, every range has quorum.
   Count ranges;
   Count underreplicated;
   std::int64_t not_live = 0;        ///< Nodes that the cluster does not call live.
-  std::map<NodeId, NodeCode> gone;  ///< Without those that are decommissioned.
-  std::vector<NodeId> up;           ///< Beyond doubt.
+  std::map<NodeId, NodeCode> gone;  ///< Nodes that are gone, except decommissioned nodes.
+  std::vector<NodeId> up;           ///< Nodes that are up beyond doubt.
   bool has_stray = false;           ///< A node answers and is not live, and no fault explains that.
-  std::map<NodeId, NodeCode> out_of_service;  ///< Of `not_live`, those that are not back yet.
+  std::map<NodeId, NodeCode> out_of_service;  ///< The `not_live` nodes that are not back yet.
   bool none_live = false;
   Outage outage;
   CatchUp catch_up;
-  std::optional<std::string> cuts;  ///< Who cannot connect to whom; empty optional: unknown.
+  std::optional<std::string> cuts;  ///< Says who cannot connect to whom; nullopt if unknown.
   std::optional<LedgerCounts> ledger;
-  std::optional<LoadRow> load;  ///< The probe's if it is on, else the nodes' own.
+  std::optional<LoadRow> load;  ///< The probe's load if the probe is on, else the nodes' own.
   report::Cluster cluster;
   std::optional<Partition> partition;  ///< Set by the judge.
 };
 
-/// Needs the status of the nodes. `shift` is added to the times. `has_sides`: see `sides_of`. Pure.
+/// Returns the sample of a snapshot whose nodes have their status. `shift` is added to its times.
+/// `has_sides` says whether `sides_of` found a partition. Pure.
 [[nodiscard]] Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_sides);
 
-/// What the ledger of `sample` had counted by the sample before, which may be null. The counts
-/// begin at 0 with each start of the exporter. Needs a ledger. Pure.
+/// Returns the probe's counts as of `before`, the previous sample, which may be null. The counts
+/// begin at 0 with each start of the exporter. `sample` must have a ledger. Pure.
 [[nodiscard]] LedgerCounts counted_before(const Sample* before, const Sample& sample);
 
 }  // namespace faultline::judge

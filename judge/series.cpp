@@ -7,7 +7,7 @@ namespace faultline::judge {
 
 namespace {
 
-/// Puts neighbours together, of which the highest value is kept.
+/// Merges neighbouring points to limit their number, and keeps the highest value of each group.
 report::Series thinned(report::Series series) {
   constexpr std::size_t kPointsMax = 600;
   const auto points = std::exchange(series.points, {});
@@ -30,13 +30,13 @@ void Charts::Line::add(WallTime from, WallTime to, std::optional<double> value, 
 void Charts::Line::put(WallTime at, std::optional<double> value) {
   auto& points = series.points;
   if (!points.empty() && points.back().value == value) return;
-  // Two of the same millisecond: the later one holds.
+  // Of two points in the same millisecond, the later one wins.
   if (!points.empty() && points.back().at >= at) points.pop_back();
   points.push_back({at, value});
 }
 
 void Charts::add(const Sample& sample, bool after_gap) {
-  // While it settles, the count before stands.
+  // While the verdict settles, the chart keeps the previous count.
   if (sample.quorum != Quorum::settling) judged_ = sample.without_quorum;
   for (const auto& [line, count] : {std::pair{&quorum_, judged_},
                                     {&replicas_, sample.underreplicated},

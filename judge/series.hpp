@@ -7,7 +7,7 @@
 
 namespace faultline::judge {
 
-/// The charts of a report.
+/// Collects the time series for the charts of a report.
 class Charts {
  public:
   void add(const Sample& sample, bool after_gap);
@@ -15,10 +15,10 @@ class Charts {
   [[nodiscard]] std::vector<report::Series> series() const;
 
  private:
-  /// Values that hold until the next.
+  /// Builds one series, in which each value holds until the next.
   struct Line {
     report::Series series;
-    WallTime until = {};  ///< The last value is known until then.
+    WallTime until = {};  ///< The last value is known to hold until this time.
 
     void add(WallTime from, WallTime to, std::optional<double> value, bool after_gap);
     void put(WallTime at, std::optional<double> value);

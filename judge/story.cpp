@@ -11,7 +11,7 @@ namespace faultline::judge {
 
 namespace {
 
-/// After an outage, no good news is dated before the return of quorum.
+/// Returns `at`, or the return of quorum if that is later: no good news is dated within an outage.
 WallTime not_before_quorum(WallTime at, const Effect& effect) {
   return effect.without_quorum_max > 0 ? std::max(at, effect.quorum_since.value_or(at)) : at;
 }
@@ -30,7 +30,7 @@ void Story::append(StoryLine line) {
   if (lines_.size() >= kLinesMax) return;
   const auto own_time = report::offset_text(line.at - started_);
   if (!lines_.empty()) line.at = std::max(line.at, lines_.back().at);
-  // Good news waits, so later lines may be there already. The phases have its own time.
+  // Good news is delayed, so it may follow later lines. Add its true time, which the phases show.
   const bool is_phase = line.code == LineCode::clients_back || line.code == LineCode::node_back;
   if (is_phase && !line.sentence.ends_with(')') &&
       own_time != report::offset_text(line.at - started_)) {
@@ -56,7 +56,7 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
     const bool told = told_.contains({fault.id.value, LineCode::fault_ended});
     if (!told && fault.state != FaultState::failed) ending.push_back(&fault);
   }
-  // The faults of one order may arrive in two snapshots. They are one line all the same.
+  // The faults of one request may arrive in two snapshots, but still share one line.
   const auto last =
       std::ranges::find(lines_.rbegin(), lines_.rend(), LineCode::fault_began, &StoryLine::code);
   std::vector<StoryLine> after_it;
@@ -91,7 +91,7 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
       return fault->state != FaultState::reverted || fault->ended_at > now;
     });
     if (group.empty()) continue;
-    // Those that end together are one line.
+    // Faults that end together share one line.
     const WallTime at = group.front()->ended_at.value_or(now);
     if (waiting > 0 && now - at < 2 * kTogether) continue;
     for (const auto* fault : group) tells(*fault, LineCode::fault_ended);
@@ -194,7 +194,7 @@ void Story::add_ranges(const Sample& sample, const Effect& effect) {
 }
 
 void Story::add_clients(const Sample& sample, const Effect& effect, const ClientRow* clients) {
-  constexpr std::int64_t kWorseBy = 25;  // Percent, for a line of its own.
+  constexpr std::int64_t kWorseBy = 25;  // A rise by this many points gets a new line.
   const ClientRow row = clients != nullptr ? *clients : ClientRow{};
   const auto& failed = row.all_failed_share;
   const std::string who = client_words(row.figures.source);
@@ -218,7 +218,7 @@ void Story::add_clients(const Sample& sample, const Effect& effect, const Client
     news_.push_back(
         {since, LineCode::clients_back, Tone::none, capital(who) + " succeed again" + through});
   };
-  // The probe speaks for its own ranges only.
+  // The probe sees only its own ranges, so clients are back only when every range has quorum.
   const bool has_quorum = sample.without_quorum == 0;
   if (clients_.has_mended(failed == 0 && has_quorum, sample.at)) {
     const bool of_all = std::exchange(told_of_one_side_, false) && sample.gone.empty();

@@ -13,37 +13,40 @@
 
 namespace faultline::judge {
 
-/// What happened in an incident. Lines are only appended: bad news at once, and good news when it
-/// has held. `nodes` are those of the cluster, for their names.
+/// Writes the lines that say what happened in an incident. Lines are only appended: bad news at
+/// once, and good news when it has held. `nodes` are all nodes of the cluster, for their names.
 class Story {
  public:
-  /// What was wrong already is not told as if it began.
+  /// Notes what was wrong before the incident, so that the story does not report it as new.
   void begin_after(const Sample& before);
+  /// Adds lines for the faults that have begun, ended, failed or become overdue by `now`.
   void add_faults(const Incident& incident, WallTime now, const std::vector<NodeView>& nodes);
-  /// `clients`: of the last period; null if there are no figures. Good news is dated as the figures
-  /// of `effect` are.
+  /// Adds the lines for one sample. `clients` is the last period, or null if there are no figures.
+  /// Good news gets the same times as in `effect`.
   void add(const Sample& sample, const Effect& effect, const ClientRow* clients,
            const std::vector<NodeView>& nodes);
+  /// Adds a line if `lost`, the total of lost writes, has risen.
   void add_losses(WallTime at, std::int64_t lost);
+  /// Adds a line for each period in `unseen` that the story does not have yet.
   void add_unseen(const std::vector<UnseenPeriod>& unseen);
   void append(StoryLine line);
 
   [[nodiscard]] const std::vector<StoryLine>& lines() const { return lines_; }
 
  private:
-  /// Something that is wrong for a while.
+  /// Tracks one thing that is wrong for a while, such as a node or quorum.
   struct Topic {
-    std::int64_t severity = 0;  ///< How bad it was said to be; 0: it is not wrong.
+    std::int64_t severity = 0;  ///< How bad the story last said it was; 0 if nothing is wrong.
     std::optional<WallTime> fine_since;
 
-    /// Since when it has been fine, at the moment when that has held; it is forgotten then.
+    /// Once the topic has been fine for long enough, resets it and returns since when it was fine.
     std::optional<WallTime> has_mended(bool fine, WallTime now);
   };
 
   void add_nodes(const Sample& sample, const std::vector<NodeView>& nodes);
   void add_ranges(const Sample& sample, const Effect& effect);
   void add_clients(const Sample& sample, const Effect& effect, const ClientRow* clients);
-  /// True the first time.
+  /// Marks this line about the fault as told, and returns whether it is new.
   bool tells(const FaultView& fault, LineCode code) {
     return told_.emplace(fault.id.value, code).second;
   }
@@ -52,17 +55,17 @@ class Story {
   std::vector<StoryLine> lines_;
   std::set<std::pair<std::string, LineCode>> told_;
   std::map<NodeId, Topic> nodes_;
-  std::set<NodeId> away_;  ///< Of those, the ones that were more than suspect.
+  std::set<NodeId> away_;  ///< Those of `nodes_` that were gone, not merely suspect.
   Topic cuts_;
   Topic quorum_;
   Topic replicas_;
-  std::size_t gone_when_counted_ = 0;  ///< Nodes, when missing replicas were last told.
+  std::size_t gone_when_counted_ = 0;  ///< Nodes gone at the last line about missing replicas.
   Topic clients_;
   WallTime clients_failed_at_;
   Topic majority_;  ///< Clients of the nodes that are not cut off.
   WallTime majority_failed_at_;
   bool told_of_one_side_ = false;
-  std::vector<StoryLine> news_;  ///< Of one sample, until they are put in the order of their times.
+  std::vector<StoryLine> news_;  ///< The lines of one sample, until they are sorted by time.
   std::int64_t lost_ = 0;
   std::size_t unseen_ = 0;
 };

@@ -26,7 +26,7 @@ std::string number_word(std::size_t number) {
   return number < kWords.size() ? std::string{kWords.at(number)} : std::to_string(number);
 }
 
-/// Whether there was a moment at which all of them were in effect.
+/// Returns whether there was a moment at which all of the faults were in effect.
 bool all_at_once(const FaultGroup& faults) {
   const WallTime last_start = faults.back()->created_at;
   return std::ranges::all_of(faults, [&](const FaultView* fault) {
@@ -42,7 +42,7 @@ std::string one_cause(const FaultView& fault) {
   return std::string{report::words_of(fault.kind).subject} + " " + report::node_name(fault);
 }
 
-/// "Killing n2", "Losing two nodes", "Partitioning region us".
+/// Names faults as a title's subject: "Killing n2", "Losing two nodes", "Partitioning region us".
 std::string faults_as_cause(const FaultGroup& faults, const std::string& place) {
   std::set<std::string> nodes;
   for (const auto* fault : faults) nodes.insert(report::node_name(*fault));
@@ -63,7 +63,7 @@ std::string faults_as_cause(const FaultGroup& faults, const std::string& place) 
          (at_once ? "" : " in turn");
 }
 
-/// The faults of the report's run, or else those that somebody injected beside it.
+/// Returns the faults of the report's run or, if `beside`, the faults that are not part of it.
 FaultGroup faults_in(const Causes& causes, bool beside) {
   FaultGroup some;
   for (const auto& fault : causes.incident.faults) {
@@ -74,7 +74,7 @@ FaultGroup faults_in(const Causes& causes, bool beside) {
   return some;
 }
 
-/// How a title begins: "Killing n2 and pausing n1", "Killing n2 while n1 was paused".
+/// Returns the start of a title: "Killing n2 and pausing n1", "Killing n2 while n1 was paused".
 std::string cause_of(const Causes& causes) {
   const Incident& incident = causes.incident;
   if (!incident.has_report()) return "Trouble without a fault";
@@ -109,13 +109,13 @@ std::string lasted(milliseconds time, bool partly) {
   return (partly ? " for at least " : " for ") + duration(time);
 }
 
-/// How long some clients failed, on whichever side of a partition.
+/// Returns how long some clients failed, on whichever side of a partition.
 milliseconds failed_for(const Effect& effect) {
   const auto all = effect.all_clients.result();
   return all ? all->affected : effect.affected;
 }
 
-/// "50 % of the probe's writes", while some failed.
+/// Says what share failed while there were failures, such as "50 % of the probe's writes".
 std::string share_words(const Effect& effect, ClientSource source) {
   const std::string of_all = " of " + client_words(source);
   if (const auto all = effect.all_clients.result())
@@ -125,7 +125,7 @@ std::string share_words(const Effect& effect, ClientSource source) {
   return (even ? "" : "on average ") + mean + of_all;
 }
 
-/// A sum of seconds must not be taken for the time until clients were back.
+/// Returns " in all" if a sum of seconds could be mistaken for the time until clients were back.
 std::string spread_words(const Report& report, milliseconds sum) {
   constexpr milliseconds kOnePeriod{1'050};
   const auto back = time_of(PhaseCode::clients_back, report);
@@ -142,7 +142,7 @@ std::string quorum_words(const Effect& effect, bool partly) {
   return "some ranges without quorum" + time + " (" + least + with_commas(most) + " at the worst)";
 }
 
-/// What the faults did, as a sentence without its subject. The user's tables come first.
+/// Says what the faults did, as a sentence without its subject. The user's tables come first.
 std::string did(const Report& report, const Effect& effect, bool partly) {
   const auto& clients = report.clients;
   if (const auto& tables = report.ranges.tables; !tables.empty()) {
@@ -158,7 +158,7 @@ std::string did(const Report& report, const Effect& effect, bool partly) {
   }
   if (partly) return "was not seen in full";
   constexpr double kSlower = 2;
-  constexpr double kLeastMs = 10;  // Below that a ratio is noise.
+  constexpr double kLeastMs = 10;  // Below this latency, a ratio is noise.
   if (clients.p99_before_ms &&
       clients.p99_max_ms >= std::max(kLeastMs, kSlower * *clients.p99_before_ms)) {
     return "raised the p99 latency of " + client_words(clients.source) + " from " +

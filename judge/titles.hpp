@@ -8,19 +8,20 @@
 
 namespace faultline::judge {
 
-// A peak is never said to have lasted for the whole time. `partly`: something was not seen.
+// These texts never say that a peak lasted the whole time.
 
-/// "20 % of the probe's writes failed for 4.9 s; 4 ranges without quorum for 31 s".
+/// Describes an effect, such as "20 % of the probe's writes failed for 4.9 s; 4 ranges without
+/// quorum for 31 s". `partly` says that some of the time was not seen.
 [[nodiscard]] std::string effect_text(const Effect& effect, ClientSource source, bool partly);
 
-/// What a report's effect is put down to.
+/// Holds the causes that a report names for its effect.
 struct Causes {
   const Incident& incident;
-  const ExperimentView* run;  ///< Of the report; null: none.
+  const ExperimentView* run;  ///< The report's run, or null.
   const OtherCauses& others;
   const std::string& place;  ///< "region us", if the faults are on all of its nodes and no others.
 };
-/// Sets `title` and `summary` from the rest of the report.
+/// Sets the report's `title` and `summary` from its other fields.
 void write_title(report::Report& report, const Causes& causes, const Effect& effect);
 
 }  // namespace faultline::judge

@@ -11,7 +11,7 @@ namespace faultline::judge {
 
 namespace {
 
-/// "region us" or "zone eu-b", if `nodes` are all of one; else empty.
+/// Returns "region us" or "zone eu-b" if `nodes` are exactly that place, or else an empty string.
 std::string place_of(const std::set<NodeId>& nodes, const std::vector<NodeView>& all) {
   std::map<std::string, std::set<NodeId>> places;
   std::size_t members = 0;
@@ -32,7 +32,7 @@ std::string place_of(const std::set<NodeId>& nodes, const std::vector<NodeView>&
 }
 
 std::string word_of(NodeCode code) {
-  // One that is starting does not serve yet: good news waits.
+  // A node that is starting does not serve yet, so it is still called down.
   if (code == NodeCode::starting || code == NodeCode::restarting) return "down";
   if (code == NodeCode::cut_off) return "cut off";
   return code == NodeCode::unknown ? "not answering" : std::string{to_string(code)};
@@ -125,7 +125,7 @@ StoryLine line_of(const FaultGroup& group, LineCode code, WallTime at,
   line.sentence = code == LineCode::fault_ended
                       ? end_words(first.kind, subject)
                       : std::string{report::words_of(first.kind).order} + " " + subject.name;
-  // The name of a target stays as it is.
+  // Capitalize only if all targets are known nodes: a container's name must keep its case.
   if (line.nodes.size() == group.size()) line.sentence = capital(line.sentence);
   return line;
 }

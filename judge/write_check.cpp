@@ -15,7 +15,7 @@ void WriteCheck::add(const Sample* before, const Sample& sample, WallTime starte
     if (is_other && writes_ && has_faults_) left_behind_ = writes_->acknowledged;
     cluster_id_ = id;
   }
-  // A probe that still knows its writes counts those that it misses.
+  // Only a restarted probe needs this. Otherwise the probe itself counts the writes that it misses.
   if (restarted_ && writes_) writes_->lost = std::max(writes_->lost, left_behind_);
   if (!sample.ledger) return;
   const LedgerCounts now = *sample.ledger;
@@ -26,9 +26,9 @@ void WriteCheck::add(const Sample* before, const Sample& sample, WallTime starte
   if (begun) writes_->lost += std::max<std::int64_t>(0, now.lost - base.lost);
   if (!in_window) return;
   if (!sample.calm) acknowledged_while_wrong_ = now.acknowledged;
-  if (is_first) return;  // What it has counted since the sample before is older than the report.
+  if (is_first) return;  // The counts since the previous sample are older than the report.
   writes_->acknowledged += now.acknowledged - base.acknowledged;
-  // A loss before the start is not this incident's, and no write until then is called safe.
+  // An earlier loss is not this incident's, but the writes until then cannot be called safe.
   if (!begun && now.lost > base.lost) writes_->acknowledged = 0;
   writes_->phantom += now.phantom - base.phantom;
   writes_->ambiguous += now.ambiguous - base.ambiguous;
@@ -52,7 +52,7 @@ void WriteCheck::finish(WallTime started, WallTime to, Coverage& coverage) {
         !restarted_ && ledger.read_back + ledger.lost >= acknowledged_while_wrong_ && ledger_;
     if (writes_->read_back == false) missing(started, to, "the recording does not show it");
   } else if (restarted_ || *ledger.checked_from > started) {
-    // After a restart its times are no proof: the clock may have been set back meanwhile.
+    // After a restart the probe's times prove nothing: the clock may have been set back meanwhile.
     missing(started, *ledger.checked_from > started ? *ledger.checked_from : to,
             "the probe does not know what was written then");
   } else if (ledger.checked_until < to) {
