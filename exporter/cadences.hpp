@@ -5,8 +5,9 @@
 
 namespace faultline::exporter {
 
-// At rest, while something happens, deadline, least pause after a failure. docs/LIMITS.md says what
-// that costs the cluster. Only what a stop interrupts may take longer than a shutdown.
+// How often each source is read: the interval at rest, the interval while something happens, the
+// deadline, and the least pause after a failure. docs/LIMITS.md says what that costs the cluster. A
+// deadline may be longer than a shutdown only if a stop interrupts the read.
 inline constexpr poll::Cadence kProcess{.rest = milliseconds{2000},
                                         .fast = milliseconds{200},
                                         .budget = milliseconds{1200},
@@ -17,7 +18,7 @@ inline constexpr poll::Cadence kGossip{.rest = milliseconds{3000},
                                        .fast = milliseconds{200},
                                        .budget = milliseconds{9000},
                                        .unwatched = milliseconds{7000}};
-// The second opinion on who is live. At rest it only has to be fresh enough to be heard.
+// Reads liveness from a second node. At rest, that reading only has to be fresh enough to count.
 inline constexpr poll::Cadence kWitness{milliseconds{8000}, milliseconds{200}, milliseconds{9000}};
 inline constexpr poll::Cadence kPlacement{milliseconds{60'000}, milliseconds{10'000},
                                           milliseconds{10'000}, milliseconds{2000}};
@@ -32,7 +33,7 @@ inline constexpr poll::Cadence kKvStatus{.rest = milliseconds{15'000},
                                          .retry = milliseconds{2000},
                                          .unwatched = milliseconds{30'000}};
 
-// How often questions have the nodes read, however many there are: a new one, and one that waits.
+// The least time between the extra reads that questions cause: for a new and a waiting question.
 inline constexpr milliseconds kHurryForNew{150};
 inline constexpr milliseconds kHurryForWaiting{400};
 

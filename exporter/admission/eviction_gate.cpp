@@ -22,15 +22,15 @@ using std::chrono::minutes;
 using std::chrono::seconds;
 
 constexpr seconds kGateWaitsForEvidence{8};
-/// If the pods cannot be listed by then, the name decides whether a pod may be the database's.
+/// If the pods cannot be listed in this time, a pod's name decides if it may be a database pod.
 constexpr seconds kNameDecidesAfter{4};
-/// In addition to the pod's grace period.
+/// A reservation by the gate lasts this long, plus the pod's grace period.
 constexpr minutes kGateReservesFor{10};
-/// The API server gives up on a request by then, so a yes that is older can no longer act.
+/// The API server gives up on a request within this time, so an older yes cannot stop a pod.
 constexpr minutes kYesIsUsedWithin{1};
 /// A pod that is still there so long after its first yes was refused by a budget or a webhook.
 constexpr seconds kYesSeemsUnusedAfter{10};
-/// A replica that cannot decide for so long leaves the reviews to the other.
+/// A replica that cannot decide for this long leaves the reviews to the other replica.
 constexpr seconds kStepsBackAfter{30};
 
 constexpr auto kRepairHelps = "waiting helps only if that passes, so run `faultline doctor`";
@@ -49,7 +49,7 @@ api::ReserveRequest request_for(const Review& review, const Pod& pod, std::vecto
       .pod_uid = pod.uid};
 }
 
-/// Whether a pod that cannot be read is named like a pod of the database, but for its ordinal.
+/// Returns whether a pod that cannot be read is named like a database pod, ignoring its ordinal.
 bool may_be_database(const EvictionGate::Case& one, const ClusterSnapshot& snapshot) {
   const auto is_alike = [&](std::string_view name) {
     const auto stem = [](std::string_view text) {
@@ -134,7 +134,7 @@ std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one,
   }
   if (node) nodes = {node->id};
 
-  // The yes is not renewed, so it runs out, and the other pod gets its turn.
+  // An unused yes is not renewed, so its reservation expires and the waiting pod gets its turn.
   const auto own = reservation_of(pod.uid);
   const bool has_had_its_turn =
       !own || cluster_.clock().wall() >= own->since + kYesSeemsUnusedAfter;
@@ -142,7 +142,7 @@ std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one,
     return Finding{denied, std::string{"its last yes was not used, "} + kBudgetRefuses +
                                ", so pod " + *next + " goes first"};
   }
-  // A pod that was deleted past the gate may serve until its grace period is over.
+  // A pod that was deleted without asking the gate may serve until its grace period is over.
   one.leaving.clear();
   for (const auto& other : one.database.pods) {
     if (!other.pod.is_terminating) continue;
@@ -168,7 +168,7 @@ std::optional<EvictionGate::Finding> EvictionGate::ask(const Case& one) const {
   return (*answer)->answer == ImpactAnswer::yes ? Finding{allowed} : explain_denial(one, **answer);
 }
 
-/// A drain prints this every five seconds, so it names the nodes that are gone, and not the ranges.
+/// A drain prints the denial every five seconds, so it names the missing nodes, not the ranges.
 EvictionGate::Finding EvictionGate::explain_denial(const Case& one, const Impact& answer) const {
   Finding found{denied, answer.answer_sentence};
   std::vector<std::string> sentences;
@@ -288,7 +288,7 @@ void EvictionGate::follow_readiness(bool can_decide, const std::vector<ReplicaNo
               });
 }
 
-/// Returns an empty text if it can.
+/// Returns why this replica cannot decide, or an empty string if it can.
 std::string EvictionGate::why_it_cannot_decide() const {
   constexpr seconds kReservationsAgeMax{15};
   if (const auto pods = kubernetes_.pods(); !pods.health.ok)
@@ -306,8 +306,7 @@ std::string EvictionGate::why_it_cannot_decide() const {
   return cluster_.reservations().why_unknown(now - kReservationsAgeMax);
 }
 
-/// Returns the nodes that may run in a pod, without those of which live nodes say that they are
-/// down.
+/// Returns the nodes that may run in a pod, except the nodes that live nodes report as down.
 std::vector<NodeId> EvictionGate::running_nodes_in(const DatabasePod& found,
                                                    const Case& one) const {
   auto nodes = found.node ? std::vector{found.node->id} : one.database.unplaced;
@@ -326,7 +325,8 @@ std::optional<Reservation> EvictionGate::reservation_of(const std::string& pod_u
   return std::nullopt;
 }
 
-/// However many reviews wait, listing takes at most half of the time, and happens once a second.
+/// Has the pods listed again. However many reviews wait, that happens at most once a second, and
+/// takes at most half of the time.
 void EvictionGate::want_pods(const poll::Reading<PodList>& pods) {
   const auto now = cluster_.clock().steady();
   if (now < next_pods_) return;

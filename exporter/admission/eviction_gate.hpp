@@ -12,28 +12,28 @@
 
 namespace faultline::exporter {
 
-/// What has been read from Kubernetes for the gate. No call waits for the API server.
+/// Gives the gate what has been read from Kubernetes. No call waits for the API server.
 class KubernetesView {
  public:
   virtual ~KubernetesView() = default;
   [[nodiscard]] virtual poll::Reading<PodList> pods() const = 0;
   virtual void read_pods_soon() = 0;
-  /// Has this replica's note stored, and returns the latest notes of the others.
+  /// Publishes this replica's note, and returns the latest notes of the other replicas.
   [[nodiscard]] virtual std::vector<ReplicaNote> exchange(const ReplicaNote& own) = 0;
 };
 
-/// Decides whether Kubernetes may stop a pod now. It has no rule about quorum: it finds the pod's
-/// node, and asks and reserves as `can-i --reserve` does. README.md has its table.
+/// Decides whether Kubernetes may stop a pod now. It has no quorum rule of its own: it finds the
+/// pod's node, and asks and reserves as `can-i --reserve` does. README.md lists the cases.
 ///
-/// For each review, call `look` again and again, and `ask` whenever that leaves a request, until
-/// one of them has a finding. `conclude` makes the answer of it. Only `ask` can wait for the API
-/// server, so it may run on a second thread. All other calls belong to one thread.
+/// For each review, call `look` repeatedly, and `ask` whenever `look` leaves a request, until
+/// either returns a finding. `conclude` turns the finding into the answer. Only `ask` can wait for
+/// the API server, so it may run on a second thread. All other calls belong to one thread.
 class EvictionGate {
  public:
-  /// The API server waits 15 seconds from its first packet.
+  /// The gate's time limit for a review. The API server waits 15 seconds from its first packet.
   static constexpr std::chrono::seconds kAnswersWithin{11};
 
-  /// A review, with what the last look has found out.
+  /// Holds an admission review, and what the last call of `look` found out about its pod.
   struct Case {
     Review review;
     SteadyTime arrived;
@@ -44,27 +44,29 @@ class EvictionGate {
     std::optional<api::ReserveRequest> request = {};
     std::vector<observe::Absence> leaving = {};
   };
+  /// Holds the gate's decision about a review, and the reason for a denial.
   struct Finding {
     GateResult result;
     std::string reason = {};
     std::string outlook = "waiting can help";
-    std::vector<std::string> behind = {};  ///< As in WaitingPod.
+    std::vector<std::string> behind = {};  ///< The uids of the pods that it waits for.
   };
 
   /// The references outlive this.
   EvictionGate(GateOptions options, questions::Cluster& cluster, KubernetesView& kubernetes,
                GateHistory& history);
 
-  /// Finds what needs no question. It has a finding at the latest when the case is due.
+  /// Decides what needs no quorum check. Always returns a finding once the case is due.
   [[nodiscard]] std::optional<Finding> look(Case& one);
-  /// Asks the case's request, and reserves after a yes. Empty: the answer waits for evidence.
+  /// Asks whether the case's nodes can stop, and reserves them after a yes. Returns nothing while
+  /// the answer waits for evidence.
   [[nodiscard]] std::optional<Finding> ask(const Case& one) const;
   /// Records the finding, and returns its answer. Call it once for each review.
   [[nodiscard]] GateAnswer conclude(const Case& one, const Finding& found);
 
   /// Ends the reservations that were not used, and checks the gate itself. Call it every second.
   void tidy_up();
-  /// Whether Kubernetes should call this replica, as of the last `tidy_up`.
+  /// Returns whether Kubernetes should call this replica, as of the last `tidy_up`.
   [[nodiscard]] bool is_ready() const { return is_ready_; }
 
  private:

@@ -11,12 +11,14 @@ namespace {
 
 /// While pods cannot be read, forged reviews could name any number of them.
 constexpr std::size_t kWaitingPodsMax = 200;
-/// Long enough for the alert. It must end by itself, because a drain may have been cancelled.
+/// An abandoned eviction stays in the metric for this long, which is enough for the alert. It must
+/// end by itself, because the drain may have been cancelled.
 constexpr std::chrono::hours kAbandonedFor{1};
 /// Problems are not logged for this long after the start, while the first reads are under way.
 constexpr std::chrono::seconds kStartTakes{10};
 
-/// The StatefulSet controller pauses for ever longer between its attempts, up to 1,000 seconds.
+/// Returns the time within which the caller is expected to retry. The StatefulSet controller pauses
+/// for ever longer between its attempts, up to 1,000 seconds.
 milliseconds retries_within(GateOperation operation, milliseconds waited) {
   constexpr std::chrono::minutes kOfDrains{1};
   constexpr std::chrono::minutes kOfRollouts{18};
@@ -47,7 +49,7 @@ void GateHistory::add(const Review& review, GateResult result, WaitingPod pod) {
   }
   const bool waits = result == GateResult::denied || result == GateResult::would_deny;
   if (waits && own_.size() < kWaitingPodsMax) {
-    // The other replica may know of the wait for longer than this one has run.
+    // The pod may have been waiting at the other replica since before this replica started.
     const auto known = all.find(review.pod);
     const bool goes_on = known != all.end() && now < known->second.forget_at;
     pod.stop.since = goes_on ? known->second.stop.since : now;
@@ -127,7 +129,7 @@ GateHistory::Waiting GateHistory::all_waiting() const {
   auto all = own_;
   for (const auto& pod : of_others_) {
     auto& known = all.try_emplace(pod.stop.pod, pod).first->second;
-    // This replica's own reason stays while it is current, so that the story does not flicker.
+    // This replica's own reason stays while it is current, so that the shown reason is steady.
     if (clock_.wall() >= known.forget_at && pod.last > known.last) known = pod;
   }
   return all;

@@ -26,9 +26,9 @@ class GateHistory {
   /// `clock` outlives this. `space` is the namespace of the nodes.
   GateHistory(const Clock& clock, std::string space, Show show, Logger log);
 
-  /// Counts and logs an answer. `pod` needs only its stop, its uid and whom it is behind.
+  /// Counts and logs an answer. Only `stop`, `uid` and `behind` of `pod` need to be set.
   void add(const Review& review, GateResult result, WaitingPod pod);
-  /// Takes over the other replicas' notes, and forgets pods that wait no more. `pods` may be null.
+  /// Takes in the other replicas' notes, and forgets pods that no longer wait. `pods` may be null.
   void follow(const std::vector<ReplicaNote>& others, const PodList* pods);
   void set_problems(std::vector<api::GateProblem> problems);
 
@@ -41,7 +41,7 @@ class GateHistory {
  private:
   using Waiting = std::map<std::string, WaitingPod>;  // By the pod's name.
 
-  // The caller of these two holds `mutex_`.
+  // The caller of these two functions must hold `mutex_`.
   [[nodiscard]] Waiting all_waiting() const;
   void show();
 

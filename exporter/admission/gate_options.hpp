@@ -5,7 +5,7 @@
 
 namespace faultline::exporter {
 
-/// The flags --gate.*.
+/// Holds the values of the --gate.* flags.
 struct GateOptions {
   std::string mode = "off";
   std::string listen_address = ":10250";
@@ -16,7 +16,7 @@ struct GateOptions {
   std::vector<std::string> pod_labels{"app.kubernetes.io/name=cockroachdb"};
   std::string domain;
   std::string own_pod;     ///< NAMESPACE/NAME.
-  std::string config_map;  ///< It has the replicas' notes. Empty: this is the only replica.
+  std::string config_map;  ///< Holds the replicas' notes. Empty: this is the only replica.
 
   [[nodiscard]] bool is_on() const { return mode != "off"; }
   [[nodiscard]] bool enforces() const { return mode == "enforce"; }

@@ -9,13 +9,13 @@
 
 namespace faultline::exporter {
 
-/// Returns the nodes that Kubernetes could stop without asking the gate. Pure.
+/// Returns problems that name the nodes that Kubernetes could stop without asking the gate. Pure.
 [[nodiscard]] std::vector<api::GateProblem> unseen_pods(const PodList& list,
                                                         const ClusterSnapshot& snapshot,
                                                         const GateOptions& options);
 
-/// Returns the replicas that cannot decide, and says if only one is ready although more are
-/// `wanted`. The first note is this replica's own. Pure.
+/// Returns a problem for each replica that cannot decide, and another if only one replica is ready
+/// although more are `wanted`. The first note is this replica's own. Pure.
 [[nodiscard]] std::vector<api::GateProblem> failing_replicas(const std::vector<ReplicaNote>& notes,
                                                              int wanted);
 

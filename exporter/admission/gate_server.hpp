@@ -7,9 +7,9 @@
 
 namespace faultline::exporter {
 
-/// The gate's own port, on which the API server posts its reviews over TLS. The thread that speaks
-/// HTTP never waits for the API server, so every review gets its answer in time. The port is open
-/// only while the gate is ready, which lets the kubelet check that without a certificate.
+/// Serves the gate's own port, to which the API server posts its reviews over TLS. The HTTP thread
+/// never waits for the API server, so every review gets its answer in time. The port is open only
+/// while the gate is ready, so the kubelet can check readiness without a certificate.
 class GateServer {
  public:
   /// `cluster` and `book` outlive this. Fails with `invalid` or `unavailable`.

@@ -19,7 +19,7 @@ namespace {
 using wire::list_at;
 using wire::text_at;
 
-/// The label of the namespace only tells whether the gate is off, so it is read seldom.
+/// The namespace is read only to see whether its label turns the gate off, so it is read seldom.
 constexpr std::chrono::seconds kNamespaceIsReadEvery{10};
 
 std::set<std::string> labels_in(const nlohmann::json& object) {
@@ -31,8 +31,8 @@ std::set<std::string> labels_in(const nlohmann::json& object) {
   return labels;
 }
 
-/// CockroachDB's chart, manifests and operators use these two names. The chart's webhook for
-/// deletions repeats this rule, so that it holds while the exporter is dead.
+/// CockroachDB's chart, manifests and operators name the container `db` or `cockroachdb`. Our
+/// chart's webhook for deletions repeats this rule, so that it holds while the exporter is down.
 bool database_runs(const nlohmann::json& statuses) {
   const auto is_database = [](const nlohmann::json& status) {
     const auto name = text_at(status, "name");
@@ -127,7 +127,8 @@ DatabasePods find_database(const PodList& list, const ClusterSnapshot& snapshot,
     database.pods.push_back({pod, std::move(node), has_labels});
   }
   for (const auto& node : snapshot.nodes) {
-    // A node that names a pod runs in no other. But if no node is here, the settings may be wrong.
+    // A node that advertises a pod's name runs in no other pod. But if no node was matched at all,
+    // the settings may be wrong.
     const bool is_elsewhere = !placed.empty() && !pod_name_of(node).space.empty();
     if (observe::is_expected(node) && !placed.contains(node.id) && !is_elsewhere)
       database.unplaced.push_back(node.id);

@@ -16,7 +16,7 @@ namespace faultline::exporter {
 /// A pod or a namespace with this label is not checked.
 inline constexpr auto kOverrideLabel = "io.faultline.gate=off";
 
-/// What the gate needs to know of a pod.
+/// Holds what the gate needs to know about a pod.
 struct Pod {
   std::string space;
   std::string name;
@@ -27,16 +27,17 @@ struct Pod {
   std::string owner = {};
   std::chrono::seconds grace{0};
   bool is_terminating = false;
-  bool is_running = false;  ///< The database's container, or any if none has a known name.
+  /// Whether the database's container runs. If no container has a known name, any one counts.
+  bool is_running = false;
   bool is_ready = false;
 };
 
-/// All pods in the namespace of the nodes.
+/// Holds all pods in the namespace of the nodes.
 struct PodList {
   std::vector<Pod> pods;
   bool is_overridden = false;  ///< The namespace has the label that turns the gate off.
 
-  /// Whether the pod with this uid exists and is not terminating.
+  /// Returns whether the pod with this uid exists and is not terminating.
   [[nodiscard]] bool stays(const std::string& uid) const;
 };
 
@@ -59,9 +60,10 @@ class PodSource final : public poll::Source<PodList> {
 struct DatabasePod {
   Pod pod;
   Result<NodeView> node;
-  bool has_labels = false;  ///< Without them, Kubernetes does not show its rollout to the gate.
+  bool has_labels = false;  ///< Without the labels, the gate is not asked about its rollout.
 };
 
+/// Holds the database's pods, and the nodes that could not be matched with a pod.
 struct DatabasePods {
   std::vector<DatabasePod> pods;
   /// The nodes whose pod is not known. Any of them may run in a pod whose node is not known.
@@ -73,9 +75,9 @@ struct DatabasePods {
 [[nodiscard]] DatabasePods find_database(const PodList& list, const ClusterSnapshot& snapshot,
                                          const GateOptions& options);
 
-/// The node that advertises the pod's name, or else one of its IP addresses. Pods in several
-/// regions may have one name, so a `domain` leaves out the hosts that do not end with it. Fails
-/// with `not_found`, or with `conflict` if several nodes fit. Pure.
+/// Returns the node that advertises the pod's name, or else one of its IP addresses. Pods in
+/// several regions may share a name, so a `domain` leaves out the hosts that do not end with it.
+/// Fails with `not_found`, or with `conflict` if several nodes match. Pure.
 [[nodiscard]] Result<NodeView> node_in_pod(const Pod& pod, const ClusterSnapshot& snapshot,
                                            const std::string& domain);
 

@@ -19,25 +19,25 @@ struct WaitingPod {
   std::string uid = {};  ///< Empty: the pod could not be read.
   WallTime last = {};    ///< The time of its last review.
   WallTime forget_at = {};
-  bool is_only_eviction = false;  ///< There has been no other attempt.
-  /// The uids of the pods whose yes stood in its way, and was not used yet.
+  bool is_only_eviction = false;  ///< The caller has tried one eviction, and has not retried.
+  /// The uids of the pods that block this pod with a yes that they have not used yet.
   std::vector<std::string> behind = {};
   FAULTLINE_FIELDS(stop, uid, last, forget_at, is_only_eviction, behind);
   bool operator==(const WaitingPod&) const = default;
 };
 
-/// What one replica of the gate tells the other. No yes depends on it.
+/// Holds what one replica of the gate tells the other. No yes depends on a note.
 struct ReplicaNote {
   static constexpr std::chrono::seconds kRenewedEvery{10};
   std::string replica;
   WallTime at = {};
   bool is_ready = false;
-  std::string cannot_decide = {};  ///< The reason; empty: it can.
+  std::string cannot_decide = {};  ///< Why the replica cannot decide; empty if it can.
   std::vector<WaitingPod> waiting = {};
   FAULTLINE_FIELDS(replica, at, is_ready, cannot_decide, waiting);
   bool operator==(const ReplicaNote&) const = default;
 
-  /// Whether it is so old that its replica counts as gone.
+  /// Returns whether the note is so old that its replica counts as gone.
   [[nodiscard]] bool has_expired(WallTime now) const { return now >= at + 3 * kRenewedEvery; }
 };
 

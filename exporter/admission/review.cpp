@@ -42,14 +42,14 @@ Result<Review> read_review(std::string_view body) {
         ErrorCode::invalid,
         std::string{"the body is not the request of an AdmissionReview of "} + kReviewVersion};
   }
-  std::ranges::replace(review.user, '\'', '`');  // The log has it in quotes.
-  // When a collection is deleted, only the object has the name.
+  std::ranges::replace(review.user, '\'', '`');  // The log puts the user name in single quotes.
+  // When a collection is deleted, only `oldObject` has the pod's name.
   if (review.pod.empty()) review.pod = text_at(request, "oldObject/metadata/name");
   if (review.operation != GateOperation::other &&
       (!kube::is_object_name(review.space) || !kube::is_object_name(review.pod))) {
     return Error{ErrorCode::invalid, "the review does not name a namespace and a pod"};
   }
-  // `kubectl drain --dry-run=server` sets only the second.
+  // `kubectl drain --dry-run=server` sets only deleteOptions.dryRun.
   review.is_dry_run = wire::is_true_at(request, "dryRun") ||
                       !wire::list_at(request, "object/deleteOptions/dryRun").empty();
   return review;

@@ -17,7 +17,7 @@ namespace faultline::exporter {
 
 namespace {
 
-/// Where libpq looks, and else the CAs of the system, as `cockroach` does.
+/// Returns libpq's default CA file if it exists, or else the system's, as `cockroach` does.
 std::string default_authority() {
   const char* const home = std::getenv("HOME");
   const auto own = std::string{home == nullptr ? "" : home} + "/.postgresql/root.crt";
@@ -25,7 +25,7 @@ std::string default_authority() {
   return std::filesystem::exists(own, ignored) ? own : net::find_system_ca_file();
 }
 
-/// All addresses of `texts`, with the login of the URLs among them. Empty: there is no URL.
+/// Merges the addresses and URLs of `texts` into one URL. Returns nothing if there is no URL.
 Result<std::optional<sql::ConnectionUrl>> join_urls(const std::vector<std::string>& texts,
                                                     const std::filesystem::path& folder) {
   const auto login_of = [](const sql::ConnectionUrl& url) {
@@ -52,7 +52,7 @@ Result<std::optional<sql::ConnectionUrl>> join_urls(const std::vector<std::strin
   return joined;
 }
 
-/// `wins(flag)`: that flag was given, and takes precedence over the URL.
+/// Copies the URL's login to `config`. `wins(flag)` says whether a given flag overrides the URL.
 template <class Wins>
 void take_login(ClusterConfig& config, sql::ConnectionUrl url, const Wins& wins) {
   auto& login = config.login;

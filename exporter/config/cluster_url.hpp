@@ -6,11 +6,11 @@
 
 namespace faultline::exporter {
 
-/// Puts what the connection URL of --url, COCKROACH_URL or --cockroach.sql says into `config`,
-/// whose `sql` then has only addresses. Does nothing without a URL. Fails with `invalid`.
+/// Applies the connection URL of --url, COCKROACH_URL or --cockroach.sql to `config`, whose `sql`
+/// then holds only addresses. Does nothing without a URL. Fails with `invalid`.
 ///
-/// Where two settings contradict each other, a flag wins over a variable; otherwise the one that
-/// names a single thing, as --cockroach.user, wins over the URL. A URL that loses to another
+/// Where two settings conflict, a flag wins over an environment variable; otherwise the more
+/// specific setting, such as --cockroach.user, wins over the URL. A URL that loses to another
 /// address is ignored as a whole, so that its password goes to no other host.
 [[nodiscard]] Status apply_url(ClusterConfig& config, const config::Options& options);
 

@@ -19,10 +19,10 @@ using boost::system::error_code;
 
 namespace {
 
-constexpr int kBacklog = 4096;  // What the kernel allows; thousands may come back at once.
+constexpr int kBacklog = 4096;  // The kernel's limit; thousands of clients may reconnect at once.
 constexpr milliseconds kAcceptPause{100};
 
-/// Not net::parse_endpoint: port 0 is valid here.
+/// Parses a listen address. Unlike net::parse_endpoint, it accepts port 0.
 Result<tcp::endpoint> listen_endpoint(asio::io_context& io, const std::string& flag,
                                       const std::string& address) {
   const auto host_size = net::without_port(address).size();
@@ -57,7 +57,7 @@ Status Listener::open(const std::string& flag, const std::string& address) {
   const auto endpoint = listen_endpoint(io_, flag, address);
   if (!endpoint) return endpoint.error();
   auto error = bind(*endpoint);
-  // Of a machine without IPv6 every address is one of the other kind.
+  // On a machine without IPv6, listen on every IPv4 address instead.
   const bool everywhere = address.starts_with(':');
   if (everywhere && error && error != asio::error::address_in_use) {
     error = bind({tcp::v4(), endpoint->port()});
@@ -91,7 +91,7 @@ error_code Listener::bind(const tcp::endpoint& endpoint) {
     std::ignore =
         acceptor_.set_option(asio::ip::v6_only(false), error);  // Whatever the system's default is.
   }
-  // Accepted sockets inherit it.
+  // Accepted sockets inherit the buffer size.
   const asio::socket_base::send_buffer_size send_buffer(limits_.send_buffer_bytes);
   if (!error) std::ignore = acceptor_.set_option(send_buffer, error);
   if (!error) std::ignore = acceptor_.bind(endpoint, error);
@@ -104,7 +104,7 @@ void Listener::run() {
     try {
       io_.run();
     } catch (const std::exception& error) {
-      // One connection's trouble, such as no memory for it; the others go on.
+      // One connection has failed, for example for lack of memory. The others go on.
       log_->error("stream handler failed error={}", error.what());
     }
   }
@@ -115,7 +115,7 @@ void Listener::accept_next() {
     if (!acceptor_.is_open()) return;
     if (error) return pause_accepting(error);
     accept_failing_ = false;
-    // One of them is ours.
+    // The listener itself holds one of the references.
     const auto connections = static_cast<std::size_t>(open_.use_count() - 1);
     if (connections < limits_.connections_max)
       serve_(std::move(socket), unmapped(peer_.address()), open_);
@@ -123,7 +123,7 @@ void Listener::accept_next() {
   });
 }
 
-/// Out of file descriptors, most likely: to try at once again would only spin.
+/// Pauses after a failure. File descriptors have probably run out, so retrying at once would spin.
 void Listener::pause_accepting(const error_code& error) {
   if (!accept_failing_) log_->warn("cannot accept error={}", error.message());
   accept_failing_ = true;

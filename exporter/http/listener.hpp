@@ -21,7 +21,7 @@ namespace faultline::stream {
 class Listener {
  public:
   struct Limits {
-    std::size_t connections_max = 0;  ///< One more is closed at once.
+    std::size_t connections_max = 0;  ///< Any further connection is closed at once.
     int send_buffer_bytes = 64 * 1024;
   };
   using Serve = std::function<void(boost::asio::ip::tcp::socket,
@@ -31,9 +31,10 @@ class Listener {
   Listener(boost::asio::io_context& io, Limits limits, Logger log)
       : io_(io), limits_(limits), log_(std::move(log)) {}
 
-  /// host:port, or :port for every address. Fails with `invalid` or `unavailable`, and names
-  /// `flag`.
+  /// Listens on host:port, or on :port for every address. Fails with `invalid` or `unavailable`,
+  /// and the error names `flag`.
   [[nodiscard]] Status open(const std::string& flag, const std::string& address);
+  /// Starts to accept connections, and hands each of them to `serve`.
   void accept(Serve serve);
   /// Runs all handlers of the `io_context` until that is stopped.
   void run();
@@ -54,7 +55,7 @@ class Listener {
   const ConnectionSlot open_ = std::make_shared<const int>();
   boost::asio::ip::tcp::acceptor acceptor_{io_};
   boost::asio::ip::tcp::endpoint local_;
-  boost::asio::ip::tcp::endpoint peer_;  // Of the connection that was accepted last.
+  boost::asio::ip::tcp::endpoint peer_;  // The peer of the connection that was accepted last.
   boost::asio::steady_timer pause_{io_};
   bool accept_failing_ = false;
 };

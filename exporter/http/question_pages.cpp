@@ -14,7 +14,7 @@ namespace faultline::stream {
 
 namespace {
 
-/// Sorted, each once. An empty item is no node.
+/// Returns the nodes in the parameter `name`, sorted and each once. An empty item is an error.
 std::vector<NodeId> nodes_in(Query& query, const std::string& name,
                              const ClusterSnapshot* snapshot) {
   std::vector<NodeId> nodes;
@@ -39,7 +39,7 @@ std::vector<NodeId> nodes_in(Query& query, const std::string& name,
 }
 
 std::vector<NodeId> asked_nodes(Query& query, const ClusterSnapshot* snapshot) {
-  // Left aside, these would turn the answer into one about fewer nodes than were meant.
+  // If these parameters were ignored, the answer would be about fewer nodes than were meant.
   for (const char* name : {"node", "node_id", "node_ids", "locality", "zone", "region"}) {
     if (!query.all(name).empty()) query.fail(name, "is not known here; list all nodes in nodes");
   }

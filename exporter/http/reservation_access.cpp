@@ -18,7 +18,7 @@ namespace faultline::stream {
 
 namespace {
 
-/// Nothing for an empty value. A caller's text can neither end its quotes nor fill the log.
+/// Formats name='value', or nothing if empty. The value cannot close its quotes or fill the log.
 std::string log_pair(const std::string& name, std::string_view value) {
   constexpr std::size_t kBytesMax = 300;
   auto shown = printable(value.substr(0, kBytesMax));
@@ -42,7 +42,7 @@ std::string log_pairs(const Caller& caller) {
          log_pair("login", caller.login) + log_pair("token", token);
 }
 
-/// It names single parameters, because somebody may have put a token into the query.
+/// Describes the outcome with selected parameters only, because the query may contain a token.
 std::string outcome_of_change(bool releases, std::string_view path, Query& query,
                               const Reply& reply) {
   const auto document = nlohmann::json::parse(reply.body, nullptr, false);

@@ -9,23 +9,23 @@
 
 namespace faultline::stream {
 
-/// Who asks to reserve or release nodes. It holds no secret.
+/// Identifies who asks to reserve or release nodes. It holds no secret.
 struct Caller {
   std::string address;
   std::string forwarded_for;  ///< As the request says; anybody can send that header.
   std::string login;
   bool shows_token = false;
-  std::optional<TokenBook::Entry> token = {};  ///< Empty unless it is valid.
+  std::optional<TokenBook::Entry> token = {};  ///< Empty unless the token is valid.
 };
 
-/// Out of the headers Authorization and Cookie; empty if neither has one. Pure.
+/// Returns the token of the Cookie or Authorization header; empty if neither has one. Pure.
 [[nodiscard]] std::string presented_token(std::string_view authorization, std::string_view cookies);
 
-/// What an exporter with tokens answers a caller who may not write. Pure.
+/// Returns the 401 or 403 reply if the caller's token may not change reservations. Pure.
 [[nodiscard]] std::optional<Reply> refusal_of(const Caller& caller);
 
-/// The log's line about a request to `target` and its reply, which is not compressed. It is empty
-/// for a renewal that only extends a reservation. Pure.
+/// Returns the log line for a request to `target` and its uncompressed reply. The line is empty for
+/// a renewal that only extends a reservation. Pure.
 [[nodiscard]] std::string reservation_log_line(const Caller& caller, std::string_view method,
                                                std::string_view target, const Reply& reply);
 

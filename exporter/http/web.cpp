@@ -9,7 +9,7 @@ namespace faultline::stream {
 
 namespace {
 
-/// Why `next` may not follow `last` unasked; empty: it may.
+/// Returns why `next` must not replace `last` automatically, or an empty string if it may.
 std::string weakening_of(const WebConfig& last, const WebConfig& next) {
   if (last.tls.has_value() != next.tls.has_value()) {
     return "tls_server_config was added or removed; restart the exporter";

@@ -10,17 +10,17 @@
 
 namespace faultline::stream {
 
-/// What the web config's file makes of the server.
+/// Holds the server's settings that come from the web config file.
 struct Web {
-  TlsContext tls;  ///< Null: in clear.
+  TlsContext tls;  ///< Null if the server does not use TLS.
   std::shared_ptr<Gate> gate;
-  std::map<std::string, std::string> headers;  ///< Of every answer but the 101.
+  std::map<std::string, std::string> headers;  ///< Added to every response except a 101.
 };
 
-/// Reads the file, if there is one, and follows it and its certificate, key and client CA. A change
-/// that switches TLS, or drops the logins or the need for client certificates, is not followed: a
-/// file that is still being written looks the same, and must not let everybody in. Fails with
-/// `invalid`.
+/// Reads the web config file, if there is one, and reloads it when it or its certificate, key or
+/// client CA changes. A change that turns TLS on or off, or drops the logins or the need for client
+/// certificates, is not applied: a half-written file looks the same, and must not let everybody in.
+/// Fails with `invalid`.
 [[nodiscard]] Result<Renewed<Web>> watch_web(const std::string& file);
 
 }  // namespace faultline::stream

@@ -9,7 +9,7 @@ namespace faultline::observe {
 
 namespace {
 
-/// Two at each end of a period, and one that keeps them apart.
+/// A trend needs two samples at each end of a period, and one between them.
 constexpr std::size_t kCountsMin = 5;
 
 struct Spread {
@@ -29,7 +29,7 @@ Spread spread_of(std::span<const BacklogCount> counts, std::int64_t BacklogCount
 }  // namespace
 
 bool BacklogCounts::add(const BacklogCount& count, milliseconds period) {
-  // Pages are read as often as they are counted, so some come a little early.
+  // Pages are read as often as their gauges are updated, so some samples come a little early.
   constexpr auto kApartMin = timings::kGaugesCountedEvery * 9 / 10;
   if (!counts_.empty() && counts_.back().leaders != count.leaders) counts_.clear();
   if (!counts_.empty() && count.at < counts_.back().at + kApartMin) return false;

@@ -8,7 +8,7 @@
 
 namespace faultline::observe {
 
-/// What all leaders together counted of their followers.
+/// Holds one sample of the Raft backlog, summed over all leaders.
 struct BacklogCount {
   WallTime at;
   std::size_t leaders = 0;
@@ -16,15 +16,15 @@ struct BacklogCount {
   std::int64_t probed = 0;
 };
 
-/// Successive counts by the same leaders. A value, which the observer keeps between its runs.
+/// Tracks successive backlog samples of the same leaders. The observer keeps it between runs.
 class BacklogCounts {
  public:
-  /// Keeps what it takes to cover `period`. False: the stores have not counted again since the
-  /// last.
+  /// Adds a sample, and keeps enough samples to cover `period`. Returns false if the stores have
+  /// not updated their gauges since the last sample.
   bool add(const BacklogCount& count, milliseconds period);
-  /// Needs a count. Of two in the middle it takes the lower.
+  /// Returns the median, or the lower of the two middle values. Needs at least one sample.
   [[nodiscard]] BacklogCount median() const;
-  /// The entries have neither grown nor shrunk during `period`, although they may jump about.
+  /// Returns whether the entries have neither grown nor shrunk over `period`, apart from noise.
   [[nodiscard]] bool is_level_for(milliseconds period) const;
 
  private:

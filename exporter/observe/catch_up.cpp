@@ -1,5 +1,6 @@
 // A node is live and ready long before it has the writes that it missed, and until then it
-// acknowledges none. This is the one rule for that. Answers, plans and "healed" use its result.
+// acknowledges no new writes. This file has the only rule for that. Answers, plans and "healed" use
+// its result: no answer relies on a "doubted" node.
 //
 // 1. A node is doubted when it returns, or gets a snapshot because it is behind. All are doubted
 //    when a leader counts a large backlog that no return explains.
@@ -29,14 +30,14 @@ namespace faultline::observe {
 
 namespace {
 
-/// For so long a backlog is blamed on a return, so that a series of restarts cannot raise the
-/// usual.
+/// A backlog is blamed on a returned node for this long, so that a series of restarts cannot raise
+/// the backlog that counts as usual.
 constexpr std::chrono::minutes kReturnShowsFor{5};
-/// By then a count has been made, and has reached us even through the node's status.
+/// Within this time the gauges are updated and reach us, even by way of the node's status record.
 constexpr milliseconds kCountArrives = timings::kGaugesCountedEvery + timings::kStatusWrittenEvery;
 constexpr milliseconds kFirstPageTakes{10'000};
 
-/// After a step of the clock or a stand-still, it is not known how long anything has lasted.
+/// Restarts the timers after a clock step or a gap in watching, when durations are unknown.
 void restart_after_gap(CatchUpMemory& memory, bool sees_nodes, WallTime now) {
   constexpr milliseconds kBetweenLooksMax{15'000};
   const auto before = std::exchange(memory.looked_at, now);
@@ -74,9 +75,9 @@ CatchUpFindings read_raft_gauges(CatchUpMemory& memory, const Nodes& nodes,
   return found;
 }
 
-/// What an average node applies in a second: if one node lacked it all, writes would wait for less
-/// than that. A node that catches up applies more than its share, so it is left out. So is a node
-/// that was read only once, because its rate is unknown.
+/// Returns how many entries an average node applies in a second: if one node lacked them all,
+/// writes would wait for less than a second. A node that catches up applies more than its share, so
+/// it is left out. So is a node that was read only once, because its rate is unknown.
 std::int64_t entries_in_flight(const CatchUpMemory& memory) {
   constexpr std::int64_t kOfIdleCluster = 200;  // Recorded: up to 42.
   const auto was_away = [&](const auto& each) {
@@ -93,8 +94,8 @@ std::int64_t entries_in_flight(const CatchUpMemory& memory) {
   return std::max<std::int64_t>(kOfIdleCluster, std::llround(sum / std::max(nodes, 1)));
 }
 
-/// The fixed limits only begin a doubt. They are generous, so that a first look at a healthy
-/// cluster gets its yes at once.
+/// Compares the backlog with the usual one. The fixed limits only begin a doubt. They are generous,
+/// so that a first look at a healthy cluster gets its yes at once.
 void compare_with_usual(CatchUpFindings& found, const CatchUpMemory& memory) {
   constexpr std::int64_t kHeldBytesMax = 16 << 20;  // The flow tokens of one stream.
   constexpr std::int64_t kManyEntries = 10'000;  // 25,000 a second, to two followers 200 ms away.
@@ -118,7 +119,7 @@ void compare_with_usual(CatchUpFindings& found, const CatchUpMemory& memory) {
   }
 }
 
-/// Step 1, beside the nodes that were seen to return.
+/// Applies step 1 of the rule above, for doubts that do not come from a return that we saw.
 void begin_doubts(CatchUpMemory& memory, const CatchUpFindings& found, WallTime now) {
   const auto& backlog = found.backlog;
   // A leader reports about other nodes only. What it counted while it was away means nothing.
@@ -140,12 +141,12 @@ void begin_doubts(CatchUpMemory& memory, const CatchUpFindings& found, WallTime 
   }
 }
 
-/// Somebody lacks writes, by gauges that a node which is down does not spoil.
+/// Returns whether a follower lacks writes, by the gauges that a down node does not distort.
 bool is_held_up(const CatchUpFindings& found) {
   return found.backlog.sum.snapshots > 0 || found.backlog.sum.paused > 0 || found.holds_back;
 }
 
-/// Steps 2 and 4, for one node or (`id` is empty) for a backlog without a name.
+/// Applies steps 2 and 4 to one node or, if `id` is empty, to a backlog that no return explains.
 CatchUpState state_after(std::optional<NodeId> id, WallTime returned_at, CatchUpFindings& found,
                          CatchUpWait& wait, WallTime now) {
   using enum CatchUpState;
@@ -162,17 +163,17 @@ CatchUpState state_after(std::optional<NodeId> id, WallTime returned_at, CatchUp
   const bool was_behind = !id || wait.behind.contains(*id);
   if (found.lags || found.probes) {
     if (!found.any_down) {
-      // The first count may be of the moment of the return, when nobody had connected yet.
+      // The first sample may date from the moment of the return, before any leader had connected.
       const bool is_early = backlog.counted_after < returned_at + timings::kGaugesCountedEvery;
       if (is_early || (backlog.lacks_rates && !wait.is_in_logs)) return checking;
-      // A backlog without a name may be the first sign of the node that is found down next.
+      // An unexplained backlog may be the first sign of a node that is about to be found down.
       if (!id && now - wait.since < kCountArrives) return behind;
       wait.behind_at = now;
       wait.is_in_logs = true;
       return behind;
     }
     found.is_masked = true;
-    // The loss of another node must not turn bad news into good.
+    // A node that was behind must not count as caught up just because another node went down.
     if (was_behind && wait.is_in_logs && now - wait.behind_at < kReturnShowsFor) return behind;
   } else if (backlog.unread.empty()) {
     return caught_up;
@@ -226,7 +227,7 @@ Followers judge_followers(CatchUpMemory& memory, CatchUpFindings& found, WallTim
   return followers;
 }
 
-/// Step 3. A backlog that is known to have come with a return takes longest to become usual.
+/// Applies step 3. A backlog that is known to have come with a return takes longest to be usual.
 void learn_usual(CatchUpMemory& memory, CatchUpFindings& found, bool is_doubted, WallTime now) {
   using std::chrono::minutes;
   const auto& backlog = found.backlog;
@@ -261,7 +262,8 @@ void learn_usual(CatchUpMemory& memory, CatchUpFindings& found, bool is_doubted,
   }
 }
 
-/// While all nodes are up, a range's last write is on a majority, whoever is behind.
+/// Counts the ranges whose writes may stall. While all nodes are up there are none, because a
+/// range's last write is on a majority, whichever node is behind.
 std::optional<std::int64_t> count_stalling(CatchUpMemory& memory, const CatchUpFindings& found,
                                            CatchUpState state, const Opinions& opinions,
                                            const Readings& readings) {
@@ -277,12 +279,12 @@ std::optional<std::int64_t> count_stalling(CatchUpMemory& memory, const CatchUpF
   return without(memory.wait.behind).without_quorum - without({}).without_quorum;
 }
 
-/// Step 5.
+/// Applies step 5: finds the nodes whose writes are stuck.
 void follow_stuck_writes(CatchUpMemory& memory, const CatchUpFindings& found,
                          const Readings& readings, WallTime now) {
   BreakerContext context{found.present, std::nullopt, memory.outage_at, {}};
-  // Not only more probes than usual count: a replica that was cut off before our first look is
-  // part of what is usual.
+  // Any probed follower counts, not only more than usual: a replica that was cut off before our
+  // first look is part of what is usual.
   if (!found.any_down)
     context.follower_lags = is_held_up(found) || found.lags || found.backlog.sum.probed > 0;
   for (const auto id : found.present) {
@@ -292,7 +294,7 @@ void follow_stuck_writes(CatchUpMemory& memory, const CatchUpFindings& found,
   memory.stuck.follow(context, readings, now);
 }
 
-/// Step 6.
+/// Applies step 6: returns a result that doubts no node, and says that the limit ended the wait.
 Followers without_waiting(const CatchUp& awaited, milliseconds limit) {
   Followers followers;
   followers.rests_on = "This answer rests on --catch-up.limit, which ends the wait after " +
@@ -300,8 +302,8 @@ Followers without_waiting(const CatchUp& awaited, milliseconds limit) {
   return followers;
 }
 
-/// Until when questions can be answered from what a source has read. They then cost the nodes no
-/// more than watching a fault does.
+/// Returns the time until which questions can be answered from a source's last reading. Questions
+/// then cost the nodes no more than watching a fault does.
 template <class Part>
 SteadyTime serves_until(const std::optional<poll::Reading<Part>>& reading) {
   constexpr milliseconds kLeast{2'000};

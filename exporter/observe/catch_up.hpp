@@ -13,30 +13,31 @@
 
 namespace faultline::observe {
 
-/// A time in which some node is doubted.
+/// Tracks one period in which some node is doubted, which means that it may still lack writes.
 struct CatchUpWait {
   WallTime since;
-  bool is_unnamed = false;       ///< There is a backlog that no return explains.
-  WallTime behind_at = {};       ///< When the gauges last showed that somebody is behind.
-  bool is_in_logs = false;       ///< They showed it by what a node that is down spoils.
-  std::set<NodeId> behind = {};  ///< At the last look.
+  bool is_unnamed = false;  ///< There is a backlog that no returned node explains.
+  WallTime behind_at = {};  ///< When the gauges last showed that a node is behind.
+  /// The only evidence was log entries or probed followers, which a down node also causes.
+  bool is_in_logs = false;
+  std::set<NodeId> behind = {};  ///< The nodes that were behind at the last run.
   std::int64_t snapshots_most = 0;
   std::int64_t entries_most = 0;
-  std::set<NodeId> stuck = {};  ///< At any time.
-  WallTime stuck_at = {};       ///< When the last of these was added.
+  std::set<NodeId> stuck = {};  ///< The nodes that had stuck writes in this period.
+  WallTime stuck_at = {};       ///< When a node was last added to `stuck`.
 };
 
-/// What is kept from one run to the next.
+/// Holds what the catch-up rule keeps from one run of the observer to the next.
 struct CatchUpMemory {
   NodeHistories histories;
   ProgressByFollower progress;
   std::optional<WallTime> looked_at;
-  WallTime watched_since;  ///< Without a gap.
-  WallTime all_read_at;    ///< When no node's gauges were last missing.
+  WallTime watched_since;  ///< Since when the cluster has been watched without a gap.
+  WallTime all_read_at;    ///< When the gauges of all nodes were last available.
   WallTime returned_at;    ///< The last return of any node.
   WallTime outage_at;      ///< When a range was last without quorum.
   BacklogCounts counts;
-  bool counts_in_doubt = false;  ///< They were made while some node was doubted.
+  bool counts_in_doubt = false;  ///< `counts` were taken while some node was doubted.
   bool counts_by_status = false;
   std::optional<BacklogCount> usual;
   CatchUpWait wait;
@@ -44,34 +45,36 @@ struct CatchUpMemory {
   QuorumCounts quorums;
 };
 
-/// What the rule has found, for catch_up_words.cpp.
+/// Holds what the catch-up rule has found in one run, which catch_up_words.cpp puts into words.
 struct CatchUpFindings {
   RaftBacklog backlog;
   std::set<NodeId> present = {};
   bool any_down = false;
-  std::int64_t in_flight = 0;     ///< So many entries are no backlog at this load.
+  std::int64_t in_flight = 0;     ///< Up to this many entries are normal at this load.
   bool lags = false;              ///< There are more entries than usual.
   bool probes = false;            ///< More followers are probed than usual.
   bool holds_back = false;        ///< The send queues are long.
   bool is_masked = false;         ///< Replicas that are down may explain what the gauges show.
-  bool stays_unread = false;      ///< The missing gauges have had the time to arrive.
-  std::set<NodeId> alarmed = {};  ///< Leaders whose backlog needs no return to be doubted.
-  /// Not empty: only the entries are too many, and they become usual by staying level so long.
+  bool stays_unread = false;      ///< The missing gauges are overdue.
+  std::set<NodeId> alarmed = {};  ///< Leaders whose backlog alone is enough for a doubt.
+  /// Set if only the entries are too many: they become usual after staying level for this long.
   std::optional<milliseconds> level_for = {};
 };
 
+/// Holds the result of `follow_catch_up`, and the memory for its next run.
 struct CaughtUp {
   Followers followers;
   Stalls stalls;
   CatchUpMemory kept;
 };
 
-/// Which nodes may be unable to acknowledge writes. `limit` is that of --catch-up.limit. Pure.
+/// Finds the nodes that are up but may be unable to acknowledge writes, by the rule at the top of
+/// catch_up.cpp. `limit` is the value of --catch-up.limit. Pure.
 [[nodiscard]] CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes,
                                        const Opinions& opinions, const Readings& readings,
                                        milliseconds limit, WallTime now);
 
-/// Adds the sentences: what is waited for, or what a yes rests on.
+/// Adds the sentences that say what an answer waits for, or what a yes rests on.
 void describe_catch_up(Followers& followers, const CatchUpFindings& found, const CatchUpWait& wait,
                        const StuckWrites& stuck);
 

@@ -1,4 +1,4 @@
-// The sentences for what catch_up.cpp has found.
+// Writes the sentences that describe what catch_up.cpp has found.
 #include <algorithm>
 #include <chrono>
 #include <iterator>
@@ -42,7 +42,7 @@ std::string backlog_words(const CatchUp& catch_up, const CatchUpFindings& found,
                        : listed(parts);
 }
 
-/// Empty: they can.
+/// Returns why the gauges cannot show whether the nodes have caught up; empty if they can.
 std::string why_gauges_cannot_tell(const CatchUpFindings& found, bool names_unread) {
   constexpr std::size_t kGaugesNamedMax = 3;
   if (const auto& backlog = found.backlog; names_unread && !backlog.unread.empty()) {

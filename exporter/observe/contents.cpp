@@ -13,7 +13,7 @@ CountedContents count_contents(const CountedContents& before,
   Contents contents;
   const auto add_replicas = [&](std::size_t index) {
     const auto group = placement->groups[index];
-    // It has one more for a moment.
+    // A range that is moving has an extra replica for a moment.
     if (group.moving) return;
     const std::int64_t replicas = std::ssize(group.voters) + std::ssize(group.others);
     contents.replicas_min = std::min(contents.replicas_min.value_or(replicas), replicas);

@@ -7,13 +7,13 @@
 
 namespace faultline::observe {
 
-/// The user's tables are counted once for each read of the descriptors.
+/// Caches the count of the user's tables, which is made once for each read of the descriptors.
 struct CountedContents {
   std::weak_ptr<const sources::PlacementPart> placement;
   Contents contents;
 };
 
-/// `placement` is null if there are no descriptors, or they are too old. Pure.
+/// Counts the user's tables. `placement` is null if the descriptors are missing or too old. Pure.
 [[nodiscard]] CountedContents count_contents(
     const CountedContents& before, const std::shared_ptr<const sources::PlacementPart>& placement);
 

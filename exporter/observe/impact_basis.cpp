@@ -18,14 +18,14 @@ milliseconds time_taken(const poll::ReadHealth& health) {
   return milliseconds{std::llround(health.took_ms.value_or(0))};
 }
 
-/// The user must change something first.
+/// Returns whether the read will keep failing until the user changes something.
 bool is_final_refusal(const poll::ReadHealth& health) {
   return !health.ok &&
          (health.code == ErrorCode::unauthorized || health.code == ErrorCode::forbidden ||
           health.code == ErrorCode::too_large || health.cause == ErrorCause::virtual_cluster);
 }
 
-/// Another node has started at its address since, so an answer from there shows nothing of it.
+/// Returns whether a newer node has taken this node's address, so answers from it prove nothing.
 bool has_lost_address(const NodeView& node, const Nodes& nodes) {
   const auto advertised = [](const NodeView& one) {
     return AddressClaim{one.id, one.address, one.started_at};
@@ -40,8 +40,8 @@ bool has_lost_address(const NodeView& node, const Nodes& nodes) {
   });
 }
 
-/// Whether the node's status, which is read with the descriptors, lacks a store that has voters.
-/// Its page may be older than its last start, or out of reach.
+/// Returns whether the node's status, which is read with the descriptors, lacks a store that has
+/// voters. The node's metrics page may be older than its last start, or out of reach.
 bool lacks_store(NodeId node, const sources::PlacementPart* placement, const StoreOwners& owners) {
   const auto is_its = [&](const auto& listed) { return listed.second == node; };
   if (placement == nullptr || std::ranges::none_of(placement->stores, is_its)) return false;
@@ -51,8 +51,8 @@ bool lacks_store(NodeId node, const sources::PlacementPart* placement, const Sto
   });
 }
 
-/// It may have come back without one of its stores. Its page shows that, and so does its status
-/// once that has been written and read again.
+/// Returns whether the node may have just restarted, possibly without one of its stores. Its
+/// metrics page shows that, and so does its status once that has been written and read again.
 bool may_have_just_restarted(NodeId node, const Contact& contact, const NodeHistory& history,
                              const Readings& readings) {
   const auto& seen_at = history.restart_suspected_at;
@@ -69,9 +69,9 @@ bool may_have_just_restarted(NodeId node, const Contact& contact, const NodeHist
          });
 }
 
-/// A node misses the writes of leaders that it cannot connect to. That is no concern if it is on
-/// the larger side of a complete split: the other side can commit nothing to a range whose majority
-/// is on this one. If any node still reaches both sides, it can.
+/// Returns whether the node may miss the writes of leaders that it cannot connect to. That is no
+/// concern on the larger side of a complete split: the other side cannot commit to a range whose
+/// majority is on this side. If any node still reaches both sides, the other side can commit.
 bool suffers_from_cut(NodeId node, const Nodes& nodes) {
   const auto& cuts = nodes.connectivity.cuts;
   std::set<NodeId> beyond;
@@ -106,7 +106,7 @@ Footing footing_of(const NodeView& node, const NodeHistory& history, const Nodes
           in_doubt, nodes.kept.contacts.at(node.id).alive_at};
 }
 
-/// While it is down, its state is suspect whatever its membership.
+/// The state of a node that is down is `suspect`, so its membership has to be checked too.
 bool is_being_decommissioned(const NodeView& node, const Readings& readings) {
   const auto state = node.liveness.state;
   return state == Liveness::decommissioning ||
@@ -128,7 +128,7 @@ void add_absences(std::vector<Absence>& all, const NodeView& node, const Reading
 }
 
 Looks looks_of(const Readings& readings, bool is_whole) {
-  // Where the way is short, a node that accepts connections and does not answer hangs.
+  // If gossip is read this fast, a node that accepts connections and does not answer is hanging.
   constexpr milliseconds kShortWay{400};
   Looks looks;
   if (readings.gossip) looks.gossip = SteadyTime{};

@@ -13,7 +13,7 @@ namespace faultline::observe {
 
 namespace {
 
-/// The nodes that are up and have reported their stores since their last start.
+/// Returns the stores of each node that is up and has reported them since its last start.
 std::map<NodeId, const std::vector<StoreId>*> reported_stores(const std::vector<NodeView>& nodes,
                                                               const Readings& readings,
                                                               WallTime now) {
@@ -26,8 +26,8 @@ std::map<NodeId, const std::vector<StoreId>*> reported_stores(const std::vector<
   return reported;
 }
 
-/// A node has one replica of a range at most, so it is the only one that shares none with the
-/// store.
+/// Finds a store's node by elimination. A node has at most one replica of a range, so the owner is
+/// the only node that shares no range with the store.
 std::optional<NodeId> deduce_owner(StoreId store, const sources::VoterGroups& groups,
                                    const std::vector<NodeView>& nodes,
                                    const std::map<StoreId, NodeId>& owners) {
@@ -45,8 +45,8 @@ std::optional<NodeId> deduce_owner(StoreId store, const sources::VoterGroups& gr
   return left.size() == 1 ? std::optional{*left.begin()} : std::nullopt;
 }
 
-/// Since when each node has had the stores that it has now: they change only when it starts. Empty:
-/// some node has not told its stores.
+/// Returns since when all nodes have had their current stores, which change only when a node
+/// starts. Returns nothing if some node has not reported its stores.
 std::optional<WallTime> stores_fixed_since(const std::vector<NodeView>& nodes,
                                            const std::map<StoreId, NodeId>& owners, WallTime now) {
   std::set<NodeId> told;
@@ -70,7 +70,7 @@ LostStores find_lost_stores(const std::vector<NodeView>& nodes, const Readings& 
   const auto reported = reported_stores(nodes, readings, now);
   LostStores lost;
   for (const auto& store : groups.stores()) {
-    if (store.voters == 0) continue;  // One that has been emptied may be removed for good.
+    if (store.voters == 0) continue;  // An emptied store may have been removed on purpose.
     const auto known = before.find(store.id);
     if (const auto owner = owners.find(store.id); owner != owners.end()) {
       const auto has = reported.find(owner->second);

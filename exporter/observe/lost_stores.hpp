@@ -13,33 +13,34 @@
 
 namespace faultline::observe {
 
-// Stores that hold replicas, and that their node runs without. CockroachDB's own gauges only ask
-// whether the node lives, and count such replicas as well (cockroach#123561). All pure.
+// Finds lost stores: stores that hold replicas, but that their node runs without. CockroachDB's
+// gauges only ask whether the node is live, so they count such replicas (cockroach#123561). Pure.
 
 /// A node that has just started may report its gauges before all of its stores are there.
 inline constexpr milliseconds kStoreHold = timings::kGaugesCountedEvery * 3 / 2;
 
 struct LostStore {
   WallTime since;
-  std::optional<NodeId> node;  ///< Empty: it is not known whose it was.
+  std::optional<NodeId> node;  ///< Empty if the store's node is not known.
 };
 using LostStores = std::map<StoreId, LostStore>;
 
-/// One that was lost before our first look is not among `owners`: only the descriptors name it.
+/// Returns the stores that their nodes run without. A store that was lost before our first look is
+/// not among `owners`: only the descriptors name it.
 [[nodiscard]] LostStores find_lost_stores(const std::vector<NodeView>& nodes,
                                           const Readings& readings,
                                           const std::map<StoreId, NodeId>& owners,
                                           const LostStores& before, WallTime now);
-/// Those that have been lost for long enough to be sure.
+/// Returns the stores that have been lost for at least `kStoreHold`.
 [[nodiscard]] std::vector<MissingStore> surely_lost(const LostStores& lost, WallTime now);
-/// How many each node runs without; nodes of which that is not known are left out.
+/// Returns how many stores each node has lost. Nodes for which that is not known are left out.
 [[nodiscard]] std::map<NodeId, std::int64_t> count_lost_stores(
     const std::vector<NodeView>& nodes, const Readings& readings,
     const std::vector<MissingStore>& missing, WallTime now);
-/// The owner of each store; none for one that is missing.
+/// Returns the node of each store. A missing store has no node.
 [[nodiscard]] StoreOwners owners_left(const std::map<StoreId, NodeId>& owners,
                                       const std::vector<MissingStore>& missing);
-/// "store 6 of n2 is missing", "2 stores are missing: 6 of n2, 8 of n3"; empty: none is.
+/// Returns "store 6 of n2 is missing", "2 stores are missing: 6 of n2, 8 of n3", or "" for none.
 [[nodiscard]] std::string words_of_lost(const std::vector<MissingStore>& missing);
 
 }  // namespace faultline::observe

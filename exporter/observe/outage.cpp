@@ -11,7 +11,7 @@ namespace faultline::observe {
 
 namespace {
 
-/// What does not work without a range of the system.
+/// Returns what stops working when a system range of this kind is unavailable.
 std::string stopped_by(const std::string& system) {
   if (system == "liveness") return "node liveness (which can stop every table)";
   if (system == "meta") return "range lookups (which can stop every table)";
@@ -20,8 +20,8 @@ std::string stopped_by(const std::string& system) {
   return "some logins, jobs or schema changes";
 }
 
-/// Once the probe has split its table, it writes neither to the range at the table's start nor to
-/// the last one.
+/// Returns whether a range that the probe writes to has no quorum. Once the probe has split its
+/// table, it writes neither to the range at the table's start nor to the last range.
 bool stops_probe(const sources::VoterGroups& groups, std::int64_t id, const Attendance& up) {
   const auto& table = groups.tables().at(id);
   const auto is_lost = [&](const auto& some) { return !has_quorum(groups[some.group], up); };
@@ -51,7 +51,7 @@ Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis) {
         range.table == sources::kSystemRanges && is_lost(range) ? system_range(range.name) : "";
     if (!kind.empty()) system.insert(stopped_by(kind));
   }
-  // Beside that, the others do not matter.
+  // If the liveness range is lost, the other system ranges do not matter.
   if (system.contains(stopped_by("liveness"))) system = {stopped_by("liveness")};
   const auto lost =
       placement.tables_in([&](std::size_t group) { return !has_quorum(groups[group], up); });
@@ -91,7 +91,7 @@ std::vector<Outlook> outlook_of(const ClusterSnapshot& snapshot, const ImpactBas
         (fault.expires_at <= step.at && judge::ends_as_planned(fault, snapshot) ? ends : stays) =
             true;
       }
-      // Without a majority the survivors are not live either. They are back with the others.
+      // Without a majority, the surviving nodes are not live either. They return with the others.
       const bool runs = node.process.state == ProcessState::reachable ||
                         node.container.state == ContainerState::running;
       if (!stays && (ends || runs)) up.insert(node.id);

@@ -7,10 +7,10 @@
 
 namespace faultline::observe {
 
-/// What the ranges without quorum belong to. Pure.
+/// Returns the tables and system functions that the ranges without quorum belong to. Pure.
 [[nodiscard]] Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis);
 
-/// What the planned ends of the open faults will do for the ranges. Pure.
+/// Predicts how many ranges are still affected as each open fault ends as planned. Pure.
 [[nodiscard]] std::vector<Outlook> outlook_of(const ClusterSnapshot& snapshot,
                                               const ImpactBasis& basis);
 

@@ -17,7 +17,7 @@ std::int64_t bounded(const std::optional<std::int64_t>& gauge) {
   return std::min(gauge.value_or(0), kGaugeMax);
 }
 
-/// `before` may be null.
+/// Returns a follower's progress after new gauges. `before` is null at the first reading.
 FollowerProgress next_progress(const FollowerProgress* before, const StoreGauges& gauges) {
   // The time of a status is an estimate, which differs a little from one read to the next.
   const auto apart_min =
@@ -61,8 +61,8 @@ void add_leader(RaftBacklog& backlog, NodeId id, const sources::NodeVars& vars) 
   backlog.has_flow_states = backlog.has_flow_states && vars.followers_in_snapshot;
 }
 
-/// Returns how many replicas are moving to the node. Neither descriptors nor uninitialized replicas
-/// tell that: the first may be old, and a voter that missed a split is uninitialized too.
+/// Returns how many replicas are moving to the node. The descriptors cannot tell, as they may be
+/// old. Nor can uninitialized replicas, as a voter that missed a split is uninitialized too.
 std::int64_t add_follower(RaftBacklog& backlog, NodeId id, const sources::NodeVars& vars,
                           const FollowerProgress& follower) {
   if (vars.stores_overloaded > 0) backlog.overloaded.insert(id);
@@ -113,7 +113,7 @@ RaftBacklog measure_backlog(const std::vector<NodeView>& nodes, const std::set<N
     add_leader(backlog, id, vars);
     moves += add_follower(backlog, id, vars, progress.at(id));
   }
-  // Only the flow states count a learner, in one state or the other.
+  // Only the flow-state gauges count learners, either as waiting for a snapshot or as probed.
   if (!backlog.has_flow_states) return backlog;
   for (auto* followers : {&backlog.sum.snapshots, &backlog.sum.probed}) {
     const auto learners = std::min(*followers, moves);

@@ -12,34 +12,35 @@
 
 namespace faultline::observe {
 
-/// What a node has taken in as a follower. Only the growth of its counters shows how busy it is,
-/// and whether its snapshots make up for missed writes or move replicas.
+/// Tracks what a node has applied and received as a follower. Only the growth of its counters shows
+/// how busy the node is, and whether its snapshots make up for missed writes or move replicas.
 struct FollowerProgress {
   WallTime counted_after;
   bool is_first = true;  ///< There was no earlier reading of this process.
   std::int64_t applied = 0;
-  std::int64_t bytes = 0;           ///< Of all snapshots.
-  std::int64_t recovery_bytes = 0;  ///< Of those for replicas that are behind.
+  std::int64_t bytes = 0;           ///< The bytes of all snapshots received.
+  std::int64_t recovery_bytes = 0;  ///< The bytes of snapshots for replicas that are behind.
   double applied_per_second = 0;
   bool recovers = false;                  ///< `recovery_bytes` grew in the last reading.
-  std::optional<WallTime> moved_at = {};  ///< When only `bytes` grew, if that was lately.
+  std::optional<WallTime> moved_at = {};  ///< When only `bytes` last grew, if that was recently.
 };
 using ProgressByFollower = std::map<NodeId, FollowerProgress>;
 
-/// `present`: the nodes whose gauges count. Pure.
+/// Returns the progress of each node in `present`, updated with the latest gauges. Pure.
 [[nodiscard]] ProgressByFollower update_follower_progress(const ProgressByFollower& before,
                                                           const std::set<NodeId>& present,
                                                           const Readings& readings, WallTime now);
 
-/// A leader counts for all its followers together, and names none. That includes the learners of a
-/// rebalancing and the replicas on nodes that are down.
+/// Holds a leader's gauges about its followers. They are totals that name no follower, and they
+/// include the learners of a rebalancing and the replicas on nodes that are down.
 struct FollowerGauges {
-  std::int64_t entries = 0;  ///< Without followers that have not yet answered this leader.
+  std::int64_t entries = 0;  ///< Excludes followers that have not yet answered this leader.
   std::int64_t snapshots = 0;
   std::int64_t probed = 0;
   std::int64_t paused = 0;
 };
 
+/// Holds the Raft gauges of one node in its role as a leader.
 struct LeaderGauges {
   NodeId id;
   std::int64_t stores = 1;
@@ -47,24 +48,24 @@ struct LeaderGauges {
   FollowerGauges followers;
 };
 
-/// What the Raft gauges show. catch_up.cpp decides what that means.
+/// Holds what the Raft gauges of all nodes show. catch_up.cpp decides what that means.
 struct RaftBacklog {
   std::vector<LeaderGauges> leaders;
-  FollowerGauges sum;           ///< Without the learners whose snapshots are seen to arrive.
-  std::int64_t held_bytes = 0;  ///< In the leaders' send queues.
-  std::set<NodeId> receivers;   ///< Of a snapshot that is not known to be for a learner.
-  std::set<NodeId> queueing;    ///< Snapshots wait there, and have no bytes yet to tell them by.
+  FollowerGauges sum;           ///< Excludes the learners whose snapshots are seen to arrive.
+  std::int64_t held_bytes = 0;  ///< The bytes in the leaders' send queues.
+  std::set<NodeId> receivers;   ///< Nodes that receive a snapshot not known to be for a learner.
+  std::set<NodeId> queueing;    ///< Nodes with queued snapshots, whose purpose is not known yet.
   std::set<NodeId> overloaded;
-  std::vector<NodeId> unread;          ///< Nodes of which some or all Raft gauges are not known.
-  std::set<std::string_view> missing;  ///< The gauges that are absent beside others of a node.
-  bool has_flow_states = true;  ///< False: a release that does not count followers by their state.
+  std::vector<NodeId> unread;          ///< Nodes with some or all Raft gauges unknown.
+  std::set<std::string_view> missing;  ///< Gauges that a node lacks although it reports others.
+  bool has_flow_states = true;  ///< False if a release does not count followers by their state.
   bool uses_status = false;
   bool lacks_rates = false;   ///< Only the next reading can show how busy the nodes are.
   bool may_be_moves = false;  ///< Only the next reading can show what the snapshots are for.
-  WallTime counted_after = WallTime::max();  ///< Of the oldest gauges.
+  WallTime counted_after = WallTime::max();  ///< All gauges were updated after this time.
 };
 
-/// `progress` are of the same readings, and `nodes` tell the releases. Pure.
+/// Sums up the Raft gauges. `progress` is from the same readings; `nodes` gives versions. Pure.
 [[nodiscard]] RaftBacklog measure_backlog(const std::vector<NodeView>& nodes,
                                           const std::set<NodeId>& present,
                                           const ProgressByFollower& progress,

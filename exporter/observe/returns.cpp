@@ -13,10 +13,10 @@ namespace faultline::observe {
 
 namespace {
 
-/// A busy node may miss a single look of ours.
+/// A shorter absence is no reason to expect a backlog: a busy node may miss one of our probes.
 constexpr milliseconds kBriefAbsence{2'000};
 
-/// Of the two ends of each cut, the one that has lost more peers; both if neither has.
+/// Returns the end of each broken link that has lost more peers, or both ends in a tie.
 std::set<NodeId> cut_off_nodes(const Connectivity& connectivity) {
   std::map<NodeId, int> cuts;
   for (const auto& cut : connectivity.cuts) {
@@ -47,7 +47,7 @@ bool is_gone_or_silent(const NodeView& node, const Nodes& nodes, const Opinions&
   return is_lost(node.liveness) && nodes.counts.confirmed && !opinions.on_hold;
 }
 
-/// How long ago the node restarted while others ran on; empty: it did not, or not lately.
+/// Returns how long ago the node restarted while others kept running; empty if not recently.
 std::optional<milliseconds> age_of_restart(NodeId id, const Readings& readings) {
   for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
     const auto* view = *reading ? (*reading)->part.get() : nullptr;

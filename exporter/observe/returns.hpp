@@ -5,11 +5,11 @@
 
 namespace faultline::observe {
 
-/// For so long a return is remembered while nothing shows that the node is behind.
+/// A node's return is remembered for this long while nothing shows that the node is behind.
 inline constexpr milliseconds kReturnIsRecentFor{600'000};
 
-/// The starts and absences of each of `nodes`, one run later. A restart is found also if it was
-/// before our first look. Pure.
+/// Returns the histories, updated with the latest starts and absences of `nodes`. It also finds a
+/// restart that happened before our first look. Pure.
 [[nodiscard]] NodeHistories follow_returns(NodeHistories histories, const Nodes& nodes,
                                            const Opinions& opinions, const Readings& readings,
                                            WallTime now);

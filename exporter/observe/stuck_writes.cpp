@@ -29,8 +29,8 @@ void StuckWrites::follow(const BreakerContext& context, const Readings& readings
     const auto gauges = gauges_of(id, readings, now).value_or(StoreGauges{&none, now});
     const auto& vars = *gauges.values;
     auto& watch = watches_[id];
-    // An outage or a cut explains stuck writes, unless they were there before. They show after a
-    // minute only, so one count that was made afterwards is enough.
+    // An outage or a partition explains stuck writes, unless they were stuck before. Stuck writes
+    // take a minute to show, so one update of the gauges after the outage is enough.
     const auto back = context.returned_at.find(id);
     const auto explained_until =
         std::max(context.outage_at, back == context.returned_at.end() ? WallTime{} : back->second);
@@ -55,7 +55,7 @@ void StuckWrites::follow(const BreakerContext& context, const Readings& readings
     } else if (is_read) {
       watch.stuck_at.reset();
     }
-    // Gauges that go missing are no good news.
+    // A node whose gauges go missing still counts as stuck for a while.
     if (watch.stuck_at && now - *watch.stuck_at < kCatchUpWithoutEvidence) {
       stuck_.push_back(id);
       are_only_breakers_ = are_only_breakers_ && is_quiet && !range_fails;

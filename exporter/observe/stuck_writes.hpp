@@ -11,13 +11,13 @@
 
 namespace faultline::observe {
 
-/// What the gauges of the whole cluster mean for a tripped circuit breaker.
+/// Holds the facts about the whole cluster that are needed to judge a tripped circuit breaker.
 struct BreakerContext {
   std::set<NodeId> present;
-  /// Some follower lacks writes. Empty: a node is down, so the gauges cannot tell.
+  /// Whether some follower lacks writes. Empty if a node is down, because the gauges cannot tell.
   std::optional<bool> follower_lags;
   WallTime outage_at;                      ///< When a range was last without quorum.
-  std::map<NodeId, WallTime> returned_at;  ///< Of the nodes that were away lately.
+  std::map<NodeId, WallTime> returned_at;  ///< When each node that was recently away returned.
 };
 
 /// Says on which nodes writes are stuck, and whose tripped circuit breakers are only leftovers.
@@ -29,28 +29,30 @@ struct BreakerContext {
 /// a count is a leftover once it has not grown for `kLevelFor` without any of these, and no
 /// follower lacks writes: that could be the tripped replica, which its range may yet need.
 ///
-/// A value, which the observer keeps between its runs.
+/// It is a plain value, which the observer keeps between its runs.
 class StuckWrites {
  public:
-  /// A probe counts as slow after a minute, and we may see that 40 s later.
+  /// A breaker's probe counts as slow after a minute, and we may see that 40 s later.
   static constexpr std::chrono::minutes kLevelFor{2};
 
+  /// Updates the stuck nodes and the leftovers from the latest gauges.
   void follow(const BreakerContext& context, const Readings& readings, WallTime now);
-  /// Begins the waits that have not ended anew, because it is not known how long they have lasted.
+  /// Restarts the running timers, for when it is not known how long they have run.
   void restart_waits(WallTime now);
 
   [[nodiscard]] const std::vector<NodeId>& nodes() const { return stuck_; }
-  /// Whether nothing but tripped breakers shows that their writes are stuck.
+  /// Returns whether tripped breakers are the only sign that writes are stuck on `nodes()`.
   [[nodiscard]] bool are_only_breakers() const { return are_only_breakers_; }
-  /// The counts of tripped breakers that are taken for leftovers.
+  /// Returns, for each node, the number of tripped breakers that are considered leftovers.
   [[nodiscard]] const std::map<NodeId, std::int64_t>& leftovers() const { return leftovers_; }
 
  private:
+  /// Tracks the circuit breaker counters of one node.
   struct Watch {
     std::optional<std::int64_t> tripped;
     std::optional<std::int64_t> trips;
     std::optional<std::int64_t> refused;
-    WallTime sign_at;  ///< Of the last gauges that spoke against a leftover.
+    WallTime sign_at;  ///< The time of the last gauges that spoke against a leftover.
     bool is_leftover = false;
     std::optional<WallTime> stuck_at;  ///< When its gauges last showed stuck writes.
   };
@@ -59,7 +61,7 @@ class StuckWrites {
                                    WallTime now);
 
   std::map<NodeId, Watch> watches_;
-  bool follower_lags_ = false;  ///< When the gauges could last tell.
+  bool follower_lags_ = false;  ///< Its value when the gauges could last tell.
   std::vector<NodeId> stuck_;
   bool are_only_breakers_ = true;
   std::map<NodeId, std::int64_t> leftovers_;

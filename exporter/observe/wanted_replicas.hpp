@@ -10,17 +10,18 @@
 
 namespace faultline::observe {
 
-/// The descriptors list the replicas that a range has. Only the nodes' gauge
-/// `ranges_underreplicated` knows how many voters and non-voters its zone configuration wants.
+/// Tracks the ranges that have fewer replicas than their zone configuration wants. Descriptors list
+/// only existing replicas; only the gauge `ranges_underreplicated` knows the wanted ones.
 struct WantedReplicas {
-  std::int64_t underreplicated = 0;  ///< By the gauges, if they count more than the descriptors.
+  std::int64_t underreplicated = 0;  ///< The gauges' count if above `computed`; otherwise 0.
   std::optional<std::set<NodeId>> not_live;
   std::int64_t computed = 0;
-  WallTime changed_at = WallTime::min();  ///< When one of these two last made gauges outdated.
+  /// When a change of `not_live` or `computed` last made the gauges outdated.
+  WallTime changed_at = WallTime::min();
 };
 
-/// One run later. `computed`: ranges with a voter that is down. Gauges that were counted before a
-/// node came or went are left out, and what was known before stays. Pure.
+/// Returns `wanted`, updated for one run. `computed` counts the ranges with a voter that is down.
+/// Gauges from before a node came or went are ignored, and the earlier count stays. Pure.
 [[nodiscard]] WantedReplicas follow_wanted_replicas(WantedReplicas wanted, std::int64_t computed,
                                                     const std::vector<NodeView>& nodes,
                                                     const Readings& readings, WallTime now);

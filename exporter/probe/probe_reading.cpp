@@ -1,4 +1,4 @@
-// What the probe publishes once a second.
+// Builds the reading that the probe publishes once a second.
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -9,7 +9,7 @@ namespace faultline::sources {
 
 namespace {
 
-/// Writes go to several ranges. Only so many failures in a row say that the node does not serve.
+/// Writes go to several ranges, so a node counts as failing only after this many fail in a row.
 constexpr std::int64_t kWritesInARow = 8;
 
 }  // namespace

@@ -10,34 +10,36 @@
 
 namespace faultline::questions {
 
-/// A watched cluster, as the questions see it. No call blocks; any thread.
+/// Gives the questions access to one watched cluster. No call blocks, and any thread may call.
 class Cluster {
  public:
   virtual ~Cluster() = default;
   [[nodiscard]] virtual observe::SnapshotBoard& board() = 0;
-  /// The question waits for readings that are newer than it is.
+  /// Requests readings that are newer than the question, which waits for them.
   virtual void read_again(const ImpactQuestion& /*question*/) {}
-  /// The targets of the next steps of running scenarios.
+  /// Returns the nodes that the next steps of running scenarios will hit.
   [[nodiscard]] virtual std::vector<NodeId> next_nodes() const { return {}; }
   [[nodiscard]] virtual Reservations& reservations() = 0;
-  /// The reservations have changed, which the snapshot should show at once.
+  /// Requests a new snapshot at once, because the reservations have changed.
   virtual void publish_soon() {}
   [[nodiscard]] virtual const Clock& clock() const = 0;
 };
 
+/// Says when a question was asked, how long it may wait, and which nodes count as gone.
 struct AskOptions {
-  SteadyTime asked;             ///< What is older is no evidence.
-  milliseconds wait_max{0};     ///< After that, an answer is given even if it is `pending`.
-  bool ignores_chaosd = false;  ///< Its faults and scenarios make no node count as gone.
-  std::vector<observe::Absence> absences = {};  ///< That only the caller knows of.
+  SteadyTime asked;             ///< When the question was asked. Older readings are no evidence.
+  milliseconds wait_max{0};     ///< After this time, even a `pending` answer is returned.
+  bool ignores_chaosd = false;  ///< chaosd's faults and scenarios make no node count as gone.
+  std::vector<observe::Absence> absences = {};  ///< Absences that only the caller knows of.
 };
 
-/// Empty: the evidence has been asked for. Call again in a moment, with the same `asked`. Fails
-/// with `unavailable` until the cluster has been read, and with `invalid` and the field when the
-/// request makes no sense for this cluster.
+/// The result of `ask`. If it is empty, newer evidence has been requested: call again in a moment,
+/// with the same `asked`. `ask` fails with `unavailable` until the cluster has been read, and with
+/// `invalid` and the field's name when the request makes no sense for this cluster.
 template <class Answer>
 using Attempt = std::optional<Result<Answer>>;
 
+/// Each overload answers its request from the latest readings, or requests newer readings.
 [[nodiscard]] Attempt<Impact> ask(Cluster& cluster, const api::ImpactRequest& request,
                                   const AskOptions& options);
 [[nodiscard]] Attempt<Decommission> ask(Cluster& cluster, const api::DecommissionRequest& request,
@@ -46,10 +48,10 @@ using Attempt = std::optional<Result<Answer>>;
                                        const AskOptions& options);
 [[nodiscard]] Attempt<Survival> ask(Cluster& cluster, const api::SurvivalRequest& request,
                                     const AskOptions& options);
-/// Unlike the others, it may wait for the store.
+/// Reserves the nodes if they can stop. Unlike the other overloads, it may wait for the store.
 [[nodiscard]] Attempt<api::Reserved> ask(Cluster& cluster, const api::ReserveRequest& request,
                                          const AskOptions& options);
-/// As Reservations::renew. It also works before the cluster has been read.
+/// Calls Reservations::renew. It also works before the cluster has been read.
 [[nodiscard]] Result<Reservation> renew(Cluster& cluster, const api::ReserveRequest& request);
 
 }  // namespace faultline::questions

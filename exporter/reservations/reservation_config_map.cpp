@@ -122,7 +122,7 @@ Status ReservationConfigMap::take_over_earlier() {
     moved.removed.push_back(record.reservation.id);
   }
   if (auto written = entries == entries_ ? kDone : write(entries); !written) return written;
-  (void)std::exchange(earlier_, nullptr)->save(moved);  // If they stay, they only return once more.
+  (void)std::exchange(earlier_, nullptr)->save(moved);  // At worst, they are moved once more.
   return kDone;
 }
 

@@ -13,6 +13,7 @@ namespace faultline::exporter {
 /// Every write names the resourceVersion that was read, so of two exporters only one succeeds.
 class ReservationConfigMap final : public questions::ReservationStore {
  public:
+  /// Says in which ConfigMap, and under which keys, the reservations are kept.
   struct Place {
     std::string name;
     std::string prefix;  ///< Clusters that share the ConfigMap leave each other's keys alone.
@@ -23,12 +24,12 @@ class ReservationConfigMap final : public questions::ReservationStore {
                        std::shared_ptr<questions::ReservationStore> earlier);
 
   [[nodiscard]] bool is_shared() const override { return true; }
-  /// If somebody has deleted or emptied the ConfigMap, this puts back what it held.
+  /// Reads the ConfigMap. If somebody has deleted or emptied it, this puts back what it held.
   [[nodiscard]] Result<questions::ReservationContents> load() override;
   [[nodiscard]] Status save(const questions::ReservationChange& change) override;
 
  private:
-  /// Our keys, without the prefix.
+  /// Maps our keys, without the prefix, to their values.
   using Entries = std::map<std::string, std::string>;
 
   [[nodiscard]] Status read();
@@ -38,9 +39,9 @@ class ReservationConfigMap final : public questions::ReservationStore {
   kube::ApiServer server_;
   const Place place_;
   std::shared_ptr<questions::ReservationStore> earlier_;
-  std::string object_;  // As the API server last sent it; empty: it does not exist.
+  std::string object_;  // The ConfigMap as the API server last sent it; empty if there is none.
   Entries entries_;
-  bool is_loaded_ = false;                      // The caller knows what this version of it holds.
+  bool is_loaded_ = false;                      // `load` has returned this version's contents.
   std::map<std::string, WallTime> first_seen_;  // By id.
 };
 

@@ -8,13 +8,13 @@
 
 namespace faultline::exporter {
 
-/// One file for each reservation, ID.json, in a folder that is made when it is first needed.
+/// Keeps each reservation in a file ID.json, in a folder that is created when it is first needed.
 class ReservationFiles final : public questions::ReservationStore {
  public:
   explicit ReservationFiles(std::filesystem::path folder) : folder_(std::move(folder)) {}
 
   [[nodiscard]] Result<questions::ReservationContents> load() override;
-  /// It is on the disk when this returns.
+  /// Writes and removes files. A written reservation is on the disk when this returns.
   [[nodiscard]] Status save(const questions::ReservationChange& change) override;
 
  private:

@@ -11,12 +11,12 @@
 
 namespace faultline::questions {
 
-/// A reservation, with what shows later that its nodes have restarted.
+/// Holds a reservation, and the start times that show later whether its nodes have restarted.
 struct ReservationRecord {
-  Reservation reservation;        ///< Without nodes: it was stored, and cannot be read.
+  Reservation reservation;        ///< Has no nodes if the stored record cannot be read.
   std::vector<WallTime> started;  ///< When each node had last started, by its own clock.
   std::int64_t v = 1;             ///< The version of its stored format.
-  /// Only an exclusive reservation has one. Until then, a restart of its nodes does not end it.
+  /// Set only for an exclusive reservation. Until then, a restart of its nodes does not end it.
   std::optional<WallTime> held_until = {};
   std::optional<std::string> pod_uid = {};  ///< Only the gate's reservations have one.
   FAULTLINE_FIELDS(reservation, started, v, held_until, pod_uid);
@@ -25,17 +25,18 @@ struct ReservationRecord {
 
 /// Every store keeps a reservation as JSON under the name ID.json.
 inline constexpr std::string_view kRecordSuffix = ".json";
-/// Empty: no reservation has such a name.
+/// Returns the id in a name of the form ID.json, or nothing for any other name.
 [[nodiscard]] std::optional<std::string> id_in_record_name(std::string_view name);
+/// Returns the record as the JSON text that is stored.
 [[nodiscard]] std::string record_text(const ReservationRecord& record);
-/// What cannot be read becomes a reservation without nodes that lasts as long as any can, counted
-/// from the time by which it was `written`.
+/// Parses a stored record. An unreadable record becomes a reservation without nodes that lasts for
+/// the longest allowed duration, counted from `written`.
 [[nodiscard]] ReservationRecord read_record(const std::string& id, std::string_view text,
                                             WallTime written);
 
 struct ReservationContents {
   std::vector<ReservationRecord> records = {};
-  std::vector<std::string> released = {};  ///< The latest ids, which no late request may restore.
+  std::vector<std::string> released = {};  ///< Recently released ids; no request may restore them.
 };
 
 struct ReservationChange {
@@ -44,15 +45,15 @@ struct ReservationChange {
   std::vector<std::string> released = {};  ///< The whole list. Only a shared store must keep it.
 };
 
-/// Where reservations survive a restart of the exporter. One caller at a time.
+/// Stores reservations so that they survive a restart of the exporter. One caller at a time.
 class ReservationStore {
  public:
   virtual ~ReservationStore() = default;
-  /// Other exporters write to it too, so only what it has accepted counts. Any thread.
+  /// Returns whether other exporters write here too. If so, only saved changes count. Any thread.
   [[nodiscard]] virtual bool is_shared() const { return false; }
-  /// Only a shared store can fail.
+  /// Returns all that is stored. Only a shared store can fail.
   [[nodiscard]] virtual Result<ReservationContents> load() = 0;
-  /// Fails with `conflict` if another exporter has written since our last `load` or `save`.
+  /// Stores a change. Fails with `conflict` if another exporter wrote since our last load or save.
   [[nodiscard]] virtual Status save(const ReservationChange& change) = 0;
 };
 

@@ -26,8 +26,8 @@ ReservationRecord new_record(const ImpactBasis& basis, const api::ReserveRequest
   return record;
 }
 
-/// The node has started again and answers may rely on it, or it has left the cluster. A pause or a
-/// partition that ends is no restart: the holder is still about to stop the node.
+/// Returns whether the node has restarted and answers may rely on it, or has left the cluster. The
+/// end of a pause or a partition is no restart: the holder is still about to stop the node.
 bool needs_no_reservation(const ImpactBasis& basis, NodeId id, WallTime started) {
   const auto node = std::ranges::find(basis.nodes, id, &observe::Footing::id);
   if (!basis.liveness_known || node == basis.nodes.end()) return false;
@@ -62,7 +62,7 @@ void ReservationTable::adopt(const ReservationContents& contents) {
   const auto known = std::exchange(held_, {});
   for (const auto& record : contents.records) {
     const auto& stored = record.reservation;
-    // Only the wall clock is common to two runs. If it was set back, the whole time begins anew.
+    // Only the wall clock survives a restart. If it was set back, the full duration starts again.
     const auto by_steady_clock = [&](WallTime time) {
       return clock_->steady() + std::clamp(time - std::max(stored.since, clock_->wall()),
                                            milliseconds{0}, api::ReserveRequest::kDurationMax);
@@ -105,8 +105,8 @@ Result<api::Reserved> ReservationTable::reserve(const ImpactBasis& basis,
   return answer;
 }
 
-/// A reservation of one of these nodes, if it or the request is exclusive. The gate may share a
-/// run's node, because the run's own command may be the one that evicts the pod.
+/// Returns a reservation that shares a node with the request, if either is exclusive. The gate may
+/// share a node with a rolling restart, whose own command may be what evicts the pod.
 std::optional<Reservation> ReservationTable::in_the_way_of(
     const api::ReserveRequest& request) const {
   for (const auto& record : standing()) {
@@ -136,7 +136,7 @@ Result<Reservation> ReservationTable::enter(const ImpactBasis& basis,
     }
     found = held_.insert(found, Held{new_record(basis, request, now), {}, {}});
   } else if (request.pod_uid) {
-    // The pod is still there, so only a restart after this yes can be the one that it allows.
+    // The pod still exists, so only a restart after this yes may end the reservation.
     auto renewed = new_record(basis, request, found->record.reservation.since);
     renewed.reservation.id = found->id();
     *found = {renewed, {}, {}};

@@ -10,9 +10,9 @@
 
 namespace faultline::questions {
 
-/// The rules of reservations, as a plain value without locks or storage. A reservation ends when
-/// its hold is over and all its nodes have restarted and caught up, when its time is over by the
-/// steady clock, or when it is released.
+/// Holds the reservations and applies their rules, as a plain value without locks or storage. A
+/// reservation ends when its hold is over and all its nodes have restarted and caught up, when it
+/// expires by the steady clock, or when it is released.
 class ReservationTable {
  public:
   static constexpr std::size_t kCountMax = 100;
@@ -20,36 +20,39 @@ class ReservationTable {
   /// `clock` outlives this.
   explicit ReservationTable(const Clock& clock) : clock_(&clock) {}
 
-  /// Replaces all with what a store has. Those that are unchanged keep their steady times.
+  /// Replaces all reservations with those of a store. Unchanged ones keep their deadlines.
   void adopt(const ReservationContents& contents);
+  /// Returns what a store must write and remove to get from `before` to this table.
   [[nodiscard]] ReservationChange changes_since(const ReservationTable& before) const;
 
-  /// Answers `question`, and reserves its nodes after a yes. Unless the answer `is_due`, one that
-  /// is `pending` reserves nothing. Fails as `impact` and as `enter`.
+  /// Answers `question`, and reserves its nodes after a yes. A yes that is still `pending` reserves
+  /// nothing unless `is_due` is set. Fails as `impact` and `enter` do.
   [[nodiscard]] Result<api::Reserved> reserve(const ImpactBasis& basis,
                                               const ImpactQuestion& question,
                                               const api::ReserveRequest& request, bool is_due);
-  /// Adds the reservation, or extends the one with its id or for its pod. Fails with `conflict` if
-  /// that id was released or replaced, and at the limit.
+  /// Adds the reservation, or extends the one with the same id or pod. Fails with `conflict` if
+  /// that id was released or replaced, has other nodes or another holder, or at `kCountMax`.
   [[nodiscard]] Result<Reservation> enter(const ImpactBasis& basis,
                                           const api::ReserveRequest& request);
-  /// Fails with `not_found`.
+  /// Ends the reservation with this id, and returns it. Fails with `not_found`.
   [[nodiscard]] Result<Reservation> release(const std::string& id);
-  /// Does nothing if the reservation has been renewed since it was `record`.
+  /// Removes the reservation, unless it has been renewed since `record` was copied.
   void remove(const ReservationRecord& record);
 
+  /// Holds a reservation that is over, and the cause for the log.
   struct Ending {
     ReservationRecord record;
     const char* cause;
   };
-  /// Those that are over by this look at the cluster.
+  /// Returns the reservations that have expired, or whose nodes have restarted and caught up.
   [[nodiscard]] std::vector<Ending> endings(const ImpactBasis& basis) const;
-  /// Those whose time is not over, oldest first.
+  /// Returns the reservations that have not expired, oldest first.
   [[nodiscard]] std::vector<ReservationRecord> standing() const;
-  /// The basis in which the reserved nodes count as gone.
+  /// Returns `basis` with the reserved nodes counted as gone.
   [[nodiscard]] ImpactBasis applied_to(ImpactBasis basis) const;
 
  private:
+  /// Holds a reservation with its deadlines by the steady clock.
   struct Held {
     ReservationRecord record;
     SteadyTime ends;

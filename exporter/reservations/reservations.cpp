@@ -7,7 +7,7 @@ namespace faultline::questions {
 
 namespace {
 
-/// This only keeps the page up to date. A question has the store read at once.
+/// This interval only keeps the dashboard up to date. A question has the store read at once.
 constexpr milliseconds kSynchronizeEvery{5'000};
 constexpr milliseconds kSynchronizePause{100};
 constexpr int kConflictsMax = 5;
@@ -100,7 +100,7 @@ Status Reservations::load() {
   return kDone;
 }
 
-/// If another exporter was faster, the decision is made again with what that one has reserved.
+/// Applies and stores an edit. If another exporter wrote first, it reloads and edits again.
 Status Reservations::change(const Edit& edit) {
   auto saved = try_change(edit);
   for (int i = 0; i < kConflictsMax && !saved && saved.error().code == ErrorCode::conflict; ++i) {
@@ -134,7 +134,7 @@ Status Reservations::try_change(const Edit& edit) {
 std::vector<Reservation> Reservations::follow(const ImpactBasis& basis) {
   for (const auto& ending : table().endings(basis)) end(ending);
   if (!is_shared()) {
-    const std::unique_lock deciding{deciding_, std::try_to_lock};  // Or else at the next look.
+    const std::unique_lock deciding{deciding_, std::try_to_lock};  // If busy, the next call saves.
     if (deciding) (void)change({});
   }
   return list();

@@ -13,42 +13,44 @@
 
 namespace faultline::questions {
 
-/// The reservations of one cluster. It makes each change of the table one step among all threads,
-/// and with a shared store among all exporters. Any thread.
+/// Keeps the reservations of one cluster. Each change of the ReservationTable is atomic among all
+/// threads and, with a shared store, among all exporters. Any thread may call.
 class Reservations {
  public:
-  /// `store` may be null. A shared one is first read by `synchronize`. `clock` outlives this.
+  /// `store` may be null. A shared store is first read by `synchronize`. `clock` outlives this.
   Reservations(std::shared_ptr<ReservationStore> store, const Clock& clock, Logger log);
 
-  // These wait for the store. They fail as the table does, and with `unavailable` if a shared store
-  // does not accept the change. If another store fails, the change holds in memory.
+  // The next calls wait for the store. They fail as ReservationTable does, and with `unavailable`
+  // if a shared store rejects the change. If an unshared store fails, the change holds in memory.
 
   [[nodiscard]] Result<api::Reserved> reserve(const ImpactBasis& basis,
                                               const ImpactQuestion& question,
                                               const api::ReserveRequest& request, bool is_due);
-  /// Extends the time of `request.id`, and sets its hold. It asks no question, because the nodes
-  /// may stop whatever the answer is, and so it also restores a reservation that was lost.
+  /// Extends the reservation `request.id`, and sets its hold. It makes no safety check, because the
+  /// nodes may stop whatever the answer is, so it also restores a reservation that was lost.
   [[nodiscard]] Result<Reservation> renew(const ImpactBasis& basis,
                                           const api::ReserveRequest& request);
   [[nodiscard]] Result<Reservation> release(const std::string& id);
   /// Reads what other exporters have changed, and stores which reservations have ended.
   void synchronize();
-  /// Does that on a thread of its own from now on, if the store is shared.
+  /// Starts a thread that calls `synchronize` from now on, if the store is shared.
   void start_synchronizing();
 
-  // These never wait for the network.
+  // The next calls never wait for the network.
 
-  /// Ends those that are over by this look at the cluster, and returns the others.
+  /// Ends the reservations that are over according to `basis`, and returns the others.
   std::vector<Reservation> follow(const ImpactBasis& basis);
-  /// Unless somebody has renewed it meanwhile.
+  /// Ends the reservation, unless somebody has renewed it in the meantime.
   void end(const ReservationTable::Ending& ending);
-  /// Empty if all reservations that were made before `asked` are known. Otherwise it says why they
-  /// are not, and has them read.
+  /// Returns an empty string if all reservations that were made before `asked` are known. Otherwise
+  /// returns why they are not, and requests a read of the store.
   [[nodiscard]] std::string why_unknown(SteadyTime asked);
 
+  /// Returns a copy of the table, without the reservations that have been ended.
   [[nodiscard]] ReservationTable table() const;
-  /// Oldest first.
+  /// Returns the reservations that have not ended, oldest first.
   [[nodiscard]] std::vector<Reservation> list() const;
+  /// Returns `basis` with the reserved nodes counted as gone.
   [[nodiscard]] ImpactBasis applied_to(ImpactBasis basis) const;
 
  private:
@@ -57,7 +59,7 @@ class Reservations {
   [[nodiscard]] bool is_shared() const { return store_ && store_->is_shared(); }
   [[nodiscard]] Result<Reservation> change_latest(
       const std::function<Result<Reservation>(ReservationTable&)>& edit);
-  // The caller of these three holds `deciding_`.
+  // The caller of these three functions must hold `deciding_`.
   Status load();
   Status change(const Edit& edit);
   Status try_change(const Edit& edit);
@@ -66,7 +68,7 @@ class Reservations {
   const Clock& clock_;
   const Logger log_;
   std::mutex deciding_;       // Held from reading the table until its change is stored.
-  mutable std::mutex mutex_;  // Guards the next four, for those who must not wait for that.
+  mutable std::mutex mutex_;  // Guards the next four, so that readers need not take `deciding_`.
   ReservationTable stored_;
   std::vector<ReservationRecord> ended_;  // The next change removes them from the store.
   SteadyTime read_at_ = SteadyTime::min();

@@ -78,8 +78,8 @@ std::vector<Batch> BatchPacker::search(std::vector<NodeId> nodes) {
   auto best = first_fit(nodes);
   auto last = best;
   for (int round = 1; round <= kRoundsMax && steps_ < kStepsMax; ++round) {
-    // Batch after batch, in any order, first fit needs no more of them than before, and often
-    // fewer.
+    // If the nodes are listed batch by batch, in any order of the batches, first fit needs no more
+    // batches than before, and often fewer.
     std::ranges::shuffle(last, dice);
     nodes.clear();
     for (const auto& batch : last) nodes.insert(nodes.end(), batch.begin(), batch.end());

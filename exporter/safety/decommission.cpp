@@ -24,35 +24,36 @@ std::string size_words(double bytes) {
   return std::to_string(static_cast<std::int64_t>(bytes)) + *unit;
 }
 
-/// A node that stays, and is up.
+/// A node that stays and is up, and so can take replicas.
 struct Taker {
   NodeId id;
   double room = 0;    ///< Bytes until its stores are full.
   double forced = 0;  ///< Bytes that can go to no other node.
-  double barred = 0;  ///< Of `Moves::fill`, the part for ranges of which it has a replica.
+  double barred = 0;  ///< The part of `Moves::fill` for ranges that it already has a replica of.
 };
 
-/// Where the replicas of the nodes that leave could go.
+/// Sums up where the replicas of the leaving nodes could go.
 struct Moves {
   std::vector<Taker> takers;
   std::int64_t replicas = 0;
-  // Ranges.
+  // These fields count ranges, except the last two.
   std::int64_t without_quorum = 0;
   std::int64_t without_place = 0;
-  std::int64_t in_change = 0;      ///< Without a place, unless one of their voters is about to go.
-  std::int64_t reduced = 0;        ///< Of the system, which go on with fewer replicas.
-  std::int64_t users_reduced = 0;  ///< The same for the other ranges.
-  std::int64_t reduced_to = 0;     ///< The most replicas that one of those keeps.
+  std::int64_t in_change = 0;  ///< They have no place, unless one of their voters is about to go.
+  std::int64_t reduced = 0;    ///< System ranges that go on with fewer replicas.
+  std::int64_t users_reduced = 0;  ///< Other ranges that go on with fewer replicas.
+  std::int64_t reduced_to = 0;     ///< The most replicas that any of `users_reduced` keeps.
   std::int64_t replicas_needed = 0;
-  // Bytes, if each replica of a store has the same size.
+  // The sizes are in bytes, and assume that all replicas of a store are equally large.
   double bytes = 0;
-  double dropped = 0;  ///< Of `bytes`, those that are not copied anywhere.
+  double dropped = 0;  ///< The part of `bytes` that is not copied anywhere.
   double room = 0;
-  double fill = 0;  ///< The share of its room that a taker fills, if each gets its part by room.
+  double fill = 0;  ///< The share of its room that a taker fills, if data is spread by free room.
   bool is_stuck = false;  ///< Some replica can only go to full nodes.
   bool space_known = true;
 };
 
+/// Works out the `Moves` for a set of leaving nodes, one group of ranges at a time.
 class MoveCounter {
  public:
   MoveCounter(const ImpactBasis& basis, const std::set<NodeId>& leaving,
@@ -153,7 +154,7 @@ class MoveCounter {
     }
   }
 
-  /// Over the takers without a replica of these ranges. `to_all`: each of them must take one.
+  /// Spreads `bytes` over the takers that lack these ranges. With `to_all`, each must take a copy.
   void spread(double bytes, bool to_all) {
     double room = moves_.room;
     for (const auto* holder : holders_) room -= holder->room;
@@ -172,9 +173,9 @@ class MoveCounter {
   observe::Seating seating_;
   observe::Attendance up_;
   observe::Attendance leaves_;
-  std::vector<Taker*> taker_at_;  ///< By slot, as is `replica_bytes_`.
+  std::vector<Taker*> taker_at_;  ///< Indexed by slot, as is `replica_bytes_`.
   std::vector<double> replica_bytes_;
-  std::int64_t staying_;  ///< Nodes, up or not.
+  std::int64_t staying_;  ///< The number of nodes that stay, whether up or not.
   std::vector<Taker*> holders_;
   Moves moves_;
 };
@@ -185,7 +186,7 @@ struct Conclusion {
   std::string wait_for = {};
 };
 
-/// Empty: every replica has a node to go to.
+/// Returns a conclusion if nodes are or may be too few; nothing if every replica has a place.
 std::optional<Conclusion> by_count(const Moves& moves, const std::string& names) {
   const auto left = counted(std::ssize(moves.takers), "node") + " would be left to take replicas";
   if (moves.without_quorum > 0) {

@@ -5,8 +5,8 @@
 
 namespace faultline::questions {
 
-/// Whether the other nodes can hold every replica of `question.nodes`, and of the nodes that are
-/// being decommissioned already: by count, and by free space. Fails as `check_nodes`. Pure.
+/// Answers whether the other nodes are enough, and have enough free space, for all replicas of
+/// `question.nodes` and of nodes already being decommissioned. Fails as `check_nodes` does. Pure.
 [[nodiscard]] Result<Decommission> decommission(const ImpactBasis& basis,
                                                 const ImpactQuestion& question, WallTime now);
 

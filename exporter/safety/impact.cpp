@@ -19,7 +19,7 @@ NodeSet minus(const NodeSet& nodes, const NodeSet& without) {
   return left;
 }
 
-/// Which nodes still serve afterwards, and which of them see each other.
+/// Works out which nodes still serve after the fault, and which of them see each other.
 class Aftermath {
  public:
   Aftermath(const ImpactBasis& basis, const ImpactQuestion& question, NodeSet up)
@@ -45,10 +45,10 @@ class Aftermath {
   [[nodiscard]] bool stores_known() const { return seating_.is_known(); }
   [[nodiscard]] const observe::Attendance& before() const { return before_; }
   [[nodiscard]] const NodeSet& left() const { return left_; }
-  /// Some are cut from each other, and others see both.
+  /// Returns whether some nodes are cut off from each other while other nodes see both sides.
   [[nodiscard]] bool is_partial() const { return !sides_.empty(); }
 
-  /// The most voters that one of them can reach, and whether they are a quorum.
+  /// Returns the most voters that any voter of the group can reach, and whether they are a quorum.
   [[nodiscard]] std::pair<std::int64_t, bool> best(const sources::VoterGroup& group) const {
     if (!is_partial())
       return {observe::voters_up(group, after_), observe::has_quorum(group, after_)};
@@ -61,14 +61,14 @@ class Aftermath {
     return best;
   }
 
-  /// Every voter that may hold the lease of such a range still sees a quorum.
+  /// Returns whether every voter that may hold the lease of such a range still sees a quorum.
   [[nodiscard]] bool any_keeps(const sources::VoterGroup& group) const {
     return std::ranges::all_of(group.voters, [&](sources::Slot leader) {
       return after_[leader] == 0 || observe::has_quorum(group, seen_by(leader));
     });
   }
 
-  /// The worst that happens to a group that has its quorum now; empty: nothing.
+  /// Returns the worst that happens to a group that has its quorum now; empty if nothing happens.
   [[nodiscard]] std::optional<RangeLoss> loss_of(const sources::VoterGroup& group) const {
     if (!observe::has_quorum(group, before_)) return std::nullopt;
     const auto [left, keeps] = best(group);
@@ -78,8 +78,7 @@ class Aftermath {
   }
 
  private:
-  /// Whether those nodes hold the majority of every known range of liveness records; false
-  /// if none is known.
+  /// Returns whether `nodes` have a quorum of every known liveness range; false if none is known.
   [[nodiscard]] bool hold_liveness(const NodeSet& nodes) const {
     const auto up = seating_.attendance(nodes);
     bool found = false;
@@ -108,10 +107,10 @@ class Aftermath {
   NodeSet left_;
   observe::Attendance after_;
   std::vector<observe::Attendance>
-      sides_;  // Of a partial partition: whom each of its two sides sees.
+      sides_;  // In a partial partition: the nodes that each of the two sides sees.
 };
 
-/// Sets the counts. False: some lease may be held by a node that sees no quorum.
+/// Sets the answer's counts. Returns false if a node that sees no quorum may hold some lease.
 bool count_losses(Impact& answer, const sources::VoterGroups& groups, const Aftermath& after) {
   answer.quorum_lost = answer.quorum_lost_already = answer.under_replicated = 0;
   bool leases_stay = true;
@@ -161,7 +160,8 @@ std::string system_part(const RangeImpact& range) {
   return range.table.empty() ? observe::system_range(range.name) : "";
 }
 
-/// Descriptors that take long to read are not read again for each question.
+/// Adds a note to a yes that rests on old descriptors. Descriptors that take long to read are not
+/// read again for each question.
 Impact with_age_of_descriptors(Impact answer) {
   constexpr std::chrono::seconds kWorthSaying{30};
   if (answer.answer != ImpactAnswer::yes || answer.placement_age < kWorthSaying) return answer;
@@ -171,7 +171,7 @@ Impact with_age_of_descriptors(Impact answer) {
   return answer;
 }
 
-/// The worst first, the system's own ranges before others, and no more than the limit.
+/// Sorts the ranges, the worst first and system ranges before others, and limits their number.
 void tidy(Impact& answer) {
   std::set<std::string> system;
   for (const auto& range : answer.ranges) {
@@ -190,8 +190,8 @@ void tidy(Impact& answer) {
   answer.truncated = hit > static_cast<std::int64_t>(answer.ranges.size());
 }
 
-/// The leases of nodes that are up now and do not serve afterwards; empty when it is not known how
-/// many one of them holds.
+/// Counts the leases of the nodes that are up now and do not serve after the fault. Returns nothing
+/// if the count of one of these nodes is not known.
 std::optional<std::int64_t> leases_of_lost(const ImpactBasis& basis, const Aftermath& after) {
   std::int64_t sum = 0;
   for (const auto& node : basis.nodes) {

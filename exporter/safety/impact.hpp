@@ -12,55 +12,58 @@ namespace faultline::questions {
 
 using observe::ImpactBasis;
 
+/// Asks what a fault on some nodes would do, and says how recent the evidence must be.
 struct ImpactQuestion {
-  std::vector<NodeId> nodes;  ///< Sorted, each once, not empty.
+  std::vector<NodeId> nodes;  ///< Sorted, without duplicates, and not empty.
   ImpactFault fault = ImpactFault::kill;
-  std::vector<NodeId> from;     ///< The same; empty: from all others. For `partition` only.
-  SteadyTime asked = {};        ///< What is older is no evidence. No step of a clock changes it.
-  milliseconds waited = {};     ///< Since then.
-  bool ignores_chaosd = false;  ///< Its faults and scenarios make no node count as gone.
-  milliseconds renewed_within = {};  ///< As in api::ImpactRequest.
+  std::vector<NodeId> from;     ///< Sorted too. For `partition` only; empty: from all other nodes.
+  SteadyTime asked = {};        ///< Older readings are no evidence. Clock steps do not affect it.
+  milliseconds waited = {};     ///< The time since `asked`.
+  bool ignores_chaosd = false;  ///< chaosd's faults and scenarios make no node count as gone.
+  milliseconds renewed_within = {};  ///< A liveness renewal this long before `asked` counts too.
 };
 
-/// Fails with `unavailable` when no node is known, and with `invalid` for one that is not.
+/// Checks the question's nodes. Fails with `invalid` for an unknown node, and with `unavailable` if
+/// no node of the cluster is known yet.
 [[nodiscard]] Status check_nodes(const ImpactBasis& basis, const ImpactQuestion& question);
 
-/// How many ranges an answer lists; the counts are of all.
+/// The most ranges that an answer lists. Its counts still cover all ranges.
 inline constexpr std::size_t kImpactRangesMax = 200;
 
-/// What would happen to the ranges if the fault hit the nodes now. Pure. Fails with `unavailable`
-/// when nothing has been read, and with `invalid` and the field when the question makes no sense
-/// for this cluster. Replicas on nodes that are not up count as lost already, and those on absent
-/// nodes as lost by the fault.
+/// Predicts what would happen to the ranges if the fault hit the nodes now. Pure. Fails with
+/// `unavailable` when nothing has been read, and with `invalid` and the field when the question
+/// makes no sense for this cluster. Replicas on nodes that are not up count as lost already, and
+/// replicas on absent nodes count as lost by the fault.
 ///
-/// Of two sides that are cut from each other, the one with the majority of the liveness range goes
-/// on (if that is unknown, the one with more nodes): without it leases cannot be held, so ranges
-/// with their majority on the other side do not answer (recorded, a 2|3 split). If other nodes see
-/// both sides, a range goes on where some voter still sees a majority.
+/// In a complete partition, the side with the majority of the liveness range keeps serving (if that
+/// is unknown, the side with more nodes). The other side cannot hold leases, so ranges with their
+/// majority there do not answer (recorded in a 2|3 split). If other nodes see both sides, a range
+/// keeps serving where some voter still sees a majority.
 [[nodiscard]] Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question,
                                     WallTime now);
 
-/// Adds whether it can be done. No: some range has no quorum even if all nodes in doubt are up.
-/// Yes: every range has one on the nodes that have shown life since the question, and liveness
-/// records and descriptors are newer than the question too. Otherwise the answer is `cannot_tell`,
-/// with `pending` set if waiting could still turn it into a yes. Pure.
+/// Adds the answer to whether the fault is safe. It is no if some range has no quorum even with all
+/// nodes in doubt up. It is yes if every range has a quorum on the nodes that have shown life since
+/// the question, and the liveness records and descriptors are newer than the question too.
+/// Otherwise it is `cannot_tell`, with `pending` set if waiting could still make it a yes. Pure.
 [[nodiscard]] Impact with_answer(Impact impact, const ImpactBasis& basis,
                                  const ImpactQuestion& question);
-/// Whether only a renewed liveness record is a sign of life. Not for chaosd's plans beside its open
-/// faults. Those may keep all nodes from the liveness range for some seconds, and the next fault of
-/// a scenario cannot wait for that.
+/// Returns whether only a renewed liveness record counts as a sign of life. The exception is a
+/// question with `ignores_chaosd` while chaosd has open faults. These may keep all nodes from the
+/// liveness range for some seconds, and the next fault of a scenario cannot wait for that.
 [[nodiscard]] bool needs_renewal(const ImpactBasis& basis, const ImpactQuestion& question);
-/// Null: the node is not absent.
+/// Returns why the node counts as gone for this question, or null if it has no such absence.
 [[nodiscard]] const observe::Absence* absence_of(const ImpactBasis& basis,
                                                  const ImpactQuestion& question, NodeId id);
-/// Ranges without quorum after the fault, if only these nodes are up before. Needs descriptors.
+/// Returns how many ranges have no quorum after the fault, if only the nodes in `up` are up before
+/// it. Needs descriptors.
 [[nodiscard]] std::int64_t ranges_lost(const ImpactBasis& basis, const ImpactQuestion& question,
                                        const std::set<NodeId>& up);
 
-/// Empty if the node is one of the cluster, else what follows the parameter's name: which
-/// nodes there are.
+/// Returns an empty string if the cluster has the node. Otherwise returns an error message, to
+/// follow the parameter's name, that lists the nodes that the cluster has.
 [[nodiscard]] std::string unknown_node(const ImpactBasis& basis, NodeId id);
-/// The forecast in words, from all its other fields.
+/// Returns the prediction as a sentence, built from the other fields of `impact`.
 [[nodiscard]] std::string sentence_of(const Impact& impact);
 
 }  // namespace faultline::questions

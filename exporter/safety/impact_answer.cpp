@@ -12,7 +12,7 @@ namespace {
 /// How long any answer waits for readings that are newer than the question.
 constexpr milliseconds kFirstLook{300};
 
-/// Nodes hang, and at most half of all would be left: where the ranges are hardly matters then.
+/// Returns whether nodes hang and at most half would be left. Placement hardly matters then.
 bool are_too_few(const NodesByEvidence& nodes, const ImpactBasis& basis, const Impact& impact) {
   auto left = nodes.awaited;
   if (impact.fault != ImpactFault::partition) {
@@ -81,7 +81,7 @@ ImpactReason reason_for_no(const Impact& impact) {
   return {ReasonCode::quorum_lost, sentence, impact.nodes, impact.quorum_lost};
 }
 
-/// Empty: no range needs a node that may be behind.
+/// Returns a reason to wait if some range needs a node that may be behind for its quorum.
 std::optional<ImpactReason> needs_catching_up(const Impact& impact, const ImpactBasis& basis,
                                               const ImpactQuestion& question, std::set<NodeId> up) {
   const auto& followers = basis.followers;
@@ -124,7 +124,7 @@ void weigh_evidence(Impact& impact, const ImpactBasis& basis, const ImpactQuesti
                  named, at_stake},
                 may_be_yes);
   } else if (auto behind = needs_catching_up(impact, basis, question, nodes.proven)) {
-    // Nodes that are yet to show life may make those that are behind unnecessary.
+    // Once more nodes have shown life, the ranges may not need the nodes that are behind.
     const bool may_be_yes = !needs_catching_up(impact, basis, question, nodes.awaited);
     cannot_tell(std::move(*behind), may_be_yes || awaits_catch_up(basis, question));
     impact.wait_for = basis.followers.wait_for;

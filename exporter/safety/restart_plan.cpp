@@ -14,7 +14,7 @@ namespace faultline::questions {
 
 namespace {
 
-/// By their zone, or by their whole locality where that names none.
+/// Groups nodes by their zone, or by their whole locality if it names no zone.
 using NodesByZone = std::map<std::string, std::vector<NodeId>>;
 
 std::vector<Batch> fewest_batches(BatchPacker& packer, const NodesByZone& zones) {
@@ -94,8 +94,8 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
       zones[zone.empty() ? node.locality : zone].push_back(node.id);
     }
   }
-  // Ranges have lost the voter that they could spare. Their others may move to any node, such as a
-  // new one, which is then needed too.
+  // Some ranges have lost the voter that they could spare. Their other voters may move to any node,
+  // even a new one, which must then stay up too.
   if (!plan.blocked.empty() && !plan.left_out.empty()) zones.clear();
   for (const auto& batch : fewest_batches(packer, zones)) {
     if (auto moving = may_get_voters(basis, nodes->proven, batch)) {

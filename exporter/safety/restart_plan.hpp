@@ -7,9 +7,10 @@
 
 namespace faultline::questions {
 
-/// Batches of at most `max_parallel` nodes that can be down together, beside the nodes that count
-/// as gone: as few as a greedy search finds, and zone by zone if those are no more. The answer is
-/// no if some node cannot even stop alone. `question` names no nodes. Pure.
+/// Plans a rolling restart in batches of at most `max_parallel` nodes that can be down together, in
+/// addition to the nodes that count as gone. It uses as few batches as a greedy search finds, and
+/// goes zone by zone if that takes no more. The answer is no if some node cannot even stop alone.
+/// `question` names no nodes. Pure.
 [[nodiscard]] RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& question,
                                        std::size_t max_parallel, WallTime now);
 

@@ -13,9 +13,9 @@ namespace {
 
 constexpr std::size_t kWeakRangesMax = 10;
 
-/// What a database needs.
+/// Holds the tables and ranges that a database needs.
 struct Holdings {
-  std::set<std::int64_t> tables;  ///< Those in which ranges begin.
+  std::set<std::int64_t> tables;  ///< The database's tables in which ranges begin.
   /// By id, the ranges that begin outside the database and hold rows of it.
   std::map<std::int64_t, sources::KnownRange> borrowed;
 };
@@ -35,8 +35,8 @@ std::map<std::string, Holdings> holdings_of(const sources::PlacementPart& placem
   return databases;
 }
 
-/// The node, zone or region of a node, and whether its locality names that. If it does not, the
-/// smaller place stands in: what does not survive the loss of that does not survive more.
+/// Returns the node's place at `level`, and whether its locality names that place. If not, the next
+/// smaller place stands in: a range that cannot survive its loss cannot survive a larger loss.
 std::pair<std::string, bool> place_of(const observe::Footing& node, SurvivalLevel level) {
   const auto region = level == SurvivalLevel::region ? region_of(node.locality) : "";
   if (!region.empty()) return {region, true};
@@ -45,7 +45,7 @@ std::pair<std::string, bool> place_of(const observe::Footing& node, SurvivalLeve
   return {node_name(node.id), level == SurvivalLevel::node};
 }
 
-/// What the loss of any one place of a level does to the ranges.
+/// Works out what the loss of any one place (a node, a zone or a region) does to the ranges.
 class Losses {
  public:
   Losses(const ImpactBasis& basis, const observe::Seating& seating, const observe::Attendance& up,
@@ -103,7 +103,7 @@ class Losses {
     bool is_vague = false;               ///< Some voter's locality does not name its place.
   };
 
-  /// Whether the group has no quorum without the place of that voter, which is up.
+  /// Returns whether the voter in `slot` is up, and the group has no quorum without its place.
   [[nodiscard]] bool needs(const sources::VoterGroup& group, sources::Slot slot) const {
     return up_[slot] != 0 &&
            observe::voters_beside(group, up_, places_, slot) > observe::voters_to_spare(group, up_);
@@ -122,7 +122,7 @@ class Losses {
     return found == weak_.end() ? kNone : found->second;
   }
 
-  /// Whether they are weak.
+  /// Adds the group's ranges to the tally, and returns whether they are at risk.
   bool count(Tally& tally, std::size_t index, std::int64_t ranges) const {
     const auto group = groups_[index];
     const bool is_lost = !observe::has_quorum(group, up_);
@@ -170,7 +170,7 @@ class Losses {
   const sources::VoterGroups& groups_;
   const observe::Seating& seating_;
   const observe::Attendance& up_;
-  std::vector<std::string> names_;   ///< Of the places.
+  std::vector<std::string> names_;   ///< The names of the places.
   std::vector<std::size_t> places_;  ///< By slot, as is `is_vague_`.
   std::vector<bool> is_vague_;
   std::map<std::int64_t, std::vector<const sources::KnownRange*>> weak_;  ///< By table.
@@ -190,7 +190,7 @@ std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis, const std::s
     DatabaseSurvival one{name, std::ssize(holdings.borrowed), nodes.of(holdings),
                          zones.of(holdings), regions.of(holdings)};
     for (const auto table : holdings.tables) one.ranges += groups.tables().at(table).ranges;
-    // Whatever its zones are, each lies within a region.
+    // Each zone lies within a region, so surviving any region's loss implies surviving any zone's.
     if (one.region.survives == AdviceAnswer::yes) one.zone.survives = AdviceAnswer::yes;
     databases.push_back(std::move(one));
   }

@@ -17,31 +17,31 @@ namespace faultline::questions {
 inline constexpr std::array kSurvivalLevels{SurvivalLevel::node, SurvivalLevel::zone,
                                             SurvivalLevel::region};
 
-/// Which losses each database survives, beside those of the nodes that are not in `up`; by name,
-/// without the probe's. None survives a loss that takes the meta or the liveness range. Needs
-/// descriptors. Pure.
+/// Returns which losses each database survives, on top of the loss of the nodes that are not in
+/// `up`. The list is sorted by name, and omits the probe's database. No database survives a loss
+/// that takes the meta or the liveness range. Needs descriptors. Pure.
 [[nodiscard]] std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis,
                                                         const std::set<NodeId>& up);
-/// Unknown also if there are none.
+/// Returns whether all databases survive a loss at `level`; `unknown` if there are no databases.
 [[nodiscard]] AdviceAnswer all_survive(const std::vector<DatabaseSurvival>& databases,
                                        SurvivalLevel level);
 
-/// Fails with `invalid` for a database that the cluster does not have. `question` names no nodes.
-/// Pure.
+/// Answers whether the databases of `goal` survive the loss of a node, a zone or a region. Fails
+/// with `invalid` for a database that the cluster does not have. `question` names no nodes. Pure.
 [[nodiscard]] Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& question,
                                         const api::SurvivalRequest& goal, WallTime now);
 
-/// `survival_of` for scrapes, which seldom find anything changed. Any thread.
+/// Caches `survival_of` for scrapes, which seldom find anything changed. Any thread may call.
 class SurvivalGauges {
  public:
-  /// None: it is not known. `basis` may be null.
+  /// Returns the survival of each database, or an empty list if unknown. `basis` may be null.
   [[nodiscard]] std::vector<DatabaseSurvival> now(const ImpactBasis* basis, WallTime now);
 
  private:
   std::mutex mutex_;  // Guards the rest.
   std::weak_ptr<const sources::PlacementPart> placement_;
   observe::StoreOwners stores_;
-  std::map<NodeId, std::string> localities_;  ///< Of the nodes that were up.
+  std::map<NodeId, std::string> localities_;  ///< The localities of the nodes that were up.
   std::vector<DatabaseSurvival> databases_;
 };
 

@@ -9,7 +9,7 @@ namespace faultline::questions {
 
 namespace {
 
-/// "bank and shop", or how many they are.
+/// Returns names such as "bank and shop", or only their number if there are many.
 std::string database_words(std::vector<std::string> names) {
   constexpr std::size_t kNamedMax = 10;
   std::ranges::replace(names, std::string{}, std::string{"tables of unknown name"});
@@ -34,7 +34,7 @@ Status choose_databases(Survival& found, const std::vector<std::string>& wanted)
   return kDone;
 }
 
-/// Whether a database that is asked for may be among those whose names are not known.
+/// Returns whether a requested database may be one whose name is unknown, and if so says why.
 bool explain_missing_names(Survival& found, const sources::PlacementPart& placement,
                            const std::vector<std::string>& wanted) {
   const auto is_found = [&](const std::string& name) {

@@ -7,8 +7,8 @@
 
 namespace faultline::sources {
 
-/// Whether somebody watches a cluster. A client of the stream does, and one that asks for the state
-/// again and again. chaosd, which asks every 10 s to know the node ids, does not. Any thread.
+/// Tracks whether somebody watches a cluster. A client of the stream does, and so does a client
+/// that polls the state. chaosd, which asks every 10 s for the node ids, does not. Any thread.
 class Audience {
  public:
   static constexpr milliseconds kAgainWithin{6'000};
@@ -17,12 +17,12 @@ class Audience {
   /// Whoever started the exporter watches at first.
   explicit Audience(SteadyTime start) : until_(start + kStaysFor) {}
 
-  /// Somebody looks at the state, and watches if that was done a moment ago, too.
+  /// Records a request for the state. A second request within `kAgainWithin` counts as watching.
   void look(SteadyTime now) {
     const std::lock_guard lock(mutex_);
     if (now <= std::exchange(again_until_, now + kAgainWithin)) until_ = now + kStaysFor;
   }
-  /// Somebody is about to act on the answer.
+  /// Counts the cluster as watched at once, because somebody is about to act on the answer.
   void watch(SteadyTime now) {
     const std::lock_guard lock(mutex_);
     until_ = now + kStaysFor;
@@ -33,7 +33,7 @@ class Audience {
   }
 
  private:
-  mutable std::mutex mutex_;  // Guards both.
+  mutable std::mutex mutex_;  // Guards both times.
   SteadyTime until_;
   SteadyTime again_until_ = SteadyTime::min();
 };

@@ -11,8 +11,8 @@ namespace faultline::sources {
 
 namespace {
 
-/// Each has renewed its liveness record after both had started. That stays true when one dies, and
-/// is never true of a node and the one that has replaced it.
+/// Returns whether each node renewed its liveness record after both had started. That stays true
+/// when one of them dies, and is never true of a node and the node that has replaced it.
 bool ran_together(const GossipRow& one, const GossipRow& other) {
   return one.address != other.address &&
          std::min(one.expires_at, other.expires_at) >

@@ -7,8 +7,8 @@
 
 namespace faultline::sources {
 
-/// The SQL addresses that two nodes have advertised while both ran, as nodes do that name their
-/// load balancer in --advertise-sql-addr. Pure.
+/// Returns the SQL addresses that two nodes have advertised while both ran, as nodes do that name
+/// their load balancer in --advertise-sql-addr. Pure.
 [[nodiscard]] std::set<std::string> advertised_balancers(const GossipView& view);
 
 }  // namespace faultline::sources

@@ -7,7 +7,7 @@
 
 namespace faultline::sources {
 
-/// The cluster settings that Faultline uses. Empty: not read, or this version has no such one.
+/// Holds the cluster settings that Faultline uses. An empty one was not read, or does not exist.
 struct ClusterSettings {
   /// The table is in the node's memory, whereas SHOW CLUSTER SETTING version needs a quorum. It
   /// also has the settings that SHOW ALL hides.
@@ -21,7 +21,7 @@ struct ClusterSettings {
   UpgradeSettings upgrade;
 };
 
-/// Takes a failure too, because the privilege to read settings is optional.
+/// Parses the rows of `kStatement`. A failure gives empty settings, as the privilege is optional.
 [[nodiscard]] ClusterSettings parse_settings(const Result<sql::Rows>& rows);
 
 }  // namespace faultline::sources

@@ -10,9 +10,9 @@
 
 namespace faultline::sources {
 
-/// Which addresses may lead to a node that drains. Its readiness check says so first; its liveness
-/// record only when its clients have left. A node that is not ready for another reason keeps our
-/// sessions: without quorum there may be no new ones.
+/// Returns the addresses that may lead to a draining node. A drain shows first in the node's
+/// readiness check, and in its liveness record only when its clients have left. A node that is not
+/// ready for another reason keeps our sessions: without quorum, new ones may be impossible.
 ///
 /// An address that no node advertises may be a load balancer's if it belongs to no node, or is the
 /// only one in `given`. Pure.

@@ -5,9 +5,9 @@
 
 namespace faultline::sources {
 
-/// Whether a list of ranges covers all keys. CockroachDB reads descriptors in pages, and ends the
-/// list where a page fails. Printed keys do not sort, so each end is matched with a start instead.
-/// The keys hold users' values and never leave this class.
+/// Checks whether a list of ranges covers all keys. CockroachDB reads descriptors in pages, and
+/// ends the list where a page fails. Printed keys do not sort, so each end is matched with a start
+/// instead. The keys hold users' values and never leave this class.
 class KeyCoverage {
  public:
   void add(const std::string& start, const std::string& end) {
@@ -18,7 +18,7 @@ class KeyCoverage {
     last_end_ = end;
   }
 
-  /// False also if no range was added.
+  /// Returns whether some keys are in no range. Returns false if no range was added.
   [[nodiscard]] bool has_gap() const { return !last_end_.empty() && !unmatched_.empty(); }
 
  private:

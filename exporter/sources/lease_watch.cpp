@@ -8,7 +8,7 @@ namespace faultline::sources {
 RangeLeasesPtr LeaseWatch::latest(bool read) {
   const auto now = clock_.steady();
   const bool is_due = read && now >= due_ && now >= search_until_;
-  // Without an answer they are being read: the next call has them.
+  // No answer means that the read is under way. A later call gets the result.
   if (auto answer = is_due ? desk_.ask(kEveryTable) : std::nullopt) {
     due_ = now + kAfterFailure;
     if (answer->part) {

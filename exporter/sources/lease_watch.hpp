@@ -10,25 +10,25 @@
 
 namespace faultline::sources {
 
-/// Which store holds the lease of each range, as far as the ranges say.
+/// Says which store holds the lease of each range, as far as the ranges have answered.
 struct RangeLeases {
   std::map<std::int64_t, StoreId> holders;
-  std::optional<WallTime> read_at;  ///< Of all ranges. Empty: only followed ones are known.
+  std::optional<WallTime> read_at;  ///< When all were read. Empty: only followed ranges are known.
 };
 using RangeLeasesPtr = std::shared_ptr<const RangeLeases>;
 
-/// The ranges that clients follow, as far as they have quorum.
+/// Holds the ranges that clients follow and that have quorum.
 struct FollowedRanges {
   static constexpr std::size_t kMax = 16;
 
   RangeIds all;
-  RangeIds unled;  ///< Those without a known leaseholder among the majority.
+  RangeIds unled;  ///< The ranges without a known leaseholder among the majority.
 };
 
-/// The leaseholders of all ranges, read through a desk for as long as someone asks: the more there
-/// are, the less often, so that this asks the cluster for at most 50 leases a second. One range
-/// that does not answer fails that read, so followed ranges are also read by themselves. One
-/// thread.
+/// Reads the leaseholders of all ranges through a LeaseholderDesk, for as long as someone asks. The
+/// more ranges there are, the less often it reads, so it asks for at most 50 leases a second. One
+/// range that does not answer fails that read, so followed ranges are also read separately. It
+/// belongs to one thread.
 class LeaseWatch {
  public:
   static constexpr milliseconds kPauseLeast{2'000};
@@ -42,10 +42,10 @@ class LeaseWatch {
   /// Both outlive this.
   LeaseWatch(LeaseholderDesk& desk, const Clock& clock) : desk_(desk), clock_(clock) {}
 
-  /// The last ones; null: unknown. With `read`, they are read again when it is time.
+  /// Returns the latest leases, or null if unknown. With `read`, it reads them again when due.
   [[nodiscard]] RangeLeasesPtr latest(bool read);
-  /// Has these read when it is time. A range that has lost its leaseholder begins a search: it is
-  /// asked again and again, and the read of all ranges waits, because it would hold up the desk.
+  /// Has `ranges` read when due. A range that has lost its leaseholder starts a search: it is read
+  /// repeatedly, and the read of all ranges waits, because it would hold up the LeaseholderDesk.
   void follow(const FollowedRanges& ranges);
 
  private:
@@ -61,7 +61,7 @@ class LeaseWatch {
   SteadyTime due_ = SteadyTime::min();  ///< The next read of all ranges.
   SteadyTime follow_due_ = SteadyTime::min();
   SteadyTime search_until_ = SteadyTime::min();
-  std::optional<SteadyTime> asked_at_;  ///< For the followed ranges, until they are answered.
+  std::optional<SteadyTime> asked_at_;  ///< When the pending read of followed ranges was requested.
   RangeIds unled_;
   std::optional<Reading> all_;
   std::optional<Reading> followed_;  ///< No older than `all_`.

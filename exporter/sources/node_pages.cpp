@@ -9,18 +9,18 @@ namespace faultline::sources {
 
 namespace {
 
-/// After a page was not to be opened; each try of HTTPS is a handshake.
+/// The pause before a closed page is tried again, because each try of HTTPS costs a handshake.
 constexpr milliseconds kClosedFor{60'000};
 /// Over TLS a page takes some eight round trips, and a busy node seconds to write. The 10 s are
 /// Prometheus' default scrape timeout.
 constexpr net::Pace kPagePace{16, milliseconds{500}, milliseconds{1700}, milliseconds{10'000}};
-/// 1.2 MB in v25.4; each further store, virtual cluster or labelled application adds to that.
+/// A page has 1.2 MB in v25.4, and grows with each store, virtual cluster and labelled application.
 constexpr std::size_t kPageLimit = 64U << 20U;
 
 /// A page that lacks a gauge of this release is filtered, whatever release the node runs.
 constexpr sql::ServerVersion kOldestRelease{22, 1};
 
-/// Whether a node reports something that the others' pages may show, too.
+/// Returns whether a node reports a change that the pages of the other nodes may show too.
 bool reports_change(const NodeMetrics& before, const NodeMetrics& now) {
   if (!before.vars || !now.vars) return before.vars.has_value() != now.vars.has_value();
   const auto health = [](const NodeVars& vars) {
@@ -88,7 +88,7 @@ const std::string* NodePages::why_any_is_closed() const {
 void NodePages::request(const std::string& address) {
   struct Download {
     VarsReader reader;
-    std::optional<WallTime> began_at;  ///< The node has counted before its first byte.
+    std::optional<WallTime> began_at;  ///< The gauges are older than the page's first byte.
   };
   const auto download = std::make_shared<Download>();
   const auto on_answer = [this, address, download](const Result<net::HttpResponse>& answer) {
@@ -150,9 +150,8 @@ std::optional<NodePages::Closed> NodePages::closed_by(const Result<net::HttpResp
   }
   if (answer) return std::nullopt;
   const auto& error = answer.error();
-  // No CA, no TLS, a certificate that is not believed, a page that is too large: so it stays for a
-  // while. A node that does not answer may be back in a moment, unless it is only this port that
-  // is out of reach.
+  // A missing CA or TLS, an untrusted certificate or an oversized page will not change soon. A node
+  // that does not answer may be back in a moment, unless only this port is out of reach.
   const bool lasts = error.code == ErrorCode::upstream || error.code == ErrorCode::invalid ||
                      error.code == ErrorCode::too_large;
   if (!lasts && !is_doubtful) return std::nullopt;

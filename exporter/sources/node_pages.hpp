@@ -12,18 +12,18 @@
 
 namespace faultline::sources {
 
-/// The page of one address, or why there is none.
+/// Holds the metrics page of one address, or the reason why there is none.
 struct NodeMetrics {
-  std::string http;  ///< Where we asked; empty: over SQL.
+  std::string http;  ///< The HTTP address that was asked; empty if the metrics came over SQL.
   std::optional<NodeVars> vars;
   std::string error;
   WallTime read_at;
 };
 
-/// What is known of the node behind an HTTP address.
+/// Holds what is known about the node behind an HTTP address.
 struct PageOwner {
   bool is_silent = false;
-  /// It answers, but not that it is ready: this port may be out of reach.
+  /// The node answers, but has not said that it is ready, so this port may be out of reach.
   bool is_doubtful = false;
 };
 
@@ -36,24 +36,24 @@ class NodePages {
   /// Both outlive this.
   NodePages(NodeHttp& nodes, const Clock& clock);
 
-  /// Asks these addresses, except those that are closed or still answering, and forgets all others.
-  /// `in_turns`: of those that gave a page, only one in `kTurns`, others each time. If that one
-  /// reports a change, the rest is asked at once.
+  /// Requests the pages of these addresses, except pages that are closed or still loading, and
+  /// forgets all other addresses. With `in_turns`, only one in `kTurns` of the nodes that gave a
+  /// page is asked, in rotation. If such a node reports a change, the rest are asked at once.
   void ask(const std::map<std::string, PageOwner>& addresses, bool in_turns);
-  /// Until those that were just asked have answered, except nodes that are known to be silent.
+  /// Waits until the nodes that were just asked have answered, except nodes known to be silent.
   void wait_for_asked(Deadline deadline);
   void wait_for_all(Deadline deadline) { calls_.run(deadline); }
   [[nodiscard]] bool is_waiting() const { return !calls_.empty(); }
 
-  /// By address. Closed pages are left out.
+  /// Returns the latest pages, sorted by address. Closed pages are left out.
   [[nodiscard]] std::vector<NodeMetrics> latest() const;
-  /// Whether some were not asked because it was not their turn.
+  /// Returns whether some nodes were not asked because it was not their turn.
   [[nodiscard]] bool left_some_out() const { return !left_out_.empty(); }
 
-  /// Why the page cannot be opened (no CA, an untrusted certificate, a port that is out of reach, a
-  /// damaged answer); null: it can, or has not been tried. It is tried again every minute.
+  /// Returns why the page is closed (no CA, an untrusted certificate, an unreachable port, a
+  /// damaged answer), or null if it is open or untried. A closed page is retried every minute.
   [[nodiscard]] const std::string* why_closed(const std::string& address) const;
-  /// The same of any page.
+  /// Returns why some page is closed, or null if none is.
   [[nodiscard]] const std::string* why_any_is_closed() const;
 
  private:

@@ -1,5 +1,5 @@
-// Which tables lie in which ranges. CockroachDB keeps neighbouring tables with the same zone
-// configuration in one range, so a range holds every table up to the start of the next.
+// Works out which tables lie in which ranges. CockroachDB keeps neighbouring tables with the same
+// zone configuration in one range, so a range holds every table up to the start of the next range.
 #include <algorithm>
 #include <utility>
 

@@ -25,7 +25,7 @@ std::string TableNameReader::relations_statement(const std::string& database) {
 
 namespace {
 
-// A question may be waiting for the descriptors meanwhile.
+// These limits are short, because a question may be waiting for the descriptors meanwhile.
 constexpr milliseconds kTimeForMissingNames{5'000};
 constexpr milliseconds kTimeForKnownNames{500};
 
@@ -34,7 +34,7 @@ NamedTable named_table(const std::string& database, const std::string& schema,
   return {database, database + "." + (schema == "public" ? "" : schema + ".") + table};
 }
 
-/// Each type is followed by that of its arrays, which has the same name after an underscore.
+/// Recognises a type by its array type, which has the next id and the name with a leading "_".
 bool is_followed_by_array_type(const TableNames& listed, std::int64_t id) {
   const auto type = listed.find(id);
   const auto array = listed.find(id + 1);
@@ -95,7 +95,7 @@ void TableNameReader::read(Deadline deadline) {
   read_visible(deadline);
 }
 
-// That pg_catalog lacks a name is no reason to leave it out: the user may not see that table.
+// A name that pg_catalog lacks is kept, because the user may not be allowed to see that table.
 void TableNameReader::take_namespace(const TableNames& listed, Deadline deadline) {
   std::set<std::string> databases;
   const auto before = std::exchange(listed_, {});

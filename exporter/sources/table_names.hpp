@@ -21,17 +21,17 @@ struct NamedTable {
 };
 using TableNames = std::map<std::int64_t, NamedTable>;
 
-/// Which tables have a name.
+/// Says for which tables the names are known.
 enum class NamesKnown : std::uint8_t {
-  some,     ///< Perhaps none.
-  visible,  ///< Those that the user may see, as of their last read.
-  /// Those of every database but `system`. A table without a name has been dropped, or is a system
-  /// table that an upgrade has added: these have ordinary ids.
+  some,     ///< Only some names are known, perhaps none.
+  visible,  ///< The tables that the user may see, as of their last read.
+  /// The tables of every database but `system`. A table without a name has been dropped, or is a
+  /// system table that an upgrade has added: these have ordinary ids.
   of_users,
-  all,  ///< A table without a name has been dropped.
+  all,  ///< All tables. A table without a name has been dropped.
 };
 
-/// The rows of system.namespace, which lists views and types like tables.
+/// Parses the rows of system.namespace, which lists views and types like tables.
 [[nodiscard]] Result<TableNames> parse_table_names(const sql::Rows& rows);
 
 /// Reads which tables there are. The range descriptors do not tell: they have had no names since
@@ -46,19 +46,19 @@ class TableNameReader {
   static const std::string kNamespaceStatement;
   static const std::string kDatabasesStatement;
   [[nodiscard]] static std::string relations_statement(const std::string& database);
-  /// Reads until system.namespace is tried again after a refusal.
+  /// After a refusal, system.namespace is tried again after this many reads.
   static constexpr int kRetryEvery = 10;
 
   /// Both outlive this.
   TableNameReader(GatewaySession& session, const Clock& clock) : session_(session), clock_(clock) {}
 
-  /// Through the gateway that answered last. What cannot be read stays as it was.
+  /// Reads the names through the gateway that answered last. Names that cannot be read are kept.
   void read(Deadline deadline);
   [[nodiscard]] const std::shared_ptr<const TableNames>& names() const { return names_; }
   [[nodiscard]] NamesKnown known() const { return known_; }
 
  private:
-  /// What pg_catalog says of one database.
+  /// Holds what pg_catalog says about one database.
   struct Catalog {
     TableNames tables;
     std::set<std::int64_t> without_rows;
@@ -68,7 +68,7 @@ class TableNameReader {
 
   void take_namespace(const TableNames& listed, Deadline deadline);
   void read_visible(Deadline deadline);
-  /// As many as there is time for, the one that has waited longest first.
+  /// Reads as many catalogs as `time` allows, beginning with the one that has waited longest.
   void read_catalogs(std::vector<std::string> databases, milliseconds time, Deadline deadline);
   [[nodiscard]] static Result<Catalog> parse_catalog(const std::string& database,
                                                      const sql::Rows& rows);
@@ -80,8 +80,8 @@ class TableNameReader {
   NamesKnown known_ = NamesKnown::some;
   std::map<std::string, Catalog> catalogs_;  ///< By database.
   std::set<std::int64_t> listed_;            ///< The ids in system.namespace at its last read.
-  SteadyTime began_;                         ///< The current read.
-  milliseconds took_{0};                     ///< The last one that gave names.
+  SteadyTime began_;                         ///< When the current read began.
+  milliseconds took_{0};                     ///< The duration of the last read that gave names.
   std::int64_t turns_ = 0;
   int reads_until_retry_ = 0;
 };

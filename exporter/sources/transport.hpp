@@ -8,18 +8,18 @@
 
 namespace faultline::sources {
 
-/// Stands between the sources and the nodes, and sees all that passes. A capture notes it, and the
-/// replay of a capture answers in place of the nodes. Each source calls it from its own thread.
+/// Intercepts all traffic between the sources and the nodes. A capture records the traffic, and the
+/// replay of a capture answers in place of the nodes. Each source calls from its own thread.
 class Transport {
  public:
   virtual ~Transport() = default;
   /// Returns the sessions that `source` is to use in place of those of `dial`.
   [[nodiscard]] virtual sql::SessionFactory sessions(const std::string& source,
                                                      sql::SessionFactory dial) = 0;
-  /// Returns the call that is to be sent in place of this one, or nothing if it answers it itself.
+  /// Returns the call to send in place of `call`, or nothing if the transport answers it itself.
   [[nodiscard]] virtual std::optional<net::Call> pass(const std::string& source,
                                                       net::Call call) = 0;
-  /// Is told when a read of `source` has ended.
+  /// Tells the transport that a read of `source` has ended.
   virtual void read_ended(const std::string& source, SteadyTime began) = 0;
 };
 

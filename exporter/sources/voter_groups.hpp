@@ -17,12 +17,12 @@ namespace faultline::sources {
 /// on, only its name tells whose a table is: system tables that an upgrade adds get ordinary ids.
 inline constexpr std::int64_t kSystemTableMax = 99;
 inline constexpr std::int64_t kOldSystemTableMax = 49;
-/// A table of a virtual cluster has this, times the id of that cluster, added to its own id.
+/// The key of a virtual cluster's table is its own id plus the cluster's id times this number.
 inline constexpr std::int64_t kIdsPerTenant = std::int64_t{1} << 32U;
-/// In place of a table's id, for all ranges that begin in no table of a user.
+/// Stands in for a table id for all ranges that do not begin in a user's table.
 inline constexpr std::int64_t kSystemRanges = 0;
 
-/// One range descriptor.
+/// Holds one range descriptor.
 ///
 /// While a range swaps one voter for another it is in a joint configuration, and needs a majority
 /// of its old voters too. The server lists the new ones only: an outgoing voter is in no column.
@@ -30,14 +30,14 @@ struct RangeRow {
   std::int64_t id = 0;
   std::string name;  ///< start_pretty.
   std::vector<StoreId> voters;
-  std::vector<StoreId> others = {};  ///< Their replicas do not vote.
+  std::vector<StoreId> others = {};  ///< The stores of the replicas that do not vote.
   bool moving = false;               ///< A replica is being added or removed: a learner.
 };
 
-/// A store, as its place in `VoterGroups::stores`.
+/// Identifies a store by its index in `VoterGroups::stores`.
 using Slot = std::uint16_t;
 
-/// Ranges whose replicas are on the same stores.
+/// Describes the ranges whose replicas are on the same stores.
 struct VoterGroup {
   std::span<const Slot> voters;
   std::span<const Slot> others;
@@ -45,19 +45,21 @@ struct VoterGroup {
   bool moving = false;
 };
 
+/// Counts the voting and the other replicas on one store.
 struct StoreReplicas {
   StoreId id;
   std::int64_t voters = 0;
   std::int64_t others = 0;
 };
 
-/// The ranges of one table in one group.
+/// Counts the ranges of one table in one VoterGroup.
 struct TableShare {
   std::uint32_t group = 0;
   std::uint32_t ranges = 0;
-  std::uint32_t example = 0;  ///< The id of the first of them; 0 if that one is kept by name.
+  std::uint32_t example = 0;  ///< The id of the first such range; 0 if that range is in `named()`.
 };
 
+/// Identifies a single range, with its table and its VoterGroup.
 struct KnownRange {
   std::int64_t id = 0;
   std::string name;  ///< Its first key up to table and index, or only up to the table.
@@ -65,30 +67,32 @@ struct KnownRange {
   std::size_t group = 0;
 };
 
-/// The share's `example`, which is not 0.
+/// Returns the range that `share.example` identifies, which must not be 0.
 [[nodiscard]] KnownRange example_of(std::int64_t table, const TableShare& share);
 
+/// Counts the ranges that begin in one table, in total and by VoterGroup.
 struct TableGroups {
   std::int64_t ranges = 0;
   std::vector<TableShare> shares;
 };
 
-/// The range descriptors as counts by table and set of replicas. In a cluster of 200 nodes nearly
-/// every range of a table has a set of its own, so a count is kept in about 30 bytes.
+/// Stores the range descriptors as counts by table and set of replicas. In a cluster of 200 nodes
+/// nearly every range of a table has a set of its own, so a count is kept in about 30 bytes.
 class VoterGroups {
  public:
   static constexpr std::int64_t kNamedMax = 10'000;
   static constexpr std::int64_t kRangesMax = 5'000'000;
 
   VoterGroups() = default;
-  /// Tables above that id count as users', until `give_to_system`.
+  /// Tables with a higher id count as users' tables, until `give_to_system` is called for them.
   explicit VoterGroups(std::int64_t system_table_max) : system_table_max_(system_table_max) {}
 
-  /// In key order. False: over `kRangesMax`, 65,535 stores, or 255 replicas of the range.
+  /// Adds the next range in key order. Returns false if that would exceed `kRangesMax` ranges,
+  /// 65,535 stores, or 255 replicas of the range.
   bool add(RangeRow range);
   /// Frees what only `add` needs.
   void shrink();
-  /// After the last `add`: the ranges that begin in that table count as the system's.
+  /// Counts the ranges that begin in `table` as system ranges. Call it after the last `add`.
   void give_to_system(std::int64_t table);
 
   [[nodiscard]] std::int64_t ranges() const { return ranges_; }
@@ -98,44 +102,44 @@ class VoterGroups {
     const Slot* voters = slots_.data() + row.at;
     return {{voters, row.voters}, {voters + row.voters, row.others}, row.ranges, row.moving};
   }
-  /// Those with a replica.
+  /// Returns the stores that have a replica.
   [[nodiscard]] const std::vector<StoreReplicas>& stores() const { return stores_; }
   [[nodiscard]] StoreReplicas replicas_on(StoreId store) const;
-  /// The tables in which ranges begin. By id, which is key order.
+  /// Returns the tables in which ranges begin, by id, which is key order.
   [[nodiscard]] const std::map<std::int64_t, TableGroups>& tables() const { return tables_; }
-  /// The range that begins before that table and holds its first rows, or all of them. Null: a
-  /// range begins exactly where the table does.
+  /// Returns the range that begins before `table` and holds its first rows, or all of them. Returns
+  /// null if a range begins exactly where the table does.
   [[nodiscard]] const KnownRange* shared_range(std::int64_t table) const;
-  /// The last range that begins in that table, which is one of `tables`.
+  /// Returns the last range that begins in `table`, which must be one of `tables()`.
   [[nodiscard]] const KnownRange& last_range(std::int64_t table) const {
     return ends_.at(table).last;
   }
-  /// The first `kNamedMax` in key order, so those of the system among them.
+  /// Returns the first `kNamedMax` ranges in key order, which include the system ranges.
   [[nodiscard]] const std::vector<KnownRange>& named() const { return named_; }
-  /// Of the later ranges, `most` that are in such groups: one for each table and group.
+  /// Returns up to `most` ranges beyond `named()`: one for each wanted table and group.
   [[nodiscard]] std::vector<KnownRange> examples(
       const std::function<bool(std::int64_t table, std::size_t group)>& is_wanted,
       std::size_t most) const;
 
  private:
   struct Row {
-    std::uint32_t at = 0;  ///< In `slots_`: the voters, then the others.
+    std::uint32_t at = 0;  ///< The index in `slots_` of the voters, which the others follow.
     std::uint32_t ranges = 0;
     std::uint8_t voters = 0;
     std::uint8_t others = 0;
     bool moving = false;
   };
 
-  /// Of the ranges that begin in one table.
+  /// Describes the first and the last of the ranges that begin in one table.
   struct Ends {
     bool first_is_table_start = false;
     KnownRange last = {};
   };
 
   void append_slots(std::vector<StoreId> stores, std::int64_t StoreReplicas::*count);
-  /// The group that equals the last one, which is removed if there is another.
+  /// Merges the last group into an equal earlier one, if any, and returns the group's index.
   std::uint32_t merge_last();
-  /// Where in `lookup_` that group is, or belongs.
+  /// Returns the entry of `lookup_` that holds the group, or the free entry where it belongs.
   std::uint32_t& lookup_place(std::size_t group);
 
   std::int64_t system_table_max_ = kSystemTableMax;
@@ -148,7 +152,7 @@ class VoterGroups {
   std::map<std::int64_t, Ends> ends_;  ///< By table, also of those that were given to the system.
   std::vector<KnownRange> named_;
   std::vector<std::uint32_t> lookup_;      ///< A hash table of group + 1; 0 is a free place.
-  std::vector<std::uint32_t> last_share_;  ///< By group: where in its table's shares it was last.
+  std::vector<std::uint32_t> last_share_;  ///< By group: its latest index in a table's `shares`.
 };
 
 }  // namespace faultline::sources

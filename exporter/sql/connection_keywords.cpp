@@ -20,7 +20,7 @@ std::string_view take_any_of(std::string_view& text, std::string_view characters
   return taken;
 }
 
-/// Up to its value. Empty: there is none.
+/// Removes "keyword=" from the front of `text`, and returns the keyword; empty if there is none.
 std::string_view take_keyword(std::string_view& text) {
   take_any_of(text, kWhiteSpace);
   const auto keyword = take_any_of(text, "abcdefghijklmnopqrstuvwxyz_");
@@ -31,7 +31,7 @@ std::string_view take_keyword(std::string_view& text) {
   return keyword;
 }
 
-/// Empty: its quote is not closed.
+/// Removes a value from the front of `text`, and returns it; empty if its quote is not closed.
 std::optional<std::string> take_value(std::string_view& text) {
   const bool is_quoted = text.starts_with('\'');
   const std::string_view ends = is_quoted ? "'" : kWhiteSpace;

@@ -7,10 +7,10 @@
 
 namespace faultline::sql {
 
-/// Whether the text begins as libpq's other form of a connection string: "host=n1 user=root".
+/// Returns whether the text begins like libpq's keyword form: "host=n1 user=root".
 [[nodiscard]] bool has_keywords(std::string_view text);
 
-/// The URL that says the same. Fails with `invalid`, and repeats no part of the text. Pure.
+/// Converts libpq's keywords to a URL. Fails with `invalid`, quoting no part of the text. Pure.
 [[nodiscard]] Result<std::string> url_of_keywords(std::string_view text);
 
 }  // namespace faultline::sql

@@ -70,7 +70,7 @@ Error not_a_url(bool may_have_password) {
                  "use postgresql://user@host:26257/defaultdb?sslmode=...");
 }
 
-/// "a,b:26258", with one port for all that have none, or with one for each.
+/// Parses hosts such as "a,b:26258". `ports` has one default port, or one port for each host.
 std::optional<std::vector<std::string>> addresses_in(std::string_view hosts,
                                                      std::string_view ports) {
   const auto each_host = split(hosts, ',');
@@ -92,7 +92,7 @@ std::optional<std::vector<std::string>> addresses_in(std::string_view hosts,
   return addresses;
 }
 
-/// The last of a name counts, as for libpq.
+/// Parses a query string. If a name is repeated, its last value counts, as in libpq.
 std::optional<Parameters> parameters_in(std::string_view query) {
   Parameters found;
   for (const auto item : split(query, '&')) {
@@ -110,7 +110,7 @@ std::optional<Parameters> parameters_in(std::string_view query) {
   return found;
 }
 
-/// Removes it. `fallback` if it is not there.
+/// Removes the parameter and returns its value, or `fallback` if it is not there.
 std::string take_parameter(Parameters& from, const std::string& name, std::string fallback = {}) {
   auto found = from.extract(name);
   return found ? std::move(found.mapped()) : std::move(fallback);
@@ -125,7 +125,7 @@ std::string take_hosts(Parameters& from, const std::string& in_front) {
   return numbers.empty() || (checks_name && !names.empty()) ? names : numbers;
 }
 
-/// It is named only if it is surely no part of a password.
+/// Returns the error for an unknown parameter, named only if it cannot be part of a password.
 Error unknown_parameter(const std::string& name, std::string_view query, bool as_keywords) {
   if (!as_keywords && contains(query, "@")) return not_a_url(true);
   if (as_keywords && query.find("password=") < query.rfind(name + "=")) {
@@ -150,7 +150,7 @@ Status take_tls(const Parameters& rest, const std::filesystem::path& folder, con
       return bad_url("its " + name + ", " + tls[name] + ", does not exist or cannot be read");
     } else if (is_among(name, kOtherTlsParameters)) {
       tls[name] = value;
-    } else if (name == "ssl" && value == "true") {  // JDBC's.
+    } else if (name == "ssl" && value == "true") {  // This is JDBC's spelling.
       tls.try_emplace("sslmode", "require");
     } else {
       return unknown(name);

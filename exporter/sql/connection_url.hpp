@@ -11,23 +11,23 @@
 
 namespace faultline::sql {
 
-/// What a URL such as postgresql://user:password@host:26257/db?sslmode=verify-full says. What it
-/// leaves out is empty.
+/// Holds the parts of a URL such as postgresql://user:password@host:26257/db?sslmode=verify-full.
+/// The parts that the URL leaves out are empty.
 struct ConnectionUrl {
   std::vector<std::string> addresses;  ///< host:port, at least one.
   std::string user;
   Secret password;
-  Parameters tls;  ///< libpq's ssl* parameters, but for sslpassword.
+  Parameters tls;  ///< libpq's ssl* parameters, except sslpassword.
   Secret key_password;
   std::string options;
-  std::string database = {};  ///< The exporter's sessions are in `system` all the same.
+  std::string database = {};  ///< The exporter ignores this; its sessions use `system`.
 };
 
-/// Whether the text is meant as a URL or as libpq's keywords, right or wrong.
+/// Returns whether the text is meant as a URL or as libpq's keywords, even if it is malformed.
 [[nodiscard]] bool is_url(std::string_view text);
 
-/// Relative paths are in `folder`. Fails with `invalid` and the end of a sentence that says what
-/// is expected, and repeats nothing that may be a part of the password.
+/// Parses a URL or libpq's keywords. Relative paths start at `folder`. Fails with `invalid` and a
+/// clause that says what is expected, and quotes nothing that may be part of the password.
 [[nodiscard]] Result<ConnectionUrl> parse_connection_url(std::string_view text,
                                                          const std::filesystem::path& folder = {});
 

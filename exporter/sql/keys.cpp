@@ -19,7 +19,7 @@ bool take_key_word(std::string_view& key, std::initializer_list<std::string_view
   return true;
 }
 
-/// Removes "/106". In the span "/10{6-7}" there is no whole id.
+/// Removes a leading id such as "/106", and returns it. The span "/10{6-7}" has no whole id.
 std::optional<std::int64_t> take_key_id(std::string_view& key) {
   if (!key.starts_with('/')) return std::nullopt;
   const auto end = std::min(key.find_first_of("/ ,:)]\n", 1), key.size());
@@ -29,7 +29,7 @@ std::optional<std::int64_t> take_key_id(std::string_view& key) {
   return *id;
 }
 
-/// Where a key begins that is printed without its table, as in "at /1/42".
+/// Returns the position of a key that is printed without its table, as in "at /1/42".
 std::size_t find_bare_key(std::string_view message) {
   for (auto at = message.find('/'); at < message.size(); at = message.find('/', at + 1)) {
     const bool begins_word = at == 0 || contains(" :=([\"'", message.substr(at - 1, 1));
@@ -57,7 +57,7 @@ std::size_t find_value(std::string_view message, std::string_view sqlstate) {
 KeyPrefix key_prefix(std::string_view key) {
   KeyPrefix prefix;
   auto rest = key;
-  // These are followed by the key that they are about.
+  // These prefixes are followed by the key that they are about.
   const bool is_about_key = take_key_word(rest, {"/Meta1", "/Meta2", "/Local/Range"});
   if (take_key_word(rest, {"/Tenant"})) prefix.tenant = take_key_id(rest);
   if (take_key_word(rest, {"/Table", "/NamespaceTable"})) {

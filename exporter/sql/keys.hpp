@@ -10,7 +10,7 @@ namespace faultline::sources {
 // The server prints a key with the values of its index columns, which are users' data:
 // /Table/106/1/"a@example.org". They are removed here, before anything is kept. All pure.
 
-/// A printed key without its values.
+/// Holds a printed key without its column values.
 struct KeyPrefix {
   std::string_view name;  ///< The start of the key, up to table and index: /Table/106/1.
   std::optional<std::int64_t> tenant = {};  ///< Empty: the system's virtual cluster.
@@ -18,11 +18,11 @@ struct KeyPrefix {
   bool is_table_start = false;  ///< No row of the table comes before the key.
 };
 
-/// Keeps only what is known not to be a value, so the name of an unknown kind of key is empty.
+/// Returns the part of `key` that is known not to be a value. An unknown kind of key gets no name.
 [[nodiscard]] KeyPrefix key_prefix(std::string_view key);
 
-/// A message of the server up to its first key or value. Where that ends cannot be told, because
-/// the server shortens keys and joins two of them into a span, so the rest is left out.
+/// Returns a server's message up to its first key or value. The rest is left out, because the end
+/// of a key cannot be found: the server shortens keys, and joins two of them into a span.
 [[nodiscard]] std::string without_values(std::string_view message, std::string_view sqlstate = "");
 
 }  // namespace faultline::sources

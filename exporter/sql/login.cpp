@@ -35,7 +35,8 @@ std::string tls_parameter(const Login& login, const std::string& name) {
   return found == login.tls.end() ? "" : found->second;
 }
 
-/// Empty: none is needed, or none can be made; then libpq says what is wrong with the file.
+/// Returns a private in-memory copy of a key file that libpq would refuse. The result is empty if
+/// no copy is needed, or if none can be made; libpq then says what is wrong with the file.
 Descriptor private_copy_of(const std::string& key_file) {
   struct stat status {};
   if (::stat(key_file.c_str(), &status) != 0) return {};
@@ -54,7 +55,7 @@ bool mentions(const std::string& text, const std::array<const char*, kCount>& wo
                      [&](const char* word) { return contains(text, word); });
 }
 
-/// Empty: there is a password or a certificate.
+/// Returns advice if the login has neither a password nor a certificate; otherwise "".
 std::string missing_credentials(const Login& login) {
   if (!login.password.empty() || client_certificate(login)) return "";
   if (login.certs_dir.empty()) {
@@ -66,7 +67,7 @@ std::string missing_credentials(const Login& login) {
          "--cockroach.password-file";
 }
 
-/// The files that take part in the handshake, and where they were named.
+/// Lists the files that take part in the handshake, and the setting that named them.
 std::string certificate_advice(const Login& login) {
   std::vector<std::string> files;
   if (auto ca = tls_parameter(login, "sslrootcert"); !ca.empty()) files.push_back(ca);
@@ -93,7 +94,7 @@ ErrorCause cause_of_lost_connection(const std::string& what) {
   return ErrorCause::other;
 }
 
-/// `what` is one line of libpq's. The sentence is without the address.
+/// Classifies `what`, which is one line from libpq. The message does not include the address.
 Error cause_of_failed_login(const std::string& what, const Login& login) {
   const bool by_url = login.tls.contains("sslmode");
   const auto denied = [](const std::string& why) { return Error{ErrorCode::unauthorized, why}; };
@@ -103,8 +104,8 @@ Error cause_of_failed_login(const std::string& what, const Login& login) {
                 " up in time, as happens without quorum: only root with a certificate can log in "
                 "then"};
   }
-  // In PgBouncer's words. Ignoring our options would be no remedy: they hold the timeouts and make
-  // the session read-only, and a pooler may give each statement to another node.
+  // These are PgBouncer's messages. Ignoring our options would be no remedy: they hold the timeouts
+  // and make the session read-only, and a pooler may give each statement to another node.
   if (mentions(what, std::array{"unsupported startup parameter", "no such database", "pgbouncer",
                                 "max_client_conn", "server_login_retry"})) {
     return denied("a connection pooler such as PgBouncer refused the login: " + what +
@@ -207,9 +208,9 @@ Credentials credentials_of(const Login& login) {
   if (!login.certs_dir.empty()) given.try_emplace("sslrootcert", login.certs_dir + "/ca.crt");
   const auto client = client_certificate(login);
   if (!client) {
-    // Left to itself, libpq shows ~/.postgresql/postgresql.crt where there is one, and CockroachDB
-    // refuses a stranger's certificate whatever the password. An empty name is the default again;
-    // of one that cannot be, it takes it that there is none.
+    // By default libpq presents ~/.postgresql/postgresql.crt if it exists, and CockroachDB refuses
+    // another user's certificate whatever the password. An empty name selects that default, but a
+    // path that cannot exist makes libpq present no certificate.
     given["sslcert"] = "/dev/null/none";
     return made;
   }
@@ -223,7 +224,7 @@ Credentials credentials_of(const Login& login) {
 }
 
 Error explain_login(const std::string& words, const std::string& address, const Login& login) {
-  // Without the address, which we put in front ourselves.
+  // Drop libpq's mention of the address, because we put the address in front ourselves.
   constexpr std::string_view kFailed = " failed: ";
   const auto failed = words.find(kFailed);
   const auto what =
@@ -235,7 +236,7 @@ Error explain_login(const std::string& words, const std::string& address, const 
     error.message.insert(0, "the server refused the connection: ");
     if (error.cause == ErrorCause::other) error.cause = ErrorCause::turned_away;
   }
-  // Only what others said can hold it: a password such as "root" does not garble our own words.
+  // Redact only libpq's text, so that a password such as "root" does not garble our own words.
   if (const auto at = error.message.find(what); at != std::string::npos) {
     error.message.replace(at, what.size(), login.password.current().redact(what));
   }

@@ -15,17 +15,17 @@ namespace faultline::sql {
 /// libpq's parameters by name, such as sslmode.
 using Parameters = std::map<std::string, std::string>;
 
-/// Who logs in, and how. Its files are looked at for each connection, so they may be renewed.
+/// Says who logs in, and how. Its files are read for each connection, so they may be renewed.
 struct Login {
   std::string user = "root";
   RenewedSecret password = {};  ///< Empty: none.
-  /// With ca.crt and the client's certificate. Turns sslmode=verify-full on.
+  /// The directory with ca.crt and the client's certificate. It turns sslmode=verify-full on.
   std::string certs_dir = {};
-  Parameters tls = {};       ///< Of a connection URL. They take precedence over `certs_dir`.
-  Secret key_password = {};  ///< Of the client's key; empty: none.
+  Parameters tls = {};       ///< A connection URL's TLS parameters. They override `certs_dir`.
+  Secret key_password = {};  ///< The password of the client's key; empty: none.
   std::string options = {};  ///< Startup options of a connection URL, such as "-c cluster=system".
   std::string http_cert_name =
-      {};  ///< Of the certificate on the nodes' HTTP ports; empty: the host.
+      {};  ///< The name in the nodes' HTTP certificate; empty: the host's name.
 
   [[nodiscard]] std::string sslmode() const;
   /// Returns what the nodes' HTTPS pages are checked with. Its `authority` is a certs directory or
@@ -39,35 +39,35 @@ struct ClientCertificate {
   std::string key;
 };
 
-/// The files that the client presents: those of the URL, else without a password those of the certs
-/// directory, named as `cockroach cert` does (client.USER.crt) or as Kubernetes does (tls.crt).
+/// Returns the URL's certificate and key or, if there is no password, those in the certs directory,
+/// named as by `cockroach cert` (client.USER.crt) or by Kubernetes (tls.crt).
 [[nodiscard]] std::optional<ClientCertificate> client_certificate(const Login& login);
 
-/// The user that tls.crt is for, if the certs directory has no certificate of root.
+/// Returns the user that tls.crt is for, if the certs directory has no certificate of root.
 [[nodiscard]] std::optional<std::string> user_of_certificate(const std::string& certs_dir);
 
-/// What libpq is given for one connection.
+/// Holds what libpq is given for one connection.
 struct Credentials {
-  Parameters parameters;  ///< With the secrets.
+  Parameters parameters;  ///< They include the secrets.
   /// libpq refuses a key that others may read, which is how Kubernetes mounts it. This is then a
   /// private copy in memory, which must stay open until the login is over.
   Descriptor key_copy;
 };
+/// Returns libpq's login parameters, from the current password and certificate files.
 [[nodiscard]] Credentials credentials_of(const Login& login);
 
-/// Why a login did not come about, out of libpq's words: `unauthorized` for refused logins and
-/// certificates (with the flag or file to look at), `timeout` when the cluster could not look the
-/// user up, `unavailable` for the rest. Without secrets.
+/// Turns libpq's message about a failed login into an error without secrets: `unauthorized` for
+/// refused logins and certificates (with the flag or file to look at), `timeout` when the cluster
+/// could not look the user up, and `unavailable` for the rest.
 [[nodiscard]] Error explain_login(const std::string& words, const std::string& address,
                                   const Login& login);
 
-/// Whether the server refused a login for a reason of its own, such as a drain or too many clients.
+/// Returns whether the server refused for its own reasons, such as a drain or too many clients.
 [[nodiscard]] bool is_turned_away(ErrorCause cause);
-/// Whether a login that failed so may work on the next node of a load balancer.
+/// Returns whether a login that failed with `error` may work on a load balancer's next node.
 [[nodiscard]] bool may_another_node_accept(const Error& error);
 
-/// Whether it says that the server refused the user or the password; a certificate is another
-/// matter.
+/// Returns whether the server refused the user or the password, as opposed to a certificate.
 [[nodiscard]] bool is_login_refused(const Error& error);
 
 }  // namespace faultline::sql

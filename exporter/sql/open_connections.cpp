@@ -20,7 +20,7 @@ void OpenConnections::leave(Drains drains) {
         drains_.nodes.contains(connection.address)
             ? entry->used_since_ + kGrace <= now
             : is_idle && !connection.is_replaced_by_owner && entry->has_outlived(now);
-    // It does not block, and under the lock the socket cannot be closed and its number reused.
+    // This does not block, and under the lock the socket cannot be closed and its number reused.
     if (must_go) ::shutdown(entry->socket_.get(), SHUT_RDWR);
   }
 }

@@ -10,37 +10,37 @@
 
 namespace faultline::sql {
 
-/// Which SQL addresses may lead to a node that drains.
+/// Says which SQL addresses may lead to a draining node.
 struct Drains {
-  std::set<std::string> nodes;      ///< Each leads to one that does.
-  std::set<std::string> balancers;  ///< Each may lead to any node.
+  std::set<std::string> nodes;      ///< Addresses that lead to a draining node.
+  std::set<std::string> balancers;  ///< Addresses that may lead to any node.
   bool any = false;                 ///< Some node drains.
   bool may_be_unseen = false;       ///< The readiness of some live node cannot be read.
 };
 
-/// All SQL connections to one cluster, so that none delays a drain, which waits for its clients
-/// (server.shutdown.connections.timeout). Any thread.
+/// Tracks all SQL connections to one cluster, so that none of them delays a drain, which waits for
+/// its clients (server.shutdown.connections.timeout). Any thread may call.
 ///
 /// A node does not tell its sessions that it drains, and a load balancer hides which node a session
-/// has. So a connection through one has a lifetime, as in an application's pool: a short one while
-/// some node drains, and a longer one where we would not see that.
+/// has. So a connection through a balancer has a lifetime, as in an application's pool: a short one
+/// while some node drains, and a longer one while a drain could go unnoticed.
 class OpenConnections {
  public:
   static constexpr milliseconds kLifetimeInDrain{1'000};
   static constexpr milliseconds kLifetime{10'000};
-  /// After a slower login a connection lives longer in proportion.
+  /// A connection whose login took longer than this lives longer in proportion.
   static constexpr milliseconds kUsualLogin{250};
-  /// So long a statement may run on a node that drains.
+  /// A statement may run for this long on a draining node.
   static constexpr milliseconds kGrace{5'000};
 
   struct Connection {
     std::string address;
     int socket = -1;
     milliseconds login_took{0};
-    bool is_replaced_by_owner = false;  ///< At the end of its lifetime; it is not closed here.
+    bool is_replaced_by_owner = false;  ///< Its owner, not `leave`, ends its lifetime.
   };
 
-  /// Lists a connection, which is in use at first, for as long as this lives.
+  /// Registers a connection for as long as this object lives. The connection starts as in use.
   class Entry {
    public:
     Entry(OpenConnections& all, Connection connection);
@@ -49,6 +49,7 @@ class OpenConnections {
     Entry& operator=(const Entry&) = delete;
 
     void set_in_use(bool in_use);
+    /// Returns whether the connection leads to a draining node, or has outlived its lifetime.
     [[nodiscard]] bool is_expired() const;
 
    private:
@@ -59,15 +60,15 @@ class OpenConnections {
     const Connection connection_;
     const Descriptor socket_;  ///< A duplicate: libpq closes its own whenever it breaks.
     const SteadyTime opened_at_;
-    SteadyTime used_since_;  ///< The lowest time while it is idle.
+    SteadyTime used_since_;  ///< SteadyTime::min() while the connection is idle.
   };
 
   /// `clock` outlives this.
   explicit OpenConnections(const Clock& clock) : clock_(clock) {}
 
-  /// Shuts down the sockets that must go. Their sessions log in again when they are next used.
+  /// Shuts down the connections that could delay a drain. Their sessions log in again on next use.
   void leave(Drains drains);
-  /// True of every address until `leave` has been called.
+  /// Returns whether the address may be a load balancer's. Always true before the first `leave`.
   [[nodiscard]] bool may_be_balancer(const std::string& address) const;
 
  private:

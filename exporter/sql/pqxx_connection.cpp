@@ -30,7 +30,7 @@ class AdoptingPolicy : public pqxx::connectionpolicy {
   handle adopted_;
 };
 
-/// What libpqxx 7 has built in, under the same names.
+/// Gives libpqxx 6 what libpqxx 7 has built in, under the same names.
 class AdoptedConnection final : private AdoptingPolicy, public pqxx::connection_base {
  public:
   static AdoptedConnection seize_raw_connection(PGconn* adopted) {
@@ -53,7 +53,7 @@ struct PqxxConnection::State {
 
   PGconn* handle;
   AdoptedConnection connection;
-  // Of the current statement. A pipeline is libpqxx's only way not to wait for the answer.
+  // These belong to the current statement. Only a pipeline lets libpqxx send without waiting.
   std::optional<pqxx::nontransaction> transaction;
   std::optional<pqxx::pipeline> pipeline;
   pqxx::pipeline::query_id statement = 0;
@@ -89,8 +89,8 @@ Rows copy_rows(const pqxx::result& result) {
   return rows;
 }
 
-/// For some states libpqxx throws a type of their own and drops the state. Of class 08 it tells
-/// only the class.
+/// Returns the SQLSTATE of an exception. For some states libpqxx throws a special type and drops
+/// the state. For class 08 it reports only the class.
 std::string sqlstate_of(const std::exception& thrown) {
   const auto* const error = dynamic_cast<const pqxx::sql_error*>(&thrown);
   if (error != nullptr && !error->sqlstate().empty()) return error->sqlstate();

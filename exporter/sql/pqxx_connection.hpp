@@ -11,24 +11,24 @@ struct pg_conn;
 
 namespace faultline::sql {
 
-/// A connection of libpqxx 6 or 7 that never waits and never throws. It runs one statement at a
-/// time, without BEGIN and COMMIT, and reads its answer as a whole. One thread.
+/// Wraps a connection of libpqxx 6 or 7 so that it never waits and never throws. It runs one
+/// statement at a time, without BEGIN and COMMIT, and reads the answer as a whole. One thread.
 class PqxxConnection {
  public:
   /// Begins to connect. The caller completes the login through `handle`.
   explicit PqxxConnection(const Parameters& parameters);
   ~PqxxConnection();
 
-  /// libpq's, for what libpqxx has no call for (decision 25).
+  /// Returns libpq's handle, for what libpqxx has no call for (see docs/decisions/0025).
   [[nodiscard]] pg_conn* handle() const;
 
-  /// libpqxx refuses a server that does not report its version of PostgreSQL.
+  /// Returns false if the server reports no usable PostgreSQL version, which libpqxx refuses.
   [[nodiscard]] bool can_send() const;
-  /// False: the connection is lost.
+  /// Sends the statement without waiting for its answer. Returns false if the connection is lost.
   [[nodiscard]] bool send(const std::string& statement);
   [[nodiscard]] bool is_answer_pending() const;
-  /// Takes what has arrived. Empty: more is to come. An error with an SQLSTATE is in the server's
-  /// words; after one without, the connection is of no use.
+  /// Reads what has arrived, and returns nothing until the answer is complete. An error with an
+  /// SQLSTATE is in the server's words; after an error without one, the connection is unusable.
   [[nodiscard]] std::optional<Result<Rows>> receive();
 
  private:

@@ -11,15 +11,15 @@
 
 namespace faultline::sql {
 
-/// Of one answer. Of a scan only the bytes count, for each row.
+/// Limits the size of one answer. In a scan only `bytes` applies, and to each row separately.
 struct AnswerLimits {
   /// libpqxx cannot count rows as they arrive, so with this limit libpq reads them one by one.
   std::optional<std::size_t> rows = 200'000;
   std::size_t bytes = 32U << 20U;  ///< As received from the network.
 };
 
-/// For single statements whose answers do not grow with the ranges or the tables. libpqxx reads
-/// them as a whole, which takes several times their size in memory.
+/// The limits for single statements whose answers do not grow with the ranges or the tables.
+/// libpqxx reads such an answer as a whole, which takes several times its size in memory.
 inline constexpr AnswerLimits kSmallAnswers{.rows = std::nullopt, .bytes = 4U << 20U};
 
 struct SessionOptions {
@@ -27,20 +27,20 @@ struct SessionOptions {
   /// The server's own limit; ours is the deadline of each call.
   milliseconds statement_timeout{2000};
   bool read_only = true;  ///< The server itself then rejects writes.
-  /// More session settings, each "name=value" as check_session_setting wants it.
+  /// More session settings, each a "name=value" that passes `check_session_setting`.
   std::vector<std::string> settings = {};
   AnswerLimits limits = {};
-  /// For a user's own statements: their database. Errors are then in the server's words.
+  /// The database for a user's own statements. If it is set, errors are in the server's words.
   std::string users_database = {};
-  OpenConnections* connections = nullptr;  ///< Lists the connection, and outlives it; may be null.
+  OpenConnections* connections = nullptr;  ///< Tracks the connection, and outlives it; may be null.
   bool is_replaced_by_owner = false;       ///< As in OpenConnections::Connection.
 };
 
-/// libpq's parameters for one numeric address, but for those of the login. Pure.
+/// Returns libpq's parameters for one numeric address, except those of the login. Pure.
 [[nodiscard]] Parameters session_parameters(const SessionOptions& options, const net::Endpoint& to,
                                             const std::string& numeric);
 
-/// Why a "name=value" cannot be a startup option; empty when it can. Pure.
+/// Returns why a "name=value" cannot be a startup option, or an empty string if it can. Pure.
 [[nodiscard]] std::string check_session_setting(const std::string& text);
 
 }  // namespace faultline::sql

@@ -13,7 +13,7 @@ namespace faultline::sql {
 
 namespace {
 
-/// An error of a session in the system virtual cluster, for a user who has not asked for that one.
+/// Rewords an error from the system virtual cluster for a user who did not ask for that cluster.
 Error said_in_system_cluster(Error error, bool logged_in) {
   const bool not_routed = error.cause == ErrorCause::no_such_cluster;
   if (!logged_in && (not_routed || error.code == ErrorCode::unauthorized)) {
@@ -29,7 +29,7 @@ Error said_in_system_cluster(Error error, bool logged_in) {
   return error;
 }
 
-/// Whether `words` are in the options of the URL or in a session setting.
+/// Returns whether `words` are in the options of the URL or in a session setting.
 bool is_asked_for(const SessionOptions& options, const std::string& words) {
   return contains(options.login.options, words) ||
          std::any_of(options.settings.begin(), options.settings.end(),
@@ -38,6 +38,7 @@ bool is_asked_for(const SessionOptions& options, const std::string& words) {
 
 }  // namespace
 
+/// A session that moves to the system virtual cluster once any session has found that necessary.
 class SystemCluster::Following final : public Session {
  public:
   Following(std::atomic<bool>& needed, std::unique_ptr<Session> as_given,
@@ -95,7 +96,7 @@ class SystemCluster::Following final : public Session {
 
  private:
   std::atomic<bool>& needed_;
-  std::unique_ptr<Session> as_given_;  ///< Null once it is of no use.
+  std::unique_ptr<Session> as_given_;  ///< Null once the session has moved to the system cluster.
   std::unique_ptr<Session> system_;    ///< Dials when it is first used.
 };
 

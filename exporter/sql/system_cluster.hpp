@@ -14,13 +14,13 @@ namespace faultline::sql {
 /// cluster, and because its users are not those of `main`. Any thread.
 class SystemCluster {
  public:
-  /// Sessions as `options` say, until one of all that were made here is refused by a virtual
-  /// cluster; from then on in the system virtual cluster, beginning with that statement. A cluster
-  /// that `options` name is kept. This, `book` and `stop` outlive them.
+  /// Returns a factory of sessions that follow `options` until a virtual cluster refuses any one of
+  /// them. From that statement on, all use the system virtual cluster. If `options` name a cluster,
+  /// the sessions stay there. This object, `book` and `stop` outlive the sessions.
   [[nodiscard]] SessionFactory sessions(const SessionOptions& options, net::AddressBook& book,
                                         const poll::Wakeup& stop);
 
-  /// Whether the cluster has been found to be virtualised, or the system one was asked for.
+  /// Returns whether the cluster was found to be virtualised, or the system one was asked for.
   [[nodiscard]] const std::atomic<bool>& is_needed() const { return needed_; }
 
  private:
