@@ -1,4 +1,4 @@
-"""Time and memory of can-i, restart-plan and survival in a cluster of 200 nodes."""
+"""Measures the time and memory of can-i, restart-plan and survival in a cluster of 200 nodes."""
 
 import os
 import pathlib
@@ -27,7 +27,7 @@ QUESTIONS = {
 
 
 def asked(arguments: list[str]) -> tuple[float, float, bool]:
-    """The seconds until yes or no, the command's most memory in MB, and whether it was yes."""
+    """Runs `faultline`. Returns its seconds, its peak memory in MB, and whether it said yes."""
     began = time.perf_counter()
     with subprocess.Popen([BIN / "faultline", *arguments], stdout=subprocess.PIPE) as command:
         said = command.stdout.read() if command.stdout else b""
@@ -42,6 +42,7 @@ def most_memory_mb(pid: int) -> float:
 
 
 def of_exporter(name: str, sql: range, http: range, times: int) -> Iterator[Figure]:
+    """Starts an exporter for the nodes on these ports, and asks it each question `times` times."""
     nodes = [
         types.SimpleNamespace(address=f"{HOST}:{one}", http_address=f"{HOST}:{other}")
         for one, other in zip(sql, http, strict=True)

@@ -1,4 +1,4 @@
-"""`faultline demo`: how soon it is healthy, what it costs at rest, and how it bears a busy machine."""
+"""Measures `faultline demo`: its time to become healthy, idle cost, and health under CPU load."""
 
 import os
 import pathlib
@@ -14,7 +14,7 @@ from launched import Launched
 from .figure import Figure
 from .system import cpu_s
 
-# For so long after an event, such as the start, the exporter reads more often.
+# The exporter reads more often for this long after an event, such as its own start.
 SETTLING_S = 45
 
 

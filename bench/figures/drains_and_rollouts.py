@@ -1,5 +1,5 @@
-"""Kubernetes replaces three pods, without and with the gate, under a write load with followers
-that lag. It needs the cluster of `tools/kubernetes run`."""
+"""Measures write stalls while Kubernetes replaces three pods, without and with the eviction gate,
+under a load with lagging followers. It needs the cluster of `tools/kubernetes run`."""
 
 import concurrent.futures
 import pathlib
@@ -36,7 +36,8 @@ def replace_pods(method: str, mode: str, down_s: int) -> list[Figure]:
 
 
 def measure(build: pathlib.Path, quick: bool = False) -> list[Figure]:
-    """Two drains would cordon each other's machines. A rollout's pods just go to another one."""
+    """Measures drains and rollouts side by side. The drains run one at a time, because they would
+    cordon each other's machines. A rollout's pods just move to another machine."""
 
     def compare(method: str) -> list[Figure]:
         down_s = 0 if quick else DOWN_S

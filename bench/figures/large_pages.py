@@ -1,4 +1,4 @@
-"""The exporter at rest beside a Prometheus, both reading pages as large as those of v25.4."""
+"""Compares an idle exporter with Prometheus, both reading metrics pages as large as v25.4's."""
 
 import contextlib
 import json
@@ -48,7 +48,7 @@ def scrapes_that_worked(server: Daemon, seconds: int) -> float:
 
 
 def received_by_connection(pid: int, peers: set[str]) -> dict[str, int]:
-    """As the kernel counts them; a relay would cost the reader CPU time."""
+    """Returns the kernel's byte count for each connection. A relay would cost the reader CPU."""
     listed = subprocess.run(
         ["ss", "-HOtinp", "state", "established"], capture_output=True, text=True, check=True
     )
@@ -62,7 +62,7 @@ def received_by_connection(pid: int, peers: set[str]) -> dict[str, int]:
 
 
 class Meter:
-    """What a process uses from now on."""
+    """Measures the CPU time that a process uses, and the bytes that it receives, from now on."""
 
     def __init__(self, pid: int, peers: set[str]) -> None:
         self._pid, self._peers = pid, peers
@@ -70,7 +70,7 @@ class Meter:
         self._cpu_s, self._began = cpu_s(pid), time.monotonic()
 
     def per_second(self) -> tuple[float, float]:
-        """Bytes received, and CPU time."""
+        """Returns the bytes received and the CPU seconds used, both per second."""
         used, took = cpu_s(self._pid) - self._cpu_s, time.monotonic() - self._began
         received = received_by_connection(self._pid, self._peers)
         assert received.keys() >= self._received.keys(), "a connection closed; its bytes are lost"

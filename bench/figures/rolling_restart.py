@@ -1,4 +1,4 @@
-"""Nine nodes in three zones are restarted in three ways, under a write load with followers that lag."""
+"""Compares three ways to restart nine nodes in three zones, under load with lagging followers."""
 
 import functools
 import pathlib
@@ -57,7 +57,7 @@ def one_by_one(cluster: Cluster, command: list[str], replicated_for_s: int = 0) 
 
 
 def restart_new_cluster(method: Method, zones: list[str]) -> tuple[float, int]:
-    """The seconds that it took, and those in which a range took no write."""
+    """Restarts a new cluster. Returns the seconds it took, and those in which a range stalled."""
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory:
         cluster = Cluster(directory, nodes=len(zones), localities=zones)
         try:

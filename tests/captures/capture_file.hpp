@@ -12,7 +12,7 @@
 
 namespace faultline::capture {
 
-/// A login, a statement or an HTTP request, with its answer. Times count from the capture's start.
+/// Holds a login, statement or HTTP request, and its answer. Times count from the capture's start.
 struct Exchange {
   std::size_t line = 0;
   milliseconds began{0};
@@ -27,7 +27,7 @@ struct Exchange {
   bool is_sql = false;
   std::vector<std::string> columns;  ///< What the statement selected.
   sql::Rows rows;
-  std::int64_t connection = 0;  ///< 0: there has been none.
+  std::int64_t connection = 0;  ///< 0 if there has been no connection.
   std::string server;
 
   int status = 0;
@@ -35,29 +35,29 @@ struct Exchange {
   std::string body;
 };
 
-/// One read of a source.
+/// Describes one read of a source, and lists the exchanges that it made.
 struct Read {
   std::string source;
   milliseconds began{0};
   milliseconds ended{0};
-  std::vector<std::size_t> exchanges;  ///< Their places in `CaptureFile::exchanges`.
+  std::vector<std::size_t> exchanges;  ///< Indexes into `CaptureFile::exchanges`.
 };
 
-/// What Faultline made of the cluster at a moment.
+/// Holds what Faultline concluded about the cluster at one moment.
 struct Conclusion {
   milliseconds at{0};
   nlohmann::json fields;
 };
 
-/// The content of a capture. README.md describes the format.
+/// Holds the content of a capture file. README.md describes the format.
 struct CaptureFile {
   WallTime began_at;
   std::vector<std::string> sql;
   std::vector<std::string> http;
   milliseconds catch_up_limit{0};
-  bool uses_tls = false;  ///< On the nodes' HTTP ports.
+  bool uses_tls = false;  ///< Whether the nodes' HTTP ports use TLS.
   std::vector<Exchange> exchanges;
-  std::vector<Read> reads;  ///< By their end.
+  std::vector<Read> reads;  ///< Sorted by the time at which they ended.
   std::vector<Conclusion> conclusions;
   milliseconds duration{0};
 };

@@ -9,7 +9,7 @@
 
 namespace faultline::capture {
 
-/// What Faultline makes of a capture.
+/// Holds what Faultline concludes from a capture.
 struct Replayed {
   /// The last `concluded`, `state` and `pages`, and the `verdicts` in their order. README.md
   /// describes them.
@@ -22,8 +22,8 @@ struct Replayed {
 /// reads when it did in the live run.
 [[nodiscard]] Replayed replay(const CaptureFile& file);
 
-/// Returns the problems that `expectation` does not accept, and one for each figure of it that the
-/// result does not have.
+/// Returns the problems that `expectation` does not accept, and one more problem for each expected
+/// value that the result does not match.
 [[nodiscard]] std::vector<std::string> unexpected(const Replayed& replayed,
                                                   const nlohmann::json& expectation);
 

@@ -11,7 +11,7 @@
 
 namespace faultline::capture {
 
-/// A temporary file with the given bytes, which is removed with this object.
+/// Creates a temporary file with the given bytes, and removes the file when it is destroyed.
 class ScratchFile {
  public:
   explicit ScratchFile(std::string_view bytes) {

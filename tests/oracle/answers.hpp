@@ -12,25 +12,26 @@
 
 namespace faultline::oracle {
 
-// What the nodes answer the exporter's sources. The simulator's own servers wait on sockets and in
-// real time, so these take the same values from its nodes. A read cannot wait either: it gets its
-// answers at once, and adds the time that it would have taken to its clock.
+// This file answers the exporter's sources with values from the simulator's nodes. It bypasses the
+// simulator's servers, which wait on sockets and in real time. A read cannot wait either: it gets
+// its answers at once, and adds the time that it would have taken to its clock.
 
-/// A source's time, and how long its statements of the current read have hung. That only delays the
-/// reading, whose time stays that of its answers.
+/// Holds a source's clock, and how long the statements of its current read have hung. Hanging only
+/// delays the reading, which keeps the timestamp of its answers.
 struct ReadTime {
   MachineClock clock;
   milliseconds hung{0};
 };
 
-/// Sessions that know the statements of gossip, placement and kv_status; any other fails the test.
-/// `hung` grows by `patience` with each statement that gets no answer. The references outlive them.
+/// Returns a factory of SQL sessions that answer the statements of the gossip, placement and
+/// kv_status sources. Any other statement fails the test. Each statement that gets no answer adds
+/// `patience` to `time.hung`. `way` and `time` must outlive the sessions.
 [[nodiscard]] sql::SessionFactory sessions_over(Way& way, ReadTime& time, milliseconds patience);
 
-/// In place of ProcessSource.
+/// Replaces ProcessSource: checks the health of the simulated nodes without sockets.
 class HealthChecks final : public poll::Source<sources::ProcessPart> {
  public:
-  /// All outlive this.
+  /// All arguments must outlive this object.
   HealthChecks(Way& way, const sources::Roster& roster, MachineClock& clock)
       : way_(way), roster_(roster), clock_(clock) {}
   [[nodiscard]] Result<sources::ProcessPart> read(Deadline deadline) override;
@@ -41,10 +42,10 @@ class HealthChecks final : public poll::Source<sources::ProcessPart> {
   MachineClock& clock_;
 };
 
-/// In place of MetricsSource.
+/// Replaces MetricsSource: reads the gauges of the simulated nodes without sockets.
 class GaugeReads final : public poll::Source<sources::MetricsPart> {
  public:
-  /// All outlive this.
+  /// All arguments must outlive this object.
   GaugeReads(Way& way, const sources::Roster& roster, MachineClock& clock)
       : way_(way), roster_(roster), clock_(clock) {}
   [[nodiscard]] Result<sources::MetricsPart> read(Deadline deadline) override;

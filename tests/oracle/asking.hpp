@@ -8,26 +8,27 @@
 
 namespace faultline::oracle {
 
-/// One question, from the instant in which it is asked until it is answered.
+/// Asks the exporter one `can-i stop` question, and checks the answer against the truth.
 ///
 /// No answer can know what happens after its evidence, so a yes is false only if stopping would
 /// have cost a quorum at every step in between. In a calm cluster the answer must be the truth.
 class Asking {
  public:
-  /// All outlive this.
+  /// All arguments must outlive this object.
   Asking(const History& history, const Question& question, const Stage& stage)
       : history_(history), question_(question), stage_(stage) {}
 
-  /// Before and after the exporter's step.
+  /// Sends the question when it is due. Call it before the exporter's step.
   void ask();
+  /// Checks the answer once there is one. Call it after the exporter's step.
   void listen(Findings& findings);
   [[nodiscard]] bool is_over() const { return over_; }
 
  private:
   void check(const Result<Impact>& impact, Findings& findings) const;
-  /// Stops each batch of a restart plan from the same evidence.
   void check_tables(const Impact& impact, Findings& findings) const;
   void check_healed(Findings& findings) const;
+  /// Checks that no batch of a restart plan, made from the same evidence, would cost a quorum.
   void check_plan(Findings& findings) const;
   [[nodiscard]] bool is_calm() const;
 

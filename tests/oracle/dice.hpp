@@ -12,7 +12,7 @@
 
 namespace faultline::oracle {
 
-/// Random choices. The distributions of <random> differ between standard libraries; these do not.
+/// Makes random choices that, unlike <random>'s distributions, are the same with every library.
 class Dice {
  public:
   explicit Dice(std::uint64_t seed) : random_(seed) {}
@@ -21,7 +21,7 @@ class Dice {
     return least + static_cast<int>(random_() % static_cast<std::uint64_t>(most - least + 1));
   }
   bool one_in(int count) { return between(1, count) == 1; }
-  /// In half seconds.
+  /// Returns a duration between `least` and `most` seconds, in steps of half a second.
   milliseconds seconds(int least, int most) {
     return milliseconds{500} * between(2 * least, 2 * most);
   }
@@ -29,7 +29,7 @@ class Dice {
   Value one_of(std::initializer_list<Value> values) {
     return values.begin()[between(0, static_cast<int>(values.size()) - 1)];
   }
-  /// 1 to `count`, in any order.
+  /// Returns the numbers from 1 to `count` in random order.
   std::vector<int> order(int count) {
     std::vector<int> all(static_cast<std::size_t>(count));
     std::iota(all.begin(), all.end(), 1);

@@ -15,19 +15,19 @@
 
 namespace faultline::oracle {
 
-inline constexpr milliseconds kAnswerWithin{8'000};  ///< As GET /api/v1/impact.
+inline constexpr milliseconds kAnswerWithin{8'000};  ///< The same as in GET /api/v1/impact.
 
-/// One run of the exporter, from its start until it is killed: its own pollers, sources, probe,
+/// Runs the exporter from its start until it is killed. It uses the real pollers, sources, probe,
 /// observer and judge, wired as in exporter/collectors.cpp, but stepped in turn on one thread.
 class Exporter final : public questions::Cluster {
  public:
-  /// All outlive the exporter.
+  /// Holds what the exporter is connected to. Everything it refers to must outlive the exporter.
   struct Surroundings {
     Way& way;
     const MachineClock& clock;
     observe::Seeds seeds;
-    const ChaosView* chaosd;  ///< Null: there is none.
-    ProbedTable* table;       ///< Null: the probe is off.
+    const ChaosView* chaosd;  ///< Null if there is no chaosd.
+    ProbedTable* table;       ///< Null if the probe is off.
     observe::SnapshotBoard::Subscriber on_publish;
     std::shared_ptr<questions::ReservationStore> reservations;
     int watchers = 1;  ///< As in CollectorConfig.
@@ -38,10 +38,10 @@ class Exporter final : public questions::Cluster {
 
   /// Does everything that is due.
   void step();
-  /// What GET /api/v1/impact does while a question that was asked at that time waits.
+  /// Makes the sources read early, as GET /api/v1/impact does while a question from `asked` waits.
   void read_again(SteadyTime asked);
   [[nodiscard]] Result<Impact> answer(const questions::ImpactQuestion& question) const;
-  /// For ten minutes.
+  /// Answers `question` and, after a yes, reserves its nodes for ten minutes.
   [[nodiscard]] Result<api::Reserved> reserve(const questions::ImpactQuestion& question,
                                               bool is_due);
   [[nodiscard]] RestartPlan restart_plan(const questions::ImpactQuestion& question) const;

@@ -6,10 +6,10 @@
 
 namespace faultline::oracle {
 
-/// What came of one history.
+/// Collects the results of playing one history.
 struct Findings {
-  std::vector<std::string> broken;    ///< Each invariant that did not hold, as a sentence.
-  std::map<std::string, int> counts;  ///< What happened, and what was answered.
+  std::vector<std::string> broken;    ///< One sentence for each invariant that was violated.
+  std::map<std::string, int> counts;  ///< How often each kind of event and answer occurred.
 };
 
 }  // namespace faultline::oracle

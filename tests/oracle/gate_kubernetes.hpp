@@ -11,16 +11,16 @@
 
 namespace faultline::oracle {
 
-/// Plays the API server, the kubelets, the StatefulSet controller and `kubectl drain` around the
-/// shipped gate. It checks that no stop which the gate has let through costs a quorum.
+/// Simulates the API server, the kubelets, the StatefulSet controller and `kubectl drain` around
+/// the real eviction gate. It checks that no stop that the gate has allowed costs a quorum.
 class Kubernetes {
  public:
-  /// Both outlive this.
+  /// Both arguments must outlive this object.
   Kubernetes(const GateScenario& scenario, Findings& findings);
 
   void step();
   [[nodiscard]] milliseconds now() const { return now_; }
-  /// Whether all drains and rollouts have ended, and all pods are ready.
+  /// Returns whether all drains and rollouts have ended, and all pods are ready.
   [[nodiscard]] bool is_done() const;
   [[nodiscard]] const std::string& log() const { return log_; }
 
@@ -28,11 +28,11 @@ class Kubernetes {
   struct Pod {
     int uid = 0;
     std::size_t revision = 0;  ///< 0 is the first template, and the others count the rollouts.
-    std::optional<milliseconds> starts_at = {};  ///< Empty: it has started.
-    std::optional<milliseconds> stops_at = {};   ///< Not empty: it terminates.
-    milliseconds asked_at{0};                    ///< When the review began that let it go.
+    std::optional<milliseconds> starts_at = {};  ///< Empty once the pod has started.
+    std::optional<milliseconds> stops_at = {};   ///< Set while the pod terminates.
+    milliseconds asked_at{0};                    ///< When the review that allowed its stop began.
   };
-  /// A caller that tries to remove one pod.
+  /// Tracks a drain's or a rollout's attempts to remove one pod.
   struct Request {
     exporter::GateOperation operation;
     int host = 0;
@@ -40,7 +40,7 @@ class Kubernetes {
     milliseconds next_at{0};
     int denials = 0;
     std::optional<GateReplicas::Admission> admission = {};
-    std::optional<milliseconds> acts_at = {};  ///< It was admitted, and is still on its way.
+    std::optional<milliseconds> acts_at = {};  ///< When the admitted request takes effect.
     std::string last_answer = {};
   };
 

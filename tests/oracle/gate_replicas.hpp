@@ -16,10 +16,10 @@
 
 namespace faultline::oracle {
 
-/// The two replicas of the gate, each a whole exporter, and the two ConfigMaps between them.
+/// Runs the eviction gate's two replicas, each a whole exporter, and their two shared ConfigMaps.
 class GateReplicas {
  public:
-  /// One admission of a request. Kubernetes asks every ready replica, and waits for all of them.
+  /// Tracks the review of one request. Kubernetes asks every ready replica and waits for them all.
   struct Admission {
     struct Call {
       std::size_t replica;
@@ -32,15 +32,16 @@ class GateReplicas {
     std::string denial = {};
   };
 
-  /// `scenario` and `world` outlive this. `list_pods` says what the API server has at that moment.
+  /// `scenario` and `world` must outlive this object. `list_pods` returns the API server's pods.
   GateReplicas(const GateScenario& scenario, World& world,
                std::function<exporter::PodList()> list_pods);
   ~GateReplicas();
 
-  /// Lets both replicas work, or loses and replaces them.
+  /// Steps both replicas. Removes a replica while the scenario says it is lost, then replaces it.
   void step(milliseconds now);
+  /// Sends a request to remove `pod` to every replica that Kubernetes considers ready.
   [[nodiscard]] Admission admit(exporter::GateOperation operation, const std::string& pod);
-  /// Returns whether every call has an answer or has timed out.
+  /// Collects the replicas' answers. Returns whether every call has an answer or has timed out.
   [[nodiscard]] bool follow(Admission& admission);
 
  private:
@@ -54,7 +55,7 @@ class GateReplicas {
   test::SharedStore::Shared reservations_;
   std::map<std::string, exporter::ReplicaNote> notes_;
   int boots_ = 0;
-  std::array<std::unique_ptr<Replica>, 2> replicas_;  // Null: it is lost.
+  std::array<std::unique_ptr<Replica>, 2> replicas_;  // Null while the replica is lost.
 };
 
 }  // namespace faultline::oracle

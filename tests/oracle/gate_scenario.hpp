@@ -9,17 +9,17 @@
 
 namespace faultline::oracle {
 
-/// What the StatefulSet's template does to a pod. With a wrong probe its node votes, and the pod is
-/// never ready. With a wrong command its container runs without a node.
+/// Says how the StatefulSet's template affects a pod. With a wrong probe the node votes, but the
+/// pod is never ready. With a wrong command the container runs without a node.
 FAULTLINE_ENUM(Template, good, wrong_probe, wrong_command, missing_image);
 
-/// What goes wrong around the gate. `replica_lost`: its machine is silent, and still has its
-/// Service's address. `api_absent`: the replicas cannot reach the API server, which still calls
-/// them.
+/// Names what can go wrong around the gate. With `replica_lost`, a replica's machine is silent but
+/// the Service still points to it. With `api_absent`, the replicas cannot reach the API server,
+/// which still calls them.
 FAULTLINE_ENUM(Trouble, replica_lost, replica_cut_off, connections_reset, api_absent, api_slow,
                budget_refuses, pod_breaks);
 
-/// What operators do to a StatefulSet behind the gate, and what goes wrong meanwhile.
+/// Describes what operators do to a StatefulSet behind the gate, and what goes wrong meanwhile.
 struct GateScenario {
   struct Drain {
     milliseconds at;
@@ -29,6 +29,7 @@ struct GateScenario {
     milliseconds at;
     Template to;
   };
+  /// Describes a period during which one kind of trouble lasts.
   struct Spell {
     Trouble what;
     milliseconds at;
@@ -37,7 +38,7 @@ struct GateScenario {
   };
 
   History cluster;
-  bool has_budget = true;  ///< It lets a pod go while all others are ready.
+  bool has_budget = true;  ///< A disruption budget lets a pod go only if all others are ready.
   bool pods_move = true;   ///< Otherwise a pod waits until its machine's drain has ended.
   std::vector<Drain> drains;
   std::vector<Rollout> rollouts;  ///< The last one is to a good template.
@@ -47,7 +48,7 @@ struct GateScenario {
   [[nodiscard]] const Spell* spell(Trouble what, milliseconds now) const;
 };
 
-/// The same on every machine.
+/// Returns a random scenario. A seed gives the same scenario on every machine.
 [[nodiscard]] GateScenario make_gate_scenario(std::uint64_t seed);
 [[nodiscard]] std::string describe(const GateScenario& scenario);
 

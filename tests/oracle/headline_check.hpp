@@ -11,25 +11,25 @@
 
 namespace faultline::oracle {
 
-/// A number in a headline, in digits or as a word.
+/// Holds a number that a headline states, in digits or as a word, and what it counts.
 struct Claim {
   std::int64_t value = 0;
-  std::optional<Quantity> quantity = {};  ///< Empty: the oracle does not know the phrase.
+  std::optional<Quantity> quantity = {};  ///< Empty if the oracle does not know the phrase.
 };
 
 /// Compares every number in the title and text of every headline with the truth.
 class HeadlineCheck {
  public:
-  /// After each step.
+  /// Checks the headlines that were published since the last call. Call it after each step.
   void look(const Stage& stage, Findings& findings);
-  /// As if the exporter said that now.
+  /// Checks the text `said` as if the exporter had just published it.
   void check(const std::string& said, const Stage& stage, Findings& findings);
 
  private:
   TrueNumbers truth_;
-  std::size_t checked_ = 0;  ///< Of the published snapshots.
+  std::size_t checked_ = 0;  ///< How many published snapshots have been checked.
   std::string said_;
-  std::vector<Claim> claims_;  ///< Of `said_`. They are checked for as long as it stands.
+  std::vector<Claim> claims_;  ///< The numbers in `said_`, checked until the headline changes.
 };
 
 }  // namespace faultline::oracle

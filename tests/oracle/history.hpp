@@ -12,83 +12,83 @@
 
 namespace faultline::oracle {
 
-/// What happens to the cluster, to the probe's table, or to the exporter.
+/// Names what can happen to the cluster, to the probe's table, or to the exporter.
 FAULTLINE_ENUM(Mishap, kill, pause, isolate, drain, decommission, replace, lose_store, wipe,
                delete_newest_row, delete_all_rows, drop_table, exporter_killed, exporter_frozen,
                exporter_cut_off, clock_back, clock_forward, cut);
 
-/// Times count from the first start of the exporter. Hosts count from 1.
+/// Schedules one mishap. Times count from the first start of the exporter, and hosts from 1.
 struct Happening {
   Mishap what = Mishap::kill;
   milliseconds at{0};
-  milliseconds lasts{0};  ///< Of a clock: how far it jumps.
+  milliseconds lasts{0};  ///< For a clock jump, this is how far the clock jumps.
   int host = 0;
-  bool by_chaosd = false;  ///< Otherwise nobody tells the exporter.
-  int peer = 0;            ///< Of a cut, which is between two hosts.
+  bool by_chaosd = false;  ///< If false, nobody tells the exporter about the mishap.
+  int peer = 0;            ///< For a cut between two hosts, this is the other host.
 };
 
 [[nodiscard]] milliseconds end_of(const Happening& happening);
 
-/// So long after the last mishap, a cluster that is whole counts as calm again.
+/// A cluster with all its replicas counts as calm again this long after the last mishap.
 inline constexpr milliseconds kCalmAfter{20'000};
 
-/// `faultline can-i stop`.
+/// Schedules one `faultline can-i stop` for the nodes on `hosts`.
 struct Question {
   milliseconds at{0};
   std::vector<int> hosts;
 };
 
-/// An operator asks `can-i stop --reserve` from `at` on until it says yes, and then restarts a
-/// host.
+/// Schedules an operator who repeats `can-i stop --reserve` from `at` on until the answer is yes,
+/// and then restarts a host.
 struct Restart {
   milliseconds at{0};
   int host = 0;
-  milliseconds hesitates{0};  ///< Between the yes and the stop.
+  milliseconds hesitates{0};  ///< The delay between the yes and the stop.
   milliseconds down{0};
 };
 
-/// A cluster, and what happens to it. All of it follows from the seed.
+/// Describes a cluster and what happens to it. Everything is derived from the seed.
 struct History {
   std::uint64_t seed = 0;
   sim::cluster::Release release = sim::cluster::Release::v25_4;
   int hosts = 3;
-  int stores = 1;  ///< Of each node.
+  int stores = 1;  ///< Per node.
   bool non_voters = false;
   bool one_address = false;      ///< The exporter reaches a load balancer and nothing else.
   bool records_to_disk = false;  ///< After a restart the judge is shown what was recorded.
   milliseconds step{500};
-  /// Not 0: users' ranges are busy, and a follower that missed too much needs a snapshot of each.
+  /// If not 0, user ranges are busy, and a follower too far behind needs a snapshot of each range.
   milliseconds snapshot_takes{0};
-  std::int64_t entries_per_second = 1000;  ///< Of each busy range.
-  milliseconds follower_delay{50};         ///< Of a follower that keeps pace.
+  std::int64_t entries_per_second = 1000;  ///< Raft entries in each busy range.
+  milliseconds follower_delay{50};         ///< The lag of a follower that keeps up.
   bool asks_until_yes = false;             ///< The questions are those of one `can-i --wait`.
-  bool rebalances = false;                 ///< A learner is getting its snapshot all the time.
+  bool rebalances = false;                 ///< A learner is always receiving a snapshot.
   bool wants_more = false;     ///< The zone of one range asks for replicas that no node may take.
-  milliseconds scan_takes{0};  ///< A read of the descriptors.
+  milliseconds scan_takes{0};  ///< How long a read of the range descriptors takes.
   std::vector<Happening> happenings;
   std::vector<Question> questions;
   std::vector<Restart> restarts;
-  /// Not empty: the faults of chaosd are one run of an experiment, and the probe is on.
+  /// If this is set, chaosd's faults form one run of an experiment, and the probe is on.
   std::optional<Expectations> expect;
-  std::optional<milliseconds> run_begins;  ///< Empty: with its first fault.
+  std::optional<milliseconds> run_begins;  ///< If empty, the run begins with its first fault.
   bool harmless = false;                   ///< The run must pass.
 };
 
-/// The same on every machine.
+/// Returns a random history. A seed gives the same history on every machine.
 [[nodiscard]] History make_history(std::uint64_t seed);
-/// A run that breaks a promise where it is easily missed: by a cut between two nodes that both stay
-/// live, or while it still waits for its first fault.
+/// Returns an experiment run that violates an expectation in a way that is easy to miss: by a cut
+/// between two nodes that both stay live, or while the run still waits for its first fault.
 [[nodiscard]] History make_sly_history(std::uint64_t seed);
-/// A cluster with data and load, in which a node returns after long and somebody asks about others.
+/// Returns a history under load: a node returns after a long time, and can-i asks about the others.
 [[nodiscard]] History make_loaded_history(std::uint64_t seed);
-/// A steady load of any size, with followers at any distance. Somebody waits for a yes, perhaps
-/// after a restart.
+/// Returns a history with a steady load of random size and a random follower lag. Somebody waits
+/// for a yes, in some histories after a node has restarted.
 [[nodiscard]] History make_busy_history(std::uint64_t seed);
-/// Two operators who know nothing of each other restart a node each, while the exporter has
-/// mishaps.
+/// Returns a history in which two operators, unaware of each other, each restart a node while the
+/// exporter has mishaps.
 [[nodiscard]] History make_history_of_two_operators(std::uint64_t seed);
 [[nodiscard]] std::string describe(const History& history);
-/// "+3.5 s".
+/// Formats a time of the history, such as "+3 s" or "+3.50 s".
 [[nodiscard]] std::string time_text(milliseconds time);
 
 }  // namespace faultline::oracle

@@ -7,14 +7,14 @@
 
 namespace faultline::oracle {
 
-/// Carries out one `Restart`, and never releases its reservation. Its yes must still be true when
-/// it stops the node, and must come long before another reservation's time is over.
+/// Carries out one `Restart`, and never releases its reservation. It checks that the yes still
+/// holds when it stops the node, and that the yes comes long before another reservation expires.
 class Operator {
  public:
-  /// Both outlive this.
+  /// Both arguments must outlive this object.
   Operator(const Restart& restart, Stage& stage) : restart_(restart), stage_(stage) {}
 
-  /// After the exporter's step.
+  /// Asks, stops the node or starts it, whichever is due. Call it after the exporter's step.
   void act(Findings& findings);
   [[nodiscard]] bool is_done() const { return done_; }
 
@@ -25,7 +25,7 @@ class Operator {
   const Restart& restart_;
   Stage& stage_;
   std::optional<questions::ImpactQuestion> sent_;
-  int boot_ = 0;  ///< Of the exporter that was asked last.
+  int boot_ = 0;  ///< Which start of the exporter was asked last.
   std::optional<milliseconds> stops_at_;
   bool done_ = false;
 };

@@ -12,20 +12,21 @@
 
 namespace faultline::oracle {
 
-/// The probe's table, and the truth about each write to it. A statement succeeds when its range in
-/// the simulator has served a request through the session's node. The rows are kept here.
+/// Simulates the probe's table, and records what really happened to each write. A statement
+/// succeeds when its simulated range has served a request through the session's node. The rows are
+/// kept here, not in the simulator.
 class ProbedTable {
  public:
   struct Write {
-    model::Time acknowledged_at = 0;  ///< 0: the probe was never told.
-    model::Time looked_for_at = 0;    ///< By the last read that reached the probe; 0: by none.
+    model::Time acknowledged_at = 0;  ///< 0 if the probe got no acknowledgement.
+    model::Time looked_for_at = 0;    ///< When the probe last read the row back; 0 if never.
     bool deleted = false;
   };
 
-  /// `way` outlives this, and this outlives its sessions.
+  /// `way` must outlive this object, and this object must outlive its sessions.
   explicit ProbedTable(Way& way) : way_(way) {}
 
-  /// Sessions that know the probe's statements; any other fails the test.
+  /// Returns a factory of sessions that answer the probe's statements. Any other fails the test.
   [[nodiscard]] sql::AsyncFactory sessions();
 
   void delete_newest_row();
@@ -38,9 +39,9 @@ class ProbedTable {
   class Session;
   struct Row {
     std::string seq;
-    std::size_t write = 0;  ///< In `writes_`.
+    std::size_t write = 0;  ///< An index into `writes_`.
   };
-  /// The writer, the node and the slot.
+  /// Identifies a row by its writer, node and slot.
   using Key = std::tuple<std::string, std::string, std::string>;
 
   Way& way_;

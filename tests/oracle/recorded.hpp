@@ -10,17 +10,17 @@
 
 namespace faultline::oracle {
 
-/// What the exporter published.
+/// Holds a snapshot that the exporter published, and the events that came with it.
 struct Published {
-  milliseconds at{0};  ///< In the history, whatever the exporter's clock says.
+  milliseconds at{0};  ///< The history's time, whatever the exporter's clock says.
   SnapshotPtr snapshot;
   std::vector<ClusterEvent> events;
 };
 
-/// As the recorder keeps it: a whole snapshot for each start of the exporter, then deltas.
+/// Returns what the recorder would write: a snapshot for each start of the exporter, then deltas.
 [[nodiscard]] std::string recording_of(std::span<const Published> published);
 
-/// How the report that is made from the recording differs from the `live` one; empty: it does not.
+/// Describes how the report made from `recording` differs from `live`. Returns "" if they agree.
 [[nodiscard]] std::string difference(const report::Report& live, const std::string& recording);
 
 }  // namespace faultline::oracle

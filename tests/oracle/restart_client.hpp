@@ -11,11 +11,11 @@
 
 namespace faultline::oracle {
 
-/// In place of HTTP between the command line and the exporter's questions and reservations.
+/// Passes the command line's questions and reservations straight to the exporter, without HTTP.
 class ExporterLine final : public cli::ClusterSource {
  public:
-  /// `await_step` returns after the stage's next step. With `losses`, some changes of the
-  /// reservations lose their reply or their request.
+  /// `await_step` must return after the stage's next step. If `losses` is not null, it randomly
+  /// drops requests and replies that change reservations.
   ExporterLine(Stage& stage, std::function<void()> await_step, Dice* losses, Findings& findings)
       : stage_(stage), await_step_(std::move(await_step)), losses_(losses), findings_(findings) {}
 

@@ -10,18 +10,19 @@
 
 namespace faultline::oracle {
 
-/// Carries out what commands have set in motion, whatever has become of the run that started them.
-/// It checks that each stop is reserved until it happens, and then costs no quorum.
+/// Stops and starts nodes as the restart commands dictate, even after the run that issued them has
+/// ended. It checks that each node is reserved until it stops, and that the stop costs no quorum.
 class Machines {
  public:
-  /// All outlive this.
+  /// All arguments must outlive this object.
   Machines(Stage& stage, Dice& dice, Findings& findings)
       : stage_(stage), dice_(dice), findings_(findings) {}
 
+  /// Starts a command with this habit on `host`, schedules its stops and starts, and returns them.
   CommandScript run(Habit habit, int host, const std::string& user);
-  /// Once in each step.
+  /// Carries out the stops and starts that are due. Call it once in each step.
   void act();
-  /// Whether a stop or a start that this user has caused is still to come.
+  /// Returns whether a stop or a start that this user has caused is still to come.
   [[nodiscard]] bool is_busy_for(const std::string& user) const;
 
   void note(const std::string& line) { log_ += "  " + time_text(stage_.now()) + " " + line + "\n"; }

@@ -12,12 +12,12 @@
 
 namespace faultline::oracle {
 
-/// A person at a terminal, with the command line's own loop. That loop waits by blocking, so it has
-/// a thread, which runs only within `act`. Nothing runs at the same time, and a seed always gives
-/// the same history.
+/// Simulates a person who runs the real loop of `faultline rolling-restart`. That loop blocks, so
+/// it has its own thread, which runs only during `act`. No two threads run at the same time, so a
+/// seed always gives the same history.
 class RestartOperator final : private cli::RestartHost {
  public:
-  /// All outlive the operator.
+  /// Holds what the operator works with. All of it must outlive the operator.
   struct Surroundings {
     const RestartHistory& history;
     Stage& stage;
@@ -29,14 +29,14 @@ class RestartOperator final : private cli::RestartHost {
   RestartOperator(const Surroundings& around, bool is_colleague);
   ~RestartOperator() override;
 
-  /// After the exporter's step.
+  /// Lets the operator's thread run until it waits again. Call it after the exporter's step.
   void act();
   [[nodiscard]] bool is_done() const { return is_done_; }
 
  private:
   void work();
   void restart_until_done();
-  /// Empty: it was killed.
+  /// Runs the rolling restart once. Returns nothing if the run was killed.
   std::optional<RestartSummary> run_once(cli::RestartOptions& options);
   void check_end(const RestartSummary& summary, const std::string& user);
   void reserve_and_restart();
@@ -53,7 +53,7 @@ class RestartOperator final : private cli::RestartHost {
   const bool is_colleague_;
   const std::string name_ = is_colleague_ ? "colleague" : "operator";
   ExporterLine exporter_;
-  Interruption interruption_ = Interruption::none;  ///< Of the current run.
+  Interruption interruption_ = Interruption::none;  ///< What interrupts the current run.
   std::size_t commands_ = 0;
   milliseconds commands_end_{0};
   bool is_done_ = false;

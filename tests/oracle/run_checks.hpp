@@ -7,17 +7,17 @@
 
 namespace faultline::oracle {
 
-/// The live judge's report of the run; empty until it is closed.
+/// Returns the live judge's report of the experiment run, or nothing until the report is closed.
 [[nodiscard]] std::optional<report::Report> closed_report(const Stage& stage);
 
-/// No expectation is met that was broken or unseen, and a harmless run passes.
+/// Checks that no violated or unobserved expectation counts as met, and that a harmless run passes.
 void check_result(const History& history, const Stage& stage, const report::Report& run,
                   Findings& findings);
 
-/// The stream has said what the report says, and the recording gives the same report.
+/// Checks that the stream agrees with the report, and that the recording gives the same report.
 void check_agreement(const Stage& stage, const report::Report& run, Findings& findings);
 
-/// The lines of each story are only appended.
+/// Checks that the story of an incident only gains lines, and that no earlier line changes.
 void check_stories(const History& history, const Stage& stage, Findings& findings);
 
 }  // namespace faultline::oracle

@@ -10,6 +10,7 @@
 
 namespace faultline::oracle {
 
+/// Returns the whole number in an environment variable, or `otherwise` if the variable is not set.
 inline std::uint64_t number_from(const char* variable, std::uint64_t otherwise) {
   const char* text = std::getenv(variable);
   if (text == nullptr) return otherwise;

@@ -12,41 +12,41 @@
 
 namespace faultline::oracle {
 
-/// What was true at one step of a history.
+/// Records what was true at one step of a history.
 struct Moment {
   milliseconds at{0};
-  std::int64_t without_quorum = 0;        ///< Ranges.
-  std::int64_t probe_without_quorum = 0;  ///< Of those, the probe's.
+  std::int64_t without_quorum = 0;        ///< The number of ranges without quorum.
+  std::int64_t probe_without_quorum = 0;  ///< How many of them are the probe's.
   bool whole = true;
   bool blind = false;    ///< The exporter is dead, frozen or cut off.
-  bool lapsed = false;   ///< A node that is well could not renew its liveness record in time.
+  bool lapsed = false;   ///< A healthy node could not renew its liveness record in time.
   bool lagging = false;  ///< A follower is back, and needs a snapshot.
 };
 
-/// Makes a history happen step by step: to the world, to the exporter, and in chaosd's feed.
+/// Plays a history step by step, applying it to the cluster, the exporter and chaosd's feed.
 class Stage {
  public:
-  /// `history` outlives this.
+  /// `history` must outlive this object.
   explicit Stage(const History& history);
 
   /// Moves the time on by one step, and begins and ends what is due.
   void advance();
-  /// Lets the exporter work, if it can.
+  /// Steps the exporter, unless it is dead or frozen.
   void observe();
 
   [[nodiscard]] milliseconds now() const { return now_; }
-  /// Of a time of the world.
+  /// Converts a time of the simulator to the time since the history began.
   [[nodiscard]] milliseconds since_start(model::Time time) const;
   [[nodiscard]] const World& world() const { return world_; }
   [[nodiscard]] World& world() { return world_; }
   [[nodiscard]] const MachineClock& clock() const { return clock_; }
   [[nodiscard]] const ProbedTable& table() const { return table_; }
-  /// Null: it is dead or frozen.
+  /// Returns the exporter, or null while it is dead or frozen.
   [[nodiscard]] Exporter* exporter() const { return frozen_ ? nullptr : exporter_.get(); }
   [[nodiscard]] int boots() const { return boots_; }
   [[nodiscard]] const std::vector<Moment>& moments() const { return moments_; }
   [[nodiscard]] const std::vector<Published>& published() const { return published_; }
-  /// What the exporter that runs now has of it.
+  /// Returns the part of the recording that the current run of the exporter has.
   [[nodiscard]] std::string recording() const;
 
  private:
@@ -68,7 +68,7 @@ class Stage {
   ChaosView chaosd_{"c-1", 1, {}, {}};
   std::vector<Moment> moments_;
   std::vector<Published> published_;
-  std::size_t recorded_from_ = 0;  ///< In `published_`.
+  std::size_t recorded_from_ = 0;  ///< An index into `published_`.
   std::shared_ptr<StoredReservations> reservations_ = std::make_shared<StoredReservations>();
   int boots_ = 0;
   bool frozen_ = false;

@@ -7,7 +7,7 @@
 
 namespace faultline::oracle {
 
-/// In place of the folder of the exporter, which outlasts its runs.
+/// Keeps reservations in memory across restarts of the exporter, as its folder on disk would.
 struct StoredReservations final : questions::ReservationStore {
   Result<questions::ReservationContents> load() override {
     return questions::ReservationContents{records};

@@ -10,7 +10,7 @@
 
 namespace faultline::oracle {
 
-/// What a number in a headline can stand for.
+/// Names what a number in a headline can stand for.
 FAULTLINE_ENUM(Quantity, node_id, nodes, nodes_up, nodes_up_least, nodes_in_doubt, nodes_answering,
                nodes_silent, nodes_to_spare, zones, missing_store, without_quorum,
                without_quorum_least, underreplicated, at_risk, lost_with_one, tables, tables_lost,
@@ -18,14 +18,15 @@ FAULTLINE_ENUM(Quantity, node_id, nodes, nodes_up, nodes_up_least, nodes_in_doub
                gauge_unavailable, gauge_snapshots, gauge_stalled, gauge_entries, gauge_interval,
                suspected, may_stall, lost_table_id);
 
-/// The values that are true of each quantity. The exporter learns of each node at another time, so
-/// a node may count in any state that it had in the last seconds in which it could be seen. Where
-/// nothing has changed, one value is true. Like truth.hpp, this uses no code of the exporter.
+/// Computes the true values of each quantity. The exporter learns of each node at a different time,
+/// so a node may count in any state that it had in the last seconds in which it could be seen. If
+/// nothing has changed, only one value is true. Like truth.hpp, this uses no code of the exporter.
 class TrueNumbers {
  public:
-  /// After each step.
+  /// Records the current state of the cluster. Call it after each step.
   void look(const Stage& stage);
-  /// Of a sum of gauges, which can have very many values, only `said` is listed.
+  /// Returns the true values of `quantity`. A sum of gauges can have very many true values, so only
+  /// `said` is returned for it, if `said` is one of them.
   [[nodiscard]] std::set<std::int64_t> values_of(Quantity quantity, std::int64_t said,
                                                  const Stage& stage);
 
@@ -35,17 +36,17 @@ class TrueNumbers {
   void look_at_host(const Stage& stage, int number, const World::Host& host);
   void look_at_gauges(int host, const model::Node& node);
   void count_all();
-  /// `up`: the stores of each node that is up.
+  /// Counts the quantities for one possible state. `up` lists the stores of each node that is up.
   void count(const Voters& ranges, const std::vector<Stores>& up);
   void note(Quantity quantity, std::int64_t value) { seen_[quantity][value] = watched_; }
 
   milliseconds watched_{0};  ///< Stands still while the exporter is blind.
-  /// By host: its stores that could vote, and when they last were these.
+  /// For each host, the sets of its stores that could vote, and when each set was last seen.
   std::map<int, std::map<Stores, milliseconds>> states_;
-  std::set<Voters> placements_;  ///< All so far, as descriptors are read only once a minute.
+  std::set<Voters> placements_;  ///< All so far; descriptors are read only once a minute.
   std::map<Quantity, std::map<std::int64_t, milliseconds>> seen_;
   std::map<Quantity, std::map<int, std::int64_t>> gauges_max_;  ///< By host.
-  std::map<Quantity, std::set<std::int64_t>> counted_;          ///< Empty: the states have changed.
+  std::map<Quantity, std::set<std::int64_t>> counted_;          ///< Cleared when a state changes.
 };
 
 }  // namespace faultline::oracle

@@ -9,54 +9,54 @@
 
 namespace faultline::oracle {
 
-/// The clocks of the machine on which the exporter and chaosd run.
+/// Simulates the wall clock and the steady clock of the machine that runs the exporter and chaosd.
 class MachineClock final : public Clock {
  public:
-  /// `world` outlives this.
+  /// `world` must outlive this object.
   explicit MachineClock(const World& world) : world_(&world) {}
 
   [[nodiscard]] WallTime wall() const override { return from_ms(ms()) + jumped + waited; }
-  /// Decades ahead of the real one, which some sources compare with their deadlines.
+  /// Returns a time decades ahead, as some sources compare their deadlines with the real clock.
   [[nodiscard]] SteadyTime steady() const override {
     return SteadyTime{milliseconds{ms()} + waited};
   }
 
   milliseconds jumped{0};
-  milliseconds waited{0};  ///< In a reader's copy: how long the current read has taken.
+  milliseconds waited{0};  ///< In a source's own copy, how long its current read has taken.
 
  private:
   [[nodiscard]] std::int64_t ms() const { return world_->now() / model::kMillisecond; }
   const World* world_;
 };
 
-/// The network between the exporter and the nodes.
+/// Simulates the network between the exporter and the nodes.
 class Way {
  public:
   static constexpr auto kBalancer = "balancer:26257";
 
   struct Connection {
     std::string address;
-    int host = 0;  ///< 0: not connected.
+    int host = 0;  ///< 0 while not connected.
     std::int64_t starts = 0;
     std::int64_t generation = 0;
   };
 
-  /// `world` outlives this.
+  /// `world` must outlive this object.
   Way(World& world, bool one_address) : world_(world), one_address_(one_address) {}
 
-  /// The node that answers on the connection, which is opened if it has to be. `unavailable`: it is
-  /// refused or was closed. `timeout`: nothing comes back.
+  /// Returns the node that answers on the connection, and connects first if necessary. Fails with
+  /// `unavailable` if the connection is refused or was closed, and with `timeout` on silence.
   [[nodiscard]] Result<model::Node*> reach(Connection& connection);
-  /// The same for SQL, for which a node takes connections from its start until it drains.
+  /// Works like `reach`, but for SQL: a node accepts connections from its start until it drains.
   [[nodiscard]] Result<model::Node*> reach_sql(Connection& connection);
-  /// Whether packets to the address are dropped.
+  /// Returns whether packets to the address are dropped.
   [[nodiscard]] bool drops(const std::string& address) const;
 
   [[nodiscard]] World& world() const { return world_; }
 
   bool cut_off = false;
   bool is_reset = false;  ///< A firewall on our side answers every packet with a TCP reset.
-  int gossip_host = 0;    ///< The last one that the exporter read gossip from.
+  int gossip_host = 0;    ///< The host that the exporter last read gossip from.
 
  private:
   [[nodiscard]] int next_behind_balancer();
@@ -66,7 +66,7 @@ class Way {
   int turn_ = 0;
 };
 
-/// What /health?ready=1 says.
+/// Returns whether the node would answer /health?ready=1 with 200.
 [[nodiscard]] bool is_ready(const model::Node& node);
 
 }  // namespace faultline::oracle

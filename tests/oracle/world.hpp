@@ -23,7 +23,7 @@ struct UserTable {
   model::RangeNumber first_range;
   model::RangeNumber last_range;
 };
-/// The user's tables share three ranges, and the last of the probe's four.
+/// The user tables share three ranges among themselves, and the last of the probe's four ranges.
 inline constexpr std::array kUserTables{
     UserTable{"orders", 106, 45, 45}, UserTable{"customers", 107, 45, 46},
     UserTable{"invoices", 108, 47, 47}, UserTable{"coupons", 109, 47, 47},
@@ -35,66 +35,68 @@ inline constexpr std::int64_t kProbeTable = 112;
 inline constexpr model::RangeNumber kFirstProbeRange = 48;
 inline constexpr int kProbeRanges = 4;
 
+/// Maps each range to the stores of its voters.
 using Voters = std::map<model::RangeNumber, std::set<model::StoreNumber>>;
 
-/// The simulator's nodes on their hosts, with a network that takes no time and a clock that only
-/// `advance` moves. To be quick, the cluster begins with its replicas in place, and has only those
+/// Runs the simulator's nodes on their hosts, with a network that takes no time and a clock that
+/// only `advance` moves. For speed, the cluster begins with its replicas in place, and has only the
 /// system ranges that the simulator uses.
 class World {
  public:
   struct Host {
-    std::unique_ptr<model::Node> node;  ///< Null: the process does not run.
+    std::unique_ptr<model::Node> node;  ///< Null while the process does not run.
     bool paused = false;
-    bool isolated = false;    ///< From the other nodes; the exporter reaches it.
-    int cut_from = 0;         ///< Another host; 0: none.
+    bool isolated = false;    ///< Cut off from other nodes, but not from the exporter.
+    int cut_from = 0;         ///< The host that this one cannot reach, or 0.
     std::int64_t starts = 0;  ///< Connections end when this changes.
   };
 
-  /// Runs until the nodes' gauges say that all is well. `history` outlives this.
+  /// Starts the cluster and runs it until its gauges are healthy. `history` must outlive the world.
   explicit World(const History& history);
 
   void advance(milliseconds step);
-  /// Carries what a node was just asked to send, and all answers to it.
+  /// Delivers the messages that `node` was just asked to send, and all answers to them.
   void send_from(model::Node& node);
 
-  /// `without_store`: the node is not given its last store.
+  /// Starts the node on `host`. With `without_store`, the node is not given its last store.
   void start(int host, bool without_store = false);
   void kill(int host);
   void pause(int host, bool paused) { hosts_.at(host).paused = paused; }
   void isolate(int host, bool isolated);
-  /// `peer` 0 mends it.
+  /// Cuts the link between `host` and `peer`. A `peer` of 0 restores the link.
   void cut(int host, int peer);
-  /// As `cockroach node decommission` and `recommission`, through any node that works.
+  /// Does what `cockroach node decommission` or `recommission` does, through any working node.
   void set_membership(model::NodeNumber node, const std::string& membership);
-  /// Deletes the stores of a host that is down. It joins as a new node.
+  /// Deletes the stores of a host that is down, so that the host joins again as a new node.
   void erase(int host);
   /// Deletes all stores, and begins a cluster with another id.
   void wipe();
 
   [[nodiscard]] model::Time now() const { return now_; }
   [[nodiscard]] const std::map<int, Host>& hosts() const { return hosts_; }
-  /// Null: it does not run, or is paused.
+  /// Returns the node on `host`, or null if the node is down or paused.
   [[nodiscard]] model::Node* awake(int host) const;
-  /// Also while it is down; 0: it has not joined yet.
+  /// Returns the id of the node on `host`, even while it is down, or 0 if it has not joined yet.
   [[nodiscard]] model::NodeNumber node_on(int host) const;
-  /// The descriptors that a majority of their replicas has accepted.
+  /// Returns the range descriptors that a majority of their replicas has accepted.
   [[nodiscard]] const std::map<model::RangeNumber, model::Descriptor>& ranges() const {
     return ranges_;
   }
-  /// The simulator has voters only. Non-voters change nothing but what the descriptors list.
+  /// Returns the stores of the range's non-voters. The simulator has only voters, so non-voters
+  /// appear in the descriptors and change nothing else.
   [[nodiscard]] std::vector<model::StoreNumber> non_voters(const model::Descriptor& range) const;
 
-  /// Nor has it learners. This one exists in the first user range's descriptor and in the gauges;
-  /// 0: none.
+  /// Returns the store of the learner, or 0 if there is none. The simulator has no learners, so
+  /// this one appears only in the first user range's descriptor and in the gauges.
   [[nodiscard]] model::StoreNumber learner() const;
   [[nodiscard]] const History& history() const { return history_; }
 
   [[nodiscard]] static std::string sql_address(int host);
   [[nodiscard]] static std::string http_address(int host);
-  /// Of either address; 0: no host's.
+  /// Returns the host that has this SQL or HTTP address, or 0 if no host has it.
   [[nodiscard]] static int host_at(const std::string& address);
 
-  /// What the meta range last listed. It hears of each move by itself, and a little later.
+  /// The voters that the meta range last listed. It learns of each move separately, and a bit late.
   Voters listed;
 
  private:
@@ -117,7 +119,7 @@ class World {
   const History& history_;
   model::Time now_ = 1'795'000'000 * model::kSecond;
   int clusters_ = 0;
-  std::map<std::pair<int, int>, Store> stores_;  ///< By host, then from 0.
+  std::map<std::pair<int, int>, Store> stores_;  ///< By host and store index (from 0).
   std::map<int, Host> hosts_;
   std::map<int, std::vector<std::pair<int, model::Message>>> inboxes_;
   std::map<model::RangeNumber, model::Descriptor> ranges_;

@@ -1,5 +1,5 @@
-"""A stand-in for Chaos Mesh's controllers and daemon, and for what the kubelet and the owner of a
-pod do in turn. It follows the source of Chaos Mesh 2.8 and of the kubelet."""
+"""Simulates Chaos Mesh's controllers and daemon, and how the kubelet and a pod's owner react to
+them. It follows the source of Chaos Mesh 2.8 and of the kubelet."""
 
 import copy
 import datetime
@@ -16,19 +16,19 @@ INJECTED, NOT_INJECTED, WAITING = "Injected", "Not Injected", "Not Injected/Wait
 
 
 def image_key(one, container):
-    """The annotation in which pod-failure keeps a container's image."""
+    """Returns the key of the annotation in which pod-failure saves a container's image."""
     key = f"chaos-mesh-{one['metadata']['name']}-pod-failure-{container}-normal-image"
     return key if len(key) <= 63 else f"{container}-normal"
 
 
 def millicpus(one):
-    """What a StressChaos takes: its load is that of each worker."""
+    """Returns the millicores that a StressChaos uses. Its `load` is a percentage per worker."""
     stressor = one["spec"]["stressors"]["cpu"]
     return stressor["workers"] * stressor["load"] * 10
 
 
 def rule_list(one: dict) -> str | None:
-    """The list of a pod's PodNetworkChaos or PodIOChaos that gets the rules of this object."""
+    """Returns which list in a pod's PodNetworkChaos or PodIOChaos gets this object's rules."""
     if one["kind"] == "NetworkChaos":
         return "iptables" if one["spec"]["action"] == "partition" else "tcs"
     return "actions" if one["kind"] == "IOChaos" else None
@@ -46,7 +46,7 @@ def is_over(one):
 
 
 def records_of(one):
-    """One for each pod on either side."""
+    """Returns a new status record for each pod that the object selects as source or target."""
     sides = {".": one["spec"], ".Target": one["spec"].get("target")}
     container = "".join(f"/{name}" for name in one["spec"].get("containerNames", []))
     return [
@@ -64,20 +64,20 @@ def records_of(one):
 
 
 class ControllerStandIn:
-    """Finalizer, conditions and records as Chaos Mesh writes them, and for PodChaos what becomes of
-    the pod. `down` and `up` are called with the number of the pod."""
+    """Writes finalizers, conditions and records as Chaos Mesh does, and applies PodChaos to pods.
+    It calls `down` and `up` with a pod's number when the pod's node stops and starts."""
 
     def __init__(self, core, down=lambda number: None, up=lambda number: None):
         self.core, self.down, self.up = core, down, up
         self.daemon_is_away = False
         self.daemon_is_away_from = set()  # Names of pods.
         self.shapes_traffic = True  # The kernels have netem and the other queueing disciplines.
-        self.mounts_fuse = True  # As IOChaos needs.
+        self.mounts_fuse = True  # IOChaos needs FUSE.
         self.drains = False  # A pod that is deleted goes on running.
-        self.replaces = True  # Its owner makes a new one.
+        self.replaces = True  # The owner of a deleted pod creates a new pod.
         self.back_off_second = 0.01  # How long one second of the kubelet's back-off takes.
         self.seen = []  # Every object that was injected into all its pods.
-        self.signals = []  # That the nodes got, in order.
+        self.signals = []  # The signals that the nodes got, in order.
         self.restarts, self.backing_off, self.deleted = {}, {}, {}
         self.stopped = threading.Event()
         self.thread = threading.Thread(target=self.run, daemon=True)
@@ -116,7 +116,7 @@ class ControllerStandIn:
             if record["phase"] != (INJECTED if runs else NOT_INJECTED):
                 self.advance(one, record, record["phase"] != INJECTED)
         reached = {record["phase"] for record in records}
-        # A record that fails ends the round before the step that reads the annotation.
+        # Chaos Mesh ends its pass at a failed record, before it reads the annotation.
         fails = any(e["type"] == "Failed" for record in records for e in record.get("events", []))
         forced = meta.get("annotations", {}).get(FORCED) == "forced" and not fails
         if leaving and (reached == {NOT_INJECTED} or forced):
@@ -142,7 +142,7 @@ class ControllerStandIn:
         if applies and rule_list(one) == "tcs" and record["selectorKey"] == receiver:
             record["phase"] = INJECTED
             return
-        # The rules are written once. A record that waits only looks at what the daemon says.
+        # The rules are written once. A waiting record only checks the daemon's answer again.
         if rule_list(one) and record["phase"] != WAITING:
             self.write_rules(one, name, applies)
         trouble = self.trouble(one, name, applies)
@@ -164,7 +164,7 @@ class ControllerStandIn:
             self.act(one, copy.deepcopy(self.core.pods[name]), applies)
 
     def rules(self, kind: str, name: str) -> dict:
-        """The spec of a pod's PodNetworkChaos or PodIOChaos."""
+        """Returns the spec of a pod's PodNetworkChaos or PodIOChaos."""
         return self.core.pod_rules.handle("GET", rules_path(kind, name))[1].get("spec", {})
 
     def write_rules(self, one: dict, name: str, applies: bool) -> None:
@@ -179,9 +179,10 @@ class ControllerStandIn:
             status = store.handle("PUT", path, rules)[0]
 
     def trouble(self, one, name, applies):
+        """Returns the daemon's error for applying or recovering the fault on a pod, or ""."""
         if self.daemon_is_away or name in self.daemon_is_away_from:
             return NO_DAEMON
-        # The daemon applies all rules of a pod together, so one fault's failure is that of all.
+        # The daemon applies all rules of a pod together, so if one fault fails, all of them do.
         rules = self.rules(one["kind"], name) if rule_list(one) else {}
         if rules.get("tcs") and not self.shapes_traffic:
             return f"failed to apply for pod {SPACE}/{name}: unable to set tcs for pod {name}"
@@ -204,6 +205,7 @@ class ControllerStandIn:
         return ""
 
     def act(self, one, pod, begins):
+        """Applies a PodChaos to the pod if `begins` is true, and otherwise recovers the pod."""
         name, action = pod["metadata"]["name"], one["spec"]["action"]
         notes = pod["metadata"]["annotations"]
         if not begins and action != "pod-failure":
@@ -229,7 +231,7 @@ class ControllerStandIn:
         self.core.put(pod)
 
     def restart_containers(self, pod):
-        """At once the first time, then after 10, 20, 40 s."""
+        """Restarts a pod's containers: at once the first time, then after 10, 20, 40 s etc."""
         name, uid = pod["metadata"]["name"], pod["metadata"]["uid"]
         self.restarts[uid] = self.restarts.get(uid, 0) + 1
         if self.restarts[uid] == 1:

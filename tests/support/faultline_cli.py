@@ -6,7 +6,7 @@ from cluster import BIN
 
 
 def faultline(*arguments, code=0, **variables):
-    """What it prints, on both streams, after it has ended with `code`."""
+    """Runs `faultline`, checks its exit `code` unless that is None, and returns all its output."""
     done = subprocess.run(
         [BIN / "faultline", *arguments],
         env={name: str(value) for name, value in variables.items()},

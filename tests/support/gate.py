@@ -1,4 +1,4 @@
-"""What Kubernetes does to the pods of a namespace, and what the gate makes of it."""
+"""Evicts, drains and rolls out the pods of a namespace, and reads how the eviction gate reacts."""
 
 import contextlib
 import json
@@ -13,8 +13,8 @@ MACHINES = [f"machine-{number}" for number in (1, 2, 3)]
 
 
 def install(space: Namespace, mode: str, *values: str) -> None:
-    """Returns when the API server calls the gate. Until then, evictions pass unchecked."""
-    # All machines claim the same cores, so a request buys far less here than it says.
+    """Installs the chart and waits until the API server calls the gate, so no eviction skips it."""
+    # The test machines share the same cores, so a CPU request gets far less than it asks for.
     share = "exporter.resources.requests.cpu=200m"
     space.install(f"gate.mode={mode}", "page.enabled=false", share, *values)
     if mode != "off":
@@ -22,7 +22,8 @@ def install(space: Namespace, mode: str, *values: str) -> None:
 
 
 def until_called(space: Namespace) -> None:
-    """A Service follows its pods with a delay, so a ready exporter may not get reviews yet."""
+    """Waits until the API server calls the gate. A Service follows its pods with a delay, so a
+    ready exporter may not get reviews yet."""
 
     def is_called() -> bool:
         evict(space, "missing")
@@ -32,7 +33,7 @@ def until_called(space: Namespace) -> None:
 
 
 def token(space: Namespace) -> str:
-    """The flag with which `faultline` may reserve while the gate enforces."""
+    """Returns the flag that lets `faultline` reserve nodes while the gate enforces."""
     return f"--exporter-token-file={space.secret_file('faultline-exporter-tokens', 'operator')}"
 
 
@@ -42,14 +43,15 @@ def eviction(pod: str, dry_run: bool = False) -> dict[str, Any]:
 
 
 def evict(space: Namespace, pod: str, dry_run: bool = False, query: str = "") -> str:
-    """The status, such as "201", followed by the message if there is one."""
+    """Requests an eviction. Returns the status, such as "201", followed by any message."""
     path = f"{space.path}/pods/{pod}/eviction{query}"
     status, answer = api("POST", path, eviction(pod, dry_run))
     return f"{status} {answer.get('message', '')}".strip()
 
 
 def until_answer(space: Namespace, pod: str, pattern: str, **options: Any) -> str:
-    """Retries as a drain does, because late evidence is a 429 too. Any other answer is final."""
+    """Requests an eviction until the answer matches `pattern`, and returns it. Like a drain, it
+    retries after a 429, which late evidence also causes. Any other answer is final."""
     answers = [""]
 
     def is_final() -> bool:
@@ -68,6 +70,8 @@ def warnings_of_eviction(space: Namespace, pod: str, dry_run: bool = False) -> s
 
 
 def metrics(space: Namespace) -> dict[str, float]:
+    """Returns the exporter's faultline_gate_* series, without that prefix, and their values."""
+
     def scrape() -> str:
         with contextlib.suppress(OSError):  # A Service follows its pods with a delay.
             return wire.call(f"{space.exporter}/metrics", timeout=5).text
@@ -83,7 +87,7 @@ def reviews(space: Namespace, operation: str, result: str) -> float:
 
 
 def reservations(space: Namespace) -> dict[str, Any]:
-    """Those in the ConfigMap, by id."""
+    """Returns the reservations in the ConfigMap, by id."""
     data = api("GET", f"{space.path}/configmaps/faultline-reservations")[1].get("data", {})
     return {key[:-5]: json.loads(text) for key, text in data.items() if key.endswith(".json")}
 
@@ -98,13 +102,13 @@ def release_all(space: Namespace, *flags: str) -> None:
 
 
 def uids(space: Namespace, prefix: str = "cockroachdb-") -> set[str]:
-    """Of the pods that are not terminating."""
+    """Returns the UIDs of the pods that are not terminating."""
     known = [pod["metadata"] for pod in space.pods(prefix).values()]
     return {one["uid"] for one in known if "deletionTimestamp" not in one}
 
 
 def replicas(space: Namespace) -> dict[str, Any]:
-    """The pods that run the gate: the exporter's first."""
+    """Returns the pods that run the gate, by name, with the exporter's pod first."""
     return space.pods("faultline-exporter") | space.pods("faultline-gate")
 
 
@@ -121,8 +125,8 @@ def until_ready(space: Namespace) -> None:
 
 
 def drain_each_machine(space: Namespace) -> str:
-    """Returns what kubectl has printed. The exporter's machine is the first, so that its
-    successor has to decide."""
+    """Drains and uncordons each machine, and returns kubectl's output. The exporter's machine goes
+    first, so that the exporter's replacement has to decide."""
     [exporter] = space.pods("faultline-exporter").values()
     printed = ""
     for machine in sorted(MACHINES, key=lambda name: name != exporter["spec"]["nodeName"]):

@@ -30,7 +30,8 @@ class Handler(BaseHTTPRequestHandler):
 
 
 class GaugeRelay(ThreadingHTTPServer):
-    """Made before the node starts, which then advertises it. `gauges`: values by name."""
+    """Relays a node's HTTP port, and overrides the values of the gauges named in `gauges`. Create
+    the relay before the node starts, so that the node advertises the relay's address."""
 
     request_queue_size = 64
 

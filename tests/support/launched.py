@@ -1,4 +1,4 @@
-"""`faultline demo` or `faultline up` on free ports, with temporary files of its own, so that the
+"""Runs `faultline demo` or `faultline up` on free ports, with its own temporary folder, so that the
 commands of other tests do not find it."""
 
 import json
@@ -12,7 +12,7 @@ from local.processes import Process, command_line, start_ticks
 
 
 def port_flags(nodes=None):
-    """With `nodes`, those of a demo."""
+    """Returns free ports by flag name. With `nodes`, it adds the ports of a demo's nodes."""
     ports = dict(zip(("port", "exporter-port", "chaosd-port"), free_ports(3), strict=True))
     if nodes:
         ports |= {"sql-port": ports_in_a_row(nodes)[0], "http-port": ports_in_a_row(nodes)[0]}
@@ -21,7 +21,8 @@ def port_flags(nodes=None):
 
 class Launched:
     def __init__(self, folder, command, *flags, nodes=5, page=None, program=None, **variables):
-        """`program` replaces `faultline COMMAND`. `variables` are its whole environment."""
+        """Prepares the command. `program` replaces `faultline COMMAND`. The environment has only
+        PATH, TMPDIR and `variables`."""
         self.folder = pathlib.Path(folder)
         self.temporary = self.folder / "tmp"
         self.temporary.mkdir(parents=True, exist_ok=True)
@@ -60,7 +61,7 @@ class Launched:
         return self.process.log.read_text()
 
     def run(self, *argv, seconds=120):
-        """Another command beside it, to its end."""
+        """Runs another command in the same environment, and waits until it ends."""
         command = self.with_variables(*argv)
         return subprocess.run(command, capture_output=True, text=True, timeout=seconds, check=False)
 
@@ -72,12 +73,12 @@ class Launched:
         return pathlib.Path(json.loads(announcement.read_text())["folder"])
 
     def pids(self):
-        """Of its children, by name."""
+        """Returns the pids of the processes that the command has started, by name."""
         run = json.loads((self.state_folder() / "run.json").read_text())
         return {child["name"]: child["pid"] for child in run["processes"]}
 
     def family(self):
-        """The pids and start times of all that it has started, directly or not."""
+        """Returns the pid and start time of every descendant of the command's process."""
         found, parents = set(), [self.process.pid]
         while parents:
             for children in pathlib.Path(f"/proc/{parents.pop()}/task").glob("*/children"):
@@ -90,7 +91,7 @@ class Launched:
         return {(pid, started) for pid, started in found if started is not None}
 
     def stop(self, number=signal.SIGINT):
-        """Its exit code."""
+        """Sends the signal, waits until the command ends, and returns its exit code."""
         self.process.signal(number)
         assert self.process.wait(120), self.said()
         return self.process.exit_code
@@ -105,7 +106,7 @@ def still_running(family):
 
 
 def launcher(folder, command, **always):
-    """For a fixture: yields a function that makes a Launched, and closes each one afterwards."""
+    """Yields a function that makes a Launched, and closes each one afterwards. Fixtures use it."""
     made = []
 
     def make(*flags, **options):

@@ -6,7 +6,7 @@ import pathlib
 import re
 import subprocess
 
-# A part, and words of its licence.
+# Maps each bundled component to a phrase that its licence must contain.
 NOTICES = {
     "boost*": "Boost Software License",
     "cli11": "University of Cincinnati",
@@ -23,7 +23,7 @@ def dpkg(*arguments):
 
 
 def unpacked(container, folder):
-    """The files of a container."""
+    """Exports the files of a container into `folder`, and returns their root."""
     root = folder / "unpacked"
     root.mkdir()
     script = 'set -o pipefail; docker export "$0" | tar -x --anchored --exclude=dev'
@@ -33,7 +33,7 @@ def unpacked(container, folder):
 
 @functools.cache
 def installed_libraries():
-    """For each package of this machine, its licence and the names of its shared libraries."""
+    """Returns the licence and the shared library names of each installed library package."""
     found = []
     for files in pathlib.Path("/var/lib/dpkg/info").glob("*lib*.list"):
         licence = pathlib.Path("/usr/share/doc", files.stem.split(":")[0], "copyright")
@@ -49,7 +49,7 @@ def check_copyright_file(text, parts):
 
 
 def check_licences(root, prefix, parts):
-    """It has our licence, those of these parts, and those of all libraries that we copied."""
+    """Checks that `root` has our licence and those of `parts` and of every copied library."""
     folder = root / prefix / "share/faultline/licences"
     assert "Apache License" in (folder / "LICENSE").read_text()
     for part in parts:

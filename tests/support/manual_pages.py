@@ -14,13 +14,13 @@ def tracked(*patterns):
 
 
 def anchors(page):
-    """As GitHub makes them of headings."""
+    """Returns the anchors that GitHub makes of the page's headings."""
     headings = re.findall(r"^#+ (.*)$", FENCED.sub("", page.read_text()), re.M)
     return {re.sub(r"[^\w -]", "", one.lower()).replace(" ", "-") for one in headings}
 
 
 def links(page):
-    """Those within the repository, as (file or folder, anchor)."""
+    """Yields the page's links within the repository, as (file or folder, anchor)."""
     text = re.sub(r"`[^`]*`", "", FENCED.sub("", page.read_text()))
     for link in re.findall(r"\]\(([^)\s]+)\)", text):
         if not re.match(r"\w+:", link):
@@ -40,13 +40,13 @@ def broken_links(page):
 
 
 def rows(page):
-    """The cells of the rows that begin with code."""
+    """Returns the cells of each table row that begins with inline code."""
     lines = re.findall(r"^\| (`.*) \|$", page.read_text(), re.M)
     return [[cell.strip() for cell in line.split("|")] for line in lines]
 
 
 def commands(page):
-    """The lines of the `sh` blocks in order, without comments."""
+    """Returns the lines of the page's `sh` blocks in order, without comments."""
     blocks = [text for language, text in FENCED.findall(page.read_text()) if language == "sh"]
     lines = re.sub(r"\s*\\\n\s*", " ", "".join(blocks)).splitlines()
     return [line for line in (re.sub(r"(^|\s)#.*", "", one).strip() for one in lines) if line]

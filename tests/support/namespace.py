@@ -1,4 +1,4 @@
-"""A namespace in the cluster of tools/kubernetes, with a database and the chart."""
+"""Sets up a namespace in the cluster of tools/kubernetes, with a database and our Helm chart."""
 
 import base64
 import contextlib
@@ -32,7 +32,7 @@ Done = subprocess.CompletedProcess[str]
 
 
 def run(*command: object, code: int | None = 0, stdin: str = "", seconds: int = 600) -> Done:
-    """Fails unless it ends with `code`; None allows any. The user's own settings stay out."""
+    """Runs a command without the user's own settings. It must exit with `code`, unless None."""
     foreign = ("FAULTLINE_", "COCKROACH_", "HELM_KUBE", "PG")
     env = {name: value for name, value in os.environ.items() if not name.startswith(foreign)}
     words, began = [str(word) for word in command], time.strftime("%T")
@@ -52,7 +52,7 @@ def _as_administrator() -> ssl.SSLContext:
 
 
 def api(method: str, path: str, body: object = None) -> tuple[int, Any]:
-    """The API server's status and answer. Poll with this: kubectl costs far more processor time."""
+    """Calls the API server, and returns the status and body. For polling, kubectl is too costly."""
     server = http.client.HTTPSConnection("10.200.0.1:6443", timeout=60, context=_as_administrator())
     kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
     with contextlib.closing(server):
@@ -63,7 +63,7 @@ def api(method: str, path: str, body: object = None) -> tuple[int, Any]:
 
 
 class Namespace:
-    """A context manager. Its release of the chart is named `faultline`."""
+    """Creates and deletes a namespace, as a context manager. Its Helm release is `faultline`."""
 
     def __init__(self, purpose: str) -> None:
         inside = os.environ.get("KUBECONFIG") == str(STATE / "kubeconfig")
@@ -98,7 +98,7 @@ class Namespace:
         return run("nice", "helm", f"--namespace={self.name}", *words, **options)
 
     def faultline(self, *words: object, **options: Any) -> Done:
-        """Asks `self.exporter`, unless the words name another."""
+        """Runs `faultline` against `self.exporter`, unless the arguments name another exporter."""
         exporter = f"FAULTLINE_EXPORTER={self.exporter}"
         return run("env", exporter, BIN / "faultline", *words, **options)
 
@@ -121,8 +121,8 @@ class Namespace:
         assert status == 201, answer
 
     def start_database(self, down_s: int = 0, secure: bool = False, pods_move: bool = True) -> None:
-        """A pod that replaces another first waits for `down_s`, as if its volume had to move.
-        Without `pods_move`, it also waits for its own machine if that is cordoned."""
+        """Starts a three-node database. A replacement pod first waits for `down_s`, as if its
+        volume had to move. Without `pods_move`, it also waits while its own machine is cordoned."""
         if secure:
             self._create_certificates()
         manifest = string.Template((ROOT / "tests/support/crdbsim.yaml").read_text())
@@ -145,7 +145,7 @@ class Namespace:
         self.kubectl("rollout", "status", "statefulset/cockroachdb", "--timeout=4m")
 
     def _create_certificates(self) -> None:
-        """In the Secrets that CockroachDB's chart has."""
+        """Creates certificates, and stores them in the Secrets that CockroachDB's chart uses."""
         folder = self.folder / "certs"
         names = ["cockroachdb-public", self.host("cockroachdb-public"), "*.cockroachdb"]
         self.certificates = Certificates(folder, ",DNS:".join([*names, self.host("*.cockroachdb")]))
@@ -157,7 +157,7 @@ class Namespace:
         self.create_secret("cockroachdb-client-secret", {"ca.crt": files["ca.crt"], **root})
 
     def sql(self, *statements: str) -> None:
-        """As root, on the first pod."""
+        """Runs the statements as root on the first pod."""
         tls = "sslmode=disable"
         if self.certificates:
             root = self.folder / "certs/client.root"
@@ -170,8 +170,8 @@ class Namespace:
                 session.cursor().execute(statement)
 
     def install(self, *values: str, chart: pathlib.Path = CHART) -> Done:
-        """Installs or upgrades, and waits until the old pods are gone. Each value is one for
-        --set, or a flag of Helm."""
+        """Installs or upgrades the chart, and waits until the old pods are gone. Each value is
+        either an argument for --set or a flag of Helm."""
         flags = [value if value.startswith("--") else f"--set={value}" for value in values]
         flags.append("--disable-openapi-validation")  # The API server validates, and far faster.
         done = self.helm("upgrade", "--install", "faultline", chart, "--wait", *flags)
@@ -184,7 +184,7 @@ class Namespace:
         return done
 
     def until_it_passes(self, *words: object) -> Done:
-        """Repeats a command of `faultline`, because a Service follows its pods with a delay."""
+        """Repeats a `faultline` command until it succeeds, because a Service lags its pods."""
         end = time.monotonic() + 240
         while (done := self.faultline(*words, code=None)).returncode != 0:
             assert time.monotonic() < end, done
@@ -192,7 +192,7 @@ class Namespace:
         return done
 
     def until_caught_up(self, *flags: object) -> None:
-        """Between them, these two answers rest on all three nodes."""
+        """Waits until two pods may each be stopped. The two answers depend on all three nodes."""
         for pod in PODS[:2]:
             self.until_it_passes("can-i", "stop", pod, *flags)
 
@@ -204,7 +204,7 @@ class Namespace:
         return {one["id"] for one in answer.json["reservations"]}
 
     def until_released(self, *flags: object) -> None:
-        """The exporter rightly refuses to release while the API server is too slow for it."""
+        """Releases all reservations. It retries, as a slow API server makes the exporter refuse."""
         end = time.monotonic() + 120
         while held := self.reservation_ids():
             done = self.faultline("release", held.pop(), *flags, code=None)
@@ -212,8 +212,8 @@ class Namespace:
             time.sleep(0.5)
 
     def write_load(self, tables: int = 9, snapshot_s: int = 4) -> WriteLoad:
-        """Clients of the Service, for a `with`. A node that comes back needs `snapshot_s` for each
-        table in which it has fallen behind. The chart must be installed."""
+        """Creates tables and returns a WriteLoad on the Service, for a `with`. A returning node
+        needs `snapshot_s` for each table in which it is behind. The chart must be installed."""
         names = [f"shop.orders_{number}" for number in range(tables)]
         self.sql("CREATE DATABASE IF NOT EXISTS shop")
         self.sql(*(f"CREATE TABLE IF NOT EXISTS {name} (id INT PRIMARY KEY)" for name in names))
@@ -223,7 +223,7 @@ class Namespace:
 
     @contextlib.contextmanager
     def port_forward(self, service: str, port: int) -> Iterator[str]:
-        """Its URL, on a free port."""
+        """Forwards a free local port to the Service, and yields the local URL."""
         log = self.folder / f"forward-{secrets.token_hex(4)}.log"
         words = ["port-forward", f"--namespace={self.name}", f"service/{service}", f":{port}"]
         forward = Process("port-forward", ["kubectl", *words], log)

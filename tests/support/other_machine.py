@@ -1,4 +1,4 @@
-"""A root folder that stands for another machine, with its own network, processes and /tmp."""
+"""Simulates another machine with a root folder that has its own network, processes and /tmp."""
 
 import contextlib
 import os
@@ -13,8 +13,8 @@ from cluster import ROOT, until
 from local.processes import Process
 from network import set_namespace, this_namespace
 
-USER = 4321  # In no passwd file.
-# Process 1 ends when its input does, and takes all others with it. Only it sees the mounts.
+USER = 4321  # No passwd file has this user id.
+# Process 1 exits when its stdin closes, which kills all others. The host does not see its mounts.
 BOOT = """
 ip link set lo up
 mount -t proc proc "$0/proc"
@@ -34,7 +34,7 @@ def tool(name, *arguments):
 
 
 class OtherMachine:
-    """Commands run there without root, and with no variables but those given."""
+    """Runs commands in a root folder, as an ordinary user with only the given variables."""
 
     def __init__(self, root, logs, variables=()):
         self.root, self.logs, self._variables = pathlib.Path(root), logs, variables
@@ -87,7 +87,7 @@ class OtherMachine:
                 set_namespace(home)
 
     def get(self, port, path):
-        """The body; empty if there is no good answer."""
+        """Returns the body of a GET to a port of this machine, or "" if the request fails."""
         direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         with self._network(), contextlib.suppress(OSError):
             return direct.open(f"http://127.0.0.1:{port}{path}", timeout=30).read().decode()
@@ -109,7 +109,7 @@ def open_the_demo(machine, faultline):
 
 
 def try_the_demo(machine, faultline):
-    """What a new user does. Returns how the scenario ended."""
+    """Starts the demo and runs a scenario, as a new user would. Returns the finished command."""
     open_the_demo(machine, faultline)
     done = machine.run(
         faultline, "run", "lose-one-node", "--report", "/tmp/r.html", "--steady-timeout=3m"

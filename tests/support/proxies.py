@@ -1,4 +1,4 @@
-"""A real HAProxy and a real PgBouncer in front of a cluster."""
+"""Runs a real HAProxy or a real PgBouncer in front of a cluster."""
 
 import contextlib
 import os
@@ -12,6 +12,7 @@ from local.processes import Process, port_is_free
 
 @contextlib.contextmanager
 def listening(name, arguments, directory, port):
+    """Starts the program `name`, yields its address once it listens, and kills it afterwards."""
     program = shutil.which(name, path=f"{os.environ['PATH']}:/usr/sbin")
     assert program, f"{name} is not installed; run tools/install_deps"
     process = Process(name, [program, *map(str, arguments)], directory / f"{name}.log")
@@ -28,7 +29,7 @@ def listening(name, arguments, directory, port):
 
 
 def haproxy(directory, nodes, idle="1m"):
-    """With the settings of `cockroach gen haproxy`. `nodes`: the SQL and HTTP port of each."""
+    """Runs HAProxy as `cockroach gen haproxy` sets it up. `nodes` has (SQL, HTTP) port pairs."""
     [port] = free_ports(1)
     lines = [
         "global",
@@ -52,9 +53,9 @@ def haproxy(directory, nodes, idle="1m"):
 
 @contextlib.contextmanager
 def pgbouncer(directory, sql_port, database="*", setting=""):
-    """With its defaults, but that it trusts the user root."""
+    """Runs PgBouncer with its defaults, except that it trusts the user root. Yields its address."""
     [port] = free_ports(1)
-    # It refuses to run as root, and no other user may read the folder of a test.
+    # PgBouncer refuses to run as root, and no other user may read the folder of a test.
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
         folder.chmod(0o755)

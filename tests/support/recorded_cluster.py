@@ -1,4 +1,4 @@
-"""Three nodes that answer what a real server was recorded to answer (recorded/).
+"""Serves three fake nodes that replay the recorded answers of a real server (recorded/).
 
 Neither the simulator nor the exporter has a part in the answers: SQLite runs the statements over
 the recorded rows. Only addresses and times are moved to here and now.
@@ -27,13 +27,13 @@ RECORDED = pathlib.Path(__file__).resolve().parent / "recorded"
 # The SQL and HTTP ports of the nodes in the two recorded clusters.
 SQL_PORTS = {1: "26357|26551", 2: "26358|26552", 3: "26359|26553"}
 HTTP_PORTS = {1: "18481|18681", 2: "18482|18682", 3: "18483|18683"}
-# These read through the key-value layer, and hung without quorum.
+# Statements that match this read through the key-value layer, and hung when quorum was lost.
 NEEDS_QUORUM = re.compile(r"\bkv_|\branges_no_leases\b|crdb_internal\.ranges\b|\bsystem\.")
 
 
 @dataclasses.dataclass(frozen=True)
 class State:
-    """A recorded state: the name of its pages, and what gossip said of the nodes."""
+    """Describes a recorded state: the name of its metrics pages, and what gossip said of nodes."""
 
     pages: str
     running: tuple
@@ -49,7 +49,7 @@ QUORUM_LOST = State("quorum-lost", running=(1,), leases=(0, 22, 13), quorum=Fals
 
 
 class RefusedError(Exception):
-    """An error of the server: its SQLSTATE and its message."""
+    """Carries an error of the server. The arguments are the SQLSTATE and the message."""
 
 
 @functools.lru_cache(maxsize=8)
@@ -83,7 +83,7 @@ def result_messages(names, rows):
 
 
 class Port(socketserver.ThreadingTCPServer):
-    """A port of one node. Closing it breaks its connections, as the end of a process does."""
+    """Serves one port of a node. Closing it breaks its connections, as a process exit does."""
 
     allow_reuse_address = daemon_threads = True
     request_queue_size = 64
@@ -107,7 +107,7 @@ class Port(socketserver.ThreadingTCPServer):
 
 
 class Sql(socketserver.StreamRequestHandler):
-    """The PostgreSQL protocol of an insecure node: simple queries, all cells as text."""
+    """Speaks the PostgreSQL protocol of an insecure node: simple queries, all cells as text."""
 
     def payload(self):
         head = self.rfile.read(4)
@@ -154,10 +154,10 @@ class Http(BaseHTTPRequestHandler):
 
 
 class RecordedCluster:
-    """In one state, until `become` is called. `statements` has all that were sent to it.
+    """Serves one recorded state until `become` is called. `statements` lists the SQL received.
 
     The table app.solo has one replica, on n3. It was created after the failures were recorded, so
-    it is there only `with_solo`.
+    it exists only if `with_solo` is set.
     """
 
     def __init__(self, state, *, with_solo=False):
@@ -174,7 +174,7 @@ class RecordedCluster:
         return f"{HOST}:{self.sql_ports[node]}"
 
     def become(self, state):
-        """The nodes of that state run, and the records that nobody renews have just expired."""
+        """Switches to `state`: its nodes run, and unrenewed liveness records have just expired."""
         renewed = state.running if state.quorum else ()
         self.expired_at = {
             node: self.expired_at.get(node, time.time() - 6) for node in SQL_PORTS.keys() - renewed
@@ -196,7 +196,7 @@ class RecordedCluster:
         self.become(dataclasses.replace(self.state, running=()))
 
     def moved_here(self, text):
-        """In one pass: a port of ours may be one that another node had in the recording."""
+        """Replaces the recorded ports with ours, in one pass because the two sets may overlap."""
         moved = {
             port: str(here[node])
             for recorded, here in ((SQL_PORTS, self.sql_ports), (HTTP_PORTS, self.http_ports))
@@ -221,7 +221,7 @@ class RecordedCluster:
         return 200, "{\n\n}"
 
     def rows(self, table, node):
-        """The tables about the node that is asked were recorded of n1."""
+        """Returns a table's rows as `node` shows them. The node_* tables were recorded on n1."""
         if table == "node_metrics":  # The same gauges as on the page.
             gauges = gauges_of(self.page(node, urlsplit("/_status/vars"))[1])
             return [
@@ -238,7 +238,8 @@ class RecordedCluster:
         return [row for row in rows if self.with_solo or row.get("table_name") != "solo"]
 
     def as_of_now(self, row):
-        if "value" in row:  # One of thousands of gauges, which have no times.
+        """Returns the row's values, with current times and the liveness of the current state."""
+        if "value" in row:  # The row is one of thousands of gauges, which have no times.
             return list(row.values())
         node = int(row.get("node_id", 0))
         expires_at = self.expired_at.get(node, time.time() + 7)
@@ -252,17 +253,17 @@ class RecordedCluster:
         return [changes.get(column, value) for column, value in row.items()]
 
     def metric(self, node, name):
-        """The column `metrics` of the status was not recorded. It has the gauges of the page."""
+        """Returns a gauge from the node's page, in place of the unrecorded `metrics` column."""
         if int(node) not in self.state.running:
             return None
         gauges = gauges_of(self.page(int(node), urlsplit("/_status/vars"))[1])
         return next((value for one, _, value in gauges if one == name), None)
 
     def log_in(self, options):
-        """Raises RefusedError for a session that is not wanted."""
+        """Accepts every session. A subclass raises RefusedError to refuse one."""
 
     def execute(self, node, statement, options):
-        """The names of the columns, and the rows."""
+        """Runs a statement over the recorded rows, and returns the column names and the rows."""
         self.statements.append(statement)
         if not self.state.quorum and NEEDS_QUORUM.search(statement):
             time.sleep(int(options.get("statement_timeout", 60_000)) / 1000)

@@ -1,4 +1,4 @@
-"""What an operator without a service manager writes to restart a node."""
+"""Writes the scripts with which an operator without a service manager would restart a node."""
 
 import shlex
 
@@ -7,8 +7,8 @@ from cluster import Cluster
 
 
 def write_restart_scripts(cluster: Cluster, down_s: int = 0) -> list[str]:
-    """Returns the command, with {id}. Each script drains its node, starts it in the background,
-    and appends the node's id to the file `restarted`."""
+    """Writes a script for each node, and returns the command that runs one, with {id} in it. A
+    script drains its node, starts it in the background, and appends the id to `restarted`."""
     rows = truth.ask(cluster.node(1), "SELECT address, node_id FROM crdb_internal.gossip_nodes")
     ids = dict(rows)
     for node in cluster.nodes:

@@ -10,7 +10,7 @@ from cluster import HOST
 
 
 def read_message(stream, has_kind=True):
-    """The kind and the body of the next message of the PostgreSQL protocol."""
+    """Reads the next message of the PostgreSQL protocol, and returns its kind and its body."""
     head = stream.read(4 + has_kind)
     if len(head) < 4 + has_kind:
         raise ConnectionResetError
@@ -65,7 +65,8 @@ class Handler(socketserver.StreamRequestHandler):
 
 
 class SqlRelay(socketserver.ThreadingTCPServer):
-    """Made before the node starts, which then advertises it. Clients must not ask for TLS.
+    """Relays a node's SQL port. Clients must not ask for TLS. Create the relay before the node
+    starts, so that the node advertises the relay's address.
 
     `change(statement, cells)` returns the cells to pass on, or None to drop the row.
     """

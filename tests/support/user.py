@@ -1,4 +1,4 @@
-"""The exporter and the command line as the README starts them: with one SQL address."""
+"""Starts the exporter and the command line as the README does: with one SQL address."""
 
 import contextlib
 import subprocess
@@ -18,7 +18,7 @@ def exporter_of(address, directory, *flags):
 
 
 def faultline(address, *words):
-    """The exit code, and all that it printed."""
+    """Runs `faultline` against the SQL address, and returns its exit code and all its output."""
     done = subprocess.run(
         [BIN / "faultline", *words, f"--cockroach.sql={address}"],
         capture_output=True,

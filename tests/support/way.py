@@ -1,4 +1,4 @@
-"""The way to a cluster: one address in front of its nodes, which may be slow."""
+"""Puts a load balancer, which can add latency, in front of a cluster's nodes."""
 
 import contextlib
 import itertools
@@ -12,7 +12,7 @@ from cluster import HOST, free_ports
 
 class Way:
     """Passes each connection on to the next of `addresses` that accepts it, as a load balancer
-    does. Bytes take `delay` seconds in each direction, and the first answer `login` more."""
+    does. It delays bytes by `delay` seconds each way, and the first answer by `login` more."""
 
     def __init__(self, addresses, delay=0.0, login=0.0):
         self._addresses, self._delay, self._login = list(addresses), delay, login

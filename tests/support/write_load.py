@@ -20,11 +20,11 @@ def connect(address, timeout="1s"):
 
 
 class WriteLoad:
-    """Each table has the column `id`. With several `clients` for each, which share the nodes out,
-    one that waits for a machine that is off is not taken for an outage."""
+    """Writes to each table, which needs a column `id`, and notes when writes succeed. Several
+    `clients` per table split the nodes, so that one stuck on a dead machine is not an outage."""
 
     def __init__(self, addresses: list[str], tables: list[str], clients: int = 1) -> None:
-        self.written = {table: set() for table in tables}  # The seconds in which it took a write.
+        self.written = {table: set() for table in tables}  # The seconds with a successful write.
         self.ending = threading.Event()
         self.pause = 0.1 * clients
         self.clients = [
@@ -37,7 +37,7 @@ class WriteLoad:
         addresses = itertools.cycle(own)
         while not self.ending.wait(0.02):
             with contextlib.suppress(psycopg2.Error), connect(next(addresses)) as connection:
-                # Like a pool, it renews its connection, so that a drain need not wait for it.
+                # The client reconnects as a pool does, so that a drain need not wait for it.
                 for row in range(10):
                     connection.cursor().execute(f"UPSERT INTO {table} VALUES ({row})")
                     self.written[table].add(self.second())
@@ -47,7 +47,7 @@ class WriteLoad:
         return int(time.monotonic() - self.began)
 
     def seconds_without_write(self):
-        """Those in which at least one of the tables took none."""
+        """Returns the number of seconds in which at least one table took no write."""
         return len(set(range(self.seconds)) - set.intersection(*self.written.values()))
 
     def __enter__(self):

@@ -1,1 +1,1 @@
-"""The library of the tools that make and publish a release."""
+"""Holds the code shared by the tools that make and publish a release."""

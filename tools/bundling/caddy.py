@@ -1,4 +1,4 @@
-"""The Caddy of the archive and the images, and the licences of the Go modules in it."""
+"""Provides the Caddy for the archive and the images, and the licences of its Go modules."""
 
 import json
 import pathlib
@@ -10,7 +10,7 @@ import tempfile
 from bundling.commands import ROOT, Failed, run
 from bundling.licences import Part, Parts, of_installed
 
-# The newest release of the line that tests/caddy tests. Go only downloads modules.
+# This is the newest Caddy of the series that tests/caddy tests. Go is only used to fetch modules.
 CONDA_PACKAGES = ["caddy=2.11", "go"]
 CONDA = ROOT / "build/caddy"
 DEBIANS = pathlib.Path("/usr/bin/caddy")
@@ -20,7 +20,8 @@ ASKS_FOR_SOURCE = re.compile(rb"(Mozilla|General|Eclipse)\s+Public\s+License", r
 
 
 def to_ship(quick: bool) -> tuple[pathlib.Path, Parts]:
-    """With `quick` nothing is downloaded, so it is Debian's, without the licences of its modules."""
+    """Returns the Caddy program to ship, and its licences. With `quick`, nothing is downloaded: the
+    result is Debian's Caddy, without the licences of its modules."""
     if not quick and shutil.which("micromamba"):
         return from_conda("caddy"), current_modules()
     if not DEBIANS.exists():
@@ -45,7 +46,7 @@ def go(*arguments: str) -> str:
 
 
 def download_modules(modules: list[str]) -> list[dict[str, str]]:
-    """For each MODULE@VERSION its Path and Version, and where it is now: Dir and Zip."""
+    """Downloads each MODULE@VERSION, and returns its Path, Version, and local Dir and Zip."""
     answers = go("mod", "download", "-json", *modules)
     return [json.loads(one) for one in re.findall(r"^{.*?^}", answers, re.M | re.S)]
 
@@ -60,7 +61,7 @@ def licence_of(module: pathlib.Path) -> bytes:
 
 
 def current_modules() -> Parts:
-    """conda-forge's package has the licences of only some of them, so they come from their source."""
+    """Returns the licences of Caddy's Go modules from their source. conda-forge omits some."""
     built = run(from_conda("caddy"), "build-info")
     modules = ["@".join(one) for one in re.findall(r"^dep\t(\S+)\t(\S+)", built, re.M)]
     runtime = pathlib.Path(go("env", "GOROOT").strip(), "LICENSE")
@@ -75,7 +76,7 @@ def current_modules() -> Parts:
 
 
 def smallest_packages(sources: set[str]) -> dict[str, str]:
-    """For each source package, the smallest package that was made of it, from apt's own lists."""
+    """Returns the smallest binary package of each source package, according to apt's lists."""
     sizes: dict[str, list[tuple[int, str]]] = {source: [] for source in sources}
     for entry in run("apt-cache", "dumpavail").split("\n\n"):
         fields = dict(re.findall(r"^(Package|Source|Size): (\S+)", entry, re.M))
@@ -87,7 +88,8 @@ def smallest_packages(sources: set[str]) -> dict[str, str]:
 
 
 def debians_modules() -> Parts:
-    """Go links them into the program, so their packages are not installed. Downloads them once."""
+    """Returns the licences of the Go modules in Debian's Caddy. Go links statically, so their
+    packages are not installed and are downloaded once."""
     built_using = run("dpkg-query", "-Wf", "${Built-Using}, ${Static-Built-Using}", "caddy")
     found = {
         source: (version, DOWNLOADED / f"{source}_{version}")

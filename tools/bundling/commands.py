@@ -1,4 +1,4 @@
-"""Runs the programs of the system that do the work."""
+"""Runs the system's programs, such as tar and dpkg, for the release tools."""
 
 import os
 import pathlib
@@ -9,7 +9,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 
 
 class Failed(Exception):
-    """The text is for the user."""
+    """Reports a failure with a message that is meant for the user."""
 
 
 def run(*command: str | pathlib.Path, folder: pathlib.Path | None = None) -> str:
@@ -30,7 +30,7 @@ def version() -> str:
 
 
 def architecture() -> str:
-    """Of this machine. Debian and Docker both say amd64 and arm64."""
+    """Returns this machine's architecture. Debian and Docker both say amd64 and arm64."""
     return run("dpkg", "--print-architecture").strip()
 
 
@@ -39,6 +39,6 @@ def source_time() -> int:
 
 
 def pack(folder: pathlib.Path, names: list[str], to: pathlib.Path, compressor: str) -> None:
-    """With SOURCE_DATE_EPOCH, the same files give the same bytes."""
+    """Writes a tar file. With SOURCE_DATE_EPOCH set, the same files give the same bytes."""
     same = ["--sort=name", f"--mtime=@{source_time()}", "--owner=0", "--group=0", "--numeric-owner"]
     run("tar", *same, "-I", compressor, "-cf", to.resolve(), "-C", folder, *names)

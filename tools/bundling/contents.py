@@ -1,4 +1,4 @@
-"""What goes into the archive and the images. Functions return the parts that they added."""
+"""Fills the archive and the images. The functions return the third-party parts that they added."""
 
 import os
 import pathlib
@@ -9,7 +9,7 @@ from bundling import caddy, licences
 from bundling.commands import ROOT, Failed, run
 from bundling.licences import Parts
 
-# Not this machine's bundle, which has the CAs of its owner too.
+# This machine's CA bundle is not used, because it also has the CAs that the machine's owner added.
 PUBLIC_CAS = pathlib.Path("/usr/share/ca-certificates/mozilla")
 QUICK_HELP = (
     "for tests: downloads nothing, and so takes Debian's Caddy without its modules' licences"
@@ -22,10 +22,10 @@ def install(build: pathlib.Path, prefix: pathlib.Path, quick: bool) -> Parts:
     config = build / "CPackConfig.cmake"
     if not config.exists():
         raise Failed(f"{build} is not a build folder with all programs; run `make build`")
-    # One by one, which leaves the list of files of `make install` alone.
+    # Installing by component leaves the file list that `make install` wrote unchanged.
     for component in re.findall(r'CPACK_COMPONENTS_ALL "(.*)"', config.read_text())[0].split(";"):
         run("cmake", "--install", build, "--prefix", prefix, "--strip", "--component", component)
-    # The helper only runs in its image. The scripts beside it are for the Debian package.
+    # faultline-nethold only runs in its image. The scripts beside it are for the Debian package.
     helper = prefix / "libexec/faultline/faultline-nethold"
     helper.resolve().replace(helper)
     shutil.rmtree(prefix / "lib/faultline-chaosd")
@@ -36,18 +36,18 @@ def install(build: pathlib.Path, prefix: pathlib.Path, quick: bool) -> Parts:
 
 
 def libraries_of(programs: list[pathlib.Path]) -> set[pathlib.Path]:
-    """With the loader."""
+    """Returns the shared libraries that the programs need, including the dynamic loader."""
     listed = run("ldd", *programs)
     if missing := re.search(r"(\S+) => not found", listed):
         raise Failed(f"the library {missing[1]} is missing; run `tools/install_deps build run`")
     found = {pathlib.Path(path) for path in re.findall(r"\s(/\S+) \(0x", listed)}
-    # nsswitch.conf may name this part of the C library, and another version's does not fit ours.
+    # nsswitch.conf may name libnss_compat, and the host's version may not match our C library.
     libc = next(path for path in found if path.name == "libc.so.6")
     return found | {libc.with_name("libnss_compat.so.2")}
 
 
 def add_libraries(root: pathlib.Path, programs: list[pathlib.Path]) -> Parts:
-    """Copies them to the paths that they have here, so the programs need no starter."""
+    """Copies the programs' libraries to their usual paths in `root`, so no starter is needed."""
     libraries = libraries_of(programs)
     for library in libraries:
         copy = root / library.relative_to("/")

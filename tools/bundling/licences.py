@@ -1,4 +1,4 @@
-"""The licences of everything in an artefact that is not ours, from where each part came."""
+"""Collects the licences of the third-party parts of an artefact, each from the part's origin."""
 
 import functools
 import pathlib
@@ -33,6 +33,8 @@ faultline-VERSION-sources-ARCHITECTURE.tar.
 
 
 class Part(NamedTuple):
+    """Describes a piece of third-party software in an artefact."""
+
     version: str
     licence: bytes
     # "debian NAME=VERSION" or "go MODULE@VERSION" if a release includes its source.
@@ -54,7 +56,7 @@ def packages_with(files: set[pathlib.Path]) -> set[str]:
 
 
 def of_installed(files: set[pathlib.Path]) -> Parts:
-    """The source packages of these files of this machine."""
+    """Returns a Part for each Debian source package that these installed files come from."""
     fields = "${source:Package} ${source:Version} ${Package}\n"
     listed = run("dpkg-query", "-Wf", fields, *packages_with(files))
     found = {}
@@ -66,13 +68,14 @@ def of_installed(files: set[pathlib.Path]) -> Parts:
 
 @functools.cache
 def of_headers() -> Parts:
-    """Their licences ask for a notice, but not for the source."""
+    """Returns the libraries in HEADERS. Their licences require a notice, but not the source."""
     parts = of_installed({pathlib.Path("/usr/include", header) for header in HEADERS})
     return {name: part._replace(source="") for name, part in parts.items()}
 
 
 def of_page() -> Parts:
-    """dashboard/scripts/licences.mjs writes these files. Each begins with a name and a version."""
+    """Returns the npm packages in the web page. dashboard/scripts/licences.mjs writes a file for
+    each, which begins with its name and version."""
     files = list(ROOT.glob("dashboard/dist/licences/*.txt"))
     if not files:
         raise Failed("dashboard/dist has no licences; run `tools/build page`")

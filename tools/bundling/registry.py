@@ -10,7 +10,7 @@ import tempfile
 
 from bundling.commands import ROOT, Failed, run
 
-# Docker's format, because that of the OCI has no health checks.
+# The list has Docker's format, because the OCI format has no health checks.
 LIST = "application/vnd.docker.distribution.manifest.list.v2+json"
 ADDRESS = re.compile(
     r"(localhost|[a-z0-9-]+(\.[a-z0-9-]+)+)(:\d+)?(/[a-z0-9]+(([._]|__|-+)[a-z0-9]+)*)*"
@@ -18,7 +18,7 @@ ADDRESS = re.compile(
 
 
 def join_architectures(files: list[pathlib.Path], layout: pathlib.Path) -> None:
-    """Makes one image for all architectures of files of `docker save`, as skopeo's dir: reads it."""
+    """Joins files of `docker save` into one multi-architecture image, in skopeo's dir: format."""
     images = {}
     for file in files:
         with tempfile.TemporaryDirectory() as work, tempfile.NamedTemporaryFile() as tar:
@@ -44,7 +44,7 @@ def join_architectures(files: list[pathlib.Path], layout: pathlib.Path) -> None:
 
 
 class Registry:
-    """A path in a registry. The caller has logged in with `docker login`, which both tools read."""
+    """Pushes to a path in a registry. skopeo and Helm use the caller's earlier `docker login`."""
 
     def __init__(self, address: str, plain_http: bool) -> None:
         # GitHub allows capital letters in the name of a repository, and registries do not.
@@ -54,7 +54,7 @@ class Registry:
             raise Failed(f"'{address}' is not the address of a registry; write it as HOST/PATH")
 
     def pack_chart(self, to: pathlib.Path) -> None:
-        """The packed chart names the images at this address."""
+        """Packs the Helm chart into `to`, with image names that point to this registry."""
         with tempfile.TemporaryDirectory() as work:
             values = pathlib.Path(work, "chart/values.yaml")
             shutil.copytree(ROOT / "packaging/helm", values.parent)

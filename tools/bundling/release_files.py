@@ -1,4 +1,4 @@
-"""The folder that tools/release makes on one architecture."""
+"""Finds and checks the files in the folder that tools/release makes for one architecture."""
 
 import pathlib
 

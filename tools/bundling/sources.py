@@ -1,4 +1,4 @@
-"""Finds out whose source must come with the archive and the images, and downloads it."""
+"""Finds and downloads the source code that must be published with the archive and the images."""
 
 import json
 import pathlib
@@ -14,6 +14,7 @@ DPKG_STATUS = "var/lib/dpkg/status"
 
 
 def lists_in(tar: pathlib.Path) -> dict[str, str]:
+    """Returns the text of each SOURCES file and dpkg status file in a tar file, by path."""
     lists = {}
     with tarfile.open(tar) as files:
         for member in files:
@@ -33,7 +34,8 @@ def lists_in_image(image: pathlib.Path) -> dict[str, str]:
 
 
 def of_dpkg_status(status: str) -> set[str]:
-    """A package names its source, and that one's version, only where they differ from its own."""
+    """Returns the sources of the installed packages. An entry names its source package and that
+    package's version only if they differ from its own."""
     found = set()
     for entry in status.strip().split("\n\n"):
         fields = dict(re.findall(r"^(\w+): (.*)", entry, re.M))
@@ -44,7 +46,7 @@ def of_dpkg_status(status: str) -> set[str]:
 
 
 def needed_by(artefact: pathlib.Path) -> set[str]:
-    """What the archive or image itself says that it contains, as in licences.Part.source."""
+    """Returns the sources that the archive or image itself lists, as in licences.Part.source."""
     lists = lists_in_image(artefact) if "-image" in artefact.name else lists_in(artefact)
     found = of_dpkg_status(lists.pop(DPKG_STATUS)) if DPKG_STATUS in lists else set()
     if not lists:
@@ -53,7 +55,8 @@ def needed_by(artefact: pathlib.Path) -> set[str]:
 
 
 def download_from_debian(packages: list[str], to: pathlib.Path) -> None:
-    """Uses this machine's mirrors with lists of its own, so it needs no root and changes nothing."""
+    """Downloads source packages from this machine's mirrors. It keeps its own package lists, so it
+    needs no root and changes nothing."""
     line = "deb-src $(REPO_URI) $(RELEASE) $(COMPONENT)"
     mirrors = run("apt-get", "indextargets", "--format", line, "Origin: Debian").splitlines()
     with tempfile.TemporaryDirectory() as work:

@@ -32,7 +32,8 @@ class ApiServer:
         return urllib.request.urlopen(request, context=self.tls, timeout=3600)
 
     def watch(self, path: str, handle: Callable[[str, Object], None]) -> None:
-        """Each new watch begins with all objects as ADDED, which also repeats what has failed."""
+        """Calls `handle` for each event, forever. Each new watch begins with all objects as ADDED,
+        which also retries the calls that failed."""
         while True:
             try:
                 with self.call(f"{path}?watch=true&resourceVersion=0") as lines:
@@ -44,7 +45,7 @@ class ApiServer:
                 time.sleep(1)
 
     def provide_volume(self, change: str, claim: Object) -> None:
-        """All machines see its folder, so it follows its pod as a network disk does."""
+        """Creates a volume for a new claim. All machines see it, as they would a network disk."""
         meta, wanted = claim["metadata"], claim["spec"]
         if change != "ADDED" or wanted.get("volumeName"):
             return
@@ -63,7 +64,7 @@ class ApiServer:
 
 
 def records_of(item: Object) -> Iterator[tuple[str, str]]:
-    """The name and address of a Service, or those of the pods behind a headless one."""
+    """Yields the DNS name and address of a Service, or of the pods behind a headless Service."""
     meta = item["metadata"]
     labels, domain = meta.get("labels", {}), f"{meta['namespace']}.svc.cluster.local"
     if item.get("spec", {}).get("clusterIP", "None") != "None":
@@ -92,7 +93,7 @@ class Dns:
         found = [address for records in known for name, address in records if name == asked]
         addresses = found if query[at + 1 : at + 3] == TYPE_A else []
         header = struct.pack("!5H", ANSWER if found else NO_SUCH_NAME, 1, len(addresses), 0, 0)
-        # The question's name, type A, class IN, no caching, and four bytes of address.
+        # A record has the question's name, type A, class IN, a TTL of 0, and a 4-byte address.
         record = struct.pack("!3HIH", 0xC00C, 1, 1, 0, 4)
         answers = b"".join(record + socket.inet_aton(address) for address in addresses)
         return query[:2] + header + query[12 : at + 5] + answers

@@ -1,1 +1,1 @@
-"""What tools/lint is made of."""
+"""Holds the modules of tools/lint."""

@@ -1,4 +1,4 @@
-"""Each linter: which files it takes, and how it is installed and run. Each returns its findings."""
+"""Installs and runs the linters. Each picks its files and returns its findings, or "" if none."""
 
 import ast
 import fcntl
@@ -21,6 +21,7 @@ def written_in(files: list[str], *languages: str) -> list[str]:
 
 
 def new(files: list[str], *languages: str) -> list[str]:
+    """Returns the files in these languages that exempt.txt does not list."""
     return [name for name in written_in(files, *languages) if name not in exempt()]
 
 
@@ -32,7 +33,7 @@ def install_python_tools() -> str:
         fcntl.flock(lock, fcntl.LOCK_EX)  # The tests of the linters run beside the linters.
         if installed.exists() and installed.read_text() == wanted:
             return ""
-        # With the system's packages, so that mypy finds what our scripts import.
+        # The venv includes the system's packages, so that mypy finds what our scripts import.
         create = ["/usr/bin/python3", "-m", "venv", "--clear", "--system-site-packages"]
         install = ["install", "--quiet", "--ignore-installed", "-r", REQUIREMENTS]
         failure = run(*create, PYTHON_TOOLS) or run(PYTHON_TOOLS / "bin/pip", *install)
@@ -55,7 +56,8 @@ def npm_tool(name: str, *arguments: str, folder: pathlib.Path = DASHBOARD) -> st
 def each_alone(
     files: list[str], check: Callable[..., str], program: str, settings: Sequence[str] = ()
 ) -> str:
-    """For a check whose verdict on a file depends on no other file but `settings`."""
+    """Checks the files that have not passed yet. A result may depend only on its file and on the
+    files in `settings`."""
     identity = [program_identity(program)]
     receipts = {name: Receipt([*identity, name], [__file__, *settings, name]) for name in files}
     waiting = [name for name in files if not receipts[name].exists()]
@@ -141,7 +143,7 @@ def prettier(files: list[str]) -> str:
 
 
 def svelte_check(files: list[str]) -> str:
-    """Always the whole page: a type that changes in one file breaks another."""
+    """Checks the whole dashboard, because a type that changes in one file can break another."""
     if not any(name.startswith("dashboard/") for name in written_in(files, "script")):
         return ""
     inputs = [name for name in all_files() if name.startswith(("dashboard/", "schema/"))]
@@ -155,7 +157,7 @@ def svelte_check(files: list[str]) -> str:
 
 
 def fix(files: list[str]) -> None:
-    """What cannot be fixed, and a tool that fails, show in the check that follows."""
+    """Formats and fixes the files. The next check reports what is left, and any tool that fails."""
     if chosen := written_in(files, "c++"):
         run("clang-format", "-i", *chosen)
     if chosen := new(files, "python"):

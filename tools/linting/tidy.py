@@ -1,7 +1,7 @@
-"""clang-tidy. Nothing needs to be built first.
+"""Runs clang-tidy. Nothing needs to be built first.
 
 Most checks spend their time on the same library headers in every file, so they see the files of a
-target together. A file in which they find something is checked again alone, and that decides.
+target together. A file with a finding is checked again alone, and only that result counts.
 """
 
 import collections
@@ -16,19 +16,20 @@ from concurrent.futures import ThreadPoolExecutor
 from linting.tree import ROOT, WORK, Receipt, program_identity, run
 from local.machine import compilers
 
-# From version 22 on it does not search system headers, which takes four fifths of the time.
+# From version 22 on, clang-tidy skips system headers, which otherwise take 80% of the time.
 PROGRAM = "clang-tidy-22" if shutil.which("clang-tidy-22") else "clang-tidy"
 COMPILER = PROGRAM.replace("clang-tidy", "clang++")
 CONFIGURED = WORK / "cmake"
-# Precompiling the common headers takes as long as reading them this often.
+# Precompiling the common headers takes as long as parsing them this many times.
 PRECOMPILE_FROM = 3
 TOGETHER_MAX = 30
-# These look only at the main file, or another file can hide what they find. They see each file
-# alone, which also finds a missing include.
+# These checks look only at the main file, or another file can hide their findings. They run on each
+# file alone, which also finds a missing include.
 CHECKS_ALONE = (
     "--checks=-*,misc-unused-using-decls,misc-unused-alias-decls,readability-redundant-preprocessor"
 )
-# Another file can hide an unused one of these too, but that check costs nearly as much as all.
+# Another file can also hide an unused forward declaration, but that check costs nearly as much as
+# all checks together. So only files that match this pattern get the full check alone.
 FORWARD_DECLARATION = re.compile(r"\b(class|struct|union) \w+;")
 HUGE_PAGES = "GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864"
 
@@ -40,7 +41,7 @@ def configure() -> str:
 
 
 def compiler_flags() -> list[str]:
-    """The macros and include folders of all targets, so that one set serves every file."""
+    """Returns the macros and include folders of all targets, as one set that serves every file."""
     entries = json.loads((CONFIGURED / "compile_commands.json").read_text())
     options = {entry["command"].split(" -o ")[0] for entry in entries}
     words = (shlex.split(text.replace("-isystem ", "-isystem")) for text in options)
@@ -50,7 +51,7 @@ def compiler_flags() -> list[str]:
 
 
 def with_includes(name: str) -> set[str]:
-    """The file, and all of ours that it includes, directly or not."""
+    """Returns the file and all of our files that it includes, directly or indirectly."""
     found, waiting = {name}, [ROOT / name]
     while waiting:
         path = waiting.pop()
@@ -63,7 +64,7 @@ def with_includes(name: str) -> set[str]:
 
 
 def units(files: list[str]) -> dict[str, str]:
-    """The files to parse, each with the header that is reported with it, if any."""
+    """Maps each file to parse to the header whose findings are reported with it, or to ""."""
     found = dict.fromkeys(files, "")
     for name in files:
         header = name.removesuffix(".cpp") + ".hpp"
@@ -74,7 +75,7 @@ def units(files: list[str]) -> dict[str, str]:
 
 
 def groups(files: list[str]) -> list[list[str]]:
-    """Files that compile as one, largest group first. Those of no target go by their top folder."""
+    """Groups the files by target, or else by top folder, to compile as one. Largest comes first."""
     entries = json.loads((CONFIGURED / "compile_commands.json").read_text())
     targets = {
         entry["file"]: entry["command"].split(" -o ")[1].split(".dir/")[0] for entry in entries
@@ -91,14 +92,14 @@ def groups(files: list[str]) -> list[list[str]]:
 
 
 def findings(name: str, reported: list[str], flags: list[str], *options: str) -> str:
-    """Those in the file, and in the included files that are `reported`."""
+    """Returns clang-tidy's findings in the file and in the included files named in `reported`."""
     shown = "|".join(f"/{re.escape(included)}$" for included in reported)
     options += ("--quiet", "--config-file=.clang-tidy", f"--header-filter={shown}")
     return run("env", HUGE_PAGES, PROGRAM, *options, ROOT / name, "--", "-xc++", *flags)
 
 
 def suspects(group: list[str], headers: dict[str, str], flags: list[str]) -> list[str]:
-    """The files that a check of the whole group does not clear."""
+    """Checks the group as one file, and returns the files that may have findings."""
     if len(group) == 1:
         return group
     with tempfile.NamedTemporaryFile("w", suffix=".cpp") as together:

@@ -1,4 +1,4 @@
-"""The files of the repository, their languages, and what has passed a check already."""
+"""Lists the repository's files and their languages, and remembers which checks have passed."""
 
 import functools
 import hashlib
@@ -11,7 +11,7 @@ from collections.abc import Iterable
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 WORK = ROOT / "build/lint"
-# Shared by all checkouts.
+# All checkouts share this cache.
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")
 
 LANGUAGES = {
@@ -24,7 +24,7 @@ LANGUAGES = {
 
 
 def all_files() -> list[str]:
-    """Those that Git has, and those that it would add."""
+    """Returns the files that Git tracks, and the untracked files that it does not ignore."""
     command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
     names = subprocess.check_output(command, cwd=ROOT, text=True).split("\0")
     return sorted({name for name in names if (ROOT / name).is_file()})
@@ -32,7 +32,7 @@ def all_files() -> list[str]:
 
 @functools.cache
 def language(name: str) -> str | None:
-    """By the file's ending, or else by its first line. Fixtures are data, whatever they hold."""
+    """Returns a file's language from its extension or its #! line. Fixtures have no language."""
     path = ROOT / name
     if "fixtures" in name.split("/"):
         return None
@@ -53,7 +53,7 @@ def exempt() -> frozenset[str]:
 
 
 def program_identity(program: str) -> str:
-    """Changes when the program is replaced."""
+    """Returns a string that changes when the program is replaced."""
     path = pathlib.Path(shutil.which(program) or program).resolve()
     return f"{path} {path.stat().st_mtime_ns}" if path.exists() else program
 
@@ -64,7 +64,7 @@ def _digest(name: str) -> str:
 
 
 class Receipt:
-    """Says that a check passed with exactly these settings and contents. Failures leave none."""
+    """Records that a check passed with exactly these settings and files. Failures leave none."""
 
     def __init__(self, settings: Iterable[str], files: Iterable[str]) -> None:
         contents = sorted({f"{ROOT / name} {_digest(name)}" for name in files})
@@ -82,7 +82,7 @@ class Receipt:
 
 
 def run(*command: str | pathlib.Path, folder: pathlib.Path = ROOT) -> str:
-    """What the command said if it failed; empty if it passed."""
+    """Runs a command. Returns its output if it failed, and "" if it succeeded."""
     try:
         done = subprocess.run(
             command,

@@ -1,4 +1,4 @@
-"""The Docker Engine that is there, or as root a private one (tools/dockerd), for tools/test."""
+"""Gives tools/test the running Docker Engine or, as root, starts a private one (tools/dockerd)."""
 
 import os
 import pathlib
@@ -16,7 +16,7 @@ class Engine:
         self._starting = threading.Lock()
 
     def missing(self) -> str | None:
-        """Why there is none. The first call starts it."""
+        """Returns why no Engine is available, or None. The first call starts one if necessary."""
         with self._starting:
             if not (self.host or self._why_not):
                 self._start()
@@ -35,6 +35,6 @@ class Engine:
             self._why_not = f"no Docker Engine: {reason}"
 
     def stop(self) -> None:
-        """An Engine that was there before is not touched."""
+        """Stops the private Engine. An Engine that was already running is not touched."""
         if (self.host or self._why_not) and FOLDER.exists():
             subprocess.run([ROOT / "tools/dockerd", "stop", FOLDER])

@@ -1,4 +1,4 @@
-"""Where the time of tools/test went, read from the logs of its steps."""
+"""Reports where tools/test spent its time, from the logs of its steps."""
 
 import collections
 import pathlib
@@ -7,7 +7,7 @@ import re
 from local.progress import minutes
 
 STEP = re.compile(r"^The step took (\d+) s\.$", re.M)
-# pytest lists a test's setup, call and teardown apart. ctest times a whole program.
+# pytest times a test's setup, call and teardown separately. ctest times a whole program.
 PYTEST = re.compile(r"^(?P<seconds>[\d.]+)s (?:setup|call|teardown) +(?P<test>.+)$", re.M)
 CTEST = re.compile(r"Test +#\d+: (?P<test>\S+) .* (?P<seconds>[\d.]+) sec$", re.M)
 JOURNEY = re.compile(r"^  ok +(?P<test>.+) \((?P<seconds>[\d.]+) s\)$", re.M)
@@ -18,7 +18,7 @@ def closing_line(seconds: float) -> str:
 
 
 def report(logs: list[pathlib.Path]) -> str:
-    """The time of each step that ran to its end, and the ten slowest tests."""
+    """Returns a report of the time of each finished step, and of the ten slowest tests."""
     lines = ["Steps, some of which ran side by side:"]
     tests: dict[str, float] = collections.defaultdict(float)
     for log in logs:

@@ -11,7 +11,7 @@
 
 namespace faultline::cli {
 
-/// Six nodes in three zones, and the machine that restarts them, in virtual time.
+/// Simulates six nodes in three zones, and the machine that restarts them, in virtual time.
 class ScriptedRestart : public ClusterSource, public RestartHost {
  public:
   ScriptedRestart() {
@@ -40,7 +40,7 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
     node(id).liveness.state = Liveness::live;
     node(id).started_at = snapshot.at;
   }
-  /// It is down for 5 s, and then behind for 20 s.
+  /// Restarts a node, which is down for 5 s and then catches up for 20 s.
   void restart(int id) {
     node(id).up = false;
     after(5, [this, id] {
@@ -154,6 +154,7 @@ class RollingRestartTest : public testing::Test, protected ScriptedRestart {
     options.version = version;
     return RollingRestart{*this, this, *this, options, snapshot}.run();
   }
+  /// Runs the restart, and expects it to fail with `reason` after it has touched only n1.
   RestartSummary expect_stop_after_n1(const std::string& reason, const std::string& version = "") {
     auto summary = run(version);
     EXPECT_EQ(summary.result, RestartResult::failed);
@@ -162,7 +163,7 @@ class RollingRestartTest : public testing::Test, protected ScriptedRestart {
     EXPECT_THAT(touched, testing::ElementsAre(1));
     return summary;
   }
-  /// The next run resumes the first, on another machine.
+  /// Makes the next run resume the first one, from another machine.
   void go_on() {
     options.started_before = before;
     options.user = "me@there";

@@ -12,7 +12,7 @@ namespace faultline::judge {
 
 using Script = report::Story;
 
-/// The snapshots of a recording as the stream would have carried them.
+/// Returns the snapshots of a recording with their judgements, as the stream would carry them.
 inline std::vector<ClusterSnapshot> judged(const std::string& text) {
   std::vector<ClusterSnapshot> all;
   recording::Replay replay;
@@ -30,6 +30,7 @@ inline void set_down(Script& script, std::size_t node, bool down) {
   one.errors = down ? one.rate : 0;
 }
 
+/// Makes the script report this many ranges without quorum, with the matching verdict.
 inline void set_lost(Script& script, std::int64_t ranges) {
   script.without_quorum = ranges;
   script.verdict = ranges > 0 ? "unavailable" : "available";

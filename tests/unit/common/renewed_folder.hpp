@@ -8,7 +8,7 @@
 
 namespace faultline::testing_files {
 
-/// A temporary folder whose files are dated back, so that no test waits for them to settle.
+/// Provides a temporary folder whose files are backdated, so no test waits for them to settle.
 class RenewedFolder {
  public:
   RenewedFolder() : root_((std::filesystem::temp_directory_path() / "renewed-XXXXXX").string()) {
@@ -20,7 +20,7 @@ class RenewedFolder {
 
   [[nodiscard]] std::string path(const std::string& name) const { return root_ + "/" + name; }
 
-  /// In place. Each version is a second younger than the one before.
+  /// Writes a file in place and returns its path. Each write is dated a second after the last.
   std::string write(const std::string& name, const std::string& text) {
     std::filesystem::create_directories(std::filesystem::path{path(name)}.parent_path());
     std::ofstream{path(name)} << text;

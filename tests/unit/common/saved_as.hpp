@@ -8,7 +8,7 @@
 
 namespace faultline::testing_files {
 
-/// UTF-8 text in UTF-16 (`width` 2) or UTF-32 (4). It has a byte order mark if `text` has one.
+/// Converts UTF-8 to UTF-16 (`width` 2) or UTF-32 (4). It keeps a byte order mark, but adds none.
 inline std::string saved_wide(std::string_view text, std::size_t width, bool is_big_endian) {
   std::string out;
   const auto put = [&](char32_t unit) {

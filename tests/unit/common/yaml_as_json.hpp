@@ -10,7 +10,7 @@
 
 namespace faultline::input {
 
-/// Every text as a string.
+/// Converts YAML to JSON. Every scalar except null becomes a string.
 inline nlohmann::json as_json(const Yaml& value) {
   if (value.is_text()) return value.text();
   if (value.is_null()) return nullptr;
@@ -20,7 +20,7 @@ inline nlohmann::json as_json(const Yaml& value) {
   return all;
 }
 
-/// What a file with these bytes says as JSON, or why it is refused.
+/// Parses `bytes` as a YAML file, and returns the content as JSON text, or else the error message.
 inline std::string reading_of(std::string_view bytes) {
   const auto yaml = parse_yaml(decoded(bytes));
   return yaml ? as_json(*yaml).dump() : yaml.error().message;

@@ -12,7 +12,7 @@ namespace faultline::test {
 
 using namespace std::chrono_literals;
 
-/// A calm cluster whose readings have the steady time at which they began.
+/// Simulates a healthy cluster to ask questions about. Each reading has its steady start time.
 struct AskedCluster {
   explicit AskedCluster(int nodes = 3, int voters = 3) : toy(nodes, 30, voters) {}
 
@@ -20,6 +20,7 @@ struct AskedCluster {
     toy.advance(time);
     steady += time;
   }
+  /// Polls all sources, lets `bend` alter the readings, and assembles a snapshot.
   void read() {
     toy.poll();
     auto& all = toy.readings;
@@ -30,19 +31,20 @@ struct AskedCluster {
     if (bend) bend(all);
     toy.assemble();
   }
+  /// Advances the time, and reads the cluster every 200 ms.
   void watch(milliseconds time) {
     for (; time > 0ms; time -= 200ms) {
       pass(200ms);
       read();
     }
   }
-  /// From what has been read until now.
+  /// Returns the impact of stopping `nodes`, using only what has been read so far.
   Impact at_once(const std::vector<NodeId>& nodes) {
     pass(100ms);
     question = {nodes, ImpactFault::stop, {}, steady, 0ms, question.ignores_chaosd};
     return impact(toy.basis, question, toy.now).value();
   }
-  /// As the route does.
+  /// Returns the impact of stopping `nodes`. Like the HTTP route, it waits up to 8 s for evidence.
   Impact ask(const std::vector<NodeId>& nodes) {
     auto answer = at_once(nodes);
     while (answer.pending && question.waited < 8s) {
@@ -52,6 +54,7 @@ struct AskedCluster {
     }
     return answer;
   }
+  /// Applies `change` to both gossip views in every later read.
   void bend_gossip(const std::function<void(sources::GossipView&)>& change) {
     bend = [change](observe::Readings& all) {
       for (auto* reading : {&*all.gossip, &*all.second_gossip}) {

@@ -16,7 +16,7 @@
 
 namespace faultline::test {
 
-/// Three nodes in the pods db-1 to db-3 behind a gate, in virtual time.
+/// Simulates three nodes in the pods db-1 to db-3 behind an eviction gate, in virtual time.
 class GatedCluster : public testing::Test,
                      public Clock,
                      public questions::Cluster,
@@ -65,6 +65,7 @@ class GatedCluster : public testing::Test,
     reservations_->synchronize();
     gate_ = std::make_unique<exporter::EvictionGate>(options, *this, *this, history);
   }
+  /// Advances the time. Every 500 ms it reads the nodes and the pods, and updates the gate.
   void watch(milliseconds time) {
     for (; time > 0ms; time -= 500ms) {
       nodes.pass(500ms);
@@ -85,7 +86,7 @@ class GatedCluster : public testing::Test,
       reservations_->synchronize();
     }
   }
-  /// The reviews arrive together, in this order.
+  /// Sends the gate a review for each pod, at once and in this order, and returns the results.
   std::vector<exporter::GateResult> evict_all(const std::vector<std::string>& names) {
     nodes.pass(1ms);
     std::map<std::size_t, Case> open;
@@ -114,7 +115,7 @@ class GatedCluster : public testing::Test,
   }
   exporter::GateResult evict(const std::string& name) { return evict_all({name}).front(); }
   [[nodiscard]] bool is_ready() const { return gate_->is_ready(); }
-  /// All sentences of the gate about itself.
+  /// Returns the problems that the gate reports about itself, one on each line.
   [[nodiscard]] std::string problems() const {
     std::string all;
     for (const auto& one : history.stats().problems) all += one.kind + ": " + one.sentence + "\n";

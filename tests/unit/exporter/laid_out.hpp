@@ -18,7 +18,8 @@ inline std::vector<NodeId> node_ids(const std::vector<int>& numbers) {
   return ids;
 }
 
-/// A calm cluster whose nodes have all shown life. Node n has store n, of 100 GiB with 10 in use.
+/// Builds a healthy cluster with hand-placed ranges, whose nodes have all shown signs of life. Node
+/// n has store n, of 100 GiB with 10 GiB in use.
 struct LaidOut {
   static constexpr std::int64_t kGiB = std::int64_t{1} << 30U;
   static constexpr WallTime kNow{milliseconds{1'000'000}};
@@ -37,7 +38,7 @@ struct LaidOut {
       use(static_cast<int>(id.value), 10);
     }
   }
-  /// Node 1 is in zone z0, node 2 in z1, and so on in turn.
+  /// Returns a cluster with node 1 in zone z0, node 2 in z1, and so on round-robin.
   static LaidOut in_zones(int nodes, int zones) {
     std::vector<std::string> localities;
     localities.reserve(static_cast<std::size_t>(nodes));
@@ -50,6 +51,7 @@ struct LaidOut {
   void use(int node, std::int64_t gib) {
     part.space[StoreId{node}] = {100 * kGiB, (100 - gib) * kGiB, gib * kGiB};
   }
+  /// Adds a range that starts at `key`, with voters on the nodes `on` and non-voters on `others`.
   void add(const std::string& key, const std::vector<int>& on,
            const std::vector<int>& others = {}) {
     sources::RangeRow range{part.groups.ranges() + 1, key, {}};
@@ -58,7 +60,7 @@ struct LaidOut {
     part.groups.add(range);
     voters.push_back(on);
   }
-  /// On 1, 3 or 5 nodes, mostly 3.
+  /// Adds a range with voters on 1, 3 or 5 random nodes, most often on 3.
   void add_random(const std::string& key, std::mt19937& dice) {
     std::vector<int> all(known.nodes.size());
     std::iota(all.begin(), all.end(), 1);
@@ -76,7 +78,7 @@ struct LaidOut {
     return known;
   }
 
-  /// The truth, by no code of the exporter: the ranges without a majority if these stop, too.
+  /// Counts the ranges that lack a majority if `stopped` stop too. It uses no code of the exporter.
   std::int64_t lost_without(const std::vector<NodeId>& stopped) {
     return std::ranges::count_if(voters, [&](const std::vector<int>& on) {
       const auto is_left = [&](int one) {

@@ -11,11 +11,12 @@ namespace faultline::test {
 
 using Vars = sources::NodeVars;
 
-/// A cluster in virtual time whose Raft gauges a test sets.
+/// Simulates a cluster in virtual time whose Raft gauges a test can set.
 struct LoadedCluster : AskedCluster {
   explicit LoadedCluster(int nodes = 3) : AskedCluster(nodes, nodes) {}
 
-  /// What n1 counts as a leader; empty: it has no such gauge.
+  /// Sets how many followers need a snapshot and how many entries they lack, as the leader n1
+  /// reports it. An empty value means that n1 has no such gauge.
   void leader_shows(std::optional<std::int64_t> snapshots, std::optional<std::int64_t> entries) {
     toy.bend_gauges = [=](sources::NodeVars& vars) {
       if (vars.node_id != NodeId{1}) return;
@@ -29,10 +30,11 @@ struct LoadedCluster : AskedCluster {
     watch(20s);
     toy.set(2, ToyCluster::State::up);
   }
+  /// Lets `bend_node` alter the gauges of each node in every later read. It gets the node's id.
   void show(const std::function<void(std::int64_t, Vars&)>& bend_node) {
     toy.bend_gauges = [=](Vars& vars) { bend_node(vars.node_id.value_or(NodeId{}).value, vars); };
   }
-  /// All nodes run v26.2, and show every gauge of the rule except that n1 lacks `left_out`.
+  /// Makes all nodes run v26.2 and report every catch-up gauge, except that n1 lacks `left_out`.
   void run_current_release(std::string_view left_out) {
     bend_gossip([](sources::GossipView& view) {
       for (auto& row : view.rows) row.build_tag = "v26.2.1";
@@ -45,7 +47,7 @@ struct LoadedCluster : AskedCluster {
       vars = shown;
     });
   }
-  /// n3 counts one tripped breaker, and `more` changes the gauges of any node.
+  /// Makes n3 report one tripped circuit breaker. `more` may change the gauges of any node.
   void trip_n3(const std::function<void(std::int64_t, Vars&)>& more = {}) {
     show([=](auto node, Vars& vars) {
       if (node == 3) vars.breakers_tripped = vars.breaker_trips = 1;
@@ -53,7 +55,7 @@ struct LoadedCluster : AskedCluster {
     });
   }
   void restart_n2() { n2_returns_from(ToyCluster::State::killed); }
-  /// Until nothing is awaited, and for `most` at most.
+  /// Advances the time until no catch-up is awaited, or by `most`. Returns the time that passed.
   milliseconds wait(milliseconds most) {
     auto waited = 0ms;
     for (; waited < most && (waited == 0ms || snapshot().healing.catch_up.is_awaited());

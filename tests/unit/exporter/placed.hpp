@@ -8,7 +8,7 @@
 
 namespace faultline::test {
 
-/// So many ranges on the same stores.
+/// Describes a number of ranges that have their replicas on the same stores.
 struct Placed {
   std::vector<StoreId> voters;
   std::int64_t ranges = 0;
@@ -29,7 +29,7 @@ inline sources::PlacementPart with_ranges(sources::PlacementPart part,
   return part;
 }
 
-/// Names as "bank.accounts".
+/// Gives the tables their names, by table id. A name has the form "bank.accounts".
 inline void name_tables(sources::PlacementPart& part,
                         const std::map<std::int64_t, std::string>& names) {
   sources::TableNames tables;

@@ -12,7 +12,7 @@
 
 namespace faultline::sources::probed {
 
-/// A probe of two nodes over the fake database, in virtual time.
+/// Runs a probe of two nodes against the fake database, in virtual time.
 struct ProbeTest : testing::Test {
   explicit ProbeTest(double rate = 4)
       : probe{{rate, milliseconds{2'000}, "b-1"},
@@ -27,9 +27,9 @@ struct ProbeTest : testing::Test {
       probe.step();
     }
   }
-  /// Until the table exists and every node has written.
+  /// Runs the probe until the table exists and every node has written.
   void warm_up() { run(std::chrono::seconds{3}); }
-  /// With descriptors that say nothing is unavailable.
+  /// Returns the probe's opinion. By default, the range descriptors say that all is available.
   Opinion opinion(const Opinion& computed = {true, 0, "", {}}) {
     observe::Readings readings;
     readings.probe = probe.latest();

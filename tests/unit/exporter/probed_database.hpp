@@ -17,14 +17,15 @@
 
 namespace faultline::sources::probed {
 
+/// Provides a clock that only the test moves.
 struct HandClock final : Clock {
   [[nodiscard]] WallTime wall() const override { return from_ms(1'000'000'000) + passed + jump; }
   [[nodiscard]] SteadyTime steady() const override { return SteadyTime{} + passed; }
   milliseconds passed{1'000};
-  milliseconds jump{0};  ///< Of the wall clock alone.
+  milliseconds jump{0};  ///< Shifts only the wall clock.
 };
 
-/// A fake database of one table, with as many doors as there are nodes.
+/// Fakes a database with one table. A "door" is the address of a node through which it is reached.
 struct ProbedDatabase {
   struct Session final : sql::AsyncSession {
     Session(ProbedDatabase& owner, std::string to) : database(owner), door(std::move(to)) {}
@@ -120,17 +121,17 @@ struct ProbedDatabase {
   const HandClock& clock;
   std::map<std::string, Error> refuses = {};  ///< By verb, or "door verb".
   std::set<std::string> closed = {};          ///< Doors that accept no connections.
-  std::set<char> dead_parts = {};             ///< Whose statements get no answer.
+  std::set<char> dead_parts = {};             ///< Writer prefixes whose statements hang.
   milliseconds latency{0};
   bool may_create_database = true;
   bool has_database = false;
-  bool exists = false;  ///< The table.
+  bool exists = false;  ///< Whether the table exists.
   bool forgets = false;
-  bool lands_late = false;             ///< Writes get no clear answer,
-  std::vector<std::string> late = {};  ///< and are kept here.
+  bool lands_late = false;             ///< If set, writes get an ambiguous result.
+  std::vector<std::string> late = {};  ///< The writes that got an ambiguous result.
   using Table = std::map<std::pair<char, long long>, std::map<long long, long long>>;
   Table rows = {};
-  std::map<std::string, Table> old_copies = {};  ///< From which those doors answer reads.
+  std::map<std::string, Table> old_copies = {};  ///< Stale rows that these doors read from.
   std::vector<std::string> asked = {};
   std::int64_t rows_read = 0;
   std::size_t open = 0;

@@ -11,8 +11,8 @@
 
 namespace faultline::test {
 
-/// A server for one connection. It reports a version, as libpqxx requires, and gives one of
-/// `answers` to each message. After the last it hangs up.
+/// Serves one PostgreSQL connection. It reports a version, as libpqxx requires, and replies to each
+/// message with the next of `answers`. It hangs up after the last answer.
 class ScriptedPostgres {
  public:
   explicit ScriptedPostgres(std::vector<std::string> answers)
@@ -21,7 +21,7 @@ class ScriptedPostgres {
 
   [[nodiscard]] const LoopbackSocket& socket() const { return socket_; }
   [[nodiscard]] std::string address() const { return "127.0.0.1:" + socket_.port(); }
-  /// Waits for the end of the script, and returns all that came after the login.
+  /// Waits for the end of the script, and returns all that the client sent after the login.
   [[nodiscard]] std::string heard() {
     thread_.join();
     return heard_;

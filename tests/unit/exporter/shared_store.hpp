@@ -10,9 +10,10 @@
 
 namespace faultline::test {
 
-/// One exporter's access to a store that has versions, as a ConfigMap does.
+/// Gives one exporter access to a fake reservation store that is versioned, as a ConfigMap is.
 class SharedStore final : public questions::ReservationStore {
  public:
+  /// Holds the content that all exporters share, and the switches that make the store fail.
   struct Shared {
     std::map<std::string, questions::ReservationRecord> records;
     std::vector<std::string> released;

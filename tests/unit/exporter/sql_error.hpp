@@ -6,7 +6,7 @@
 
 namespace faultline::test {
 
-/// What a session returns when the server refuses a statement with "SQLSTATE: message".
+/// Returns the error that a session gives when the server refuses with "SQLSTATE: message".
 inline Error sql_error(const std::string& text) {
   return {.code = ErrorCode::upstream, .message = text, .sqlstate = SqlState{text.substr(0, 5)}};
 }
