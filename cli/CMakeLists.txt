@@ -25,7 +25,7 @@ faultline_library(faultline_cli
     program/guide.cpp program/installation.cpp program/program.cpp program/session.cpp program/settings.cpp
     restart/finalization.cpp restart/node_state.cpp restart/obstacles.cpp restart/placeholders.cpp restart/restart_process.cpp
     restart/restart_progress.cpp restart/restart_tracker.cpp restart/rolling_restart.cpp restart/run_reservations.cpp
-    scenario/scenario_file.cpp scenario/scenario_library.cpp scenario/scenario_values.cpp scenario/schema_check.cpp
+    scenario/scenario_file.cpp scenario/scenario_library.cpp scenario/scenario_values.cpp
     view/advice_text.cpp view/fault_text.cpp view/live_text.cpp view/plan_text.cpp view/report_text.cpp view/restart_text.cpp
     view/status_text.cpp view/table.cpp view/words.cpp
     workload/command.cpp workload/definition.cpp workload/history.cpp workload/http_check.cpp workload/keeper.cpp workload/output.cpp

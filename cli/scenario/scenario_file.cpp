@@ -6,11 +6,11 @@
 
 #include "cli/scenario/scenario_schema.hpp"
 #include "cli/scenario/scenario_values.hpp"
-#include "cli/scenario/schema_check.hpp"
 #include "common/api/codec.hpp"
 #include "common/base/number.hpp"
 #include "common/base/text.hpp"
 #include "common/wire/json_lenient.hpp"
+#include "common/wire/schema_check.hpp"
 
 namespace faultline::cli {
 
@@ -71,7 +71,7 @@ Result<Scenario> read_scenario(const std::string& path, ErrorPlace place) {
   scenario.written = *root;
   const json schema = json::parse(scenario_schema());
   const json read = scenario_values(*root, schema);
-  if (const auto mistake = find_mistake(schema, read)) {
+  if (const auto mistake = wire::find_mistake(schema, read)) {
     return at_line(scenario, mistake->pointer, mistake->sentence);
   }
   for (const auto& [key, field] : kFields) {

@@ -21,7 +21,4 @@ namespace faultline::cli {
 /// The parts of "a,b"; empty parts are left out.
 [[nodiscard]] std::vector<std::string> split_commas(std::string_view text);
 
-/// "; did you mean crdb-3?" for the known word that is close to `word`; else empty.
-[[nodiscard]] std::string suggestion(std::string_view word, const std::vector<std::string>& known);
-
 }  // namespace faultline::cli

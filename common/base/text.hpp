@@ -73,4 +73,7 @@ inline std::string nodes_with_verb(const std::vector<NodeId>& nodes, const char*
   return node_names(nodes) + " " + (nodes.size() == 1 ? one : many);
 }
 
+/// "; did you mean crdb-3?" for the known word that is close to `word`; else empty.
+[[nodiscard]] std::string suggestion(std::string_view word, const std::vector<std::string>& known);
+
 }  // namespace faultline

@@ -1,4 +1,4 @@
-#include "cli/scenario/schema_check.hpp"
+#include "common/wire/schema_check.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -6,12 +6,12 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cli/view/words.hpp"
 #include "common/base/number.hpp"
+#include "common/base/text.hpp"
 #include "common/base/utf8.hpp"
 #include "common/wire/json_at.hpp"
 
-namespace faultline::cli {
+namespace faultline::wire {
 
 namespace {
 
@@ -75,10 +75,10 @@ class Checker {
   explicit Checker(const json& root) : root_(root) {}
 
   [[nodiscard]] Found check(const json& given, const json& value, const std::string& at) const {
-    const std::string reference = wire::text_at(given, "$ref");
+    const std::string reference = text_at(given, "$ref");
     const json& schema =
         reference.empty() ? given : root_.at(json::json_pointer{reference.substr(1)});
-    if (const json& choices = wire::list_at(schema, "oneOf"); !choices.empty()) {
+    if (const json& choices = list_at(schema, "oneOf"); !choices.empty()) {
       const auto first = check(choices.front(), value, at);
       const bool any = std::any_of(choices.begin(), choices.end(),
                                    [&](const json& one) { return !check(one, value, at); });
@@ -112,7 +112,7 @@ class Checker {
       if (known.contains(key) || others != json(false)) continue;
       return Mistake{at + "/" + key, "unknown key " + key + instead(key, keys_of(known))};
     }
-    for (const json& key : wire::list_at(schema, "required")) {
+    for (const json& key : list_at(schema, "required")) {
       if (value.contains(key.get<std::string>())) continue;
       return Mistake{at, key.get<std::string>() + " is missing in " + name_of(at)};
     }
@@ -140,7 +140,7 @@ class Checker {
 
   [[nodiscard]] static Found check_scalar(const json& schema, const json& value,
                                           const std::string& at) {
-    if (const json& words = wire::list_at(schema, "enum");
+    if (const json& words = list_at(schema, "enum");
         !words.empty() && std::find(words.begin(), words.end(), value) == words.end()) {
       const auto word = value.is_string() ? value.get<std::string>() : value.dump();
       return Mistake{
@@ -163,8 +163,8 @@ class Checker {
   [[nodiscard]] static Found check_limits(const json& schema, const char* least_key,
                                           const char* most_key, std::int64_t number,
                                           const std::string& at, const std::string& what) {
-    const auto least = wire::number_at(schema, least_key);
-    const auto most = wire::number_at(schema, most_key);
+    const auto least = number_at(schema, least_key);
+    const auto most = number_at(schema, most_key);
     if (least && number < *least) {
       return Mistake{at, name_of(at) + what + "; use " + std::to_string(*least) + " or more"};
     }
@@ -183,4 +183,4 @@ std::optional<Mistake> find_mistake(const json& schema, const json& document) {
   return Checker{schema}.check(schema, document, "");
 }
 
-}  // namespace faultline::cli
+}  // namespace faultline::wire

@@ -5,7 +5,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-namespace faultline::cli {
+namespace faultline::wire {
 
 struct Mistake {
   std::string pointer;   ///< JSON pointer of the value, or of the key that is unknown.
@@ -17,4 +17,4 @@ struct Mistake {
 [[nodiscard]] std::optional<Mistake> find_mistake(const nlohmann::json& schema,
                                                   const nlohmann::json& document);
 
-}  // namespace faultline::cli
+}  // namespace faultline::wire
