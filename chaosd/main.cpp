@@ -10,7 +10,7 @@
 #include "chaosd/config.hpp"
 #include "chaosd/experiments/experiment_runner.hpp"
 #include "chaosd/experiments/experiment_service.hpp"
-#include "chaosd/http/experiment_request.hpp"
+#include "chaosd/http/request_bodies.hpp"
 #include "chaosd/http/server.hpp"
 #include "chaosd/lifecycle/fault_worker.hpp"
 #include "chaosd/lifecycle/guard.hpp"

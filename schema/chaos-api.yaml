@@ -666,12 +666,7 @@ paths:
         required: true
         content:
           application/json:
-            schema:
-              type: object
-              required: [engaged, reason]
-              properties:
-                engaged: {type: boolean}
-                reason: {type: string, minLength: 1, maxLength: 300}
+            schema: {$ref: "#/components/schemas/LeverOrder"}
             example: {engaged: true, reason: release night}
       responses:
         "200":
@@ -929,6 +924,12 @@ components:
       minLength: 1
       pattern: "^[^\\u0000-\\u001f\\u007f]+$"
       description: Text without control characters.
+    LeverOrder:
+      type: object
+      required: [engaged, reason]
+      properties:
+        engaged: {type: boolean}
+        reason: {type: string, minLength: 1, maxLength: 300}
     Lever:
       type: object
       required: [engaged, reason, since_ms]
@@ -1134,7 +1135,7 @@ components:
           description: "Locality tiers that the node must have, as a list or separated by commas."
           oneOf:
             - {type: string, pattern: "^[^=,]+=[^,]+(,[^=,]+=[^,]+)*$"}
-            - {type: array, minItems: 1, items: {type: string, pattern: "^[^=]+=.+$"}}
+            - {type: array, minItems: 1, maxItems: 256, items: {type: string, pattern: "^[^=]+=.+$"}}
             - {type: "null"}
         role:
           type: [string, "null"]
@@ -1145,7 +1146,6 @@ components:
             fault is refused (409).
         table:
           type: [string, "null"]
-          minLength: 3
           maxLength: 256
           description: "For the role leaseholder: database.table or database.schema.table with at most 1000 ranges. Quote names that contain dots."
         mode: {type: string, enum: [one, all, random, percent], description: "Except for `all`, only running targets are selected."}

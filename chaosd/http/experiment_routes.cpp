@@ -2,8 +2,8 @@
 
 #include "chaosd/http/api.hpp"
 #include "chaosd/http/documents.hpp"
-#include "chaosd/http/experiment_request.hpp"
 #include "chaosd/http/reply.hpp"
+#include "chaosd/http/request_bodies.hpp"
 #include "common/api/codec.hpp"
 
 namespace faultline::chaos {

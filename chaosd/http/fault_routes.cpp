@@ -2,8 +2,8 @@
 
 #include "chaosd/http/api.hpp"
 #include "chaosd/http/documents.hpp"
-#include "chaosd/http/fault_request.hpp"
 #include "chaosd/http/reply.hpp"
+#include "chaosd/http/request_bodies.hpp"
 #include "common/api/codec.hpp"
 #include "common/base/number.hpp"
 #include "common/wire/json_write.hpp"

@@ -1,16 +1,13 @@
 #include "chaosd/http/api.hpp"
 #include "chaosd/http/openapi.hpp"
 #include "chaosd/http/reply.hpp"
+#include "chaosd/http/request_bodies.hpp"
 #include "chaosd/metrics/page.hpp"
 #include "common/api/codec.hpp"
-#include "common/base/utf8.hpp"
-#include "common/wire/json_read.hpp"
 
 namespace faultline::chaos {
 
 namespace {
-
-constexpr std::size_t kReasonMax = 300;
 
 Reply get_lever(const Call& call) {
   return json_reply(200, api::encode(call.parts.service.lever()));
@@ -18,16 +15,9 @@ Reply get_lever(const Call& call) {
 
 Reply move_lever(const Call& call) {
   ChaosService& service = call.parts.service;
-  const auto document = wire::parse_json(call.request.body);
-  if (!document) return error_reply(document.error());
-  const auto order = wire::read<api::LeverOrder>(*document);
+  const auto order = read_lever_order(call.request.body);
   if (!order) return error_reply(order.error());
-  const bool engaged = order->engaged;
-  const std::string& reason = order->reason;
-  if (reason.empty() || characters_in(reason) > kReasonMax) {
-    return error_reply({ErrorCode::invalid,
-                        "reason is empty or too long; say in 1 to 300 characters why", "/reason"});
-  }
+  const auto& [engaged, reason] = *order;
   const auto moved = service.set_lever(engaged, reason);
   if (!moved) {
     Error error = moved.error();

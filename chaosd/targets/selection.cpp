@@ -221,19 +221,4 @@ Result<std::vector<TargetInfo>> select_targets(const Selector& selector,
   return choose(selector, std::move(matching));
 }
 
-std::optional<SelectMode> select_mode_named(const std::string& word) {
-  if (word == "one") return SelectMode::one;
-  if (word == "all") return SelectMode::all;
-  if (word == "random") return SelectMode::random;
-  if (word == "percent") return SelectMode::percent;
-  return std::nullopt;
-}
-
-std::optional<NodeRole> node_role_named(const std::string& word) {
-  if (word == "most_leases") return NodeRole::most_leases;
-  if (word == "gateway") return NodeRole::gateway;
-  if (word == "leaseholder") return NodeRole::leaseholder;
-  return std::nullopt;
-}
-
 }  // namespace faultline::chaos

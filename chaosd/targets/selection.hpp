@@ -14,9 +14,9 @@
 namespace faultline::chaos {
 
 /// How many of the matching targets are chosen.
-enum class SelectMode { one, all, random, percent };
+FAULTLINE_ENUM(SelectMode, one, all, random, percent);
 /// A node's current role, as the exporter reports it.
-enum class NodeRole { most_leases, gateway, leaseholder };
+FAULTLINE_ENUM(NodeRole, most_leases, gateway, leaseholder);
 
 /// Selects targets. Every criterion that is set must match, and at least one must be set: an empty
 /// selector never means "all".
@@ -51,8 +51,5 @@ struct Candidate {
 /// target is running).
 [[nodiscard]] Result<std::vector<TargetInfo>> select_targets(
     const Selector& selector, const std::vector<Candidate>& candidates);
-
-[[nodiscard]] std::optional<SelectMode> select_mode_named(const std::string& word);
-[[nodiscard]] std::optional<NodeRole> node_role_named(const std::string& word);
 
 }  // namespace faultline::chaos

@@ -10,6 +10,7 @@
 #include "common/base/text.hpp"
 #include "common/base/utf8.hpp"
 #include "common/wire/json_at.hpp"
+#include "common/wire/json_read.hpp"
 
 namespace faultline::wire {
 
@@ -18,31 +19,23 @@ namespace {
 using nlohmann::json;
 using Found = std::optional<Mistake>;
 
-/// "duration_s", or "entry 2 of faults".
-std::string name_of(const std::string& pointer) {
-  if (pointer.empty()) return "the file";
-  const auto slash = pointer.rfind('/');
-  const std::string last = pointer.substr(slash + 1);
-  const auto index = parse_integer<std::uint32_t>(last);
-  if (!index) return last;
-  return "entry " + std::to_string(std::uint64_t{*index} + 1) + " of " +
-         name_of(pointer.substr(0, slash));
-}
-
 bool has_type(const json& value, const std::string& type) {
   return type == "object"    ? value.is_object()
          : type == "array"   ? value.is_array()
          : type == "string"  ? value.is_string()
-         : type == "integer" ? value.is_number_integer()
+         : type == "integer" ? is_whole_number(value)
          : type == "number"  ? value.is_number()
-                             : false;
+         : type == "boolean" ? value.is_boolean()
+                             : value.is_null();
 }
 
 /// What to write for a value of this type.
-std::string words_for(const std::string& type, const std::string& name) {
-  if (type == "object") return "keys with values";
+std::string words_for(const std::string& type, const std::string& name, bool is_file) {
+  if (type == "object") return is_file ? "keys with values" : "an object";
+  if (type == "boolean") return "true or false";
   if (type == "array") return "a list";
   if (type == "string") return "text";
+  if (!is_file) return type == "number" ? "a number" : "a whole number";
   if (type == "number") return "a number, as 0.5 or 0.5%";
   const char* unit = name.ends_with("_ms") ? " of milliseconds, as 250 or 250ms"
                      : name == "read_kb_s" || name == "write_kb_s" ? ""
@@ -65,6 +58,15 @@ std::vector<std::string> keys_of(const json& object) {
   return keys;
 }
 
+/// The texts that an `enum` allows.
+std::vector<std::string> words_of(const json& schema) {
+  std::vector<std::string> words;
+  for (const auto& word : list_at(schema, "enum")) {
+    if (word.is_string()) words.push_back(word);
+  }
+  return words;
+}
+
 std::string instead(const std::string& word, const std::vector<std::string>& known) {
   const auto close = suggestion(word, known);
   return close.empty() ? "; use one of " + listed(known) : close;
@@ -72,17 +74,18 @@ std::string instead(const std::string& word, const std::vector<std::string>& kno
 
 class Checker {
  public:
-  explicit Checker(const json& root) : root_(root) {}
+  Checker(const json& root, Checked what) : root_(root), is_file_(what == Checked::file) {}
 
   [[nodiscard]] Found check(const json& given, const json& value, const std::string& at) const {
-    const std::string reference = text_at(given, "$ref");
-    const json& schema =
-        reference.empty() ? given : root_.at(json::json_pointer{reference.substr(1)});
+    const json& schema = resolved(given);
+    for (const json& part : list_at(schema, "allOf")) {
+      if (auto wrong = check(part, value, at)) return wrong;
+    }
     if (const json& choices = list_at(schema, "oneOf"); !choices.empty()) {
-      const auto first = check(choices.front(), value, at);
-      const bool any = std::any_of(choices.begin(), choices.end(),
-                                   [&](const json& one) { return !check(one, value, at); });
-      return any ? Found{} : first;
+      const auto fits = std::find_if(choices.begin(), choices.end(), [&](const json& one) {
+        return !check_type(resolved(one), value, at);
+      });
+      return check(fits == choices.end() ? choices.front() : *fits, value, at);
     }
     if (auto wrong = check_type(schema, value, at)) return wrong;
     if (value.is_object()) return check_object(schema, value, at);
@@ -91,37 +94,66 @@ class Checker {
   }
 
  private:
-  [[nodiscard]] static Found check_type(const json& schema, const json& value,
-                                        const std::string& at) {
-    if (!schema.contains("type")) return {};
-    const json types = schema["type"].is_array() ? schema["type"] : json::array({schema["type"]});
-    const std::string name = name_of(at);
+  [[nodiscard]] const json& resolved(const json& schema) const {
+    const std::string reference = text_at(schema, "$ref");
+    return reference.empty() ? schema : root_.at(json::json_pointer{reference.substr(1)});
+  }
+
+  /// "duration_s", or "entry 2 of faults".
+  [[nodiscard]] std::string name_of(const std::string& pointer) const {
+    if (pointer.empty()) return is_file_ ? "the file" : "the body";
+    const auto slash = pointer.rfind('/');
+    const std::string last = pointer.substr(slash + 1);
+    const auto index = parse_integer<std::uint32_t>(last);
+    if (!index) return last;
+    return "entry " + std::to_string(std::uint64_t{*index} + 1) + " of " +
+           name_of(pointer.substr(0, slash));
+  }
+
+  /// What would do for a value, as "text or a whole number".
+  [[nodiscard]] std::string wanted_for(const json& schema, const std::string& name) const {
     std::string wanted;
-    for (const auto& type : types) {
-      if (has_type(value, type)) return {};
-      wanted += (wanted.empty() ? "" : " or ") + words_for(type, name);
+    for (const auto& type : wire::at(schema, "type")) {  // A single type iterates over itself.
+      if (type != "null")
+        wanted += (wanted.empty() ? "" : " or ") + words_for(type, name, is_file_);
     }
-    return Mistake{at, name + shown(value) + "; use " + wanted};
+    return wanted;
+  }
+
+  [[nodiscard]] Found check_type(const json& schema, const json& value,
+                                 const std::string& at) const {
+    const json& types = wire::at(schema, "type");
+    const auto fits = [&](const json& type) { return has_type(value, type); };
+    if (types.is_null() || std::any_of(types.begin(), types.end(), fits)) return {};
+    return Mistake{at, name_of(at) + shown(value) + "; use " + wanted_for(schema, name_of(at))};
   }
 
   [[nodiscard]] Found check_object(const json& schema, const json& value,
                                    const std::string& at) const {
-    const json known = schema.value("properties", json::object());
+    const json& known = wire::at(schema, "properties");
     const json others = schema.value("additionalProperties", json(true));
     for (const auto& [key, item] : value.items()) {
       if (known.contains(key) || others != json(false)) continue;
+      if (!is_file_) return Mistake{at, "unknown field; use " + listed(keys_of(known))};
       return Mistake{at + "/" + key, "unknown key " + key + instead(key, keys_of(known))};
     }
-    for (const json& key : list_at(schema, "required")) {
-      if (value.contains(key.get<std::string>())) continue;
-      return Mistake{at, key.get<std::string>() + " is missing in " + name_of(at)};
+    for (const std::string key : list_at(schema, "required")) {
+      if (value.contains(key)) continue;
+      if (is_file_) return Mistake{at, key + " is missing in " + name_of(at)};
+      const json& rule = resolved(known.at(key));
+      const auto wanted =
+          rule.contains("enum") ? "one of " + listed(words_of(rule)) : wanted_for(rule, key);
+      return Mistake{at + "/" + key, key + " is missing; give " + wanted};
     }
     for (const auto& [key, item] : value.items()) {
       const json& rule = known.contains(key) ? known[key] : others;
       if (!rule.is_object()) continue;
-      if (auto wrong = check(rule, item, at + "/" + key)) return wrong;
+      const bool is_named = is_file_ || known.contains(key);
+      if (auto wrong = check(rule, item, is_named ? at + "/" + key : at)) return wrong;
     }
-    return {};
+    const auto size = static_cast<std::int64_t>(value.size());
+    return check_limits(schema, "minProperties", "maxProperties", size, at,
+                        " has " + counted(size, "key"));
   }
 
   [[nodiscard]] Found check_array(const json& schema, const json& value,
@@ -133,18 +165,19 @@ class Checker {
     }
     if (!schema.contains("items")) return {};
     for (std::size_t i = 0; i < value.size(); ++i) {
-      if (auto wrong = check(schema["items"], value[i], at + "/" + std::to_string(i))) return wrong;
+      auto wrong = check(schema["items"], value[i], at + "/" + std::to_string(i));
+      if (wrong && !is_file_ && !value[i].is_object()) wrong->pointer = at;
+      if (wrong) return wrong;
     }
     return {};
   }
 
-  [[nodiscard]] static Found check_scalar(const json& schema, const json& value,
-                                          const std::string& at) {
+  [[nodiscard]] Found check_scalar(const json& schema, const json& value,
+                                   const std::string& at) const {
     if (const json& words = list_at(schema, "enum");
         !words.empty() && std::find(words.begin(), words.end(), value) == words.end()) {
       const auto word = value.is_string() ? value.get<std::string>() : value.dump();
-      return Mistake{
-          at, name_of(at) + " is " + word + instead(word, words.get<std::vector<std::string>>())};
+      return Mistake{at, name_of(at) + " is " + word + instead(word, words_of(schema))};
     }
     if (value.is_string()) {
       const auto length = static_cast<std::int64_t>(characters_in(value.get<std::string>()));
@@ -160,27 +193,28 @@ class Checker {
     return check_limits(schema, "minimum", "maximum", value.get<std::int64_t>(), at, shown(value));
   }
 
-  [[nodiscard]] static Found check_limits(const json& schema, const char* least_key,
-                                          const char* most_key, std::int64_t number,
-                                          const std::string& at, const std::string& what) {
+  [[nodiscard]] Found check_limits(const json& schema, const char* least_key, const char* most_key,
+                                   std::int64_t number, const std::string& at,
+                                   const std::string& what) const {
     const auto least = number_at(schema, least_key);
     const auto most = number_at(schema, most_key);
-    if (least && number < *least) {
-      return Mistake{at, name_of(at) + what + "; use " + std::to_string(*least) + " or more"};
-    }
-    if (most && number > *most) {
-      return Mistake{at, name_of(at) + what + "; use " + std::to_string(*most) + " or less"};
-    }
-    return {};
+    if (number >= least.value_or(number) && number <= most.value_or(number)) return {};
+    const auto allowed = least && most && !is_file_
+                             ? std::to_string(*least) + " to " + std::to_string(*most)
+                         : least && number < *least ? std::to_string(*least) + " or more"
+                                                    : std::to_string(*most) + " or less";
+    return Mistake{at, name_of(at) + what + "; use " + allowed};
   }
 
   const json& root_;
+  const bool is_file_;
 };
 
 }  // namespace
 
-std::optional<Mistake> find_mistake(const json& schema, const json& document) {
-  return Checker{schema}.check(schema, document, "");
+std::optional<Mistake> find_mistake(const json& root, const json& document, Checked what,
+                                    const std::string& part, const std::string& at) {
+  return Checker{root, what}.check(root.at(json::json_pointer{part}), document, at);
 }
 
 }  // namespace faultline::wire

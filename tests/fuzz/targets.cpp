@@ -10,8 +10,7 @@
 #include "chaosd/docker/docker_marks.hpp"
 #include "chaosd/docker/holder_json.hpp"
 #include "chaosd/experiments/experiment_lines.hpp"
-#include "chaosd/http/experiment_request.hpp"
-#include "chaosd/http/fault_request.hpp"
+#include "chaosd/http/request_bodies.hpp"
 #include "chaosd/http/request_reader.hpp"
 #include "chaosd/kubernetes/chaos_objects.hpp"
 #include "chaosd/kubernetes/pod_json.hpp"
@@ -144,8 +143,10 @@ std::vector<chaos::Candidate> candidates() {
 void run_selector(std::string_view input) {
   const auto document = wire::parse_json(input);
   if (!document) return;
-  const auto selector = chaos::read_selector(*document, "/select");
-  if (!selector) return;
+  const nlohmann::json body{{"kind", "kill"}, {"duration_s", 1}, {"select", *document}};
+  const auto order = chaos::read_inject_order(body.dump());
+  if (!order || !order->faults.front().select) return;
+  const auto& selector = order->faults.front().select;
   const auto chosen = chaos::select_targets(*selector, candidates());
   if (!chosen) return;
   FAULTLINE_ENSURE(!chosen->empty() && chosen->size() <= 5, "a selection is never empty");

@@ -9,7 +9,7 @@
 #include <spdlog/sinks/null_sink.h>
 
 #include "chaosd/experiments/experiment_service.hpp"
-#include "chaosd/http/experiment_request.hpp"
+#include "chaosd/http/request_bodies.hpp"
 #include "chaosd/lifecycle/chaos_service.hpp"
 #include "chaosd/lifecycle/container_watch.hpp"
 #include "chaosd/lifecycle/fault_worker.hpp"

@@ -1,4 +1,4 @@
-#include "chaosd/http/experiment_request.hpp"
+#include "chaosd/http/request_bodies.hpp"
 
 #include <gmock/gmock.h>
 #include <nlohmann/json.hpp>

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "chaosd/faults/fault.hpp"
-#include "chaosd/http/fault_request.hpp"
+#include "chaosd/http/request_bodies.hpp"
 
 namespace faultline::chaos {
 namespace {

@@ -1,4 +1,4 @@
-#include "chaosd/http/fault_request.hpp"
+#include "chaosd/http/request_bodies.hpp"
 
 #include <gmock/gmock.h>
 

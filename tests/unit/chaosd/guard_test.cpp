@@ -4,7 +4,7 @@
 
 #include <gmock/gmock.h>
 
-#include "chaosd/http/fault_request.hpp"
+#include "chaosd/http/request_bodies.hpp"
 #include "tests/unit/chaosd/api_under_test.hpp"
 #include "tests/unit/chaosd/fake_exporter.hpp"
 
