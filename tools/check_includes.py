@@ -78,7 +78,7 @@ FENCES = {
     "libpq-fe.h": ["exporter/sql", "tests"],
     "pistache/": ["chaosd/http", "chaosd/main.cpp"],
     "prometheus/": ["exporter/metrics", "chaosd/metrics", "tests"],
-    "boost/beast": ["exporter/admission/gate_server.cpp", "chaosd/http/request_reader", "exporter/http", "simulator", "bench", "tests"],
+    "boost/beast": ["chaosd/http/request_reader", "exporter/http", "simulator", "bench", "tests"],
     "boost/asio": ["exporter/admission/gate_server.cpp", "chaosd/http/request_reader", "chaosd/nethold/relay", "chaosd/process/simulator_holds", "exporter/http", "exporter/websocket", "exporter/main.cpp", "simulator", "bench", "tests"],
     "nlohmann/": ["common/wire", "common/kubernetes", "exporter/admission", "exporter/reservations", "common/api/codec", "common/client", "judge/recorded", "common/recording", "common/report", "chaosd/http", "chaosd/docker", "chaosd/kubernetes", "chaosd/faults/chaos_mesh", "chaosd/process/simulator_holds", "chaosd/lifecycle/journal", "simulator", "bench", "tests", "exporter/http", "exporter/websocket", "cli"],
     "curl/": ["common/net"],

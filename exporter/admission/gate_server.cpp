@@ -10,12 +10,9 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
-#include <boost/asio/write.hpp>
-#include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/core/tcp_stream.hpp>
-#include <boost/beast/http.hpp>
 
 #include "common/poll/poller.hpp"
+#include "exporter/http/http_connection.hpp"
 #include "exporter/http/listener.hpp"
 #include "exporter/http/tls_pump.hpp"
 
@@ -24,7 +21,6 @@ namespace faultline::exporter {
 namespace {
 
 namespace asio = boost::asio;
-namespace http = boost::beast::http;
 using boost::system::error_code;
 
 /// A review of a deletion holds the pod. Only a few may be large, which bounds the memory.
@@ -37,128 +33,91 @@ constexpr std::chrono::seconds kReviewTravelsFor{15};
 constexpr milliseconds kAttemptEvery{100};
 /// A review at this path is always allowed. It shows the API server that some replica answers.
 constexpr auto kPresencePath = "/present";
+constexpr auto kJson = "application/json";
 constexpr poll::Cadence kPodsCadence{milliseconds{10'000}, milliseconds{10'000},
                                      milliseconds{5000}};
 constexpr poll::Cadence kNotesCadence{milliseconds{2000}, milliseconds{2000}, milliseconds{5000}};
 
+/// What all reviews share.
 struct ReviewContext {
   EvictionGate& gate;
   asio::thread_pool& decider;
   std::shared_ptr<const int> large = std::make_shared<const int>();  ///< Each such review holds it.
 };
 
-/// One connection, for one review. Kubernetes then chooses an exporter anew for each.
-class ReviewSession : public std::enable_shared_from_this<ReviewSession> {
+/// Serves one connection, which carries one review. Kubernetes then chooses an exporter anew for
+/// each.
+class ReviewSession final : public stream::HttpConnection {
  public:
   ReviewSession(asio::ip::tcp::socket socket, std::string peer, stream::ConnectionSlot slot,
                 SteadyTime due_at, ReviewContext& context)
-      : stream_(std::move(socket)),
+      : HttpConnection(std::move(socket), std::move(slot),
+                       {.write = kReviewTravelsFor, .drain = kReviewTravelsFor}),
         peer_(std::move(peer)),
-        slot_(std::move(slot)),
         due_at_(due_at),
         context_(context) {}
 
-  void read() {
-    parser_.body_limit(UINT64_MAX);
-    stream_.expires_after(kReviewTravelsFor);
-    http::async_read_header(stream_, buffer_, parser_,
-                            [self = shared_from_this()](error_code error, std::size_t) {
-                              error ? self->refuse(error) : self->read_body();
-                            });
-  }
-
  private:
-  void read_body() {
-    if (parser_.get().method() != http::verb::post)
-      return send(http::status::method_not_allowed, "use POST with an AdmissionReview\n");
-    const auto bytes = parser_.content_length().value_or(kReviewBytesMax);
-    if (bytes > kReviewBytesMax) return refuse(http::error::body_limit);
+  void on_request() override {
+    if (parser_->get().method_string() != "POST")
+      return refuse(stream::problem(405, "method_not_allowed", "use POST with an AdmissionReview"));
+    const auto too_large =
+        stream::problem(413, "too_large", "the review is over the limit of 1 MiB");
+    const auto bytes = parser_->content_length().value_or(kReviewBytesMax);
+    if (bytes > kReviewBytesMax) return refuse(too_large);
     if (bytes > kSmallReviewBytes) {
       if (context_.large.use_count() > kLargeReviewsMax)
-        return send(http::status::service_unavailable, "too many large reviews are waiting\n");
+        return refuse(stream::problem(503, "busy", "too many large reviews are waiting"));
       large_ = context_.large;
     }
-    parser_.body_limit(kReviewBytesMax);
-    http::async_read(stream_, buffer_, parser_,
-                     [self = shared_from_this()](error_code error, std::size_t) {
-                       error ? self->refuse(error) : self->begin();
-                     });
-  }
-
-  void refuse(const error_code& error) {
-    if (error == http::error::body_limit)
-      return send(http::status::payload_too_large, "the review is over the limit of 1 MiB\n");
-    send(http::status::bad_request, "the request cannot be read: " + error.message() + "\n");
+    read_body(kReviewBytesMax, kReviewTravelsFor, too_large, [this] { begin(); });
   }
 
   void begin() {
-    auto review = read_review(parser_.get().body());
-    if (!review) return send(http::status::bad_request, review.error().message + "\n");
-    if (parser_.get().target().starts_with(kPresencePath))
-      return send(http::status::ok, review_response(*review, {}));
+    auto review = read_review(parser_->get().body());
+    if (!review) return refuse(stream::problem(400, "malformed", review.error().message));
+    if (parser_->get().target().starts_with(kPresencePath))
+      return send({200, kJson, review_response(*review, {})}, false);
     review->address = peer_;
     case_ = {std::move(review).value(), std::chrono::steady_clock::now(), due_at_};
     attempt();
   }
 
+  /// Looks for an answer from memory, again and again, while the other thread asks for a
+  /// reservation.
   void attempt() {
-    if (!reply_.empty()) return;
+    if (is_answered_) return;
     if (const auto found = context_.gate.look(case_)) return answer(*found);
     if (case_.request && !std::exchange(is_asking_, true)) ask();
-    pause_.expires_after(kAttemptEvery);
-    pause_.async_wait([self = shared_from_this()](error_code) { self->attempt(); });
+    timer_.expires_after(kAttemptEvery);
+    timer_.async_wait([this, self = shared_from_this()](error_code) { attempt(); });
   }
 
   void ask() {
-    asio::post(context_.decider,
-               [self = shared_from_this(), one = case_, home = pause_.get_executor()]() mutable {
-                 const bool is_late = std::chrono::steady_clock::now() >= one.due;
-                 auto found = is_late ? std::nullopt : self->context_.gate.ask(one);
-                 asio::post(home, [back = std::move(self), found = std::move(found)] {
-                   back->is_asking_ = false;
-                   if (found) back->answer(*found);
-                 });
-               });
+    asio::post(context_.decider, [this, self = shared_from_this(), one = case_,
+                                  home = timer_.get_executor()]() mutable {
+      const bool is_late = std::chrono::steady_clock::now() >= one.due;
+      auto found = is_late ? std::nullopt : context_.gate.ask(one);
+      asio::post(home, [this, back = std::move(self), found = std::move(found)] {
+        is_asking_ = false;
+        if (found) answer(*found);
+      });
+    });
   }
 
   /// A yes that comes too late is neither sent nor counted, and its reservation ends as unused.
   void answer(const EvictionGate::Finding& found) {
-    if (!reply_.empty()) return;
-    send(http::status::ok, review_response(case_.review, context_.gate.conclude(case_, found)));
+    if (std::exchange(is_answered_, true)) return;
+    send({200, kJson, review_response(case_.review, context_.gate.conclude(case_, found))}, false);
   }
 
-  void send(http::status status, const std::string& body) {
-    reply_ = "HTTP/1.1 " + std::to_string(static_cast<unsigned>(status)) + " " +
-             std::string{http::obsolete_reason(status)} +
-             "\r\nConnection: close\r\nContent-Type: " +
-             (status == http::status::ok ? "application/json" : "text/plain; charset=utf-8") +
-             "\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
-    stream_.expires_after(kReviewTravelsFor);
-    asio::async_write(stream_, asio::buffer(reply_),
-                      [self = shared_from_this()](error_code, std::size_t) { self->discard(); });
-  }
-
-  /// Closing on unread bytes would reset the connection, and the reply with it.
-  void discard() {
-    buffer_.clear();
-    stream_.async_read_some(buffer_.prepare(buffer_.max_size()),
-                            [self = shared_from_this()](error_code error, std::size_t) {
-                              if (!error) self->discard();
-                            });
-  }
-
-  boost::beast::tcp_stream stream_;
-  asio::steady_timer pause_{stream_.get_executor()};
   std::string peer_;
-  stream::ConnectionSlot slot_;
   const SteadyTime due_at_;
   ReviewContext& context_;
   std::shared_ptr<const int> large_;
-  boost::beast::flat_buffer buffer_{16U << 10U};
-  http::request_parser<http::string_body> parser_;
   EvictionGate::Case case_;
   bool is_asking_ = false;
-  std::string reply_;
+  bool is_answered_ = false;
 };
 
 Result<Renewed<stream::TlsContext>> watch_gate_certificate(const GateOptions& options) {
@@ -174,6 +133,7 @@ Result<Renewed<stream::TlsContext>> watch_gate_certificate(const GateOptions& op
   });
 }
 
+/// The gate's port and threads, with what it reads from Kubernetes.
 class RunningGate final : public GateServer, public KubernetesView {
  public:
   RunningGate(const GateOptions& options, questions::Cluster& cluster,
@@ -236,7 +196,7 @@ class RunningGate final : public GateServer, public KubernetesView {
           [this, peer, due_at](asio::ip::tcp::socket clear, stream::ConnectionSlot passed_on) {
             std::make_shared<ReviewSession>(std::move(clear), peer.to_string(),
                                             std::move(passed_on), due_at, context_)
-                ->read();
+                ->read(kReviewTravelsFor);
           });
     });
   }

@@ -1,7 +1,6 @@
 #include "exporter/http/http_session.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -9,15 +8,12 @@
 #include <utility>
 
 #include <boost/asio/buffer.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/buffers_to_string.hpp>
-#include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/core/tcp_stream.hpp>
-#include <boost/beast/http.hpp>
 #include <boost/beast/websocket/rfc6455.hpp>
 
 #include "common/net/allowed_host.hpp"
+#include "exporter/http/http_connection.hpp"
 #include "exporter/http/reservation_access.hpp"
 
 namespace faultline::stream {
@@ -29,7 +25,6 @@ using beast::error_code;
 
 namespace {
 
-constexpr std::uint32_t kHeaderMax = 8192;
 constexpr std::size_t kDrainMax = 64 * 1024;
 constexpr std::chrono::seconds kWriteMax{30};
 constexpr std::chrono::seconds kDrainTime{1};
@@ -52,40 +47,18 @@ Reply too_many_waiting() {
 
 std::string_view to_view(beast::string_view text) { return {text.data(), text.size()}; }
 
-class HttpSession : public std::enable_shared_from_this<HttpSession> {
+class HttpSession final : public HttpConnection {
  public:
   HttpSession(asio::ip::tcp::socket socket, asio::ip::address peer, ConnectionSlot slot,
               HttpContext& context)
-      : stream_(std::move(socket)),
+      : HttpConnection(std::move(socket), std::move(slot),
+                       {context.options.idle_max, kWriteMax, kDrainTime, kDrainMax, true}),
         peer_(std::move(peer)),
-        slot_(std::move(slot)),
         context_(context) {}
 
-  void read(milliseconds patience) {
-    parser_.emplace();
-    parser_->header_limit(kHeaderMax);
-    parser_->body_limit(UINT64_MAX);  // Only `receive` reads a body, and it has a limit.
-    stream_.expires_after(patience);
-    http::async_read_header(
-        stream_, buffer_, *parser_,
-        [self = shared_from_this()](error_code error, std::size_t) { self->on_read(error); });
-  }
-
  private:
-  void on_read(error_code error) {
-    if (error == http::error::end_of_stream) return drain();
-    if (error == http::error::header_limit) {
-      return refuse(
-          problem(431, "header_too_large", "the request headers are over the limit of 8192 bytes"));
-    }
-    // Other errors of the parser mean that it is not HTTP; of the socket, that the client has gone.
-    const bool no_http = error.category() == http::make_error_code({}).category();
-    if (error && !no_http) return;
-    if (error) return refuse(problem(400, "malformed", "not HTTP: " + error.message()));
+  void on_request() override {
     const auto& request = parser_->get();
-    if (request.version() == 11 && request.count(http::field::host) != 1) {
-      return refuse(problem(400, "malformed", "there must be one Host header"));
-    }
     const bool is_ours = request[http::field::user_agent] == "faultline";
     waiting_ = {std::chrono::steady_clock::now(), is_ours ? kEvidenceMostOfOurs : kEvidenceMost};
     const auto authorization = to_view(request[http::field::authorization]);
@@ -98,7 +71,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     const auto right = std::make_shared<bool>(false);
     const bool taken = context_.logins.run(
         [gate, right, text = std::string{authorization}] { *right = gate->check(text); },
-        [self = shared_from_this(), right] { *right ? self->serve() : self->turn_away(); });
+        [this, self = shared_from_this(), right] { *right ? serve() : turn_away(); });
     if (!taken) refuse(problem(503, "too_many_logins", "too many logins are being checked"));
   }
 
@@ -183,30 +156,22 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     const SteadyTime::duration pause = (std::chrono::steady_clock::now() - waiting_.since) / 8;
     timer_.expires_after(
         std::clamp<SteadyTime::duration>(pause, milliseconds{5}, milliseconds{150}));
-    timer_.async_wait([self = shared_from_this()](error_code) { self->serve(); });
+    timer_.async_wait([this, self = shared_from_this()](error_code) { serve(); });
   }
 
   /// Reads the body, which is a recording, and has it judged.
   void receive(Request page) {
-    drain_most_ = SIZE_MAX;  // A browser reads no refusal before it has sent everything.
+    limits_.drain_bytes = SIZE_MAX;  // A browser reads no refusal before it has sent everything.
     if (!is_origin_allowed(page)) return refuse(foreign_origin());
     if (parser_->content_length().value_or(0) > kUploadMax) return refuse(upload_too_large());
     if (context_.uploads.use_count() > kUploadsMax) {
       return refuse(problem(503, "busy", "other recordings are being judged; try again later"));
     }
     upload_ = context_.uploads;
-    parser_->body_limit(kUploadMax);
-    buffer_.reserve(buffer_.max_size());
-    stream_.expires_after(kUploadTime);
-    http::async_read(stream_, buffer_, *parser_,
-                     [self = shared_from_this(), page](error_code error, std::size_t) mutable {
-                       if (error == http::error::body_limit)
-                         return self->refuse(upload_too_large());
-                       if (error)
-                         return self->refuse(problem(400, "malformed", "the body is cut off"));
-                       page.body = self->parser_->get().body();
-                       self->serve_aside(page);
-                     });
+    read_body(kUploadMax, kUploadTime, upload_too_large(), [this, page]() mutable {
+      page.body = parser_->get().body();
+      serve_aside(page);
+    });
   }
 
   [[nodiscard]] std::optional<std::string_view> origin() const {
@@ -224,8 +189,8 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     const auto reply = std::make_shared<Reply>();
     // What `page` looks at stays until this session has answered.
     return aside.run([&routes = context_.routes, reply, page] { *reply = routes.answer(page); },
-                     [self = shared_from_this(), reply] {
-                       reply->is_pending ? self->serve_soon() : self->answer(std::move(*reply));
+                     [this, self = shared_from_this(), reply] {
+                       reply->is_pending ? serve_soon() : answer(std::move(*reply));
                      });
   }
 
@@ -259,8 +224,8 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     stream_.expires_after(kWriteMax);
     asio::async_write(
         stream_, asio::buffer(head_),
-        [self = shared_from_this(), protocol = *protocol](error_code error, std::size_t) {
-          if (!error) self->hand_over(protocol);
+        [this, self = shared_from_this(), protocol = *protocol](error_code error, std::size_t) {
+          if (!error) hand_over(protocol);
         });
   }
 
@@ -269,76 +234,22 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     context_.hub.join(stream_.release_socket(), std::move(slot_), protocol, unread);
   }
 
-  void refuse(Reply reply) { send(std::move(reply), false); }
-
-  void send(Reply reply, bool keep_alive) {
+  void send(Reply reply, bool keep_alive) override {
     if (const auto caller = std::exchange(caller_, std::nullopt)) {
       const auto& request = parser_->get();
       const auto line = reservation_log_line(*caller, to_view(request.method_string()),
                                              to_view(request.target()), reply);
       if (!line.empty()) context_.log->info("{}", line);
     }
-    http::fields headers;  // So that those of the web config replace ours.
-    headers.set(http::field::server, "faultline-exporter");
-    headers.set("X-Content-Type-Options", "nosniff");
-    headers.set(http::field::cache_control, "no-store");
-    if (!reply.content_type.empty()) headers.set(http::field::content_type, reply.content_type);
-    for (const auto& [name, value] : reply.headers) headers.set(name, value);
     const auto web = context_.web.current();
-    for (const auto& [name, value] : web->headers) headers.set(name, value);
-    if (!keep_alive) headers.set(http::field::connection, "close");
-    if (reply.status != 304) {
-      headers.set(http::field::content_length, std::to_string(reply.body.size()));
-    }
-    const auto status = http::int_to_status(static_cast<unsigned>(reply.status));
-    head_ = "HTTP/1.1 " + std::to_string(reply.status) + ' ' +
-            std::string{to_view(http::obsolete_reason(status))} + "\r\n";
-    for (const auto& field : headers) {
-      head_.append(to_view(field.name_string())).append(": ");
-      head_.append(to_view(field.value())).append("\r\n");
-    }
-    head_ += "\r\n";
-    body_ = parser_->get().method() == http::verb::head ? std::string{} : std::move(reply.body);
-    stream_.expires_after(kWriteMax);
-    asio::async_write(stream_, std::array{asio::buffer(head_), asio::buffer(body_)},
-                      [self = shared_from_this(), keep_alive](error_code error, std::size_t) {
-                        if (error) return;
-                        if (keep_alive) return self->read(self->context_.options.idle_max);
-                        self->drain();
-                      });
+    reply.headers.insert(reply.headers.end(), web->headers.begin(), web->headers.end());
+    HttpConnection::send(std::move(reply), keep_alive);
   }
 
-  /// Hangs up once the other side has: closing on unread bytes would reset the
-  /// connection, and the answer with it.
-  void drain() {
-    error_code ignored;
-    stream_.socket().shutdown(asio::ip::tcp::socket::shutdown_send, ignored);
-    stream_.expires_after(kDrainTime);
-    drain_some();
-  }
-
-  void drain_some() {
-    buffer_.clear();
-    stream_.async_read_some(buffer_.prepare(4096),
-                            [self = shared_from_this()](error_code error, std::size_t count) {
-                              self->drained_ += count;
-                              if (!error && self->drained_ < self->drain_most_) self->drain_some();
-                            });
-  }
-
-  beast::tcp_stream stream_;
-  asio::steady_timer timer_{stream_.get_executor()};
   Waiting waiting_;               ///< Of this request.
   std::optional<Caller> caller_;  ///< Only while a request would change the reservations.
   asio::ip::address peer_;
-  ConnectionSlot slot_;
   HttpContext& context_;
-  beast::flat_buffer buffer_{kHeaderMax + 8192};
-  std::optional<http::request_parser<http::string_body>> parser_;
-  std::string head_;  // Of the answer.
-  std::string body_;
-  std::size_t drained_ = 0;
-  std::size_t drain_most_ = kDrainMax;
   std::shared_ptr<const int> upload_;  ///< Until the connection ends, which it does after a POST.
 };
 

@@ -63,9 +63,8 @@ struct HttpContext {
   std::shared_ptr<const int> uploads = std::make_shared<const int>();
 };
 
-/// Serves one connection until it ends or becomes a WebSocket. Boost.Beast is seen
-/// by this file's implementation only: it is half a minute of compiling. Behind TLS, the socket
-/// does not know its `peer`.
+/// Serves one connection until it ends or becomes a WebSocket. Behind TLS, the socket does not know
+/// its `peer`.
 void serve_http(boost::asio::ip::tcp::socket socket, const boost::asio::ip::address& peer,
                 ConnectionSlot slot, HttpContext& context);
 
