@@ -12,7 +12,7 @@
 
 namespace faultline::api {
 
-// What chaosd says of itself and of its targets. schema/chaos-api.yaml documents each field.
+// chaosd's documents about itself and its targets. schema/chaos-api.yaml documents each field.
 
 using Target = BasicTarget<wire::OpenEnum<RuntimeKind>, wire::OpenEnum<ContainerState>>;
 
@@ -28,7 +28,7 @@ struct StartedTarget {
   FAULTLINE_FIELDS(target, fault);
 };
 
-/// `degraded`: it works, with the restriction that the reason names.
+/// Says whether a kind of fault works. `degraded`: it works with the restriction in `reason`.
 FAULTLINE_ENUM(Support, supported, degraded, unsupported);
 
 struct FaultSupport {
@@ -49,6 +49,7 @@ struct HostHealth {
   FAULTLINE_FIELDS(name, ok, detail);
 };
 
+/// Describes what this chaosd can do: its runtime, its limits and the faults that it supports.
 struct Capabilities {
   wire::OpenEnum<RuntimeKind> runtime;
   bool runtime_ok = false;
@@ -63,36 +64,39 @@ struct Capabilities {
                    hosts, faults);
 };
 
+/// The request to engage or release the emergency stop.
 struct LeverOrder {
   bool engaged = false;
   std::string reason;
   FAULTLINE_FIELDS(engaged, reason);
 };
 
+/// The emergency stop. While it is engaged, chaosd refuses new faults.
 struct Lever {
   bool engaged = false;
-  std::string reason;  ///< Of the last change.
+  std::string reason;  ///< Why the lever was last engaged or released.
   WallTime since;
   FAULTLINE_FIELDS(engaged, reason, since);
 };
 
 FAULTLINE_ENUM(ChaosEventKind, target_state, fault_state, experiment_state);
 
+/// One change in the state of a target, a fault or an experiment.
 struct Event {
   using Kind = ChaosEventKind;
-  std::int64_t seq = 0;  ///< Set by the feed.
+  std::int64_t seq = 0;  ///< The sequence number, which the event feed assigns.
   WallTime at;
   wire::OpenEnum<Kind> kind;
   std::string target;
   std::optional<NodeId> node_id;
   std::optional<FaultId> fault_id;
-  std::string state;  ///< Of the target, the fault or the experiment.
+  std::string state;  ///< The new state of the target, the fault or the experiment.
   std::string sentence;
   std::optional<std::string> experiment_id = {};  ///< Also set for the faults of an experiment.
   FAULTLINE_FIELDS(seq, at, kind, target, node_id, fault_id, state, sentence, experiment_id);
 };
 
-/// What every release of chaosd sends with its events.
+/// Holds the fields that every release of chaosd sends with its events.
 template <class Target, class Fault>
 struct FeedState {
   std::string boot;
@@ -102,6 +106,7 @@ struct FeedState {
   FAULTLINE_FIELDS(boot, seq, targets, faults);
 };
 
+/// The response of chaosd's event feed: the current state, and the events since the last request.
 struct Events : FeedState<Target, Fault> {
   using Extends = FeedState;
   bool gap = false;

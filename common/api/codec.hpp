@@ -6,13 +6,13 @@
 
 namespace faultline::api {
 
-// The JSON of the documents in this folder. Each is compiled once, by FAULTLINE_CODEC of
-// define_codec.hpp. Pure; any thread.
+// These functions convert the documents in this folder to and from JSON. FAULTLINE_CODEC in
+// define_codec.hpp compiles them once for each document. They are pure; any thread may call them.
 
 template <class Document>
 [[nodiscard]] nlohmann::json encode(const Document& document);
 
-/// Reads the document of any release, by the rules of wire::LenientReader.
+/// Reads a document that any release has written, by the rules of wire::LenientReader.
 template <class Document>
 [[nodiscard]] Document decode(const nlohmann::json& document,
                               wire::Texts texts = wire::Texts::printable);

@@ -14,9 +14,9 @@ namespace faultline::api {
 
 // chaosd's documents about experiments. schema/chaos-api.yaml documents each field.
 
-/// The first three are not over yet. `scheduled`: the next run of the experiment is not due yet.
-/// `stopping`: its faults are being undone. `stopped`: on request. `aborted`: by itself, with the
-/// reason. `refused`: nothing was done, with the reason.
+/// The state of an experiment or a run. The first three are not final. `scheduled`: the next run is
+/// not due yet. `stopping`: its faults are being undone. `stopped`: ended on request. `aborted`:
+/// ended early by itself. `refused`: nothing was done. The last two come with a reason.
 FAULTLINE_ENUM(ExperimentState, scheduled, running, stopping, done, stopped, aborted, refused);
 [[nodiscard]] constexpr bool is_over(ExperimentState state) {
   return state > ExperimentState::stopping;
@@ -31,7 +31,8 @@ struct ExperimentStep {
   FAULTLINE_FIELDS(for_each, faults, wait, until, timeout);
 };
 
-/// For reading an order. It is sent as the user wrote it, so that chaosd can name a mistake.
+/// The request to create an experiment. This struct is only for reading: the request is sent as the
+/// user wrote it, so that chaosd can name a mistake.
 struct ExperimentOrder {
   std::string name;
   std::string hypothesis;
@@ -44,9 +45,9 @@ struct ExperimentOrder {
   FAULTLINE_FIELDS(name, hypothesis, steps, steady_state, expect, schedule, abort, accept_plan);
 };
 
-/// A step as it runs: one for each turn of `for_each`.
+/// A step as it runs. A step with `for_each` expands to one of these for each node or zone.
 struct ExpandedStep {
-  std::int64_t written_as = 0;  ///< From 1.
+  std::int64_t written_as = 0;  ///< The number of the step as the user wrote it, from 1.
   std::string turn;
   std::vector<wire::AsWritten<FaultRequest>> faults;
   std::chrono::seconds wait{0};
@@ -74,10 +75,11 @@ struct ExperimentRun {
   std::string reason;
   std::optional<WallTime> started_at;
   std::optional<WallTime> ended_at;
-  std::int64_t step = 0;  ///< From 1.
+  std::int64_t step = 0;  ///< The step that the run has reached, counted from 1.
   FAULTLINE_FIELDS(number, state, reason, started_at, ended_at, step);
 };
 
+/// A run together with the faults that it injected.
 struct RunRecord : ExperimentRun {
   using Extends = ExperimentRun;
   std::vector<Fault> records;
@@ -102,10 +104,11 @@ struct Experiment {
                    runs_missed, steps_total, expect, last_run);
 };
 
+/// An experiment together with its definition, its steps and its runs.
 struct ExperimentRecord : Experiment {
   using Extends = Experiment;
   wire::RawJson definition = {};
-  std::vector<ExpandedStep> steps = {};  ///< An earlier chaosd sends none.
+  std::vector<ExpandedStep> steps = {};  ///< Earlier releases of chaosd send no steps.
   std::vector<std::optional<std::string>> accepted_plans = {};
   std::vector<RunRecord> runs = {};
   FAULTLINE_FIELDS(definition, steps, accepted_plans, runs);

@@ -6,11 +6,11 @@
 
 namespace faultline::api {
 
-/// Carries the exporter's token where a login takes the Authorization header. Proxies keep cookies
-/// out of their logs, whereas Caddy would log a header of our own with every 502.
+/// The cookie that carries the exporter's token when a login uses the Authorization header. Proxies
+/// keep cookies out of their logs, whereas Caddy would log a header of our own with every 502.
 inline constexpr std::string_view kTokenCookie = "faultline_token";
 
-/// Who can reserve and release nodes at this exporter.
+/// Says who can reserve and release nodes at this exporter.
 struct ExporterAccess {
   static constexpr std::string_view kPath = "/api/v1/access";
   bool has_tokens = false;

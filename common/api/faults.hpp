@@ -15,8 +15,8 @@ namespace faultline::api {
 
 // chaosd's documents about faults. schema/chaos-api.yaml documents each field.
 
-/// The fields that a fault of any kind has. Its selector and the parameters of its kind stand
-/// beside them as the user wrote them, and only chaosd reads those.
+/// Holds the fields that a request for any kind of fault has. The JSON also has the selector and
+/// the parameters of the kind, as the user wrote them. Only chaosd reads those.
 struct FaultRequest {
   wire::OpenEnum<FaultKind> kind;
   std::optional<std::string> target = {};
@@ -29,12 +29,12 @@ struct FaultRequest {
 
 using Fault = BasicFault<wire::OpenEnum<FaultKind>, wire::OpenEnum<FaultState>>;
 
-/// A fault in a state that this release does not know may still need undoing.
+/// Returns whether the fault may still need undoing. An unknown state counts as open.
 [[nodiscard]] inline bool is_open(const wire::OpenEnum<FaultState>& state) {
   return faultline::is_open(state.known().value_or(FaultState::active));
 }
 
-/// What the exporter reported while a fault was in effect. An empty optional is unknown.
+/// Holds what the exporter reported while a fault was in effect. An empty optional means unknown.
 struct Outcome {
   std::optional<std::int64_t> ranges_unavailable;
   std::optional<std::int64_t> under_replicated;
@@ -48,10 +48,10 @@ struct Outcome {
                    unwatched, blind, together_with);
 };
 
-/// A fault with what was expected of it and what became of it.
+/// A fault together with its forecast and its actual outcome.
 struct FaultRecord : Fault {
   using Extends = Fault;
-  std::optional<KeptForecast> forecast;  ///< Takes the place of the fault's shorter one.
+  std::optional<KeptForecast> forecast;  ///< Replaces the shorter forecast in Fault.
   std::optional<Outcome> outcome;
   std::optional<std::string> score;
   static constexpr std::array kLeftOutIfEmpty{"detail", "experiment", "degraded", "peers",
@@ -70,7 +70,7 @@ struct FaultPage : FaultList {
   FAULTLINE_FIELDS(next_cursor);
 };
 
-/// The answer to a list of faults, or to a fault with a selector.
+/// The response to a request that injects a list of faults, or a fault with a selector.
 struct Injected : FaultList {
   using Extends = FaultList;
   std::optional<std::string> plan_hash;

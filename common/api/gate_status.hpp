@@ -18,7 +18,7 @@ struct GateProblem {
   bool operator==(const GateProblem&) const = default;
 };
 
-/// Says whether the gate is on, and whether it works.
+/// Says whether the gate that delays pod stops in Kubernetes is on, and whether it works.
 struct GateStatus {
   static constexpr std::string_view kPath = "/api/v1/gate";
   std::string mode = "off";

@@ -4,9 +4,9 @@
 
 namespace faultline::api {
 
-/// A cluster is made to lose leases and replicas for a while. Every other risk needs acceptance,
-/// also one that this release does not know. A lost quorum is a no. A majority of nodes is one only
-/// if the impact is known, and yes needs a forecast without any such risk.
+/// A cluster is built to lose leases and replicas for a while. Every other risk needs acceptance,
+/// even one that this release does not know. A lost quorum always gives no. Losing most nodes gives
+/// no only if the impact is known. Yes needs a forecast and no risk that needs acceptance.
 ImpactAnswer assess_risks(std::vector<PlannedRisk>& risks, bool has_forecast) {
   bool is_known = has_forecast;
   for (auto& risk : risks) {

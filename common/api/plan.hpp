@@ -15,29 +15,29 @@ namespace faultline::api {
 
 // chaosd's documents about plans. schema/chaos-api.yaml documents each field.
 
-/// What a fault may do beyond what is intended.
+/// A side effect that a fault may have on the cluster.
 FAULTLINE_ENUM(Risk, lease_loss, under_replication, quorum_loss, majority_of_nodes, unknown_impact);
 
 FAULTLINE_ENUM(GuardVerdict, allow, needs_acceptance, refuse);
 
-/// What the guard does with a plan that needs acceptance and was not accepted.
+/// Says what the guard does with a plan that needs acceptance and was not accepted.
 /// `off`: there are no plans. `warn`: the fault is injected, and the plan is recorded with it.
 /// `enforce`: the fault is refused.
 FAULTLINE_ENUM(GuardMode, off, warn, enforce);
 
-/// The part of a forecast that is kept with the fault. An empty optional is unknown.
+/// The part of a forecast that is kept with the fault. An empty optional means unknown.
 struct KeptForecast {
   std::optional<std::int64_t> lease_lost;
   std::optional<std::int64_t> quorum_lost;
   std::optional<std::int64_t> under_replicated;
   std::string sentence;
-  std::optional<std::int64_t> quorum_lost_already = {};  ///< When it was planned.
+  std::optional<std::int64_t> quorum_lost_already = {};  ///< At the time of planning.
   std::optional<std::int64_t> can_lose_nodes_after = {};
   FAULTLINE_FIELDS(lease_lost, quorum_lost, under_replicated, sentence, quorum_lost_already,
                    can_lose_nodes_after);
 };
 
-/// What would become of the ranges.
+/// Predicts what the faults would do to the ranges.
 struct Forecast : KeptForecast {
   using Extends = KeptForecast;
   std::optional<std::int64_t> ranges_total;
@@ -60,12 +60,13 @@ struct PlannedTarget {
 
 struct PlannedRisk {
   wire::OpenEnum<Risk> kind;
-  std::optional<std::int64_t> ranges;  ///< How many; empty if it is not about ranges.
+  std::optional<std::int64_t> ranges;  ///< The ranges affected; empty if not about ranges.
   std::string sentence;
-  bool needs_acceptance = true;  ///< Whatever the guard's mode is.
+  bool needs_acceptance = true;  ///< Does not depend on the guard's mode.
   FAULTLINE_FIELDS(kind, ranges, sentence, needs_acceptance);
 };
 
+/// Says whether chaosd's safety guard allows a plan, and why.
 struct GuardDecision {
   wire::OpenEnum<GuardMode> mode;
   wire::OpenEnum<GuardVerdict> verdict;
@@ -73,18 +74,18 @@ struct GuardDecision {
   FAULTLINE_FIELDS(mode, verdict, reasons);
 };
 
-/// What faults would do, before they are injected.
+/// Describes what faults would do, before they are injected.
 struct Plan {
   std::string plan_hash;
   std::vector<PlannedTarget> targets;
   std::vector<PlannedRisk> risks;
   GuardDecision guard;
   std::optional<Forecast> forecast;
-  wire::OpenEnum<ImpactAnswer> answer;  ///< Whether it is safe; `guard` says whether it is allowed.
+  wire::OpenEnum<ImpactAnswer> answer;  ///< Is the plan safe? `guard` says whether it is allowed.
   bool checking = false;  ///< The caller did not want to wait, and the answer may still become yes.
   FAULTLINE_FIELDS(plan_hash, targets, risks, guard, forecast, answer, checking);
 
-  /// An earlier chaosd sends no answer. Its plan gets the one that chaosd would give now.
+  /// Computes `answer` as chaosd would today if an earlier release of chaosd sent none.
   void fill_missing_fields();
 };
 
@@ -92,13 +93,14 @@ struct Plan {
 /// this; clients read Plan::answer.
 [[nodiscard]] ImpactAnswer assess_risks(std::vector<PlannedRisk>& risks, bool has_forecast);
 
-/// Part of the order of faults or of an experiment.
+/// The field with which a request for faults or for an experiment accepts the risks of a plan.
 struct Acceptance {
   std::optional<std::string> accept_plan;
   FAULTLINE_FIELDS(accept_plan);
 };
 
-/// The problem kPlanNotAccepted: with `plan` for faults, with the other two for an experiment.
+/// The error response with the code kPlanNotAccepted. It has `plan` for faults, and `plan_hash` and
+/// `plans` for an experiment.
 struct PlanNotAccepted : Problem {
   using Extends = Problem;
   std::optional<Plan> plan = {};
@@ -108,7 +110,7 @@ struct PlanNotAccepted : Problem {
   FAULTLINE_FIELDS(plan, plan_hash, plans);
 };
 
-/// The plan under which a fault was injected.
+/// Summarizes the plan under which a fault was injected.
 struct PlanNote : KeptForecast {
   std::string plan_hash;
   std::string verdict;
@@ -117,6 +119,7 @@ struct PlanNote : KeptForecast {
                    sentence);
 };
 
+/// Pairs a fault with the plan under which it was injected, if there was one.
 struct FaultPlan {
   FaultId fault_id;
   std::optional<PlanNote> plan;

@@ -15,7 +15,7 @@ struct FieldError {
   FAULTLINE_FIELDS(pointer, detail);
 };
 
-/// Why a daemon refused a request (RFC 9457).
+/// The error response that says why a daemon refused a request (RFC 9457).
 struct Problem {
   std::string type;
   std::string title;

@@ -14,16 +14,17 @@ namespace faultline::api {
 
 // schema/reservations.schema.json documents the answers.
 
+/// The answer to a ReserveRequest.
 struct Reserved {
   Impact impact;
-  std::optional<Reservation> reservation = {};  ///< Only with a yes.
-  bool kept = false;                            ///< It survives a restart of the exporter.
-  std::string note = {};                        ///< Why it does not.
+  std::optional<Reservation> reservation = {};  ///< Set only if the answer is yes.
+  bool kept = false;                            ///< The reservation survives an exporter restart.
+  std::string note = {};                        ///< Says why `kept` is false.
   static constexpr int kVersion = 1;
   FAULTLINE_FIELDS(impact, reservation, kept, note);
 };
 
-/// Can these nodes stop? If so, they count as gone in all other questions from now on.
+/// Asks whether nodes can stop, and if so reserves them: they count as gone in all other questions.
 struct ReserveRequest {
   using Answer = Reserved;
   static constexpr std::string_view kPath = "/api/v1/reservations";
@@ -35,17 +36,17 @@ struct ReserveRequest {
   std::string holder;
   /// With an id of the caller's choice, repeating the request makes no second reservation.
   std::string id = {};
-  /// Makes the reservation exclusive. For this long, a restart of its nodes does not end it.
+  /// Makes the reservation exclusive. For this long, a restart of the nodes does not end it.
   std::optional<milliseconds> hold = {};
-  std::string replaces = {};  ///< The id of a reservation that a yes ends in the same step.
+  std::string replaces = {};  ///< The id of a reservation to end atomically on a yes.
   /// Set only by the exporter's own gate, which has one reservation for each pod.
   std::optional<std::string> pod_uid = {};
   std::optional<RestartRun> run = {};
 };
 
-/// "r-" and twelve random hexadecimal digits.
+/// Returns a new id: "r-" and twelve random hexadecimal digits.
 [[nodiscard]] std::string new_reservation_id();
-/// Such an id is safe as the name of a file.
+/// Returns whether `text` has the form of a reservation id. Such an id is safe as a file name.
 [[nodiscard]] bool is_reservation_id(std::string_view text);
 
 struct ReservationList {

@@ -8,7 +8,7 @@
 
 namespace faultline {
 
-/// In one line, with padding.
+/// Encodes `bytes` as Base64, with padding and without line breaks.
 inline std::string base64(std::string_view bytes) {
   std::string text(4 * ((bytes.size() + 2) / 3) + 1, '\0');
   const int size = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),

@@ -7,8 +7,8 @@
 
 namespace faultline {
 
-/// Removes the first character of UTF-8 text that is not empty. A byte that begins no character is
-/// removed alone, and is `kStrayByte` plus its value, which no character is.
+/// Removes and returns the first character of UTF-8 `text`, which must not be empty. An invalid
+/// byte is removed alone and returned as `kStrayByte` plus its value, which is no valid character.
 [[nodiscard]] char32_t take_code_point(std::string_view& text);
 inline constexpr char32_t kStrayByte = 0x110000;
 
@@ -19,7 +19,7 @@ inline void append_utf8(std::string& to, char32_t code) {
   while (more-- > 0) to += static_cast<char>(0x80U | ((code >> (6 * more)) & 0x3FU));
 }
 
-/// The character that UTF-16 and JSON write as two halves; 0 if these are no such halves.
+/// Returns the character that a UTF-16 surrogate pair stands for, or 0 if this is no such pair.
 constexpr char32_t joined_surrogates(char32_t high, char32_t low) {
   if (high < 0xD800 || high > 0xDBFF || low < 0xDC00 || low > 0xDFFF) return 0;
   return 0x10000 + ((high - 0xD800) << 10U) + (low - 0xDC00);

@@ -8,7 +8,7 @@
 
 namespace faultline {
 
-/// One part of a URL; empty if a % is not followed by two hexadecimal digits.
+/// Decodes one part of a URL. Returns nullopt if a % is not followed by two hexadecimal digits.
 inline std::optional<std::string> percent_decoded(std::string_view text) {
   std::string out;
   while (!text.empty()) {

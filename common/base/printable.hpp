@@ -5,9 +5,9 @@
 
 namespace faultline {
 
-/// Somebody else's text, such as a title, a locality or a table's name, as one line that a terminal
-/// only shows. Control characters, line ends and what reverses the direction of writing are spelled
-/// as in JSON (\n, \u001b); bytes that are no UTF-8 become U+FFFD. Text may pass twice. Pure.
+/// Returns untrusted text, such as a title, a locality or a table name, as one line that is safe
+/// for a terminal. Control characters, line ends and text direction overrides are escaped as in
+/// JSON (\n, \u001b); invalid UTF-8 becomes U+FFFD. A second pass changes nothing. Pure.
 [[nodiscard]] std::string printable(std::string_view text);
 
 }  // namespace faultline

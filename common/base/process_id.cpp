@@ -16,7 +16,7 @@ namespace faultline {
 
 namespace {
 
-/// An error if it cannot be checked.
+/// Returns whether the process is running, or an error if that cannot be checked.
 Result<bool> process_runs(const ProcessId& process) {
   const auto stat = read_stat(process.pid);
   if (!stat && stat.error().code != ErrorCode::not_found) return stat.error();

@@ -11,41 +11,42 @@
 
 namespace faultline {
 
-/// What /proc/<pid>/stat says of a process.
+/// Holds the fields of /proc/<pid>/stat that we use.
 struct ProcStat {
-  char state = '?';               ///< Of its first thread: R S D run, T is stopped, Z X are over.
-  std::uint64_t start_ticks = 0;  ///< Since boot.
+  char state = '?';               ///< First thread: R, S or D is running, T stopped, Z or X ended.
+  std::uint64_t start_ticks = 0;  ///< When the process started, in clock ticks since boot.
   std::int64_t threads = 0;
 };
 
-/// Nothing when the text is not such a line. The name in it may hold anything, blanks and
-/// parentheses included.
+/// Parses a line of /proc/<pid>/stat, or returns nullopt if `text` is not one. The process name in
+/// the line may contain anything, including spaces and parentheses.
 [[nodiscard]] std::optional<ProcStat> parse_stat(std::string_view text);
-/// `not_found` if there is no such process. After any other error it may well be running.
+/// Reads /proc/<pid>/stat. Fails with `not_found` if there is no such process. After any other
+/// error the process may still be running.
 [[nodiscard]] Result<ProcStat> read_stat(pid_t pid);
 
-/// Ports and locks are held until the last thread has ended, which may be after the first.
+/// Returns whether all threads have ended. The last thread, not the first, frees ports and locks.
 [[nodiscard]] constexpr bool is_over(const ProcStat& stat) {
   return stat.state == 'X' || (stat.state == 'Z' && stat.threads <= 1);
 }
 
-/// One process of this boot. A pid alone is used again; with the time of its start it is not. This
-/// needs no pidfd, which emulators lack and seccomp filters may deny.
+/// Identifies a process by its pid and start time, because the kernel reuses pids. It is valid
+/// until the next boot. It needs no pidfd, which emulators lack and seccomp filters may deny.
 struct ProcessId {
   pid_t pid = 0;
   std::int64_t started = 0;  ///< Clock ticks since boot.
   bool operator==(const ProcessId&) const = default;
 
-  /// Empty if it has ended, also if its parent has not noticed yet.
+  /// Returns the id of the process, or nullopt if it has ended, even if it is not reaped yet.
   [[nodiscard]] static std::optional<ProcessId> of(pid_t pid);
 
-  /// Whether it is seen to run.
+  /// Returns true only if /proc shows that the process is running.
   [[nodiscard]] bool is_running() const;
-  /// Succeeds without a signal if it has ended; `forbidden` if it is another user's.
+  /// Sends a signal, unless the process has ended. Fails with `forbidden` if another user owns it.
   [[nodiscard]] Status send(int signal) const;
-  /// Whether it was seen to end within that time. It need not be our child.
+  /// Waits up to `patience` and returns whether the process ended. It need not be our child.
   [[nodiscard]] bool ends_within(milliseconds patience) const;
-  /// SIGKILL, and waits a moment for the effect.
+  /// Sends SIGKILL and waits up to 10 s for the process to end.
   void kill() const;
 };
 

@@ -13,7 +13,7 @@ inline void hide_secrets_in_title(int argc, char** argv) {
   for (int i = 1; i < argc; ++i) {
     const std::string given = argv[i];
     const std::string shown = without_secrets(given);
-    // An argument cannot grow: all from the first difference to the last becomes stars.
+    // An argument cannot grow, so overwrite it with stars from the first difference to the last.
     const auto first = std::ranges::mismatch(given, shown).in1;
     const auto last =
         std::mismatch(given.rbegin(), given.rend(), shown.rbegin(), shown.rend()).first.base();

@@ -16,7 +16,7 @@ namespace {
 /// A load can also fail for a reason that no file shows, such as too many open files.
 constexpr std::chrono::seconds kLoadAgainAfter{1};
 
-/// What tells one version of a file from the next. Zeros for what is no regular file.
+/// Identifies one version of a file. The numbers are zero for anything but a regular file.
 struct FileVersion {
   std::string path;
   std::uint64_t device = 0;
@@ -55,7 +55,7 @@ bool is_replaced(const FileVersion& file) { return version_of_file(file.path) !=
 struct LoadedFiles {
   RenewedFiles::Value value;
   std::vector<FileVersion> files = {};
-  /// A file's times are coarse: one that was just written can change again without showing it.
+  /// True if a file was just written. Timestamps are coarse, so it could change again unnoticed.
   bool is_provisional = false;
   std::string error = {};
   std::chrono::steady_clock::time_point tried_at = {};

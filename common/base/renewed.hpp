@@ -12,13 +12,13 @@
 
 namespace faultline {
 
-/// A file that was written less than this long ago may be half-written, and is not taken yet.
+/// A file that was written less than this long ago may be half-written, and is not loaded yet.
 inline constexpr std::chrono::milliseconds kFileSettles{200};
 
-/// Names a file that a value is made from. To be called before the file is read.
+/// Registers a file that a value is loaded from. Call it before reading the file.
 using WatchFile = std::function<void(const std::string& path)>;
 
-/// Renewed<T> without its type.
+/// Implements Renewed<T> independently of T.
 class RenewedFiles {
  public:
   using Value = std::shared_ptr<const void>;
@@ -33,7 +33,7 @@ class RenewedFiles {
   std::shared_ptr<State> state_;
 };
 
-/// A value that is made from files, and made again when one of them has changed: written in place,
+/// Holds a value that is loaded from files, and reloads it when a file changes: written in place,
 /// renamed over, or behind a symbolic link that was swapped, as Kubernetes does it. While `load`
 /// fails (a file is missing, a key does not match its certificate yet) the last good value stays,
 /// and the log says why, once. A pipe is read once.
@@ -43,7 +43,7 @@ class RenewedFiles {
 template <class T>
 class Renewed {
  public:
-  /// Calls `load`, and fails as it does. Its errors must not contain a secret.
+  /// Loads the first value, and fails if `load` fails. Errors of `load` must not contain a secret.
   [[nodiscard]] static Result<Renewed> create(std::vector<std::string> paths,
                                               std::function<Result<T>()> load) {
     return create([paths = std::move(paths), load = std::move(load)](const WatchFile& watch) {
@@ -51,7 +51,7 @@ class Renewed {
       return load();
     });
   }
-  /// The same for a file that names further files.
+  /// Like the overload above, but `load` registers the files, for a file that names further files.
   [[nodiscard]] static Result<Renewed> create(std::function<Result<T>(const WatchFile&)> load) {
     auto files = RenewedFiles::create(
         [load = std::move(load)](const WatchFile& watch) -> Result<RenewedFiles::Value> {
@@ -62,10 +62,10 @@ class Renewed {
     if (!files) return files.error();
     return Renewed{std::move(files).value()};
   }
-  /// A value that comes from no file.
+  /// Holds a fixed value that comes from no file.
   explicit Renewed(T fixed = {}) : files_(std::make_shared<const T>(std::move(fixed))) {}
 
-  /// Never null. The same pointer until the files change.
+  /// Returns the value, which is never null. The pointer stays the same until the files change.
   [[nodiscard]] std::shared_ptr<const T> current() const {
     return std::static_pointer_cast<const T>(files_.current());
   }
@@ -76,14 +76,14 @@ class Renewed {
   RenewedFiles files_;
 };
 
-/// A password or a token that is given as it is, or is the first line of a file that may be
-/// renewed. Ask for `current` at each use. Copies share the value. Any thread.
+/// Holds a password or a token: either a fixed one, or the first line of a file that may change.
+/// Call `current` at each use. Copies share the value. Any thread.
 class RenewedSecret {
  public:
   RenewedSecret() = default;
   RenewedSecret(Secret fixed) : value_(std::move(fixed)) {}  // NOLINT(google-explicit-constructor)
 
-  /// Fails with `invalid`, and names `flag`, which is given without dashes.
+  /// Reads the secret from a file. Fails with `invalid` and names `flag` (pass it without dashes).
   [[nodiscard]] static Result<RenewedSecret> from_file(const std::string& flag,
                                                        const std::string& path);
 

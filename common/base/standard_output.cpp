@@ -14,7 +14,7 @@ namespace faultline {
 
 namespace {
 
-/// Why a write to stdout failed; stdio keeps only that one did.
+/// The errno of a failed write to stdout. stdio remembers only that a write failed, not why.
 std::atomic<int> output_errno{0};
 
 }  // namespace

@@ -2,29 +2,29 @@
 
 #include <string_view>
 
-// How every program treats its standard output: what could not be written is an error, and a reader
-// that has left ends the program quietly.
+// Every program treats its standard output alike: a failed write is an error, and a closed pipe
+// ends the program quietly.
 
 namespace faultline {
 
-/// First thing in main. A standard stream that is closed stays unusable, but its number is taken:
-/// otherwise the next file or socket would get it, and with it the output.
+/// Occupies the descriptor of each closed standard stream, which stays unusable. Otherwise the next
+/// file or socket would get that number, and with it the output. Call it first in main.
 void reserve_standard_streams();
 
-/// Writes to stdout at once. Any thread.
+/// Writes to stdout and flushes. Any thread.
 void print_out(std::string_view text);
 
-/// Whether something could not be written. A command that goes on for long should end then.
+/// Returns whether a write to stdout has failed. A long-running command should then end.
 [[nodiscard]] bool has_output_failed();
-/// The same, and also if stdout is a pipe that has lost its reader since the last write.
+/// Returns whether a write has failed, or stdout is a pipe whose reader has left since then.
 [[nodiscard]] bool is_output_gone();
 
-/// Last thing in main; returns the exit code. That is `code` if all was written. After a closed
-/// pipe it is too, but in place of 0 the program ends by SIGPIPE. Any other failure is reported on
-/// stderr, and gives `code_if_failed`.
+/// Flushes stdout and returns the exit code; call it last in main. Returns `code` if everything was
+/// written or the pipe was closed, except that a closed pipe turns 0 into death by SIGPIPE. Any
+/// other failure is reported on stderr and returns `code_if_failed`.
 [[nodiscard]] int finish_output(int code, int code_if_failed = 1);
 
-/// Whether the program was started with this signal ignored, as `nohup` does with SIGHUP.
+/// Returns whether the program was started with this signal ignored, as `nohup` does with SIGHUP.
 [[nodiscard]] bool is_signal_ignored(int signal);
 
 }  // namespace faultline

@@ -16,7 +16,7 @@ constexpr std::string_view kAfterScheme = "://";
 constexpr std::string_view kSpaces = " \t\n\r\f\v";
 constexpr auto kNowhere = std::string::npos;
 
-/// Returns where the text goes on.
+/// Replaces the range with "[secret]", and returns the position after the replacement.
 std::size_t hide_between(std::string& text, std::size_t begin, std::size_t end) {
   text.replace(begin, std::min(end, text.size()) - begin, Secret::kShown);
   return begin + Secret::kShown.size();
@@ -25,11 +25,11 @@ std::size_t hide_between(std::string& text, std::size_t begin, std::size_t end) 
 /// Whether the text behind the first colon of a URL begins as a port does.
 bool begins_with_port(std::string_view text) {
   const auto port = text.substr(0, text.find_first_of("/?#,;\"') \n"));
-  const auto digits = port.substr(0, port.find_last_not_of(".:") + 1);  // The end of a sentence.
+  const auto digits = port.substr(0, port.find_last_not_of(".:") + 1);  // A sentence may end here.
   return digits.empty() || parse_integer<std::uint32_t>(digits).has_value();
 }
 
-/// A password reaches from the first colon to the last @ before the next URL.
+/// Hides each URL's password, which runs from the first colon to the last @ before the next URL.
 void hide_in_urls(std::string& text) {
   for (auto at = text.find(kAfterScheme); at != kNowhere; at = text.find(kAfterScheme, at)) {
     at += kAfterScheme.size();
@@ -41,13 +41,13 @@ void hide_in_urls(std::string& text) {
     const bool has_host = host != kNowhere && host > colon;
     if (has_host && (!is_port || host < text.find(' ', colon))) {
       at = hide_between(text, colon + 1, host);
-    } else if (!is_port) {  // Cut off, as by a shell.
+    } else if (!is_port) {  // The URL was cut off, for example by a shell.
       at = hide_between(text, colon + 1, text.find_first_of("\"\n", colon));
     }
   }
 }
 
-/// A word such as user:PASSWORD@host.
+/// Hides the password in a word without a scheme, such as user:PASSWORD@host.
 void hide_in_words(std::string& text) {
   constexpr std::string_view kBetweenWords = " \t\n\"";
   for (std::size_t at = 0; at < text.size();) {
@@ -60,7 +60,7 @@ void hide_in_words(std::string& text) {
   }
 }
 
-/// Where libpq ends the value of a keyword, but before the quote that a message has put around it.
+/// Returns where libpq ends a keyword's value, leaving out a closing quote that a message added.
 std::size_t end_of_value(const std::string& text, std::size_t begin) {
   bool is_quoted = text[begin] == '\'';
   auto end = begin + (is_quoted ? 1 : 0);
@@ -72,7 +72,7 @@ std::size_t end_of_value(const std::string& text, std::size_t begin) {
   return text[last] == '"' && text.find('"') < begin ? last : end;
 }
 
-/// In libpq's form, `password = 'it\'s'`, where & ends nothing.
+/// Hides passwords in libpq's keyword form, `password = 'it\'s'`, where & does not end the value.
 void hide_in_keywords(std::string& text) {
   constexpr std::string_view kKeyword = "password";
   for (auto at = text.find(kKeyword); at != kNowhere; at = text.find(kKeyword, at)) {
@@ -85,7 +85,7 @@ void hide_in_keywords(std::string& text) {
   }
 }
 
-/// In a query or among other words, where a value may be quoted.
+/// Hides values such as `token=...` in a URL's query or among other words. They may be quoted.
 void hide_in_parameters(std::string& text) {
   constexpr std::array<std::string_view, 6> kEndings{
       "password=", "passwd=", "pwd=", "token=", "secret=", "apikey="};

@@ -13,7 +13,7 @@ Result<Descriptor> replace_file(const std::string& path, std::string_view bytes,
                                 ReplaceOptions options) {
   std::string draft = path + ".new";
   if (options.has_other_writers) draft += std::to_string(::getpid());
-  // What is left under that name may be a link, or readable by others.
+  // A leftover draft may be a link, or readable by others.
   ::unlink(draft.c_str());
   Descriptor file{::open(draft.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_APPEND | O_CLOEXEC,
                          options.is_private ? 0600 : 0666)};
@@ -23,7 +23,7 @@ Result<Descriptor> replace_file(const std::string& path, std::string_view bytes,
   }
   const std::string reason = std::strerror(errno);
   if (!file) return Error{ErrorCode::unavailable, "cannot create " + draft + ": " + reason};
-  ::unlink(draft.c_str());  // It may be what fills the disk.
+  ::unlink(draft.c_str());  // The draft may be what fills the disk.
   return Error{ErrorCode::unavailable, "cannot write " + path + ": " + reason};
 }
 

@@ -9,9 +9,9 @@
 namespace faultline {
 
 struct ReplaceOptions {
-  bool is_private = false;  ///< Only this user may read it.
-  bool is_flushed = false;  ///< It is on the disk before it gets its name.
-  /// Other processes may replace it at the same time, so the draft's name has our process id.
+  bool is_private = false;  ///< Only this user may read the file.
+  bool is_flushed = false;  ///< The content is synced to disk before the rename.
+  /// Other processes may replace the file concurrently, so the draft's name includes our pid.
   bool has_other_writers = false;
 };
 
@@ -20,7 +20,7 @@ struct ReplaceOptions {
 [[nodiscard]] Result<Descriptor> replace_file(const std::string& path, std::string_view bytes,
                                               ReplaceOptions options = {});
 
-/// False with errno; a part may have been written then.
+/// Writes all of `bytes`. On failure it returns false and sets errno; a part may have been written.
 [[nodiscard]] bool write_all(const Descriptor& file, std::string_view bytes);
 
 }  // namespace faultline

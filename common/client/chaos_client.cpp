@@ -12,7 +12,7 @@ constexpr Member kHasFaults{"faults", kList};
 constexpr Member kHasId{"id", kString};
 constexpr Member kHasState{"state", kString};
 
-/// Each fault of a FaultList with its own document.
+/// Splits a FaultList into its faults, each with its own JSON document.
 Result<ChaosClient::Faults> listed_faults(const Result<json>& answer) {
   static_assert(api::FaultList::kFields == kHasFaults.name);
   if (!answer) return answer.error();

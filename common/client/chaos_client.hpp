@@ -11,28 +11,28 @@
 
 namespace faultline::client {
 
-/// chaosd's API (schema/chaos-api.yaml). All texts of its answers are printable. Orders are JSON,
-/// because they carry what a user wrote. One thread.
+/// Calls chaosd's API (schema/chaos-api.yaml). All strings in the answers are safe to print. Orders
+/// (request bodies) are JSON, because they carry what a user wrote. Use it from one thread.
 class ChaosClient {
  public:
   template <class Document>
   using Answer = Result<Received<Document>>;
-  using Faults = std::vector<Received<api::FaultRecord>>;  ///< From a list: no outcome or score.
+  using Faults = std::vector<Received<api::FaultRecord>>;  ///< These lack outcome and score.
 
-  /// For calls that make a plan, which waits for the exporter's evidence.
+  /// The timeout of calls that make a plan, because planning waits for the exporter's evidence.
   static constexpr milliseconds kPlanPatience{35000};
 
-  /// `connection` outlives this.
+  /// `connection` must outlive the client.
   explicit ChaosClient(Connection& connection) : connection_(connection) {}
 
   [[nodiscard]] Answer<api::Capabilities> capabilities();
   [[nodiscard]] Answer<api::TargetList> targets();
-  /// Waits up to `wait` for events after `after`. An empty `boot` asks for the first time.
+  /// Waits up to `wait` for events after number `after`. Pass an empty `boot` in the first call.
   [[nodiscard]] Answer<api::Events> events(const std::string& boot, std::int64_t after,
                                            milliseconds wait);
 
   [[nodiscard]] Answer<api::Plan> plan(const nlohmann::json& order);
-  /// `order` has a list of faults.
+  /// Injects the faults that `order` lists, and returns them.
   [[nodiscard]] Result<Faults> inject(const nlohmann::json& order);
   [[nodiscard]] Result<Faults> open_faults();
   [[nodiscard]] Answer<api::FaultRecord> fault(const FaultId& id);
@@ -47,14 +47,14 @@ class ChaosClient {
   [[nodiscard]] Answer<api::ExperimentRecord> experiment(const std::string& id);
   [[nodiscard]] Answer<api::ExperimentRecord> stop_experiment(const std::string& id);
 
-  /// The plans, if the last call failed because they were not accepted.
+  /// Returns the plans that need acceptance, if that is why the last call failed.
   [[nodiscard]] std::optional<api::PlanNotAccepted> plans_to_accept() const;
 
  private:
   Connection& connection_;
 };
 
-/// Makes an order of faults or of an experiment accept the risks of that plan.
+/// Adds `plan_hash` to an order of faults or an experiment, to accept the risks of that plan.
 void accept_plan(nlohmann::json& order, const std::string& plan_hash);
 
 }  // namespace faultline::client

@@ -10,7 +10,7 @@ namespace faultline::client {
 
 namespace {
 
-/// In the stream an experiment and its last run are one object.
+/// Merges an experiment and its last run into one object, as the exporter's stream has them.
 ExperimentView experiment_view(const api::Experiment& experiment) {
   api::ExperimentRun before_first;
   before_first.state = experiment.state;

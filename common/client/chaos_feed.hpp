@@ -9,12 +9,13 @@
 
 namespace faultline::client {
 
+/// Holds what the exporter reads from chaosd's event feed.
 struct ChaosFeed : ChaosView {
   std::vector<NodeId> next_nodes;  ///< The targets of the next steps of running experiments.
 };
 
-/// api::Events as the exporter needs them. A fault or a target that it cannot put into its snapshot
-/// must not go unnoticed, so that fails with `invalid` and the JSON pointer of the field.
+/// Reads api::Events for the exporter. A fault or a target that does not fit into a snapshot must
+/// not go unnoticed, so it fails with `invalid` and the JSON pointer of the field.
 [[nodiscard]] Result<ChaosFeed> read_chaos_feed(const nlohmann::json& document);
 
 }  // namespace faultline::client

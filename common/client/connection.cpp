@@ -142,7 +142,7 @@ Error Connection::problem(const net::HttpResponse& response) {
   }
   Error error{code_of(response.status), name_ + ": " + detail};
   if (!refusal.errors.empty()) {
-    error.message = detail;  // It is about the input, whoever noticed.
+    error.message = detail;  // The input is wrong, so the daemon's name adds nothing.
     error.field = refusal.errors.front().pointer;
   }
   if (refusal.code == api::kPlanNotAccepted) {

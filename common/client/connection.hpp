@@ -16,14 +16,14 @@
 
 namespace faultline::client {
 
-/// Why a call failed, for callers that decide by it or have sentences of their own.
+/// Says why a call failed, for callers that act on the cause or write their own message.
 struct Failure {
   std::optional<Error> no_answer = {};  ///< The network's error.
-  int status = 0;                       ///< 0: there was no answer.
-  Received<api::Problem> problem = {};  ///< Empty if the answer had none.
+  int status = 0;                       ///< The HTTP status; 0 if there was no answer.
+  Received<api::Problem> problem = {};  ///< Empty if the answer had no problem document.
 };
 
-/// A member that every release of a daemon has in an answer.
+/// Names a JSON member that an answer has in every release of a daemon.
 struct Member {
   const char* name;
   nlohmann::json::value_t type;
@@ -31,34 +31,34 @@ struct Member {
 inline constexpr auto kList = nlohmann::json::value_t::array;
 inline constexpr auto kObject = nlohmann::json::value_t::object;
 inline constexpr auto kString = nlohmann::json::value_t::string;
-/// Documents are read leniently, so any JSON of another program would pass for "nothing there".
-/// Each call therefore says by which members its answer is recognised.
+/// Lists the members by which a call recognises its answer. Documents are read leniently, so
+/// without this check the JSON of any other program would pass for an empty answer.
 using Shape = std::initializer_list<Member>;
 
-/// The HTTP calls under the client of one daemon. Each call is over by its limit. One thread.
+/// Makes the HTTP calls to one daemon. Each call ends within its `limit`. Use it from one thread.
 class Connection {
  public:
-  /// Long enough for a proxy that waits 2 s for a daemon that is away.
+  /// The default timeout. It allows for a proxy that waits 2 s for a daemon that is down.
   static constexpr milliseconds kPatience{5000};
 
-  /// `name` and `flag` are for errors: "the exporter", "--exporter". `book` outlives this.
+  /// `name` and `flag` appear in errors: "the exporter", "--exporter". `book` must outlive this.
   Connection(std::string name, std::string flag, net::HttpService service, net::AddressBook& book)
       : name_(std::move(name)),
         flag_(std::move(flag)),
         service_(std::move(service)),
         client_(book) {}
 
-  /// A request carries the token or the login, not both: the token, unless a proxy asks for the
-  /// login. Caddy then adds its own token.
+  /// Sets the token for all requests. A request carries the token or the login, never both. It
+  /// carries the login only if a proxy asks for it; Caddy then adds its own token.
   void use_token(RenewedSecret token) { token_ = std::move(token); }
-  /// The exporter's way: only requests other than GET carry it, and beside the login.
+  /// Sets a token for the exporter: only requests other than GET carry it, along with the login.
   void use_token_for_changes(RenewedSecret token) {
     token_ = std::move(token);
     token_is_for_changes_ = true;
   }
 
-  /// Fails with one sentence that says what to do; `field` is the JSON pointer of the field at
-  /// fault, if the daemon names one.
+  /// Sends a GET and returns the JSON answer. An error is one sentence that says what to do; its
+  /// `field` is the JSON pointer of the wrong field, if the daemon names one.
   [[nodiscard]] Result<nlohmann::json> get(const std::string& path, Shape shape,
                                            milliseconds limit = kPatience) {
     return call("GET", path, "", shape, limit);
@@ -68,17 +68,17 @@ class Connection {
   [[nodiscard]] Result<nlohmann::json> remove(const std::string& path, Shape shape) {
     return call("DELETE", path, "", shape, kPatience);
   }
-  /// An answer that is no JSON object, of up to 256 MiB.
+  /// Sends a GET and returns the body as text, up to 256 MiB. The body need not be a JSON object.
   [[nodiscard]] Result<std::string> get_text(const std::string& path, milliseconds limit);
-  /// Of the last call; empty if its status was one of success.
+  /// Returns why the last call failed. The result is empty if the HTTP status was 2xx.
   [[nodiscard]] const Failure& last_failure() const { return last_failure_; }
-  /// For an answer that this daemon would not give. `detail` is "" or begins with a space.
+  /// Returns the error for an answer from another program. `detail` is "" or starts with a space.
   [[nodiscard]] Error another_program(const std::string& detail = {}) const;
 
  private:
   [[nodiscard]] Result<nlohmann::json> call(const std::string& method, const std::string& path,
                                             std::string body, Shape shape, milliseconds limit);
-  /// The body of an answer with a status of success.
+  /// Sends a request, and returns the body if the status is 2xx.
   [[nodiscard]] Result<std::string> send(const std::string& method, const std::string& path,
                                          std::string body, milliseconds limit);
   [[nodiscard]] Error no_answer(const Error& cause) const;

@@ -11,13 +11,13 @@ namespace faultline::client {
 
 namespace {
 
-/// Tells a missing answer from one that only a later release knows.
+/// Holds `answer` as text, to tell a missing answer from one that only a later release knows.
 struct SpelledAnswer {
   std::string answer;
   FAULTLINE_FIELDS(answer);
 };
 
-/// "nodes=1,2&"; empty without nodes.
+/// Returns a query parameter such as "nodes=1,2&", or "" if there are no nodes.
 std::string nodes_parameter(const char* name, const std::vector<NodeId>& nodes) {
   std::string ids;
   for (const auto id : nodes) ids += (ids.empty() ? "=" : ",") + std::to_string(id.value);
@@ -36,7 +36,7 @@ std::string renewal_parameter(milliseconds within) {
 constexpr Member kHasAnswer{"answer", kString};
 constexpr Member kHasReservations{"reservations", kList};
 
-/// To those who reserve, a missing login or token is one more refusal that waiting does not end.
+/// For a caller that reserves nodes, a missing login or token is a refusal: retrying does not help.
 Result<nlohmann::json> with_401_as_forbidden(Result<nlohmann::json> answer) {
   if (answer || answer.error().code != ErrorCode::unauthorized) return answer;
   return Error{ErrorCode::forbidden, answer.error().message};
@@ -65,7 +65,7 @@ ExporterClient::ExporterClient(net::HttpService service, net::AddressBook& book)
 Result<Received<ClusterSnapshot>> ExporterClient::state(milliseconds limit) {
   auto document = connection_.get(kStateRoute, {{"verdict", kObject}, {"nodes", kList}}, limit);
   if (document) return read_state(std::move(*document));
-  // Every exporter has this page.
+  // Every exporter has this route, so a 404 comes from some other program.
   return document.error().code == ErrorCode::not_found ? connection_.another_program()
                                                        : document.error();
 }
@@ -80,7 +80,7 @@ Result<TableLeases> ExporterClient::leaseholders(const std::string& table, milli
   const auto document =
       connection_.get(kLeaseholdersRoute + ("?table=" + percent_encoded(table)), {}, limit);
   if (!document) return document.error();
-  // Strictly, because the answer chooses the target of a fault.
+  // Read strictly, because the answer chooses the target of a fault.
   return wire::read<TableLeases>(wire::with_printable_texts(*document));
 }
 

@@ -21,30 +21,31 @@ inline constexpr auto kReportsRoute = "/api/v1/reports/";
 
 struct RecordingRequest {
   WallTime from;
-  std::optional<WallTime> to = {};  ///< Empty: until now.
-  milliseconds step{0};             ///< At least so long from one snapshot to the next.
+  std::optional<WallTime> to = {};  ///< Empty means until now.
+  milliseconds step{0};             ///< The minimum time between two snapshots.
 };
 
 struct AskOptions {
   milliseconds wait{0};  ///< How long the exporter may wait for evidence.
-  milliseconds limit = wait + Connection::kPatience;  ///< Of the whole call.
-  bool ignores_chaosd = false;  ///< Its faults and scenarios make no node count as gone.
+  milliseconds limit = wait + Connection::kPatience;  ///< The timeout of the whole call.
+  bool ignores_chaosd = false;  ///< chaosd's faults and scenarios make no node count as gone.
 };
 
-/// The API of a faultline-exporter of any release. Texts in the structs are printable. One thread.
+/// Calls the API of a faultline-exporter of any release. Strings in the returned structs are safe
+/// to print. Use it from one thread.
 class ExporterClient {
  public:
   static constexpr milliseconds kPatience = Connection::kPatience;
 
-  /// `book` outlives this.
+  /// `book` must outlive the client.
   ExporterClient(net::HttpService service, net::AddressBook& book);
 
   [[nodiscard]] Result<Received<ClusterSnapshot>> state(milliseconds limit = kPatience);
-  /// Without leaseholders, which would cost the cluster a request for each range.
+  /// Returns the ranges without leaseholders, which would cost the cluster one request per range.
   [[nodiscard]] Result<Ranges> ranges();
   [[nodiscard]] Result<TableLeases> leaseholders(const std::string& table, milliseconds limit);
 
-  // These fail with `not_found` if the exporter is too old for the question.
+  // These calls fail with `not_found` if the exporter is too old for the question.
   [[nodiscard]] Result<Received<Impact>> ask(const api::ImpactRequest& request,
                                              const AskOptions& options);
   [[nodiscard]] Result<Received<Decommission>> ask(const api::DecommissionRequest& request,
@@ -55,20 +56,20 @@ class ExporterClient {
                                                const AskOptions& options);
   [[nodiscard]] Result<Received<api::ExporterAccess>> access();
   [[nodiscard]] Result<Received<api::GateStatus>> gate();
-  // These three fail with `forbidden` after both 401 and 403.
+  // The calls for reservations fail with `forbidden` after both HTTP 401 and 403.
   [[nodiscard]] Result<Received<api::Reserved>> reserve(const api::ReserveRequest& request,
                                                         const AskOptions& options);
   [[nodiscard]] Status renew(const api::ReserveRequest& request);
   [[nodiscard]] Result<Received<api::ReservationList>> reservations();
-  /// `not_found` also if it has ended.
+  /// Ends a reservation. Fails with `not_found` if the id is unknown or the reservation has ended.
   [[nodiscard]] Status release(const std::string& id);
 
-  /// Of a fault or a run, without the points of its series.
+  /// Returns the report of a fault or a run, without the points of its time series.
   [[nodiscard]] Result<report::Report> report(const std::string& id, milliseconds limit);
-  /// The whole report as a file; JSON unless `format` names another, such as "html".
+  /// Returns the whole report as text: JSON, unless `format` names another format, such as "html".
   [[nodiscard]] Result<std::string> report_text(const std::string& id, milliseconds limit,
                                                 const std::string& format = {});
-  /// As NDJSON, which common/recording reads.
+  /// Returns the recorded snapshots as NDJSON, which common/recording reads.
   [[nodiscard]] Result<std::string> recording(const RecordingRequest& request, milliseconds limit);
 
   [[nodiscard]] Connection& connection() { return connection_; }
@@ -81,9 +82,10 @@ class ExporterClient {
   Connection connection_;
 };
 
-// How the client reads these documents. Pure.
+// These functions parse documents as the client does. They are pure.
 [[nodiscard]] Received<ClusterSnapshot> read_state(nlohmann::json document);
-/// An exporter that sends no answer has only counted ranges, which means "cannot tell".
+/// Parses an Impact. An exporter of an earlier release only counts ranges and sends no `answer`,
+/// which is read as "cannot tell".
 [[nodiscard]] Received<Impact> read_impact(nlohmann::json document);
 [[nodiscard]] report::Report read_report(const nlohmann::json& document);
 

@@ -9,13 +9,14 @@
 
 namespace faultline::client {
 
-/// A daemon's answer as its struct, together with the document as it came. The document is only
-/// for passing on, as `--output json` does: it has the fields that this release does not know.
+/// Holds a daemon's answer both as a struct and as the original JSON. Use the JSON only to pass it
+/// on, as `--output json` does: it also has the fields that this release does not know.
 template <class Document>
 struct Received : Document {
   nlohmann::json document;
 };
 
+/// Decodes a JSON answer into a Received<Document>, or passes its error on.
 template <class Document>
 [[nodiscard]] Result<Received<Document>> received(Result<nlohmann::json> answer,
                                                   wire::Texts texts = wire::Texts::printable) {

@@ -16,7 +16,7 @@ namespace faultline {
 
 FAULTLINE_ENUM(AdviceAnswer, yes, no, unknown);
 
-/// What all of them have.
+/// Holds the fields that all three answers have.
 struct Advice {
   AdviceAnswer answer = AdviceAnswer::unknown;
   std::string reason;
@@ -30,42 +30,44 @@ struct Advice {
 
 struct RestartBatch {
   std::vector<NodeId> nodes;
-  std::vector<std::string> addresses;  ///< Of `nodes`, in their order, as is `hosts`.
+  std::vector<std::string> addresses;  ///< In the order of `nodes`, as is `hosts`.
   std::vector<std::string> hosts;
-  std::optional<std::string> zone;  ///< If all are in one.
+  std::optional<std::string> zone;  ///< Set if all the nodes are in one zone.
   FAULTLINE_FIELDS(nodes, addresses, hosts, zone);
 };
 
 struct RestartPlan : Advice {
   std::vector<RestartBatch> batches;
-  std::vector<NodeId> blocked;   ///< Even alone, each of them would cost a range its quorum.
-  std::vector<NodeId> left_out;  ///< They count as gone.
+  std::vector<NodeId> blocked;   ///< Stopping any one of these would cost a range its quorum.
+  std::vector<NodeId> left_out;  ///< These nodes already count as gone.
   FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, batches,
                    blocked, left_out);
 };
 
-/// What may be lost. Each lies within one of the next.
+/// The unit of failure that a database may survive. Each level is contained in the next.
 FAULTLINE_ENUM(SurvivalLevel, node, zone, region);
 
+/// A range that would lose its quorum with a single node, zone or region.
 struct WeakRange {
   std::int64_t range_id = 0;
-  std::string name;   ///< Its first key, up to table and index.
-  std::string table;  ///< Empty for the system's.
+  std::string name;   ///< The range's first key, up to table and index.
+  std::string table;  ///< Empty for a system range.
   std::vector<NodeId> voters;
-  std::string lost_with;  ///< A node, zone or region; empty: it has no quorum now.
+  std::string lost_with;  ///< A node, zone or region; empty if the range has no quorum now.
   FAULTLINE_FIELDS(range_id, name, table, voters, lost_with);
 };
 
+/// Says whether a database survives the loss of any one node, zone or region.
 struct LevelSurvival {
   AdviceAnswer survives = AdviceAnswer::unknown;
   std::int64_t ranges_at_risk = 0;
-  std::vector<std::string> lost_with;  ///< The nodes, zones or regions that it does not survive.
-  std::vector<WeakRange> ranges;       ///< Some of those at risk.
+  std::vector<std::string> lost_with;  ///< The nodes, zones or regions whose loss is not survived.
+  std::vector<WeakRange> ranges;       ///< A sample of the ranges at risk.
   FAULTLINE_FIELDS(survives, ranges_at_risk, lost_with, ranges);
 };
 
 struct DatabaseSurvival {
-  std::string name;  ///< Empty: the tables whose names are not known.
+  std::string name;  ///< Empty for the group of tables whose names are not known.
   std::int64_t ranges = 0;
   LevelSurvival node;
   LevelSurvival zone;
@@ -78,6 +80,7 @@ struct DatabaseSurvival {
   }
 };
 
+/// Says which losses each database survives.
 struct Survival : Advice {
   std::optional<SurvivalLevel> require;
   std::vector<DatabaseSurvival> databases;
@@ -85,6 +88,7 @@ struct Survival : Advice {
                    databases);
 };
 
+/// Says whether the other nodes can take the replicas of `nodes`.
 struct Decommission : Advice {
   std::vector<NodeId> nodes;
   std::vector<NodeId> takers;  ///< The nodes that can take replicas.

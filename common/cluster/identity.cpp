@@ -9,7 +9,7 @@ namespace faultline {
 
 namespace {
 
-/// From the best evidence to the worst.
+/// The ways to match a node to a target, from the most reliable to the least.
 enum class MatchedBy : std::uint8_t { address, sql_address, host };
 
 std::string_view key_to_match(const AddressClaim& node, MatchedBy by) {
@@ -17,7 +17,7 @@ std::string_view key_to_match(const AddressClaim& node, MatchedBy by) {
   return by == MatchedBy::address ? node.address : node.sql_address;
 }
 
-/// The indices of the targets that may be `node`, by the best evidence there is.
+/// Returns the indices of the targets that may be `node`, by the most reliable way that finds any.
 std::pair<MatchedBy, std::vector<std::size_t>> targets_at(const AddressClaim& node,
                                                           const std::vector<AddressClaim>& nodes,
                                                           const std::vector<NamedNode>& targets) {

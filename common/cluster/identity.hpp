@@ -10,9 +10,9 @@
 
 namespace faultline {
 
-// Which node is at an address now, and which target of chaosd is which node. All pure.
+// These pure functions decide which node has an address now, and which node a chaosd target runs.
 
-/// A node that may be at an address. It borrows its texts.
+/// Describes a node that may be at an address. The strings are borrowed.
 struct AddressClaim {
   std::optional<NodeId> id;
   std::string_view address = {};  ///< A "host:port" that only one node can have at a time.
@@ -26,23 +26,23 @@ struct AddressClaim {
 
 [[nodiscard]] AddressClaim claim_of(const NamedNode& node, std::string_view address = {});
 
-/// Of two that claim one address or container, whether `node` has it now: the one that is still a
-/// member, else the one that is up, else the one that started last, else the one that joined last.
+/// Returns whether `node`, not `other`, now has the address or container that both claim. The
+/// winner is the one that is still a member, else is up, else started last, else joined last.
 [[nodiscard]] bool supersedes(const AddressClaim& node, const AddressClaim& other);
 
-/// Whether `node` has taken over the address of `other`, as a host that has lost its store does
-/// when it joins again.
+/// Returns whether `node` has taken over the address of `other`. This happens when a host that has
+/// lost its store joins again.
 [[nodiscard]] bool has_replaced(const AddressClaim& node, const AddressClaim& other);
 [[nodiscard]] bool is_replaced(const AddressClaim& node, const std::vector<AddressClaim>& all);
 
-/// The node of each target, in their order. A target that has an id keeps it. A node that has not
-/// been replaced belongs to the target that has its address; else its SQL address; else its host.
+/// Returns the node of each target, in the order of `targets`. A target that has an id keeps it. A
+/// node that has not been replaced is matched by its address, else its SQL address, else its host.
 /// The last two count only if no other node and no other target has them. A target that is down
-/// loses its node to one that supersedes it.
+/// loses its node to a target that supersedes it.
 [[nodiscard]] std::vector<std::optional<NodeId>> match_targets(
     const std::vector<NamedNode>& targets, const std::vector<AddressClaim>& nodes);
 
-/// Without the port and the brackets of an IPv6 address.
+/// Returns the host of `address`, without the port and without the brackets of an IPv6 address.
 [[nodiscard]] std::string_view host_in(std::string_view address);
 
 }  // namespace faultline

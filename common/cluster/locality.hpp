@@ -10,7 +10,7 @@
 
 namespace faultline {
 
-/// Whether each of `tiers`, such as "zone=b", is one of the locality's.
+/// Returns whether `locality` has every one of `tiers`, such as "zone=b".
 [[nodiscard]] inline bool has_tiers(std::string_view locality,
                                     const std::vector<std::string>& tiers) {
   const auto own = split(locality, ',');
@@ -18,8 +18,8 @@ namespace faultline {
       tiers, [&](std::string_view tier) { return std::ranges::count(own, tier, trimmed) > 0; });
 }
 
-/// A locality such as "cloud=gce,region=eu,zone=a,rack=7" up to its first tier with one of these
-/// keys, so that zone a of two regions are two zones. Empty: it has no such tier.
+/// Cuts a locality such as "cloud=gce,region=eu,zone=a,rack=7" after its first tier with one of
+/// `keys`, so that zones of the same name in two regions differ. Returns "" if no tier matches.
 [[nodiscard]] inline std::string locality_up_to(std::string_view locality,
                                                 std::initializer_list<std::string_view> keys) {
   std::string tiers;
@@ -37,7 +37,7 @@ namespace faultline {
   return zone.empty() ? locality_up_to(locality, {"datacenter", "dc"}) : zone;
 }
 
-/// Its tier alone, as "region=eu": CockroachDB knows a region by that name, wherever it stands.
+/// Returns only the region's tier, as "region=eu": CockroachDB identifies a region by name alone.
 [[nodiscard]] inline std::string region_of(std::string_view locality) {
   const auto tiers = locality_up_to(locality, {"region"});
   return tiers.substr(tiers.rfind(',') + 1);

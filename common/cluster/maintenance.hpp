@@ -15,24 +15,24 @@ namespace faultline {
 // The parts of a snapshot that are about planned restarts. schema/stream.schema.json documents each
 // field.
 
-/// What a rolling restart says of itself. It is only shown: no answer depends on it.
+/// Describes a rolling restart, as reported by the command. It is for display: no answer uses it.
 struct RestartRun {
-  /// In the holder of its reservations, between the user and the time.
+  /// Stands between the user and the time in the `holder` of the run's reservations.
   static constexpr std::string_view kHolderMark = " (rolling-restart --started-before ";
-  std::vector<NodeId> nodes;  ///< All that it has chosen.
-  WallTime started_before;    ///< A node that has started since then needs no restart.
-  milliseconds pause{0};      ///< It waits at least so long between two batches.
+  std::vector<NodeId> nodes;  ///< All the nodes that the run has chosen.
+  WallTime started_before;    ///< A node that has started after this time needs no restart.
+  milliseconds pause{0};      ///< The minimum wait between two batches.
   FAULTLINE_FIELDS(nodes, started_before, pause);
   bool operator==(const RestartRun&) const = default;
 };
 
-/// A yes that is kept for its holder: until it ends, its nodes count as gone in other questions.
+/// A holder's permission to stop nodes. Until it ends, the nodes count as gone in other questions.
 struct Reservation {
   std::string id;
   std::vector<NodeId> nodes;
-  std::string holder;  ///< As the client gave it: text, and no proof of identity.
+  std::string holder;  ///< Free text from the client, and no proof of identity.
   WallTime since;
-  WallTime until;  ///< It ends earlier if its nodes have restarted and caught up.
+  WallTime until;  ///< The reservation ends earlier if its nodes have restarted and caught up.
   std::optional<RestartRun> run = {};
   static constexpr std::array kLeftOutIfEmpty{"run"};
   FAULTLINE_FIELDS(id, nodes, holder, since, until, run);
@@ -41,24 +41,24 @@ struct Reservation {
 
 /// A pod that Kubernetes wants to stop, and that the gate does not let go yet.
 struct DelayedStop {
-  std::optional<NodeId> node_id;  ///< Empty: the exporter's own pod, or its node is not known.
+  std::optional<NodeId> node_id;  ///< Empty for the exporter's own pod, or an unknown node.
   std::string pod;
   std::string holder;
   WallTime since;
   std::string reason;    ///< A clause, such as "n2 is still catching up".
-  bool enforced = true;  ///< False: the gate only warns, and has let the pod go.
+  bool enforced = true;  ///< False if the gate only warns, and has let the pod go.
   FAULTLINE_FIELDS(node_id, pod, holder, since, reason, enforced);
   bool operator==(const DelayedStop&) const = default;
 };
 
-/// How far a node is with its restart.
+/// Says how far a node's restart has come.
 FAULTLINE_ENUM(NodeStage, none, waiting, reserved, down, catching_up, restarted);
 
-/// One node's part in a maintenance. A time is empty unless it was seen.
+/// Describes one node's part in a maintenance. A time is empty unless that event was observed.
 struct MaintenanceNode {
   NodeId node_id;
   NodeStage stage = NodeStage::none;
-  std::optional<WallTime> began_at = {};  ///< It was reserved, or the gate let it go.
+  std::optional<WallTime> began_at = {};  ///< When the node was reserved, or the gate let it go.
   std::optional<WallTime> down_at = {};
   std::optional<WallTime> back_at = {};
   std::optional<WallTime> caught_up_at = {};
@@ -67,15 +67,15 @@ struct MaintenanceNode {
   bool operator==(const MaintenanceNode&) const = default;
 };
 
-/// Restarts that belong together. Written by judge; its texts have no number that moves with
-/// the clock.
+/// Describes a maintenance: restarts that belong together, such as a rolling restart. judge/ writes
+/// it. Its texts contain no number that changes merely because time passes.
 struct MaintenanceView {
   WallTime started_at;
-  std::optional<WallTime> ended_at;    ///< It is done, or nothing shows that it goes on.
-  std::string title;                   ///< Who restarts, and how far it is.
-  std::string text;                    ///< What it waits for.
-  bool is_main_story = false;          ///< False: the incident is about something else, or worse.
-  std::vector<MaintenanceNode> nodes;  ///< In the order of their turns.
+  std::optional<WallTime> ended_at;    ///< Set when done, or when nothing shows that it goes on.
+  std::string title;                   ///< Says who restarts nodes, and how far that has come.
+  std::string text;                    ///< Says what the maintenance waits for.
+  bool is_main_story = false;          ///< False if the incident has another cause, or did harm.
+  std::vector<MaintenanceNode> nodes;  ///< In the order in which they restart.
   FAULTLINE_FIELDS(started_at, ended_at, title, text, is_main_story, nodes);
   bool operator==(const MaintenanceView&) const = default;
 };

@@ -8,45 +8,47 @@
 
 namespace faultline {
 
-/// A time in which a node was stopped, paused or cut off, and so missed writes.
+/// A period in which a node was stopped, paused or cut off, and so missed writes.
 struct TimeAway {
   WallTime since;
   WallTime until;
   bool goes_on = false;
-  /// False: it was so short that it only explains a backlog, and is no reason to expect one.
+  /// False if the absence was so short that it explains a backlog but is no reason to expect one.
   bool needs_proof = false;
 };
 
-/// What is remembered of one node's past. The functions below are pure, so the snapshots of a
-/// recording give the same history as they did live. Times are by the observer's clock, except
-/// for `started_at`, which is by the node's.
+/// Holds what is remembered of one node's past. The functions below are pure, so the snapshots of a
+/// recording give the same history as they did live. Times are by the observer's clock, except for
+/// `started_at`, which is by the node's.
 struct NodeHistory {
-  /// The latest that were seen: another gateway may still gossip the earlier process.
+  /// The highest values seen so far, because another gateway may still gossip the earlier process.
   std::optional<WallTime> started_at = {};
   std::optional<std::int64_t> epoch = {};
-  /// When the last read of gossip began by which it may have restarted.
+  /// The start time of the last read of gossip that suggested a restart.
   std::optional<SteadyTime> restart_suspected_at = {};
-  /// Its last absence, which a restart is too. Whoever sees that it has caught up resets this.
+  /// The node's last absence; a restart counts as one. Code that sees the node caught up resets it.
   std::optional<TimeAway> away = {};
 
   /// The last states that were not unknown.
   ProcessState process = ProcessState::unknown;
   Liveness liveness = Liveness::unknown;
-  std::optional<WallTime> stopped_at = {};  ///< When it was last seen gone and not running.
-  /// Since it was last live, the same process has run, in reach and without a fault.
+  std::optional<WallTime> stopped_at = {};  ///< When the node was last seen gone and not running.
+  /// True if the same process has run, reachable and without a fault, since the node was last live.
   bool is_untouched = false;
 };
 
 using NodeHistories = std::map<NodeId, NodeHistory>;
 
-/// The one rule for "has it restarted?": both starts are known, and the one seen is later.
+/// Returns whether a node has restarted: both start times are known, and `seen_start` is later. All
+/// code uses this one rule.
 [[nodiscard]] inline bool has_restarted(std::optional<WallTime> known_start,
                                         std::optional<WallTime> seen_start) {
   return known_start && seen_start && *seen_start > *known_start;
 }
 
-/// A start raises the epoch, and that may be gossiped before the new start time. But other nodes
-/// raise it too when the record has expired. So this justifies doubt, and never proves a restart.
+/// Returns whether the start time or the liveness epoch has risen. A start raises the epoch, which
+/// may be gossiped before the new start time. But other nodes also raise it when the record has
+/// expired, so a higher epoch justifies doubt and never proves a restart.
 [[nodiscard]] inline bool may_have_restarted(const NodeHistory& history,
                                              std::optional<WallTime> seen_start,
                                              std::optional<std::int64_t> seen_epoch) {
@@ -54,14 +56,14 @@ using NodeHistories = std::map<NodeId, NodeHistory>;
          (history.epoch && seen_epoch > history.epoch);
 }
 
-/// The history after a snapshot, taken at `now`, has shown the node like this.
+/// Returns `history` updated with the node as a snapshot taken at `now` shows it.
 [[nodiscard]] NodeHistory follow_node(NodeHistory history, const NodeView& node, WallTime now);
 
-/// The part of that for which one row of gossip is enough.
+/// Does the part of `follow_node` that needs only one row of gossip: the start time and the epoch.
 [[nodiscard]] NodeHistory follow_start(NodeHistory history, std::optional<WallTime> seen_start,
                                        std::optional<std::int64_t> seen_epoch, WallTime now);
 
-/// Neither its status nor its process shows that it is stopped or paused.
+/// Returns true unless the node's status or process shows that it is stopped or paused.
 [[nodiscard]] bool may_be_running(const NodeView& node);
 
 }  // namespace faultline

@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::size_t kShortContainerId = 12;  // As `docker ps` prints it.
 
-/// An address in one spelling.
+/// An address in normalized form, so that two spellings of it compare equal.
 struct SpelledAddress {
   std::string host;
   std::string port;  ///< May be empty.
@@ -28,7 +28,7 @@ struct SpelledAddress {
   [[nodiscard]] bool is_loopback() const {
     return host == "localhost" || host == "127.0.0.1" || host == "::1";
   }
-  /// As "db1.eu.example" is of "db1" and of "db1.eu".
+  /// For example, "db1.eu.example" is a longer form of "db1" and of "db1.eu".
   [[nodiscard]] bool is_longer_form_of(const SpelledAddress& other) const {
     return !is_ip && !other.is_ip && host.starts_with(other.host + ".");
   }
@@ -73,7 +73,7 @@ bool is_at_loosely(const NamedNode& node, const SpelledAddress& given) {
       std::ranges::any_of(all, [&](const auto& own) { return own.port == given.port; }) ||
       std::ranges::all_of(all, [](const auto& own) { return own.port.empty(); });
   return std::ranges::any_of(all, [&](const SpelledAddress& own) {
-    // Many nodes may be published there, so the port must be the one of that very address.
+    // Many nodes may be published on loopback, so the port must be that of this very address.
     if (own.is_loopback()) {
       return given.is_loopback() && (given.port.empty() || own.port == given.port);
     }
@@ -100,13 +100,13 @@ bool is_container_loosely(const NamedNode& node, const std::string& name) {
          (name.size() >= kShortContainerId && !contains(id, ":") && id.starts_with(name));
 }
 
-/// The one for other nodes, in one spelling. Empty if it has no port.
+/// Returns the normalized address at which other nodes reach the node, or "" if it has no port.
 std::string first_address(const NamedNode& node) {
   const auto all = spelled_addresses(node);
   return all.empty() || all.front().port.empty() ? "" : all.front().host + ":" + all.front().port;
 }
 
-/// Whether a name that fits both means `node`. While both are up the user has to choose.
+/// Returns whether a name that fits both nodes means `node`. If both are up, the user chooses.
 bool takes_name_of(const NamedNode& node, const NamedNode& other) {
   if (node.up && other.up && !other.decommissioned) return false;
   if (!node.container.empty() && node.container == other.container) {
@@ -129,7 +129,7 @@ std::vector<std::size_t> fitting_nodes(const std::vector<NamedNode>& nodes, cons
   return current;
 }
 
-/// A decommissioned node keeps its address only as long as that fits no other node.
+/// Returns the nodes at the address `name`. A decommissioned node counts only if no other matches.
 std::vector<std::size_t> nodes_at(const std::vector<NamedNode>& nodes, std::string_view name) {
   const auto given = spell_address(name);
   for (const bool decommissioned : {false, true}) {
@@ -161,7 +161,7 @@ std::vector<std::size_t> nodes_called(const std::vector<NamedNode>& nodes, std::
   return found;
 }
 
-/// With a name that is not ambiguous.
+/// Returns an unambiguous name for the node, for the list of candidates in an error.
 std::string candidate_text(const NamedNode& node) {
   if (!node.container.empty() || !node.id) return node.container;
   const bool has_address = !node.addresses.empty() && !node.addresses.front().empty();

@@ -15,26 +15,26 @@ namespace faultline {
 
 struct ClusterSnapshot;
 
-/// A node, or a target of chaosd, with everything that a user may call it. Texts may be empty.
+/// Holds every name by which a user may refer to a node or a chaosd target. Strings may be empty.
 struct NamedNode {
   std::optional<NodeId> id;
-  std::string container = {};     ///< Or pod, or process; may end with "@" and its Docker host.
-  std::string container_id = {};  ///< As TargetView has it.
+  std::string container = {};     ///< Or a pod or process name; may end with "@" and a Docker host.
+  std::string container_id = {};  ///< The same as in TargetView.
   std::vector<std::string> addresses = {};  ///< "host" or "host:port".
   bool decommissioned = false;
   bool up = false;
   std::optional<WallTime> started_at = {};
 };
 
-/// In the order of `snapshot.nodes`, each with the addresses of its target too.
+/// Returns the names of each of `snapshot.nodes`, in order, including the addresses of its target.
 [[nodiscard]] std::vector<NamedNode> named_nodes(const ClusterSnapshot& snapshot);
-/// In the order of `targets`.
+/// Returns the names of each of `targets`, in order.
 [[nodiscard]] std::vector<NamedNode> named_nodes(const std::vector<TargetView>& targets);
 
-/// The id in "n3" or "3".
+/// Parses a node id such as "n3" or "3".
 [[nodiscard]] std::optional<NodeId> node_id_in(std::string_view text);
 
-/// The index of the node that `name` means. The first of these that fits any node decides:
+/// Returns the index of the node that `name` means. The first rule that matches any node decides:
 ///
 ///  1. The whole name of a container.
 ///  2. An id. "n3" is ambiguous if it is also the host of another node; "3" never is.

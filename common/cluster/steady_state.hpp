@@ -7,7 +7,7 @@
 
 namespace faultline {
 
-/// The figures that must hold before a run begins, or those of a cluster.
+/// Holds either the limits that a cluster must meet before a run begins, or its actual figures.
 struct SteadyState {
   std::optional<std::int64_t> nodes_up;                ///< At least.
   std::optional<std::int64_t> can_lose_nodes;          ///< At least.
@@ -16,7 +16,8 @@ struct SteadyState {
   FAULTLINE_FIELDS(nodes_up, can_lose_nodes, ranges_without_quorum, ranges_underreplicated);
 };
 
-/// Empty: it holds. What `wanted` leaves out is not checked; what is unknown `now` does not hold.
+/// Returns why `now` does not meet `wanted`, or "" if it does. A limit that `wanted` leaves out is
+/// not checked; a figure that is unknown in `now` fails its check.
 [[nodiscard]] std::string why_not_steady(const SteadyState& wanted, const SteadyState& now);
 
 }  // namespace faultline

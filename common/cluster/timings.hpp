@@ -6,11 +6,11 @@
 /// on one of these facts is derived from it. "Recorded" means measured on a real cluster.
 namespace faultline::timings {
 
-/// A liveness record holds for so long after its renewal: 6 s since v23.1, and 9 s before.
+/// A liveness record is valid for this long after its renewal: 6 s since v23.1, and 9 s before. See
 /// `NodeLivenessDurations` and `defaultRangeLeaseDuration` in pkg/base/config.go.
 inline constexpr milliseconds kRecordHolds{6'000};
 inline constexpr milliseconds kRecordHoldsMax{9'000};
-/// A node renews its record when half of that has passed. `livenessRenewalFraction`, same file.
+/// A node renews its record after half of that time. See `livenessRenewalFraction`, same file.
 inline constexpr milliseconds kRenewalEveryMax = kRecordHoldsMax / 2;
 /// While the lease of the liveness range moves, no node is live. Recorded: 3 to 5 s.
 inline constexpr milliseconds kLivenessLapseMax{6'000};
@@ -23,16 +23,17 @@ inline constexpr milliseconds kClockOffsetMax{500};
 inline constexpr milliseconds kGaugesCountedEvery{10'000};
 inline constexpr milliseconds kStatusWrittenEvery = kGaugesCountedEvery;
 
-/// The cluster setting `server.time_until_store_dead`: then a store's replicas are replaced.
+/// After this time a store's replicas are replaced. Cluster setting `server.time_until_store_dead`.
 inline constexpr milliseconds kStoreDeadAfter{300'000};
-/// The cluster setting `server.time_after_store_suspect`: a store that is back gets no leases.
+/// A returned store gets no leases for this long. Cluster setting
+/// `server.time_after_store_suspect`.
 inline constexpr milliseconds kStoreSuspectFor{30'000};
 
-// What follows from them, where several rules need it.
+// These times are derived from the ones above, and shared by several rules.
 
-/// So long after a node has ended, its record has expired by every node's clock.
+/// This long after a node has stopped, its liveness record has expired by every node's clock.
 inline constexpr milliseconds kRecordExpiredAfter = kRecordHoldsMax + (2 * kClockOffsetMax);
-/// A node that is not live so long after its start, or after the end of a fault, has other trouble.
+/// A node that is not live this long after its start, or after a fault ends, has other trouble.
 /// CockroachDB sets no limit; this allows for three records to expire.
 inline constexpr milliseconds kReturnTakesMax = 3 * kRecordExpiredAfter;
 

@@ -38,7 +38,7 @@ Result<Secret> input::read_secret(const std::string& path, SecretKind kind) {
                                path, more - lines.begin() + 1);
   }
   auto secret = kind == SecretKind::token ? words_in(*first).front() : without_blanks_after(*first);
-  // It has no width, and comes with text that was copied from a page.
+  // Text that was copied from a web page may begin with a zero-width space.
   if (secret.starts_with("\u200B")) secret.remove_prefix(std::string_view{"\u200B"}.size());
   return Secret{std::string{secret}};
 }

@@ -26,8 +26,8 @@ bool is_any_blank(char32_t code) {
          is_typographic_space(code);
 }
 
-/// As YAML 1.2 decides it (section 5.2): by the mark, or by the zeros of a first character of
-/// ASCII.
+/// Detects UTF-16 and UTF-32 as YAML 1.2 does (section 5.2): by the byte order mark, or by the zero
+/// bytes of a first character that is ASCII.
 bool is_wide(std::string_view bytes) {
   return bytes.starts_with("\xFE\xFF") || bytes.starts_with("\xFF\xFE") ||
          bytes.substr(0, 2).find('\0') != std::string_view::npos;
@@ -79,7 +79,7 @@ std::string Decoder::take_utf8(bool is_last) {
     return code;
   };
   std::size_t at = 0;
-  // A character may have a second half.
+  // Keep the last unit for the next call: it may be the first half of a surrogate pair.
   for (; at + (is_last ? 1 : 2) * unit_bytes_ <= bytes_.size(); at += unit_bytes_) {
     char32_t code = unit_at(at);
     if (const char32_t whole = joined_surrogates(code, unit_at(at + unit_bytes_)); whole != 0) {

@@ -13,7 +13,7 @@ namespace {
 constexpr std::size_t kTokenSizeMin = 16;
 
 bool equal_in_constant_time(std::string_view given, std::string_view secret) {
-  // Walks the given one, so that the time depends on what the caller knows already.
+  // Loop over `given`, so that the time depends only on what the caller already knows.
   unsigned difference = given.size() == secret.size() ? 0U : 1U;
   for (std::size_t i = 0; i < given.size(); ++i) {
     const char other = secret[i % secret.size()];
@@ -54,7 +54,7 @@ Result<TokenBook> TokenBook::from_file(const std::string& path) {
     const std::string where = "--web.token-file " + path;
     const auto text = input::read_text_file(path);
     if (!text) return Error{ErrorCode::invalid, where + " " + text.error().message};
-    // An empty file may be about to be written.
+    // An empty file may be about to be written, so only a file with a comment revokes all tokens.
     auto read = read_lines(*text, !std::exchange(*is_first, false) && contains(*text, "#"));
     if (!read) return Error{ErrorCode::invalid, where + ": " + read.error().message};
     return read;
@@ -96,7 +96,7 @@ Result<TokenBook::Tokens> TokenBook::read_lines(std::string_view text, bool may_
 std::optional<TokenBook::Entry> TokenBook::find(std::string_view token) const {
   std::optional<Entry> found;
   const auto tokens = tokens_.current();
-  for (const auto& [entry, secret] : *tokens) {  // All of them, whatever the first says.
+  for (const auto& [entry, secret] : *tokens) {  // Compare every token, even after a match.
     if (equal_in_constant_time(token, secret) && (!found || entry.role > found->role))
       found = entry;
   }

@@ -11,28 +11,28 @@
 
 namespace faultline {
 
-/// Each role includes those before it. `anyone`: without a token.
+/// The access level of a caller. Each role includes those before it. `anyone` needs no token.
 enum class Role { anyone, viewer, fault_operator, admin };
 
-/// As in the token file, the audit log and the errors.
+/// Returns the role as it is spelled in the token file, the audit log and error messages.
 [[nodiscard]] std::string_view to_string(Role role);
 
-/// The tokens of --web.token-file: lines "viewer|operator|admin TOKEN". Any thread.
+/// Holds the tokens of --web.token-file, whose lines are "viewer|operator|admin TOKEN". Any thread.
 class TokenBook {
  public:
-  /// All that a log may say of a token.
+  /// Describes a token without revealing it, and so is safe to log.
   struct Entry {
     Role role = Role::anyone;
     int line = 0;
   };
 
-  /// `invalid` names the line, never its content.
+  /// Parses the text of a token file. Fails with `invalid` and a line number, never the line.
   [[nodiscard]] static Result<TokenBook> parse(std::string_view text);
-  /// The same for a file, which is followed when it changes. A file of comments alone is an error
-  /// at the start, and later revokes every token.
+  /// Reads a token file, and reads it again when it changes. A file with only comments is an error
+  /// at startup; later it revokes every token.
   [[nodiscard]] static Result<TokenBook> from_file(const std::string& path);
 
-  /// In constant time, so that the time does not reveal parts of a token.
+  /// Looks up a token in constant time, so that timing does not reveal parts of a token.
   [[nodiscard]] std::optional<Entry> find(std::string_view token) const;
   [[nodiscard]] std::optional<Role> role_of(std::string_view token) const;
 
@@ -45,7 +45,7 @@ class TokenBook {
   Renewed<Tokens> tokens_;
 };
 
-/// The token of an Authorization header; empty if it has another scheme than Bearer.
+/// Returns the token of an Authorization header, or "" if the scheme is not Bearer.
 [[nodiscard]] std::string_view bearer_token(std::string_view authorization);
 
 }  // namespace faultline

@@ -19,18 +19,18 @@ std::string_view view_of(const yaml_char_t* text) {
   return text == nullptr ? "" : reinterpret_cast<const char*>(text);
 }
 
-/// A value, and what it would take to write it without aliases.
+/// Holds a value, and the size and depth that it has once its aliases are expanded.
 struct MeasuredYaml {
   Yaml yaml;
-  std::size_t bytes = 0;  ///< Those of its texts, and one for each value.
+  std::size_t bytes = 0;  ///< The bytes of its texts, plus one for each value.
   int depth = 0;
-  int top_key = 0;  ///< The number of the key at the top below which it is written.
+  int top_key = 0;  ///< The number of the top-level key under which the value is written.
 };
 
 /// What a value is to the list or map around it.
 enum class YamlRole : unsigned char { key, value, item };
 
-/// Builds the values from libyaml's events. Its own loader has no limits and takes a key twice.
+/// Builds values from libyaml's events. Its own loader has no limits and allows duplicate keys.
 class YamlBuilder {
  public:
   explicit YamlBuilder(const std::string& source) : parser_(source), mistakes_(source) {}
@@ -97,7 +97,7 @@ class YamlBuilder {
            ErrorCode::too_large);
   }
 
-  /// The value that begins with this event, within `depth` others. `column`: of the one around it.
+  /// Reads the value at the current event. It is `depth` levels deep; `column` is its parent's.
   MeasuredYaml read_value(int depth, std::size_t column, YamlRole role = YamlRole::value) {
     if (event_.type == YAML_ALIAS_EVENT) return read_alias(depth);
     const bool is_text = event_.type == YAML_SCALAR_EVENT;
@@ -145,7 +145,7 @@ class YamlBuilder {
     const auto& scalar = event_.data.scalar;
     auto text = without_stand_ins({reinterpret_cast<const char*>(scalar.value), scalar.length});
     if (!text) refuse("the text " + std::string{kOtherEncoding});
-    // Characters without width come with text that was copied from a page.
+    // Text that was copied from a web page may contain zero-width characters.
     if (role == YamlRole::key && scalar.style == YAML_PLAIN_SCALAR_STYLE) {
       text = std::string{without_blanks_around(*text)};
     }
@@ -169,8 +169,8 @@ class YamlBuilder {
 
   ValueAndDepth read_map(int depth, YamlRole role) {
     Yaml::Value map{.kind = Yaml::Kind::map, .line = line()};
-    std::map<std::string, int> lines;       // Of the keys.
-    std::map<std::string, int> extensions;  // The numbers of the keys x-… at the top.
+    std::map<std::string, int> lines;       // The line of each key.
+    std::map<std::string, int> extensions;  // The number of each top-level key x-….
     std::vector<Yaml> merged;
     int deepest = 0;
     while (advance() != YAML_MAPPING_END_EVENT) {
@@ -197,7 +197,7 @@ class YamlBuilder {
         throw mistake_in_line(at.line, "<< merges a map or a list of maps, as <<: *name");
       }
     }
-    // As in a compose file, such a key only holds what is used elsewhere.
+    // As in a Compose file, an x-… key only holds anchors that are used elsewhere, so drop it.
     std::erase_if(map.entries, [&](const auto& entry) {
       const auto found = extensions.find(entry.first.text());
       return found != extensions.end() && aliased_keys_.contains(found->second);
@@ -225,7 +225,7 @@ class YamlBuilder {
   yaml_event_t event_{};
   std::map<std::string, MeasuredYaml, std::less<>> anchors_;
   int top_key_ = 0;
-  std::set<int> aliased_keys_;  ///< Keys at the top with an anchor that is used below another.
+  std::set<int> aliased_keys_;  ///< Top-level keys with an anchor that is used under another key.
   std::size_t bytes_ = 0;
   bool has_aliases_ = false;
 };
@@ -260,7 +260,7 @@ Result<Yaml> parse_yaml(std::string_view text) {
                            "the file has a NUL byte and is not text; save it as UTF-8");
   }
   const std::string source = for_libyaml(text);
-  // libyaml compares each of these with all before it.
+  // Refuse %TAG early: libyaml compares each with all earlier ones, which takes quadratic time.
   if (const auto tag = ("\n" + source).find("\n%TAG"); tag != std::string::npos) {
     return mistake_in_line(line_at(source, tag), "tags are not supported; remove %TAG");
   }

@@ -13,15 +13,15 @@
 
 namespace faultline::input {
 
-/// How many lists and maps may be within each other. docs/LIMITS.md names it.
+/// The limit on how deeply lists and maps may be nested. docs/LIMITS.md names it.
 inline constexpr int kYamlDepthMax = 64;
 
-/// A value of a YAML document, with its aliases and merge keys resolved. It never changes, and
-/// copies share it. Asking for what it does not have gives an empty answer. Any thread.
+/// A value of a YAML document, with its aliases and merge keys resolved. It is immutable, and
+/// copies share it. Asking for something that it does not have returns an empty value. Any thread.
 class Yaml {
  public:
   enum class Kind : unsigned char { missing, null, text, list, map };
-  using Entry = std::pair<Yaml, Yaml>;  ///< The key is a text, and no other key has it.
+  using Entry = std::pair<Yaml, Yaml>;  ///< A key and its value. Keys are texts, and unique.
 
   struct Value {
     Kind kind = Kind::missing;
@@ -36,23 +36,23 @@ class Yaml {
   Yaml() = default;
   explicit Yaml(Value value) : value_(std::make_shared<const Value>(std::move(value))) {}
 
-  /// False for the value of a key that is not there.
+  /// Returns false for the value of a key that is missing.
   explicit operator bool() const { return value().kind != Kind::missing; }
   [[nodiscard]] bool is_null() const { return value().kind == Kind::null; }
   [[nodiscard]] bool is_text() const { return value().kind == Kind::text; }
   [[nodiscard]] bool is_list() const { return value().kind == Kind::list; }
   [[nodiscard]] bool is_map() const { return value().kind == Kind::map; }
-  /// A text without quotes, which may stand for a number.
+  /// Returns whether this is a text without quotes, which may stand for a number.
   [[nodiscard]] bool is_plain() const { return value().is_plain; }
   [[nodiscard]] bool has_anchor() const { return value().has_anchor; }
 
   [[nodiscard]] int line() const { return value().line; }                 ///< From 1.
   [[nodiscard]] const std::string& text() const { return value().text; }  ///< UTF-8.
   [[nodiscard]] const std::vector<Yaml>& items() const { return value().items; }
-  /// Those that are written, in their order, then those that are merged.
+  /// Returns a map's entries: first the written ones, in order, then those merged in with <<.
   [[nodiscard]] const std::vector<Entry>& entries() const { return value().entries; }
   [[nodiscard]] Yaml operator[](std::string_view key) const;
-  /// true, yes, y and on, or their opposites, in any case.
+  /// Reads the text as a boolean: true, yes, y and on, or their opposites, in any case.
   [[nodiscard]] std::optional<bool> truth() const;
 
  private:
@@ -61,12 +61,12 @@ class Yaml {
   std::shared_ptr<const Value> value_;
 };
 
-/// The one document of a text that `decoded` gave; null if it has none. Nothing that was written is
-/// dropped: what would be is refused. Fails with `malformed` or `too_large` and "line N: cause",
-/// which may name a key and never has a value. Time and memory grow linearly. Pure.
+/// Parses the single document in a text that `decoded` returned; no document gives a YAML null. It
+/// refuses input rather than drop any of it. Fails with `malformed` or `too_large` and "line N:
+/// cause", which may name a key but never a value. Time and memory grow linearly. Pure.
 [[nodiscard]] Result<Yaml> parse_yaml(std::string_view text);
 
-/// The same for a file. The error is what follows "PATH: ".
+/// Reads a file and parses it with `parse_yaml`. An error message is meant to follow "PATH: ".
 [[nodiscard]] Result<Yaml> read_yaml(const std::string& path);
 
 /// Reads the file that a flag names: `read(root, folder)` returns a Result whose error says what is
@@ -85,7 +85,7 @@ template <class Read>
   return value;
 }
 
-/// A key for a sentence: short, on one line, and without a URL's password.
+/// Returns a key as an error message shows it: short, on one line, and without a URL's password.
 [[nodiscard]] std::string shown_key(std::string_view key);
 
 }  // namespace faultline::input

@@ -13,7 +13,7 @@ namespace {
 
 constexpr const char* kOpenQuote = "the quote is not closed";
 
-/// A part of libyaml's words, and ours.
+/// Maps a fragment of libyaml's message to the message that we show instead.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 9> kPlainerWords{{
     {"expected <document start>",
      "the file has more than one document, or its first line is indented more than this one"},
@@ -31,7 +31,7 @@ std::size_t indentation_of(std::string_view line) {
   return std::min(line.find_first_not_of(" \t"), line.size());
 }
 
-/// "name: …", "name : …" or "- …".
+/// Returns whether the line has the form "name: …", "name : …" or "- …".
 bool looks_like_an_entry(std::string_view line) {
   const auto words = words_in(line);
   if (words.empty()) return false;

@@ -12,21 +12,21 @@
 
 namespace faultline::input {
 
-/// "line 4: what", for a line that counts from 0 as libyaml's do.
+/// Returns an error such as "line 4: what". `line` counts from 0, as in libyaml.
 [[nodiscard]] Error mistake_in_line(std::size_t line, const std::string& what,
                                     ErrorCode code = ErrorCode::malformed);
 
-/// Says what a person did wrong, where libyaml says what it expected. One thread.
+/// Turns libyaml's errors into messages that say what the author did wrong. Use it from one thread.
 class YamlMistakes {
  public:
-  /// `source` is what libyaml reads, and outlives this.
+  /// `source` is the text that libyaml reads, and must outlive this object.
   explicit YamlMistakes(std::string_view source);
 
-  /// To be told every text that is read, with the column of the list or map that it is in. Fails
+  /// Records a scalar; call it for each one, with the column of the list or map around it. Fails
   /// for a quote that was left open and is closed by chance, with other keys in between.
   [[nodiscard]] Status see_text(const yaml_event_t& event, std::size_t column);
 
-  /// Why the parser has failed.
+  /// Returns an error that says why the parser has failed.
   [[nodiscard]] Error explain(const yaml_parser_t& parser) const;
 
  private:

@@ -14,13 +14,13 @@ namespace faultline::input {
 
 namespace {
 
-// Stand-ins are from the end of the last plane for private use.
+// A stand-in hides a character from libyaml. Stand-ins come from the last private use plane.
 constexpr char32_t kStrayStandIn = 0x10FE00;
 constexpr char32_t kLatinStandIns = 0x10FF00;  // Plus the character, up to U+009F.
-constexpr char32_t kOtherStandIns = 0x10FFA0;  // Plus its place in the next.
+constexpr char32_t kOtherStandIns = 0x10FFA0;  // Plus the index in kOthersWithStandIn.
 constexpr std::u32string_view kOthersWithStandIn = U"\u00A0\u2028\u2029\uFEFF\uFFFE\uFFFF";
 
-/// Where a character stands.
+/// The part of YAML's syntax in which a character stands. `between` means between tokens.
 enum class Place : unsigned char {
   between,
   between_in_brackets,
@@ -43,7 +43,7 @@ std::string utf8_of(std::u32string_view codes) {
 /// Finds the no-break space of "title: Game day:\u00A0n3", which keeps the rest from being a key.
 class ValueColons {
  public:
-  /// To be asked of each character in turn.
+  /// Returns whether `code` is such a space. Call it for each character in turn.
   bool is_kept_apart(char32_t before, char32_t code) {
     if (code == '\n') *this = {};
     may_have_more_keys_ = may_have_more_keys_ || is_one_of(code, U"[{,\"'");
@@ -56,13 +56,13 @@ class ValueColons {
   bool may_have_more_keys_ = false;
 };
 
-/// Characters without width, a form feed, and the Ctrl-Z with which DOS ends a file.
+/// Removes trailing zero-width characters, form feeds, and the Ctrl-Z with which DOS ends a file.
 void drop_unseen_end(std::u32string& codes) {
   const std::u32string unseen{0x200B, 0x2060, kLatinStandIns + '\f', kLatinStandIns + 0x1A};
   codes.erase(codes.find_last_not_of(unseen) + 1);
 }
 
-/// The stand-in of a character that ends a line to some editors, and to readers of YAML 1.1.
+/// Returns whether `code` stands in for a character that ends a line in YAML 1.1 and some editors.
 bool is_other_line_end(char32_t code) {
   return code == kLatinStandIns + 0x85 ||
          code == kOtherStandIns + kOthersWithStandIn.find(U'\u2028') ||
@@ -78,7 +78,7 @@ std::u32string with_stand_ins(std::string_view text) {
     const char32_t code = take_code_point(text);
     const bool is_control =
         (code < 0x20 && code != '\t' && code != '\n') || (code >= 0x7F && code <= 0x9F);
-    // After a quote it is JSON's: {"a" :1}.
+    // A colon after a quote is JSON's separator, as in {"a" :1}, and begins no word.
     const bool begins_word = code == ':' && !out.empty() && is_one_of(out.back(), U" [,") &&
                              !is_one_of(before, U"\"'") && !text.empty() &&
                              (text.front() == ':' || (text.front() >= '0' && text.front() <= '9'));
@@ -108,13 +108,13 @@ void turn_document_ends_into_starts(std::u32string& codes) {
   }
 }
 
-/// The number of "\uXXXX" at the start; 0 if there is none.
+/// Returns the value of a "\uXXXX" at the start of `codes`, or 0 if there is none.
 char32_t escaped_unit(std::u32string_view codes) {
   if (codes.size() < 6 || !codes.starts_with(U"\\u")) return 0;
   return parse_integer<unsigned short>(utf8_of(codes.substr(2, 4)), 16).value_or(0);
 }
 
-/// The character and the length of an escape at the start that libyaml does not know; else zeros.
+/// Returns the character and length of a leading escape that libyaml does not know, or else zeros.
 std::pair<char32_t, std::size_t> foreign_escape(std::u32string_view codes) {
   if (codes.starts_with(U"\\'")) return {'\'', 2};
   if (codes.size() < 12) return {};
@@ -122,7 +122,8 @@ std::pair<char32_t, std::size_t> foreign_escape(std::u32string_view codes) {
   return {whole, whole == 0 ? 0 : 12};
 }
 
-/// Whether a gap may become a space. That of "Run #3" keeps the rest from being a comment.
+/// Returns whether a gap may become a space. The no-break space in "Run #3" may not: the rest of
+/// the line would become a comment.
 bool may_be_space(std::u32string_view codes, std::size_t at) {
   if (!is_gap(codes[at])) return false;
   const bool joins = codes[at] != '\t' && at > 0 && at + 2 < codes.size() && codes[at + 1] == '#' &&
@@ -131,18 +132,18 @@ bool may_be_space(std::u32string_view codes, std::size_t at) {
   return !joins;
 }
 
-/// What YAML 1.2 allows in the name of an anchor, and libyaml does not.
+/// Returns whether YAML 1.2 allows `code` in the name of an anchor although libyaml does not.
 bool is_odd_in_anchor(char32_t code) {
   return is_one_of(code, U"./+$@") || (code > 0xA0 && !is_gap(code));
 }
 
-/// A line that begins with a key or a dash, so that its indentation matters.
+/// Returns whether the line begins with a key or a dash, so that its indentation matters.
 bool is_block_entry(std::u32string_view line) {
   if (line.empty() || is_one_of(line.front(), U"#[{")) return false;
   return line.front() == '-' || line.find(':') != line.npos;
 }
 
-/// As long as `codes`, with the same quotes and brackets, and nothing that is in question.
+/// Returns a copy that libyaml can scan: same length, quotes and brackets, but nothing to repair.
 std::u32string harmless(std::u32string_view codes) {
   std::u32string out{codes};
   bool in_anchor = false;
@@ -158,7 +159,8 @@ std::u32string harmless(std::u32string_view codes) {
   return out;
 }
 
-/// As libyaml's scanner sees it. What follows a mistake is `between`.
+/// Returns the Place of each character, as libyaml's scanner sees it. Everything after a syntax
+/// error is `between`.
 std::vector<Place> places_in(std::u32string_view codes) {
   std::vector<Place> places(codes.size(), Place::between);
   const std::string text = utf8_of(codes);
@@ -169,7 +171,7 @@ std::vector<Place> places_in(std::u32string_view codes) {
   };
   int brackets = 0;
   yaml_token_t token{};
-  // The scanner needs the square of the depth.
+  // Stop at the depth limit, because the scanner's time grows with the square of the depth.
   while (brackets <= kYamlDepthMax && yaml_parser_scan(&parser.get(), &token) != 0) {
     const auto type = token.type;
     fill_until(token.start_mark, brackets > 0 ? Place::between_in_brackets : Place::between);
@@ -197,7 +199,7 @@ std::vector<Place> places_in(std::u32string_view codes) {
 std::string repaired(std::u32string_view codes, const std::vector<Place>& places) {
   std::string out;
   out.reserve(codes.size());
-  std::size_t indent_end = 0;  // Of this line.
+  std::size_t indent_end = 0;  // Where the indentation of the current line ends.
   bool is_entry = false;
   for (std::size_t at = 0; at < codes.size(); ++at) {
     if (at == 0 || codes[at - 1] == '\n') {
@@ -222,7 +224,7 @@ std::string repaired(std::u32string_view codes, const std::vector<Place>& places
     } else if (places[at] <= Place::plain && may_be_space(codes, at)) {
       const bool indents = at < indent_end;
       const bool is_within_words = places[at] == Place::plain && !indents;
-      // How wide a tab is, only its writer knows.
+      // Only the author knows how wide a tab is, so a tab that indents an entry stays.
       const bool is_unclear =
           code == '\t' && indents && places[at] != Place::between_in_brackets && is_entry;
       if (!is_within_words && !is_unclear) code = ' ';

@@ -8,7 +8,7 @@
 
 namespace faultline::input {
 
-/// libyaml's parser over a text that outlives it.
+/// Owns a libyaml parser that reads `text`, which must outlive it.
 class LibyamlParser {
  public:
   explicit LibyamlParser(const std::string& text);
@@ -22,18 +22,18 @@ class LibyamlParser {
   yaml_parser_t parser_{};
 };
 
-/// What people and programs write and libyaml, which reads YAML 1.1 strictly, would refuse or read
-/// as something else, in a form that it reads as it was meant. Every line stays where it was.
+/// Rewrites YAML so that libyaml, which reads YAML 1.1 strictly, does not refuse or misread what
+/// people and programs commonly write. Every line stays where it was.
 ///
-/// - No-break spaces and tabs between values become spaces. Tabs that indent a key or a dash do
-/// not.
+/// - No-break spaces and tabs between values become spaces, except tabs that indent a key or a
+/// dash.
 /// - "\ud83d\udca5", as JSON writes an emoji, and "\'" become the character.
 /// - U+0085, U+2028 and U+2029 end a comment; only that makes more lines.
 /// - An anchor such as &crdb.base gets a name that libyaml takes.
 /// - Control characters, bytes that are no UTF-8, and the colon of [:8080] get a stand-in.
 [[nodiscard]] std::string for_libyaml(std::string_view text);
 
-/// A value of that text without its stand-ins. Empty: it has bytes that are no UTF-8.
+/// Restores the characters that `for_libyaml` replaced. Returns nullopt for invalid UTF-8.
 [[nodiscard]] std::optional<std::string> without_stand_ins(std::string_view value);
 
 }  // namespace faultline::input

@@ -8,18 +8,17 @@
 
 namespace faultline::net {
 
-/// Takes one connection through the addresses of its host, for SQL and HTTP alike. An address that
-/// does not answer is left for the next, and gets the rest of the time if all others fail. One
-/// thread.
+/// Chooses which address of a host one SQL or HTTP connection tries next. An address that does not
+/// answer is left for the next one, and gets the remaining time if all others fail. One thread.
 class AddressFallback {
  public:
-  /// `book` outlives this.
+  /// `book` must outlive this object.
   AddressFallback(AddressBook& book, std::string host, AddressBook::Addresses addresses)
       : book_(book), host_(std::move(host)), addresses_(std::move(addresses)) {}
 
   [[nodiscard]] const std::string& address() const { return addresses_[current_]; }
 
-  /// False: there is no other.
+  /// Moves on to the next address. Returns false if there is none.
   [[nodiscard]] bool next() {
     if (is_last()) return false;
     ++current_;
@@ -27,13 +26,14 @@ class AddressFallback {
     return true;
   }
 
-  /// When to leave this address if it has not accepted the connection.
+  /// Returns when to give up on this address if it has not accepted the connection.
   [[nodiscard]] SteadyTime leave_at() const {
     constexpr milliseconds kPatience{1500};  // Linux repeats a lost SYN after one second.
     return is_last() ? SteadyTime::max() : began_ + kPatience;
   }
 
-  /// Later connections begin with another address, which helps those with a short deadline.
+  /// Notes that this address did not answer. Later connections begin with another address, which
+  /// helps those with a short deadline.
   void mark_silent() {
     book_.try_last(host_, address());
     if (!is_last() && !std::exchange(has_second_try_, true)) addresses_.push_back(address());

@@ -10,27 +10,27 @@
 
 namespace faultline::net {
 
-/// The CAs of the system, on Debian and Ubuntu.
+/// The file with the system's CA certificates on Debian and Ubuntu.
 inline constexpr const char* kSystemCaFile = "/etc/ssl/certs/ca-certificates.crt";
 
-/// A server of HTTP, perhaps below a path of a proxy, and how to log in to it. Any thread.
+/// Describes an HTTP server, possibly under a path of a proxy, and how to log in to it. Any thread.
 struct HttpService {
-  std::string endpoint;   ///< As in HttpRequest.
-  std::string path = {};  ///< Without its last slash; mostly empty.
+  std::string endpoint;   ///< The host and port, as in HttpRequest.
+  std::string path = {};  ///< The path prefix without a trailing slash; usually empty.
   bool is_https = false;
   std::string shown = {};  ///< Its URL without user and password, for messages.
   std::string user = {};
   RenewedSecret password = {};
   std::shared_ptr<const TlsTrust> trust = {};  ///< Must be set if `is_https`.
 
-  /// From http[s]://[USER[:PASSWORD]@]HOST[:PORT][/PATH]. Fails with `invalid` and what would do,
-  /// which repeats nothing of the text.
+  /// Parses http[s]://[USER[:PASSWORD]@]HOST[:PORT][/PATH]. Fails with `invalid` and a message that
+  /// says what is allowed and never quotes `text`.
   [[nodiscard]] static Result<HttpService> from_url(std::string_view text,
                                                     const std::string& example);
 
   [[nodiscard]] bool has_login() const { return !user.empty() && !password.empty(); }
-  /// A GET that asks for JSON, with basic authentication if there is a login. `target` begins with
-  /// a slash.
+  /// Returns a GET request for JSON, with basic authentication if there is a login. `target` must
+  /// begin with a slash.
   [[nodiscard]] HttpRequest request(const std::string& target) const;
 };
 

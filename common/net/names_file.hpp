@@ -9,19 +9,19 @@
 
 namespace faultline::net {
 
-// Addresses of names that DNS does not know, such as those of containers. Like /etc/hosts, the file
-// holds for the whole process. It is named by FAULTLINE_NAMES_FILE, and read again when it changes.
+// The names file has the addresses of names that DNS does not know, such as containers. It applies
+// to the whole process, like /etc/hosts. FAULTLINE_NAMES_FILE names it; it is reloaded on change.
 
-/// The address of each name, which is in lower case; empty: it has none now.
+/// Maps each name, in lower case, to its address, or to "" if the name has no address now.
 using NamedAddresses = std::map<std::string, std::string>;
 
-/// Lines of "NAME ADDRESS" or "NAME"; "#" begins a comment. Fails with `invalid` and the line.
+/// Parses lines of "NAME [ADDRESS]"; "#" begins a comment. Fails with `invalid` and the line.
 [[nodiscard]] Result<NamedAddresses> parse_names(std::string_view text);
 
-/// Sets the variable, and fails if the file cannot be used. Before the first thread.
+/// Sets FAULTLINE_NAMES_FILE, and fails if the file is unusable. Call it before any thread starts.
 [[nodiscard]] Status use_names_file(const std::string& path);
 
-/// "" for a name that has no address now; nothing for one that is not in the file. Any thread.
+/// Returns the host's address, "" if it has none now, or nullopt if it is not listed. Any thread.
 [[nodiscard]] std::optional<std::string> address_in_names_file(const std::string& host);
 
 }  // namespace faultline::net

@@ -4,8 +4,8 @@
 
 namespace faultline::net {
 
-/// The file with the CAs of the system below `root`, wherever its distribution keeps it. If there
-/// is none, kSystemCaFile, for an error to name.
+/// Returns the path of the system's CA file under `root`, wherever the distribution keeps it. If
+/// there is none, it returns kSystemCaFile under `root`, so that an error can name a path.
 [[nodiscard]] std::string find_system_ca_file(const std::string& root = "");
 
 }  // namespace faultline::net

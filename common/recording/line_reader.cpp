@@ -17,7 +17,7 @@ namespace faultline::recording {
 
 namespace {
 
-/// Whether any "v" in it is not 1. Parsing every line a second time would double the work.
+/// Returns whether any "v" in the line is not 1. Parsing every line twice would double the work.
 bool may_be_newer(std::string_view line) {
   constexpr std::string_view kKey = "\"v\"";
   for (auto at = line.find(kKey); at != line.npos; at = line.find(kKey, at + 1)) {
@@ -48,7 +48,7 @@ class LineSplitter {
  public:
   explicit LineSplitter(const std::function<bool(std::string_view)>& on_line) : on_line_(on_line) {}
 
-  /// False: no more is wanted, or a line is too long.
+  /// Adds text. Returns false if the callback wants no more lines, or if a line is too long.
   bool add(std::string_view text) {
     while (!text.empty()) {
       const auto end = text.find('\n');
@@ -71,7 +71,7 @@ class LineSplitter {
     return goes_on;
   }
 
-  /// An editor may leave out the last line end, and nothing else.
+  /// Returns whether the last line is incomplete. It may lack its line end, which editors drop.
   [[nodiscard]] bool is_cut_off() const {
     const auto line = trimmed_line();
     return !line.empty() && !wire::parse_json(line);
@@ -167,7 +167,7 @@ std::optional<std::string> LineReader::document() const {
   bool is_one = true;
   bool has_ended = false;
   const auto ending = each_while([&](std::string_view line) {
-    // A document that has several lines does not end in its first, and none looks like a frame.
+    // A multi-line document does not end in its first line, and no later line looks like a frame.
     const bool is_frame = line.starts_with("{\"") && contains(line, "\"type\"");
     is_one =
         !has_ended && (text.empty() || !is_frame) && text.size() + line.size() <= kLineBytesMax;

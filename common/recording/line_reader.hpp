@@ -12,37 +12,38 @@
 
 namespace faultline::recording {
 
-/// As much as the exporter answers at once. docs/LIMITS.md names it.
+/// The limit on a line, which is the size of the exporter's largest answer. See docs/LIMITS.md.
 inline constexpr std::size_t kLineBytesMax = 64U << 20U;
 
+/// Says whether a recording was read to its proper end.
 struct Ending {
-  bool whole = true;  ///< False: it is cut off or damaged, and was read as far as possible.
+  bool whole = true;  ///< False if the recording is cut off or damaged, and was read in part.
 };
 
-/// The lines of a recording as somebody saved it: plain or with gzip, in UTF-8 or UTF-16, with any
-/// line ends. It holds one line at a time. Errors are what follows "PATH: ". One thread.
+/// Reads the lines of a recording: plain or gzipped, in UTF-8 or UTF-16, with any line ends. It
+/// holds one line at a time. Error messages are meant to follow "PATH: ". Use it from one thread.
 class LineReader {
  public:
-  /// What comes from a pipe is put into a temporary file, so that it can be read again.
+  /// Opens a file. A pipe is first copied to a temporary file, so that it can be read again.
   [[nodiscard]] static Result<LineReader> open(const std::string& path);
-  /// `bytes` outlive the reader.
+  /// Returns a reader of `bytes`, which must outlive the reader.
   [[nodiscard]] static LineReader of(std::string_view bytes);
 
-  /// Gives each line that is not blank, from the first one at every call. Stops with `too_large` at
-  /// a line above the limit, and for a recording of another version.
+  /// Calls `on_line` for each line that is not blank, always from the start of the recording. Fails
+  /// with `too_large` at a line above the limit, and with `invalid` at a frame of another version.
   [[nodiscard]] Result<Ending> each(const std::function<void(std::string_view)>& on_line) const;
 
-  /// The text, if it can be one JSON document, such as a saved report. Of a recording it reads two
-  /// lines.
+  /// Returns the whole text if it may be one JSON document, such as a saved report. For a recording
+  /// it returns nullopt after reading two lines.
   [[nodiscard]] std::optional<std::string> document() const;
 
  private:
-  using OnPiece = std::function<bool(std::string_view)>;  ///< Says whether to go on.
+  using OnPiece = std::function<bool(std::string_view)>;  ///< Returns whether to go on.
 
   [[nodiscard]] Status each_piece(const OnPiece& on_piece) const;
   [[nodiscard]] Result<Ending> each_while(const OnPiece& on_line) const;
 
-  std::shared_ptr<const Descriptor> file_;  ///< Null: it is `bytes_`.
+  std::shared_ptr<const Descriptor> file_;  ///< Null if the reader reads `bytes_`.
   std::string_view bytes_;
 };
 

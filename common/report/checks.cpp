@@ -21,7 +21,7 @@ RunResult result_with_checks(const Report& report) {
   return is_whole ? RunResult::passed : RunResult::cannot_tell;
 }
 
-/// "1 of 3 checks failed", "the workload failed": of those in that state.
+/// Returns phrases for the checks in `state`: "1 of 3 checks failed", "the workload ended early".
 std::vector<std::string> check_counts(const std::vector<Check>& all, CheckState state) {
   const char* const what = state == CheckState::passed   ? " passed"
                            : state == CheckState::failed ? " failed"

@@ -8,34 +8,34 @@
 
 namespace faultline::report {
 
-// The result of a report, and the user's own workload and checks in it. Pure.
+// These pure functions set and word a report's result, including the user's workload and checks.
 
 /// Sets `result`, and `outcome`, which says the same to scripts of earlier releases. `outcome` has
 /// no word for "cannot tell". A test must not pass because of that, so it is `not_met` then, unless
 /// the run has not reached its end.
 void set_result(Report& report, RunResult result);
 
-/// Checks count as expectations do: one that failed fails the run, and a run passes only if all
-/// did.
+/// Adds the user's checks to the report and updates its result. Checks count as expectations do:
+/// one that failed fails the run, and a run passes only if all of them passed.
 void add_checks(Report& report, std::vector<Check> checks);
-/// Empty if it has none.
+/// Returns the report's checks, or an empty list if it has none.
 [[nodiscard]] const std::vector<Check>& checks_of(const Report& report);
 
-/// As `result_text`, with the checks.
+/// Returns the report's result as a sentence that covers both expectations and checks.
 [[nodiscard]] std::string result_text(const Report& report);
-/// "passed", "failed" or "cannot tell".
+/// Returns "passed", "failed" or "cannot tell".
 [[nodiscard]] std::string state_text(const Check& check);
 [[nodiscard]] Table check_table(const std::vector<Check>& checks);
 
-/// A run of a scenario that the exporter has no report of.
+/// Describes a run of a scenario for which the exporter has no report.
 struct Unreported {
   std::string scenario;
   std::string why;
-  /// `failed`, `cannot_tell`, or `nothing_checked` for one that was skipped.
+  /// One of `failed`, `cannot_tell`, or `nothing_checked` for a run that was skipped.
   RunResult result = RunResult::cannot_tell;
   std::vector<Check> checks = {};
 };
-/// "Skipped.", "Failed." or "Cannot tell."
+/// Returns the run's result as "Skipped.", "Failed." or "Cannot tell."
 [[nodiscard]] std::string result_text(const Unreported& run);
 [[nodiscard]] std::string to_junit(const Unreported& run);
 [[nodiscard]] std::string to_html(const Unreported& run);

@@ -14,9 +14,9 @@
 namespace faultline::wire {
 
 /// Reads what `to_json` of an earlier or a later release has written. A field that is missing,
-/// null, of another type or an unknown enumerator keeps its default, which therefore must not be
-/// good news. Such an item of a list is left out. A struct may derive what earlier releases did not
-/// send in `fill_missing_fields()`. Each `take` says whether it has set `to`.
+/// null, of another type or an unknown enumerator keeps its default, so a default must never mean
+/// that all is well. Such an item of a list is left out. A struct may derive what earlier releases
+/// did not send in `fill_missing_fields()`. Each `take` returns whether it has set `to`.
 class LenientReader {
  public:
   explicit LenientReader(Texts texts) : texts_(texts) {}
@@ -45,7 +45,7 @@ class LenientReader {
         if (!take(item, to.emplace_back())) to.pop_back();
       }
       return true;
-    } else if constexpr (requires { typename T::mapped_type; }) {  // By id.
+    } else if constexpr (requires { typename T::mapped_type; }) {  // A map whose keys are ids.
       if (!from.is_object()) return false;
       for (const auto& item : from.items()) {
         const auto id = parse_integer(item.key());
@@ -78,7 +78,7 @@ class LenientReader {
   Texts texts_;
 };
 
-/// A struct with FAULTLINE_FIELDS, or a list of them. Never fails.
+/// Reads a struct with FAULTLINE_FIELDS, or a list of them, with LenientReader. It never fails.
 template <class T>
 [[nodiscard]] T read_leniently(const nlohmann::json& document, Texts texts) {
   T value{};
@@ -86,7 +86,7 @@ template <class T>
   return value;
 }
 
-/// For readers that take texts verbatim, such as `read_snapshot`.
+/// Applies `printable` to every string value, for readers that do not, such as `read_snapshot`.
 [[nodiscard]] nlohmann::json with_printable_texts(nlohmann::json document);
 
 }  // namespace faultline::wire

@@ -12,8 +12,8 @@
 
 namespace faultline::wire {
 
-// For code that edits a document in place, so that the fields of other releases stay in it. It
-// names a field by its member, as `key_of<&ClusterSnapshot::at>()`, which the compiler checks.
+// These functions are for code that edits JSON in place, to keep the fields of other releases. It
+// names a field by its member, as in `key_of<&ClusterSnapshot::at>()`, which the compiler checks.
 
 template <class Struct, class Field>
 [[nodiscard]] std::string find_key(Field Struct::*member) {
@@ -34,14 +34,14 @@ template <class Struct, class Field>
   return key;
 }
 
-/// The name of the member in JSON.
+/// Returns the JSON key of a struct's member.
 template <auto Member>
 [[nodiscard]] const std::string& key_of() {
   static const std::string kKey = find_key(Member);
   return kKey;
 }
 
-/// Null if the object lacks it.
+/// Returns the member's value in `object`, or a JSON null if the object lacks it.
 template <auto Member>
 [[nodiscard]] const nlohmann::json& part_of(const nlohmann::json& object) {
   return at(object, key_of<Member>());

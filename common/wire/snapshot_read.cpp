@@ -16,7 +16,7 @@ namespace {
 template <class T>
 void take_field(const json& object, const char* name, T& to);
 
-// What fields.hpp does not name by its member.
+// The overloads of take_rest read the fields that fields.hpp does not map directly to a member.
 template <class T>
 void take_rest(const json& /*from*/, T& /*to*/) {}
 

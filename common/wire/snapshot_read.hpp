@@ -6,9 +6,8 @@
 
 namespace faultline::wire {
 
-/// A Snapshot of the schema, of this release or another. What is missing or of another type keeps
-/// its default, which means unknown; an item of a list that cannot be read is left out. Never
-/// throws.
+/// Reads a snapshot that any release has written. A field that is missing or of another type keeps
+/// its default, which means unknown. An unreadable item of a list is left out. Never throws.
 [[nodiscard]] ClusterSnapshot read_snapshot(const nlohmann::json& snapshot);
 
 }  // namespace faultline::wire

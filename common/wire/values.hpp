@@ -7,13 +7,13 @@
 
 namespace faultline::wire {
 
-/// An enumerator in a document of another program, which may be newer and know more of them. It
-/// keeps its spelling. One that is unknown or missing equals no enumerator, so compare it with the
-/// good case: `answer != yes`, not `answer == no`.
+/// Holds an enumerator as text, because the program that sent it may be newer and know more values.
+/// An unknown or missing value equals no enumerator, so compare with the good case: `answer !=
+/// yes`, not `answer == no`.
 template <HasNames Enum>
 struct OpenEnum {
   using Known = Enum;
-  std::string spelling;  ///< Empty: the field was missing.
+  std::string spelling;  ///< Empty if the field was missing.
 
   OpenEnum() = default;
   OpenEnum(Enum known) : spelling(to_string(known)) {}  // NOLINT(google-explicit-constructor)
@@ -27,11 +27,11 @@ struct RawJson {
   std::string json_text = "null";
 };
 
-/// The same, of which the fields of `T` can be read. Only its text is written.
+/// Holds raw JSON whose fields can also be read as a `T`. Only the raw text is written back.
 template <class T>
 struct AsWritten : T, RawJson {};
 
-/// How a reader takes texts. What may reach a terminal is read as `printable`.
+/// Says whether a reader escapes strings. Use `printable` for anything that may reach a terminal.
 enum class Texts : bool { verbatim, printable };
 
 }  // namespace faultline::wire

@@ -1,6 +1,6 @@
 /**
- * The URL of a path of the programs, such as /ws, below the folder of the page: a proxy may serve
- * all of them under a sub-path. It has no user and password, which `fetch` would refuse.
+ * Returns the URL of a server path, such as /ws, relative to the page's folder: a proxy may serve
+ * everything under a sub-path. The URL has no user and password, which `fetch` would refuse.
  */
 export function besidePage(path: string): string {
   return location.origin + location.pathname.replace(/\/[^/]*$/, '') + path;

@@ -12,7 +12,7 @@
   import MapWires from './MapWires.svelte';
   import TableStrip from './TableStrip.svelte';
 
-  /** From the top: tables, captions, clients, nodes, the way of one write, its count, the point. */
+  /** Draws the cluster: tables, captions, clients, nodes, one write's path and count, a summary. */
   const desk = useDesk();
   const { followed } = desk;
   const kLegend = [
@@ -77,7 +77,7 @@
   const hasMenus = $derived(!desk.isPast && !desk.watchOnly && !desk.offline);
   function press(chosen: Place, { currentTarget }: MouseEvent): void {
     if (!hasMenus) return desk.open('node', chosen.nodes);
-    // Both would plan a fault.
+    // The menu and the break panel would each plan a fault, so close the panel.
     if (desk.view.panel === 'break') desk.open('story');
     const anchor = currentTarget as HTMLElement;
     menu = menu?.anchor === anchor ? null : { place: chosen, anchor };
@@ -250,7 +250,7 @@
     gap: 3em;
     outline: 0;
   }
-  /* The line about the maintenance needs its room. */
+  /* The line about the maintenance needs this space. */
   .point.spare {
     display: none;
   }
@@ -288,7 +288,7 @@
     min-height: 3.25em;
     margin-top: auto;
   }
-  /* Room for the path. */
+  /* Leaves room for the path of the write. */
   .regions {
     margin-bottom: 5.2em;
   }
@@ -340,7 +340,7 @@
     gap: 2em;
   }
 
-  /* One node to a row, the path on the right, the fault line across. */
+  /* On a narrow map each node has a row, the path is on the right, and the cut runs across. */
   .turned :is(.regions, .zones, .posts, .point) {
     flex-direction: column;
     align-items: stretch;

@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** A replica. Dark: it leads, or has answered. Hollow: it does not answer. With a name it is large. */
+  /** Draws a replica: dark if it leads or has answered, hollow if it is silent, large if named. */
   interface Props {
     kind: 'lease' | 'yes' | 'copy' | 'gone';
     name?: string;

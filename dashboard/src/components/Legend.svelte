@@ -1,7 +1,7 @@
 <script lang="ts">
   import { kLegend } from '../view/legend';
 
-  /** `brief`: only the first words, and the rest after a click. */
+  /** Explains the page's words and marks. `brief` shows only the first section until a click. */
   const { brief = false }: { brief?: boolean } = $props();
   let isWhole = $state.raw(false);
   const parts = $derived(Object.entries(kLegend).slice(0, brief && !isWhole ? 1 : undefined));

@@ -2,7 +2,7 @@
   import { useDesk } from '../state/context';
   import { kSteps } from '../view/lesson';
 
-  /** Each step explains the picture of this moment. Its one button does the next step. */
+  /** Shows the lesson's current step, which explains the map. The button starts the next step. */
   const { onclose }: { onclose: () => void } = $props();
   const desk = useDesk();
   const { lesson, faults } = desk;
@@ -40,7 +40,7 @@
   {:else}
     <p class="quiet" data-testid="watch"><b>Watch:</b> {page.watch}</p>
   {/if}
-  <!-- Without the counts that change every second. -->
+  <!-- Screen readers get the text without the counts that change every second. -->
   <p class="sr-only" role="status">{step < 4 ? page.text : page.button}</p>
   <button class="go" type="button" aria-disabled={!isReady} data-testid="lesson-next" onclick={next}
     >{page.button}</button
@@ -48,7 +48,7 @@
 </section>
 
 <style>
-  /* High enough for every step, so that its button keeps its place. */
+  /* The card is high enough for every step, so that the button keeps its place. */
   .lesson {
     position: relative;
     flex: none;
@@ -101,7 +101,7 @@
     margin-top: auto;
     white-space: normal;
   }
-  /* There it is as wide as the page, and its text takes fewer lines. */
+  /* At these widths the card is as wide as the page, so its text takes fewer lines. */
   @media (min-width: 600px) and (max-width: 900px) {
     .lesson {
       min-height: 15rem;

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
 
-  /** Who restarts, how far it is, and what it waits for. */
+  /** Shows who restarts nodes, how far the maintenance has come, and what it waits for. */
   const desk = useDesk();
   const maintenance = $derived(desk.scene?.snapshot.judgement?.maintenance);
   const isShown = $derived(maintenance?.is_main_story || maintenance?.ended_at_ms === null);

@@ -2,7 +2,7 @@
   import { useDesk } from '../state/context';
   import { offset } from '../view/format';
 
-  /** The story of a maintenance: one line for each node. */
+  /** Shows the progress of a maintenance, with one line for each node. */
   const desk = useDesk();
   const maintenance = $derived(desk.scene?.maintenance);
 </script>
@@ -25,7 +25,7 @@
     padding: 0.2em 0;
     border: 0;
   }
-  /* Nobody scrolls a wall. */
+  /* Nobody scrolls a wall display, so hide the nodes that are done. */
   :global(.wall) .over {
     display: none;
   }

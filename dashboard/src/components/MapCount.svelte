@@ -2,10 +2,10 @@
   import { countOf, type Write } from '../view/write';
   import Drum from './Drum.svelte';
 
-  /** The count that decides a write. */
+  /** Shows how many replicas answer a write, and whether that is enough to commit it. */
   interface Props {
     write: Write;
-    /** It does not stand under the nodes of its side. */
+    /** True if the count is not drawn under the nodes of its side, and so must name the side. */
     isApart: boolean;
   }
   const { write, isApart }: Props = $props();

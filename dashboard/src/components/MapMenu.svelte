@@ -11,10 +11,10 @@
   import { planWords } from '../view/plan';
   import { faultName, groupsOf } from '../view/words';
 
-  /** Kill, pause or cut off a node or a region, with the plan before the button. */
+  /** The menu that kills, pauses or cuts off a node or a region. It shows the plan first. */
   interface Props {
     place: Place;
-    /** Its button on the map, which gets the focus back. */
+    /** The button on the map that opened the menu. It gets the focus back. */
     anchor: HTMLElement;
     close: () => void;
   }
@@ -66,7 +66,7 @@
 
   async function inject(): Promise<void> {
     if (!words.ready || faults.busy) return;
-    // The table that the reader looks at stays.
+    // Keep following the current table, which the fault could otherwise change.
     desk.show({ follow: desk.followed.table?.name ?? null });
     await faults.inject(title, () => {
       faults.change({ nodes: [] });
@@ -86,7 +86,7 @@
     if (!isOurs(menu) && !isOurs(anchor) && !faults.question) close();
   }
 
-  /** Above its anchor, so that it hides neither the node nor the path; below where there is no room. */
+  /** Places the menu above its anchor, clear of the node and the path, or below if it must. */
   function settle(element: HTMLElement): void {
     const frame = (element.offsetParent ?? document.body).getBoundingClientRect();
     const { left, width, top, bottom } = anchor.getBoundingClientRect();
@@ -188,7 +188,7 @@
     margin: 0;
     accent-color: var(--did);
   }
-  /* The buttons keep their place when the plan arrives. */
+  /* Reserves space for the plan, so that the buttons do not move when it arrives. */
   [role='status'] {
     min-height: 3.9em;
   }

@@ -5,13 +5,13 @@
   import { stateOf, versionsDiffer } from '../view/node_state';
   import Drum from './Drum.svelte';
 
-  /** A node on the map, with its clients and its part in the followed write. */
+  /** Draws a node on the map, with its clients and its role in the write that the map follows. */
   interface Props {
     node: Node;
     snapshot: Snapshot;
-    /** dense: too narrow for whole words. turned: one node to a row. */
+    /** `dense` is too narrow for whole words. `turned` puts each node in its own row. */
     shape: 'wide' | 'dense' | 'turned';
-    /** null: it has no menu. */
+    /** Whether the node's menu is open; null if the node has no menu. */
     expanded: boolean | null;
     onclick: (event: MouseEvent) => void;
   }
@@ -239,7 +239,7 @@
   :global(.wall) .ms {
     display: none;
   }
-  /* It is all that changes while nothing happens. */
+  /* The latency is the only thing that keeps changing on a quiet cluster. */
   @media (prefers-reduced-motion: reduce) {
     .ms {
       display: none;

@@ -2,7 +2,7 @@
   import { wiresOf, type Box, type Plot, type Wires } from '../view/wires';
   import { NextFrame } from './next_frame';
 
-  /** The way of a write and the fault line, drawn over the boxes of `stage`. */
+  /** Draws the path of a write and the line of a network cut over the boxes of `stage`. */
   interface Props {
     plot: Plot;
     stage: HTMLElement;
@@ -35,7 +35,7 @@
       em,
       turned,
     });
-    // The fault line's name gives way to what a side can do. On a wall it stands below.
+    // Drop the cut's label where it would cover a caption. On a wall display it is below them.
     const captions = stage.closest('.wall') ? [] : [...stage.querySelectorAll('h2')].map(wordsIn);
     const covers = (x: number, y: number) => (box: DOMRect) =>
       Math.abs(origin.left + x - box.left - box.width / 2) < box.width / 2 + 4 * em &&
@@ -49,7 +49,7 @@
     return range.getBoundingClientRect();
   }
 
-  // As text, so that an equal plot is not measured again.
+  // The plot is compared as text, so that an equal plot is not measured again.
   const text = $derived(JSON.stringify([plot, turned, layout]));
   const frame = new NextFrame();
   $effect(() => {
@@ -123,7 +123,7 @@
     background: var(--did);
     font-weight: 700;
   }
-  /* There the captions need its room, so it stands on the line. */
+  /* On a wall display the captions need the space, so the label runs along the line. */
   :global(.wall .map:not(.turned)) .name {
     margin-top: 6.5em;
     padding: 0.5em 0.05em;

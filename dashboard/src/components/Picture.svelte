@@ -3,7 +3,7 @@
   import ClusterMap from './ClusterMap.svelte';
   import RangeGrid from './RangeGrid.svelte';
 
-  /** The map or the grid of ranges. Their switch stays in its place, and keeps the focus. */
+  /** Shows the map or the grid of ranges. The switch between them keeps its place and focus. */
   const desk = useDesk();
 </script>
 

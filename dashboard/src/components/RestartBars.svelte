@@ -2,7 +2,7 @@
   import type { RestartBar } from '../view/maintenance';
   import { rowTop, textWidth, type AxisScale } from './axis_scale';
 
-  /** Each node's time down, which is dark, and its time catching up. */
+  /** Draws a bar for each restart: dark while the node is down, light while it catches up. */
   const { bars, scale }: { bars: RestartBar[]; scale: AxisScale } = $props();
   const { x, em } = $derived(scale);
 
@@ -11,7 +11,7 @@
   }
 </script>
 
-<!-- The list of the nodes says the same in words. -->
+<!-- Hidden from screen readers, because the list of nodes says the same in words. -->
 <div aria-hidden="true" data-testid="restarts">
   {#each bars as { name, from, back, to, row } (name)}
     {@const down = x(back) - x(from)}

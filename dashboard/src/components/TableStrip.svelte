@@ -3,11 +3,11 @@
   import { count } from '../view/format';
   import { someOf, tallyOf } from '../view/tables';
 
-  /** The user's tables with their state. One of them is followed. */
+  /** Lists the user's tables with their state, and lets the user choose the one to follow. */
   const { width }: { width: number } = $props();
   const desk = useDesk();
   const { followed } = desk;
-  /** What a table needs of the strip, in em, with its state as a word and as a sign. */
+  /** The width of one table in em, when its state is shown as a word or as a sign. */
   const kWordEm = 9.5;
   const kSignEm = 7.2;
 

@@ -2,7 +2,7 @@
   import { useDesk } from '../state/context';
   import { dayAndTime, timeOfDay } from '../view/format';
 
-  /** What this is, and whether it is live. */
+  /** Shows the product's name, and whether the page is live or a replay. */
   const desk = useDesk();
   const { cluster, replay } = desk;
   const past = $derived(replay.tape !== null);

@@ -5,7 +5,7 @@
   import { kCheckLooks, kResultLooks, kShortNames } from '../view/expectations';
   import { capital } from '../view/words';
 
-  /** How the expectations of a scenario stand: in the end one word, and then each with its figure. */
+  /** Shows a scenario's result in one word, followed by each expectation with its figure. */
   const { incident, name }: { incident: Incident; name: string } = $props();
   const { offline } = useDesk();
   const { expectations, result } = $derived(incident);
@@ -15,7 +15,7 @@
     const unknown = result === 'cannot_tell' ? having(result) : 0;
     return `${unknown || having('met')} of ${expectations.length} ${unknown ? 'not known' : 'met'}`;
   });
-  /** Those that cannot be told mostly have one reason, so only the first says it unasked. */
+  /** Undecided expectations mostly share one reason, so only the first shows it without a click. */
   const explained = $derived(expectations.find((one) => one.state === 'cannot_tell')?.name);
 </script>
 

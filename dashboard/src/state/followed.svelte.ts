@@ -4,7 +4,7 @@ import type { Scene } from '../view/scene';
 import { looksOf, tellingTable, worstRange, type TableLook } from '../view/tables';
 import { writesOf, type Write } from '../view/write';
 
-/** The table that the map and the lesson follow. It changes with snapshots, not with the clock. */
+/** Tracks the table that the map and the lesson follow. The clock alone does not update it. */
 export class Followed {
   readonly #scene: () => Scene | null;
   readonly #chosen: () => string | null;
@@ -17,7 +17,7 @@ export class Followed {
   readonly snapshot = $derived.by(() => this.#scene()?.snapshot ?? null);
   readonly ranges = $derived.by(() => this.#scene()?.ranges ?? null);
   readonly regions: Region[] = $derived(this.snapshot ? regionsOf(membersOf(this.snapshot)) : []);
-  /** The nodes from left to right. */
+  /** The ids of the nodes as the map shows them, from left to right. */
   readonly order: number[] = $derived(this.regions.flatMap((region) => region.nodes));
   readonly tables: TableLook[] = $derived(this.snapshot ? looksOf(this.snapshot, this.ranges) : []);
 
@@ -27,7 +27,7 @@ export class Followed {
     return named(this.#chosen()) ?? named(tellingTable(this.snapshot, this.ranges)) ?? null;
   });
   readonly range: Range | null = $derived(this.table && worstRange(this.ranges, this.table.name));
-  /** One for each side. */
+  /** The writes that the map draws: one for each side of a partition, or else one. */
   readonly writes: Write[] = $derived.by(() => {
     const { snapshot, ranges, range } = this;
     return snapshot && ranges && range ? writesOf(snapshot, ranges, range, this.order) : [];

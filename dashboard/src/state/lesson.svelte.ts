@@ -8,7 +8,7 @@ import { isOpen } from '../view/words';
 import type { FaultDesk } from './fault_desk.svelte';
 import type { Followed } from './followed.svelte';
 
-/** Time to read. A node that is down for longer counts as dead, and its replicas are replaced. */
+/** Gives time to read. A node that is down longer counts as dead, and its replicas are replaced. */
 const kFaultS = 300;
 const kWaitMsMax = 120_000;
 const kEndTriesMax = 5;
@@ -22,8 +22,8 @@ interface Parts {
 }
 
 /**
- * Five steps for a first visit. Nodes and tables are picked from the placement when a step begins.
- * On a cluster that is not simulated, each fault shows its plan and asks first.
+ * Runs the five-step lesson for a first visit. Each step picks its nodes and tables from the
+ * current placement. On a cluster that is not simulated, each fault shows its plan and asks first.
  */
 export class Lesson {
   readonly #parts: Parts;
@@ -32,7 +32,7 @@ export class Lesson {
   #subject = $state.raw<string | null>(null);
   #busy = $state.raw<string | null>(null);
   #problem = $state.raw<string | null>(null);
-  /** Counts the times that it was left: what was under way then must stop. */
+  /** Counts how often the lesson was left, so that work from an earlier visit knows to stop. */
   #visit = 0;
 
   constructor(parts: Parts) {
@@ -87,7 +87,7 @@ export class Lesson {
     if (action.does === 'cut') await this.#cut();
   }
 
-  /** Back to the first step. The lesson's faults end. */
+  /** Ends the lesson's faults and goes back to the first step. */
   leave(): void {
     this.#undo();
     this.#follow(null);
@@ -106,7 +106,7 @@ export class Lesson {
     this.#hit = [];
   }
 
-  /** The next step waits for it, so a request that got lost is sent again. */
+  /** Ends a fault. The next step waits for that, so a failed request is sent again. */
   async #end(fault: Fault): Promise<void> {
     for (let tries = 0; tries < kEndTriesMax; tries += 1) {
       if (await this.#parts.faults.undo(fault)) return;
@@ -131,8 +131,8 @@ export class Lesson {
   }
 
   /**
-   * The smallest region, or else a node, that has a replica of a table which by the exporter's
-   * forecast goes on without it. The followed table if it can be.
+   * Picks what to cut off: the smallest region, or else a node, with a replica of a table that the
+   * exporter predicts will stay available without it. Prefers the followed table.
    */
   async #pickCut(): Promise<Place | null> {
     const { followed, exporter } = this.#parts;
@@ -184,7 +184,7 @@ export class Lesson {
     if (isWanted() && this.#busy === planning) this.#busy = null;
   }
 
-  /** false: it took too long, or the lesson was left. */
+  /** Shows `text` until `isDone`. Returns false if that takes too long or the lesson is left. */
   async #until(text: string, isDone: () => boolean): Promise<boolean> {
     const visit = this.#visit;
     this.#busy = text;

@@ -1,9 +1,9 @@
-// The text of a recording, however it was saved.
+// Reads the text of a recording, however it was saved.
 
 const kGzipStart = [0x1f, 0x8b];
-/** As the recorder writes it, without a file name. */
+/** The size of the gzip header that the recorder writes, which has no file name. */
 const kGzipHeaderBytes = 10;
-/** What a file ends with that the recorder has flushed and not closed. */
+/** The last bytes of a file that the recorder has flushed but not closed. */
 const kFlushMark = [0, 0, 0xff, 0xff];
 const kLastBlock = new Uint8Array([3, 0]);
 
@@ -12,7 +12,7 @@ const has = (bytes: Uint8Array, mark: number[], from: number): boolean =>
 
 async function unpacked(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
   if (!has(bytes, kGzipStart, 0)) return bytes;
-  // Browsers refuse a stream without an end, so it gets one.
+  // Browsers refuse a compressed stream without an end, so append a last block.
   const isOpen = has(bytes, kFlushMark, -kFlushMark.length);
   const whole = new Blob(isOpen ? [bytes.subarray(kGzipHeaderBytes), kLastBlock] : [bytes]);
   const plain = whole
@@ -21,7 +21,7 @@ async function unpacked(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
   return new Uint8Array(await new Response(plain).arrayBuffer());
 }
 
-/** The files of --recorder.dir are compressed. PowerShell's `>` writes UTF-16. */
+/** Returns a file's text. It may be gzipped (--recorder.dir) or UTF-16 (PowerShell's `>`). */
 export async function textOf(file: Blob): Promise<string> {
   const bytes = await unpacked(new Uint8Array(await file.arrayBuffer()));
   const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8';

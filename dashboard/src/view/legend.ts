@@ -3,7 +3,7 @@ import { kTableLooks } from './tables';
 
 type Entry = [name: string, meaning: string];
 
-/** Every term and mark of the page, by heading. What a first visit needs most comes first. */
+/** Explains every term and mark of the page, by heading. What a new user needs most comes first. */
 export const kLegend: Record<string, Entry[]> = {
   'Words on this page': [
     ['Node', 'one database server, such as n1'],

@@ -13,7 +13,7 @@ export const kSteps = [
   { short: 'Heal', name: 'Heal' },
 ] as const;
 
-/** The picture that a step explains. */
+/** Holds the state of the cluster and of the lesson that a step explains. */
 export interface Seen {
   snapshot: Snapshot;
   table: TableLook;
@@ -23,7 +23,7 @@ export interface Seen {
   hit: number[];
   /** One of the lesson's faults is no longer open. */
   isOver: boolean;
-  /** No fault is open, and every node and replica is there. */
+  /** No fault is open, and no node or replica is missing. */
   isWhole: boolean;
   canCut: boolean;
   /** The table that the lesson is about; null before its first click. */
@@ -33,7 +33,7 @@ export interface Seen {
 export type Action =
   { does: 'kill'; node: number } | { does: 'cut' | 'heal' | 'restart' | 'return' | 'finish' };
 
-/** A step says only what the picture shows. Until that is what it teaches, it has no action. */
+/** The content of one step. It has no action until the map shows what the step teaches. */
 export interface Page {
   text: string;
   watch: string;
@@ -115,7 +115,7 @@ function cutOff({ table, tables, writes, hit }: Seen): Page {
       watch: 'the counts.',
       ...next,
     };
-  // It does not wait for the star: a load balancer may lead the exporter to the smaller side.
+  // Do not wait for a leaseholder: a load balancer may lead the exporter to the smaller side.
   return {
     text: `Every node runs, but the network is cut. ${goes} has ${share} and goes on. ${stops} has no majority and misses those writes, so it refuses rather than answer with old data.`,
     watch:
@@ -126,7 +126,7 @@ function cutOff({ table, tables, writes, hit }: Seen): Page {
   };
 }
 
-/** It does not wait for the verdict, which follows the nodes' gauges up to 10 s later. */
+/** Returns the last page without waiting for the verdict, which can lag by up to 10 s of gauges. */
 function healed({ table, snapshot }: Seen, { outcome, leaseholder }: Write): Page {
   if (snapshot.faults.some(isOpen)) return waiting('The faults must end first.', 'the map.');
   const isHurt = snapshot.nodes.some((node) => clientsAt(node, snapshot).state === 'hurt');
@@ -148,7 +148,7 @@ function healed({ table, snapshot }: Seen, { outcome, leaseholder }: Write): Pag
   };
 }
 
-/** `step` counts from 0. `seen`: null while no range is followed. */
+/** Returns the page for `step`, counted from 0. `seen` is null while no range is followed. */
 export function pageOf(step: number, seen: Seen | null): Page {
   const [write] = seen?.writes ?? [];
   if (!seen || !write) return waiting('It is not known where the replicas are.', 'the map.');

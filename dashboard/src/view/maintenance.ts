@@ -3,14 +3,14 @@ import { nodeNames } from './format';
 import { wholeMaintenance, type Scene } from './scene';
 import type { Span } from './span';
 
-/** On the time axis: nodes that are down until `back`, and then catch up. */
+/** A bar on the time axis for nodes that are down until `back`, and then catch up. */
 export interface RestartBar extends Span {
   name: string;
   back: number;
   row: number;
 }
 
-/** A larger batch shares one bar. */
+/** The rows available for bars. A batch with more nodes than this shares one bar. */
 const kRowsMax = 3;
 
 export function restartBarsOf(scene: Scene, span: Span, firstRow: number): RestartBar[] {

@@ -16,6 +16,7 @@ export interface Region extends Zone {
   zones: Zone[];
 }
 
+/** Returns the nodes that are not decommissioned. */
 export function membersOf({ nodes }: Snapshot): Node[] {
   return nodes.filter((node) => node.liveness.state !== 'decommissioned');
 }
@@ -25,8 +26,8 @@ function zoneName([region = '', zone = '']: string[]): string {
 }
 
 /**
- * By locality, so that a fault moves no node; the region of the lowest node id comes first. Without
- * a locality the names are empty.
+ * Groups the nodes by region and zone. Only the locality counts, so a fault moves no node. The
+ * region with the lowest node id comes first. Without a locality the names are empty.
  */
 export function regionsOf(nodes: Node[]): Region[] {
   const byName = (members: Node[], nameOf: (tiers: string[]) => string) => {
@@ -44,7 +45,7 @@ export function regionsOf(nodes: Node[]): Region[] {
   return regions.sort((a, b) => Math.min(...a.nodes) - Math.min(...b.nodes));
 }
 
-/** The neighbours between which a fault line runs. Nodes that are on no side are passed over. */
+/** Returns the pairs of neighbours between which a cut is drawn. Nodes on no side are skipped. */
 export function cracksOf(order: number[], sides: Side[]): [number, number][] {
   const cracks: [number, number][] = [];
   let last: Side | undefined;
@@ -64,8 +65,8 @@ interface Clients {
 }
 
 /**
- * What the judge says of a node's clients: the probe's writes through it, or else its statements.
- * `writes`: those that are drawn beside them.
+ * Returns the label for a node's clients, as the exporter judges them by the probe's writes or else
+ * by the node's statements. `writes` are the writes that the map draws beside them.
  */
 export function clientsAt(node: Node, snapshot: Snapshot, writes: Write[] = []): Clients {
   const waits = writes.some((one) => one.outcome === 'waits' && one.reach.includes(node.node_id));
@@ -93,7 +94,7 @@ export interface Role {
   gloss: string;
 }
 
-/** What a node is to the followed range. */
+/** Returns a node's role for the followed range, such as leaseholder, replica or gateway. */
 export function roleOf(id: number, range: Range | null, writes: Write[]): Role {
   if (!range) return { drum: null, name: '', gloss: '' };
   const write = writes.find((one) => one.reach.includes(id));
@@ -117,7 +118,7 @@ const kCaptions: Record<Side['state'], [sign: string, words: string, tone: Tone]
   unknown: ['?', 'not known', 'none'],
 };
 
-/** What a side can do with the followed table; while that is not known, what the probe sees there. */
+/** Returns a side's caption: whether it can write to the table, or if unknown, the probe's view. */
 export function captionOf(
   { state, name }: Side,
   table: string,
@@ -132,7 +133,7 @@ export function captionOf(
   return { text: `${sign} ${capital(name)}: ${words}`, tone };
 }
 
-/** Why the clients of a side fail although it can write to the followed table; else empty. */
+/** Returns why a side's clients fail although it can write to the followed table, or else ''. */
 export function butOf(
   { reach, outcome }: Write,
   snapshot: Snapshot,
@@ -146,7 +147,7 @@ export function butOf(
     : 'Its clients also use other data, and some of those writes fail';
 }
 
-/** What the picture teaches, and what was measured. */
+/** The summary under the map: what the picture teaches, and the measurements that support it. */
 export interface Point {
   title: string;
   text: string;
@@ -158,7 +159,7 @@ function readsOf(stale: number | null = null, checked: number | null = null): st
   return [plural(stale, 'stale read'), `of ${count(checked)} checked`];
 }
 
-/** null: there is nothing to explain but the way of a write. */
+/** Returns the summary under the map, or null if there is only the path of a write to explain. */
 export function pointOf({ judgement }: Snapshot, writes: Write[]): Point | null {
   const [write] = writes;
   const { partition, incident } = judgement ?? {};

@@ -1,6 +1,6 @@
 import type { TableRanges } from '../stream/types';
 
-/** With the counts of all ranges that hold its rows, also of one that begins in another table. */
+/** Returns the table with counts that also include a range that begins in another table. */
 export function withSharedRange(table: TableRanges): TableRanges {
   const range = table.shared_range;
   if (!range) return table;

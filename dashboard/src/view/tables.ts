@@ -3,10 +3,10 @@ import { placesOf } from './places';
 import { withSharedRange } from './shared_range';
 import type { Tone } from './words';
 
-/** A table in the strip above the map. */
+/** Describes how a table is shown in the strip above the map. */
 export interface TableLook {
   name: string;
-  /** Without the database, if all are in the same one. */
+  /** The name without the database, if all tables are in the same database. */
   short: string;
   state: 'available' | 'degraded' | 'one_side' | 'unavailable' | 'unknown';
   sign: string;
@@ -43,13 +43,13 @@ export const kTableLooks: Record<
 const kWorstFirst: Range['state'][] = ['unavailable', 'underreplicated', 'moving', 'healthy'];
 const kProbe = 'faultline_probe.';
 
-/** The tables with rows in that range, beginning with the one in which it begins. */
+/** Returns the tables with rows in `range`. The table in which the range begins comes first. */
 export function tablesIn(ranges: Ranges | null, range: Range): string[] {
   const sharing = ranges?.tables.filter((table) => table.shared_range?.id === range.id) ?? [];
   return [range.table, ...sharing.map(({ name }) => name)];
 }
 
-/** The user's tables; without any, the probe's or the system's ranges. */
+/** Returns the user's tables; if there are none, the probe's, or else the system ranges. */
 function tablesOf(ranges: Ranges | null): TableRanges[] {
   const all = ranges?.tables.map(withSharedRange).filter((table) => table.ranges > 0) ?? [];
   const named = all.filter(({ name }) => name.includes('.'));
@@ -57,13 +57,14 @@ function tablesOf(ranges: Ranges | null): TableRanges[] {
   return [own, named].find((some) => some.length > 0) ?? all;
 }
 
-/** The worst that the exporter says of it, in the ranges or in the snapshot. */
+/** Returns the worst state that the exporter reports for the table, in `ranges` or `snapshot`. */
 function stateOf(table: TableRanges, snapshot: Snapshot, ranges: Ranges): TableLook['state'] {
   if (table.unavailable > 0 || snapshot.outage?.tables.includes(table.name)) return 'unavailable';
   const judged = (ranges.reason === '' && snapshot.judgement?.tables_with_quorum) || 'unknown';
   return judged === 'available' && table.underreplicated > 0 ? 'degraded' : judged;
 }
 
+/** Returns how each table is shown in the strip above the map. */
 export function looksOf(snapshot: Snapshot, ranges: Ranges | null): TableLook[] {
   if (!ranges) return [];
   const tables = tablesOf(ranges);
@@ -76,7 +77,7 @@ export function looksOf(snapshot: Snapshot, ranges: Ranges | null): TableLook[] 
   });
 }
 
-/** The range of a table that is worst off; null if single ranges are not listed. */
+/** Returns the table's range in the worst state, or null if single ranges are not listed. */
 export function worstRange(ranges: Ranges | null, table: string): Range | null {
   const own = ranges?.ranges.filter((range) => range.table === table) ?? [];
   const entry = ranges?.tables.find(({ name }) => name === table);
@@ -90,8 +91,8 @@ export function votersOf(range: Range): number[] {
 }
 
 /**
- * The table that shows the most: one that suffers, and among equals one with a single replica in
- * the smallest region, whose path crosses from one region to another.
+ * Returns the most instructive table to follow: the one in the worst state. Among equals it prefers
+ * a table with one replica in the smallest region, because its writes cross regions.
  */
 export function tellingTable(snapshot: Snapshot, ranges: Ranges | null): string | null {
   const [smallest] = placesOf(snapshot.nodes).regions.sort(
@@ -104,7 +105,7 @@ export function tellingTable(snapshot: Snapshot, ranges: Ranges | null): string 
   return [...tablesOf(ranges)].sort((a, b) => rank(a) - rank(b))[0]?.name ?? null;
 }
 
-/** At most `most` of them, in their order: the followed one, then those that suffer. */
+/** Keeps at most `most` tables, in order. It prefers the followed one, then unavailable ones. */
 export function someOf(looks: TableLook[], followed: string | null, most: number): TableLook[] {
   const rank = ({ name, state }: TableLook) =>
     name === followed ? 0 : state === 'unavailable' ? 1 : 2;
@@ -112,6 +113,7 @@ export function someOf(looks: TableLook[], followed: string | null, most: number
   return looks.filter((look) => kept.has(look));
 }
 
+/** Counts the tables that are unavailable, and those that are known to work. */
 export function tallyOf(looks: TableLook[]): { stopped: number; working: number } {
   const having = (...states: TableLook['state'][]) =>
     looks.filter(({ state }) => states.includes(state)).length;

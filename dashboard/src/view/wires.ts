@@ -1,6 +1,6 @@
 import type { Hop } from './write';
 
-/** In pixels. `u` runs along the row of nodes, `v` away from it; a turned map swaps x and y. */
+/** A box in pixels. `u` runs along the nodes, `v` away from them; a turned map swaps x and y. */
 export interface Box {
   u0: number;
   u1: number;
@@ -8,21 +8,21 @@ export interface Box {
   v1: number;
 }
 
-/** What there is to draw over the map. */
+/** Lists what to draw over the map. */
 export interface Plot {
-  /** The gateways: where a write comes in. */
+  /** The gateways, where a write enters the cluster. */
   entries: { node: number; hurt: boolean }[];
   hops: Hop[];
   cracks: [number, number][];
 }
 
-/** The map as it was measured. */
+/** Holds the measured positions of the map's elements. */
 export interface Ground {
   node: (id: number) => Box;
   clients: (id: number) => Box;
-  /** The room between two neighbours, or between their zones or regions. */
+  /** Returns the space between two neighbouring nodes, or between their zones or regions. */
   gap: (before: number, after: number) => [number, number];
-  /** Lines stay before `floor`; a fault line runs to `end`. */
+  /** Arrows stay before `floor`; the line of a network cut runs to `end`. */
   floor: number;
   end: number;
   em: number;
@@ -40,7 +40,7 @@ interface Route extends Hop {
   level: number;
 }
 
-/** Along a fault line: how far, and how much to the side. */
+/** The corners of a cut's jagged line: how far along the line, and how far to the side. */
 const kBends = [
   [0, 0],
   [0.1, 0.5],
@@ -75,6 +75,7 @@ function routesOf(hops: Hop[], { node, em }: Ground, rift: number): Route[] {
   return routes;
 }
 
+/** Collects the SVG shapes and the labels that are drawn over the map. */
 class Pen implements Wires {
   readonly shapes: Wires['shapes'] = [];
   readonly tags: Wires['tags'] = [];
@@ -120,7 +121,7 @@ class Pen implements Wires {
     this.#tag(route.to === null ? b : (a + b) / 2, v, hasRoom ? route : { ...route, text: '' });
   }
 
-  /** Widest in its middle. */
+  /** Draws the jagged line of a network cut, which is widest in its middle. */
   crack(u: number, room: number, from: number, to: number): void {
     const { em } = this.#ground;
     const swing = Math.min(em * 1.1, room * 0.3);
@@ -138,7 +139,7 @@ class Pen implements Wires {
     this.#tag(u, em * (turned ? 4.5 : 1.2), { mark: '', text: 'Network cut', hurt: false });
   }
 
-  /** Where a route meets a node: beside the others that leave it the same way. */
+  /** Returns where a route meets a node, beside the other routes that leave in that direction. */
   #port(id: number, route: Route, way: number, all: Route[]): number {
     const { em, node } = this.#ground;
     const same = all
@@ -165,13 +166,14 @@ class Pen implements Wires {
   }
 }
 
+/** Returns the shapes and labels that draw a plot on the measured map. */
 export function wiresOf({ entries, hops, cracks }: Plot, ground: Ground): Wires {
   const pen = new Pen(ground);
   let rift = 0;
   for (const [before, after] of cracks) {
     const [u0, u1] = ground.gap(before, after);
     rift = (u0 + u1) / 2;
-    // With several lines, the path of one side passes below them.
+    // With several cuts the lines end early, so that the path of one side can pass below them.
     const end = cracks.length > 1 ? ground.node(before).v1 + ground.em * 0.6 : ground.end;
     pen.crack(rift, u1 - u0, ground.turned ? 0 : ground.em * 2.2, end);
   }

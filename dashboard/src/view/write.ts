@@ -5,25 +5,25 @@ import { votersOf } from './tables';
 import type { Tone } from './words';
 
 /**
- * One write to a range, from one side of a partition or else from the whole cluster. It is an
- * explanation, not a trace. Whether it commits is the judge's word; the page only counts who
- * answers.
+ * Describes one write to a range, from one side of a partition or else from the whole cluster. It
+ * is an explanation, not a trace. The exporter decides whether the write commits; the page only
+ * counts the replicas that answer.
  */
 export interface Write {
   side: Side | null;
-  /** The nodes that it can reach. */
+  /** The nodes that the write can reach. */
   reach: number[];
   voters: number[];
   answering: number[];
-  /** Of these, the followers that are catching up, so that their answer may come late. */
+  /** The answering followers that are catching up, so that their answer may come late. */
   behind: number[];
-  /** null: there is none, or it is not known. */
+  /** Null if there is no leaseholder, or it is not known. */
   leaseholder: number | null;
   gateway: number | null;
   outcome: WriteOutcomes['with_quorum'];
 }
 
-/** The ranges arrive apart from the snapshot, and can be a moment behind it. */
+/** Returns whether the range agrees with the snapshot. Ranges arrive separately and can lag. */
 function isCurrent(range: Range, ranges: Ranges, snapshot: Snapshot, reached: number): boolean {
   const voters = votersOf(range).length;
   if (range.state === 'unavailable') return 2 * reached <= voters;
@@ -31,7 +31,7 @@ function isCurrent(range: Range, ranges: Ranges, snapshot: Snapshot, reached: nu
   return agrees && ranges.reason === '' && !snapshot.outage?.tables.includes(range.table);
 }
 
-/** `order`: the nodes as the map shows them. */
+/** Returns one write for each side of a partition, or else one. `order` is the map's node order. */
 export function writesOf(
   snapshot: Snapshot,
   ranges: Ranges,
@@ -57,7 +57,7 @@ export function writesOf(
     const reach = areEnough && entries.includes(range.leaseholder ?? 0) ? entries : up;
     const answering = voters.filter((id) => reach.includes(id));
     const judged = snapshot.judgement?.writes?.[index];
-    // What waits in either case does not depend on the age of the ranges.
+    // If the outcome is the same with and without quorum, the age of the ranges does not matter.
     const holds =
       judged?.with_quorum === judged?.without_quorum || isCurrent(range, ranges, snapshot, reached);
     const outcome = judged && holds ? judged[column] : 'unsure';
@@ -76,7 +76,7 @@ export function writesOf(
   return writes.sort((a, b) => place(a) - place(b));
 }
 
-/** The count that decides a write, in words. */
+/** Says in words how many replicas answer a write, and whether that commits it. */
 export function countOf(write: Write): { title: string; why: string; tone: Tone } {
   const { side, voters, answering, behind, leaseholder, outcome } = write;
   const share = `${answering.length} of ${voters.length}`;
@@ -88,7 +88,7 @@ export function countOf(write: Write): { title: string; why: string; tone: Tone 
   if (outcome === 'unsure')
     return { title: `${share} may answer`, why: 'Whether it commits is not known.', tone: 'none' };
   if (behind.length > 0) {
-    // They are counted only as far as the commit depends on them.
+    // Replicas that are behind are counted only as far as the commit depends on them.
     const counted = Math.max(answering.length - behind.length, Math.floor(voters.length / 2) + 1);
     const title = `${counted} of ${voters.length} replicas answer${leaseholder === null ? '' : ': committed'}`;
     return { title, why: `${nodeNames(behind)} may still be behind.`, tone: 'risk' };
@@ -101,7 +101,7 @@ export function countOf(write: Write): { title: string; why: string; tone: Tone 
   return { title: `${share} replicas answer: committed`, why, tone };
 }
 
-/** A line on the map. `to` is null where it ends at the cut. */
+/** One arrow of a write on the map. `to` is null if the arrow ends at the cut. */
 export interface Hop {
   from: number;
   to: number | null;
@@ -110,7 +110,7 @@ export interface Hop {
   hurt: boolean;
 }
 
-/** `beyond`: the nodes that are behind one fault line, at which a hop can end. */
+/** Returns a write's arrows. An unanswered arrow to a node in `beyond` ends at the cut. */
 export function hopsOf(write: Write, beyond: number[]): Hop[] {
   const { gateway, leaseholder, voters, answering, behind, outcome } = write;
   if (gateway === null) return [];
@@ -123,7 +123,7 @@ export function hopsOf(write: Write, beyond: number[]): Hop[] {
   const mark = outcome === 'unsure' ? '?' : '3';
   const copyTo = (id: number) =>
     behind.includes(id) ? hop(id, '?', 'may lag') : hop(id, mark, copy);
-  // Where sides are interleaved, the lines of the large side say it all.
+  // Where the sides are interleaved on the map, the arrows of the larger side are enough.
   const isTold = write.side?.majority === false && beyond.length === 0;
   const silent = isTold ? [] : voters.filter((id) => !answering.includes(id));
   return [
