@@ -26,13 +26,12 @@ faultline_library(chaosd_fault_points_none SOURCES runtime/fault_point_none.cpp)
 faultline_library(chaosd_core
   SOURCES
     experiments/conditions.cpp experiments/experiment.cpp experiments/experiment_book.cpp experiments/experiment_lines.cpp
-    experiments/experiment_queries.cpp experiments/experiment_runner.cpp experiments/experiment_service.cpp experiments/metric_query.cpp
-    experiments/schedule.cpp experiments/steps.cpp
+    experiments/experiment_runner.cpp experiments/experiment_service.cpp experiments/metric_query.cpp experiments/schedule.cpp
+    experiments/steps.cpp
     faults/catalogue.cpp faults/chaos_mesh.cpp faults/disk_faults.cpp faults/fault_params.cpp faults/held_fault.cpp faults/limits_faults.cpp
     faults/net_change.cpp faults/net_faults.cpp faults/overlap.cpp faults/pod_faults.cpp faults/state_faults.cpp
-    lifecycle/chaos_service.cpp lifecycle/container_watch.cpp lifecycle/fault_marks.cpp lifecycle/fault_ownership.cpp
-    lifecycle/fault_record.cpp lifecycle/fault_worker.cpp lifecycle/guard.cpp lifecycle/journal.cpp lifecycle/ledger.cpp
-    lifecycle/ledger_jobs.cpp lifecycle/lever.cpp lifecycle/mark_folder.cpp lifecycle/outcome.cpp lifecycle/reconcile.cpp
+    lifecycle/chaos_service.cpp lifecycle/container_watch.cpp lifecycle/fault_record.cpp lifecycle/fault_worker.cpp lifecycle/guard.cpp
+    lifecycle/journal.cpp lifecycle/ledger.cpp lifecycle/lever.cpp lifecycle/mark_folder.cpp lifecycle/outcome.cpp lifecycle/reconcile.cpp
     lifecycle/vigil.cpp
     planning/exporter_client.cpp planning/fault_check.cpp planning/plan.cpp planning/plan_desk.cpp
     runtime/chaos_clock.cpp
@@ -45,7 +44,6 @@ faultline_library(faultline_chaosd
   SOURCES
     config.cpp runtimes.cpp service_flags.cpp
     docker/docker_holds.cpp docker/docker_limits.cpp docker/docker_marks.cpp docker/docker_runtime.cpp docker/holder_json.cpp
-    docker/holder_specs.cpp
     http/access.cpp http/api.cpp http/chunked_body.cpp http/documents.cpp http/experiment_routes.cpp http/fault_routes.cpp
     http/idempotency.cpp http/reply.cpp http/request.cpp http/request_bodies.cpp http/request_reader.cpp http/router.cpp http/server.cpp
     http/service_routes.cpp http/target_routes.cpp

@@ -1,22 +1,18 @@
 faultline_library(faultline_sim_cluster STEPS_MUCH
   SOURCES
-    cluster/allocator.cpp cluster/allocator_leases.cpp cluster/allocator_placement.cpp cluster/allocator_scatter.cpp cluster/engine.cpp
-    cluster/gauges.cpp cluster/gossip.cpp cluster/heartbeat.cpp cluster/layout.cpp cluster/message.cpp cluster/node.cpp
-    cluster/node_messages.cpp cluster/node_stores.cpp cluster/node_work.cpp cluster/profile.cpp cluster/replica.cpp
-    cluster/replica_breaker.cpp cluster/replica_lease.cpp cluster/replica_load.cpp cluster/report.cpp cluster/router.cpp
-    cluster/rpc_link.cpp cluster/zone.cpp
+    cluster/allocator.cpp cluster/engine.cpp cluster/gauges.cpp cluster/gossip.cpp cluster/heartbeat.cpp cluster/layout.cpp
+    cluster/message.cpp cluster/node.cpp cluster/profile.cpp cluster/replica.cpp cluster/report.cpp cluster/router.cpp cluster/rpc_link.cpp
+    cluster/zone.cpp
   LINKS faultline_common)
 
 faultline_library(faultline_sim_sql
   SOURCES
-    pgwire/connection.cpp pgwire/login.cpp pgwire/message.cpp pgwire/scram_server.cpp pgwire/server.cpp pgwire/startup.cpp
-    pgwire/throttle.cpp pgwire/tls.cpp
-    sql/arithmetic.cpp sql/datum.cpp sql/expression.cpp sql/failure.cpp sql/functions.cpp sql/grammar_expression.cpp sql/grammar_query.cpp
-    sql/grammar_role.cpp sql/grammar_statement.cpp sql/lexer.cpp sql/parser.cpp sql/pending.cpp sql/real_server.cpp sql/scram.cpp
-    sql/select.cpp sql/session.cpp sql/settings.cpp sql/show.cpp sql/source.cpp sql/types.cpp sql/unsafe_internals.cpp sql/write.cpp
-    tables/access.cpp tables/catalog.cpp tables/catalog_ranges.cpp tables/catalog_roles.cpp tables/catalog_zones.cpp
-    tables/gossip_tables.cpp tables/kv_tables.cpp tables/local_tables.cpp tables/range_tables.cpp tables/roles.cpp tables/schemas.cpp
-    tables/settings.cpp tables/show_ranges.cpp tables/user_table.cpp tables/virtual_table.cpp
+    pgwire/connection.cpp pgwire/message.cpp pgwire/scram_server.cpp pgwire/server.cpp pgwire/startup.cpp pgwire/throttle.cpp pgwire/tls.cpp
+    sql/arithmetic.cpp sql/datum.cpp sql/expression.cpp sql/failure.cpp sql/functions.cpp sql/lexer.cpp sql/parser.cpp sql/pending.cpp
+    sql/real_server.cpp sql/scram.cpp sql/select.cpp sql/session.cpp sql/settings.cpp sql/show.cpp sql/source.cpp sql/types.cpp
+    sql/unsafe_internals.cpp sql/write.cpp
+    tables/access.cpp tables/catalog.cpp tables/gossip_tables.cpp tables/kv_tables.cpp tables/local_tables.cpp tables/range_tables.cpp
+    tables/roles.cpp tables/schemas.cpp tables/settings.cpp tables/show_ranges.cpp tables/user_table.cpp tables/virtual_table.cpp
   LINKS faultline_sim_cluster)
 
 faultline_library(faultline_sim
@@ -24,7 +20,7 @@ faultline_library(faultline_sim
     client/cert.cpp client/sql_shell.cpp
     fleet/catalog.cpp fleet/fleet.cpp fleet/options.cpp fleet/plan.cpp
     host/control.cpp host/disks.cpp host/fault_control.cpp host/file_store.cpp host/impairments.cpp host/node_commands.cpp host/options.cpp
-    host/peer_net.cpp host/peer_net_faults.cpp host/store_spec.cpp
+    host/peer_net.cpp host/store_spec.cpp
     http/gzip_body.cpp http/pages.cpp http/server.cpp http/vars_page.cpp
   LINKS faultline_sim_sql)
 

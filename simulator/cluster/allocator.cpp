@@ -1,8 +1,11 @@
 #include "simulator/cluster/allocator.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <iterator>
+#include <optional>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include <nlohmann/json.hpp>
@@ -338,6 +341,232 @@ std::map<StoreNumber, StoreCount> Allocator::count() {
     if (size > needed) ++found.overreplicated;
   }
   return all;
+}
+
+// The allocator's part for leases: transfers, rebalancing and draining.
+
+const StoreLoad* Allocator::lease_taker(const Replica& replica) const {
+  const StoreLoad* to = nullptr;
+  for (const NodeNumber node : replica.descriptor().replicas) {
+    const StoreLoad* load = store_on(replica.descriptor(), node);
+    if (node == host_.self() || load == nullptr || !can_take(*load)) continue;
+    if (to == nullptr || load->leases < to->leases) to = load;
+  }
+  return to;
+}
+
+void Allocator::give_lease(Replica& replica, const StoreLoad& target) {
+  KvRequest request;
+  request.range = replica.descriptor().range;
+  request.op = KvOp::transfer;
+  request.target = target.node;
+  host_.call(request, {}, host_.now() + host_.timing().of(5));
+  const StoreNumber here = replica.descriptor().store_on(host_.self());
+  ++stores_[target.store].leases;
+  if (store(here) != nullptr) --stores_[here].leases;
+  gauges_.add("leases.transfers.success", here);
+  gauges_.add("range.raftleadertransfers", here);
+}
+
+const StoreLoad* Allocator::fullest_own() const {
+  const StoreLoad* fullest = nullptr;
+  for (const auto& [id, load] : stores_) {
+    if (load.node != host_.self()) continue;
+    if (fullest == nullptr || load.leases > fullest->leases) fullest = &load;
+  }
+  return fullest;
+}
+
+void Allocator::rebalance_leases() {
+  const Time now = host_.now();
+  std::int64_t total = 0, live = 0;
+  for (const auto& [id, load] : stores_) {
+    if (!load.live) continue;
+    total += load.leases;
+    ++live;
+  }
+  const StoreLoad* own = fullest_own();
+  lease_at_ = now + host_.timing().of(1);
+  if (own == nullptr || live < 2) return;
+  const double mean = static_cast<double>(total) / static_cast<double>(live);
+  const auto held = static_cast<double>(own->leases);
+  if (held < mean + std::max(2.0, mean * 0.1)) return;
+  // A very uneven cluster is new. Moves quickly, so that the demo is ready soon.
+  lease_at_ = now + host_.timing().of(held > 1.5 * mean ? 0.2 : 1.0);
+  Replica* pick = nullptr;
+  const StoreLoad* to = nullptr;
+  for (const auto& [range, replica] : host_.replicas()) {
+    if (!replica->serves() || store_on(replica->descriptor(), host_.self()) != own) continue;
+    const StoreLoad* taker = lease_taker(*replica);
+    if (taker == nullptr || taker->leases >= (to == nullptr ? own->leases - 1 : to->leases))
+      continue;
+    pick = replica.get();
+    to = taker;
+  }
+  if (pick != nullptr) give_lease(*pick, *to);
+}
+
+void Allocator::drain() {
+  for (const auto& [range, replica] : host_.replicas()) {
+    if (!replica->serves()) continue;
+    const StoreLoad* to = lease_taker(*replica);
+    if (to != nullptr) give_lease(*replica, *to);
+  }
+}
+
+std::int64_t Allocator::leases_held() const {
+  return std::ranges::count_if(host_.replicas(),
+                               [](const auto& entry) { return entry.second->serves(); });
+}
+
+std::int64_t Allocator::leases_held(StoreNumber store) const {
+  return std::ranges::count_if(host_.replicas(), [&](const auto& entry) {
+    const Replica& replica = *entry.second;
+    return replica.serves() && replica.descriptor().store_on(host_.self()) == store;
+  });
+}
+
+// The allocator's part that ranks stores. As in CockroachDB's allocator_scorer.go, the zone's
+// constraints come first, then the diversity of localities, then the number of ranges.
+
+std::int64_t Allocator::diversity(const Descriptor& range, NodeNumber leaves,
+                                  const StoreLoad& candidate) const {
+  std::int64_t sum = 0;
+  for (const NodeNumber node : range.replicas) {
+    const StoreLoad* other = node == leaves ? nullptr : store_on(range, node);
+    if (other != nullptr) sum += diversity_score(candidate.locality, other->locality);
+  }
+  return sum;
+}
+
+const StoreLoad* Allocator::best_target(const Descriptor& range, NodeNumber leaves,
+                                        const Zone& zone) const {
+  const StoreLoad* best = nullptr;
+  std::pair<std::int64_t, std::int64_t> best_rank;
+  for (const auto& [id, load] : stores_) {
+    const StoreNumber taken = range.store_on(load.node);
+    if (!can_take(load) || !host_.in_zone(load.node, zone)) continue;
+    if (taken == id || (taken != 0 && load.node != leaves)) continue;
+    const std::pair rank{diversity(range, leaves, load), -load.ranges};
+    if (best != nullptr && rank <= best_rank) continue;
+    if (!serves_shares(range, zone, leaves, load)) continue;
+    best = &load;
+    best_rank = rank;
+  }
+  return best;
+}
+
+std::int64_t Allocator::lacking(const Descriptor& range, const Zone& zone, NodeNumber leaves,
+                                const StoreLoad* joins) const {
+  std::int64_t sum = 0;
+  for (const auto& [tier, wanted] : zone.shares) {
+    std::int64_t there = joins != nullptr && has_tier(joins->locality, tier) ? 1 : 0;
+    for (const NodeNumber node : range.replicas) {
+      const StoreLoad* load = store_on(range, node);
+      if (node != leaves && load != nullptr && has_tier(load->locality, tier)) ++there;
+    }
+    sum += std::max<std::int64_t>(wanted - there, 0);
+  }
+  return sum;
+}
+
+bool Allocator::serves_shares(const Descriptor& range, const Zone& zone, NodeNumber leaves,
+                              const StoreLoad& joins) const {
+  const auto before = lacking(range, zone, leaves);
+  return before == 0 || lacking(range, zone, leaves, &joins) < before;
+}
+
+const StoreLoad* Allocator::least_needed(const Descriptor& range, const Zone& zone) const {
+  const auto rank = [&](const StoreLoad& load) {
+    return std::tuple{-lacking(range, zone, load.node), -diversity(range, load.node, load),
+                      load.ranges};
+  };
+  const StoreLoad* best = nullptr;
+  for (const NodeNumber node : range.replicas) {
+    const StoreLoad* load = store_on(range, node);
+    if (node == host_.self() || load == nullptr) continue;
+    if (best == nullptr || rank(*load) > rank(*best)) best = load;
+  }
+  return best;
+}
+
+// Chooses a replica to move to another node or store. A move never reduces diversity. The
+// leaseholder's replica can stay on its node: if it shares a locality with another replica, moving
+// that replica gains as much.
+std::optional<Allocator::Choice> Allocator::rebalance(const Descriptor& range,
+                                                      const Zone& zone) const {
+  constexpr std::int64_t kToleratedDifference = 4;
+  std::optional<Choice> best;
+  std::pair<std::int64_t, std::int64_t> most{0, kToleratedDifference};
+  for (const NodeNumber node : range.replicas) {
+    const StoreLoad* from = store_on(range, node);
+    if (from == nullptr || !from->live) continue;
+    const StoreLoad* to = best_target(range, node, zone);
+    if (to == nullptr || (node == host_.self() && to->node != node)) continue;
+    const std::pair gain{diversity(range, node, *to) - diversity(range, node, *from),
+                         from->ranges - to->ranges};
+    if (gain <= most) continue;
+    most = gain;
+    best = Choice{range, to, from, "rebalance", gain.first > 0};
+  }
+  if (!best) return best;
+  best->next.remove(best->removed->node);
+  best->next.place(best->added->node, best->added->store);
+  return best;
+}
+
+// The part of the allocator that carries out ALTER TABLE ... SCATTER.
+
+// As documented, the range goes through the replicate queue, and nothing is promised. As in the
+// server's source, that queue then rebalances by chance too, and the lease goes to a random voter.
+bool Allocator::step_scatter(Replica& replica, bool& has_moved) {
+  if (!replica.serves()) return false;
+  const Descriptor range = replica.descriptor();
+  const bool is_short = std::ssize(range.replicas) < needed(replica, host_.zone(range.range));
+  if (is_short && choose(replica)) {
+    replicate(replica, true);
+    return true;
+  }
+  if (!has_moved) {
+    const auto move = random_move(range);
+    has_moved = !move || replica.change_replicas(move->next);
+    if (move && has_moved) {
+      count_change(*move, range.store_on(host_.self()));
+      log_change(*move, range.store_on(host_.self()));
+    }
+    return true;  // A new replica needs a moment before it can take the lease.
+  }
+  const auto at =
+      static_cast<std::size_t>(host_.random() * static_cast<double>(range.replicas.size()));
+  const StoreLoad* taker = store_on(range, range.replicas.at(at));
+  if (taker != nullptr && taker->node != host_.self() && can_take(*taker)) {
+    give_lease(replica, *taker);
+  }
+  return false;
+}
+
+// Picks a random replica and a random store to move it to. Nothing moves if the store may not have
+// the replica, if diversity would drop, if the replica has the lease, or while a replica is down.
+std::optional<Allocator::Choice> Allocator::random_move(const Descriptor& range) {
+  const auto any_of = [this](const auto& all) {
+    return std::next(all.begin(),
+                     static_cast<std::ptrdiff_t>(host_.random() * static_cast<double>(all.size())));
+  };
+  for (const NodeNumber node : range.replicas) {
+    const StoreLoad* load = store_on(range, node);
+    if (load == nullptr || !can_take(*load)) return std::nullopt;
+  }
+  const StoreLoad* from = store_on(range, *any_of(range.replicas));
+  const StoreLoad& to = any_of(stores_)->second;
+  const Zone zone = host_.zone(range.range);
+  const bool may_have = range.store_on(to.node) == 0 && can_take(to) &&
+                        host_.in_zone(to.node, zone) && serves_shares(range, zone, from->node, to);
+  if (!may_have || from->node == host_.self()) return std::nullopt;
+  if (diversity(range, from->node, to) < diversity(range, from->node, *from)) return std::nullopt;
+  Choice choice{range, &to, from, "rebalance"};
+  choice.next.remove(from->node);
+  choice.next.place(to.node, to.store);
+  return choice;
 }
 
 }  // namespace faultline::sim::cluster

@@ -1,9 +1,14 @@
 #include "simulator/cluster/node.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdlib>
+#include <limits>
+
+#include <nlohmann/json.hpp>
 
 #include "simulator/cluster/layout.hpp"
+#include "simulator/cluster/report.hpp"
 
 namespace faultline::sim::cluster {
 
@@ -345,6 +350,764 @@ std::optional<Descriptor> Node::local_descriptor(RangeNumber range) const {
 
 std::optional<Descriptor> Node::first_range() const {
   return gossip_.value("first-range", now_, decode_descriptor);
+}
+
+// A node's handlers for messages from other nodes.
+
+void Node::receive(const std::string& from_address, const Message& message, Time now) {
+  now_ = now;
+  if (strangers_.contains(from_address) && !std::holds_alternative<Hello>(message)) return;
+  handle(from_address, message);
+  deliver_to_self();
+}
+
+void Node::handle(const std::string& from, const Message& message) {
+  std::visit([this, &from](const auto& value) { on(from, value); }, message);
+}
+
+// Prepare, Promise, Accepted, TakeLease: for a local replica. Otherwise they are ignored.
+template <class T>
+void Node::on(const std::string& from, const T& message) {
+  const auto it = replicas_.find(message.range);
+  if (it != replicas_.end()) it->second->receive(node_at(from), message);
+}
+
+void Node::on(const std::string& from, const Hello& message) {
+  // CockroachDB checks the ids of the cluster and of the node on every connection, so whoever takes
+  // over an address does not answer for the node that had it.
+  if (!message.cluster_id.empty() && !cluster_id_.empty() && message.cluster_id != cluster_id_) {
+    strangers_.insert(from);
+    return;
+  }
+  strangers_.erase(from);
+  if (const NodeNumber before = node_at(from); before != self_) addresses_.erase(before);
+  peers_[from];
+  ping_at_ = 0;  // Its link to this node is up, so it can answer now.
+  if (message.node != 0 && message.node != self_) addresses_[message.node] = from;
+}
+
+void Node::on(const std::string& from, const Ping& message) {
+  if (!message.reply) {
+    const auto stores = disk_stalled_ ? std::vector<StoreNumber>{} : store_ids();
+    outbox_.push_back({from, Ping{message.sent_at, true, stores}});
+    return;
+  }
+  Peer& peer = peers_[from];
+  peer.last_pong = now_;
+  peer.heard_at = now_;
+  peer.rpc.answered(now_ - message.sent_at);
+  round_trips_.add(now_ - message.sent_at);
+  if (disk_stalled_ || message.stores.empty()) return;
+  if (now_ - peer.supported_at >= timing_.supported_ttl()) {
+    for (auto& [range, replica] : replicas_) replica->note_lapse();
+  }
+  peer.supported_at = now_;
+  peer.stores = message.stores;
+}
+
+void Node::on(const std::string& from, const GossipInfos& message) {
+  if (phase_ == Phase::uninitialised) return;
+  bool new_address = false;
+  for (const std::string& key : gossip_.merge(message.infos, from)) {
+    const Info* info = gossip_.find(key);
+    if (key.starts_with("store/")) {
+      if (const auto store = decode_store(info->value)) known_stores_[store->store] = store->node;
+    }
+    if (!key.starts_with("node/")) continue;
+    const auto node = decode_node(info->value);
+    if (!node || node->node == self_ || node->address == config_.address) continue;
+    // A greeting counts for more, because gossip keeps the addresses of nodes that are gone.
+    if (node_at(node->address) == 0) addresses_.try_emplace(node->node, node->address);
+    new_address = true;
+    peers_[node->address];
+  }
+  if (!new_address) return;
+  for (OwnStore& own : own_stores_) own.keeper->save_addresses(peer_addresses());
+}
+
+void Node::on(const std::string& from, const Accept& message) {
+  auto it = replicas_.find(message.range);
+  if (it == replicas_.end()) {
+    if (!message.whole) return;
+    // The store may be missing on this node.
+    const StoreNumber store = message.state.descriptor.store_on(self_);
+    if (store != 0 && !owns(store)) return;
+    Copy copy;
+    copy.state.descriptor = message.state.descriptor;
+    it = replicas_.emplace(message.range, std::make_unique<Replica>(*this, copy)).first;
+    gauges_.add("range.snapshots.applied-initial", store);
+  }
+  it->second->receive(node_at(from), message);
+}
+
+void Node::on(const std::string& /*from*/, const DropReplica& message) {
+  const auto it = replicas_.find(message.range);
+  if (it == replicas_.end()) return;
+  // The replica may have voted for the change that removed it.
+  const Descriptor& known = it->second->descriptor();
+  const bool listed = std::ranges::find(known.replicas, self_) != known.replicas.end();
+  if (known.generation > message.generation) return;
+  if (known.generation == message.generation && listed) return;
+  drop_replica(message.range);
+}
+
+void Node::on(const std::string& from, const KvRequest& message) {
+  const auto it = replicas_.find(message.range);
+  if (it != replicas_.end()) {
+    if (message.op == KvOp::scatter && it->second->serves()) allocator_.scatter(message.range);
+    // Not the copy of a leader, which may have a write that is never committed.
+    const bool unsafe = it->second->copy().accepted.node != self_ && message.op == KvOp::read &&
+                        message.range >= kFirstUserRange &&
+                        setting("crdbsim.unsafe_reads.enabled", "false") == "true";
+    if (unsafe) return it->second->serve_read(message);
+    it->second->request(message);
+    return;
+  }
+  KvReply answer;
+  answer.id = message.id;
+  answer.range = message.range;
+  answer.status = KvStatus::not_here;
+  send(node_at(from), answer);
+}
+
+void Node::on(const std::string& from, const KvReply& message) {
+  router_.receive(node_at(from), message);
+}
+
+// Gives a new node the next node id and an id for its first store. They are stored under its token,
+// so that a repeated request gets the same ids.
+void Node::on(const std::string& from, const JoinRequest& message) {
+  if (phase_ != Phase::serving || admitting_.contains(message.token)) return;
+  admitting_.insert(message.token);
+  const std::string key = "join/" + message.token;
+  const Time limit = now_ + timing_.of(10);
+  KvRequest next;
+  next.range = kStatusRange;
+  next.op = KvOp::increment;
+  next.keys = {"generator/node", "generator/store"};
+  next.amount = 1;
+  next.prefix = key + "/";  // Or each repetition would use up an id.
+  router_.call(
+      next,
+      [this, key, from](const KvReply* reply) {
+        if (reply == nullptr || reply->rows.size() < 2) return admitting_.clear();
+        admit(from, key, reply->rows.front().second + " " + reply->rows.back().second);
+      },
+      limit);
+}
+
+void Node::admit(const std::string& address, const std::string& key, const std::string& ids) {
+  KvRequest claim;
+  claim.range = kStatusRange;
+  claim.op = KvOp::write;
+  claim.puts = {{key, ids, ""}};
+  router_.call(
+      claim,
+      [this, address, ids](const KvReply* reply) {
+        admitting_.clear();
+        if (reply == nullptr) return;
+        const std::string& granted = reply->status == KvStatus::conflict ? reply->actual : ids;
+        char* rest = nullptr;
+        const NodeNumber node = std::strtoll(granted.c_str(), &rest, 10);
+        outbox_.push_back({address, JoinReply{node, std::strtoll(rest, nullptr, 10), cluster_id_}});
+      },
+      now_ + timing_.of(10));
+}
+
+void Node::on(const std::string& /*from*/, const JoinReply& message) {
+  if (phase_ != Phase::uninitialised || message.node <= 0 || message.store <= 0) return;
+  self_ = message.node;
+  cluster_id_ = message.cluster_id;
+  addresses_[self_] = config_.address;
+  name_store(own_stores_.front(), message.store);
+  phase_ = Phase::starting;
+  for (auto& [address, peer] : peers_) peer.greeted = false;
+}
+
+void Node::on(const std::string& /*from*/, const DrainNode& message) {
+  if (message.node == self_) start_draining(now_);
+}
+
+void Node::bump_epoch(NodeNumber node, std::int64_t epoch) {
+  if (bumping_.contains(node)) return;
+  const Info* info = gossip_.find(row_key("liveness", node));
+  const auto record = liveness(node);
+  if (info == nullptr || !record || record->epoch != epoch || record->expiration > now_) return;
+  bumping_.insert(node);
+  Liveness next = *record;
+  ++next.epoch;
+  const std::string text = encode_liveness(next);
+  KvRequest request;
+  request.range = kLivenessRange;
+  request.op = KvOp::write;
+  request.puts = {{row_key("liveness", node), text, info->value}};
+  router_.call(
+      request,
+      [this, node, text](const KvReply* reply) {
+        bumping_.erase(node);
+        if (reply == nullptr) return;
+        const bool done = reply->status == KvStatus::done;
+        if (done) gauges_.add("liveness.epochincrements", 0);
+        publish_liveness(node, done ? text : reply->actual);
+      },
+      now_ + timing_.heartbeat_timeout());
+}
+
+void Node::publish_liveness(NodeNumber node, const std::string& text) {
+  gossip_.add(row_key("liveness", node), text, now_);
+}
+
+// What the leaseholder does after a change is committed.
+void Node::committed(const Copy& copy, const Change* change) {
+  const RangeNumber range = copy.state.descriptor.range;
+  const auto publish = [&](const std::string& key, const std::string& value) {
+    if (range == kLivenessRange && key.starts_with("liveness/")) gossip_.add(key, value, now_);
+    const bool config = key.starts_with("setting/") || key.starts_with("table/") ||
+                        key.starts_with("user/") || key.starts_with("zone/");
+    const bool names = key.starts_with("database/");
+    if ((range == kSystemConfigRange && config) || (range == kNamespaceRange && names)) {
+      if (gossip_.value(key, now_) != value) gossip_.add(key, value, now_);
+    }
+  };
+  if (change == nullptr) {
+    for (const auto& [key, value] : copy.state.rows) publish(key, value);
+  } else {
+    for (const auto& [key, value] : change->puts) publish(key, value);
+  }
+  if (range == kMetaRange)
+    gossip_.add("first-range", encode_descriptor(copy.state.descriptor), now_);
+  if (change == nullptr || !change->sets_descriptor) return;
+  router_.learn(copy.state.descriptor);
+  KvRequest request;
+  request.range = kMetaRange;
+  request.op = KvOp::write;
+  request.puts = {{row_key("meta2", range), encode_descriptor(copy.state.descriptor), "*"}};
+  router_.call(request, {});
+}
+
+// A node's stores: their ids and replicas, and the stores of other nodes.
+
+// After a crash or with a restored store, two stores may have a replica of the same range. The
+// newer one is kept.
+void Node::load_stores(std::vector<Disk> disks) {
+  std::set<std::string> addresses;
+  std::map<RangeNumber, Copy> copies;
+  for (Disk& disk : disks) {
+    const std::size_t at = own_stores_.size();
+    own_stores_.push_back({disk.keeper, disk.saved.store, disk.attributes, disk.capacity});
+    if (self_ == 0) {
+      self_ = disk.saved.node;
+      cluster_id_ = disk.saved.cluster_id;
+    }
+    addresses.insert(disk.saved.addresses.begin(), disk.saved.addresses.end());
+    for (auto& [range, copy] : disk.saved.copies) {
+      const auto known = copies.find(range);
+      const bool newer =
+          known == copies.end() || std::pair(copy.accepted, copy.index) >
+                                       std::pair(known->second.accepted, known->second.index);
+      const std::size_t loser = newer ? seats_[range] : at;
+      if (known != copies.end()) own_stores_[loser].keeper->drop_copy(range);
+      if (!newer) continue;
+      seats_[range] = at;
+      copies[range] = std::move(copy);
+    }
+  }
+  saved_addresses_ = {addresses.begin(), addresses.end()};
+  for (auto& [range, copy] : copies) {
+    know_stores(copy.state.descriptor);
+    // Names are never taken back, so what this node last knew still holds. Without it, tables would
+    // not exist after all nodes were down, until gossip has them again.
+    for (const auto& [key, value] : copy.state.rows) {
+      const bool is_name = (range == kNamespaceRange && key.starts_with("database/")) ||
+                           (range == kSystemConfigRange && key.starts_with("table/"));
+      if (is_name) gossip_.add(key, value, now_);
+    }
+    replicas_[range] = std::make_unique<Replica>(*this, std::move(copy));
+  }
+}
+
+// Writes the replica before any message is sent. Moves it if its descriptor names another store of
+// this node.
+void Node::persist(const Copy& copy, const Change* change) {
+  const Descriptor& descriptor = copy.state.descriptor;
+  if (change == nullptr || change->sets_descriptor) {
+    know_stores(descriptor);
+    allocator_.stir();
+  }
+  const auto sits = seats_.find(descriptor.range);
+  std::size_t seat = sits == seats_.end() ? 0 : sits->second;
+  const StoreNumber store = descriptor.store_on(self_);
+  const auto found = std::ranges::find(own_stores_, store, &OwnStore::id);
+  if (store != 0 && found != own_stores_.end()) {
+    seat = static_cast<std::size_t>(found - own_stores_.begin());
+  }
+  const bool moved = sits != seats_.end() && sits->second != seat;
+  if (change == nullptr || moved) {
+    own_stores_[seat].keeper->save_copy(copy);
+  } else {
+    own_stores_[seat].keeper->save_change(copy, *change);
+  }
+  if (moved) own_stores_[sits->second].keeper->drop_copy(descriptor.range);
+  seats_[descriptor.range] = seat;
+}
+
+void Node::drop_replica(RangeNumber range) {
+  replicas_.erase(range);
+  own_stores_[seats_[range]].keeper->drop_copy(range);
+  seats_.erase(range);
+}
+
+bool Node::owns(StoreNumber store) const {
+  return std::ranges::find(own_stores_, store, &OwnStore::id) != own_stores_.end();
+}
+
+std::vector<StoreNumber> Node::store_ids() const {
+  std::vector<StoreNumber> ids;
+  for (const OwnStore& own : own_stores_) {
+    if (own.id != 0) ids.push_back(own.id);
+  }
+  std::ranges::sort(ids);
+  return ids;
+}
+
+StoreNumber Node::emptiest_store() const {
+  StoreNumber best = 0;
+  std::int64_t fewest = 0;
+  for (const StoreNumber id : store_ids()) {
+    const std::int64_t held = replicas_on(id);
+    if (best == 0 || held < fewest) {
+      best = id;
+      fewest = held;
+    }
+  }
+  return best;
+}
+
+std::int64_t Node::replicas_on(StoreNumber store) const {
+  return std::ranges::count_if(
+      seats_, [&](const auto& entry) { return own_stores_[entry.second].id == store; });
+}
+
+StoreNumber Node::store_of(RangeNumber range) const {
+  const auto seat = seats_.find(range);
+  return seat == seats_.end() ? 0 : own_stores_[seat->second].id;
+}
+
+void Node::name_store(OwnStore& own, StoreNumber id) {
+  own.id = id;
+  own.keeper->save_identity(self_, id, cluster_id_);
+}
+
+// The first store gets its id together with the node. For other stores the node gets ids from the
+// counter once it is running.
+void Node::step_store_ids() {
+  const auto unnamed = std::ranges::count(own_stores_, StoreNumber{0}, &OwnStore::id);
+  if (unnamed == 0 || store_ids_asked_) return;
+  store_ids_asked_ = true;
+  KvRequest request;
+  request.range = kStatusRange;
+  request.op = KvOp::increment;
+  request.keys = {"generator/store"};
+  request.amount = unnamed;
+  router_.call(
+      request,
+      [this, unnamed](const KvReply* reply) {
+        store_ids_asked_ = false;
+        if (reply == nullptr) return;
+        StoreNumber next = reply->number - unnamed;
+        for (OwnStore& own : own_stores_) {
+          if (own.id == 0) name_store(own, ++next);
+        }
+      },
+      now_ + timing_.of(10));
+}
+
+void Node::know_stores(const Descriptor& descriptor) {
+  const std::size_t size = std::min(descriptor.replicas.size(), descriptor.stores.size());
+  for (std::size_t at = 0; at < size; ++at) {
+    known_stores_[descriptor.stores[at]] = descriptor.replicas[at];
+  }
+}
+
+// At each metrics update, and in between at most once a second when the numbers changed.
+void Node::publish_stores(bool at_once) {
+  if (!at_once && now_ < store_at_) return;
+  store_at_ = now_ + timing_.of(1);
+  for (OwnStore& own : own_stores_) {
+    if (own.id == 0) continue;
+    const StoreDescriptor next{own.id, self_, replicas_on(own.id), allocator_.leases_held(own.id)};
+    if (!at_once && next.ranges == own.shown.ranges && next.leases == own.shown.leases) continue;
+    own.shown = next;
+    known_stores_[own.id] = self_;
+    gossip_.add(row_key("store", own.id), encode_store(next), now_, timing_.store_info_ttl());
+  }
+}
+
+std::vector<StoreDescriptor> Node::gossiped_stores(Time now) const {
+  return gossip_.list("store/", now, decode_store);
+}
+
+StoreDescriptor Node::gossiped_sum(NodeNumber node, Time now) const {
+  StoreDescriptor sum{0, node, 0, 0};
+  for (const StoreDescriptor& each : gossiped_stores(now)) {
+    if (each.node != node) continue;
+    sum.ranges += each.ranges;
+    sum.leases += each.leases;
+  }
+  return sum;
+}
+
+// A store is live and dead together with its node. A store that is missing on its node gets no
+// replicas, and is dead after the same time as a dead node.
+std::vector<StoreLoad> Node::stores() const {
+  std::vector<StoreLoad> all;
+  const Time dead_after = timing_.of(dead_after_seconds());
+  const auto records = livenesses();
+  for (const auto& [store, node] : known_stores_) {
+    const auto record = records.find(node);
+    if (record == records.end() || record->second.membership == "decommissioned") continue;
+    StoreLoad load;
+    load.store = store;
+    load.node = node;
+    load.reachable = reachable(node);
+    load.draining = record->second.draining;
+    load.leaving = record->second.membership == "decommissioning";
+    load.dead = record->second.expiration + dead_after - timing_.liveness_ttl() <= now_;
+    const std::string key = row_key("store", store);
+    const Info* info = gossip_.find(key);
+    const Time heard = std::max(info == nullptr ? 0 : info->written_at, started_at_);
+    load.dead = load.dead || heard + dead_after <= now_;
+    load.live = live(node) && has_store(node, store, std::numeric_limits<Time>::max());
+    if (const auto said = gossip_.value(key, now_, decode_store)) {
+      load.ranges = said->ranges;
+      load.leases = said->leases;
+    }
+    if (auto known = gossip_.value(row_key("node", node), now_, decode_node)) {
+      load.locality = std::move(known->locality);
+    }
+    all.push_back(std::move(load));
+  }
+  return all;
+}
+
+// A node's periodic work.
+
+void Node::link_changed(const std::string& address, LinkState state, Time now) {
+  now_ = now;
+  Peer& peer = peers_[address];
+  const bool came_up = state == LinkState::up && peer.state != LinkState::up;
+  peer.state = state;
+  if (!came_up) return;
+  peer.last_pong = 0;
+  peer.up_at = now;
+  peer.greeted = false;
+  gossip_.forget_peer(address);
+  ping_at_ = 0;
+}
+
+void Node::step_links() {
+  const bool ping = now_ >= ping_at_;
+  if (ping) ping_at_ = now_ + timing_.ping_interval();
+  for (auto& [address, peer] : peers_) {
+    peer.rpc.step(now_, timing_, {peer.state == LinkState::up, peer.heard_at});
+    step_support(peer, ping);
+    if (peer.state != LinkState::up) continue;
+    if (!peer.greeted) {
+      outbox_.push_back({address, Hello{self_, cluster_id_, config_.address}});
+      peer.greeted = true;
+    }
+    if (ping) outbox_.push_back({address, Ping{now_, false, {}}});
+  }
+}
+
+// The counters of store liveness. Support itself follows from supported_at.
+void Node::step_support(Peer& peer, bool ping) {
+  const bool supported = peer.supported_at != 0 && now_ - peer.supported_at < timing_.support_ttl();
+  const bool withdrawn = peer.supported && !supported;
+  peer.supported = supported;
+  const bool answered = now_ - peer.supported_at < 2 * timing_.ping_interval();
+  const auto pairs = static_cast<double>(std::max<std::size_t>(peer.stores.size(), 1));
+  for (const StoreNumber own : store_ids()) {
+    if (withdrawn) gauges_.add("storeliveness.support.withdraw.successes", own, pairs);
+    if (!ping || peer.supported_at == 0) continue;
+    gauges_.add(answered ? "storeliveness.heartbeat.successes" : "storeliveness.heartbeat.failures",
+                own, pairs);
+  }
+}
+
+// Asks a member that has greeted this node: it can admit it, and its answer can arrive.
+void Node::step_join() {
+  if (now_ < join_at_) return;
+  std::vector<std::string> members;
+  for (const auto& [node, address] : addresses_) {
+    const auto peer = peers_.find(address);
+    if (peer != peers_.end() && peer->second.state == LinkState::up) members.push_back(address);
+  }
+  if (members.empty()) return;
+  join_at_ = now_ + timing_.of(1);
+  // One at a time: two members would give it two ids.
+  const std::string& member = members[join_turn_++ % members.size()];
+  outbox_.push_back({member, JoinRequest{config_.address, join_token_}});
+}
+
+// Until its liveness record is written, a node only answers /health. Without quorum it stays in
+// this state.
+void Node::step_start() {
+  if (phase_ != Phase::starting || start_asked_) return;
+  start_asked_ = true;
+  KvRequest request;
+  request.range = kLivenessRange;
+  request.keys = {row_key("liveness", self_)};
+  router_.call(request, [this](const KvReply* reply) {
+    const std::string text = reply->rows.empty() ? "" : reply->rows.front().second;
+    const auto before = decode_liveness(text);
+    heartbeat_.start(text);
+    const Time last_up = before ? before->expiration - timing_.liveness_ttl() : started_at_;
+    become_serving(before ? "node_restart" : "node_join", last_up);
+  });
+}
+
+void Node::become_serving(const std::string& event, Time last_up) {
+  const nlohmann::json info = {{"Timestamp", now_},
+                               {"EventType", event},
+                               {"NodeID", self_},
+                               {"StartedAt", started_at_},
+                               {"LastUp", last_up}};
+  const nlohmann::json row = {
+      {"ts", now_ / 1000}, {"type", event}, {"node", self_}, {"info", info.dump()}};
+  KvRequest request;
+  request.range = kEventLogRange;
+  request.op = KvOp::write;
+  request.puts = {{"event/" + std::to_string(now_) + "/" + std::to_string(self_), row.dump(), "*"}};
+  router_.call(request, {});
+  garbage_at_ = now_ + timing_.of(3);
+}
+
+void Node::publish_self() {
+  const NodeDescriptor own{self_,
+                           config_.address,
+                           config_.sql_address,
+                           config_.http_address,
+                           config_.locality,
+                           started_at_,
+                           profile().tag_text(),
+                           profile().server_version};
+  gossip_.add(row_key("node", self_), encode_node(own), now_);
+}
+
+void Node::step_gossip() {
+  if (phase_ == Phase::starting && heartbeat_.started()) {
+    phase_ = Phase::serving;
+    metrics_at_ = now_;
+    router_.refresh({});
+    // A new cluster: these ranges never had a leaseholder.
+    for (auto& [range, replica] : replicas_) {
+      if (replica->lease().holder == 0) replica->touch();
+    }
+  }
+  if (phase_ == Phase::serving || phase_ == Phase::draining) {
+    if (now_ >= descriptor_at_) {
+      descriptor_at_ = now_ + timing_.of(3600);
+      publish_self();
+    }
+    if (now_ >= clients_at_ && !decommissioned()) {
+      clients_at_ = now_ + timing_.gossip_client_interval();
+      nlohmann::json targets = nlohmann::json::array();
+      for (const auto& [node, address] : addresses_) {
+        if (node < self_ && reachable(node)) targets.push_back(node);
+      }
+      gossip_.add(row_key("gossip-clients", self_), targets.dump(), now_,
+                  timing_.gossip_client_ttl());
+    }
+    publish_stores(false);
+  }
+  for (const auto& [address, peer] : peers_) {
+    if (peer.state != LinkState::up || node_at(address) == 0) continue;
+    auto news = gossip_.news_for(address, now_);
+    if (!news.empty()) outbox_.push_back({address, GossipInfos{std::move(news)}});
+  }
+}
+
+void Node::metrics_tick() {
+  metrics_at_ = now_ + timing_.metrics_interval();
+  auto found = allocator_.count();
+  for (const OwnStore& own : own_stores_) {
+    if (own.id != 0) count_store(own, found[own.id]);
+  }
+  gauges_.set("requests.slow.distsender", 0, static_cast<double>(router_.slow_count()));
+  publish_stores(true);
+  if (!decommissioned()) write_status();
+  publish_alerts();
+}
+
+void Node::count_statement(bool succeeded, Time took) {
+  gauges_.add("sql.query.started.count", 0);
+  gauges_.add(succeeded ? "sql.query.count" : "sql.failure.count", 0);
+  if (succeeded) service_latency_.add(took);
+}
+
+void Node::count_store(const OwnStore& own, const StoreCount& found) {
+  std::int64_t slow_leases = 0, tripped = 0, trips = 0;
+  FollowerCount followers;
+  for (const auto& [range, replica] : replicas_) {
+    if (store_of(range) != own.id) continue;
+    replica->count_followers(followers);
+    tripped += replica->tripped() ? 1 : 0;
+    trips += replica->take_trips();
+    const bool slow =
+        replica->waiting() && now_ - replica->waiting_since() > timing_.slow_request();
+    slow_leases += slow ? 1 : 0;
+  }
+  gauges_.add("kv.replica_circuit_breaker.num_tripped_events", own.id, static_cast<double>(trips));
+  const char* asleep = profile().since(Release::v25_4) ? "replicas.asleep" : "replicas.quiescent";
+  const std::pair<const char*, std::int64_t> values[] = {
+      {"ranges", found.ranges},
+      {"ranges.unavailable", found.unavailable},
+      {"ranges.underreplicated", found.underreplicated},
+      {"ranges.overreplicated", found.overreplicated},
+      {"replicas", found.replicas},
+      {"replicas.leaders", found.leaders},
+      {"replicas.leaseholders", found.leaseholders},
+      {asleep, found.replicas},
+      {profile().leader_leases() ? "leases.leader" : "leases.epoch", found.epoch_leases},
+      {"leases.expiration", found.expiration_leases},
+      {"queue.replicate.purgatory", allocator_.purgatory(own.id)},
+      {"raftlog.behind", followers.entries_behind},
+      {"raft.flows.state_snapshot", followers.in_snapshot},
+      {"raft.flows.state_probe", followers.probed},
+      // The one that is being sent has left the queue.
+      {"queue.raftsnapshot.pending", std::max<std::int64_t>(followers.in_snapshot - 1, 0)},
+      {"livebytes", found.bytes},
+      {"capacity", own.capacity},
+      {"capacity.available", std::min(kDiskFreeBytes, own.capacity - found.bytes)},
+      {"capacity.used", found.bytes},
+      {"kv.replica_circuit_breaker.num_tripped_replicas", tripped},
+      {"requests.slow.lease", slow_leases}};
+  for (const auto& [name, value] : values) gauges_.set(name, own.id, static_cast<double>(value));
+}
+
+void Node::publish_alerts() {
+  nlohmann::json alerts = nlohmann::json::array();
+  for (const StoreNumber store : store_ids()) {
+    for (const char* name : {"ranges.unavailable", "ranges.underreplicated"}) {
+      const double value = gauges_.value(name, store);
+      if (value > 0) alerts.push_back({{"store", store}, {"name", name}, {"value", value}});
+    }
+  }
+  const auto failures = static_cast<double>(heartbeat_.failures());
+  if (failures > 0 && gauges_.value("liveness.heartbeatfailures", 0) < failures) {
+    alerts.push_back(
+        {{"store", 0}, {"name", "liveness.heartbeatfailures"}, {"value", heartbeat_.failures()}});
+  }
+  gauges_.set("liveness.heartbeatfailures", 0, failures);
+  gossip_.add(row_key("alerts", self_), alerts.dump(), now_, timing_.alert_ttl());
+}
+
+void Node::write_status() {
+  nlohmann::json stores = nlohmann::json::array();
+  for (const OwnStore& own : own_stores_) {
+    if (own.id == 0) continue;
+    nlohmann::json metrics = nlohmann::json::object();
+    for (const char* name : {"ranges", "ranges.unavailable", "ranges.underreplicated", "replicas",
+                             "replicas.leaseholders", "livebytes", "capacity", "capacity.available",
+                             "capacity.used"}) {
+      metrics[name] = gauges_.value(name, own.id);
+    }
+    for (const MetricName& each : raft_gauges(profile())) {
+      if (each.per_store) metrics[each.name] = metric_value(*this, each.name, own.id);
+    }
+    stores.push_back({{"store", own.id}, {"attributes", own.attributes}, {"metrics", metrics}});
+  }
+  nlohmann::json of_node = nlohmann::json::object();
+  for (const MetricName& each : raft_gauges(profile())) {
+    if (!each.per_store) of_node[each.name] = metric_value(*this, each.name, 0);
+  }
+  nlohmann::json activity = nlohmann::json::object();
+  for (const auto& [peer, link] : rpc_links()) {
+    activity[std::to_string(peer)] = {{"latency", static_cast<std::int64_t>(link->latency())}};
+  }
+  const nlohmann::json row = {{"updated_at", now_},
+                              {"started_at", started_at_},
+                              {"address", config_.address},
+                              {"locality", config_.locality},
+                              {"server_version", profile().server_version},
+                              {"build_tag", profile().tag_text()},
+                              {"go_version", profile().go_version},
+                              {"activity", activity},
+                              {"metrics", of_node},
+                              {"stores", stores}};
+  KvRequest request;
+  request.range = kStatusRange;
+  request.op = KvOp::write;
+  request.puts = {{row_key("status", self_), row.dump(), "*"}};
+  router_.call(request, {}, now_ + timing_.metrics_interval());
+}
+
+// Every node uses some system ranges regularly, so their leases move soon after the holder's death,
+// even without clients.
+void Node::step_traffic() {
+  if (now_ < traffic_at_) return;
+  traffic_at_ = now_ + timing_.of(5);
+  constexpr RangeNumber kBusy[] = {kSqlLivenessRange, kTimeSeriesRange, kSqlLivenessRange,
+                                   kJobsRange};
+  KvRequest request;
+  request.range = kBusy[traffic_turn_++ % std::size(kBusy)];
+  request.op = KvOp::lease;
+  router_.call(request, {}, now_ + timing_.of(20));
+}
+
+void Node::step_load() {
+  if (now_ < load_at_) return;
+  load_at_ = now_ + timing_.of(1);
+  const auto seconds = setting("crdbsim.snapshot.duration.seconds", "");
+  if (seconds.empty()) return;
+  const Time takes = timing_.of(std::strtod(seconds.c_str(), nullptr));
+  const auto number = [this](const char* name, const char* initial, double most) {
+    return std::fmin(std::fmax(std::strtod(setting(name, initial).c_str(), nullptr), 0), most);
+  };
+  const double rate = number("crdbsim.load.entries_per_second", "1000", 1e9);
+  const double delay = number("crdbsim.load.follower_delay.seconds", "0.05", 3600);
+  const auto load =
+      takes == 0 ? RangeLoad{} : RangeLoad{takes, std::llround(rate), std::llround(rate * delay)};
+  for (auto& [range, replica] : replicas_) {
+    if (range < kFirstUserRange) continue;
+    const auto applied = static_cast<double>(replica->carry_load(load));
+    gauges_.add("raft.commandsapplied", store_of(range), applied);
+  }
+  if (!receives_snapshot()) return;
+  for (const char* name : {"range.snapshots.rcvd-bytes", "range.snapshots.recovery.rcvd-bytes"})
+    gauges_.add(name, store_ids().front(), kSnapshotBytesPerSecond);
+}
+
+void Node::step_users() {
+  const bool ending = users_known_until_ != 0 && users_known_until_ - now_ < timing_.of(60);
+  if (!ending || users_asked_) return;
+  users_asked_ = true;
+  KvRequest request;
+  request.range = kSystemConfigRange;
+  request.keys = {"user/"};
+  router_.call(
+      request,
+      [this](const KvReply* reply) {
+        users_asked_ = false;
+        if (reply != nullptr) know_users();
+      },
+      now_ + timing_.of(10));
+}
+
+// Removes replicas that were moved while this node was down, according to meta2.
+void Node::collect_garbage() {
+  const bool young = now_ - started_at_ < timing_.of(60);
+  garbage_at_ = now_ + timing_.of(young ? 5 : 60);
+  router_.refresh([this] {
+    std::vector<RangeNumber> gone;
+    for (const auto& [range, replica] : replicas_) {
+      const auto known = router_.route(range);
+      if (!known || known->generation < replica->descriptor().generation) continue;
+      if (std::ranges::find(known->replicas, self_) == known->replicas.end()) gone.push_back(range);
+    }
+    for (const RangeNumber range : gone) drop_replica(range);
+  });
 }
 
 }  // namespace faultline::sim::cluster

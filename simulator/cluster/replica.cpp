@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstdio>
+#include <utility>
 
 namespace faultline::sim::cluster {
 namespace {
@@ -31,6 +33,32 @@ std::int64_t bytes_of(const RangeState& state) {
     bytes += static_cast<std::int64_t>(key.size() + value.size());
   }
   return bytes;
+}
+
+std::string seconds_text(double nanos) {
+  char text[40];
+  std::snprintf(text, sizeof text, "%.2fs", nanos / 1e9);
+  return text;
+}
+
+std::string replica_text(const Descriptor& range, std::size_t at) {
+  const NodeNumber node = range.replicas[at];
+  return "(n" + std::to_string(node) + ",s" + std::to_string(range.store_on(node)) +
+         "):" + std::to_string(at + 1);
+}
+
+// "/Table/{104-105}": the common prefix of two keys, with the rest in braces.
+std::string span_text(const Descriptor& descriptor) {
+  const std::string& from = descriptor.start_pretty;
+  std::string to = descriptor.end_pretty;
+  if (to.empty() && descriptor.table_id > 0) {
+    to = "/Table/" + std::to_string(descriptor.table_id + 1);
+  }
+  std::size_t same = 0;
+  for (std::size_t at = 0; at < std::min(from.size(), to.size()) && from[at] == to[at]; ++at) {
+    if (from[at] == '/') same = at + 1;
+  }
+  return from.substr(0, same) + "{" + from.substr(same) + "-" + to.substr(same) + "}";
 }
 
 }  // namespace
@@ -381,6 +409,370 @@ void Replica::step() {
   // A read that waits for a write is no reason for an election, unless that write is stuck.
   if (serves() && now - proposed_at_ < 4 * resend) return;
   if (!parked_.empty() || wants_lease_) want_lease();
+}
+
+// A node that is not live cannot request leases that depend on the liveness range, so the breaker
+// never sees a proposal. Until 25.1 such requests hang (documented).
+void Replica::step_breaker() {
+  if (!tripped() && !inflight_ && parked_.empty()) return;
+  const Time threshold = host_.breaker_threshold();
+  if (threshold == 0) return reset_breaker();
+  if (lease().holder != host_.self() && lease_valid(lease()) && host_.reachable(lease().holder)) {
+    // The new lease has decided what this node proposed as the leaseholder, so that is not slow.
+    if (role_ == Role::follower) inflight_.reset();
+    return reset_breaker();
+  }
+  if (tripped()) {
+    wants_lease_ = wants_lease_ || !serves();  // Keeps trying, like the server's probe.
+    return;
+  }
+  const Time now = host_.now();
+  const bool by_liveness = descriptor().range > 2 && !host_.timing().profile().leader_leases();
+  const auto own = host_.liveness(host_.self());
+  if (by_liveness && (!own || own->expiration <= now)) return;
+  const bool stuck = inflight_ && now - proposed_at_ > threshold;
+  const bool waits = !parked_.empty() && now - waiting_since_ > threshold;
+  if (!stuck && !waits) return;
+  tripped_at_ = now;
+  ++trips_;
+  wants_lease_ = true;
+  std::vector<Parked> waiting;
+  waiting.swap(parked_);
+  for (const Parked& parked : waiting) fail_fast(parked.request, false);
+  for (const Proposal& proposal : queue_) {
+    if (proposal.origin) fail_fast(*proposal.origin, false);
+  }
+  queue_.clear();
+  // A proposed write may still be committed later.
+  if (inflight_ && inflight_->origin && inflight_->reply) {
+    fail_fast(*inflight_->origin, true);
+    inflight_->reply.reset();
+  }
+}
+
+void Replica::fail_fast(const KvRequest& request, bool ambiguous) {
+  KvReply answer;
+  answer.id = request.id;
+  answer.status = KvStatus::unavailable;
+  answer.number = ambiguous ? 1 : 0;
+  answer.actual = unavailable_text(ambiguous);
+  reply(request.from, std::move(answer));
+}
+
+std::string Replica::unavailable_text(bool ambiguous) const {
+  const auto& replicas = descriptor().replicas;
+  std::string all, down, self = "?";
+  for (std::size_t at = 0; at < replicas.size(); ++at) {
+    const std::string shown = replica_text(descriptor(), at);
+    all += (all.empty() ? "" : ", ") + shown;
+    const auto record = host_.liveness(replicas[at]);
+    const bool live = replicas[at] == host_.self() ||
+                      (record && record->expiration > host_.now() && host_.reachable(replicas[at]));
+    if (!live) down += (down.empty() ? "" : ",") + shown;
+    if (replicas[at] == host_.self()) self = shown;
+  }
+  const std::string number = std::to_string(host_.self());
+  const std::string raft = "raft status: {\"id\":\"" + number +
+                           "\",\"term\":" + std::to_string(copy_.promised.round) +
+                           ",\"commit\":" + std::to_string(copy_.index) + "}";
+  if (!host_.timing().profile().circuit_breakers()) {
+    return "replicas on non-live nodes: " + (down.empty() ? all : down) +
+           " (lost quorum: true): " + raft;
+  }
+  const auto threshold = static_cast<double>(host_.breaker_threshold());
+  const std::string waited = seconds_text(threshold * host_.timing().scale());
+  std::string text = "replica unavailable: " + self + " unable to serve request to r" +
+                     std::to_string(descriptor().range) + ":" + span_text(descriptor()) + " [" +
+                     all + ", next=" + std::to_string(replicas.size() + 1) +
+                     ", gen=" + std::to_string(descriptor().generation) +
+                     "]: lost quorum (down: " + down + "); " + raft +
+                     ": operation \"probe\" timed out after " + waited;
+  if (ambiguous) {
+    text += ": result is ambiguous: after " + waited +
+            " of attempting command: context deadline exceeded";
+  }
+  return text;
+}
+
+// How a replica gets, keeps and loses the lease. Reads and writes are in replica.cpp.
+
+bool Replica::lease_valid(const Lease& lease) const {
+  if (lease.holder == 0) return false;
+  if (lease.epoch == 0) return lease.expiration > host_.now();
+  if (host_.timing().profile().leader_leases()) return leader_lease_valid(lease);
+  const auto record = host_.liveness(lease.holder);
+  return record && record->epoch == lease.epoch && record->expiration > host_.now();
+}
+
+// A leader lease is valid while a majority of the replicas supports the leader. This does not need
+// the liveness range. The leader stops relying on support before the others withdraw it.
+bool Replica::leader_lease_valid(const Lease& lease) const {
+  const Descriptor& range = descriptor();
+  if (lease.holder != host_.self()) {
+    return host_.supports(lease.holder, range.store_on(lease.holder));
+  }
+  const auto& replicas = range.replicas;
+  const auto support = std::ranges::count_if(
+      replicas, [&](NodeNumber node) { return host_.supported_by(node, range.store_on(node)); });
+  return support * 2 > static_cast<std::ptrdiff_t>(replicas.size());
+}
+
+bool Replica::serves() const {
+  return role_ == Role::leader && lease().holder == host_.self() && lease_valid(lease()) &&
+         given_away_ != lease().sequence;
+}
+
+Lease Replica::new_lease() const {
+  Lease lease;
+  lease.holder = host_.self();
+  lease.sequence = best_.state.lease.sequence + 1;
+  if (best_.state.lease.epoch == 0 && best_.state.descriptor.range <= 2) {
+    lease.expiration = host_.now() + host_.timing().lease_ttl();
+    return lease;
+  }
+  const auto own = host_.liveness(host_.self());
+  lease.epoch = own ? own->epoch : 0;
+  if (host_.timing().profile().leader_leases())
+    lease.epoch = std::max<std::int64_t>(lease.epoch, 1);
+  return lease;
+}
+
+void Replica::touch() {
+  if (!wants_lease_ && parked_.empty()) waiting_since_ = host_.now();
+  wants_lease_ = true;
+}
+
+// A range that was asleep notices a dead leader only once somebody wants something
+// of it, and then waits an election timeout: recorded as 2-4 s beyond the first touch.
+bool Replica::leader_lost() {
+  const NodeNumber leader = lease().holder;
+  const bool withdrawn = host_.timing().profile().leader_leases() && !lease_valid(lease());
+  if (leader == 0 || leader == host_.self() || (host_.reachable(leader) && !withdrawn)) {
+    leader_lost_at_ = 0;
+    return true;
+  }
+  if (leader_lost_at_ == 0) {
+    leader_lost_at_ = host_.now();
+    const double timeout = host_.timing().profile().election_s;
+    leader_patience_ = host_.timing().of(timeout * (0.5 + 2.0 / 3.0 * host_.random()));
+  }
+  return host_.now() - leader_lost_at_ >= leader_patience_;
+}
+
+void Replica::want_lease() {
+  if (role_ == Role::candidate || role_ == Role::establishing || awaits_snapshot_) return;
+  const bool patient = leader_lost();
+  const bool leader_leases = host_.timing().profile().leader_leases();
+  if (descriptor().range > 2 && !leader_leases) {
+    // A node that is not live cannot hold an epoch-based lease.
+    const auto own = host_.liveness(host_.self());
+    if (!own || own->expiration <= host_.now()) return;
+  }
+  if (lease().holder != host_.self() && lease_valid(lease())) {
+    wants_lease_ = false;
+    return;
+  }
+  if (!leader_leases && lease().holder != host_.self() && lease().holder != 0 &&
+      lease().epoch != 0) {
+    const auto record = host_.liveness(lease().holder);
+    if (record && record->epoch == lease().epoch) {
+      host_.bump_epoch(lease().holder, lease().epoch);
+      return;
+    }
+  }
+  if (!patient || host_.now() < election_allowed_) return;
+  start_election(0);
+}
+
+void Replica::start_election(std::uint64_t consented_sequence) {
+  consented_ = consented_sequence;
+  role_ = Role::candidate;
+  ballot_ = Ballot{std::max(copy_.promised.round, ballot_.round) + 1, host_.self()};
+  copy_.promised = ballot_;
+  Change nothing;
+  host_.persist(copy_, &nothing);
+  best_ = copy_;
+  votes_ = {host_.self()};
+  election_sent_ = 0;
+  send_prepares();
+  win();
+}
+
+void Replica::send_prepares() {
+  election_sent_ = host_.now();
+  const Prepare prepare{descriptor().range, ballot_, consented_ != 0 ? 0 : lease().sequence,
+                        copy_.index};
+  for (const auto& replicas : {descriptor().replicas, best_.state.descriptor.replicas}) {
+    for (const NodeNumber node : replicas) {
+      if (!votes_.contains(node)) host_.send(node, prepare);
+    }
+  }
+}
+
+void Replica::receive(NodeNumber from, const Prepare& message) {
+  Promise answer{message.range, message.ballot, copy_.promised, false, {}};
+  // A replica that supports the leader votes for no other: the leader serves reads on that promise.
+  const bool fortified = host_.timing().profile().leader_leases() && lease().epoch != 0 &&
+                         lease().sequence == message.against && lease().holder != from &&
+                         lease().holder != host_.self() && lease_valid(lease());
+  const bool is_outdated = load_.snapshot_takes != 0 && is_beyond_log(message.index, copy_.index);
+  if (is_outdated) answer.copy.index = copy_.index;
+  if (message.ballot >= copy_.promised && !fortified && !is_outdated) {
+    if (role_ != Role::follower && message.ballot > ballot_) step_down();
+    copy_.promised = message.ballot;
+    Change nothing;
+    host_.persist(copy_, &nothing);
+    answer.granted = true;
+    answer.promised = copy_.promised;
+    answer.copy = copy_;
+  }
+  host_.send(from, answer);
+}
+
+void Replica::receive(NodeNumber from, const Promise& message) {
+  if (role_ != Role::candidate || message.ballot != ballot_) return;
+  if (!message.granted) {
+    // As with Raft's pre-vote, a replica that cannot win stops disturbing the leader.
+    awaits_snapshot_ = is_beyond_log(copy_.index, message.copy.index);
+    // Another candidate exists. Waits for a random time before the next attempt.
+    ballot_.round = std::max(ballot_.round, message.promised.round);
+    role_ = Role::follower;
+    election_allowed_ = host_.now() + host_.timing().of(0.05 + 0.25 * host_.random());
+    return;
+  }
+  votes_.insert(from);
+  if (std::pair(message.copy.accepted, message.copy.index) >
+      std::pair(best_.accepted, best_.index)) {
+    best_ = message.copy;
+  }
+  win();
+}
+
+void Replica::win() {
+  if (role_ != Role::candidate) return;
+  if (!majority(votes_, descriptor().replicas)) return;
+  if (!majority(votes_, best_.state.descriptor.replicas)) return send_prepares();
+  const Lease& found = best_.state.lease;
+  // The voters have not said whether they support a lease that this replica did not know.
+  const bool unasked = host_.timing().profile().leader_leases() && found.epoch != 0 &&
+                       found.sequence != lease().sequence;
+  const bool taken = found.holder != host_.self() && (lease_valid(found) || unasked);
+  const bool consented = consented_ != 0 && found.sequence == consented_;
+  if (taken && !consented) {
+    role_ = Role::follower;
+    copy_.state = best_.state;
+    copy_.accepted = best_.accepted;
+    copy_.index = best_.index;
+    host_.persist(copy_, nullptr);
+    wants_lease_ = false;
+    return;
+  }
+  Lease mine = new_lease();
+  if (mine.epoch == 0 && mine.expiration == 0) return step_down();
+  role_ = Role::establishing;
+  lapsed_ = false;
+  unsettled_descriptor_ =
+      unsettled_descriptor_ || best_.state.descriptor.generation > descriptor().generation;
+  copy_.state = best_.state;
+  copy_.state.lease = mine;
+  copy_.accepted = ballot_;
+  copy_.index = best_.index + 1;
+  host_.persist(copy_, nullptr);
+  progress_.clear();
+  inflight_ = Proposal{{}, descriptor().replicas, {host_.self()}, {}, 0, {}};
+  inflight_->change.sets_lease = true;
+  proposed_at_ = host_.now();
+  spread();
+  check_commit();
+}
+
+void Replica::lead() {
+  role_ = Role::leader;
+  wants_lease_ = false;
+  leader_lost_at_ = 0;
+  given_away_ = 0;
+  host_.lease_result(descriptor().range, true);
+  host_.committed(copy_, nullptr);
+  if (unsettled_descriptor_) {
+    // The previous leader moved replicas and failed before it updated meta2.
+    unsettled_descriptor_ = false;
+    Change adopted;
+    adopted.sets_descriptor = true;
+    adopted.descriptor = descriptor();
+    host_.committed(copy_, &adopted);
+  }
+  serve_parked();
+}
+
+// Queued requests wait again, because their senders may still wait, and their conditions must be
+// checked by the new leaseholder.
+void Replica::step_down() {
+  role_ = Role::follower;
+  if (inflight_ && inflight_->origin) park(*inflight_->origin);
+  inflight_.reset();
+  for (const Proposal& proposal : queue_) {
+    if (proposal.origin) park(*proposal.origin);
+  }
+  queue_.clear();
+}
+
+void Replica::receive(NodeNumber /*from*/, const TakeLease& message) {
+  if (role_ == Role::leader || lease().sequence != message.sequence) return;
+  const auto own = host_.liveness(host_.self());
+  const bool live = own && own->expiration > host_.now();
+  if (!own || own->draining || !(live || host_.timing().profile().leader_leases())) return;
+  start_election(message.sequence);
+}
+
+void Replica::extend_expiration() {
+  if (role_ != Role::leader || inflight_ || !queue_.empty() || lease().epoch != 0) return;
+  if (lease().holder != host_.self() || given_away_ == lease().sequence) return;
+  if (lease().expiration - host_.now() > host_.timing().lease_ttl() / 2) return;
+  Proposal extension;
+  extension.change.sets_lease = true;
+  extension.change.lease = lease();
+  extension.change.lease.expiration = host_.now() + host_.timing().lease_ttl();
+  propose(std::move(extension));
+}
+
+// Simulates the load on a busy range, and counts how far its followers lag. See snapshots.hpp.
+
+std::int64_t Replica::carry_load(const RangeLoad& load) {
+  load_ = load;
+  const auto before = std::exchange(carried_index_, copy_.index);
+  if (load.snapshot_takes == 0 || awaits_snapshot_) return 0;
+  if (!serves()) {
+    touch();
+  } else if (!inflight_ && queue_.empty()) {
+    propose({});
+  }
+  if (before == 0 || before > carried_index_ || is_beyond_log(before, carried_index_)) return 0;
+  return static_cast<std::int64_t>(carried_index_ - before) * load.entries_per_change;
+}
+
+bool Replica::must_await_snapshot(const Accept& message) {
+  awaits_snapshot_ = message.snapshot_takes != 0 && is_beyond_log(copy_.index, message.index) &&
+                     !(message.whole && host_.snapshots().has_arrived(
+                                            message.range, message.snapshot_takes, host_.now()));
+  return awaits_snapshot_;
+}
+
+// Counts as calcBehindCount and calcRaftFlowStateCounts do in CockroachDB's replica_metrics.go.
+// Followers that are down count, and a follower that has never answered this leader is not behind.
+void Replica::count_followers(FollowerCount& count) const {
+  if (role_ != Role::leader && role_ != Role::establishing) return;
+  for (const auto& [node, peer] : progress_) {
+    if (node == host_.self() || descriptor().store_on(node) == 0) continue;
+    const auto changes = static_cast<std::int64_t>(copy_.index - peer.match);
+    if (!host_.reachable(node)) {
+      count.probed += changes > 0 ? 1 : 0;
+    } else if (peer.awaits_snapshot) {
+      ++count.in_snapshot;
+    }
+    if (peer.match == 0) continue;
+    const auto committed = inflight_ && changes > 0 ? changes - 1 : changes;
+    count.entries_behind += (committed * load_.entries_per_change) + load_.entries_in_flight;
+  }
 }
 
 }  // namespace faultline::sim::cluster

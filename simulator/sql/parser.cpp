@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <span>
 
 #include "simulator/sql/failure.hpp"
 #include "simulator/sql/grammar.hpp"
 #include "simulator/sql/real_server.hpp"
 #include "simulator/sql/text.hpp"
+#include "simulator/sql/types.hpp"
 
 namespace faultline::sim::sql {
 namespace {
@@ -32,6 +34,36 @@ constexpr auto kUnsupported = std::to_array<std::string_view>(
 template <class List>
 bool has(const List& list, const std::string& text) {
   return std::find(list.begin(), list.end(), text) != list.end();
+}
+
+constexpr int kOperatorsMax = 1000;
+
+// "[+region=eu, +zone=a]": the tiers that every replica needs. "{+region=eu: 2, +region=us: 1}":
+// those that so many need, returned as "region=eu:2". Other constraints of a real server are not
+// supported.
+std::vector<std::string> required_tiers(const std::string& text) {
+  const auto bad = [&text] {
+    return failure("22023", "constraints \"" + text +
+                                "\": the simulated server takes a list of required tiers, as "
+                                "[+region=eu, +zone=a], or a count for each, as "
+                                "{+region=eu: 2, +region=us: 1}");
+  };
+  std::vector<std::string> tiers;
+  const bool is_counted = text.starts_with('{') && text.ends_with('}');
+  if (!is_counted && !(text.starts_with('[') && text.ends_with(']'))) throw bad();
+  std::string rest = text.substr(1, text.size() - 2);
+  while (!rest.empty()) {
+    const auto comma = rest.find(',');
+    std::string tier = rest.substr(0, comma);
+    rest = comma == std::string::npos ? "" : rest.substr(comma + 1);
+    std::erase_if(tier, [](char one) { return one == ' ' || one == '"'; });
+    const auto colon = tier.find(':');
+    const bool has_count = colon + 2 == tier.size() && tier.back() >= '1' && tier.back() <= '9';
+    if (is_counted != (colon != std::string::npos) || (is_counted && !has_count)) throw bad();
+    if (!tier.starts_with('+') || tier.find('=') == std::string::npos) throw bad();
+    tiers.push_back(tier.substr(1));
+  }
+  return tiers;
 }
 
 }  // namespace
@@ -150,6 +182,521 @@ std::vector<Statement> parse(std::string_view sql) {
     if (grammar.at_end()) return statements;
     statements.push_back(grammar.statement());
     if (!grammar.at_end() && !grammar.take_symbol(";")) grammar.fail();
+  }
+}
+
+Expr Grammar::operation(std::string text, Expr left, Expr right) {
+  if (++operators_count_ > kOperatorsMax)
+    throw failure("54001", "statement has too many operators");
+  Expr made{ExprKind::binary, std::move(text)};
+  made.children.push_back(std::move(left));
+  made.children.push_back(std::move(right));
+  return made;
+}
+
+Expr Grammar::expression() {
+  Expr left = conjunction();
+  while (take_word("or")) left = operation("or", std::move(left), conjunction());
+  return left;
+}
+
+Expr Grammar::conjunction() {
+  Expr left = negation();
+  while (take_word("and")) left = operation("and", std::move(left), negation());
+  return left;
+}
+
+Expr Grammar::negation() {
+  const Deeper deeper(*this);
+  if (!take_word("not")) return comparison();
+  Expr made{ExprKind::negation};
+  made.children.push_back(negation());
+  return made;
+}
+
+Expr Grammar::comparison() {
+  Expr left = sum();
+  for (const std::string_view symbol : {"=", "<>", "!=", "<=", ">=", "<", ">", "~", "!~"}) {
+    if (take_symbol(symbol)) {
+      return operation(symbol == "!=" ? "<>" : std::string(symbol), std::move(left), sum());
+    }
+  }
+  if (sees_symbol("(", 1) && take_word("operator")) {
+    need_symbol("(");
+    need_word("pg_catalog");
+    for (const std::string_view symbol : {".", "~", ")"}) need_symbol(symbol);
+    return operation("~", std::move(left), sum());
+  }
+  if (take_word("is")) {
+    Expr made{ExprKind::is_null};
+    made.negated = take_word("not");
+    need_word("null");
+    made.children.push_back(std::move(left));
+    return made;
+  }
+  const bool negated = (sees_word("in", 1) || sees_word("like", 1)) && take_word("not");
+  if (take_word("in")) {
+    Expr made{ExprKind::in_list};
+    made.negated = negated;
+    made.children.push_back(std::move(left));
+    need_symbol("(");
+    for (Expr& each : expressions()) made.children.push_back(std::move(each));
+    need_symbol(")");
+    return made;
+  }
+  if (!take_word("like")) return left;
+  Expr match = operation("like", std::move(left), sum());
+  if (!negated) return match;
+  Expr made{ExprKind::negation};
+  made.children.push_back(std::move(match));
+  return made;
+}
+
+Expr Grammar::sum() {
+  Expr left = product();
+  while (sees_symbol("+") || sees_symbol("-")) {
+    std::string text = tokens_[at_++].text;
+    left = operation(std::move(text), std::move(left), product());
+  }
+  return left;
+}
+
+Expr Grammar::product() {
+  Expr left = member();
+  while (sees_symbol("*") || sees_symbol("%")) {
+    std::string text = tokens_[at_++].text;
+    left = operation(std::move(text), std::move(left), member());
+  }
+  return left;
+}
+
+Expr Grammar::choice() {
+  // Only a column: it is copied for each WHEN.
+  std::optional<Expr> subject;
+  if (!sees_word("when")) subject = Expr{ExprKind::column, "", dotted_name()};
+  Expr made{ExprKind::choice};
+  do {
+    need_word("when");
+    made.children.push_back(subject ? operation("=", *subject, expression()) : expression());
+    need_word("then");
+    made.children.push_back(expression());
+  } while (sees_word("when"));
+  if (take_word("else")) {
+    made.children.push_back({ExprKind::boolean, "true"});
+    made.children.push_back(expression());
+  }
+  need_word("end");
+  return made;
+}
+
+Expr Grammar::member() {
+  Expr left = primary();
+  while (sees_symbol("->") || sees_symbol("->>")) {
+    std::string text = tokens_[at_++].text;
+    left = operation(std::move(text), std::move(left), primary());
+  }
+  return left;
+}
+
+std::vector<Expr> Grammar::expressions() {
+  std::vector<Expr> found;
+  do {
+    found.push_back(expression());
+  } while (take_symbol(","));
+  return found;
+}
+
+Expr Grammar::primary() {
+  Expr made;
+  const bool minus = sees_symbol("-") && peek(1).kind == TokenKind::number;
+  if (minus) ++at_;
+  if (peek().kind == TokenKind::number) {
+    made = {ExprKind::number, (minus ? "-" : "") + tokens_[at_++].text};
+  } else if (peek().kind == TokenKind::string) {
+    made = {ExprKind::string, tokens_[at_++].text};
+  } else if (sees_word("true") || sees_word("false")) {
+    made = {ExprKind::boolean, tokens_[at_++].text};
+  } else if (take_word("case")) {
+    made = choice();
+  } else if (take_symbol("(")) {
+    made = expression();
+    need_symbol(")");
+  } else if (!take_word("null")) {
+    made = {ExprKind::column, "", dotted_name()};
+    if (take_symbol("(")) {
+      made.kind = ExprKind::call;
+      if (take_symbol("*")) {
+        made.children.push_back({ExprKind::star});
+      } else if (!sees_symbol(")")) {
+        made.children = expressions();
+      }
+      need_symbol(")");
+    }
+  }
+  while (take_symbol("::")) {
+    Expr operand = std::move(made);
+    made = {ExprKind::cast};
+    made.type = type_name();
+    made.children.push_back(std::move(operand));
+    if (++operators_count_ > kOperatorsMax) {
+      throw failure("54001", "statement has too many operators");
+    }
+  }
+  if (take_word("collate") && dotted_name().back() != "default") throw unsupported("COLLATE");
+  return made;
+}
+
+Type Grammar::type_name() {
+  const std::string name = identifier();
+  const auto type = type_from_name(name);
+  if (!type && (sees_symbol(".") || sees_symbol("("))) fail();
+  if (!type && real_server_has(NameKind::type, name)) throw unsupported("the type " + name);
+  if (!type) throw with_subset_hint(failure("42704", "type \"" + name + "\" does not exist"));
+  return *type;
+}
+
+Select Grammar::select() {
+  Select made;
+  do {
+    made.items.push_back(select_item());
+  } while (take_symbol(","));
+  if (take_word("from")) joined_sources(made.from);
+  if (take_word("where")) made.where = expression();
+  if (take_words({"group", "by"})) made.group_by = expressions();
+  if (take_words({"order", "by"})) {
+    do {
+      Select::Order order{expression()};
+      order.descending = take_word("desc");
+      if (!order.descending) (void)take_word("asc");
+      made.order_by.push_back(std::move(order));
+    } while (take_symbol(","));
+  }
+  if (take_word("limit")) {
+    const std::string& text = peek().text;
+    std::size_t count = 0;
+    const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), count);
+    if (problem != std::errc{} || end != text.data() + text.size()) fail();
+    made.limit = count;
+    ++at_;
+  }
+  return made;
+}
+
+Select::Item Grammar::select_item() {
+  Select::Item item;
+  if (take_symbol("*")) {
+    item.expr.kind = ExprKind::star;
+    return item;
+  }
+  if (sees_identifier() && sees_symbol(".", 1) && sees_symbol("*", 2)) {
+    item.expr = {ExprKind::star, "", {identifier()}};
+    at_ += 2;
+    return item;
+  }
+  item.expr = expression();
+  if (take_word("as") || sees_identifier()) item.alias = identifier();
+  return item;
+}
+
+void Grammar::joined_sources(std::vector<Source>& from) {
+  from.push_back(source());
+  while (true) {
+    Join join = Join::inner;
+    if (take_symbol(",") || take_words({"cross", "join"})) {
+      join = Join::cross;
+    } else if (take_words({"left", "join"}) || take_words({"left", "outer", "join"})) {
+      join = Join::left;
+    } else if (!take_word("join") && !take_words({"inner", "join"})) {
+      return;
+    }
+    constexpr std::size_t kSourcesMax = 16;
+    if (from.size() >= kSourcesMax) throw failure("54001", "statement joins too many tables");
+    from.push_back(source());
+    from.back().join = join;
+    if (join == Join::cross) continue;
+    need_word("on");
+    from.back().on = expression();
+  }
+}
+
+Source Grammar::source() {
+  Source made;
+  if (take_symbol("[")) {
+    need_word("show");
+    made.show = show();
+    need_symbol("]");
+  } else {
+    made.path = dotted_name();
+  }
+  if (take_word("as") || sees_identifier()) made.alias = identifier();
+  return made;
+}
+
+Show Grammar::show() {
+  Show made;
+  if (take_words({"cluster", "setting"})) {
+    made.topic = Show::Topic::cluster_setting;
+    made.name = setting_name();
+  } else if (take_words({"cluster", "ranges"})) {
+    made.topic = Show::Topic::cluster_ranges;
+    made.options = range_options();
+  } else if (take_word("ranges")) {
+    made.topic = Show::Topic::ranges;
+    need_word("from");
+    need_word("table");
+    made.path = dotted_name();
+    made.options = range_options();
+  } else if (take_word("databases")) {
+    made.topic = Show::Topic::databases;
+  } else if (take_word("tables")) {
+    made.topic = Show::Topic::tables;
+  } else {
+    made.name = identifier();
+  }
+  return made;
+}
+
+std::vector<std::string> Grammar::range_options() {
+  std::vector<std::string> options;
+  if (!take_word("with")) return options;
+  do {
+    bool known = false;
+    for (const std::string_view option : {"details", "keys", "tables"}) {
+      known = known || sees_word(option);
+    }
+    if (!known) fail();
+    options.push_back(tokens_[at_++].text);
+  } while (take_symbol(","));
+  return options;
+}
+
+// CREATE USER, ALTER USER, GRANT and REVOKE.
+
+std::vector<std::string> Grammar::role_names() {
+  std::vector<std::string> names;
+  do {
+    names.push_back(identifier());
+  } while (take_symbol(","));
+  return names;
+}
+
+void Grammar::role_options(RoleChange& made) {
+  while (!at_end() && !sees_symbol(";")) {
+    if (peek().kind != TokenKind::word) fail();
+    std::string option = raised(tokens_[at_++].text);
+    if (option == "WITH") continue;
+    if (option != "PASSWORD") {
+      made.options.push_back(std::move(option));
+      continue;
+    }
+    if (peek().kind != TokenKind::string) fail();
+    made.password = tokens_[at_++].text;
+  }
+}
+
+RoleChange Grammar::create_role() {
+  RoleChange made;
+  made.act = RoleChange::Act::create;
+  made.if_not_exists = take_words({"if", "not", "exists"});
+  made.roles = {identifier()};
+  role_options(made);
+  return made;
+}
+
+RoleChange Grammar::alter_role() {
+  RoleChange made;
+  made.act = RoleChange::Act::alter;
+  made.roles = {identifier()};
+  if (take_word("set")) {
+    made.variable = identifier();
+    if (!take_symbol("=")) need_word("to");
+    made.value = setting_value();
+  } else {
+    role_options(made);
+  }
+  return made;
+}
+
+RoleChange Grammar::grant(RoleChange::Act act) {
+  RoleChange made;
+  made.act = act;
+  if (take_word("system")) made.on = RoleChange::On::system;
+  do {
+    // SELECT, DELETE and others are keywords elsewhere.
+    if (peek().kind != TokenKind::word || sees_word("to") || sees_word("on")) fail();
+    made.privileges.push_back(tokens_[at_++].text);
+  } while (take_symbol(","));
+  if (take_word("on")) {
+    made.on = take_word("database") ? RoleChange::On::database : RoleChange::On::table;
+    (void)take_word("table");
+    do {
+      made.objects.push_back(dotted_name());
+    } while (take_symbol(","));
+  }
+  if (made.on != RoleChange::On::role) {
+    for (std::string& each : made.privileges) each = raised(each);
+  }
+  need_word(act == RoleChange::Act::grant ? "to" : "from");
+  made.roles = role_names();
+  return made;
+}
+
+Statement Grammar::statement() {
+  if (take_word("select")) return select();
+  if (take_word("show")) return show();
+  if (take_word("set")) return set();
+  if (take_word("insert")) return insert(false);
+  if (take_word("upsert")) return insert(true);
+  if (take_word("update")) return update();
+  if (take_words({"delete", "from"})) return erase();
+  if (take_word("create")) return create();
+  if (take_word("grant")) return grant(RoleChange::Act::grant);
+  if (take_word("revoke")) return grant(RoleChange::Act::revoke);
+  if (take_words({"alter", "user"}) || take_words({"alter", "role"})) return alter_role();
+  if (take_word("alter")) return alter();
+  if (take_word("begin")) return Transaction::begin;
+  if (take_word("commit")) return Transaction::commit;
+  if (take_word("rollback")) return Transaction::rollback;
+  fail();
+}
+
+Statement Grammar::set() {
+  const bool cluster = take_words({"cluster", "setting"});
+  std::string name = setting_name();
+  if (!take_symbol("=")) need_word("to");
+  std::string value = setting_value();
+  if (cluster) return SetClusterSetting{std::move(name), std::move(value)};
+  return SetVariable{std::move(name), std::move(value)};
+}
+
+Insert Grammar::insert(bool upsert) {
+  Insert made;
+  made.upsert = upsert;
+  need_word("into");
+  made.path = dotted_name();
+  if (sees_symbol("(")) made.columns = identifiers();
+  need_word("values");
+  made.rows = value_rows();
+  return made;
+}
+
+std::vector<std::vector<Expr>> Grammar::value_rows() {
+  std::vector<std::vector<Expr>> rows;
+  do {
+    need_symbol("(");
+    rows.push_back(expressions());
+    need_symbol(")");
+  } while (take_symbol(","));
+  return rows;
+}
+
+Update Grammar::update() {
+  Update made;
+  made.from.path = dotted_name();
+  need_word("set");
+  do {
+    made.columns.push_back(identifier());
+    need_symbol("=");
+    made.values.push_back(expression());
+  } while (take_symbol(","));
+  if (take_word("where")) made.where = expression();
+  return made;
+}
+
+Delete Grammar::erase() {
+  Delete made;
+  made.from.path = dotted_name();
+  if (take_word("where")) made.where = expression();
+  return made;
+}
+
+Statement Grammar::create() {
+  if (take_word("user") || take_word("role")) return create_role();
+  if (take_word("database")) {
+    const bool if_not_exists = take_words({"if", "not", "exists"});
+    return CreateDatabase{identifier(), if_not_exists};
+  }
+  need_word("table");
+  return create_table();
+}
+
+CreateTable Grammar::create_table() {
+  CreateTable made;
+  made.if_not_exists = take_words({"if", "not", "exists"});
+  made.path = dotted_name();
+  need_symbol("(");
+  do {
+    if (take_words({"primary", "key"})) {
+      primary_key(made.schema);
+    } else {
+      column_definition(made.schema);
+    }
+  } while (take_symbol(","));
+  need_symbol(")");
+  return made;
+}
+
+void Grammar::column_definition(TableSchema& table) {
+  if (sees_word("constraint") || sees_word("foreign") || sees_word("index", 1)) fail();
+  Column column;
+  column.name = identifier();
+  column.type = type_name();
+  column.nullable = !take_words({"not", "null"});
+  if (take_words({"primary", "key"})) {
+    column.nullable = false;
+    table.primary_key.push_back(table.columns.size());
+  }
+  table.columns.push_back(std::move(column));
+}
+
+void Grammar::primary_key(TableSchema& table) {
+  for (const std::string& name : identifiers()) {
+    const auto found = std::ranges::find(table.columns, name, &Column::name);
+    if (found == table.columns.end()) throw undefined_column(name);
+    found->nullable = false;
+    table.primary_key.push_back(static_cast<std::size_t>(found - table.columns.begin()));
+  }
+}
+
+Statement Grammar::alter() {
+  ZoneChange change;
+  if (take_word("range")) {
+    change.range = identifier();
+  } else {
+    need_word("table");
+    change.table = dotted_name();
+    if (take_words({"split", "at", "values"})) return SplitTable{change.table, value_rows()};
+    if (take_words({"scatter", "from"})) {
+      const auto from = value_rows().front();
+      need_word("to");
+      return ScatterTable{change.table, {from, value_rows().front()}};
+    }
+    if (take_word("scatter")) return ScatterTable{change.table};
+  }
+  if (!take_words({"configure", "zone", "using"})) throw unsupported("this ALTER");
+  do {
+    zone_setting(change);
+  } while (take_symbol(","));
+  return change;
+}
+
+void Grammar::zone_setting(ZoneChange& made) {
+  const std::string name = setting_name();
+  need_symbol("=");
+  if (sees_word("copy")) fail();
+  const std::string value = setting_value();
+  if (name == "num_replicas") {
+    std::int64_t count = 0;
+    const char* end = value.data() + value.size();
+    const auto [stop, problem] = std::from_chars(value.data(), end, count);
+    if (problem != std::errc{} || stop != end || count < 1) {
+      throw failure("22023", "num_replicas must be a number of 1 or more");
+    }
+    made.replicas = count;
+  } else if (name == "constraints") {
+    made.constraints = required_tiers(value);
+  } else {
+    throw unsupported("CONFIGURE ZONE USING " + name);
   }
 }
 

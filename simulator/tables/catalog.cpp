@@ -1,9 +1,12 @@
 #include "simulator/tables/catalog.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/report.hpp"
+#include "simulator/cluster/zone.hpp"
+#include "simulator/tables/access.hpp"
 #include "simulator/tables/settings.hpp"
 
 namespace faultline::sim::tables {
@@ -32,6 +35,87 @@ SqlError no_database(const std::string& name) {
           "errors.go",
           129,
           "NewUndefinedDatabaseError"};
+}
+
+using cluster::RangeNumber;
+
+SqlError unsupported(const std::string& what) {
+  return {"0A000", "the simulated server splits a table only " + what};
+}
+
+/// /Table/106/1/"a"/2, as the server shows it.
+std::string pretty(std::int64_t table, const std::vector<Value>& from) {
+  std::string text = "/Table/" + std::to_string(table);
+  if (!from.empty()) text += "/1";
+  for (const Value& value : from) {
+    const auto* number = std::get_if<std::int64_t>(&value);
+    const auto* word = std::get_if<std::string>(&value);
+    text += "/" + (number != nullptr ? std::to_string(*number)
+                                     : "\"" + (word != nullptr ? *word : "") + "\"");
+  }
+  return text;
+}
+
+/// In hex, and in the order of the keys. The bytes of the values are not those of a real server.
+std::string start_key(std::int64_t table, const std::vector<Value>& from) {
+  std::string key = cluster::table_key(table);
+  if (from.empty()) return key;
+  constexpr std::string_view kHex = "0123456789abcdef";
+  key += "8912";
+  for (const char byte : key_prefix(from)) {
+    key.push_back(kHex[static_cast<unsigned char>(byte) >> 4U]);
+    key.push_back(kHex[static_cast<unsigned char>(byte) & 15U]);
+  }
+  return key;
+}
+
+/// Gives new ranges of this node replicas on others, each on another pair. True: all have them.
+bool spread(Node& node, const std::vector<RangeNumber>& ranges) {
+  std::map<cluster::NodeNumber, cluster::StoreNumber> found;
+  for (const cluster::StoreLoad& load : node.stores()) {
+    const bool usable = load.live && !load.draining && !load.leaving;
+    if (usable && load.node != node.self()) found.emplace(load.node, load.store);
+  }
+  const std::vector<std::pair<cluster::NodeNumber, cluster::StoreNumber>> others(found.begin(),
+                                                                                 found.end());
+  const std::size_t count = others.size();
+  const auto wanted =
+      static_cast<std::size_t>(cluster::needed_voters(3, static_cast<std::int64_t>(count + 1)));
+  bool done = true;
+  for (std::size_t i = 0; i < ranges.size(); ++i) {
+    const auto replica = node.replicas().find(ranges[i]);
+    if (replica == node.replicas().end()) continue;  // It has been moved since.
+    cluster::Descriptor next = replica->second->descriptor();
+    if (next.replicas.size() >= wanted) continue;
+    done = false;
+    const std::size_t step = 1 + i / count % (count - 1);
+    for (std::size_t at = i; next.replicas.size() < wanted; at += step) {
+      next.place(others[at % count].first, others[at % count].second);
+    }
+    replica->second->change_replicas(next);  // Fails while another change is under way.
+  }
+  return done;
+}
+
+std::optional<cluster::RangeNumber> named_range(const std::string& name) {
+  if (name == "default") return cluster::kDefaultZone;
+  if (name == "meta") return cluster::kMetaRange;
+  if (name == "liveness") return cluster::kLivenessRange;
+  if (name == "timeseries") return cluster::kTimeSeriesRange;
+  return std::nullopt;
+}
+
+/// `tiers`: each as "zone=a", or with a count, as "region=eu:2".
+void constrain(cluster::Zone& zone, const std::vector<std::string>& tiers) {
+  zone.constraints.clear();
+  zone.shares.clear();
+  for (const auto& tier : tiers) {
+    if (const auto colon = tier.find(':'); colon != std::string::npos) {
+      zone.shares[tier.substr(0, colon)] = std::stoi(tier.substr(colon + 1));
+    } else {
+      zone.constraints.push_back(tier);
+    }
+  }
 }
 
 }  // namespace
@@ -274,6 +358,231 @@ SqlResult<std::monostate> ClusterCatalog::set_cluster_setting(const Context& con
   bool conflict = false;
   if (auto error = write(context, cluster::kSystemConfigRange, puts, conflict)) return *error;
   engine_.with([&](Node& node) {
+    for (const auto& put : puts) node.hear(put.key, put.value);
+  });
+  return std::monostate{};
+}
+
+cluster::Descriptor ClusterCatalog::create_range(const TableRecord& record, RangeNumber range,
+                                                 const std::vector<Value>& from) {
+  cluster::Descriptor descriptor;
+  descriptor.range = range;
+  descriptor.start_key = start_key(record.id, from);
+  descriptor.start_pretty = pretty(record.id, from);
+  descriptor.table_id = record.id;
+  descriptor.database = record.database;
+  descriptor.schema = record.schema.schema;
+  descriptor.table = record.schema.name;
+  descriptor.generation = 1;
+  return engine_.with([&](Node& node) { return node.create_range(descriptor); });
+}
+
+// The statement returns when all replicas exist, so that later writes survive the loss of a
+// minority.
+std::optional<SqlError> ClusterCatalog::add_range(const Context& context, TableRecord& record) {
+  if (shares_ranges()) {
+    const auto all = read_descriptors(engine_, context);
+    if (const auto* error = std::get_if<SqlError>(&all)) return *error;
+    record.range = std::get<std::vector<cluster::Descriptor>>(all).back().range;
+    record.shares_range = true;
+    return std::nullopt;
+  }
+  const auto descriptor = create_range(record, record.range, {});
+  bool conflict = false;
+  if (auto error = write(
+          context, cluster::kMetaRange,
+          {{cluster::row_key("meta2", record.range), cluster::encode_descriptor(descriptor), ""}},
+          conflict)) {
+    return error;
+  }
+  const auto end = engine_.wait_until(patience_of(context), [&](Node& node) {
+    const auto known = node.local_descriptor(record.range);
+    const auto live = cluster::nodes_of(node.stores(),
+                                        [](const cluster::StoreLoad& store) { return store.live; });
+    return !known || static_cast<std::int64_t>(known->replicas.size()) >=
+                         cluster::needed_voters(known->factor, live);
+  });
+  if (end != cluster::WaitEnd::answered) return wait_error(end);
+  return std::nullopt;
+}
+
+// Once and while it is empty, so no row has to move. On a real server the new ranges have the
+// replicas of the old one until they are scattered; here they are scattered at once.
+SqlResult<std::monostate> ClusterCatalog::split_table(const Context& context,
+                                                      const std::string& database,
+                                                      const std::string& name,
+                                                      const std::vector<Row>& keys) {
+  if (auto error = refuse_table(roles_, context, "INSERT", database, name)) return *error;
+  UserTable* const table = user_table(database, name);
+  if (table == nullptr) return unsupported("of a user");
+  TableRecord record = table->record();
+  std::map<std::string, Row> wanted;
+  for (const Row& key : keys) wanted.emplace(key_prefix(key), key);
+  for (const auto& split : record.splits) wanted.erase(split.from);
+  if (wanted.empty()) return std::monostate{};
+  if (record.shares_range || shares_ranges()) return unsupported("while ranges are not shared");
+  if (!record.splits.empty()) return unsupported("once");
+  const auto rows = table->read(context);
+  if (const auto* error = std::get_if<SqlError>(&rows)) return *error;
+  if (!std::get<std::vector<Row>>(rows).empty()) return unsupported("while it is empty");
+  const auto last = next_number(context, "range", std::ssize(wanted));
+  if (const auto* error = std::get_if<SqlError>(&last)) return *error;
+  const RangeNumber first = std::get<std::int64_t>(last) - std::ssize(wanted) + 1;
+  std::vector<RangeNumber> ranges;
+  std::vector<cluster::ConditionalPut> places;
+  for (const auto& [from, key] : wanted) {
+    const RangeNumber range = first + std::ssize(ranges);
+    ranges.push_back(range);
+    record.splits.push_back({from, range});
+    places.push_back({cluster::row_key("meta2", range),
+                      cluster::encode_descriptor(create_range(record, range, key)), ""});
+  }
+  bool conflict = false;
+  const std::string text = encode_table(record);
+  const std::string place = cluster::row_key("table", record.id);
+  const std::string count = std::to_string(record.splits.size());
+  if (auto error = write(context, cluster::kMetaRange, places, conflict)) return *error;
+  if (auto error = write(context, cluster::kSystemConfigRange, {{place, text, "*"}}, conflict)) {
+    return *error;
+  }
+  engine_.with([&](Node& node) { node.hear(place, text); });
+  if (auto error = write(context, record.range, {{kSplitsKey, count, "*"}}, conflict)) {
+    return *error;
+  }
+  const auto end =
+      engine_.wait_until(patience_of(context), [&](Node& node) { return spread(node, ranges); });
+  if (end != cluster::WaitEnd::answered) return wait_error(end);
+  return std::monostate{};
+}
+
+// It returns when every leaseholder has begun. A real server waits until they have finished.
+SqlResult<std::monostate> ClusterCatalog::scatter_table(const Context& context,
+                                                        const std::string& database,
+                                                        const std::string& name,
+                                                        const std::vector<Row>& span) {
+  if (auto error = refuse_table(roles_, context, "INSERT", database, name)) return *error;
+  const UserTable* const table = user_table(database, name);
+  if (table == nullptr)
+    return SqlError{"0A000", "the simulated server scatters only users' tables"};
+  const TableRecord record = table->record();
+  const auto from = key_prefix(span.empty() ? Row{} : span.front());
+  std::vector<RangeNumber> ranges{record.range_of(from)};
+  for (const auto& split : record.splits) {
+    if (split.from > from && (span.empty() || split.from < key_prefix(span.back())))
+      ranges.push_back(split.range);
+  }
+  for (const RangeNumber range : ranges) {
+    cluster::KvRequest request;
+    request.range = range;
+    request.op = cluster::KvOp::scatter;
+    const auto answer = ask_range(engine_, context, request);
+    if (const auto* error = std::get_if<SqlError>(&answer)) return *error;
+  }
+  return std::monostate{};
+}
+
+// The part of the catalog for users and privileges.
+
+// The creator of a database (`table` empty) or a table has all privileges on it.
+SqlResult<std::monostate> ClusterCatalog::own(const Context& context, const std::string& database,
+                                              const std::string& table) {
+  if (context.user == "root") return std::monostate{};
+  sql::RoleChange grant;
+  grant.act = sql::RoleChange::Act::grant;
+  grant.on = table.empty() ? sql::RoleChange::On::database : sql::RoleChange::On::table;
+  grant.privileges = {"ALL"};
+  grant.objects = {{database}};
+  if (!table.empty()) grant.objects = {{database, "public", table}};
+  grant.roles = {context.user};
+  Context as_root = context;
+  as_root.user = "root";
+  return roles_.change(as_root, grant);
+}
+
+// For a database (`database` empty): admin or CREATEDB. For a table: CREATE on its database.
+std::optional<SqlError> ClusterCatalog::refuse_create(const Context& context,
+                                                      const std::string& database) {
+  if (context.user == "root") return std::nullopt;
+  auto asking = roles_.of(context);
+  if (auto* error = std::get_if<SqlError>(&asking)) return *error;
+  const Role& role = std::get<Role>(asking);
+  if (database.empty()) {
+    if (role.has("CREATEDB")) return std::nullopt;
+    return SqlError{"42501", "permission denied to create database"};
+  }
+  if (role.may("CREATE", database_object(database))) return std::nullopt;
+  return SqlError{"42501",
+                  "user " + role.name + " does not have CREATE privilege on database " + database};
+}
+
+std::optional<SqlError> ClusterCatalog::refuse_setting(const Context& context,
+                                                       const std::string& name) {
+  return tables::refuse_setting(roles_, profile_, context, name, false);
+}
+
+SqlResult<std::optional<sql::Account>> ClusterCatalog::find_account(const Context& context,
+                                                                    const std::string& user) {
+  auto found = roles_.find(context, user);
+  if (auto* error = std::get_if<SqlError>(&found)) return *error;
+  const auto& role = std::get<std::optional<Role>>(found);
+  if (!role) return std::nullopt;
+  sql::Account account;
+  account.verifier = role->verifier;
+  account.may_login = role->may_login;
+  account.variables.assign(role->variables.begin(), role->variables.end());
+  return std::optional(account);
+}
+
+SqlResult<std::monostate> ClusterCatalog::change_roles(const Context& context,
+                                                       const sql::RoleChange& change) {
+  return roles_.change(context, change);
+}
+
+std::optional<SqlError> ClusterCatalog::refuse_alter_system_ranges(const Context& context) {
+  if (context.user == "root") return std::nullopt;
+  auto asking = roles_.of(context);
+  if (auto* error = std::get_if<SqlError>(&asking)) return *error;
+  if (std::get<Role>(asking).admin) return std::nullopt;
+  return SqlError{"42501", "only users with the admin role are allowed to alter system ranges"};
+}
+
+// Stored and gossiped like settings. Each leaseholder then moves the replicas.
+SqlResult<std::monostate> ClusterCatalog::configure_zone(const Context& context,
+                                                         const sql::ZoneChange& change) {
+  std::vector<cluster::RangeNumber> ranges;
+  if (!change.range.empty()) {
+    if (auto error = refuse_alter_system_ranges(context)) return *error;
+    const auto range = named_range(change.range);
+    if (!range) {
+      return SqlError{"0A000",
+                      "the simulated server supports the zones default, meta, liveness and "
+                      "timeseries, not \"" +
+                          change.range + "\""};
+    }
+    ranges = {*range};
+  } else {
+    if (auto error =
+            refuse_table(roles_, context, "ZONECONFIG", change.table[0], change.table[2])) {
+      return *error;
+    }
+    const UserTable* table = user_table(change.table[0], change.table[2]);
+    if (table == nullptr)
+      return SqlError{"42P01", "relation \"" + change.table[2] + "\" does not exist"};
+    if (table->record().shares_range) {
+      return SqlError{"0A000", "the simulated server gives no zone to a table in a shared range"};
+    }
+    ranges = table->record().ranges();
+  }
+  cluster::Zone zone = engine_.with([&](cluster::Node& node) { return node.zone(ranges.front()); });
+  if (change.replicas) zone.replicas = *change.replicas;
+  if (change.constraints) constrain(zone, *change.constraints);
+  std::vector<cluster::ConditionalPut> puts;
+  for (const cluster::RangeNumber range : ranges) {
+    puts.push_back({cluster::row_key("zone", range), cluster::encode_zone(zone), "*"});
+  }
+  bool conflict = false;
+  if (auto error = write(context, cluster::kSystemConfigRange, puts, conflict)) return *error;
+  engine_.with([&](cluster::Node& node) {
     for (const auto& put : puts) node.hear(put.key, put.value);
   });
   return std::monostate{};
