@@ -12,7 +12,7 @@ string(SUBSTRING "${FAULTLINE_OPENAPI}" ${components} -1 FAULTLINE_OPENAPI_COMPO
 configure_file(http/openapi.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp @ONLY)
 
 faultline_library(chaosd_runtime
-  SOURCES runtime/capability.cpp runtime/disk_limits.cpp runtime/hosts.cpp runtime/limits.cpp runtime/net_rules.cpp runtime/ownership_marks.cpp
+  SOURCES runtime/capability.cpp runtime/hosts.cpp runtime/limits.cpp runtime/net_rules.cpp runtime/ownership_marks.cpp
   LINKS faultline_common)
 
 # Requests to a Docker Engine, which `faultline up` makes as well.
@@ -44,11 +44,11 @@ faultline_library(faultline_chaosd
   SOURCES
     config.cpp runtimes.cpp service_flags.cpp
     docker/docker_holds.cpp docker/docker_limits.cpp docker/docker_marks.cpp docker/docker_runtime.cpp docker/holder_json.cpp
-    http/access.cpp http/api.cpp http/chunked_body.cpp http/documents.cpp http/experiment_routes.cpp http/fault_routes.cpp
-    http/idempotency.cpp http/reply.cpp http/request.cpp http/request_bodies.cpp http/request_reader.cpp http/router.cpp http/server.cpp
-    http/service_routes.cpp http/target_routes.cpp
+    http/api.cpp http/chunked_body.cpp http/documents.cpp http/experiment_routes.cpp http/fault_routes.cpp http/idempotency.cpp
+    http/reply.cpp http/request.cpp http/request_bodies.cpp http/request_reader.cpp http/router.cpp http/server.cpp http/service_routes.cpp
+    http/target_routes.cpp
     kubernetes/chaos_objects.cpp kubernetes/kubernetes_runtime.cpp kubernetes/node_container.cpp kubernetes/opt_in.cpp
-    kubernetes/pod_json.cpp kubernetes/pod_rules.cpp
+    kubernetes/pod_json.cpp
     metrics/page.cpp
     process/launch.cpp process/pidfd.cpp process/proc_entry.cpp process/process_file.cpp process/process_runtime.cpp
     process/simulator_holds.cpp

@@ -5,9 +5,9 @@
 #include <variant>
 #include <vector>
 
-#include "chaosd/docker/closed_list.hpp"
 #include "chaosd/docker/docker_host.hpp"
-#include "chaosd/http/access.hpp"
+#include "chaosd/docker/docker_runtime.hpp"
+#include "chaosd/http/request.hpp"
 #include "chaosd/kubernetes/kubernetes_runtime.hpp"
 #include "chaosd/lifecycle/chaos_service.hpp"
 #include "chaosd/planning/plan.hpp"

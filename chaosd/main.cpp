@@ -19,7 +19,6 @@
 #include "chaosd/runtimes.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/printable.hpp"
-#include "common/base/process_title.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/url_secrets.hpp"
 

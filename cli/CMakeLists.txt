@@ -6,30 +6,25 @@ configure_file(scenario/scenario_schema.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/scena
 faultline_library(faultline_cli
   SOURCES
     capture/capture.cpp capture/capture_run.cpp capture/redactor.cpp
-    client/direct_source.cpp client/event_poll.cpp client/exporter_source.cpp client/fault_watch.cpp client/interrupt.cpp
-    client/node_choice.cpp client/run_watch.cpp client/with_judgement.cpp
-    commands/advice.cpp commands/can_i.cpp commands/completion.cpp commands/consent.cpp commands/demo.cpp commands/direct_flags.cpp
-    commands/doctor.cpp commands/fault.cpp commands/flags.cpp commands/heal.cpp commands/helper_image.cpp commands/launch_flags.cpp
-    commands/manual.cpp commands/plan.cpp commands/release.cpp commands/reports.cpp commands/reverting.cpp commands/rolling_restart.cpp
-    commands/run.cpp commands/run_files.cpp commands/run_preview.cpp commands/scenario_run.cpp commands/scenarios.cpp commands/status.cpp
-    commands/up.cpp
+    client/direct_source.cpp client/exporter_source.cpp client/interrupt.cpp client/node_choice.cpp client/watches.cpp
+    commands/advice.cpp commands/can_i.cpp commands/consent.cpp commands/demo.cpp commands/direct_flags.cpp commands/doctor.cpp
+    commands/documentation.cpp commands/fault.cpp commands/flags.cpp commands/heal.cpp commands/launch_flags.cpp commands/release.cpp
+    commands/reports.cpp commands/rolling_restart.cpp commands/run.cpp commands/run_files.cpp commands/run_preview.cpp
+    commands/scenario_run.cpp commands/scenarios.cpp commands/status.cpp commands/up.cpp
     containers/attached.cpp containers/container.cpp containers/discovery.cpp containers/engine.cpp containers/helper_image.cpp
     containers/name_keeper.cpp containers/wiring.cpp
-    doctor/assumptions.cpp doctor/checks.cpp doctor/from_here.cpp doctor/grants.cpp doctor/range_checks.cpp doctor/setup_advice.cpp
-    doctor/wiring_checks.cpp
+    doctor/assumptions.cpp doctor/checks.cpp doctor/from_here.cpp doctor/grants.cpp doctor/range_checks.cpp doctor/wiring_checks.cpp
     faults/fault_order.cpp faults/manifests.cpp faults/node_ids.cpp
-    launch/child.cpp launch/cluster_access.cpp launch/demo_advice.cpp launch/demo_cluster.cpp launch/folders.cpp launch/left_faults.cpp
-    launch/ports.cpp launch/process_id.cpp launch/readiness.cpp launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp
-    launch/wiring.cpp
-    maintenance/holder.cpp maintenance/joining_nodes.cpp maintenance/steady_yes.cpp maintenance/stop_answer.cpp
+    launch/child.cpp launch/cluster_access.cpp launch/demo_cluster.cpp launch/folders.cpp launch/left_faults.cpp launch/ports.cpp
+    launch/readiness.cpp launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp launch/wiring.cpp
+    maintenance/holder.cpp maintenance/steady_yes.cpp maintenance/stop_answer.cpp
     program/guide.cpp program/installation.cpp program/program.cpp program/session.cpp program/settings.cpp
     restart/finalization.cpp restart/node_state.cpp restart/obstacles.cpp restart/placeholders.cpp restart/restart_process.cpp
     restart/restart_progress.cpp restart/restart_tracker.cpp restart/rolling_restart.cpp restart/run_reservations.cpp
     scenario/scenario_file.cpp scenario/scenario_library.cpp scenario/scenario_values.cpp
-    view/advice_text.cpp view/fault_text.cpp view/live_text.cpp view/plan_text.cpp view/report_text.cpp view/restart_text.cpp
-    view/status_text.cpp view/table.cpp view/words.cpp
-    workload/command.cpp workload/definition.cpp workload/history.cpp workload/http_check.cpp workload/keeper.cpp workload/output.cpp
-    workload/pulse.cpp workload/sql_access.cpp workload/sql_check.cpp workload/trial.cpp
+    view/advice_text.cpp view/plan_text.cpp view/report_text.cpp view/restart_text.cpp view/status_text.cpp view/table.cpp view/words.cpp
+    workload/check_attempts.cpp workload/command.cpp workload/definition.cpp workload/history.cpp workload/keeper.cpp
+    workload/sql_access.cpp workload/trial.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/scenario_schema.cpp
   LINKS faultline_common faultline_exporter chaosd_engine)
 

@@ -4,8 +4,8 @@
 #include "cli/client/interrupt.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/program/program.hpp"
-#include "common/base/process_title.hpp"
 #include "common/base/standard_output.hpp"
+#include "common/base/url_secrets.hpp"
 
 int main(int argc, char** argv) {
   using namespace faultline::cli;

@@ -4,21 +4,20 @@ configure_file(config/version.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/version.cpp @ON
 
 faultline_library(faultline_common
   SOURCES
-    api/chaos_codecs.cpp api/exporter_codecs.cpp api/plan.cpp api/reservations.cpp
-    base/descriptor.cpp base/ensure.cpp base/gzip.cpp base/log.cpp base/printable.cpp base/process_id.cpp base/read_file.cpp
-    base/read_time.cpp base/renewed.cpp base/result.cpp base/standard_output.cpp base/startup_pages.cpp base/text.cpp base/url_secrets.cpp
-    base/utf8.cpp base/write_file.cpp
-    client/chaos_client.cpp client/chaos_feed.cpp client/connection.cpp client/exporter_client.cpp
-    cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp cluster/pod_name.cpp cluster/steady_state.cpp
-    config/man_page.cpp config/options.cpp
-    input/pem.cpp input/secret.cpp input/text.cpp input/token_book.cpp
+    api/codecs.cpp api/plan.cpp api/reservations.cpp
+    base/clock.cpp base/descriptor.cpp base/files.cpp base/gzip.cpp base/log.cpp base/printable.cpp base/process_id.cpp base/renewed.cpp
+    base/result.cpp base/standard_output.cpp base/startup_pages.cpp base/text.cpp base/url_secrets.cpp base/utf8.cpp
+    client/chaos_client.cpp client/connection.cpp client/exporter_client.cpp
+    cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp cluster/steady_state.cpp
+    config/options.cpp
+    input/secret.cpp input/text.cpp input/token_book.cpp
     net/address_book.cpp net/allowed_host.cpp net/calls.cpp net/exchange.cpp net/http_call.cpp net/http_service.cpp net/names_file.cpp
-    net/system_ca.cpp net/tls_trust.cpp
+    net/tls_trust.cpp
     poll/wakeup.cpp
     recording/line_reader.cpp recording/recording.cpp recording/summary.cpp
     report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp
-    wire/activity_json.cpp wire/frame_json.cpp wire/json_at.cpp wire/json_lenient.cpp wire/json_read.cpp wire/schema_check.cpp
-    wire/snapshot_diff.cpp wire/snapshot_read.cpp
+    wire/activity_json.cpp wire/frame_json.cpp wire/json_lenient.cpp wire/json_read.cpp wire/schema_check.cpp wire/snapshot_diff.cpp
+    wire/snapshot_read.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/version.cpp
   LINKS
     CURL::libcurl OpenSSL::SSL ZLIB::ZLIB spdlog::spdlog nlohmann_json::nlohmann_json CLI11::CLI11

@@ -6,24 +6,21 @@ pkg_check_modules(PQXX REQUIRED IMPORTED_TARGET libpqxx libpq)  # It has no CMak
 # What reads and judges a cluster.
 faultline_library(faultline_exporter_observe
   SOURCES
-    observe/assemble.cpp observe/backlog_counts.cpp observe/catch_up.cpp observe/client_load.cpp observe/connectivity.cpp
-    observe/contents.cpp observe/descriptors.cpp observe/diff.cpp observe/healing.cpp observe/impact_basis.cpp observe/inventory.cpp
-    observe/liveness.cpp observe/log_events.cpp observe/lost_stores.cpp observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp
-    observe/opinions.cpp observe/outage.cpp observe/quorum.cpp observe/raft_backlog.cpp observe/ranges.cpp observe/returns.cpp
-    observe/snapshot_board.cpp observe/standing.cpp observe/store_gauges.cpp observe/stuck_writes.cpp observe/verdict.cpp
-    observe/wanted_replicas.cpp
+    observe/assemble.cpp observe/catch_up.cpp observe/client_load.cpp observe/connectivity.cpp observe/descriptors.cpp observe/diff.cpp
+    observe/healing.cpp observe/impact_basis.cpp observe/inventory.cpp observe/liveness.cpp observe/log_events.cpp observe/lost_stores.cpp
+    observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp observe/opinions.cpp observe/outage.cpp observe/quorum.cpp
+    observe/raft_backlog.cpp observe/ranges.cpp observe/returns.cpp observe/snapshot_board.cpp observe/standing.cpp observe/store_gauges.cpp
+    observe/stuck_writes.cpp observe/verdict.cpp
     probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp
     questions/ask.cpp
     reservations/reservation_store.cpp reservations/reservation_table.cpp reservations/reservations.cpp
     safety/batches.cpp safety/decommission.cpp safety/evidence.cpp safety/impact.cpp safety/restart_plan.cpp safety/survival.cpp
-    sources/balancers.cpp sources/cluster_log.cpp sources/cluster_settings.cpp sources/containers.cpp sources/drains.cpp
-    sources/gateway_session.cpp sources/gossip.cpp sources/kv_status.cpp sources/kv_tier.cpp sources/lease_watch.cpp
-    sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp sources/node_pages.cpp
-    sources/placement.cpp sources/process.cpp sources/roster.cpp sources/statement_counts.cpp sources/table_names.cpp sources/vars_text.cpp
-    sources/voter_groups.cpp
-    sql/access.cpp sql/cells.cpp sql/connection_keywords.cpp sql/connection_url.cpp sql/dialect.cpp sql/keys.cpp sql/login.cpp
-    sql/open_connections.cpp sql/pqxx_connection.cpp sql/pqxx_session.cpp sql/session_options.cpp sql/session_pool.cpp
-    sql/system_cluster.cpp
+    sources/cluster_log.cpp sources/cluster_settings.cpp sources/containers.cpp sources/drains.cpp sources/gateway_session.cpp
+    sources/gossip.cpp sources/kv_status.cpp sources/kv_tier.cpp sources/lease_watch.cpp sources/leaseholder_desk.cpp
+    sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp sources/node_pages.cpp sources/placement.cpp sources/process.cpp
+    sources/roster.cpp sources/statement_counts.cpp sources/table_names.cpp sources/vars_text.cpp sources/voter_groups.cpp
+    sql/access.cpp sql/cells.cpp sql/connection_url.cpp sql/dialect.cpp sql/keys.cpp sql/login.cpp sql/open_connections.cpp
+    sql/pqxx_connection.cpp sql/pqxx_session.cpp sql/session_options.cpp sql/session_pool.cpp sql/system_cluster.cpp
   LINKS faultline_judge PkgConfig::PQXX)
 
 faultline_library(faultline_exporter

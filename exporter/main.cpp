@@ -7,9 +7,9 @@
 
 #include "common/base/descriptor.hpp"
 #include "common/base/printable.hpp"
-#include "common/base/process_title.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/startup_pages.hpp"
+#include "common/base/url_secrets.hpp"
 #include "common/config/options.hpp"
 #include "common/net/names_file.hpp"
 #include "exporter/admission/gate_server.hpp"

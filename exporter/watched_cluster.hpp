@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/cluster/table_leases.hpp"
+#include "common/cluster/ranges.hpp"
 #include "exporter/collectors.hpp"
 #include "exporter/observe/observer.hpp"
 #include "exporter/questions/clusters.hpp"

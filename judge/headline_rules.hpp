@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "common/cluster/snapshot.hpp"
 #include "judge/reconnection.hpp"
 #include "judge/sample.hpp"
 #include "judge/words.hpp"
@@ -29,5 +30,9 @@ void name_nodes(HeadlineFacts& facts);
 
 /// Returns the headline for the worst thing that is true of one snapshot. Pure.
 [[nodiscard]] Headline headline_of(const HeadlineFacts& facts);
+
+/// Describes the cluster, and leaves out what is not known. For example: "5 nodes in 2 regions run
+/// the database bank. Each of its 15 tables has 3 replicas." Pure.
+[[nodiscard]] std::string description_of(const ClusterSnapshot& snapshot);
 
 }  // namespace faultline::judge

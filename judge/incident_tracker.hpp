@@ -14,7 +14,6 @@
 #include "judge/series.hpp"
 #include "judge/story.hpp"
 #include "judge/window.hpp"
-#include "judge/write_check.hpp"
 
 namespace faultline::judge {
 

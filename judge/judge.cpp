@@ -11,7 +11,6 @@
 #include "judge/headline.hpp"
 #include "judge/incident_tracker.hpp"
 #include "judge/maintenance.hpp"
-#include "judge/next.hpp"
 #include "judge/node_clients.hpp"
 #include "judge/node_status.hpp"
 #include "judge/partition.hpp"

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "common/cluster/event.hpp"
 #include "common/cluster/snapshot.hpp"
+#include "common/cluster/states.hpp"
 #include "common/report/formats.hpp"
 
 namespace faultline::judge {

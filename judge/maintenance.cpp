@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/read_time.hpp"
+#include "common/base/clock.hpp"
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/words.hpp"

@@ -16,7 +16,7 @@
 #include <nlohmann/json.hpp>
 
 #include "bench/stream/shared.hpp"
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 namespace {
 

@@ -12,7 +12,7 @@
 
 #include "bench/stream/shared.hpp"
 #include "common/base/clock.hpp"
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 namespace faultline::bench {
 

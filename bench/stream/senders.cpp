@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "bench/stream/shared.hpp"
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 #include "exporter/http/stream_server.hpp"
 #include "exporter/websocket/publication.hpp"
 #include "tests/unit/exporter/fake_cluster.hpp"

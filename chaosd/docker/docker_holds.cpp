@@ -5,7 +5,6 @@
 #include "chaosd/docker/docker_json.hpp"
 #include "chaosd/runtime/fault_point.hpp"
 #include "chaosd/runtime/ownership_marks.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 
 #include <poll.h>

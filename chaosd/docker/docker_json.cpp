@@ -4,10 +4,9 @@
 #include <optional>
 
 #include "chaosd/runtime/text.hpp"
-#include "common/base/percent_encode.hpp"
-#include "common/base/read_time.hpp"
+#include "common/base/clock.hpp"
+#include "common/base/encodings.hpp"
 #include "common/net/address_book.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::chaos {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "chaosd/docker/docker_json.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::chaos {

@@ -6,9 +6,8 @@
 #include "chaosd/docker/docker_host.hpp"
 #include "chaosd/docker/docker_limits.hpp"
 #include "chaosd/docker/docker_marks.hpp"
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 #include "common/poll/wakeup.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::chaos {

@@ -8,7 +8,7 @@
 #include "chaosd/docker/docker_engine.hpp"
 #include "chaosd/docker/docker_json.hpp"
 #include "chaosd/runtime/text.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/json_read.hpp"
 
 namespace faultline::chaos {
 

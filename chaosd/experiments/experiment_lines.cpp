@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "chaosd/store/durable_file.hpp"
-#include "chaosd/store/line_version.hpp"
+#include "chaosd/store/saved_lines.hpp"
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"

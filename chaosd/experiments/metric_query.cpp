@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "common/base/percent_encode.hpp"
+#include "common/base/encodings.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::chaos {

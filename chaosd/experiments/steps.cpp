@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "common/cluster/locality.hpp"
+#include "common/cluster/node_names.hpp"
 
 namespace faultline::chaos {
 

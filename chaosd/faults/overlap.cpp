@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "chaosd/faults/fault.hpp"
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 namespace faultline::chaos {
 

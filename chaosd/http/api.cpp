@@ -8,7 +8,6 @@
 
 #include "chaosd/http/reply.hpp"
 #include "chaosd/store/digest.hpp"
-#include "common/base/number.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::chaos {

@@ -3,15 +3,15 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "chaosd/experiments/experiment_service.hpp"
-#include "chaosd/http/access.hpp"
 #include "chaosd/http/idempotency.hpp"
 #include "chaosd/http/request.hpp"
-#include "chaosd/http/request_counts.hpp"
 #include "chaosd/http/router.hpp"
 #include "chaosd/lifecycle/chaos_service.hpp"
 #include "chaosd/lifecycle/guard.hpp"
@@ -22,6 +22,25 @@
 #include "common/base/log.hpp"
 
 namespace faultline::chaos {
+
+/// How many replies had which status, and connections that were refused. Any thread.
+class RequestCounts {
+ public:
+  void count(int status) {
+    const std::lock_guard lock(mutex_);
+    counts_[status] += 1;
+  }
+  [[nodiscard]] std::map<int, std::int64_t> by_status() const {
+    const std::lock_guard lock(mutex_);
+    return counts_;
+  }
+
+  std::atomic<std::int64_t> refused_connections = 0;
+
+ private:
+  mutable std::mutex mutex_;  // Guards counts_.
+  std::map<int, std::int64_t> counts_;
+};
 
 /// What a route that is no GET does to the world; decides in which mode it is served.
 enum class Effect {

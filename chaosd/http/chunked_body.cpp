@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/number.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 

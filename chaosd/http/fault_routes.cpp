@@ -5,7 +5,7 @@
 #include "chaosd/http/reply.hpp"
 #include "chaosd/http/request_bodies.hpp"
 #include "common/api/codec.hpp"
-#include "common/base/number.hpp"
+#include "common/base/text.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::chaos {

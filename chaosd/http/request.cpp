@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/percent_decode.hpp"
+#include "common/base/encodings.hpp"
+#include "common/net/allowed_host.hpp"
 
 namespace faultline::chaos {
 
@@ -16,6 +17,30 @@ Result<std::string> percent_decode(std::string_view text, bool plus_is_space) {
     return Error{ErrorCode::malformed, "the address has a control character"};
   }
   return std::move(*decoded);
+}
+
+Status AccessControl::check_source(const HttpRequestIn& request) const {
+  if (!request.host || request.host->empty()) {
+    return Error{ErrorCode::malformed, "the request has no Host"};
+  }
+  if (!net::host_is_allowed(*request.host, rules_.hosts)) {
+    return Error{ErrorCode::forbidden, "this Host is not allowed; add it with --web.allow-host"};
+  }
+  if (net::origin_allowed(request.origin, *request.host, rules_.origins)) return kDone;
+  return Error{
+      ErrorCode::forbidden,
+      "requests from pages of this Origin are not allowed; add it with --web.allow-origin"};
+}
+
+Result<Role> AccessControl::identify(const HttpRequestIn& request) const {
+  if (!rules_.tokens) return Role::fault_operator;
+  const Error refused{ErrorCode::unauthorized,
+                      request.authorization ? "the token is not valid"
+                                            : "a token is needed: Authorization: Bearer TOKEN"};
+  if (!request.authorization) return refused;
+  const auto role = rules_.tokens->role_of(bearer_token(*request.authorization));
+  if (!role) return refused;
+  return *role;
 }
 
 }  // namespace faultline::chaos

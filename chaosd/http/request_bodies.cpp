@@ -6,11 +6,9 @@
 #include <vector>
 
 #include "chaosd/http/openapi.hpp"
-#include "common/base/number.hpp"
 #include "common/base/text.hpp"
 #include "common/input/text.hpp"
 #include "common/input/yaml.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/schema_check.hpp"

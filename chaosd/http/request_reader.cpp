@@ -9,7 +9,6 @@
 #include <boost/beast/http/parser.hpp>
 
 #include "chaosd/http/reply.hpp"
-#include "common/base/number.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::chaos {

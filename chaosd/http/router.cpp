@@ -8,7 +8,7 @@
 
 #include <pistache/router.h>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::chaos {

@@ -2,17 +2,18 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <optional>
+#include <string>
+#include <vector>
 
-#include <poll.h>
-
-#include "chaosd/kubernetes/pod_rules.hpp"
 #include "chaosd/runtime/fault_point.hpp"
 #include "chaosd/runtime/ownership_marks.hpp"
-#include "common/base/percent_encode.hpp"
+#include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
+
+#include <poll.h>
 
 namespace faultline::chaos::kubernetes {
 
@@ -149,7 +150,43 @@ Status create_object(ApiServer& server, const HoldOrder& order, std::size_t numb
   return made.error();
 }
 
+/// Erases the rules that come from the fault `source` from every list in the spec, and counts them.
+std::size_t erase_rules_from(const std::string& source, nlohmann::json& rules) {
+  std::size_t erased = 0;
+  if (!wire::at(rules, "spec").is_object()) return erased;
+  for (auto& list : rules["spec"]) {
+    if (!list.is_array()) continue;
+    erased += std::erase_if(list.get_ref<nlohmann::json::array_t&>(), [&](const auto& rule) {
+      return wire::text_at(rule, "source") == source;
+    });
+  }
+  return erased;
+}
+
+Status withdraw_at(ApiServer& server, const std::string& path, const ChaosObject& object,
+                   Deadline deadline) {
+  const auto body = server.get(path, deadline);
+  if (!body) return body.error();
+  auto rules = wire::parse_json(*body);
+  if (!rules) return rules.error();
+  if (erase_rules_from(server.space() + "/" + object.name, *rules) == 0) return kDone;
+  // The body has the resourceVersion that was read, so nobody else's change is lost.
+  const auto written = server.call("PUT", path, deadline, rules->dump());
+  return written ? Status{kDone} : written.error();
+}
+
 }  // namespace
+
+/// Takes the rules of `object` back from the pods on which Chaos Mesh fails to apply them.
+///
+/// Chaos Mesh gathers the rules of all network or disk faults of a pod in one PodNetworkChaos or
+/// PodIOChaos. It removes a fault's rules only after it has applied them, so rules that the machine
+/// refuses stay for ever, and block every other fault of that kind on the pod. This makes the edit
+/// that Chaos Mesh would make. Its daemon must still confirm the result before the finalizer goes.
+/// Deleting the pod's object instead would leave the rules of other faults in the kernel.
+///
+/// `object` must already be deleted, or Chaos Mesh would call it injected. The call is idempotent.
+Status withdraw_rules(ApiServer& server, const ChaosObject& object, Deadline deadline);
 
 Result<std::vector<ChaosObject>> read_chaos_objects(std::string_view body,
                                                     const std::string& path) {
@@ -296,6 +333,16 @@ Result<std::vector<Hold>> ChaosObjects::all(Deadline deadline) {
   std::vector<Hold> holds;
   for (const auto& object : *objects) holds.push_back(object.hold);
   return holds;
+}
+
+Status withdraw_rules(ApiServer& server, const ChaosObject& object, Deadline deadline) {
+  for (const auto& pod : object.stuck_pods) {
+    const auto path =
+        server.in_space(kChaosMeshGroup, "pod" + object.kind + "/" + percent_encoded(pod));
+    auto done = withdraw_at(server, path, object, deadline);
+    if (!done && done.error().code != ErrorCode::not_found) return done;
+  }
+  return kDone;
 }
 
 }  // namespace faultline::chaos::kubernetes

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "chaosd/kubernetes/api_server.hpp"
+#include "chaosd/kubernetes/opt_in.hpp"
 #include "chaosd/runtime/capability.hpp"
 #include "chaosd/runtime/holds.hpp"
 

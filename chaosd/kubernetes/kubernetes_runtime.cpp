@@ -8,7 +8,6 @@
 #include "chaosd/kubernetes/chaos_objects.hpp"
 #include "chaosd/kubernetes/opt_in.hpp"
 #include "chaosd/kubernetes/pod_json.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::chaos {

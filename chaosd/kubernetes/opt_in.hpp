@@ -1,11 +1,25 @@
 #pragma once
 
 #include <string>
+#include <utility>
 
-#include "chaosd/kubernetes/api_server.hpp"
 #include "chaosd/kubernetes/pod_json.hpp"
+#include "common/kubernetes/api_server.hpp"
 
 namespace faultline::chaos::kubernetes {
+
+/// The client of the Kubernetes API server, with the label that makes pods this chaosd's targets.
+class ApiServer : public kube::ApiServer {
+ public:
+  ApiServer(Renewed<kube::Login> logins, std::string space, std::string label,
+            net::AddressBook& book)
+      : kube::ApiServer(std::move(logins), std::move(space), book), label_(std::move(label)) {}
+
+  [[nodiscard]] const std::string& label() const { return label_; }
+
+ private:
+  const std::string label_;
+};
 
 /// Asks Kubernetes which objects have the opt-in label: the namespace, StatefulSets, and the
 /// CockroachDB operator's objects, if any. Only one thread may call it at a time.

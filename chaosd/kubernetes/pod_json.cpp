@@ -6,9 +6,8 @@
 
 #include "chaosd/kubernetes/node_container.hpp"
 #include "chaosd/runtime/text.hpp"
-#include "common/base/read_file.hpp"
-#include "common/base/read_time.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/base/clock.hpp"
+#include "common/base/files.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::chaos::kubernetes {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "chaosd/store/drop_ended.hpp"
-#include "chaosd/store/line_version.hpp"
+#include "chaosd/store/saved_lines.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"

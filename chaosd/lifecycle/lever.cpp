@@ -2,7 +2,7 @@
 
 #include "chaosd/store/durable_file.hpp"
 #include "common/api/codec.hpp"
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 

@@ -7,7 +7,7 @@
 
 #include "chaosd/store/durable_file.hpp"
 #include "chaosd/store/saved_lines.hpp"
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 

@@ -13,7 +13,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "chaosd/nethold/held.hpp"
+#include "chaosd/nethold/holder.hpp"
 #include "common/base/descriptor.hpp"
 
 namespace faultline::nethold {

@@ -6,8 +6,7 @@
 
 #include <unistd.h>
 
-#include "common/base/read_file.hpp"
-#include "common/base/write_file.hpp"
+#include "common/base/files.hpp"
 
 namespace faultline::nethold {
 

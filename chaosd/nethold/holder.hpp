@@ -2,12 +2,74 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <memory>
 #include <string>
 
-#include "chaosd/nethold/held.hpp"
+#include "chaosd/runtime/limits.hpp"
+#include "chaosd/runtime/net_rules.hpp"
+#include "common/base/result.hpp"
 
 namespace faultline::nethold {
+
+/// What a helper installs and removes.
+class Held {
+ public:
+  virtual ~Held() = default;
+  [[nodiscard]] virtual Status install() = 0;
+  /// Replaces the rules in one step; a failure changes nothing.
+  [[nodiscard]] virtual Status replace(chaos::NetRules /*rules*/) {
+    return Error{ErrorCode::unsupported, "what is held here has no rules"};
+  }
+  /// The present rules, see to_word(NetRules); empty if there are none.
+  [[nodiscard]] virtual std::string laid() const { return {}; }
+  /// Also success if there is nothing.
+  [[nodiscard]] virtual Status remove() = 0;
+  /// The number of rules, files or limits.
+  [[nodiscard]] virtual int parts() const = 0;
+  /// Whether the kernel removes them when this process is killed.
+  [[nodiscard]] virtual bool owned() const = 0;
+  /// The proof of the effect: packets matched, megabytes taken. An error if they are gone. `first`:
+  /// right after install(), when the effect may take a moment.
+  [[nodiscard]] virtual Result<std::int64_t> met(bool first) = 0;
+  /// Why the last met() saw no proof; one sentence without quotes.
+  [[nodiscard]] virtual std::string note() const { return {}; }
+};
+
+/// Rules for packets, and a queue if traffic is slowed down, in this network namespace.
+[[nodiscard]] Result<std::unique_ptr<Held>> hold_packets(const std::string& fault_id,
+                                                         chaos::NetRules rules);
+/// Removes what a helper of this fault left in this network namespace, if anything.
+[[nodiscard]] Status clean(const std::string& fault_id);
+
+/// A relay in the target's network, and the rules that redirect new clients to it. Both end with
+/// this process, and so do the connections through the relay.
+[[nodiscard]] Result<std::unique_ptr<Held>> hold_relay(const std::string& fault_id,
+                                                       chaos::NetRules rules);
+
+/// Where a helper finds what belongs to the target, and the machine's own.
+struct Places {
+  std::string volume = "/held";       ///< Of its store.
+  std::string cgroup = "/cgroup";     ///< Its own, the one with limits of I/O.
+  std::string shared = "/etc/hosts";  ///< A file on the Engine's own disk, which is not filled.
+  std::string mounts = "/proc/self/mountinfo";
+  std::string devices = "/sys/dev/block";  ///< Block devices by number.
+};
+
+/// A file without a name that fills the target's volume, except for `leave_mb`. It is gone when
+/// this process ends for any reason, so there is never anything to clean up. install() is refused
+/// with `conflict` if it is already that full, or if others use the same disk.
+[[nodiscard]] std::unique_ptr<Held> hold_disk(std::int64_t leave_mb, Places places = {});
+
+/// Lower limits of the target on the disk of its store. Unlike network rules they stay when this
+/// process is killed; the order has the limits before, for the cleanup. A trial proves the effect:
+/// a process in the target's cgroup, before and after.
+[[nodiscard]] std::unique_ptr<Held> hold_limits(chaos::DiskThrottle throttle, Places places = {});
+/// The disk of the target's store, and its present limits there, as `before` and as `ours`.
+/// `unsupported` if the store is on no disk of its own.
+[[nodiscard]] Result<chaos::DiskThrottle> look_at_disk(const Places& places = {});
+/// Restores the limits before, where ours are still set. Also success if there is no cgroup.
+[[nodiscard]] Status put_back(const chaos::DiskThrottle& throttle, const Places& places = {});
 
 /// How long something may be held: until the deadline of the fault, and at most one lease after the
 /// last signal of chaosd. Times are CLOCK_BOOTTIME, which goes on while the machine is suspended.

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "common/base/descriptor.hpp"
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 
 namespace faultline::nethold {
 

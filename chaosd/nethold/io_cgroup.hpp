@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "chaosd/runtime/disk_limits.hpp"
+#include "chaosd/runtime/limits.hpp"
 
 namespace faultline::nethold {
 

@@ -11,7 +11,7 @@
 #include "chaosd/nethold/nft_table.hpp"
 #include "chaosd/nethold/shaper.hpp"
 #include "chaosd/runtime/text.hpp"
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 #include "common/base/text.hpp"
 
 namespace {

@@ -2,7 +2,7 @@
 #include <ctime>
 #include <optional>
 
-#include "chaosd/nethold/held.hpp"
+#include "chaosd/nethold/holder.hpp"
 #include "chaosd/nethold/nft_table.hpp"
 #include "chaosd/nethold/shaper.hpp"
 #include "chaosd/nethold/witness.hpp"

@@ -11,7 +11,7 @@
 #include <linux/netlink.h>
 #include <sys/socket.h>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 namespace faultline::nethold::netlink {
 

@@ -1,6 +1,6 @@
 #include <optional>
 
-#include "chaosd/nethold/held.hpp"
+#include "chaosd/nethold/holder.hpp"
 #include "chaosd/nethold/nft_table.hpp"
 #include "chaosd/nethold/relay.hpp"
 #include "chaosd/nethold/witness.hpp"

@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
-#include "chaosd/nethold/held.hpp"
+#include "chaosd/nethold/holder.hpp"
 #include "chaosd/nethold/io_trial.hpp"
 
 namespace faultline::nethold {

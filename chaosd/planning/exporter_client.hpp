@@ -16,8 +16,8 @@
 #include "common/client/exporter_client.hpp"
 #include "common/cluster/impact.hpp"
 #include "common/cluster/measured.hpp"
+#include "common/cluster/ranges.hpp"
 #include "common/cluster/states.hpp"
-#include "common/cluster/table_leases.hpp"
 
 namespace faultline::chaos {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "chaosd/planning/exporter_client.hpp"
-#include "chaosd/runtime/pod.hpp"
+#include "chaosd/runtime/holds.hpp"
 #include "common/api/plan.hpp"
 #include "common/cluster/states.hpp"
 

@@ -11,7 +11,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 
 namespace faultline::chaos {
 

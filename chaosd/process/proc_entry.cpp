@@ -1,6 +1,6 @@
 #include "chaosd/process/proc_entry.hpp"
 
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 
 #include <algorithm>
 #include <charconv>

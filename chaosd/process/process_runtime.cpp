@@ -14,7 +14,7 @@
 #include "chaosd/process/launch.hpp"
 #include "chaosd/runtime/text.hpp"
 #include "common/base/descriptor.hpp"
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 
 namespace faultline::chaos {
 

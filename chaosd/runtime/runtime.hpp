@@ -11,7 +11,6 @@
 #include "chaosd/runtime/holds.hpp"
 #include "chaosd/runtime/limits.hpp"
 #include "chaosd/runtime/ownership_marks.hpp"
-#include "chaosd/runtime/pod.hpp"
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
 #include "common/cluster/states.hpp"

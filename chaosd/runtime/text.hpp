@@ -6,7 +6,6 @@
 #include <string>
 #include <string_view>
 
-#include "common/base/number.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::chaos {

@@ -4,7 +4,7 @@
 
 #include <openssl/evp.h>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 namespace faultline::chaos {
 

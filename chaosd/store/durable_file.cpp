@@ -13,8 +13,7 @@
 #include <zlib.h>
 
 #include "chaosd/store/saved_lines.hpp"
-#include "common/base/read_file.hpp"
-#include "common/base/write_file.hpp"
+#include "common/base/files.hpp"
 
 namespace faultline::chaos {
 

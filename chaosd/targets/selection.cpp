@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "chaosd/runtime/text.hpp"
-#include "common/cluster/locality.hpp"
+#include "common/cluster/node_names.hpp"
 
 namespace faultline::chaos {
 

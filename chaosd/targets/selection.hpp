@@ -9,7 +9,7 @@
 #include "chaosd/runtime/runtime.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
-#include "common/cluster/table_leases.hpp"
+#include "common/cluster/ranges.hpp"
 
 namespace faultline::chaos {
 

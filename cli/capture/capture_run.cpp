@@ -10,9 +10,9 @@
 #include <unistd.h>
 
 #include "cli/view/words.hpp"
+#include "common/base/files.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/url_secrets.hpp"
-#include "common/base/write_file.hpp"
 #include "common/config/options.hpp"
 #include "exporter/cadences.hpp"
 

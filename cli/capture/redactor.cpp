@@ -7,7 +7,7 @@
 
 #include "cli/doctor/from_here.hpp"
 #include "common/base/text.hpp"
-#include "common/cluster/locality.hpp"
+#include "common/cluster/node_names.hpp"
 #include "common/net/address_book.hpp"
 #include "common/wire/activity_json.hpp"
 #include "exporter/sources/gossip.hpp"

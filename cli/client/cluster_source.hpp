@@ -2,11 +2,11 @@
 
 #include <string>
 
-#include "common/api/questions.hpp"
+#include "common/api/exporter.hpp"
 #include "common/api/reservations.hpp"
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
-#include "common/client/received.hpp"
+#include "common/client/connection.hpp"
 #include "common/cluster/snapshot.hpp"
 
 namespace faultline::cli {

@@ -1,7 +1,9 @@
 #pragma once
 
 #include "cli/client/cluster_source.hpp"
+#include "common/client/connection.hpp"
 #include "common/client/exporter_client.hpp"
+#include "judge/judge.hpp"
 
 namespace faultline::cli {
 
@@ -37,5 +39,10 @@ class ExporterSource final : public ClusterSource {
   client::ExporterClient& exporter_;
   milliseconds patience_ = kEvidenceTakes;
 };
+
+/// Returns the snapshot with a judgement and each node's status. An exporter of an earlier release
+/// does not send them, so `judge` adds them. Any other snapshot is returned unchanged.
+[[nodiscard]] client::Received<ClusterSnapshot> with_judgement(
+    client::Received<ClusterSnapshot> state, judge::Judge& judge);
 
 }  // namespace faultline::cli

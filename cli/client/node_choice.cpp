@@ -3,8 +3,7 @@
 #include <algorithm>
 
 #include "cli/view/words.hpp"
-#include "common/cluster/locality.hpp"
-#include "common/cluster/pod_name.hpp"
+#include "common/cluster/node_names.hpp"
 #include "common/cluster/snapshot.hpp"
 #include "common/net/allowed_host.hpp"
 

@@ -10,7 +10,6 @@
 #include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
 #include "cli/maintenance/holder.hpp"
-#include "cli/maintenance/joining_nodes.hpp"
 #include "cli/maintenance/steady_yes.hpp"
 #include "cli/maintenance/stop_answer.hpp"
 #include "cli/program/program.hpp"

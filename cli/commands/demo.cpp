@@ -5,7 +5,6 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/launch_flags.hpp"
-#include "cli/launch/demo_advice.hpp"
 #include "cli/launch/demo_cluster.hpp"
 #include "cli/launch/folders.hpp"
 #include "cli/launch/readiness.hpp"

@@ -1,11 +1,12 @@
+#include "cli/commands/heal.hpp"
+
 #include <memory>
 #include <optional>
 #include <string>
 
-#include "cli/client/fault_watch.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/reverting.hpp"
 #include "cli/program/program.hpp"
+#include "cli/view/plan_text.hpp"
 
 namespace faultline::cli {
 
@@ -64,6 +65,31 @@ void add_heal(Program& program) {
       "It exits with 0 once the faults are reverted, with 2 if there is no such fault, and with\n"
       "4 if a fault may still be active.\n"
       "--output json: {faults: [FaultRecord]} as in schema/chaos-api.yaml.");
+}
+
+int await_reverted(Session& session, const Interrupt& interrupt, const ReceivedFaults& faults) {
+  constexpr std::chrono::seconds kPatience{60};  // A drain cannot be called back, and takes 30 s.
+  FaultWatch watch{session.chaosd(), interrupt, faults};
+  const auto outcome = watch.until(has_ended, std::chrono::steady_clock::now() + kPatience);
+  std::string text;
+  for (const auto& fault : outcome.faults)
+    text += fault_sentence(fault, SystemClock{}.wall()) + "\n";
+  session.print(text, faults_json(outcome.faults));
+  switch (outcome.end) {
+    case FaultWatch::End::done: return kOk;
+    case FaultWatch::End::interrupted:
+      return fail(kInterrupted, "interrupted; chaosd goes on reverting, see `faultline status`");
+    case FaultWatch::End::late: break;
+  }
+  return fail(kNotReverted, "not everything was reverted within 60 s" +
+                                (outcome.trouble.empty() ? "" : " (" + outcome.trouble + ")") +
+                                "; chaosd keeps trying, see `faultline status`");
+}
+
+nlohmann::json faults_json(const ReceivedFaults& faults) {
+  auto list = nlohmann::json::array();
+  for (const auto& fault : faults) list.push_back(fault.document);
+  return {{"faults", list}};
 }
 
 }  // namespace faultline::cli

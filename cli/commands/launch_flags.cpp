@@ -1,6 +1,6 @@
 #include "cli/commands/launch_flags.hpp"
 
-#include "common/base/number.hpp"
+#include "common/base/text.hpp"
 #include "common/config/options.hpp"
 
 namespace faultline::cli {

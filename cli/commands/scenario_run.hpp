@@ -7,7 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cli/client/run_watch.hpp"
+#include "cli/client/watches.hpp"
 #include "cli/program/session.hpp"
 #include "cli/scenario/scenario_file.hpp"
 #include "cli/workload/sql_access.hpp"

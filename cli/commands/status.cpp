@@ -5,12 +5,12 @@
 #include <memory>
 #include <utility>
 
+#include "cli/client/exporter_source.hpp"
 #include "cli/client/interrupt.hpp"
-#include "cli/client/with_judgement.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/program/program.hpp"
-#include "cli/view/live_text.hpp"
 #include "cli/view/status_text.hpp"
+#include "cli/view/table.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/standard_output.hpp"
 #include "judge/judge.hpp"

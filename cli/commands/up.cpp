@@ -6,6 +6,8 @@
 #include "cli/commands/direct_flags.hpp"
 #include "cli/commands/launch_flags.hpp"
 #include "cli/containers/attached.hpp"
+#include "cli/containers/engine.hpp"
+#include "cli/containers/helper_image.hpp"
 #include "cli/launch/cluster_access.hpp"
 #include "cli/launch/folders.hpp"
 #include "cli/launch/left_faults.hpp"
@@ -167,6 +169,21 @@ int run_up(UpFlags& flags) {
   return shut_down(supervisor, installation, *wiring);
 }
 
+int build_helper_image() {
+  const auto image = HelperImage::create(Installation::of_this_program());
+  if (!image) return fail(kCouldNotRun, image.error().message);
+  net::AddressBook book;
+  const auto address = find_engine(book);
+  if (!address) return fail(address.error());
+  auto engine = address->client(book);
+  const std::string name = HelperImage::usual_name();
+  if (const auto built = image->build(engine, name); !built) {
+    return fail(kCouldNotRun, "cannot build " + name + ": " + built.error().message);
+  }
+  print_out(name + "\n");
+  return kOk;
+}
+
 }  // namespace
 
 void add_up(Program& program) {
@@ -191,6 +208,16 @@ void add_up(Program& program) {
       "start.\n"
       "It exits with 0 when you stop it, with 3 if it could not start, and with 4 if a fault\n"
       "may still be active.");
+}
+
+void add_helper_image(Program& program) {
+  program
+      .add_offline("helper-image", "Build the image that chaosd needs for network and disk faults",
+                   build_helper_image)
+      .footer(
+          "It is made of the installed faultline-nethold, on the Engine that `docker` uses; "
+          "nothing\n"
+          "is downloaded. `faultline up --containers` does this by itself.");
 }
 
 }  // namespace faultline::cli

@@ -7,10 +7,9 @@
 #include <nlohmann/json.hpp>
 
 #include "chaosd/docker/docker_json.hpp"
-#include "common/base/number.hpp"
 #include "common/base/text.hpp"
 #include "common/net/address_book.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/json_read.hpp"
 
 namespace faultline::cli {
 

@@ -12,9 +12,8 @@
 
 #include "chaosd/docker/docker_json.hpp"
 #include "cli/containers/engine.hpp"
-#include "common/base/number.hpp"
 #include "common/base/text.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/json_read.hpp"
 
 namespace faultline::cli {
 

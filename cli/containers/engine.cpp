@@ -4,9 +4,8 @@
 #include <filesystem>
 
 #include "chaosd/store/digest.hpp"
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 #include "common/base/text.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::cli {

@@ -19,11 +19,10 @@
 #include "chaosd/store/digest.hpp"
 #include "cli/containers/engine.hpp"
 #include "common/base/descriptor.hpp"
-#include "common/base/percent_encode.hpp"
-#include "common/base/read_file.hpp"
+#include "common/base/encodings.hpp"
+#include "common/base/files.hpp"
 #include "common/base/text.hpp"
 #include "common/config/options.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::cli {

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "cli/containers/wiring.hpp"
-#include "common/base/percent_encode.hpp"
+#include "common/base/encodings.hpp"
+#include "common/base/files.hpp"
 #include "common/base/text.hpp"
-#include "common/base/write_file.hpp"
 #include "common/poll/wakeup.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/json_read.hpp"
 
 namespace faultline::cli {
 

@@ -1,5 +1,6 @@
 #include "cli/doctor/checks.hpp"
 
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -8,6 +9,7 @@
 #include "cli/view/status_text.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
+#include "common/cluster/node_names.hpp"
 
 namespace faultline::cli {
 
@@ -284,6 +286,14 @@ json checks_json(const std::vector<Check>& checks) {
                     {"advice", printable(check.advice)}});
   }
   return {{"checks", std::move(list)}};
+}
+
+SetupAdvice setup_advice_for(const Result<ClusterSnapshot>& state,
+                             const Result<api::Capabilities>& capabilities) {
+  const auto has_namespace = [](const NodeView& node) { return !pod_name_of(node).space.empty(); };
+  const bool has_pods = capabilities ? capabilities->runtime == RuntimeKind::kubernetes
+                                     : state && std::ranges::any_of(state->nodes, has_namespace);
+  return has_pods ? kInKubernetes : kOnMachines;
 }
 
 }  // namespace faultline::cli

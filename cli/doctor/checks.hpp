@@ -5,13 +5,45 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "cli/doctor/setup_advice.hpp"
 #include "cli/view/table.hpp"
 #include "common/api/chaos_status.hpp"
 #include "common/base/result.hpp"
 #include "common/cluster/snapshot.hpp"
 
 namespace faultline::cli {
+
+/// Holds the advice on how to set up each part of Faultline, which depends on where the nodes run.
+struct SetupAdvice {
+  const char* chaosd;
+  const char* targets;
+  const char* probe;
+  const char* reports;
+  const char* way_to_nodes;
+};
+
+inline constexpr SetupAdvice kOnMachines{
+    .chaosd = "`faultline up --containers 'NAME*'` starts one",
+    .targets =
+        "start `faultline up --containers 'NAME*'` anew, or give each node's container the label "
+        "io.faultline.target=true (chaosd's --docker.label; for processes --process.file, for pods "
+        "--kubernetes.label)",
+    .probe = "add --probe to `faultline up`, or --collector.probe to the exporter",
+    .reports = "start the exporter with --chaosd.address, or both with `faultline up --containers`",
+    .way_to_nodes = "for containers use `faultline up --containers`"};
+
+inline constexpr SetupAdvice kInKubernetes{
+    .chaosd = "the Helm chart installs it with chaosd.enabled=true",
+    .targets =
+        "give the nodes' StatefulSet, CrdbCluster or namespace the label io.faultline.target=true, "
+        "and check the Helm chart's chaosd.label and cockroachdb.namespace",
+    .probe = "add --collector.probe to the exporter (exporter.args in the Helm chart)",
+    .reports = "start the exporter with --chaosd.address, as the Helm chart does",
+    .way_to_nodes = "run the exporter inside Kubernetes, and check the network policies"};
+
+/// Returns the advice for Kubernetes if chaosd breaks pods or, without chaosd, if a node has a
+/// namespace. Otherwise returns the advice for machines. The function is pure.
+[[nodiscard]] SetupAdvice setup_advice_for(const Result<ClusterSnapshot>& state,
+                                           const Result<api::Capabilities>& capabilities);
 
 enum class Finding : unsigned char { ok, warning, problem };
 

@@ -7,8 +7,8 @@
 
 #include "cli/view/words.hpp"
 #include "exporter/sources/node_http.hpp"
+#include "exporter/sql/access.hpp"
 #include "exporter/sql/dialect.hpp"
-#include "exporter/sql/throttling.hpp"
 
 namespace faultline::cli {
 

@@ -5,15 +5,14 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/client/node_choice.hpp"
-#include "cli/doctor/setup_advice.hpp"
-#include "cli/faults/target_choice.hpp"
-#include "cli/scenario/scenario_schema.hpp"
+#include "cli/doctor/checks.hpp"
+#include "cli/faults/node_ids.hpp"
+#include "cli/scenario/scenario_file.hpp"
 #include "cli/view/words.hpp"
 #include "common/api/codec.hpp"
-#include "common/base/number.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/base/text.hpp"
+#include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
-#include "common/wire/member_json.hpp"
 
 namespace faultline::cli {
 

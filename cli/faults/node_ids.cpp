@@ -10,7 +10,6 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/client/node_choice.hpp"
-#include "cli/faults/target_choice.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"

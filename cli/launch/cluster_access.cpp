@@ -5,7 +5,7 @@
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 #include "exporter/config/cluster_config.hpp"
-#include "exporter/sql/connection_keywords.hpp"
+#include "exporter/sql/connection_url.hpp"
 
 namespace faultline::cli::launch {
 

@@ -1,10 +1,12 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "cli/launch/supervisor.hpp"
+#include "common/cluster/ranges.hpp"
 #include "common/cluster/snapshot.hpp"
 
 namespace faultline::cli::launch {
@@ -40,5 +42,11 @@ struct DemoCluster {
 
 /// Returns the number of tables in the database `bank`.
 [[nodiscard]] std::size_t bank_tables_count();
+
+/// Returns the steps with which a user of the demo loses a quorum and gets it back. They name the
+/// two nodes that share the most tables of the database `bank`, other than n1, to which psql
+/// connects. Returns nothing until the replicas are spread over the regions. Pure.
+[[nodiscard]] std::optional<std::string> demo_advice(const Ranges& ranges, int nodes_count,
+                                                     const std::string& command);
 
 }  // namespace faultline::cli::launch

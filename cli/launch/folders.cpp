@@ -11,8 +11,7 @@
 #include <filesystem>
 
 #include "common/base/descriptor.hpp"
-#include "common/base/read_file.hpp"
-#include "common/base/write_file.hpp"
+#include "common/base/files.hpp"
 
 namespace faultline::cli::launch {
 

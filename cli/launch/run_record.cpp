@@ -3,12 +3,16 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <string_view>
 
 #include "cli/launch/folders.hpp"
+#include "common/base/files.hpp"
 #include "common/base/text.hpp"
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
+
+#include <unistd.h>
 
 namespace faultline::cli::launch {
 
@@ -96,6 +100,28 @@ Result<std::optional<RunRecord>> meant_run(const std::vector<RunRecord>& runs) {
   if (runs.empty()) return std::optional<RunRecord>{};
   return Error{ErrorCode::invalid,
                listed(names) + " are running; say which one with --exporter and --chaosd"};
+}
+
+std::vector<ProcessId> processes_with_argument(const std::string& prefix) {
+  std::vector<ProcessId> found;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry{"/proc", error}, end; !error && entry != end;
+       entry.increment(error)) {
+    const auto pid = parse_integer<pid_t>(entry->path().filename().string());
+    if (!pid || *pid == getpid()) continue;
+    const auto process = ProcessId::of(*pid);
+    const auto command = read_file(entry->path() / "cmdline");
+    const auto matches = [&](std::string_view word) { return word.starts_with(prefix); };
+    if (process && command && std::ranges::any_of(split(*command, '\0'), matches)) {
+      found.push_back(*process);
+    }
+  }
+  return found;
+}
+
+std::string boot_of_machine() {
+  const auto id = read_file("/proc/sys/kernel/random/boot_id");
+  return id ? id->substr(0, id->find('\n')) : "";
 }
 
 }  // namespace faultline::cli::launch

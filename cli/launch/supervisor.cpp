@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "cli/view/words.hpp"
+#include "common/base/files.hpp"
 #include "common/base/printable.hpp"
-#include "common/base/read_file.hpp"
 #include "common/base/url_secrets.hpp"
 
 namespace faultline::cli::launch {

@@ -1,8 +1,11 @@
 #include "cli/maintenance/steady_yes.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <optional>
 #include <utility>
 
+#include "cli/client/node_choice.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
 #include "common/cluster/timings.hpp"
@@ -15,6 +18,30 @@ constexpr milliseconds kAskEvery{1'000};
 /// A yes waits until the nodes have renewed their liveness records, which they do within this time.
 constexpr milliseconds kConfirmingTakes = timings::kRecordHoldsMax;
 constexpr milliseconds kRepeatAfter{30'000};
+
+/// Returns whether a new node could satisfy the choice. An ambiguous or empty choice stays wrong.
+bool names_missing_node(const ClusterSnapshot& state, const std::vector<std::string>& names,
+                        const std::vector<std::string>& locality) {
+  if (!check_no_urls(names)) return false;
+  const auto named = named_nodes(state);
+  for (const auto& name : names) {
+    if (const auto found = find_named(named, name); !found)
+      return found.error().code == ErrorCode::not_found;
+  }
+  return !locality.empty();
+}
+
+/// Returns whether nodes are evidently missing: there are too few for three replicas, gossip has
+/// not described a node yet, or chaosd has a target without a node.
+bool lacks_nodes(const ClusterSnapshot& state) {
+  constexpr std::size_t kUsualReplicas = 3;
+  return state.nodes.size() < kUsualReplicas ||
+         std::ranges::any_of(
+             state.nodes,
+             [](const NodeView& node) { return node.up != false && node.address.empty(); }) ||
+         std::ranges::any_of(state.targets,
+                             [](const TargetView& target) { return !target.node_id; });
+}
 
 }  // namespace
 
@@ -79,6 +106,26 @@ std::string SteadyYes::hear(CanIAnswer answer, SteadyTime asked, SteadyTime now)
   if (std::exchange(said_, line) == line && now - said_at_ < kRepeatAfter) return "";
   said_at_ = now;
   return "[" + duration_text(waited(now)) + "] " + line + ".";
+}
+
+bool may_still_join(const ClusterSnapshot& state, const std::vector<std::string>& names,
+                    const std::vector<std::string>& locality, milliseconds wait) {
+  constexpr milliseconds kSlowStart{300'000};
+  constexpr milliseconds kUsualStart{20'000};
+  if (!names_missing_node(state, names, locality)) return false;
+  if (state.nodes.empty()) return true;
+  const bool is_incomplete = lacks_nodes(state);
+  if (!is_incomplete && state.targets.size() >= state.nodes.size()) return false;
+  // Where nothing seems to be missing, a mistyped name is refused before the wait is over.
+  const auto patience = is_incomplete ? kSlowStart : std::min(kUsualStart, wait / 2);
+  // The nodes' clocks may be ahead of the exporter's.
+  const auto is_recent = [&](std::optional<WallTime> start) {
+    return start > state.at - patience && start < state.at + patience;
+  };
+  return std::ranges::any_of(state.nodes, is_recent, &NodeView::started_at) ||
+         std::ranges::any_of(state.targets, [&](const TargetView& target) {
+           return !target.node_id && is_recent(target.state_since);
+         });
 }
 
 }  // namespace faultline::cli

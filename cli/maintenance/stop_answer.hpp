@@ -7,7 +7,7 @@
 
 #include "cli/view/table.hpp"
 #include "common/api/reservations.hpp"
-#include "common/client/received.hpp"
+#include "common/client/connection.hpp"
 #include "common/cluster/advice.hpp"
 #include "common/cluster/impact.hpp"
 #include "common/cluster/snapshot.hpp"

@@ -4,7 +4,6 @@
 #include <optional>
 #include <set>
 
-#include "common/base/number.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::cli {

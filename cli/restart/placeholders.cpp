@@ -7,7 +7,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
-#include "common/cluster/pod_name.hpp"
+#include "common/cluster/node_names.hpp"
 #include "common/net/address_book.hpp"
 
 namespace faultline::cli {

@@ -15,7 +15,7 @@
 
 #include "cli/launch/child.hpp"
 #include "cli/launch/folders.hpp"
-#include "cli/workload/output.hpp"
+#include "cli/workload/command.hpp"
 #include "common/base/descriptor.hpp"
 
 namespace faultline::cli {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cli/restart/node_state.hpp"
+#include "common/base/clock.hpp"
 
 namespace faultline::cli {
 
@@ -25,5 +26,18 @@ class RestartProcess {
 /// outlives this program, and its children outlive the command: a child may be the node, and half a
 /// restart is worse than a whole one.
 [[nodiscard]] std::unique_ptr<RestartProcess> start_restart_process(std::vector<std::string> argv);
+
+/// Gives a rolling restart what it needs from this machine: a clock, a terminal and processes.
+class RestartHost {
+ public:
+  virtual ~RestartHost() = default;
+  [[nodiscard]] virtual SteadyTime now() const = 0;
+  virtual void pause(milliseconds duration) = 0;
+  /// Returns how many times the user has pressed Ctrl-C.
+  [[nodiscard]] virtual int interrupts() const = 0;
+  virtual void say(const std::string& line) = 0;
+  [[nodiscard]] virtual std::unique_ptr<RestartProcess> start(
+      const std::vector<std::string>& command) = 0;
+};
 
 }  // namespace faultline::cli

@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "cli/restart/restart_host.hpp"
+#include "cli/restart/restart_process.hpp"
 #include "cli/restart/restart_tracker.hpp"
 
 namespace faultline::cli {

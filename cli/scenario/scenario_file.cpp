@@ -4,10 +4,8 @@
 #include <filesystem>
 #include <utility>
 
-#include "cli/scenario/scenario_schema.hpp"
 #include "cli/scenario/scenario_values.hpp"
 #include "common/api/codec.hpp"
-#include "common/base/number.hpp"
 #include "common/base/text.hpp"
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/schema_check.hpp"

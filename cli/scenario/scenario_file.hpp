@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <nlohmann/json.hpp>
@@ -39,5 +40,8 @@ struct Scenario {
 
 /// chaosd's complaint about a field of the order, with the file and the line.
 [[nodiscard]] Error in_terms_of_file(const Scenario& scenario, Error error);
+
+/// schema/scenario.schema.json, as it was built in.
+[[nodiscard]] std::string_view scenario_schema();
 
 }  // namespace faultline::cli

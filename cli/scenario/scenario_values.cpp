@@ -9,13 +9,12 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/base/code_points.hpp"
-#include "common/base/number.hpp"
+#include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
 #include "common/config/options.hpp"
 #include "common/input/text.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/json_read.hpp"
 
 namespace faultline::cli {
 

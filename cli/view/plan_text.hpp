@@ -5,7 +5,9 @@
 
 #include "cli/view/table.hpp"
 #include "common/api/experiments.hpp"
+#include "common/api/faults.hpp"
 #include "common/api/plan.hpp"
+#include "common/base/clock.hpp"
 
 namespace faultline::cli {
 
@@ -21,5 +23,9 @@ namespace faultline::cli {
 [[nodiscard]] std::string dangers_text(const api::Plan& plan);
 /// The reasons for which chaosd refuses a plan.
 [[nodiscard]] std::string refusal_text(const api::Plan& plan);
+
+/// "kill of n3 (crdb-3) is active until 12:30:05, for 60 s more", or how and why it ended. Pure but
+/// for the time zone.
+[[nodiscard]] std::string fault_sentence(const api::Fault& fault, WallTime now);
 
 }  // namespace faultline::cli

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,5 +22,13 @@ struct Cell {
 
 /// Columns as wide as their widest cell, two blanks between them. The first row is the header.
 [[nodiscard]] std::string table(const std::vector<std::vector<Cell>>& rows, Paint paint);
+
+/// The lines of a text, no more than `most`; the last one then says how many are missing.
+[[nodiscard]] std::vector<std::string> lines_of(std::string_view text, std::size_t most);
+
+/// What a terminal must get so that `wanted` stands where `shown` stood, with the cursor below
+/// it before and after. Only lines that differ are written again, so that nothing flickers.
+[[nodiscard]] std::string repaint(const std::vector<std::string>& shown,
+                                  const std::vector<std::string>& wanted);
 
 }  // namespace faultline::cli

@@ -4,13 +4,13 @@
 #include <tuple>
 #include <utility>
 
+#include "cli/workload/check_attempts.hpp"
 #include "cli/workload/command.hpp"
-#include "cli/workload/http_check.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/wire/json_lenient.hpp"
-#include "common/wire/member_json.hpp"
+#include "common/wire/json_write.hpp"
 
 namespace faultline::cli::workload {
 

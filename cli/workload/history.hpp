@@ -1,11 +1,15 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <mutex>
 #include <optional>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "cli/workload/definition.hpp"
+#include "common/base/clock.hpp"
 
 namespace faultline::cli::workload {
 
@@ -66,6 +70,22 @@ class History {
   std::int64_t attempts_during_ = 0;
   std::int64_t failures_during_ = 0;
   bool failed_by_gap_ = false;
+};
+
+/// Detects that this process was suspended, as by Ctrl-Z. A thread that waits for an answer cannot
+/// tell that from a slow answer. Any thread may call it.
+class Pulse {
+ public:
+  Pulse();
+
+  /// Returns the total of all pauses of this process that were longer than `kLateMost`.
+  [[nodiscard]] milliseconds stood_still();
+
+ private:
+  std::mutex mutex_;
+  SteadyTime last_ = std::chrono::steady_clock::now();
+  milliseconds stood_still_{0};
+  std::jthread thread_;
 };
 
 }  // namespace faultline::cli::workload

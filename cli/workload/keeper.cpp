@@ -16,7 +16,7 @@
 #include <string_view>
 
 #include "common/base/descriptor.hpp"
-#include "common/base/number.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::cli::workload {
 

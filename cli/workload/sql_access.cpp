@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "cli/launch/folders.hpp"
-#include "common/base/percent_encode.hpp"
+#include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
 #include "common/net/names_file.hpp"
 #include "exporter/config/cluster_config.hpp"

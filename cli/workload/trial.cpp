@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "cli/launch/child.hpp"
-#include "cli/workload/http_check.hpp"
-#include "cli/workload/output.hpp"
+#include "cli/workload/check_attempts.hpp"
+#include "cli/workload/command.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/net/http_service.hpp"

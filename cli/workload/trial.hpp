@@ -9,10 +9,9 @@
 #include <vector>
 
 #include "cli/client/interrupt.hpp"
+#include "cli/workload/check_attempts.hpp"
 #include "cli/workload/command.hpp"
 #include "cli/workload/history.hpp"
-#include "cli/workload/pulse.hpp"
-#include "cli/workload/sql_check.hpp"
 #include "common/net/http_call.hpp"
 #include "common/poll/wakeup.hpp"
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <optional>
+#include <string>
 
 namespace faultline {
 
@@ -40,5 +42,9 @@ class SystemClock final : public Clock {
 
 [[nodiscard]] inline std::int64_t to_ms(WallTime time) { return time.time_since_epoch().count(); }
 [[nodiscard]] inline WallTime from_ms(std::int64_t ms) { return WallTime{milliseconds{ms}}; }
+
+/// RFC 3339 as Go writes it: "2026-11-23T10:54:27.123456789Z" or "+02:00" at the end. Docker's
+/// "0001-01-01T00:00:00Z" means never.
+[[nodiscard]] std::optional<WallTime> read_time(const std::string& text);
 
 }  // namespace faultline

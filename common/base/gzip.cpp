@@ -6,7 +6,7 @@
 
 #include <zlib.h>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 namespace faultline {
 

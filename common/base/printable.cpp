@@ -1,7 +1,5 @@
 #include "common/base/printable.hpp"
 
-#include "common/base/code_points.hpp"
-
 namespace faultline {
 
 namespace {

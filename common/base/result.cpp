@@ -1,5 +1,8 @@
 #include "common/base/result.hpp"
 
+#include <cstdio>
+#include <cstdlib>
+
 namespace faultline {
 
 std::string_view to_string(ErrorCode code) {
@@ -18,6 +21,12 @@ std::string_view to_string(ErrorCode code) {
     case ErrorCode::internal: return "internal";
   }
   FAULTLINE_ENSURE(false, "every error code has a name");
+}
+
+void ensure_failed(const char* condition, const char* why, const char* file, int line) {
+  // Not through spdlog: the logger may be what is broken.
+  std::fprintf(stderr, "%s:%d: broken promise: %s (%s)\n", file, line, why, condition);
+  std::abort();
 }
 
 }  // namespace faultline

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cctype>
+#include <charconv>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -75,5 +77,15 @@ inline std::string nodes_with_verb(const std::vector<NodeId>& nodes, const char*
 
 /// "; did you mean crdb-3?" for the known word that is close to `word`; else empty.
 [[nodiscard]] std::string suggestion(std::string_view word, const std::vector<std::string>& known);
+
+/// The whole text as a number; empty if it is anything else, or too large for its type.
+template <class Integer = std::int64_t>
+[[nodiscard]] std::optional<Integer> parse_integer(std::string_view text, int base = 10) {
+  Integer number = 0;
+  const char* const end = text.data() + text.size();
+  const auto [stopped, error] = std::from_chars(text.data(), end, number, base);
+  if (error != std::errc{} || stopped != end) return std::nullopt;
+  return number;
+}
 
 }  // namespace faultline

@@ -4,7 +4,6 @@
 #include <array>
 #include <cstdint>
 
-#include "common/base/number.hpp"
 #include "common/base/secret.hpp"
 #include "common/base/text.hpp"
 

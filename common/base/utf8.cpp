@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "common/base/code_points.hpp"
+#include "common/base/printable.hpp"
 
 namespace faultline {
 

@@ -5,9 +5,12 @@
 #include <string>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
+
 #include "common/api/chaos_status.hpp"
+#include "common/base/result.hpp"
 #include "common/client/connection.hpp"
-#include "common/client/received.hpp"
+#include "common/cluster/fault.hpp"
 
 namespace faultline::client {
 
@@ -56,5 +59,14 @@ class ChaosClient {
 
 /// Adds `plan_hash` to an order of faults or an experiment, to accept the risks of that plan.
 void accept_plan(nlohmann::json& order, const std::string& plan_hash);
+
+/// Holds what the exporter reads from chaosd's event feed.
+struct ChaosFeed : ChaosView {
+  std::vector<NodeId> next_nodes;  ///< The targets of the next steps of running experiments.
+};
+
+/// Reads api::Events for the exporter. A fault or a target that does not fit into a snapshot must
+/// not go unnoticed, so it fails with `invalid` and the JSON pointer of the field.
+[[nodiscard]] Result<ChaosFeed> read_chaos_feed(const nlohmann::json& document);
 
 }  // namespace faultline::client

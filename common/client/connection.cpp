@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "common/api/exporter_access.hpp"
-#include "common/base/percent_encode.hpp"
+#include "common/api/exporter.hpp"
+#include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"

@@ -3,14 +3,11 @@
 #include <optional>
 #include <string>
 
-#include "common/api/exporter_access.hpp"
-#include "common/api/gate_status.hpp"
-#include "common/api/questions.hpp"
+#include "common/api/exporter.hpp"
 #include "common/api/reservations.hpp"
 #include "common/client/connection.hpp"
 #include "common/cluster/ranges.hpp"
 #include "common/cluster/snapshot.hpp"
-#include "common/cluster/table_leases.hpp"
 #include "common/report/report.hpp"
 
 namespace faultline::client {

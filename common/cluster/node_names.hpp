@@ -1,6 +1,8 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -9,6 +11,7 @@
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
+#include "common/base/text.hpp"
 #include "common/cluster/fault.hpp"
 
 namespace faultline {
@@ -46,5 +49,52 @@ struct NamedNode {
 /// name is looked up in DNS. Fails with `not_found`, or with `conflict` and the candidates. Pure.
 [[nodiscard]] Result<std::size_t> find_named(const std::vector<NamedNode>& nodes,
                                              std::string_view name);
+
+struct NodeView;
+
+/// Names the pod in which a node runs, if it runs in Kubernetes. An empty string means unknown.
+struct PodName {
+  std::string pod;
+  std::string space;  ///< The pod's namespace.
+};
+
+/// Derives the pod from the id of chaosd's target, or else from an advertised address such as
+/// POD.SERVICE.NAMESPACE.svc.cluster.local. The first label of any host name is taken for a pod, so
+/// only a namespace is a sign of Kubernetes. An IP address gives neither. Pure.
+[[nodiscard]] PodName pod_name_of(std::string_view target_id, std::string_view address);
+[[nodiscard]] PodName pod_name_of(const NodeView& node);
+
+/// Returns whether `locality` has every one of `tiers`, such as "zone=b".
+[[nodiscard]] inline bool has_tiers(std::string_view locality,
+                                    const std::vector<std::string>& tiers) {
+  const auto own = split(locality, ',');
+  return std::ranges::all_of(
+      tiers, [&](std::string_view tier) { return std::ranges::count(own, tier, trimmed) > 0; });
+}
+
+/// Cuts a locality such as "cloud=gce,region=eu,zone=a,rack=7" after its first tier with one of
+/// `keys`, so that zones of the same name in two regions differ. Returns "" if no tier matches.
+[[nodiscard]] inline std::string locality_up_to(std::string_view locality,
+                                                std::initializer_list<std::string_view> keys) {
+  std::string tiers;
+  for (const auto tier : split(locality, ',')) {
+    tiers.append(tiers.empty() ? "" : ",").append(trimmed(tier));
+    // Kubernetes' labels are used as keys, too: topology.kubernetes.io/zone.
+    const auto key = trimmed(tier.substr(0, tier.find('=')));
+    if (std::ranges::count(keys, lower(key.substr(key.rfind('/') + 1))) > 0) return tiers;
+  }
+  return "";
+}
+
+[[nodiscard]] inline std::string zone_of(std::string_view locality) {
+  auto zone = locality_up_to(locality, {"zone", "az", "availability-zone", "availability_zone"});
+  return zone.empty() ? locality_up_to(locality, {"datacenter", "dc"}) : zone;
+}
+
+/// Returns only the region's tier, as "region=eu": CockroachDB identifies a region by name alone.
+[[nodiscard]] inline std::string region_of(std::string_view locality) {
+  const auto tiers = locality_up_to(locality, {"region"});
+  return tiers.substr(tiers.rfind(',') + 1);
+}
 
 }  // namespace faultline

@@ -1,9 +1,12 @@
 #include "common/input/secret.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
+#include "common/base/files.hpp"
 #include "common/base/log.hpp"
 #include "common/base/renewed.hpp"
 #include "common/base/text.hpp"
@@ -59,3 +62,19 @@ Result<RenewedSecret> RenewedSecret::from_file(const std::string& flag, const st
 }
 
 }  // namespace faultline
+
+namespace faultline::input {
+
+std::string pem_problem(const std::string& path, const std::string& reported) {
+  constexpr std::string_view kBegin = "-----BEGIN ";
+  std::error_code no_regular_file;
+  if (std::filesystem::file_size(path, no_regular_file) > kFileBytesMax) return reported;
+  const auto bytes = read_file(path);
+  if (!bytes || !contains(decoded(*bytes), kBegin)) return reported;
+  if (!contains(*bytes, kBegin)) return "it is saved as UTF-16 or UTF-32, not as UTF-8";
+  if (!contains(*bytes, "\n") && contains(*bytes, "\r")) return "its lines end in CR, not in LF";
+  if (contains(*bytes, "\xC2\xA0")) return "it has no-break spaces";
+  return reported;
+}
+
+}  // namespace faultline::input

@@ -16,4 +16,8 @@ enum class SecretKind : unsigned char { password, token };
 /// `RenewedSecret::from_file` uses this function.
 [[nodiscard]] Result<Secret> read_secret(const std::string& path, SecretKind kind);
 
+/// Returns why a certificate or key file cannot be used: a mistake in how it was saved, or else
+/// `reported`. OpenSSL and libpq read such files themselves, and only say that they find nothing.
+[[nodiscard]] std::string pem_problem(const std::string& path, const std::string& reported);
+
 }  // namespace faultline::input

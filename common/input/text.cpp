@@ -9,8 +9,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "common/base/code_points.hpp"
 #include "common/base/descriptor.hpp"
+#include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/base/utf8.hpp"
 

@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/code_points.hpp"
-#include "common/base/ensure.hpp"
-#include "common/base/number.hpp"
+#include "common/base/printable.hpp"
+#include "common/base/result.hpp"
+#include "common/base/text.hpp"
 #include "common/input/text.hpp"
 #include "common/input/yaml.hpp"
 

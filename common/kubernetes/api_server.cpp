@@ -4,11 +4,9 @@
 #include <chrono>
 #include <stop_token>
 
-#include "common/base/number.hpp"
-#include "common/base/percent_encode.hpp"
+#include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
 #include "common/poll/wakeup.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::kube {

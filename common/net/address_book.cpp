@@ -6,7 +6,7 @@
 #include <netdb.h>
 #include <sys/socket.h>
 
-#include "common/base/number.hpp"
+#include "common/base/text.hpp"
 #include "common/net/names_file.hpp"
 
 namespace faultline::net {

@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/number.hpp"
 #include "common/base/text.hpp"
 
 #include <netinet/in.h>

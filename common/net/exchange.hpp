@@ -12,7 +12,7 @@
 #include <curl/curl.h>
 
 #include "common/base/gzip.hpp"
-#include "common/net/address_fallback.hpp"
+#include "common/net/address_book.hpp"
 #include "common/net/http_call.hpp"
 
 #include <poll.h>

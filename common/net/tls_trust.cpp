@@ -9,9 +9,8 @@
 #include <openssl/x509v3.h>
 
 #include "common/base/text.hpp"
-#include "common/input/pem.hpp"
+#include "common/input/secret.hpp"
 #include "common/net/http_service.hpp"
-#include "common/net/system_ca.hpp"
 
 namespace faultline::net {
 

@@ -1,6 +1,6 @@
 #include "common/poll/wakeup.hpp"
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 #include <poll.h>
 #include <sys/eventfd.h>

@@ -7,7 +7,6 @@
 
 #include "common/wire/frame_json.hpp"
 #include "common/wire/json_write.hpp"
-#include "common/wire/member_json.hpp"
 #include "common/wire/snapshot_diff.hpp"
 #include "common/wire/snapshot_read.hpp"
 

@@ -11,7 +11,6 @@
 #include "common/report/tables.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
-#include "common/wire/member_json.hpp"
 
 namespace faultline::report {
 

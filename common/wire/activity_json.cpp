@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/base/number.hpp"
+#include "common/base/text.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::wire {

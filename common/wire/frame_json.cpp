@@ -10,7 +10,6 @@
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
-#include "common/wire/member_json.hpp"
 #include "common/wire/snapshot_diff.hpp"
 
 namespace faultline::wire {

@@ -9,7 +9,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
-#include "common/cluster/event.hpp"
+#include "common/cluster/states.hpp"
 
 namespace faultline::wire {
 

@@ -7,7 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/base/number.hpp"
+#include "common/base/text.hpp"
 #include "common/wire/json_fields.hpp"
 #include "common/wire/values.hpp"
 

@@ -6,10 +6,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/base/number.hpp"
 #include "common/base/text.hpp"
 #include "common/base/utf8.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::wire {

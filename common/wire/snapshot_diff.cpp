@@ -14,7 +14,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/cluster/fields.hpp"
-#include "common/wire/json_at.hpp"
+#include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::wire {

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/cluster/pod_name.hpp"
+#include "common/cluster/node_names.hpp"
 #include "exporter/admission/gate_problems.hpp"
 #include "exporter/observe/standing.hpp"
 #include "exporter/safety/evidence.hpp"

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "common/api/gate_status.hpp"
+#include "common/api/exporter.hpp"
 #include "exporter/admission/pods.hpp"
 #include "exporter/admission/replica_notes.hpp"
 

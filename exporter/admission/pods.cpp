@@ -7,8 +7,6 @@
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
 #include "common/cluster/node_names.hpp"
-#include "common/cluster/pod_name.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 #include "exporter/observe/standing.hpp"
 

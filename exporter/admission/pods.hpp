@@ -8,7 +8,7 @@
 
 #include "common/cluster/snapshot.hpp"
 #include "common/kubernetes/api_server.hpp"
-#include "common/poll/source.hpp"
+#include "common/poll/poller.hpp"
 #include "exporter/admission/gate_options.hpp"
 
 namespace faultline::exporter {

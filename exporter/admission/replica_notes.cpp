@@ -1,6 +1,5 @@
 #include "exporter/admission/replica_notes.hpp"
 
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 

@@ -9,7 +9,7 @@
 
 #include "common/cluster/maintenance.hpp"
 #include "common/kubernetes/api_server.hpp"
-#include "common/poll/source.hpp"
+#include "common/poll/poller.hpp"
 
 namespace faultline::exporter {
 

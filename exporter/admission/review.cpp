@@ -5,7 +5,6 @@
 
 #include "common/base/printable.hpp"
 #include "common/kubernetes/api_server.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 

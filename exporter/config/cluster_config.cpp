@@ -6,7 +6,6 @@
 
 #include "common/base/text.hpp"
 #include "exporter/config/cluster_url.hpp"
-#include "exporter/sql/connection_keywords.hpp"
 #include "exporter/sql/connection_url.hpp"
 
 namespace faultline::exporter {

@@ -9,8 +9,7 @@
 #include <vector>
 
 #include "common/net/address_book.hpp"
-#include "common/net/system_ca.hpp"
-#include "exporter/sql/connection_keywords.hpp"
+#include "common/net/http_service.hpp"
 #include "exporter/sql/connection_url.hpp"
 
 namespace faultline::exporter {

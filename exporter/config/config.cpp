@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "common/base/ensure.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/result.hpp"
 #include "common/config/options.hpp"
 #include "common/kubernetes/api_server.hpp"
 #include "common/net/address_book.hpp"

@@ -7,7 +7,7 @@
 #include <boost/asio/ip/v6_only.hpp>
 
 #include "common/base/clock.hpp"
-#include "common/base/number.hpp"
+#include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
 #include "common/net/allowed_host.hpp"
 

@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/gzip.hpp"
-#include "common/base/number.hpp"
 #include "common/base/text.hpp"
 #include "common/recording/line_reader.hpp"
 #include "common/recording/recording.hpp"

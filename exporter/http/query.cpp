@@ -2,8 +2,7 @@
 
 #include <algorithm>
 
-#include "common/base/number.hpp"
-#include "common/base/percent_decode.hpp"
+#include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::stream {

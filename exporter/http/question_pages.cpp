@@ -5,7 +5,6 @@
 #include <nlohmann/json.hpp>
 
 #include "common/api/codec.hpp"
-#include "common/base/number.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
 #include "exporter/questions/ask.hpp"

@@ -2,12 +2,12 @@
 
 #include <string_view>
 
-#include "common/api/questions.hpp"
+#include "common/api/exporter.hpp"
 #include "exporter/http/pages.hpp"
 
 namespace faultline::stream {
 
-// The routes of common/api/questions.hpp. All of them also take wait_ms= and chaosd=ignore.
+// The routes of common/api/exporter.hpp. All of them also take wait_ms= and chaosd=ignore.
 
 /// Returns the handler of the question at `path`, or null if there is none.
 [[nodiscard]] ClusterPage question_page(std::string_view path);

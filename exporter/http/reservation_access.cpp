@@ -5,11 +5,10 @@
 #include <nlohmann/json.hpp>
 
 #include "common/api/codec.hpp"
-#include "common/api/exporter_access.hpp"
+#include "common/api/exporter.hpp"
 #include "common/api/problem.hpp"
 #include "common/api/reservations.hpp"
-#include "common/base/number.hpp"
-#include "common/base/percent_decode.hpp"
+#include "common/base/encodings.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"

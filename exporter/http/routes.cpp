@@ -5,7 +5,7 @@
 #include <exception>
 
 #include "common/api/codec.hpp"
-#include "common/api/exporter_access.hpp"
+#include "common/api/exporter.hpp"
 #include "common/cluster/identity.hpp"
 #include "common/net/address_book.hpp"
 #include "common/net/allowed_host.hpp"

@@ -11,7 +11,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 
-#include "common/input/pem.hpp"
+#include "common/input/secret.hpp"
 
 namespace faultline::stream {
 

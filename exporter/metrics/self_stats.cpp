@@ -8,8 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/base/number.hpp"
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::metrics {
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/api/gate_status.hpp"
+#include "common/api/exporter.hpp"
 
 namespace faultline::metrics {
 

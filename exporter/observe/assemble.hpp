@@ -3,7 +3,6 @@
 #include "common/cluster/snapshot.hpp"
 #include "exporter/observe/catch_up.hpp"
 #include "exporter/observe/client_load.hpp"
-#include "exporter/observe/contents.hpp"
 #include "exporter/observe/healing.hpp"
 #include "exporter/observe/impact_basis.hpp"
 #include "exporter/observe/inventory.hpp"

@@ -5,7 +5,6 @@
 #include <set>
 #include <vector>
 
-#include "exporter/observe/backlog_counts.hpp"
 #include "exporter/observe/impact_basis.hpp"
 #include "exporter/observe/raft_backlog.hpp"
 #include "exporter/observe/returns.hpp"

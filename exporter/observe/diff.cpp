@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 #include "common/base/text.hpp"
 #include "exporter/observe/liveness.hpp"
 #include "exporter/observe/standing.hpp"

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "common/cluster/event.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/snapshot.hpp"
+#include "common/cluster/states.hpp"
 
 namespace faultline::observe {
 

@@ -133,4 +133,14 @@ inline constexpr auto kStatusUnknown = "no node reports itself live, so node sta
 /// (other system keys) or system_tables. Returns an empty string for a user's range.
 [[nodiscard]] std::string system_range(const std::string& name);
 
+/// Caches the count of the user's tables, which is made once for each read of the descriptors.
+struct CountedContents {
+  std::weak_ptr<const sources::PlacementPart> placement;
+  Contents contents;
+};
+
+/// Counts the user's tables. `placement` is null if the descriptors are missing or too old. Pure.
+[[nodiscard]] CountedContents count_contents(
+    const CountedContents& before, const std::shared_ptr<const sources::PlacementPart>& placement);
+
 }  // namespace faultline::observe

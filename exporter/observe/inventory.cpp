@@ -5,9 +5,9 @@
 #include <set>
 #include <utility>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 #include "common/cluster/identity.hpp"
-#include "exporter/sources/balancers.hpp"
+#include "exporter/sources/drains.hpp"
 
 namespace faultline::observe {
 

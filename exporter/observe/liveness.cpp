@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/sql/dialect.hpp"

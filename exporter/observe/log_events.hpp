@@ -2,8 +2,8 @@
 
 #include <vector>
 
-#include "common/cluster/event.hpp"
 #include "common/cluster/snapshot.hpp"
+#include "common/cluster/states.hpp"
 #include "exporter/sources/cluster_log.hpp"
 
 namespace faultline::observe {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 #include "common/cluster/fields.hpp"
 #include "exporter/observe/connectivity.hpp"
 #include "exporter/observe/log_events.hpp"

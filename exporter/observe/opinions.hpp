@@ -3,7 +3,7 @@
 #include "exporter/observe/descriptors.hpp"
 #include "exporter/observe/lost_stores.hpp"
 #include "exporter/observe/nodes.hpp"
-#include "exporter/observe/wanted_replicas.hpp"
+#include "exporter/observe/store_gauges.hpp"
 
 namespace faultline::observe {
 

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "common/cluster/ranges.hpp"
-#include "common/cluster/table_leases.hpp"
 #include "exporter/observe/impact_basis.hpp"
 #include "exporter/sources/lease_watch.hpp"
 

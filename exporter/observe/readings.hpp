@@ -3,7 +3,7 @@
 #include <optional>
 
 #include "common/cluster/fault.hpp"
-#include "common/poll/source.hpp"
+#include "common/poll/poller.hpp"
 #include "exporter/probe/probe.hpp"
 #include "exporter/sources/cluster_log.hpp"
 #include "exporter/sources/gossip.hpp"

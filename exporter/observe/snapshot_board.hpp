@@ -8,8 +8,8 @@
 #include <mutex>
 #include <vector>
 
-#include "common/cluster/event.hpp"
 #include "common/cluster/snapshot.hpp"
+#include "common/cluster/states.hpp"
 #include "exporter/observe/impact_basis.hpp"
 
 namespace faultline::observe {

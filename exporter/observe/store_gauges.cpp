@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "common/cluster/timings.hpp"
+#include "exporter/observe/liveness.hpp"
 #include "exporter/observe/node_fields.hpp"
+#include "exporter/observe/standing.hpp"
 
 namespace faultline::observe {
 
@@ -23,6 +26,33 @@ std::optional<StoreGauges> gauges_of(NodeId id, const Readings& readings, WallTi
     return std::nullopt;
   return StoreGauges{&node->gauges, asked_at - node->age - timings::kGaugesCountedEvery, true,
                      node->updated_at};
+}
+
+WantedReplicas follow_wanted_replicas(WantedReplicas wanted, std::int64_t computed,
+                                      const std::vector<NodeView>& nodes, const Readings& readings,
+                                      WallTime now) {
+  std::set<NodeId> not_live;
+  for (const auto& node : nodes) {
+    if (!may_be_up(node) || is_lost(node.liveness)) not_live.insert(node.id);
+  }
+  const bool were_replaced = !not_live.empty() && computed < wanted.computed;
+  const bool came_or_went = wanted.not_live && wanted.not_live != not_live;
+  if (were_replaced || came_or_went || now < wanted.changed_at) wanted.changed_at = now;
+
+  std::int64_t sum = 0;
+  bool is_outdated = false;
+  for (const auto& node : nodes) {
+    const auto gauges =
+        not_live.contains(node.id) ? std::nullopt : gauges_of(node.id, readings, now);
+    if (!gauges) continue;
+    is_outdated = is_outdated || gauges->counted_after < wanted.changed_at;
+    sum += std::min(gauges->values->ranges_underreplicated.value_or(0),
+                    sources::VoterGroups::kRangesMax);
+  }
+  if (!is_outdated) wanted.underreplicated = sum > computed ? sum : 0;
+  wanted.not_live = std::move(not_live);
+  wanted.computed = computed;
+  return wanted;
 }
 
 }  // namespace faultline::observe

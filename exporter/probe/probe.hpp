@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "common/base/log.hpp"
-#include "common/poll/source.hpp"
+#include "common/poll/poller.hpp"
 #include "common/poll/wakeup.hpp"
 #include "exporter/probe/probe_ledger.hpp"
 #include "exporter/probe/probe_table.hpp"

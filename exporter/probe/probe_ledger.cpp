@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 namespace faultline::sources {
 

@@ -12,7 +12,7 @@
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
-#include "common/cluster/probe.hpp"
+#include "common/cluster/snapshot.hpp"
 
 namespace faultline::sources {
 

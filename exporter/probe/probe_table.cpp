@@ -4,7 +4,7 @@
 #include <array>
 #include <string_view>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 #include "exporter/sql/dialect.hpp"
 
 namespace faultline::sources {

@@ -3,7 +3,7 @@
 #include <optional>
 #include <vector>
 
-#include "common/api/questions.hpp"
+#include "common/api/exporter.hpp"
 #include "exporter/observe/snapshot_board.hpp"
 #include "exporter/reservations/reservations.hpp"
 #include "exporter/safety/impact.hpp"

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "common/api/gate_status.hpp"
+#include "common/api/exporter.hpp"
 #include "common/base/result.hpp"
-#include "common/cluster/table_leases.hpp"
+#include "common/cluster/ranges.hpp"
 #include "exporter/observe/ranges.hpp"
 #include "exporter/questions/ask.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 #include "judge/recorded.hpp"
 
 namespace faultline::recorder {

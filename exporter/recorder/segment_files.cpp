@@ -11,9 +11,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "common/base/files.hpp"
 #include "common/base/gzip.hpp"
-#include "common/base/number.hpp"
-#include "common/base/read_file.hpp"
 #include "common/base/text.hpp"
 #include "common/wire/frame_json.hpp"
 

@@ -12,9 +12,8 @@
 #include <unistd.h>
 
 #include "common/base/descriptor.hpp"
+#include "common/base/files.hpp"
 #include "common/base/gzip.hpp"
-#include "common/base/read_file.hpp"
-#include "common/base/write_file.hpp"
 
 namespace faultline::reports {
 

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 

@@ -8,8 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/base/read_file.hpp"
-#include "common/base/write_file.hpp"
+#include "common/base/files.hpp"
 
 namespace faultline::exporter {
 

@@ -4,7 +4,7 @@
 #include <random>
 #include <utility>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 namespace faultline::questions {
 

@@ -5,7 +5,7 @@
 #include <set>
 #include <tuple>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 #include "common/base/text.hpp"
 #include "exporter/safety/evidence.hpp"
 #include "judge/words.hpp"

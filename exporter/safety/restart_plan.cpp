@@ -6,7 +6,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
-#include "common/cluster/locality.hpp"
+#include "common/cluster/node_names.hpp"
 #include "exporter/safety/batches.hpp"
 #include "exporter/safety/evidence.hpp"
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/cluster/locality.hpp"
+#include "common/cluster/node_names.hpp"
 #include "exporter/safety/evidence.hpp"
 
 namespace faultline::questions {

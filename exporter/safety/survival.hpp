@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "common/api/questions.hpp"
+#include "common/api/exporter.hpp"
 #include "common/cluster/advice.hpp"
 #include "exporter/safety/impact.hpp"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "common/poll/source.hpp"
+#include "common/poll/poller.hpp"
 #include "exporter/sources/gateway_session.hpp"
 
 namespace faultline::sources {

@@ -1,6 +1,6 @@
 #include "exporter/sources/containers.hpp"
 
-#include "common/client/chaos_feed.hpp"
+#include "common/client/chaos_client.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::sources {

@@ -9,7 +9,7 @@
 #include "common/base/renewed.hpp"
 #include "common/cluster/fault.hpp"
 #include "common/net/http_call.hpp"
-#include "common/poll/source.hpp"
+#include "common/poll/poller.hpp"
 
 namespace faultline {
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,5 +20,9 @@ namespace faultline::sources {
 [[nodiscard]] sql::Drains find_drains(const std::vector<Member>& members,
                                       const ProcessPart& processes, const GossipView& gossip,
                                       const std::vector<std::string>& given);
+
+/// Returns the SQL addresses that two nodes have advertised while both ran, as nodes do that name
+/// their load balancer in --advertise-sql-addr. Pure.
+[[nodiscard]] std::set<std::string> advertised_balancers(const GossipView& view);
 
 }  // namespace faultline::sources

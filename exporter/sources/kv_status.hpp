@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "common/cluster/timings.hpp"
-#include "common/poll/source.hpp"
+#include "common/poll/poller.hpp"
 #include "exporter/sources/cluster_settings.hpp"
 #include "exporter/sources/gateway_session.hpp"
 #include "exporter/sources/vars_text.hpp"

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "common/poll/source.hpp"
+#include "common/poll/poller.hpp"
 #include "exporter/sources/gateway_session.hpp"
 
 namespace faultline::sources {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "common/poll/source.hpp"
+#include "common/poll/poller.hpp"
 #include "exporter/sources/node_http.hpp"
 #include "exporter/sources/node_pages.hpp"
 #include "exporter/sources/roster.hpp"

@@ -5,7 +5,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
-#include "exporter/sources/key_coverage.hpp"
+#include "exporter/sources/voter_groups.hpp"
 #include "exporter/sql/cells.hpp"
 #include "exporter/sql/dialect.hpp"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/cluster/states.hpp"
-#include "common/poll/source.hpp"
+#include "common/poll/poller.hpp"
 #include "exporter/sources/node_http.hpp"
 #include "exporter/sources/roster.hpp"
 

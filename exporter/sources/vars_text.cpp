@@ -10,7 +10,7 @@
 #include <tuple>
 #include <utility>
 
-#include "common/base/number.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::sources {
 

@@ -4,7 +4,6 @@
 #include <string_view>
 
 #include "common/base/text.hpp"
-#include "exporter/sql/throttling.hpp"
 
 namespace faultline::sql {
 

@@ -31,4 +31,10 @@ struct ConnectionUrl {
 [[nodiscard]] Result<ConnectionUrl> parse_connection_url(std::string_view text,
                                                          const std::filesystem::path& folder = {});
 
+/// Returns whether the text begins like libpq's keyword form: "host=n1 user=root".
+[[nodiscard]] bool has_keywords(std::string_view text);
+
+/// Converts libpq's keywords to a URL. Fails with `invalid`, quoting no part of the text. Pure.
+[[nodiscard]] Result<std::string> url_of_keywords(std::string_view text);
+
 }  // namespace faultline::sql

@@ -4,7 +4,6 @@
 #include <cstddef>
 #include <initializer_list>
 
-#include "common/base/number.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::sources {

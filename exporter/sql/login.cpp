@@ -12,9 +12,9 @@
 #include <openssl/pem.h>
 #include <openssl/x509.h>
 
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 #include "common/base/text.hpp"
-#include "common/input/pem.hpp"
+#include "common/input/secret.hpp"
 #include "exporter/sql/access.hpp"
 
 #include <sys/mman.h>

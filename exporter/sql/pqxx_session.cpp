@@ -9,7 +9,7 @@
 #include <libpq-fe.h>
 #include <openssl/ssl.h>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 #include "exporter/sql/access.hpp"
 #include "exporter/sql/keys.hpp"
 #include "exporter/sql/pqxx_connection.hpp"

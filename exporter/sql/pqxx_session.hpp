@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "common/net/address_fallback.hpp"
+#include "common/net/address_book.hpp"
 #include "common/poll/wakeup.hpp"
 #include "exporter/sql/session_options.hpp"
 #include "exporter/sql/sql_session.hpp"

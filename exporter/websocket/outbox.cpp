@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 namespace faultline::stream {
 

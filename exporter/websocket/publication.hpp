@@ -8,8 +8,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/cluster/event.hpp"
 #include "common/cluster/snapshot.hpp"
+#include "common/cluster/states.hpp"
 #include "exporter/websocket/ws_frame.hpp"
 
 namespace faultline::stream {

@@ -1,6 +1,6 @@
 #include "simulator/cluster/profile.hpp"
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 namespace faultline::sim::cluster {
 

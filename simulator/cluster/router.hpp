@@ -6,7 +6,7 @@
 #include <set>
 
 #include "simulator/cluster/message.hpp"
-#include "simulator/cluster/timing.hpp"
+#include "simulator/cluster/types.hpp"
 
 namespace faultline::sim::cluster {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <map>
 
-#include "simulator/cluster/timing.hpp"
+#include "simulator/cluster/types.hpp"
 
 namespace faultline::sim::cluster {
 

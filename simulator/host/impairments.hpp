@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "simulator/cluster/timing.hpp"
+#include "simulator/cluster/types.hpp"
 
 namespace faultline::sim::host {
 

@@ -4,7 +4,7 @@
 
 #include <zlib.h>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 namespace faultline::sim::http {
 namespace {

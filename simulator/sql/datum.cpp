@@ -10,7 +10,6 @@
 #include <optional>
 
 #include "simulator/sql/failure.hpp"
-#include "simulator/sql/text.hpp"
 #include "simulator/sql/types.hpp"
 
 namespace faultline::sim::sql {

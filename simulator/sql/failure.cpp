@@ -1,6 +1,6 @@
 #include "simulator/sql/failure.hpp"
 
-#include "simulator/sql/text.hpp"
+#include "simulator/sql/datum.hpp"
 
 #include <algorithm>
 #include <cctype>

@@ -10,7 +10,6 @@
 #include "simulator/sql/datum.hpp"
 #include "simulator/sql/failure.hpp"
 #include "simulator/sql/real_server.hpp"
-#include "simulator/sql/text.hpp"
 
 namespace faultline::sim::sql {
 namespace {

@@ -4,8 +4,8 @@
 #include <array>
 #include <cctype>
 
+#include "simulator/sql/datum.hpp"
 #include "simulator/sql/failure.hpp"
-#include "simulator/sql/text.hpp"
 
 namespace faultline::sim::sql {
 namespace {

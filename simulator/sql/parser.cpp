@@ -5,10 +5,10 @@
 #include <charconv>
 #include <span>
 
+#include "simulator/sql/datum.hpp"
 #include "simulator/sql/failure.hpp"
 #include "simulator/sql/grammar.hpp"
 #include "simulator/sql/real_server.hpp"
-#include "simulator/sql/text.hpp"
 #include "simulator/sql/types.hpp"
 
 namespace faultline::sim::sql {

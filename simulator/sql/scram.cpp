@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 namespace faultline::sim::sql {
 namespace {

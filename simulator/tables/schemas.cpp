@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "common/base/ensure.hpp"
+#include "common/base/result.hpp"
 
 namespace faultline::sim::tables {
 namespace {

@@ -7,12 +7,12 @@
 
 #include "cli/capture/capture.hpp"
 #include "common/base/text.hpp"
-#include "common/cluster/locality.hpp"
+#include "common/cluster/node_names.hpp"
 #include "common/input/text.hpp"
 #include "exporter/sources/gossip.hpp"
 #include "exporter/sources/node_metrics.hpp"
 #include "exporter/sources/placement.hpp"
-#include "exporter/sql/throttling.hpp"
+#include "exporter/sql/access.hpp"
 #include "tests/captures/capture_file.hpp"
 #include "tests/captures/scratch_file.hpp"
 

@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include "common/base/write_file.hpp"
+#include "common/base/files.hpp"
 
 namespace faultline::capture {
 

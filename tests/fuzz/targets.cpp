@@ -16,14 +16,13 @@
 #include "chaosd/kubernetes/pod_json.hpp"
 #include "chaosd/lifecycle/journal.hpp"
 #include "chaosd/planning/exporter_client.hpp"
-#include "common/base/ensure.hpp"
-#include "common/base/number.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/result.hpp"
+#include "common/base/text.hpp"
 #include "common/base/utf8.hpp"
 #include "common/input/text.hpp"
 #include "common/input/yaml.hpp"
 #include "common/recording/line_reader.hpp"
-#include "common/wire/json_at.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::fuzz {

@@ -3,7 +3,7 @@
 #include <map>
 #include <string>
 
-#include "common/poll/source.hpp"
+#include "common/poll/poller.hpp"
 #include "exporter/sources/node_metrics.hpp"
 #include "exporter/sources/process.hpp"
 #include "exporter/sources/roster.hpp"

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "common/cluster/event.hpp"
 #include "common/cluster/snapshot.hpp"
+#include "common/cluster/states.hpp"
 #include "common/report/report.hpp"
 
 namespace faultline::oracle {

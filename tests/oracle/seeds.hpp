@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "common/base/number.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::oracle {
 

@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "common/cluster/table_leases.hpp"
+#include "common/cluster/ranges.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 #include "exporter/metrics/page.hpp"

@@ -1,4 +1,4 @@
-#include "chaosd/http/access.hpp"
+#include "chaosd/http/request.hpp"
 
 #include <gmock/gmock.h>
 

@@ -7,8 +7,8 @@
 
 #include <gmock/gmock.h>
 
-#include "common/base/read_file.hpp"
-#include "common/client/chaos_feed.hpp"
+#include "common/base/files.hpp"
+#include "common/client/chaos_client.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 #include "tests/unit/chaosd/api_under_test.hpp"

@@ -1,4 +1,4 @@
-#include "chaosd/docker/closed_list.hpp"
+#include "chaosd/docker/docker_runtime.hpp"
 
 #include <map>
 #include <string>

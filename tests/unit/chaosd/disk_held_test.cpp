@@ -1,4 +1,4 @@
-#include "chaosd/nethold/held.hpp"
+#include "chaosd/nethold/holder.hpp"
 
 #include <filesystem>
 #include <fstream>

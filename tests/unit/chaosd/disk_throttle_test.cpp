@@ -1,4 +1,4 @@
-#include "chaosd/runtime/disk_limits.hpp"
+#include "chaosd/runtime/limits.hpp"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "common/api/codec.hpp"
-#include "common/client/chaos_feed.hpp"
+#include "common/client/chaos_client.hpp"
 #include "tests/unit/chaosd/api_under_test.hpp"
 #include "tests/unit/chaosd/fake_exporter.hpp"
 

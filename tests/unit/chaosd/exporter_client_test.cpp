@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 #include "common/wire/json_write.hpp"
 #include "tests/unit/chaosd/docker_fake_engine.hpp"
 #include "tests/unit/chaosd/fake_world.hpp"

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 #include "common/kubernetes/login.hpp"
 #include "tests/unit/chaosd/temporary_folder.hpp"
 #include "tests/unit/common/tls_peer.hpp"

@@ -5,10 +5,8 @@
 #include <gmock/gmock.h>
 
 #include "cli/scenario/scenario_file.hpp"
+#include "cli/workload/check_attempts.hpp"
 #include "cli/workload/command.hpp"
-#include "cli/workload/http_check.hpp"
-#include "cli/workload/output.hpp"
-#include "cli/workload/sql_check.hpp"
 #include "cli/workload/trial.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/formats.hpp"

@@ -3,12 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cli/client/with_judgement.hpp"
+#include "cli/client/exporter_source.hpp"
 #include "cli/doctor/grants.hpp"
 #include "cli/doctor/wiring_checks.hpp"
 #include "common/client/exporter_client.hpp"
 #include "exporter/sql/access.hpp"
-#include "exporter/sql/throttling.hpp"
 #include "tests/unit/cli/fixture.hpp"
 
 namespace faultline::cli {

@@ -1,4 +1,4 @@
-#include "cli/launch/demo_advice.hpp"
+#include "cli/launch/demo_cluster.hpp"
 
 #include <string>
 #include <utility>

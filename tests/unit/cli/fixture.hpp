@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 
 namespace faultline::cli {
 

@@ -1,4 +1,4 @@
-#include "cli/maintenance/joining_nodes.hpp"
+#include "cli/maintenance/steady_yes.hpp"
 
 #include <chrono>
 

@@ -1,4 +1,4 @@
-#include "cli/view/live_text.hpp"
+#include "cli/view/table.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -5,7 +5,6 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/commands/consent.hpp"
-#include "cli/view/fault_text.hpp"
 #include "common/api/codec.hpp"
 #include "tests/unit/cli/fixture.hpp"
 

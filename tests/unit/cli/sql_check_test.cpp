@@ -1,4 +1,4 @@
-#include "cli/workload/sql_check.hpp"
+#include "cli/workload/check_attempts.hpp"
 
 #include <gtest/gtest.h>
 

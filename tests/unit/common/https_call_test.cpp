@@ -4,7 +4,7 @@
 
 #include <gmock/gmock.h>
 
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 #include "common/net/http_call.hpp"
 #include "tests/unit/common/saved_as.hpp"
 #include "tests/unit/common/tls_peer.hpp"

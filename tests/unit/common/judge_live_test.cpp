@@ -3,8 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include "common/base/files.hpp"
 #include "common/base/gzip.hpp"
-#include "common/base/read_file.hpp"
 #include "judge/node_status.hpp"
 #include "tests/unit/common/judged.hpp"
 

@@ -1,4 +1,4 @@
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 
 #include <gtest/gtest.h>
 

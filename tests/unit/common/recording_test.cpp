@@ -5,8 +5,8 @@
 
 #include <gtest/gtest.h>
 
+#include "common/base/files.hpp"
 #include "common/base/gzip.hpp"
-#include "common/base/read_file.hpp"
 
 namespace faultline::recording {
 namespace {

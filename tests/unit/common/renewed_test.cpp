@@ -9,7 +9,7 @@
 
 #include <unistd.h>
 
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 #include "tests/unit/common/renewed_folder.hpp"
 
 namespace faultline {

@@ -7,8 +7,8 @@
 
 #include <gtest/gtest.h>
 
+#include "common/base/files.hpp"
 #include "common/base/gzip.hpp"
-#include "common/base/read_file.hpp"
 #include "common/recording/recording.hpp"
 #include "judge/recorded.hpp"
 #include "tests/unit/common/story.hpp"

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/base/code_points.hpp"
+#include "common/base/printable.hpp"
 
 namespace faultline::testing_files {
 

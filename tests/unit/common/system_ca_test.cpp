@@ -1,4 +1,4 @@
-#include "common/net/system_ca.hpp"
+#include "common/net/http_service.hpp"
 
 #include <string>
 

@@ -1,4 +1,4 @@
-#include "exporter/sources/balancers.hpp"
+#include "exporter/sources/drains.hpp"
 
 #include <gmock/gmock.h>
 

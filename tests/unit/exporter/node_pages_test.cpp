@@ -8,7 +8,6 @@
 
 #include "common/base/descriptor.hpp"
 #include "common/base/gzip.hpp"
-#include "exporter/sources/audience.hpp"
 #include "exporter/sources/node_metrics.hpp"
 #include "tests/unit/exporter/canned_server.hpp"
 #include "tests/unit/exporter/fake_sources.hpp"

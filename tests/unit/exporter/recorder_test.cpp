@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "common/base/read_file.hpp"
+#include "common/base/files.hpp"
 
 namespace faultline::recorder {
 namespace {

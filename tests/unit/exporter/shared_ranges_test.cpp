@@ -4,7 +4,7 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/observe/contents.hpp"
+#include "exporter/observe/impact_basis.hpp"
 #include "exporter/observe/outage.hpp"
 #include "exporter/observe/ranges.hpp"
 #include "exporter/safety/survival.hpp"

@@ -7,8 +7,8 @@
 
 #include <gtest/gtest.h>
 
+#include "common/base/files.hpp"
 #include "common/base/gzip.hpp"
-#include "common/base/read_file.hpp"
 #include "tests/unit/chaosd/full_disk.hpp"
 #include "tests/unit/chaosd/temporary_folder.hpp"
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "common/cluster/event.hpp"
 #include "common/cluster/snapshot.hpp"
+#include "common/cluster/states.hpp"
 
 namespace faultline::stream {
 

@@ -1,0 +1,70 @@
+#include "common/base/files.hpp"
+
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <system_error>
+
+#include <fcntl.h>
+#include <unistd.h>
+
+namespace faultline {
+
+namespace {
+
+Error failure(int reason, const std::string& path) {
+  // ESRCH, ENODEV: the process, or the cgroup, that this file is about has ended.
+  const bool missing = reason == ENOENT || reason == ESRCH || reason == ENODEV;
+  return {missing ? ErrorCode::not_found : ErrorCode::unavailable,
+          "cannot read " + path + ": " + std::generic_category().message(reason)};
+}
+
+}  // namespace
+
+Result<std::string> read_file(const std::string& path) {
+  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (file < 0) return failure(errno, path);
+  std::string text;
+  std::array<char, 4096> chunk{};
+  ssize_t got = 0;
+  int reason = 0;
+  do {
+    got = ::read(file, chunk.data(), chunk.size());
+    if (got > 0) text.append(chunk.data(), static_cast<std::size_t>(got));
+    reason = errno;
+  } while (got > 0 || (got < 0 && reason == EINTR));
+  ::close(file);
+  if (got < 0) return failure(reason, path);
+  return text;
+}
+
+Result<Descriptor> replace_file(const std::string& path, std::string_view bytes,
+                                ReplaceOptions options) {
+  std::string draft = path + ".new";
+  if (options.has_other_writers) draft += std::to_string(::getpid());
+  // A leftover draft may be a link, or readable by others.
+  ::unlink(draft.c_str());
+  Descriptor file{::open(draft.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_APPEND | O_CLOEXEC,
+                         options.is_private ? 0600 : 0666)};
+  if (file && write_all(file, bytes) && (!options.is_flushed || ::fsync(file.get()) == 0) &&
+      std::rename(draft.c_str(), path.c_str()) == 0) {
+    return file;
+  }
+  const std::string reason = std::strerror(errno);
+  if (!file) return Error{ErrorCode::unavailable, "cannot create " + draft + ": " + reason};
+  ::unlink(draft.c_str());  // The draft may be what fills the disk.
+  return Error{ErrorCode::unavailable, "cannot write " + path + ": " + reason};
+}
+
+bool write_all(const Descriptor& file, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const auto written = ::write(file.get(), bytes.data(), bytes.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written <= 0) return false;
+    bytes.remove_prefix(static_cast<std::size_t>(written));
+  }
+  return true;
+}
+
+}  // namespace faultline
