@@ -8,9 +8,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { Page } from '../../tests/e2e/lib/page.mjs';
-import { Stage } from '../../tests/e2e/lib/stage.mjs';
-import { FakeCluster } from './fake/fake_cluster.mjs';
-import { serveFake } from './fake/serve_fake.mjs';
+import { Stage, until } from '../../tests/e2e/lib/stage.mjs';
 
 const [build, directory, rounds, seconds] = process.argv.slice(2);
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
@@ -43,8 +41,6 @@ async function flips(page, stage) {
   }
   return took;
 }
-
-const kZones = ['eu-a', 'eu-b', 'eu-c', 'us-a', 'us-b'];
 
 /** Files for --recorder.dir: the last 15 minutes are the given recording, again and again. */
 async function repeat(text, folder) {
@@ -125,18 +121,36 @@ async function rest(page, stage) {
   return coreOf(page.tab);
 }
 
-async function load(page, url) {
-  const tab = (await page.another()).tab;
-  const cluster = new FakeCluster({
-    count: 200,
-    zones: kZones,
-    tables: [{ name: 'bank', ranges: 1_900 }],
+/** Passes on what the exporter says first. Then each node of the fleet, which stands still, changes once a second. */
+function keepChanging(socket) {
+  let snapshot;
+  let timer;
+  const tick = () => {
+    const [timestamp, seq] = [Date.now(), ++snapshot.seq];
+    const due = snapshot.nodes.filter((node) => node.node_id % 10 === seq % 10);
+    const change = (node) => ({ ranges: node.ranges + (seq % 7), leader_ranges: seq % 13, process: { read_at_ms: timestamp } });
+    const nodes = Object.fromEntries(due.map((node) => [node.node_id, change(node)]));
+    const head = { v: 1, type: 'delta', boot: snapshot.boot, seq, base_seq: seq - 1 };
+    socket.send(JSON.stringify({ ...head, set: { seq, timestamp }, nodes, removed_nodes: [] }));
+  };
+  socket.connectToServer().onMessage((text) => {
+    if (timer) return;
+    socket.send(text);
+    const frame = JSON.parse(text);
+    snapshot = frame.snapshot ?? snapshot;
+    if (frame.type === 'delta') snapshot.seq = frame.seq;
+    if (frame.type === 'ranges') timer = setInterval(tick, 100).unref();
   });
-  const from = Date.now();
-  cluster.kill(7, from + 10_000, from + 40_000);
-  const forMs = 1_000 * (Number(seconds) + 15);
-  const stop = await serveFake(tab, cluster, from, { everyMs: 100, forMs });
-  await tab.goto(url);
+}
+
+async function load(page, stage) {
+  await stage.watch('fleet 200 1900');
+  const isCounted = async () => (await stage.state().catch(() => ({}))).nodes?.filter((node) => node.ranges).length >= 198;
+  await until('the fleet is read', isCounted, 120_000);
+  await pause(15_000);
+  const tab = (await page.another()).tab;
+  await tab.routeWebSocket('**/ws', keepChanging);
+  await tab.goto(stage.url);
   await pause(5_000);
   await tab.evaluate(() => {
     window.tasks = [];
@@ -149,7 +163,6 @@ async function load(page, url) {
   const shown = await tab.locator('#grid-title').textContent();
   const mode = await tab.getByTestId('mode').textContent();
   if (!/200 nodes/.test(shown) || mode !== 'Live') throw new Error(`the page says ${mode}: ${shown}`);
-  stop();
   await tab.close();
   return { core, tasks };
 }
@@ -162,7 +175,7 @@ try {
   const page_ms = await flips(page, stage);
   const opened = await history(page, stage);
   await page.tab.goto('about:blank');
-  const { core, tasks } = await load(page, stage.url);
+  const { core, tasks } = await load(page, stage);
   console.log(JSON.stringify({ rest_core, page_ms, ...opened, tasks_ms: tasks, core }));
 } finally {
   await page?.close();

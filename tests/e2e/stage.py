@@ -3,7 +3,7 @@
 
 Commands, one a line, answered by one line of JSON each: `pid NAME`, `kill NAME`, `start NAME` (exporter or chaosd), `sql STATEMENT`, and
 `watch WHAT`, which starts the exporter anew: `alone` without chaosd and probe, `fleet` for 60 nodes with 24,000 ranges, `demo` as at first.
-`watch FOLDER` is the demo's exporter with the recording in that folder. `proxy PATH` starts a second Caddy, as in docs/SECURITY.md.
+`watch fleet NODES RANGES` chooses another size. `watch FOLDER` is the demo's exporter with the recording in that folder. `proxy PATH` starts a second Caddy, as in docs/SECURITY.md.
 The end of stdin ends everything. FAULTLINE_E2E_NODES says how many nodes there are (5)."""
 
 import json
@@ -21,7 +21,6 @@ from cluster import BIN, HOST, free_ports, ports_in_a_row  # noqa: E402
 from launched import Launched  # noqa: E402
 from local.processes import Failed, Process, command_line, kill_pid, port_is_free, wait_until  # noqa: E402
 
-FLEET_NODES = 60
 PROXY = """{{
 	admin off
 }}
@@ -106,22 +105,23 @@ class Stage:
         for process in self.own:
             if process.name == "fleet":
                 process.kill()
+        what, *size = what.split() if what.startswith("fleet") else [what]
         left_out = {"alone": ("--chaosd.", "--collector.probe"), "fleet": ("--chaosd.", "--collector.", "--cockroach.")}.get(what, ())
         argv = [flag for flag in self.demo_argv if not flag.startswith(left_out)]
         if what == "fleet":
-            argv += self.start_fleet()
+            argv += self.start_fleet(*map(int, size))
         elif os.path.isdir(what):
             argv.append(f"--recorder.dir={what}")
         return self.spawn("exporter", argv)
 
-    def start_fleet(self):
+    def start_fleet(self, nodes=60, ranges=24000):
         """The exporter's flags for it."""
-        sql = ports_in_a_row(2 * FLEET_NODES)[0]
-        http = sql + FLEET_NODES
-        self.spawn("fleet", [BIN / "crdbsim", "fleet", f"--nodes={FLEET_NODES}", "--ranges=24000", "--localities=9", "--dead=2",
+        sql = ports_in_a_row(2 * nodes)[0]
+        http = sql + nodes
+        self.spawn("fleet", [BIN / "crdbsim", "fleet", f"--nodes={nodes}", f"--ranges={ranges}", "--localities=9", "--dead=2",
                              f"--sql-port={sql}", f"--http-port={http}"])
         return [f"--cockroach.{kind}={HOST}:{first + number}"
-                for kind, first in (("sql", sql), ("http", http)) for number in range(FLEET_NODES)]
+                for kind, first in (("sql", sql), ("http", http)) for number in range(nodes)]
 
 
 def main(directory):
