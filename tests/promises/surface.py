@@ -213,6 +213,16 @@ def to_lines(items: set[Item]) -> str:
     return "".join(f"{place}: {' '.join(found)}\n" for place, found in names.items())
 
 
+def why_version_is_taken(version: str, changelog: str, unreleased: set[Item]) -> str:
+    """Says that the surface has grown under a version that a release already has, or nothing."""
+    if not unreleased or not re.search(rf"^## {re.escape(version)}(?!\S)", changelog, re.M):
+        return ""
+    return (
+        f"The public surface has grown since {version} was released. "
+        "Choose a new version with tools/version --set X.Y.Z."
+    )
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--write", action="store_true")
@@ -230,7 +240,11 @@ def main() -> int:
     elif new:
         print(f"This is new:\n{to_lines(new)}\nTo promise it, run:")
         print(f"  FAULTLINE_BUILD={cluster.BUILD} tests/promises/surface.py --write")
-    return 1 if gone or (new and not write) else 0
+    version = subprocess.check_output([ROOT / "tools/version"], text=True).strip()
+    changelog = (ROOT / "CHANGELOG.md").read_text()
+    if taken := why_version_is_taken(version, changelog, lists.get(UNRELEASED, set()) | new):
+        print(taken)
+    return 1 if gone or taken or (new and not write) else 0
 
 
 if __name__ == "__main__":
