@@ -36,7 +36,7 @@ bool is_rung(const poll::Wakeup& one, const poll::Wakeup& other, SteadyTime unti
 
 std::string password_in(const std::string& url) {
   const auto service =
-      net::HttpService::from_url(url.substr(0, url.find('/', url.find("://") + 3)), "");
+      net::HttpService::from_url(url.substr(0, url.find_first_of("/?#", url.find("://") + 3)), "");
   return service ? service->password.current().reveal() : "";
 }
 

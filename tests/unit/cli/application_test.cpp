@@ -10,6 +10,7 @@
 #include "cli/workload/trial.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
+#include "tests/unit/exporter/canned_server.hpp"
 
 namespace faultline::cli::workload {
 namespace {
@@ -233,6 +234,24 @@ TEST(Application, AWorkloadThatFailsAfterAllHasHealedStillFailsTheRun) {
     EXPECT_FALSE(trial.prepare());  // It returns when the workload has ended.
     trial.finish(WallTime{});
     EXPECT_EQ(trial.results().at(0).state, state);
+  }
+}
+
+TEST(Application, ThePasswordOfACheckIsHiddenInAnAnswerWhateverFollowsTheHost) {
+  const test::CannedServer server{{"HTTP/1.1 403 Forbidden\r\n\r\nsesame99 is wrong"}};
+  for (const char* rest : {"/health", "?x=1", "#top"}) {
+    WorkloadAndChecks definition{"/"};
+    definition.checks = {{.name = "up",
+                          .kind = report::CheckKind::http,
+                          .when = {When::before},
+                          .url = "http://alice:sesame99@" + server.address() + rest}};
+    net::AddressBook book;
+    const Interrupt interrupt;
+    Trial trial{definition, {}, book, interrupt, [](const std::string&) {}};
+    EXPECT_FALSE(trial.prepare());
+    EXPECT_THAT(trial.results().at(0).output,
+                testing::AllOf(HasSubstr("is wrong"), Not(HasSubstr("sesame99"))))
+        << rest;
   }
 }
 
