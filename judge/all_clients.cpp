@@ -63,7 +63,6 @@ void AllClientsMeter::add(const ClientRow& row) {
   sides_before_ = row.sides;
   if (row.all_failed_share.value_or(0) <= 0) return;
   const milliseconds period = row.at - row.from;
-  failing_until_ = row.at;
   by_share_[*row.all_failed_share] += period;
   for (const auto& [id, node] : row.nodes) {
     if (row.fails_on({id})) by_node_[id] += period;

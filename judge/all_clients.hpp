@@ -37,8 +37,6 @@ class AllClientsMeter {
 
   /// Returns the totals, or nothing without a partition: a load balancer then serves all clients.
   [[nodiscard]] std::optional<AllClients> result() const;
-  /// Returns the end of the last period in which some clients failed.
-  [[nodiscard]] std::optional<WallTime> failing_until() const { return failing_until_; }
 
  private:
   void add_side(const ClientSide& side);
@@ -47,7 +45,6 @@ class AllClientsMeter {
   std::map<NodeId, milliseconds> by_node_;
   std::vector<SideAffected> sides_;
   std::vector<ClientSide> sides_before_;
-  std::optional<WallTime> failing_until_;
 };
 
 }  // namespace faultline::judge

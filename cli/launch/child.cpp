@@ -15,15 +15,11 @@
 
 namespace faultline::cli::launch {
 
-namespace {
-
 std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   std::vector<char*> pointers(texts.size() + 1, nullptr);
   std::ranges::transform(texts, pointers.begin(), [](std::string& text) { return text.data(); });
   return pointers;
 }
-
-}  // namespace
 
 std::vector<std::string> environment_of(const Child& child, const std::vector<std::string>& ours) {
   std::vector<std::string> all;

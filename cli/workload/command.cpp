@@ -29,14 +29,6 @@ namespace faultline::cli::workload {
 
 namespace {
 
-std::vector<char*> c_strings(std::vector<std::string>& texts) {
-  std::vector<char*> pointers;
-  pointers.reserve(texts.size() + 1);
-  for (auto& text : texts) pointers.push_back(text.data());
-  pointers.push_back(nullptr);
-  return pointers;
-}
-
 Error cannot_start(const Command& command, int code) {
   const bool is_script = code == ENOEXEC || code == ENOENT;  // The file itself has been found.
   return {ErrorCode::unavailable,
@@ -54,8 +46,8 @@ class Kept {
     for (char** entry = environ; *entry != nullptr; ++entry) ours.emplace_back(*entry);
     auto words = command_.argv;
     auto entries = launch::environment_of({"", {}, command_.variables}, ours);
-    const auto argv = c_strings(words);
-    const auto envp = c_strings(entries);
+    const auto argv = launch::pointers_to(words);
+    const auto envp = launch::pointers_to(entries);
     std::array<int, 2> ends{};
     if (pipe2(ends.data(), O_CLOEXEC) != 0) return cannot_start(command_, errno);
     output_ = Descriptor{ends[0]};

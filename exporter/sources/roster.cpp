@@ -116,11 +116,6 @@ bool Roster::has_taken_over(const std::string& address) const {
          });
 }
 
-bool Roster::knows_cluster() const {
-  const std::lock_guard lock(mutex_);
-  return !cluster_id_.empty();
-}
-
 Belonging Roster::belonging(const std::string& address) const {
   const std::lock_guard lock(mutex_);
   if (address.empty() || cluster_id_.empty()) return Belonging::ours;
