@@ -43,7 +43,7 @@ AllClientsNow all_clients_now(const ClientRow& row, const ClusterSnapshot& snaps
   return now;
 }
 
-ClientRow OldSuccesses::withhold(ClientRow row, const Sample& sample) {
+ClientRow StaleSuccessFilter::withhold(ClientRow row, const Sample& sample) {
   const bool in_trouble = sample.partition || sample.outage.probe_table;
   trouble_since_ = in_trouble
                        ? std::optional{std::min(trouble_since_.value_or(sample.at), sample.at)}

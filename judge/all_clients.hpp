@@ -20,7 +20,7 @@ namespace faultline::judge {
 
 /// Hides successes that are out of date. Writes that succeeded before a partition, or before the
 /// probe's table lost quorum, say nothing about the time since.
-class OldSuccesses {
+class StaleSuccessFilter {
  public:
   /// Returns `row`, the last period, with "none failed" turned into "not known" if the period began
   /// before such trouble. Its `figures` stay as they are. Call it once for each snapshot.

@@ -9,7 +9,7 @@ namespace {
 
 /// Returns the end time on the judge's axis. An end that was already `seen` does not move.
 std::optional<WallTime> end_of(const std::optional<WallTime>& listed,
-                               const std::optional<WallTime>& seen, WallTime began, Now now) {
+                               const std::optional<WallTime>& seen, WallTime began, JudgeTime now) {
   if (!listed) return std::nullopt;
   if (seen) return seen;
   return *listed < began ? now.at : now.local(*listed);
@@ -32,7 +32,7 @@ bool is_beside(const FaultView& fault, const ExperimentView& run, const Incident
 
 std::string id_of(const ExperimentView& run) { return run.id + "." + std::to_string(run.run); }
 
-FaultView as_of(FaultView fault, Now now) {
+FaultView as_of(FaultView fault, JudgeTime now) {
   const WallTime began = now.local(fault.created_at);
   fault.expires_at += began - fault.created_at;
   fault.created_at = began;
@@ -40,7 +40,7 @@ FaultView as_of(FaultView fault, Now now) {
   return fault;
 }
 
-ExperimentView as_of(ExperimentView run, Now now) {
+ExperimentView as_of(ExperimentView run, JudgeTime now) {
   run.started_at = now.local(run.started_at.value_or(now.at));
   run.ended_at = end_of(run.ended_at, {}, *run.started_at, now);
   return run;
@@ -85,7 +85,7 @@ std::vector<WallTime> Incident::changes() const {
   return times;
 }
 
-void Incident::update(const ClusterSnapshot& snapshot, Now now) {
+void Incident::update(const ClusterSnapshot& snapshot, JudgeTime now) {
   for (auto& kept : faults) {
     const auto listed = std::find_if(snapshot.faults.begin(), snapshot.faults.end(),
                                      [&](const FaultView& fault) { return fault.id == kept.id; });

@@ -9,7 +9,7 @@
 namespace faultline::judge {
 
 /// Holds the judge's current time, which never goes back, and maps chaosd's times onto its axis.
-struct Now {
+struct JudgeTime {
   WallTime at;
   milliseconds shift{0};  ///< How far the clock was set back.
   [[nodiscard]] WallTime local(WallTime time) const {
@@ -37,7 +37,7 @@ struct Incident {
 
   /// Updates the faults and runs from what chaosd lists. An open fault that is no longer listed
   /// ends at its deadline, and such a run ends now. Both keep their state.
-  void update(const ClusterSnapshot& snapshot, Now now);
+  void update(const ClusterSnapshot& snapshot, JudgeTime now);
 };
 
 [[nodiscard]] std::string id_of(const ExperimentView& run);
@@ -46,7 +46,7 @@ struct Incident {
 [[nodiscard]] bool is_beside(const FaultView& fault, const ExperimentView& run,
                              const Incident& incident);
 /// Returns the fault or run with its times moved onto the judge's time axis.
-[[nodiscard]] FaultView as_of(FaultView fault, Now now);
-[[nodiscard]] ExperimentView as_of(ExperimentView run, Now now);
+[[nodiscard]] FaultView as_of(FaultView fault, JudgeTime now);
+[[nodiscard]] ExperimentView as_of(ExperimentView run, JudgeTime now);
 
 }  // namespace faultline::judge

@@ -45,7 +45,7 @@ std::string grade(const FaultView& fault, const report::Forecast& score, const I
 
 }  // namespace
 
-IncidentTracker::IncidentTracker(Incident incident, const std::deque<Moment>& recent,
+IncidentTracker::IncidentTracker(Incident incident, const std::deque<SampleWithEvents>& recent,
                                  const std::vector<NodeView>& nodes)
     : incident_(std::move(incident)),
       coverage_(incident_.started_at),

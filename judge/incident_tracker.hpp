@@ -18,7 +18,7 @@
 namespace faultline::judge {
 
 /// Holds a sample and the events that came with it.
-struct Moment {
+struct SampleWithEvents {
   Sample sample;
   std::vector<report::Event> events = {};
 };
@@ -28,7 +28,7 @@ class IncidentTracker {
  public:
   /// Starts by replaying `recent`, the latest samples, which may begin long before the incident.
   /// Here and below, `nodes` are all nodes of the cluster.
-  IncidentTracker(Incident incident, const std::deque<Moment>& recent,
+  IncidentTracker(Incident incident, const std::deque<SampleWithEvents>& recent,
                   const std::vector<NodeView>& nodes);
 
   void add(const Sample& sample, const std::vector<NodeView>& nodes);

@@ -48,7 +48,7 @@ class Judge::State {
   Sample take_sample(const ClusterSnapshot& snapshot, const Sides& sides);
   void hold_blip(Sample& sample, const ClusterSnapshot& snapshot);
   /// Returns each newly listed fault and run as an incident of its own, sorted by start time.
-  std::vector<Incident> news_of(const ClusterSnapshot& snapshot, Now now);
+  std::vector<Incident> news_of(const ClusterSnapshot& snapshot, JudgeTime now);
   void take(Incident news, const ClusterSnapshot& snapshot);
   void follow_trouble(const Sample& sample, const ClusterSnapshot& snapshot);
   void put_away();
@@ -58,7 +58,7 @@ class Judge::State {
 
   milliseconds shift_{0};  ///< How far the clock was set back while there were trackers.
   std::optional<WallTime> began_;
-  std::deque<Moment> recent_;
+  std::deque<SampleWithEvents> recent_;
   std::optional<ClientRow> clients_;
   std::map<std::string, WallTime> known_;  ///< When each fault and run was last listed.
   bool chaosd_heard_ = false;
@@ -71,7 +71,7 @@ class Judge::State {
   Reconnection reconnection_;
   NodeHistories histories_;
   ClientsOfNodes node_clients_;
-  OldSuccesses old_successes_;
+  StaleSuccessFilter old_successes_;
   MaintenanceStory maintenance_;
 };
 
@@ -132,7 +132,7 @@ void Judge::State::hold_blip(Sample& sample, const ClusterSnapshot& snapshot) {
   }
 }
 
-std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, Now now) {
+std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, JudgeTime now) {
   constexpr std::chrono::hours kRemember{1};
   std::erase_if(known_, [&](const auto& known) { return now.at - known.second > kRemember; });
   const auto is_new = [&](const std::string& id) {
@@ -236,7 +236,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   follow_nodes(snapshot);
   Sample sample = take_sample(snapshot, sides);
   sample.partition = partitions_.next(snapshot, sample, sides);
-  const Now now{sample.at, shift_};
+  const JudgeTime now{sample.at, shift_};
   if (auto* current = open()) current->incident().update(snapshot, now);
   // A new tracker replays `recent_`. This order makes each tracker see this sample only once.
   const bool is_first = recent_.empty();

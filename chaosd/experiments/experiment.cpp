@@ -17,7 +17,7 @@ void end(Experiment& experiment, ExperimentState state, std::string reason, Wall
 
 }  // namespace
 
-void set_turns(Experiment& experiment, Turns turns) {
+void set_turns(Experiment& experiment, ForEachTargets turns) {
   std::map<std::pair<std::size_t, std::string>, std::string> accepted;
   for (std::size_t i = 0; i < std::min(experiment.steps.size(), experiment.accepted.size()); ++i) {
     accepted[{experiment.steps[i].written_as, experiment.steps[i].turn}] = experiment.accepted[i];

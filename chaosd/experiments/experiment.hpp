@@ -56,7 +56,7 @@ struct Experiment {
   std::string id;
   std::string body;  ///< The request; `spec` is read from it again when chaosd restarts.
   ExperimentSpec spec;
-  Turns turns;  ///< Of the current or last run; before the first one, as it was planned.
+  ForEachTargets turns;  ///< Of the current or last run; before the first one, as it was planned.
   std::vector<ExperimentStep> steps;  ///< Those of `spec`, expanded with `turns`.
   std::vector<std::string> accepted;  ///< For each of them the hash of the accepted plan, or empty.
   WallTime created_at;
@@ -92,7 +92,7 @@ struct Experiment {
 // All pure.
 
 /// Expands its steps anew. A step that it had before keeps its accepted plan; a new one has none.
-void set_turns(Experiment& experiment, Turns turns);
+void set_turns(Experiment& experiment, ForEachTargets turns);
 
 /// Decides how an experiment of an earlier run of chaosd continues; calling it twice changes
 /// nothing. A run that was under way is aborted, as it was not watched meanwhile. A schedule

@@ -86,7 +86,7 @@ Status apply_state(const json& object, Experiment& experiment) {
   next.ended_at = reader.maybe_time("ended_at_ms");
   next.runs_total = reader.integer("runs_total");
   next.missed = reader.integer("missed");
-  if (auto turns = reader.get<std::optional<Turns>>("turns")) {
+  if (auto turns = reader.get<std::optional<ForEachTargets>>("turns")) {
     if (*turns != next.turns) set_turns(next, std::move(*turns));
     next.accepted = reader.texts_or_empty("accepted");
     next.accepted.resize(next.steps.size());
@@ -157,7 +157,8 @@ std::string line_of_state(const Experiment& experiment, const ExperimentRun* run
               {"runs_total", experiment.runs_total},
               {"missed", experiment.missed},
               {"run", to_json(run)}};
-  if (experiment.turns != Turns{}) {  // They may differ from run to run, and so do the steps.
+  if (experiment.turns !=
+      ForEachTargets{}) {  // They may differ from run to run, and so do the steps.
     now["turns"] = wire::to_json(experiment.turns);
     now["accepted"] = experiment.accepted;
   }

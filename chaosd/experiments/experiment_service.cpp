@@ -147,8 +147,8 @@ Status ExperimentService::check_times(const std::optional<Schedule>& schedule,
   return kDone;
 }
 
-Result<Turns> ExperimentService::turns_now(const ExperimentSpec& spec) const {
-  if (!needs_cluster(spec.steps)) return Turns{};
+Result<ForEachTargets> ExperimentService::turns_now(const ExperimentSpec& spec) const {
+  if (!needs_cluster(spec.steps)) return ForEachTargets{};
   if (sources_.exporter != nullptr) return turns_of(spec.steps, sources_.exporter->state());
   return turns_of(spec.steps,
                   Error{ErrorCode::unsupported, "start chaosd with --exporter.address"});

@@ -14,7 +14,7 @@ namespace faultline::chaos {
 
 /// The result of a request for an experiment.
 struct ExperimentAdmission {
-  Turns turns;
+  ForEachTargets turns;
   std::vector<ExperimentStep> steps;          ///< Expanded.
   std::vector<Plan> plans;                    ///< One for each of them that has faults.
   std::string hash;                           ///< Of all plans.
@@ -69,7 +69,7 @@ class ExperimentService {
                                    const std::vector<ExperimentStep>& steps) const;
   [[nodiscard]] Result<ExperimentAdmission> plan_steps(const ExperimentSpec& spec,
                                                        bool with_forecast) const;
-  [[nodiscard]] Result<Turns> turns_now(const ExperimentSpec& spec) const;
+  [[nodiscard]] Result<ForEachTargets> turns_now(const ExperimentSpec& spec) const;
   [[nodiscard]] Result<std::vector<Plan>> plans_of(const std::vector<ExperimentStep>& steps,
                                                    bool with_forecast) const;
   void add_records(Experiment& experiment) const;

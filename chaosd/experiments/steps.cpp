@@ -53,14 +53,14 @@ bool needs_cluster(const std::vector<ExperimentStep>& written) {
   return std::ranges::any_of(written, asks_exporter);
 }
 
-Result<Turns> turns_of(const std::vector<ExperimentStep>& written,
-                       const Result<ClusterState>& state) {
+Result<ForEachTargets> turns_of(const std::vector<ExperimentStep>& written,
+                                const Result<ClusterState>& state) {
   std::map<NodeId, std::string> localities;
   for (std::size_t i = 0; state && i < state->nodes.size(); ++i) {
     const NodeAddress& node = state->nodes[i];
     if (!node.decommissioned) localities[node.id] = node.locality;
   }
-  Turns turns;
+  ForEachTargets turns;
   for (std::size_t i = 0; i < written.size(); ++i) {
     if (!asks_exporter(written[i])) continue;
     const std::string key = written[i].for_each ? "for_each" : "until";
@@ -93,7 +93,8 @@ Result<Turns> turns_of(const std::vector<ExperimentStep>& written,
   return turns;
 }
 
-std::vector<ExperimentStep> expand(const std::vector<ExperimentStep>& written, const Turns& turns) {
+std::vector<ExperimentStep> expand(const std::vector<ExperimentStep>& written,
+                                   const ForEachTargets& turns) {
   std::vector<ExperimentStep> steps;
   for (std::size_t i = 0; i < written.size(); ++i) {
     ExperimentStep step = written[i];

@@ -34,11 +34,11 @@ struct Zone {
 };
 
 /// Holds the nodes and zones that `for_each` visits, in order. A list that no step needs is empty.
-struct Turns {
+struct ForEachTargets {
   std::vector<NodeId> nodes;
   std::vector<Zone> zones;
   FAULTLINE_FIELDS(nodes, zones);
-  bool operator==(const Turns&) const = default;
+  bool operator==(const ForEachTargets&) const = default;
 };
 
 // All of these functions are pure.
@@ -48,11 +48,11 @@ struct Turns {
 /// Returns the nodes and zones to visit. Only decommissioned nodes are left out: if a step goes
 /// through the zones, a node without a zone is the error `unsupported`. Also fails if a step waits
 /// until the cluster has healed, and the exporter does not report healing.
-[[nodiscard]] Result<Turns> turns_of(const std::vector<ExperimentStep>& written,
-                                     const Result<ClusterState>& state);
+[[nodiscard]] Result<ForEachTargets> turns_of(const std::vector<ExperimentStep>& written,
+                                              const Result<ClusterState>& state);
 /// Returns the steps as they run: a `for_each` step is repeated with each node or zone as target.
 [[nodiscard]] std::vector<ExperimentStep> expand(const std::vector<ExperimentStep>& written,
-                                                 const Turns& turns);
+                                                 const ForEachTargets& turns);
 
 /// Returns the longest time that a step can take, not counting the time to undo its faults.
 [[nodiscard]] std::chrono::seconds longest(const ExperimentStep& step);

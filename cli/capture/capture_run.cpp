@@ -48,17 +48,18 @@ Status check_path(const std::string& path) {
 
 }  // namespace
 
-Result<Order> order_of(const std::string& path, const std::optional<std::string>& duration) {
+Result<Options> order_of(const std::string& path, const std::optional<std::string>& duration) {
   if (const auto usable = check_path(path); !usable) return usable.error();
-  if (!duration) return Order{path, {}};
+  if (!duration) return Options{path, {}};
   const auto read = config::parse_duration(*duration);
-  if (read && read->count() > 0 && *read <= std::chrono::hours{24}) return Order{path, *read};
+  if (read && read->count() > 0 && *read <= std::chrono::hours{24}) return Options{path, *read};
   return Error{ErrorCode::invalid, "--for is \"" + printable(without_secrets(*duration)) +
                                        "\"; use a duration of up to 24h, such as 30s or 10m"};
 }
 
-Result<std::string> watch_and_save(cli::DirectSource& source, Capture& capture, const Order& order,
-                                   const cli::Interrupt& interrupt, const cli::Session& session) {
+Result<std::string> watch_and_save(cli::DirectSource& source, Capture& capture,
+                                   const Options& order, const cli::Interrupt& interrupt,
+                                   const cli::Session& session) {
   auto& cluster = source.cluster();
   const auto& clock = cluster.clock();
   const auto began = clock.steady();

@@ -37,7 +37,7 @@ SourceHealth obstacle_in(const ClusterSnapshot& snapshot) {
 }
 
 /// A refusal says itself what is wrong.
-std::string advice_for(ErrorCause obstacle, const observe::Looks& looks) {
+std::string advice_for(ErrorCause obstacle, const observe::ReadingTimes& looks) {
   if (looks.is_refused || sql::is_turned_away(obstacle)) return "";
   if (looks.nothing_listens) return "; check the address";
   if (obstacle == ErrorCause::closed_by_server) {
@@ -61,7 +61,7 @@ Result<ClusterSnapshot> DirectSource::state() {
   if (!std::exchange(is_started_, true)) cluster_.start();
   const SteadyTime deadline = asked_ + longest_;
   const auto is_listed = [&] { return snapshot_ && health_of(*snapshot_, "gossip").read_at; };
-  observe::Looks looks;
+  observe::ReadingTimes looks;
   for (;; published_.wait({}, std::min(deadline, clock_.steady() + kLookEvery))) {
     snapshot_ = cluster_.board().latest();
     const auto basis = cluster_.board().basis();

@@ -130,7 +130,7 @@ int wait_for_yes(ClusterSource& cluster, const Session& session, const Question&
   poll::Wakeup never;
   // Ctrl-C need not wait for the end of a question: at worst a reservation lasts for its time.
   std::signal(SIGINT, [](int) { std::_Exit(kInterrupted); });
-  SteadyYes wait{question.wait, question.stable, clock.steady()};
+  StableYesWait wait{question.wait, question.stable, clock.steady()};
   for (;;) {
     const auto asked = clock.steady();
     cluster.begin_question(wait.patience(asked));

@@ -22,8 +22,8 @@ constexpr int kDemoNodesMost = 15;
 
 struct DemoFlags {
   LaunchFlags shared;
-  launch::PortWish sql_port{26'257, "SQL of the nodes", ""};
-  launch::PortWish http_port{8081, "HTTP of the nodes", ""};
+  launch::PortRequest sql_port{26'257, "SQL of the nodes", ""};
+  launch::PortRequest http_port{8081, "HTTP of the nodes", ""};
   int nodes_count = 5;
   std::string action = "start";
 
@@ -113,8 +113,8 @@ Status run_demo(DemoFlags& flags) {
       fmt::format("\nFaultline is up after {:.1f} s:   {}\n\n{}\n{}Ctrl-C stops everything.\n",
                   launch::seconds_since(began), run.page_url(),
                   demo_tour(cluster, *wiring, command), flags.shared.warning()));
-  launch::say_when_well(supervisor, wiring->exporter_port, began, launch::Haste::asks_for_ranges,
-                        [&](const Ranges& ranges) {
+  launch::say_when_well(supervisor, wiring->exporter_port, began,
+                        launch::RangesRefresh::asks_for_ranges, [&](const Ranges& ranges) {
                           return launch::demo_advice(ranges, cluster.nodes_count, command);
                         });
   supervisor.supervise([] { return false; });

@@ -65,7 +65,7 @@ std::string LaunchFlags::warning() const {
          "it.\n";
 }
 
-void add_port_flag(CLI::App& command, const std::string& flag, launch::PortWish& wish) {
+void add_port_flag(CLI::App& command, const std::string& flag, launch::PortRequest& wish) {
   wish.setting = "--" + flag + " or " + variable_of_flag(command, flag);
   const auto help = "Port for " + wish.user +
                     (wish.is_fixed ? "" : "; if the default is in use, the next that is free");

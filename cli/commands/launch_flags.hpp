@@ -14,9 +14,9 @@ namespace faultline::cli {
 
 /// Holds the flags that `demo` and `up` share. It must outlive the command.
 struct LaunchFlags {
-  launch::PortWish page_port{launch::kDefaultPagePort, "the web UI", "", true};
-  launch::PortWish exporter_port{8095, "the exporter", ""};
-  launch::PortWish chaosd_port{8096, "chaosd", ""};
+  launch::PortRequest page_port{launch::kDefaultPagePort, "the web UI", "", true};
+  launch::PortRequest exporter_port{8095, "the exporter", ""};
+  launch::PortRequest chaosd_port{8096, "chaosd", ""};
   std::string dir;
   std::string page;
 
@@ -30,7 +30,7 @@ struct LaunchFlags {
 };
 
 /// Adds --FLAG N and its environment variable. If either is given, only that port is used.
-void add_port_flag(CLI::App& command, const std::string& flag, launch::PortWish& wish);
+void add_port_flag(CLI::App& command, const std::string& flag, launch::PortRequest& wish);
 
 /// Adds --FLAG N and its environment variable. `take` gets a number within `limits`; any other
 /// value is a usage error.

@@ -152,7 +152,7 @@ Result<client::Received<ClusterSnapshot>> ScenarioRunner::await_steady(const Sce
 }
 
 Result<client::Received<api::ExperimentRecord>> ScenarioRunner::begin(
-    const Scenario& scenario, const workload::Trial& trial) {
+    const Scenario& scenario, const workload::WorkloadRunner& trial) {
   if (auto alone = check_alone(); !alone) return alone.error();
   auto order = scenario.order;
   bool has_accepted = false;
@@ -198,7 +198,7 @@ RunEnd ScenarioRunner::run(const Scenario& scenario) {
   const auto say = [this](const std::string& line) {
     session_.say(clock_text(SystemClock{}.wall()) + "  " + line);
   };
-  workload::Trial trial{scenario.application, access, session_.book(), interrupt_, say};
+  workload::WorkloadRunner trial{scenario.application, access, session_.book(), interrupt_, say};
   if (ready) ready = trial.prepare();
   RunEnd end{kInterrupted, scenario.path, "interrupted; nothing was broken"};
   if (ready) {
@@ -216,7 +216,7 @@ RunEnd ScenarioRunner::run(const Scenario& scenario) {
   return end;
 }
 
-RunEnd ScenarioRunner::run_faults(const Scenario& scenario, workload::Trial& trial) {
+RunEnd ScenarioRunner::run_faults(const Scenario& scenario, workload::WorkloadRunner& trial) {
   RunEnd result{kOk, scenario.path, ""};
   const auto created = begin(scenario, trial);
   if (!created) {
@@ -274,7 +274,7 @@ RunEnd ScenarioRunner::revert(RunEnd result, const std::string& id, RunWatch& wa
 }
 
 RunEnd ScenarioRunner::conclude(RunEnd result, const api::Experiment& experiment, milliseconds took,
-                                workload::Trial& trial) {
+                                workload::WorkloadRunner& trial) {
   if (!experiment.last_run) {
     return failed(result, kCouldNotRun, "it did not run: " + experiment.reason);
   }
@@ -311,7 +311,7 @@ RunEnd ScenarioRunner::conclude(RunEnd result, const api::Experiment& experiment
 }
 
 RunEnd ScenarioRunner::with_report_so_far(RunEnd result, const std::string& id,
-                                          workload::Trial& trial) {
+                                          workload::WorkloadRunner& trial) {
   // The exporter hears within moments that the faults have ended. Before, its report is wrong.
   const SteadyTime deadline = from_now(3s);
   interrupt_.reset();

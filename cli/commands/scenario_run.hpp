@@ -16,7 +16,7 @@
 namespace faultline::cli {
 
 namespace workload {
-class Trial;
+class WorkloadRunner;
 }
 
 /// One run of a scenario, or why there was none.
@@ -63,17 +63,17 @@ class ScenarioRunner {
   [[nodiscard]] Status check_alone();
   /// The exporter's state, once the workload and the checks may begin.
   [[nodiscard]] Result<client::Received<ClusterSnapshot>> await_steady(const Scenario& scenario);
-  [[nodiscard]] RunEnd run_faults(const Scenario& scenario, workload::Trial& trial);
-  [[nodiscard]] Result<client::Received<api::ExperimentRecord>> begin(const Scenario& scenario,
-                                                                      const workload::Trial& trial);
+  [[nodiscard]] RunEnd run_faults(const Scenario& scenario, workload::WorkloadRunner& trial);
+  [[nodiscard]] Result<client::Received<api::ExperimentRecord>> begin(
+      const Scenario& scenario, const workload::WorkloadRunner& trial);
   [[nodiscard]] Status agree(const Scenario& scenario, const std::vector<api::Plan>& plans) const;
   /// After Ctrl-C.
   [[nodiscard]] RunEnd revert(RunEnd result, const std::string& id, RunWatch& watch);
   [[nodiscard]] RunEnd conclude(RunEnd result, const api::Experiment& experiment, milliseconds took,
-                                workload::Trial& trial);
+                                workload::WorkloadRunner& trial);
   /// After Ctrl-C: adds the open report, if the exporter has one in time.
   [[nodiscard]] RunEnd with_report_so_far(RunEnd result, const std::string& id,
-                                          workload::Trial& trial);
+                                          workload::WorkloadRunner& trial);
   /// Waits until it is closed.
   [[nodiscard]] Result<report::Report> await_report(const std::string& id);
 

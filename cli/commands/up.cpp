@@ -163,7 +163,7 @@ int run_up(UpFlags& flags) {
     const auto began = std::chrono::steady_clock::now();
     print_addresses(run, *wiring, flags, launch::command_for(run, installation));
     say_what_is_seen(supervisor, wiring->exporter_port);
-    launch::say_when_well(supervisor, wiring->exporter_port, began, launch::Haste::none);
+    launch::say_when_well(supervisor, wiring->exporter_port, began, launch::RangesRefresh::none);
     supervisor.supervise([] { return false; });
   }
   return shut_down(supervisor, installation, *wiring);

@@ -45,7 +45,7 @@ bool is_claimed_by_another(const Descriptor& claim, int port) {
   return error_of_bind(claim, address) == EADDRINUSE;
 }
 
-Error port_problem(const PortWish& wish, int port, int code) {
+Error port_problem(const PortRequest& wish, int port, int code) {
   const auto subject = "port " + std::to_string(port) + " for " + wish.user;
   auto other = "choose another port with " + wish.setting;
   if (wish.count > 1) other += " (the first of " + std::to_string(wish.count) + ")";
@@ -58,11 +58,11 @@ Error port_problem(const PortWish& wish, int port, int code) {
 
 }  // namespace
 
-Status Ports::take(const std::vector<PortWish*>& wishes) {
+Status Ports::take(const std::vector<PortRequest*>& wishes) {
   auto in_order = wishes;
   std::stable_partition(in_order.begin(), in_order.end(),
-                        [](const PortWish* wish) { return wish->is_fixed; });
-  for (PortWish* wish : in_order) {
+                        [](const PortRequest* wish) { return wish->is_fixed; });
+  for (PortRequest* wish : in_order) {
     const auto as_wished = take_row(*wish);
     bool is_taken = as_wished.has_value();
     for (int tried = 0; !is_taken && !wish->is_fixed && tried < kPortsTriedMost; ++tried) {
@@ -74,7 +74,7 @@ Status Ports::take(const std::vector<PortWish*>& wishes) {
   return kDone;
 }
 
-Status Ports::take_row(const PortWish& wish) {
+Status Ports::take_row(const PortRequest& wish) {
   std::vector<Descriptor> row;
   for (int port = wish.first; port < wish.first + wish.count; ++port) {
     if (port > kLastPort) return port_problem(wish, port, ERANGE);

@@ -11,7 +11,7 @@ namespace faultline::cli::launch {
 inline constexpr const char* kLoopback = "127.0.0.1";
 
 /// A request for consecutive ports on which a program will listen.
-struct PortWish {
+struct PortRequest {
   int first = 0;
   std::string user;       ///< Who needs the ports, such as "the web UI".
   std::string setting;    ///< How to choose another port: "--port or FAULTLINE_DEMO_PORT".
@@ -25,10 +25,10 @@ struct PortWish {
 class Ports {
  public:
   /// Reserves the ports and sets `first` in each wish. The error names the port that is in use.
-  [[nodiscard]] Status take(const std::vector<PortWish*>& wishes);
+  [[nodiscard]] Status take(const std::vector<PortRequest*>& wishes);
 
  private:
-  [[nodiscard]] Status take_row(const PortWish& wish);
+  [[nodiscard]] Status take_row(const PortRequest& wish);
 
   std::vector<Descriptor> claims_;
 };

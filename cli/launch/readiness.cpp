@@ -58,7 +58,7 @@ Status await_daemons(Supervisor& supervisor, const Wiring& wiring) {
   return status;
 }
 
-void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, Haste haste,
+void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, RangesRefresh haste,
                    const Preface& preface) {
   LocalClient client;
   auto exporter = client.exporter(exporter_port);
@@ -80,7 +80,7 @@ void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, 
     const bool is_well =
         headline.code == HeadlineCode::all_well && state->verdict.can_lose_nodes > 0;
     if (is_well && print_preface()) return true;
-    if (haste == Haste::asks_for_ranges) {
+    if (haste == RangesRefresh::asks_for_ranges) {
       (void)exporter.ask(api::ImpactRequest{{NodeId{1}}}, {milliseconds{250}});
     }
     return false;

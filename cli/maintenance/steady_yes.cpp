@@ -45,22 +45,22 @@ bool lacks_nodes(const ClusterSnapshot& state) {
 
 }  // namespace
 
-milliseconds SteadyYes::waited(SteadyTime now) const {
+milliseconds StableYesWait::waited(SteadyTime now) const {
   return std::chrono::floor<milliseconds>(now - began_);
 }
 
-bool SteadyYes::is_decisive(SteadyTime asked) const {
+bool StableYesWait::is_decisive(SteadyTime asked) const {
   // The evidence for an answer dates from between the question and the answer.
   return stable_.count() == 0 || (yes_since_ && asked - *yes_since_ >= stable_);
 }
 
-milliseconds SteadyYes::patience(SteadyTime now) const {
+milliseconds StableYesWait::patience(SteadyTime now) const {
   // A limit that is too short for any evidence still gets one whole question.
   if (!answer_) return milliseconds::max();
   return std::max(limit_ - waited(now), yes_since_ ? kConfirmingTakes : kAskEvery);
 }
 
-milliseconds SteadyYes::pause(SteadyTime now) const {
+milliseconds StableYesWait::pause(SteadyTime now) const {
   auto pause = std::min(kAskEvery, limit_ - waited(now));
   if (yes_since_) {
     pause = std::min(pause, stable_ - std::chrono::floor<milliseconds>(now - *yes_since_));
@@ -68,7 +68,7 @@ milliseconds SteadyYes::pause(SteadyTime now) const {
   return std::max(pause, milliseconds{0});
 }
 
-void SteadyYes::end_at_limit(SteadyTime asked) {
+void StableYesWait::end_at_limit(SteadyTime asked) {
   is_over_ = true;
   const auto limit = "Waited " + duration_text(limit_);
   if (!yes_since_) {
@@ -85,7 +85,7 @@ void SteadyYes::end_at_limit(SteadyTime asked) {
   answer_->note = limit;
 }
 
-std::string SteadyYes::hear(CanIAnswer answer, SteadyTime asked, SteadyTime now) {
+std::string StableYesWait::hear(CanIAnswer answer, SteadyTime asked, SteadyTime now) {
   const bool is_late = waited(now) >= limit_;
   const auto word = answer.answer;
   // The limit has cut this question short, so the previous answer says more.

@@ -12,9 +12,9 @@ namespace faultline::cli {
 
 /// Tracks the answers during `can-i --wait`. The wait is over when the answer has been yes for
 /// `stable`, or when `limit` has passed. The class has no clock of its own.
-class SteadyYes {
+class StableYesWait {
  public:
-  SteadyYes(milliseconds limit, milliseconds stable, SteadyTime now)
+  StableYesWait(milliseconds limit, milliseconds stable, SteadyTime now)
       : limit_(limit), stable_(stable), began_(now) {}
 
   /// Records the answer to the question sent at `asked`. Returns a progress line, or "" if no news.

@@ -29,7 +29,7 @@ void end_command(NodeState& node, const CommandEnded& ended, const RestartRules&
     node.failure = "the command for " + node_name(node.id) + " " + ended.words +
                    (is_disconnected ? kAddReboot : "");
     node.watch_until =
-        now + (node.sign == RestartSign::none ? kNodeReactsWithin : kCommandActsWithin);
+        now + (node.sign == RestartEvidence::none ? kNodeReactsWithin : kCommandActsWithin);
   } else if (!rules.reboots && now - node.unchanged_at > kLongBeforeEnd) {
     node.watch_until = now + kNodeReactsWithin;
   }
@@ -45,26 +45,26 @@ void weigh_start(NodeState& node, WallTime start, const RestartRules& rules, Ste
       node.state == RestartState::command_running ||
       (start <= node.ran_at && now - node.ended_at <= kChangeShowsInGossipWithin);
   if (!rules.reboots) {
-    node.sign = RestartSign::likely;
+    node.sign = RestartEvidence::likely;
   } else if (is_before_end) {
-    node.sign = RestartSign::too_early;
+    node.sign = RestartEvidence::too_early;
   } else if (node.left_after_end) {
-    node.sign = RestartSign::certain;
+    node.sign = RestartEvidence::certain;
     node.watch_until = now;
   } else {
-    node.sign = RestartSign::likely;
+    node.sign = RestartEvidence::likely;
     node.watch_until = node.ended_at + kCommandActsWithin;
   }
 }
 
 /// Handles a node that was back and stopped again: unless its command explains that, the run fails.
-void weigh_second_stop(NodeState& node, const NodeSighting& seen, const RestartRules& rules,
+void weigh_second_stop(NodeState& node, const NodeObservation& seen, const RestartRules& rules,
                        SteadyTime now) {
   const bool is_expected = rules.reboots
-                               ? node.sign == RestartSign::likely && now <= node.watch_until
+                               ? node.sign == RestartEvidence::likely && now <= node.watch_until
                                : !node.served_after_end;
   if (is_expected) {
-    node.sign = RestartSign::too_early;
+    node.sign = RestartEvidence::too_early;
     return;
   }
   node.failure = node_name(node.id) + (seen.new_start ? " started once more" : " went down again") +
@@ -72,8 +72,8 @@ void weigh_second_stop(NodeState& node, const NodeSighting& seen, const RestartR
                  (rules.reboots ? "" : kAddReboot);
 }
 
-RestartState state_after_look(NodeState& node, const NodeSighting& seen, const RestartRules& rules,
-                              SteadyTime now) {
+RestartState state_after_look(NodeState& node, const NodeObservation& seen,
+                              const RestartRules& rules, SteadyTime now) {
   using enum RestartState;
   const bool is_well = seen.is_serving && seen.has_caught_up;
   if (node.state == restarted_earlier && is_well) return done;
@@ -86,13 +86,13 @@ RestartState state_after_look(NodeState& node, const NodeSighting& seen, const R
   if (seen.at && !seen.is_serving) node.left_after_end = node.served_after_end;
   if (node.state == command_running) {
     node.ran_at = seen.at;
-    if (seen.at && node.sign == RestartSign::none) node.unchanged_at = now;
+    if (seen.at && node.sign == RestartEvidence::none) node.unchanged_at = now;
     return command_running;
   }
   if (!seen.is_serving) return stopped_again ? outcome_unknown : node.state;
   if (now - node.ended_at >= (seen.is_reachable ? kChangeShowsWithin : kChangeShowsInGossipWithin))
     node.served_after_end = true;
-  if (node.sign >= RestartSign::likely) {
+  if (node.sign >= RestartEvidence::likely) {
     const bool is_over = node.served_after_end && now >= node.watch_until && node.failure.empty();
     return is_well && is_over && node.state == catching_up ? done : catching_up;
   }
@@ -110,7 +110,7 @@ RestartState state_after_look(NodeState& node, const NodeSighting& seen, const R
 NodeState advance(NodeState node, const RestartEvent& event, const RestartRules& rules,
                   SteadyTime now) {
   using enum RestartState;
-  if (const auto* seen = std::get_if<NodeSighting>(&event)) {
+  if (const auto* seen = std::get_if<NodeObservation>(&event)) {
     node.state = state_after_look(node, *seen, rules, now);
   } else if (const auto* ended = std::get_if<CommandEnded>(&event)) {
     end_command(node, *ended, rules, now);
@@ -132,8 +132,8 @@ milliseconds hold_for(const NodeState& node, const RestartRules& rules, SteadyTi
   if (!must_stay_reserved(node.state)) return milliseconds{0};
   // The exporter would take any new start for the reboot, even one that we have not seen yet.
   const bool may_be_too_early =
-      node.sign == RestartSign::too_early ||
-      (rules.reboots && node.sign == RestartSign::none && !node.served_after_end);
+      node.sign == RestartEvidence::too_early ||
+      (rules.reboots && node.sign == RestartEvidence::none && !node.served_after_end);
   if (node.state == RestartState::command_running || node.end == CommandEnd::cut_short ||
       may_be_too_early) {
     return milliseconds::max();

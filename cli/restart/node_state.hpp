@@ -24,7 +24,7 @@ enum class RestartState {
 };
 
 /// Says how sure it is that the node's latest start is the last one that its command causes.
-enum class RestartSign {
+enum class RestartEvidence {
   none,
   too_early,  ///< Another start is still to come.
   likely,     ///< The start came with the command, or the node was away when the command ended.
@@ -58,7 +58,7 @@ struct CommandEnded {
 /// The event that the node has already restarted without a command of this run.
 struct FoundRestarted {};
 /// Holds what one snapshot of the cluster shows of the node. The default value shows nothing.
-struct NodeSighting {
+struct NodeObservation {
   std::optional<WallTime> at = {};  ///< Empty: the cluster cannot be seen.
   bool is_serving = false;
   bool is_down = false;
@@ -66,13 +66,13 @@ struct NodeSighting {
   bool has_caught_up = false;
   std::optional<WallTime> new_start = {};  ///< Set only in the first snapshot with this start.
 };
-using RestartEvent = std::variant<CommandStarted, CommandEnded, FoundRestarted, NodeSighting>;
+using RestartEvent = std::variant<CommandStarted, CommandEnded, FoundRestarted, NodeObservation>;
 
 /// Tracks the restart of one node. advance() computes each next value.
 struct NodeState {
   NodeId id;
   RestartState state = RestartState::waiting;
-  RestartSign sign = RestartSign::none;
+  RestartEvidence sign = RestartEvidence::none;
   std::string failure = {};  ///< Why the run must stop. The state still says what the node may do.
 
   CommandEnd end = CommandEnd::succeeded;

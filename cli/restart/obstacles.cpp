@@ -15,7 +15,7 @@ std::string advice_without_restart(const RestartTracker::Node& node) {
   if (!node.seen.is_serving) {
     return "Start " + name + ", or decommission it if it has lost its store";
   }
-  if (node.course.sign == RestartSign::too_early) {
+  if (node.course.sign == RestartEvidence::too_early) {
     return name + " restarted only before its command ended, so leave out --reboot if the " +
            "command waits for the machine or does not reboot it";
   }
@@ -108,7 +108,7 @@ std::string what_is_left(const RestartTracker& tracker,
   std::string text;
   const auto open = tracker.all_that([](const RestartTracker::Node& node) {
     return must_stay_reserved(node.course.state) && !node.has_stopped() &&
-           (node.course.sign < RestartSign::likely || node.course.end != CommandEnd::succeeded);
+           (node.course.sign < RestartEvidence::likely || node.course.end != CommandEnd::succeeded);
   });
   if (!open.empty()) {
     text = node_names(open) +

@@ -37,7 +37,7 @@ void read_view(RestartTracker::Node& node, const NodeView& view, const ClusterSn
 void measure_times(RestartTracker::Node& node, SteadyTime now) {
   if (!node.shown.batch || !node.seen.is_serving) return;
   auto& down = node.shown.down;
-  if (node.course.sign < RestartSign::likely) {
+  if (node.course.sign < RestartEvidence::likely) {
     down.reset();
     // A new process may serve before gossip shows its start.
     if (now - node.course.away_at >= kChangeShowsWithin) node.served_at = now;
@@ -177,7 +177,7 @@ void RestartTracker::apply(Node& node, const RestartEvent& event, SteadyTime now
     fail(node_name(course.id) + " came back with version " + shown.version + " instead of " +
          goal_.version);
   }
-  if (std::holds_alternative<NodeSighting>(event)) measure_times(node, now);
+  if (std::holds_alternative<NodeObservation>(event)) measure_times(node, now);
   if (shown.stage == RestartStage::restarted && before != shown.stage) finish(node);
 }
 

@@ -52,7 +52,7 @@ class RestartTracker {
     NodeState course;
     NodeRestart shown;
     NodeHistory history = {};
-    NodeSighting seen = {};
+    NodeObservation seen = {};
     bool is_chosen = false;
     bool has_joined = false;   ///< The node joined the cluster during the run.
     bool has_served = false;   ///< It served when a batch began, so no earlier run drained it.

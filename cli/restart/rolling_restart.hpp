@@ -82,7 +82,7 @@ class RollingRestart {
   bool can_reserve_;
   bool has_reserved_ = false;
   std::vector<std::vector<NodeId>> planned_;  ///< The batches that are left, the current one first.
-  std::optional<SteadyYes> steady_;
+  std::optional<StableYesWait> steady_;
   SteadyTime idle_since_;  ///< The start of the run, or the end of its last batch.
   SteadyTime renewed_at_;
 };

@@ -37,9 +37,9 @@ Error cannot_start(const Command& command, int code) {
 }
 
 /// Starts the keeper process of one command (see keeper.hpp), and collects output and status.
-class Kept {
+class KeeperProcess {
  public:
-  explicit Kept(const Command& command) : command_(command) {}
+  explicit KeeperProcess(const Command& command) : command_(command) {}
 
   [[nodiscard]] Status start(const std::string& program) {
     std::vector<std::string> ours;
@@ -209,7 +209,7 @@ Result<std::string> find_program(const std::string& name, const std::string& fol
 Result<CommandEnd> run_command(const Command& command) {
   const auto program = find_program(command.argv.front(), command.folder);
   if (!program) return program.error();
-  Kept kept{command};
+  KeeperProcess kept{command};
   if (auto started = kept.start(*program); !started) return started.error();
   return kept.await_end();
 }

@@ -127,7 +127,7 @@ report::Check History::result(bool is_whole) const {
   return made;
 }
 
-Pulse::Pulse()
+StallDetector::StallDetector()
     : thread_([this](const std::stop_token& stop) {
         constexpr milliseconds kEvery{250};
         std::mutex own;
@@ -138,7 +138,7 @@ Pulse::Pulse()
         }
       }) {}
 
-milliseconds Pulse::stood_still() {
+milliseconds StallDetector::stood_still() {
   const std::lock_guard lock{mutex_};
   const auto now = std::chrono::steady_clock::now();
   const auto since = std::chrono::duration_cast<milliseconds>(now - std::exchange(last_, now));

@@ -74,9 +74,9 @@ class History {
 
 /// Detects that this process was suspended, as by Ctrl-Z. A thread that waits for an answer cannot
 /// tell that from a slow answer. Any thread may call it.
-class Pulse {
+class StallDetector {
  public:
-  Pulse();
+  StallDetector();
 
   /// Returns the total of all pauses of this process that were longer than `kLateMost`.
   [[nodiscard]] milliseconds stood_still();

@@ -42,8 +42,8 @@ std::string password_in(const std::string& url) {
 
 }  // namespace
 
-Trial::Trial(const WorkloadAndChecks& definition, SqlAccess access, net::AddressBook& book,
-             const Interrupt& interrupt, Say say)
+WorkloadRunner::WorkloadRunner(const WorkloadAndChecks& definition, SqlAccess access,
+                               net::AddressBook& book, const Interrupt& interrupt, Say say)
     : definition_(definition),
       access_(std::move(access)),
       secrets_(access_.secrets()),
@@ -56,7 +56,7 @@ Trial::Trial(const WorkloadAndChecks& definition, SqlAccess access, net::Address
   }
 }
 
-Status Trial::prepare() {
+Status WorkloadRunner::prepare() {
   for (auto& lane : lanes_) {
     if (!lane->check.runs(When::before)) continue;
     if (auto made = make(*lane, When::before, {}); !made) return made;
@@ -75,14 +75,14 @@ Status Trial::prepare() {
   return may_go_on();
 }
 
-Status Trial::may_go_on() const {
+Status WorkloadRunner::may_go_on() const {
   if (interrupt_.seen()) return Error{ErrorCode::conflict, "interrupted"};
   if (!workload_since_ || is_workload_running_) return kDone;
   return Error{ErrorCode::conflict,
                "the workload did not last until the first fault: " + workload_result().sentence};
 }
 
-void Trial::watch() {
+void WorkloadRunner::watch() {
   for (auto& lane : lanes_) {
     if (!lane->check.runs(When::during)) continue;
     lane->is_busy = true;
@@ -93,7 +93,7 @@ void Trial::watch() {
   }
 }
 
-void Trial::finish(std::optional<WallTime> healed_at) {
+void WorkloadRunner::finish(std::optional<WallTime> healed_at) {
   healed_at_ = healed_at;
   stop_watching_.ring();
   for (auto& lane : lanes_) await(lane->is_busy);
@@ -108,7 +108,7 @@ void Trial::finish(std::optional<WallTime> healed_at) {
   is_whole_ = !interrupt_.seen();
 }
 
-std::vector<report::Check> Trial::results() {
+std::vector<report::Check> WorkloadRunner::results() {
   cancel();
   std::vector<report::Check> all;
   if (definition_.workload) all.push_back(workload_result());
@@ -123,7 +123,7 @@ std::vector<report::Check> Trial::results() {
   return all;
 }
 
-Status Trial::make(Lane& lane, When when, Deadline until) {
+Status WorkloadRunner::make(Lane& lane, When when, Deadline until) {
   Attempt last;
   lane.is_busy = true;
   lane.thread = std::jthread{[&] {
@@ -147,7 +147,7 @@ Status Trial::make(Lane& lane, When when, Deadline until) {
                shown("the " + name + " failed before the first fault: it " + last.sentence)};
 }
 
-void Trial::repeat(Lane& lane) {
+void WorkloadRunner::repeat(Lane& lane) {
   int changes_to_say = 10;
   bool was_passing = true;
   while (true) {
@@ -166,10 +166,10 @@ void Trial::repeat(Lane& lane) {
   }
 }
 
-Attempt Trial::attempt(Lane& lane, When when) {
+Attempt WorkloadRunner::attempt(Lane& lane, When when) {
   const Check& check = lane.check;
   const WallTime from = wall_time(steady_now());
-  const auto stood_still = pulse_.stood_still();
+  const auto stood_still = stalls_.stood_still();
   const auto timeout = check.timeout_in(when, lane.history.gap_until(from));
   Attempt made = check.kind == CheckKind::sql    ? lane.sql.attempt(timeout)
                  : check.kind == CheckKind::http ? attempt_http(check, http_, timeout)
@@ -177,11 +177,11 @@ Attempt Trial::attempt(Lane& lane, When when) {
   if (is_rung(cancel_, cancel_)) made = {Attempt::End::unknown, "was interrupted", made.output};
   made.from = from;
   made.to = wall_time(steady_now());
-  made.stood_still = pulse_.stood_still() - stood_still;
+  made.stood_still = stalls_.stood_still() - stood_still;
   return made;
 }
 
-Attempt Trial::attempt_command(const Check& check, When when, milliseconds timeout) const {
+Attempt WorkloadRunner::attempt_command(const Check& check, When when, milliseconds timeout) const {
   Command command = command_of(check.command, when);
   command.deadline = steady_now() + timeout;
   const auto end = run_command(command);
@@ -194,7 +194,7 @@ Attempt Trial::attempt_command(const Check& check, When when, milliseconds timeo
           launch::end_in_words(end->status), end->output};
 }
 
-void Trial::start_workload(const Workload& workload) {
+void WorkloadRunner::start_workload(const Workload& workload) {
   say_("Starting the workload");
   Command command = command_of(workload.command, When::during);
   command.cancel = kill_workload_.descriptor();
@@ -211,7 +211,7 @@ void Trial::start_workload(const Workload& workload) {
   }};
 }
 
-report::Check Trial::workload_result() const {
+report::Check WorkloadRunner::workload_result() const {
   report::Check made{"workload", CheckKind::workload, CheckState::cannot_tell,
                      "it was not started"};
   if (!workload_end_ || !workload_since_) return made;
@@ -241,7 +241,7 @@ report::Check Trial::workload_result() const {
   return made;
 }
 
-void Trial::await(const std::atomic<bool>& is_busy) {
+void WorkloadRunner::await(const std::atomic<bool>& is_busy) {
   while (is_busy) {
     if (interrupt_.seen()) cancel_.ring();
     if (interrupt_.is_repeated()) kill_workload_.ring();
@@ -249,19 +249,19 @@ void Trial::await(const std::atomic<bool>& is_busy) {
   }
 }
 
-void Trial::interrupt() {
+void WorkloadRunner::interrupt() {
   cancel_.ring();
   stop_workload_.ring();
 }
 
-void Trial::cancel() {
+void WorkloadRunner::cancel() {
   interrupt();
   await(is_workload_running_);
   for (auto& lane : lanes_) lane->thread = {};
   workload_thread_ = {};
 }
 
-Command Trial::command_of(const std::vector<std::string>& argv, When when) const {
+Command WorkloadRunner::command_of(const std::vector<std::string>& argv, When when) const {
   Command command{argv, definition_.folder, access_.variables()};
   command.variables["FAULTLINE_WHEN"] = faultline::to_string(when);
   command.variables["PATH"] = search_path();
@@ -270,11 +270,11 @@ Command Trial::command_of(const std::vector<std::string>& argv, When when) const
   return command;
 }
 
-WallTime Trial::wall_time(SteadyTime time) const {
+WallTime WorkloadRunner::wall_time(SteadyTime time) const {
   return wall_zero_ + std::chrono::duration_cast<milliseconds>(time - steady_zero_);
 }
 
-std::string Trial::shown(std::string sentence) const {
+std::string WorkloadRunner::shown(std::string sentence) const {
   for (const auto& secret : secrets_) sentence = Secret{secret}.redact(std::move(sentence));
   return printable(without_secrets(sentence));
 }

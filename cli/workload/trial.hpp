@@ -20,17 +20,17 @@ namespace faultline::cli::workload {
 /// Runs the user's workload and checks during one run of a scenario. One thread calls `prepare`,
 /// `watch`, `finish` and `results` in this order, and may skip to `results` at any point. The
 /// workload and each running check have their own thread, so that Ctrl-C is noticed meanwhile.
-class Trial {
+class WorkloadRunner {
  public:
   /// A callback that receives lines of progress. It may be called from any thread.
   using Say = std::function<void(const std::string&)>;
 
   /// `definition`, `book` and `interrupt` outlive this.
-  Trial(const WorkloadAndChecks& definition, SqlAccess access, net::AddressBook& book,
-        const Interrupt& interrupt, Say say);
-  ~Trial() { cancel(); }
-  Trial(const Trial&) = delete;
-  Trial& operator=(const Trial&) = delete;
+  WorkloadRunner(const WorkloadAndChecks& definition, SqlAccess access, net::AddressBook& book,
+                 const Interrupt& interrupt, Say say);
+  ~WorkloadRunner() { cancel(); }
+  WorkloadRunner(const WorkloadRunner&) = delete;
+  WorkloadRunner& operator=(const WorkloadRunner&) = delete;
 
   /// Runs the `before` checks, starts the workload, and waits until the `during` checks pass. Fails
   /// with the reason why no fault should be injected.
@@ -84,7 +84,7 @@ class Trial {
   poll::Wakeup stop_workload_;
   poll::Wakeup kill_workload_;
   net::HttpClient http_;
-  Pulse pulse_;
+  StallDetector stalls_;
   std::vector<std::unique_ptr<Lane>> lanes_;
   bool is_whole_ = false;
   bool has_workload_lasted_ = false;  ///< The workload was stopped because the run was over.

@@ -40,7 +40,7 @@ bool asks_for_login(const net::HttpResponse& response) {
 
 }  // namespace
 
-Result<json> Connection::post(const std::string& path, const json& body, Shape shape,
+Result<json> Connection::post(const std::string& path, const json& body, RequiredMembers shape,
                               milliseconds limit) {
   return call("POST", path, body.is_null() ? "" : wire::dump(body), shape, limit);
 }
@@ -50,7 +50,7 @@ Result<std::string> Connection::get_text(const std::string& path, milliseconds l
 }
 
 Result<json> Connection::call(const std::string& method, const std::string& path, std::string body,
-                              Shape shape, milliseconds limit) {
+                              RequiredMembers shape, milliseconds limit) {
   const auto answer = send(method, path, std::move(body), limit);
   if (!answer) return answer.error();
   auto document = wire::parse_json(*answer);

@@ -48,7 +48,7 @@ inline constexpr auto kObject = nlohmann::json::value_t::object;
 inline constexpr auto kString = nlohmann::json::value_t::string;
 /// Lists the members by which a call recognises its answer. Documents are read leniently, so
 /// without this check the JSON of any other program would pass for an empty answer.
-using Shape = std::initializer_list<Member>;
+using RequiredMembers = std::initializer_list<Member>;
 
 /// Makes the HTTP calls to one daemon. Each call ends within its `limit`. Use it from one thread.
 class Connection {
@@ -74,13 +74,13 @@ class Connection {
 
   /// Sends a GET and returns the JSON answer. An error is one sentence that says what to do; its
   /// `field` is the JSON pointer of the wrong field, if the daemon names one.
-  [[nodiscard]] Result<nlohmann::json> get(const std::string& path, Shape shape,
+  [[nodiscard]] Result<nlohmann::json> get(const std::string& path, RequiredMembers shape,
                                            milliseconds limit = kPatience) {
     return call("GET", path, "", shape, limit);
   }
   [[nodiscard]] Result<nlohmann::json> post(const std::string& path, const nlohmann::json& body,
-                                            Shape shape, milliseconds limit = kPatience);
-  [[nodiscard]] Result<nlohmann::json> remove(const std::string& path, Shape shape) {
+                                            RequiredMembers shape, milliseconds limit = kPatience);
+  [[nodiscard]] Result<nlohmann::json> remove(const std::string& path, RequiredMembers shape) {
     return call("DELETE", path, "", shape, kPatience);
   }
   /// Sends a GET and returns the body as text, up to 256 MiB. The body need not be a JSON object.
@@ -92,7 +92,8 @@ class Connection {
 
  private:
   [[nodiscard]] Result<nlohmann::json> call(const std::string& method, const std::string& path,
-                                            std::string body, Shape shape, milliseconds limit);
+                                            std::string body, RequiredMembers shape,
+                                            milliseconds limit);
   /// Sends a request, and returns the body if the status is 2xx.
   [[nodiscard]] Result<std::string> send(const std::string& method, const std::string& path,
                                          std::string body, milliseconds limit);

@@ -175,7 +175,8 @@ Result<std::string> ExporterClient::recording(const RecordingRequest& request, m
 }
 
 Result<nlohmann::json> ExporterClient::get_answer(std::string_view path, const std::string& query,
-                                                  Shape shape, const AskOptions& options) {
+                                                  RequiredMembers shape,
+                                                  const AskOptions& options) {
   const auto target = std::string{path} + "?" + query +
                       (options.ignores_chaosd ? "chaosd=ignore&" : "") +
                       "wait_ms=" + std::to_string(options.wait.count());

@@ -74,7 +74,7 @@ class ExporterClient {
  private:
   /// `query` is empty or ends with "&".
   [[nodiscard]] Result<nlohmann::json> get_answer(std::string_view path, const std::string& query,
-                                                  Shape shape, const AskOptions& options);
+                                                  RequiredMembers shape, const AskOptions& options);
 
   Connection connection_;
 };

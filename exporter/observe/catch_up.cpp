@@ -187,9 +187,9 @@ CatchUpState state_after(std::optional<NodeId> id, WallTime returned_at, CatchUp
   return now - std::max(returned_at, wait.behind_at) < kCatchUpWithoutEvidence ? checking : unknown;
 }
 
-Followers judge_followers(CatchUpMemory& memory, CatchUpFindings& found, WallTime now) {
+DoubtedFollowers judge_followers(CatchUpMemory& memory, CatchUpFindings& found, WallTime now) {
   using enum CatchUpState;
-  Followers followers;
+  DoubtedFollowers followers;
   auto& wait = memory.wait;
   std::set<NodeId> are_behind;
   // At a first look the status may arrive before the pages, which are newer and have more gauges.
@@ -301,8 +301,8 @@ void follow_stuck_writes(CatchUpMemory& memory, const CatchUpFindings& found,
 }
 
 /// Applies step 6: returns a result that doubts no node, and says that the limit ended the wait.
-Followers without_waiting(const CatchUp& awaited, milliseconds limit) {
-  Followers followers;
+DoubtedFollowers without_waiting(const CatchUp& awaited, milliseconds limit) {
+  DoubtedFollowers followers;
   followers.rests_on = "This answer rests on --catch-up.limit, which ends the wait after " +
                        report::duration(limit) + ", although " + awaited.sentence;
   return followers;
@@ -318,7 +318,7 @@ SteadyTime serves_until(const std::optional<poll::Reading<Part>>& reading) {
   return health.began + kLeast + (5 * milliseconds{std::llround(health.took_ms.value_or(0))});
 }
 
-void date_gauges(Followers& followers, const RaftBacklog& backlog, const Nodes& nodes,
+void date_gauges(DoubtedFollowers& followers, const RaftBacklog& backlog, const Nodes& nodes,
                  const Readings& readings, milliseconds watched, WallTime now) {
   followers.pages_until = serves_until(readings.metrics);
   if (backlog.uses_status || !backlog.unread.empty())
@@ -493,8 +493,8 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
 
 // Writes the sentences that describe what catch_up.cpp has found.
 
-void describe_catch_up(Followers& followers, const CatchUpFindings& found, const CatchUpWait& wait,
-                       const StuckWrites& stuck) {
+void describe_catch_up(DoubtedFollowers& followers, const CatchUpFindings& found,
+                       const CatchUpWait& wait, const StuckWrites& stuck) {
   auto& catch_up = followers.catch_up;
   const auto& backlog = found.backlog;
   if (catch_up.is_awaited() && !backlog.leaders.empty()) {

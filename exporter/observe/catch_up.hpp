@@ -62,7 +62,7 @@ struct CatchUpFindings {
 
 /// Holds the result of `follow_catch_up`, and the memory for its next run.
 struct CaughtUp {
-  Followers followers;
+  DoubtedFollowers followers;
   Stalls stalls;
   CatchUpMemory kept;
 };
@@ -74,7 +74,7 @@ struct CaughtUp {
                                        milliseconds limit, WallTime now);
 
 /// Adds the sentences that say what an answer waits for, or what a yes rests on.
-void describe_catch_up(Followers& followers, const CatchUpFindings& found, const CatchUpWait& wait,
-                       const StuckWrites& stuck);
+void describe_catch_up(DoubtedFollowers& followers, const CatchUpFindings& found,
+                       const CatchUpWait& wait, const StuckWrites& stuck);
 
 }  // namespace faultline::observe

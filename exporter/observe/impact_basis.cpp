@@ -129,10 +129,10 @@ void add_absences(std::vector<Absence>& all, const NodeView& node, const Reading
   }
 }
 
-Looks looks_of(const Readings& readings, bool is_whole) {
+ReadingTimes looks_of(const Readings& readings, bool is_whole) {
   // If gossip is read this fast, a node that accepts connections and does not answer is hanging.
   constexpr milliseconds kShortWay{400};
-  Looks looks;
+  ReadingTimes looks;
   if (readings.gossip) looks.gossip = SteadyTime{};
   for (const auto* gossip : {&readings.gossip, &readings.second_gossip}) {
     if (!*gossip) continue;

@@ -47,7 +47,7 @@ struct Absence {
 
 /// Says how recent the readings are. Each reading is good for questions that were asked up to its
 /// time. SteadyTime::max() means that no newer reading can be had.
-struct Looks {
+struct ReadingTimes {
   SteadyTime processes = SteadyTime::max();
   SteadyTime gossip = SteadyTime::max();
   SteadyTime ranges = SteadyTime::max();
@@ -72,7 +72,7 @@ struct Looks {
 };
 
 /// Says which nodes are up but may be unable to acknowledge writes. catch_up.cpp has the rule.
-struct Followers {
+struct DoubtedFollowers {
   CatchUp catch_up;
   std::set<NodeId> doubted;  ///< No answer relies on these nodes.
   std::string rests_on;      ///< What a yes rests on, if the evidence is weaker than usual.
@@ -109,8 +109,8 @@ struct ImpactBasis {
   std::vector<Absence> absences = {};
   Verdict verdict = {};
   std::int64_t underreplicated = 0;
-  Looks looks = {};
-  Followers followers = {};
+  ReadingTimes looks = {};
+  DoubtedFollowers followers = {};
   std::string reservations_unknown = {};  ///< If not empty: why the reservations are unknown.
 };
 

@@ -78,7 +78,7 @@ std::string unheard_sentence(const std::vector<NodeId>& nodes) {
   return "it is not certain that " + nodes_with_verb(nodes, "is", "are") + " alive and well";
 }
 
-std::string chaosd_unknown(const observe::Looks& looks) {
+std::string chaosd_unknown(const observe::ReadingTimes& looks) {
   return "chaosd's faults and scenarios are not known (" + looks.chaosd_error + ")";
 }
 

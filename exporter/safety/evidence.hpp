@@ -34,7 +34,7 @@ struct NodesByEvidence {
 [[nodiscard]] std::string unheard_sentence(const std::vector<NodeId>& nodes);
 
 /// Returns a sentence that says why chaosd's faults are unknown. Needs `looks.chaosd_error`.
-[[nodiscard]] std::string chaosd_unknown(const observe::Looks& looks);
+[[nodiscard]] std::string chaosd_unknown(const observe::ReadingTimes& looks);
 
 inline constexpr auto kAskAgainSoon =
     "Ask again in some seconds; if that does not help, run `faultline doctor`";

@@ -230,7 +230,7 @@ TEST(Application, AWorkloadThatFailsAfterAllHasHealedStillFailsTheRun) {
     definition.workload = Workload{{program}, 1h};
     net::AddressBook book;
     const Interrupt interrupt;
-    Trial trial{definition, {}, book, interrupt, [](const std::string&) {}};
+    WorkloadRunner trial{definition, {}, book, interrupt, [](const std::string&) {}};
     EXPECT_FALSE(trial.prepare());  // It returns when the workload has ended.
     trial.finish(WallTime{});
     EXPECT_EQ(trial.results().at(0).state, state);
@@ -247,7 +247,7 @@ TEST(Application, ThePasswordOfACheckIsHiddenInAnAnswerWhateverFollowsTheHost) {
                           .url = "http://alice:sesame99@" + server.address() + rest}};
     net::AddressBook book;
     const Interrupt interrupt;
-    Trial trial{definition, {}, book, interrupt, [](const std::string&) {}};
+    WorkloadRunner trial{definition, {}, book, interrupt, [](const std::string&) {}};
     EXPECT_FALSE(trial.prepare());
     EXPECT_THAT(trial.results().at(0).output,
                 testing::AllOf(HasSubstr("is wrong"), Not(HasSubstr("sesame99"))))

@@ -113,12 +113,12 @@ TEST(GiveCluster, AnAddressWithAPasswordGoesIntoAVariableThatWins) {
 TEST(Ports, ADefaultThatIsTakenMovesOnAndAChosenOneIsRefused) {
   Ports first;
   Ports second;
-  PortWish taken{14'000, "one", "--one"};
+  PortRequest taken{14'000, "one", "--one"};
   ASSERT_TRUE(first.take({&taken}));
-  PortWish moves{taken.first, "two", "--two", false, 3};
+  PortRequest moves{taken.first, "two", "--two", false, 3};
   ASSERT_TRUE(second.take({&moves}));
   EXPECT_GT(moves.first, taken.first);
-  PortWish fixed{taken.first, "three", "--three", true};
+  PortRequest fixed{taken.first, "three", "--three", true};
   EXPECT_THAT(second.take({&fixed}).error().message, HasSubstr("for three is in use"));
 }
 

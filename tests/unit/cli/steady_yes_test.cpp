@@ -29,12 +29,12 @@ struct Waited {
     return wait.is_over() ? std::string{to_string(wait.answer().answer)} : "goes on";
   }
 
-  SteadyYes wait;
+  StableYesWait wait;
   int asked = 0;
   std::vector<std::string> lines;
 };
 
-TEST(SteadyYes, AnythingButYesBeginsTheWaitAgain) {
+TEST(StableYesWait, AnythingButYesBeginsTheWaitAgain) {
   EXPECT_EQ(Waited(60, 3, "yyy").end(), "goes on");
   EXPECT_EQ(Waited(60, 3, "yyyy").end(), "yes");
   EXPECT_EQ(Waited(60, 3, "yyynyyyuyyypyyy").end(), "goes on");
@@ -42,7 +42,7 @@ TEST(SteadyYes, AnythingButYesBeginsTheWaitAgain) {
   EXPECT_EQ(Waited(60, 0, "ny").end(), "yes");
 }
 
-TEST(SteadyYes, AtTheLimitTheLastAnswerCountsAndAYoungYesIsUnknown) {
+TEST(StableYesWait, AtTheLimitTheLastAnswerCountsAndAYoungYesIsUnknown) {
   EXPECT_EQ(Waited(2, 10, "unn").end(), "no");
   EXPECT_EQ(Waited(2, 10, "nnu").end(), "unknown");
   EXPECT_EQ(Waited(2, 10, "nnp").end(), "no") << "the limit has cut the last question short";
@@ -53,7 +53,7 @@ TEST(SteadyYes, AtTheLimitTheLastAnswerCountsAndAYoungYesIsUnknown) {
   EXPECT_THAT(young.wait.answer().reason, HasSubstr("yes for only 2 s of 10 s"));
 }
 
-TEST(SteadyYes, AYesThatBecomesOldEnoughDuringTheLastQuestionGetsOneMore) {
+TEST(StableYesWait, AYesThatBecomesOldEnoughDuringTheLastQuestionGetsOneMore) {
   const auto at = [](int ms) { return SteadyTime{milliseconds{ms}}; };
   for (const auto last : {AdviceAnswer::yes, AdviceAnswer::no}) {
     Waited waited{3, 2, "nyy"};
@@ -67,7 +67,7 @@ TEST(SteadyYes, AYesThatBecomesOldEnoughDuringTheLastQuestionGetsOneMore) {
   }
 }
 
-TEST(SteadyYes, SaysWhatItWaitsForWhenThatChanges) {
+TEST(StableYesWait, SaysWhatItWaitsForWhenThatChanges) {
   EXPECT_THAT(Waited(60, 2, "nnnuyyy").lines,
               ElementsAre("[0 s] Waiting: it is no.", "[3 s] Waiting: it is unknown.",
                           "[4 s] Yes for now; waiting until it has held for 2 s."));
