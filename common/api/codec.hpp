@@ -7,7 +7,7 @@
 namespace faultline::api {
 
 // These functions convert the documents in this folder to and from JSON. FAULTLINE_CODEC in
-// define_codec.hpp compiles them once for each document. They are pure; any thread may call them.
+// codecs.cpp compiles them once for each document. They are pure; any thread may call them.
 
 template <class Document>
 [[nodiscard]] nlohmann::json encode(const Document& document);

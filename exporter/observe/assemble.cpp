@@ -176,8 +176,8 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Op
 //  5 snapshot   All of it together, with sources and faults. Above
 //  6 load       What clients do and experience. client_load.cpp
 //  7 outage     Which tables are unavailable, now and when faults have ended. outage.cpp
-//               How many there are. contents.cpp
-//  8 healing    When all ranges will have all replicas again. healing.cpp, healing_words.cpp
+//               How many there are. impact_basis.cpp
+//  8 healing    When all ranges will have all replicas again. healing.cpp
 
 Assembled assemble(const Readings& readings, const Memory& before, const Seeds& seeds, WallTime now,
                    milliseconds catch_up_limit) {

@@ -44,7 +44,7 @@ struct CatchUpMemory {
   QuorumCounts quorums;
 };
 
-/// Holds what the catch-up rule has found in one run, which catch_up_words.cpp puts into words.
+/// Holds what the catch-up rule has found in one run, before it is put into words.
 struct CatchUpFindings {
   RaftBacklog backlog;
   std::set<NodeId> present = {};

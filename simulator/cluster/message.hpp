@@ -34,7 +34,7 @@ struct Accept {
   bool whole = false;
   Change change;
   RangeState state;
-  Time snapshot_takes = 0;  ///< See snapshots.hpp; 0: the range is small and idle.
+  Time snapshot_takes = 0;  ///< See RangeLoad; 0: the range is small and idle.
 };
 struct Accepted {
   RangeNumber range = 0;

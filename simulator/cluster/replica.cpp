@@ -735,7 +735,7 @@ void Replica::extend_expiration() {
   propose(std::move(extension));
 }
 
-// Simulates the load on a busy range, and counts how far its followers lag. See snapshots.hpp.
+// Simulates the load on a busy range, and counts how far its followers lag.
 
 std::int64_t Replica::carry_load(const RangeLoad& load) {
   load_ = load;

@@ -114,7 +114,7 @@ class Replica {
   /// Takes the lease if there is no valid one, as a read does.
   void touch();
   void step();
-  /// Once a second; see snapshots.hpp. Returns the entries applied since the last call.
+  /// Once a second; see RangeLoad. Returns the entries applied since the last call.
   std::int64_t carry_load(const RangeLoad& load);
   void count_followers(FollowerCount& count) const;
   /// Support is about to come back. If the lease has been without it, another replica may have
@@ -167,7 +167,7 @@ class Replica {
   void lead();
   void step_down();
 
-  // The circuit breaker (replica_breaker.cpp).
+  // The circuit breaker.
   void step_breaker();
   void reset_breaker() { tripped_at_ = 0; }
   void fail_fast(const KvRequest& request, bool ambiguous);

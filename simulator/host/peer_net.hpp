@@ -69,7 +69,7 @@ class PeerNet {
   /// Sends and delivers what a fault has held back, as far as its time has come.
   void pass_waiting();
 
-  // In peer_net_faults.cpp.
+  // Where messages wait while the node has a fault of its network or disk.
   [[nodiscard]] static Time steady_now();
   /// The node's messages that no write before them keeps waiting.
   [[nodiscard]] std::vector<cluster::Outgoing> take_sendable();

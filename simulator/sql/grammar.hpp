@@ -50,7 +50,7 @@ class Grammar {
   std::string setting_value();             ///< One word, number or string.
   std::vector<std::string> identifiers();  ///< (a, b)
 
-  // Expressions (grammar_expression.cpp), loosest operator first.
+  // Expressions, loosest operator first.
   Expr expression();
   Expr conjunction();
   Expr negation();
@@ -65,7 +65,7 @@ class Grammar {
   Expr operation(std::string text, Expr left, Expr right);
   Type type_name();
 
-  // Queries (grammar_query.cpp).
+  // Queries.
   Select select();
   Select::Item select_item();
   Source source();
@@ -73,7 +73,7 @@ class Grammar {
   Show show();
   std::vector<std::string> range_options();
 
-  // Statements (grammar_statement.cpp); the first word is consumed.
+  // Statements; the first word is consumed.
   Statement set();
   Insert insert(bool upsert);
   std::vector<std::vector<Expr>> value_rows();
@@ -86,7 +86,7 @@ class Grammar {
   Statement alter();
   void zone_setting(ZoneChange& made);
 
-  // Roles (grammar_role.cpp); the first words are consumed.
+  // Roles; the first words are consumed.
   RoleChange create_role();
   RoleChange alter_role();
   RoleChange grant(RoleChange::Act act);
