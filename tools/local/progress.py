@@ -91,9 +91,3 @@ def share_done(log):
         return None
     steps, of_steps, percent, tests, of_tests = found[-1]
     return int(percent) / 100 if percent else int(steps or tests) / max(1, int(of_steps or of_tests))
-
-
-def time_left(share, seconds):
-    """Estimated from the speed so far; empty while it is too early for that."""
-    known = share >= 0.4 and seconds >= 5  # A build has few steps, and the first ones are the longest.
-    return minutes(seconds * (1 - share) / share) if known else ""
