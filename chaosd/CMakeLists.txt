@@ -18,7 +18,7 @@ faultline_library(chaosd_runtime
 # Requests to a Docker Engine, which `faultline up` makes as well.
 faultline_library(chaosd_engine
   SOURCES docker/docker_engine.cpp docker/docker_host.cpp docker/docker_json.cpp docker/host_gate.cpp store/digest.cpp
-  LINKS chaosd_runtime)
+  LINKS chaosd_runtime faultline_http)
 
 # For tests that do not bring their own fault points.
 faultline_library(chaosd_fault_points_none SOURCES runtime/fault_point_none.cpp)

@@ -7,12 +7,10 @@ faultline_library(faultline_common
     api/codecs.cpp api/plan.cpp api/reservations.cpp
     base/clock.cpp base/descriptor.cpp base/files.cpp base/gzip.cpp base/log.cpp base/printable.cpp base/process_id.cpp base/renewed.cpp
     base/result.cpp base/standard_output.cpp base/startup_pages.cpp base/text.cpp base/url_secrets.cpp base/utf8.cpp
-    client/chaos_client.cpp client/connection.cpp client/exporter_client.cpp
     cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp cluster/steady_state.cpp
     config/options.cpp
     input/secret.cpp input/text.cpp input/token_book.cpp
-    net/address_book.cpp net/allowed_host.cpp net/calls.cpp net/exchange.cpp net/http_call.cpp net/http_service.cpp net/names_file.cpp
-    net/tls_trust.cpp
+    net/address_book.cpp net/allowed_host.cpp net/names_file.cpp
     poll/wakeup.cpp
     recording/line_reader.cpp recording/recording.cpp recording/summary.cpp
     report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp
@@ -20,8 +18,15 @@ faultline_library(faultline_common
     wire/snapshot_read.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/version.cpp
   LINKS
-    CURL::libcurl OpenSSL::SSL ZLIB::ZLIB spdlog::spdlog nlohmann_json::nlohmann_json CLI11::CLI11
+    OpenSSL::SSL ZLIB::ZLIB spdlog::spdlog nlohmann_json::nlohmann_json CLI11::CLI11
     Threads::Threads)
+
+# Apart, so that the helper and the simulator do not load libcurl and its many libraries.
+faultline_library(faultline_http
+  SOURCES
+    client/chaos_client.cpp client/connection.cpp client/exporter_client.cpp
+    net/calls.cpp net/exchange.cpp net/http_call.cpp net/http_service.cpp net/tls_trust.cpp
+  LINKS faultline_common CURL::libcurl)
 
 # Apart, so that only the programs that read YAML need libyaml.
 pkg_check_modules(LIBYAML REQUIRED IMPORTED_TARGET GLOBAL yaml-0.1)
@@ -29,4 +34,4 @@ faultline_library(faultline_yaml
   SOURCES input/yaml.cpp input/yaml_mistake.cpp input/yaml_source.cpp
   LINKS faultline_common PkgConfig::LIBYAML)
 
-faultline_library(faultline_kubernetes SOURCES kubernetes/api_server.cpp kubernetes/login.cpp LINKS faultline_yaml)
+faultline_library(faultline_kubernetes SOURCES kubernetes/api_server.cpp kubernetes/login.cpp LINKS faultline_http faultline_yaml)

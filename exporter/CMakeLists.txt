@@ -21,7 +21,7 @@ faultline_library(faultline_exporter_observe
     sources/roster.cpp sources/statement_counts.cpp sources/table_names.cpp sources/vars_text.cpp sources/voter_groups.cpp
     sql/access.cpp sql/cells.cpp sql/connection_url.cpp sql/dialect.cpp sql/keys.cpp sql/login.cpp sql/open_connections.cpp
     sql/pqxx_connection.cpp sql/pqxx_session.cpp sql/session_options.cpp sql/session_pool.cpp sql/system_cluster.cpp
-  LINKS faultline_judge PkgConfig::PQXX)
+  LINKS faultline_judge faultline_http PkgConfig::PQXX)
 
 faultline_library(faultline_exporter
   SOURCES

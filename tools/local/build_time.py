@@ -21,7 +21,7 @@ class Costs(NamedTuple):
 # Fitted to the .ninja_log of a first build of each preset.
 COSTS = {"demo": Costs(45_000, 270_000), "release": Costs(15_000, 0)}
 # These libraries instantiate Asio or the JSON mapping, and take twice as long for each byte.
-SLOW = re.compile(r"/faultline_(common|exporter|sim)\.dir/")
+SLOW = re.compile(r"/faultline_(common|http|exporter|sim)\.dir/")
 
 
 def weight_of(step: str, folder: pathlib.Path, costs: Costs) -> int:

@@ -9,7 +9,7 @@ faultline_test(unit_common LABEL unit
     names_file_test.cpp http_service_test.cpp node_names_test.cpp renewed_test.cpp system_ca_test.cpp
     identity_test.cpp judge_untouched_test.cpp judge_held_test.cpp judge_returned_test.cpp judge_figures_test.cpp
     judge_maintenance_test.cpp
-  LINKS faultline_judge)
+  LINKS faultline_judge faultline_http)
 
 faultline_test(unit_input LABEL unit ONE_THREAD
   SOURCES input_text_test.cpp input_yaml_test.cpp input_property_test.cpp line_reader_test.cpp
