@@ -243,7 +243,7 @@ int Exchange::open_socket(const curl_sockaddr& address) {
   socket_ = ::socket(address.family, address.socktype | SOCK_CLOEXEC, 0);
   socket_error_ = socket_ < 0 ? errno : 0;
   if (socket_ < 0) return CURL_SOCKET_BAD;
-  pool_.sockets_.insert(socket_);
+  pool_.sockets_[socket_] = this;
   is_connecting_ = true;
   // Both sides may be silent for long, so the kernel asks whether the other machine still exists.
   const auto enable = [&](int level, int name, int value) {
@@ -329,6 +329,10 @@ void Exchange::finish(CURLcode result) {
   } else if (result != CURLE_OK) {
     fail(result, code);
   } else if (!greeting.empty()) {
+    // If the peer has reacted already, libcurl may have closed the socket, and its number is free.
+    const auto opened = pool_.sockets_.find(socket_);
+    is_done_ = opened == pool_.sockets_.end() || opened->second != this;
+    if (is_done_) return;
     (void)::send(socket_, greeting.data(), greeting.size(), MSG_NOSIGNAL);
     pool_.greeted_[socket_] = this;
   } else if (!has_head_) {

@@ -5,7 +5,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 
@@ -31,15 +30,16 @@ class ConnectionPool {
   /// Waits for the network until `until` at most, and lets the exchanges work on what has arrived.
   /// Returns false if the descriptor `stop` is readable, which also ends the wait.
   bool wait(SteadyTime until, int stop);
-  [[nodiscard]] const std::set<int>& sockets() const { return sockets_; }
+  /// Returns the open sockets, each with the exchange that opened it, which may be gone.
+  [[nodiscard]] const std::map<int, const Exchange*>& sockets() const { return sockets_; }
 
  private:
   friend class Exchange;
 
   CURLM* multi_ = nullptr;
-  std::set<int> sockets_;
-  std::map<int, short> awaited_;            ///< The events for which libcurl waits, by socket.
-  std::map<int, class Exchange*> greeted_;  ///< The greetings that await a reaction, by socket.
+  std::map<int, const Exchange*> sockets_;
+  std::map<int, short> awaited_;      ///< The events for which libcurl waits, by socket.
+  std::map<int, Exchange*> greeted_;  ///< The greetings that await a reaction, by socket.
 };
 
 /// One request and its response. libcurl speaks HTTP and TLS. This class chooses the address,

@@ -41,8 +41,9 @@ std::vector<Result<HttpResponse>> HttpClient::call_all(const std::vector<HttpReq
 std::vector<int> HttpClient::idle_sockets() const {
   const std::lock_guard lock(mutex_);
   std::vector<int> sockets;
-  for (const auto& pool : idle_pools_)
-    sockets.insert(sockets.end(), pool->sockets().begin(), pool->sockets().end());
+  for (const auto& pool : idle_pools_) {
+    for (const auto& [socket, opener] : pool->sockets()) sockets.push_back(socket);
+  }
   return sockets;
 }
 
