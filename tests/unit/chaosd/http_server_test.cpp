@@ -121,6 +121,9 @@ TEST_F(Served, TheQueryArrivesDecodedAndTheHeadersWithTheirValues) {
 }
 
 TEST_F(Served, ALongPollIsAnsweredFromTheFeedsThread) {
+  // The poll's end is set by the fake clock, and the feed's thread compares it with the real one.
+  clock.advance(
+      std::chrono::ceil<milliseconds>(std::chrono::steady_clock::now().time_since_epoch()));
   const auto seq = std::to_string(life->feed.seq());
   auto answer = std::async(std::launch::async, [&] {
     return send("GET", "/api/chaos/v1/events?boot=run1&wait_ms=9000&after=" + seq);
