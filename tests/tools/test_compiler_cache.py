@@ -15,6 +15,7 @@ FILES = {
     "common/place.cpp": "const char* place() { return __FILE__; }\n",
     "common/CMakeLists.txt": "faultline_library(faultline_common SOURCES place.cpp\n"
     "LINKS spdlog::spdlog)\n",
+    "judge/CMakeLists.txt": "",
     "tests/CMakeLists.txt": "faultline_test(one LABEL unit SOURCES one.cpp LINKS faultline_common)",
     # With Clang it has the constant only from the precompiled header.
     "tests/one.cpp": """#include <cstdio>
