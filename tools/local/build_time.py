@@ -19,7 +19,7 @@ class Costs(NamedTuple):
 
 
 # Fitted to the .ninja_log of a first build of each preset.
-COSTS = {"demo": Costs(45_000, 270_000), "release": Costs(15_000, 0)}
+COSTS = {"demo": Costs(45_000, 500_000), "release": Costs(15_000, 0)}
 # These libraries instantiate Asio or the JSON mapping, and take twice as long for each byte.
 SLOW = re.compile(r"/faultline_(common|http|exporter|sim)\.dir/")
 
@@ -28,6 +28,8 @@ def weight_of(step: str, folder: pathlib.Path, costs: Costs) -> int:
     """Returns the work of one step, in bytes of source. CMake's unity file lists its sources."""
     if step.endswith(".pch"):
         return costs.precompiled_header
+    if "/faultline_shared_code.dir/" in step:  # This step compiles the header's functions.
+        return costs.precompiled_header // 2
     unity = folder / step.removesuffix(".o")
     sources = re.findall(r'#include "(.+)"', unity.read_text()) if unity.exists() else []
     paths = [pathlib.Path(source) for source in sources]
