@@ -21,7 +21,7 @@ CONSOLE = 8080
 
 @pytest.fixture(scope="session")
 def helper(engine):
-    tag = "faultline-nethold:test"
+    tag = "faultline-nethold:imported"  # images.py makes :test at the same time, with other files.
     subprocess.run([ROOT / "tools/nethold_image", tag], check=True, stdout=subprocess.DEVNULL,
                    env={**os.environ, "NETHOLD": str(BUILD / "bin/faultline-nethold")})
     return tag
