@@ -12,12 +12,12 @@ string(SUBSTRING "${FAULTLINE_OPENAPI}" ${components} -1 FAULTLINE_OPENAPI_COMPO
 configure_file(http/openapi.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp @ONLY)
 
 faultline_library(chaosd_runtime
-  SOURCES runtime/capability.cpp runtime/hosts.cpp runtime/limits.cpp runtime/net_rules.cpp runtime/ownership_marks.cpp
+  SOURCES runtime/capability.cpp runtime/hosts.cpp runtime/limits.cpp runtime/net_rules.cpp runtime/node_command.cpp runtime/ownership_marks.cpp
   LINKS faultline_common)
 
 # Requests to a Docker Engine, which `faultline up` makes as well.
 faultline_library(chaosd_engine
-  SOURCES docker/docker_engine.cpp docker/docker_host.cpp docker/docker_json.cpp docker/host_gate.cpp store/digest.cpp
+  SOURCES docker/docker_engine.cpp docker/docker_host.cpp docker/docker_json.cpp docker/host_gate.cpp docker/node_json.cpp store/digest.cpp
   LINKS chaosd_runtime faultline_http)
 
 # For tests that do not bring their own fault points.
@@ -28,8 +28,9 @@ faultline_library(chaosd_core
     experiments/conditions.cpp experiments/experiment.cpp experiments/experiment_book.cpp experiments/experiment_lines.cpp
     experiments/experiment_runner.cpp experiments/experiment_service.cpp experiments/metric_query.cpp experiments/schedule.cpp
     experiments/steps.cpp
-    faults/catalogue.cpp faults/chaos_mesh.cpp faults/disk_faults.cpp faults/fault_params.cpp faults/held_fault.cpp faults/limits_faults.cpp
-    faults/net_change.cpp faults/net_faults.cpp faults/overlap.cpp faults/pod_faults.cpp faults/state_faults.cpp
+    faults/catalogue.cpp faults/disk_faults.cpp faults/fault_params.cpp faults/held_fault.cpp faults/limits_faults.cpp faults/net_change.cpp
+    faults/net_faults.cpp faults/overlap.cpp faults/state_faults.cpp
+    kubernetes/chaos_mesh.cpp kubernetes/pod_faults.cpp
     lifecycle/chaos_service.cpp lifecycle/container_watch.cpp lifecycle/fault_record.cpp lifecycle/fault_worker.cpp lifecycle/guard.cpp
     lifecycle/journal.cpp lifecycle/ledger.cpp lifecycle/lever.cpp lifecycle/mark_folder.cpp lifecycle/outcome.cpp lifecycle/reconcile.cpp
     lifecycle/vigil.cpp

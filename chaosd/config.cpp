@@ -123,6 +123,11 @@ std::string convert(ChaosdConfig& config, RawFlags& raw) {
   if (config.limits.default_duration > config.limits.max_duration) {
     return "--fault.default-duration is longer than --fault.max-duration; shorten it";
   }
+  if (config.runtime == RuntimeKind::kubernetes) {
+    config.limits.how_to_add =
+        "; to add a pod, label its StatefulSet or namespace, or its CrdbCluster "
+        "(--kubernetes.label)";
+  }
   if (config.runtime == RuntimeKind::process && config.process_file.empty()) {
     return "--runtime process needs --process.file";
   }

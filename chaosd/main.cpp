@@ -157,7 +157,7 @@ int serve(const ChaosdConfig& config, const Signals& signals) {
   Lever lever{config.state_dir, clock};
   ChaosService service{run, config.limits, ledger, board, clock, lever};
   heal_if_engaged(lever, service, log);
-  Guard guard{config.guard, service, board, ledger, exporter, clock};
+  Guard guard{config.guard, service, board, ledger, made->make(), exporter, clock};
   PlanDesk desk{clock, make_logger("chaosd.plan")};
   Vigil vigil{
       config.guard, ledger, board, exporter_client, feed, clock, make_logger("chaosd.vigil")};

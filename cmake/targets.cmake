@@ -3,7 +3,8 @@
 function(_faultline_rules target)
   target_compile_features(${target} PUBLIC cxx_std_20)
   target_compile_options(${target} PRIVATE
-    -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor)
+    -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
+    -Werror=switch)  # So that a new kind of fault fails to compile wherever it is forgotten.
   if(FAULTLINE_WERROR)
     target_compile_options(${target} PRIVATE -Werror)
   endif()

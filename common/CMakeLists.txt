@@ -7,7 +7,8 @@ faultline_library(faultline_common
     api/codecs.cpp api/plan.cpp api/reservations.cpp
     base/clock.cpp base/descriptor.cpp base/files.cpp base/gzip.cpp base/log.cpp base/printable.cpp base/process_id.cpp base/renewed.cpp
     base/result.cpp base/standard_output.cpp base/startup_pages.cpp base/text.cpp base/url_secrets.cpp base/utf8.cpp
-    cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp cluster/steady_state.cpp
+    cluster/fault_kinds.cpp cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp
+    cluster/steady_state.cpp
     config/options.cpp
     input/secret.cpp input/text.cpp input/token_book.cpp
     net/address_book.cpp net/allowed_host.cpp net/names_file.cpp

@@ -245,6 +245,7 @@ RunResult result_by_expectations(const Report& report) {
   const bool stale = report.reads && report.reads->stale > 0 && !allows("stale_reads");
   if (lost || stale || any(ExpectationState::not_met)) return RunResult::failed;
   if (report.state == report::State::running) return RunResult::open;
+  if (report.experiment && !report::doubt_in(report).empty()) return RunResult::cannot_tell;
   if (all.empty()) return RunResult::nothing_checked;
   return any(ExpectationState::cannot_tell) ? RunResult::cannot_tell : RunResult::passed;
 }
@@ -256,6 +257,8 @@ void check_expectations(Report& report, const Expectations& expect, const Eviden
     if (auto why = unmeasured(finding.expectation.name, report); !why.empty()) {
       finding.lacks = std::move(why);
     }
+    if (auto doubt = report::doubt_in(report); finding.lacks.empty())
+      finding.lacks = std::move(doubt);
     if (report.faults.empty()) finding.lacks = "no fault was injected";
     report.expectations.push_back(decide(std::move(finding), report));
   };

@@ -35,6 +35,7 @@ std::string id_of(const ExperimentView& run) { return run.id + "." + std::to_str
 FaultView as_of(FaultView fault, JudgeTime now) {
   const WallTime began = now.local(fault.created_at);
   fault.expires_at += began - fault.created_at;
+  if (fault.active_at) *fault.active_at += began - fault.created_at;
   fault.created_at = began;
   fault.ended_at = end_of(fault.ended_at, {}, began, now);
   return fault;
@@ -97,6 +98,7 @@ void Incident::update(const ClusterSnapshot& snapshot, JudgeTime now) {
     // An exporter that has just started does not know the target's node yet.
     if (!fault.node_id) fault.node_id = kept.node_id;
     fault.expires_at += kept.created_at - fault.created_at;
+    if (fault.active_at) *fault.active_at += kept.created_at - fault.created_at;
     fault.created_at = kept.created_at;
     const auto seen = is_open(kept.state) ? std::nullopt : kept.ended_at;
     fault.ended_at = end_of(fault.ended_at, seen, fault.created_at, now);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/expectations.hpp"
 #include "judge/titles.hpp"
@@ -41,6 +42,27 @@ std::string grade(const FaultView& fault, const report::Forecast& score, const I
            (!other.forecast || other.forecast->quorum_lost != score.expected);
   });
   return mixed ? "unknown" : (score.actual > score.expected ? "worse" : "better");
+}
+
+/// Returns why a fault that is over says nothing about the cluster, or an empty string.
+std::string doubt_about(const FaultView& fault, bool was_shown) {
+  if (!fault.active_at || !fault.ended_at) return "";
+  const FaultRow& row = row_of(fault.kind);
+  const auto name = "the " + report::describe(fault);
+  const auto planned = fault.expires_at - fault.created_at;
+  const auto left = std::max(fault.expires_at - *fault.active_at, milliseconds{0});
+  // A drain is part of its fault, although the fault is active only after it.
+  if (!row.drains && left * 3 < planned) {
+    return name + " took so long to inject that it was active for only " + report::duration(left) +
+           " of its " + report::duration(planned);
+  }
+  // A stall need not show before the liveness record of the node has expired.
+  const bool must_show = row.effect == NodeEffect::stops || row.effect == NodeEffect::cuts ||
+                         (row.effect == NodeEffect::stalls && left > timings::kRecordExpiredAfter);
+  if (was_shown || !must_show) return "";
+  return name +
+         " had no effect that the database showed: the node stayed live, and neither lost a "
+         "connection nor failed a write";
 }
 
 }  // namespace
@@ -141,6 +163,11 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
     node_meter_.add(*sample.load, !ended || row->at <= *ended);
   }
   measure_faults(sample, row, after_gap);
+  for (const auto& fault : incident_.faults) {
+    const auto until = fault.ended_at.value_or(sample.at) + timings::kGaugesCountedEvery;
+    if (sample.at >= fault.created_at && sample.at <= until && shows_effect(sample, fault, nodes))
+      shown_.insert(fault.id.value);
+  }
   tell(sample, nodes);
   window_.add(sample, incident_, clients_ && clients_->is_below(), after_gap);
 }
@@ -224,12 +251,19 @@ report::Fault IncidentTracker::fault_of(const FaultView& view) const {
   }
   // A fault whose end was never seen is still open as far as the recording shows.
   const auto ended = faultline::is_open(view.state) ? std::nullopt : view.ended_at;
-  return {view.id.value,   view.kind,
-          view.target,     view.node_id,
-          view.created_at, view.expires_at,
-          ended,           view.state,
-          view.reason,     effect_text(own.until_next, source_, partly),
-          score,           view.simulated};
+  return {view.id.value,
+          view.kind,
+          view.target,
+          view.node_id,
+          view.created_at,
+          view.expires_at,
+          ended,
+          view.state,
+          view.reason,
+          effect_text(own.until_next, source_, partly),
+          score,
+          view.simulated,
+          is_open() ? "" : doubt_about(view, partly || shown_.contains(view.id.value))};
 }
 
 report::Report IncidentTracker::figures(const ExperimentView* run) const {
@@ -331,6 +365,8 @@ std::vector<std::string> IncidentTracker::notes() const {
       all.push_back(simulated);
     if (!fault.degraded.empty())
       all.push_back(sentence("the " + name + " was degraded: " + fault.degraded));
+    if (fault.ended_at && !fault.unconfirmed.empty())
+      all.push_back(sentence("after the " + name + ": " + fault.unconfirmed));
     if (fault.ended_at && faultline::is_open(fault.state)) {
       all.push_back("The recording does not show how the " + name + " ended.");
     }

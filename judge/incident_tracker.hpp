@@ -3,6 +3,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -89,6 +90,7 @@ class IncidentTracker {
   Coverage coverage_;
   Effect effect_;
   std::map<std::string, FaultEffect> fault_effects_;
+  std::set<std::string> shown_;  ///< The faults whose effect the database has shown.
   Dips dips_;
   NodeMeter node_meter_;
   WriteCheck write_check_;

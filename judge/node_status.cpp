@@ -8,9 +8,10 @@ namespace faultline::judge {
 
 namespace {
 
-bool has_fault(const NodeView& node, const ClusterSnapshot& snapshot, FaultKind kind, bool open) {
+bool has_fault(const NodeView& node, const ClusterSnapshot& snapshot, Share share, bool open) {
   return std::any_of(snapshot.faults.begin(), snapshot.faults.end(), [&](const FaultView& fault) {
-    return fault.kind == kind && is_on(fault, node) && (!open || fault.state == FaultState::active);
+    return row_of(fault.kind).share == share && is_on(fault, node) &&
+           (!open || fault.state == FaultState::active);
   });
 }
 
@@ -21,7 +22,7 @@ bool is_cut_off(const NodeView& node, const ClusterSnapshot& snapshot) {
     return link.state == LinkState::cut;
   });
   return (lost > 0 && lost * 2 >= snapshot.cluster.nodes_expected) ||
-         has_fault(node, snapshot, FaultKind::net_isolate, true);
+         has_fault(node, snapshot, Share::isolation, true);
 }
 
 /// Returns whether the node's process is new. A node that was paused still has its old process.
@@ -29,7 +30,7 @@ bool has_just_started(const NodeView& node, const ClusterSnapshot& snapshot) {
   const auto& container = node.container;
   return container.state == ContainerState::running && container.since &&
          snapshot.at - *container.since < timings::kReturnTakesMax &&
-         !has_fault(node, snapshot, FaultKind::pause, false);
+         !has_fault(node, snapshot, Share::freeze, false);
 }
 
 /// Returns whether the current process has been live. The liveness record that the old process left

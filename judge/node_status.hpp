@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "common/cluster/fault_kinds.hpp"
 #include "common/cluster/snapshot.hpp"
 
 namespace faultline::judge {
@@ -20,11 +21,11 @@ namespace faultline::judge {
 [[nodiscard]] bool is_on(const FaultView& fault, const NodeView& node);
 
 [[nodiscard]] inline bool stops_node(FaultKind kind) {
-  return kind == FaultKind::stop || kind == FaultKind::kill || kind == FaultKind::pause;
+  return row_of(kind).effect == NodeEffect::stops && !row_of(kind).ends_at_once;
 }
 
 [[nodiscard]] inline bool cuts_connections(const FaultView& fault) {
-  return fault.kind == FaultKind::net_partition || fault.kind == FaultKind::net_isolate;
+  return row_of(fault.kind).effect == NodeEffect::cuts;
 }
 
 /// Returns whether the fault should end at its deadline. If chaosd does not answer, it may not.

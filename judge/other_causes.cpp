@@ -34,7 +34,7 @@ bool OtherCauses::explains(const FaultView& fault, NodeId node, const Absence& a
   if (fault.created_at > absence.since + kFaultIsHeardWithin) return false;
   if (fault.ended_at && *fault.ended_at + shows_within < absence.well_at) return false;
   if (fault.node_id.value_or(node) == node) return !is_paused || !cuts_connections(fault);
-  return fault.kind == FaultKind::net_partition && !is_of_process(absence.code);
+  return row_of(fault.kind).share == Share::cut && !is_of_process(absence.code);
 }
 
 /// Updates `absent_`. While the liveness range has no leaseholder, no node is live. So the

@@ -33,7 +33,8 @@ void add_cuts_of_faults(const ClusterSnapshot& snapshot, CutPairs& cuts) {
         snapshot.nodes, [&](const NodeView& node) { return is_on(fault, node); });
     if (target == snapshot.nodes.end()) continue;
     for (const auto& node : snapshot.nodes) {
-      const bool is_cut = fault.kind == FaultKind::net_isolate || names_as_peer(fault, node);
+      const bool is_cut =
+          row_of(fault.kind).share == Share::isolation || names_as_peer(fault, node);
       if (is_cut && node.id != target->id) cuts.insert(std::minmax(node.id, target->id));
     }
   }

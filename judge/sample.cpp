@@ -65,14 +65,14 @@ bool may_hinder(const FaultView& fault, const NodeView& node, const ClusterSnaps
                 bool has_sides) {
   const bool open = is_open(fault.state);
   if (node.status.code == NodeCode::cut_off && open && concerns(fault, node)) return true;
-  if (!is_on(fault, node) || stops_node(fault.kind) || fault.kind == FaultKind::restart)
-    return false;
-  if (cuts_connections(fault)) return open && !has_sides;
-  if (fault.kind == FaultKind::disk_stall) return open;
+  const NodeEffect effect = row_of(fault.kind).effect;
+  if (!is_on(fault, node) || effect == NodeEffect::stops) return false;
+  if (effect == NodeEffect::cuts) return open && !has_sides;
+  if (effect == NodeEffect::stalls) return open;
   if (!snapshot.ledger) {
     constexpr milliseconds kLivenessShows = timings::kRecordExpiredAfter + milliseconds{1'000};
     const auto end = fault.ended_at.value_or(fault.expires_at);
-    return open && (fault.kind == FaultKind::net_loss || end - fault.created_at < kLivenessShows);
+    return open && (effect == NodeEffect::drops || end - fault.created_at < kLivenessShows);
   }
   const auto& writes = node.clients;
   const bool succeed = writes.valid && writes.rate > 0 && writes.errors.value_or(0) <= 0;
@@ -123,7 +123,7 @@ Quorum quorum_of(const ClusterSnapshot& snapshot, bool quorum_computed, bool has
 
 bool is_stray(const NodeView& node, const ClusterSnapshot& snapshot) {
   const auto explains = [&](const FaultView& fault) {
-    return (is_on(fault, node) || fault.kind == FaultKind::net_partition) &&
+    return (is_on(fault, node) || row_of(fault.kind).share == Share::cut) &&
            snapshot.at - fault.ended_at.value_or(snapshot.at) < timings::kReturnTakesMax;
   };
   const auto code = node.status.code;
@@ -137,7 +137,30 @@ bool is_not_live(const NodeView& node) {
   return state == Liveness::suspect || state == Liveness::draining || state == Liveness::dead;
 }
 
+/// Returns whether the node does not answer, is not live, has lost connections or fails writes.
+bool is_troubled(const NodeView& node, const ClusterSnapshot& snapshot) {
+  const auto& writes = node.clients;
+  const auto is_cut = [&](const Cut& cut) { return cut.a == node.id || cut.b == node.id; };
+  const auto process = node.process.state;
+  return process == ProcessState::unreachable || process == ProcessState::unresponsive ||
+         (is_not_live(node) && !is_live(node)) || node.connectivity.peers_lost > 0 ||
+         std::ranges::any_of(snapshot.connectivity.cuts, is_cut) ||
+         (writes.valid && (writes.errors > 0 || writes.rate <= 0));
+}
+
 }  // namespace
+
+bool shows_effect(const Sample& sample, const FaultView& fault,
+                  const std::vector<NodeView>& nodes) {
+  const bool stops = row_of(fault.kind).effect == NodeEffect::stops;
+  const bool is_known =
+      std::ranges::any_of(nodes, [&](const auto& node) { return is_on(fault, node); });
+  return std::ranges::any_of(nodes, [&](const NodeView& node) {
+    const bool shows =
+        sample.troubled.contains(node.id) || (stops && sample.stopped.contains(node.id));
+    return shows && (!is_known || concerns(fault, node));
+  });
+}
 
 Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_sides) {
   Sample sample;
@@ -154,6 +177,9 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
     sample.not_live += is_not_live(node) ? 1 : 0;
     sample.has_stray = sample.has_stray || is_stray(node, snapshot);
     const auto& status = node.status;
+    if (is_troubled(node, snapshot)) sample.troubled.insert(node.id);
+    if (status.gone || node.started_at > snapshot.at - timings::kRecordExpiredAfter)
+      sample.stopped.insert(node.id);
     if (is_not_live(node) && !is_live(node)) sample.out_of_service[node.id] = status.code;
     if (status.gone && status.code != NodeCode::decommissioned) sample.gone[node.id] = status.code;
     if (!status.gone && !status.unsure) sample.up.push_back(node.id);

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -68,6 +69,8 @@ struct Sample {
   std::vector<NodeId> up;           ///< Nodes that are up beyond doubt.
   bool has_stray = false;           ///< A node answers and is not live, and no fault explains that.
   std::map<NodeId, NodeCode> out_of_service;  ///< The `not_live` nodes that are not back yet.
+  std::set<NodeId> troubled;  ///< Nodes that show trouble, leaving out what only chaosd reports.
+  std::set<NodeId> stopped;   ///< Nodes that are gone, or have started a moment ago.
   bool none_live = false;
   Outage outage;
   CatchUp catch_up;
@@ -81,6 +84,11 @@ struct Sample {
 /// Returns the sample of a snapshot whose nodes have their status. `shift` is added to its times.
 /// `has_sides` says whether `sides_of` found a partition. Pure.
 [[nodiscard]] Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_sides);
+
+/// Returns whether the sample shows the fault's effect on one of the `nodes` that it concerns, or
+/// on any node if its target is not known as one. Pure.
+[[nodiscard]] bool shows_effect(const Sample& sample, const FaultView& fault,
+                                const std::vector<NodeView>& nodes);
 
 /// Returns the probe's counts as of `before`, the previous sample, which may be null. The counts
 /// begin at 0 with each start of the exporter. `sample` must have a ledger. Pure.

@@ -39,7 +39,8 @@ std::string both_causes(const std::string& first, const std::string& second) {
 }
 
 std::string one_cause(const FaultView& fault) {
-  return std::string{report::words_of(fault.kind).subject} + " " + report::node_name(fault);
+  return std::string{row_of(fault.kind).words.subject} + " " + report::node_name(fault) +
+         (fault.killed == true ? ", which ended as a kill," : "");
 }
 
 /// Names faults as a title's subject: "Killing n2", "Losing two nodes", "Partitioning region us".
@@ -59,8 +60,7 @@ std::string faults_as_cause(const FaultGroup& faults, const std::string& place) 
   const bool down = std::ranges::all_of(faults, stops_node, &FaultView::kind);
   if (down && nodes.size() > 1 && at_once) return "Losing " + many;
   if (!same) return capital(number_word(faults.size())) + " faults";
-  return std::string{report::words_of(first.kind).subject} + " " + many +
-         (at_once ? "" : " in turn");
+  return std::string{row_of(first.kind).words.subject} + " " + many + (at_once ? "" : " in turn");
 }
 
 /// Returns the faults of the report's run or, if `beside`, the faults that are not part of it.
@@ -157,6 +157,7 @@ std::string did(const Report& report, const Effect& effect, bool partly) {
            spread_words(report, time);
   }
   if (partly) return "was not seen in full";
+  if (!report::doubt_in(report).empty()) return "tested nothing, as far as the database shows";
   constexpr double kSlower = 2;
   constexpr double kLeastMs = 10;  // Below this latency, a ratio is noise.
   if (clients.p99_before_ms &&
@@ -175,6 +176,11 @@ std::string now_sentence(const Report& report) {
   const auto& system = report.ranges.system;
   return (system.empty() ? "" : "The loss of quorum stopped " + listed(system) + ". ") +
          "Every range has quorum and all its replicas again.";
+}
+
+std::string doubt_sentence(const Report& report) {
+  const auto doubt = report::doubt_in(report);
+  return doubt.empty() ? "" : " " + sentence(doubt);
 }
 
 std::string sides_sentence(const Report& report) {
@@ -235,8 +241,9 @@ std::string effect_text(const Effect& effect, ClientSource source, bool partly) 
 
 void write_title(Report& report, const Causes& causes, const Effect& effect) {
   const Incident& incident = causes.incident;
-  report.summary = now_sentence(report) + other_causes_sentence(causes) + sides_sentence(report) +
-                   probe_limit_sentence(report, effect) + loss_sentence(report);
+  report.summary = now_sentence(report) + doubt_sentence(report) + other_causes_sentence(causes) +
+                   sides_sentence(report) + probe_limit_sentence(report, effect) +
+                   loss_sentence(report);
   if (report.state == report::State::running) {
     report.title = cause_of(causes) + ": in progress";
   } else if (incident.faults.empty() && incident.has_report()) {

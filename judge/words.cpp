@@ -45,15 +45,11 @@ std::map<std::string, std::vector<NodeId>> nodes_by_word(const std::map<NodeId, 
 }
 
 std::string end_words(FaultKind kind, const NamedNodes& subject) {
-  switch (kind) {
-    case FaultKind::stop:
-    case FaultKind::kill:
-    case FaultKind::restart: return subject.with("starts again", "start again");
-    case FaultKind::pause: return subject.with("runs again", "run again");
-    case FaultKind::net_partition:
-    case FaultKind::net_isolate: return subject.with("is", "are") + " connected again";
-    default: return subject.with("is", "are") + " back to normal";
-  }
+  const FaultRow& row = row_of(kind);
+  if (row.share == Share::run) return subject.with("starts again", "start again");
+  if (row.share == Share::freeze) return subject.with("runs again", "run again");
+  return subject.with("is", "are") +
+         (row.effect == NodeEffect::cuts ? " connected again" : " back to normal");
 }
 
 }  // namespace
@@ -124,7 +120,7 @@ StoryLine line_of(const FaultGroup& group, LineCode code, WallTime at,
   const auto& first = *group.front();
   line.sentence = code == LineCode::fault_ended
                       ? end_words(first.kind, subject)
-                      : std::string{report::words_of(first.kind).order} + " " + subject.name;
+                      : std::string{row_of(first.kind).words.order} + " " + subject.name;
   // Capitalize only if all targets are known nodes: a container's name must keep its case.
   if (line.nodes.size() == group.size()) line.sentence = capital(line.sentence);
   return line;

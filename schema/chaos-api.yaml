@@ -941,7 +941,7 @@ components:
       type: string
       enum: [stop, kill, pause, restart, net.partition, net.isolate, net.loss, net.latency, net.bandwidth, cpu.throttle, memory.pressure, disk.fill, disk.slow, disk.stall]
       description: |
-        net.*: affects CockroachDB's ports (26257 and the advertised ones) in the target's own network, but not loopback, the console
+        net.*: affects the ports that the running nodes listen on, advertise and join, in the target's own network, but not loopback, the console
         or Faultline's own containers. Rules follow containers that get another address. partition: blocks traffic between the
         target and its peers. isolate: blocks traffic with everyone. loss: drops a percentage of packets. latency (see path) and
         bandwidth: affect what the target sends.
@@ -953,8 +953,8 @@ components:
       type: string
       enum: [queued, injecting, active, reverting, reverted, failed, revert_failed]
       description: |
-        active: its effect is proven. failed: it had no effect, or was reverted at once. revert_failed: chaosd keeps trying to revert
-        it.
+        active: its effect is proven. failed: it had no effect, or was reverted at once. reverting: also while its node is awaited.
+        revert_failed: chaosd keeps trying to revert it, or its node has not come back.
     InjectOrder:
       description: One fault, or several under `faults`.
       anyOf:
@@ -975,9 +975,10 @@ components:
       type: object
       required: [kind, duration_s]
       description: |
-        Exactly one of target, node_id and select is required, except in a step with for_each. Containers started with --rm do not support faults that may end them:
-        stop, kill, restart, memory.pressure and disk.* (409). Targets that share the network of the host or of another container do
-        not support net.* (501). Limits must be below the machine's capacity.
+        Exactly one of target, node_id and select is required, except in a step with for_each. A plan and an injection refuse the same
+        faults, with the field /kind: one that may end the node (stop, kill, restart, memory.pressure, disk.*) if its data would be lost, as
+        with --rm or a store in memory (409); a limit that would change nothing (409); and what the target cannot have (501), such as
+        net.* in a shared network, or disk.* without a volume.
       properties:
         kind: {$ref: "#/components/schemas/FaultKind"}
         target: {type: [string, "null"], minLength: 1, description: "Name of the target, or any name of its node: id (n3), container, pod, host or host:port. An ambiguous name is refused."}
@@ -1062,6 +1063,8 @@ components:
         degraded: {type: string, description: "What this machine cannot do of it. Omitted if it is done in full."}
         peers: {type: array, items: {type: string}, description: "The targets that a network fault names. Omitted if it names none."}
         simulated: {type: boolean, description: "True: the simulator acts as if it had this fault. Otherwise omitted."}
+        killed: {type: boolean, description: "True: the node should have drained, and was killed. `degraded` says why. Otherwise omitted."}
+        unconfirmed: {type: string, description: "What the database has not confirmed of its end, and why. With the state revert_failed or failed, the node has not come back. Omitted if nothing is in doubt."}
         experiment: {$ref: "#/components/schemas/ExperimentMark"}
         forecast:
           description: "What its plan expected. Omitted if there was none."
@@ -1193,7 +1196,7 @@ components:
             type: object
             required: [kind, ranges, sentence]
             properties:
-              kind: {type: string, enum: [lease_loss, under_replication, quorum_loss, majority_of_nodes, unknown_impact]}
+              kind: {type: string, enum: [lease_loss, under_replication, quorum_loss, majority_of_nodes, unknown_impact, other_containers]}
               ranges: {type: [integer, "null"]}
               sentence: {type: string}
               needs_acceptance: {type: boolean, description: "Whether a guard that enforces asks for acceptance because of this risk. Earlier releases do not send it."}

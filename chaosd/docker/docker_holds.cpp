@@ -1,6 +1,7 @@
 #include "chaosd/docker/docker_holds.hpp"
 
 #include <algorithm>
+#include <ctime>
 
 #include "chaosd/docker/docker_json.hpp"
 #include "chaosd/runtime/fault_point.hpp"
@@ -21,6 +22,7 @@ constexpr int kNameTakenMs = 100;             // Until a name is asked for again
 constexpr int kLooksUntilInspect = 20;        // A helper that ended says nothing more.
 constexpr std::chrono::seconds kEndLimit{7};  // It ends at once, or cannot.
 constexpr std::chrono::seconds kRemoveLimit{2};
+constexpr int kLookTakesMostS = 30;
 
 /// "Id" of a created container or process.
 Result<std::string> created_id(const Result<net::HttpResponse>& answer) {
@@ -66,13 +68,7 @@ Result<std::string> DockerHolds::create(const std::string& name, const HolderSpe
                                         Deadline deadline) {
   auto id = created_id(
       engine_.call("POST", "/containers/create?name=" + name, deadline, create_body(spec)));
-  if (id) return id;
-  // The Engine names the folder that it cannot mount.
-  if (!spec.cgroup_of.empty() && id.error().message.find(spec.cgroup) != std::string::npos) {
-    const auto found = with_cgroup_of_process(name, spec, deadline);
-    return found ? create_anew(name, *found, deadline) : found.error();
-  }
-  if (id.error().code != ErrorCode::not_found) return id;
+  if (id || id.error().code != ErrorCode::not_found) return id;
   return Error{ErrorCode::unsupported,
                "the image " + spec.image +
                    " is not on this Engine; build it with `faultline helper-image`, or name "
@@ -138,16 +134,11 @@ Result<HoldReport> DockerHolds::hold(const HoldOrder& asked, Deadline deadline) 
   if (!id_there) return id_there.error();
   HoldOrder order = asked;
   order.target_id = *id_there;
-  if (std::holds_alternative<NetRules>(order.what)) {
-    if (auto alone = has_its_network_alone(order.target_id, deadline); !alone) return alone.error();
-  }
-  const auto spec = spec_for(order, deadline);
-  if (!spec) return spec.error();
-  auto id = create(*name, *spec, deadline);
+  auto id = create(*name, spec_for(order), deadline);
   if (!id && id.error().code == ErrorCode::conflict) {
     auto held = renew(order.fault, deadline);
     if (held || held.error().code != ErrorCode::not_found) return held;
-    id = create_anew(*name, *spec, deadline);  // One that has ended is about to be removed.
+    id = create_anew(*name, spec_for(order), deadline);  // The old one is about to be removed.
   }
   if (!id) return id.error();
   fault_point("hold:created");
@@ -236,10 +227,6 @@ Status DockerHolds::release(const Hold& asked, Deadline deadline) {
     if (!taken_away && limits) (void)clean_up(hold, deadline);
     if (auto removed = remove(holder->id, deadline); !removed) return removed;
   }
-  // Of a chaosd that died while it looked.
-  if (limits) {
-    if (auto removed = remove(*name + "-look", deadline); !removed) return removed;
-  }
   // A file without a name is gone with the process that had it open.
   if (taken_away || hold.place == HoldPlace::disk) return kDone;
   return clean_up(hold, deadline);
@@ -318,6 +305,11 @@ Result<std::vector<Hold>> DockerHolds::all(Deadline deadline) {
     const json& labels = wire::at(helper, "Labels");
     const std::string fault = text_at(labels, kFaultLabel);
     const std::string target = text_at(labels, kTargetLabel);
+    // A helper that only looks ends by itself, unless chaosd died before it could start it.
+    const bool is_old = wire::number_at(helper, "Created") < std::time(nullptr) - kLookTakesMostS;
+    if (fault.empty() && is_old && text_at(helper, "State") == "created") {
+      (void)remove(text_at(helper, "Id"), deadline);
+    }
     if (fault.empty() || target.empty()) continue;
     holds.push_back({{fault},
                      with_host(target, engine_.host()),
@@ -337,9 +329,9 @@ MissingAbilities DockerHolds::probe(Deadline deadline) {
   return all;
 }
 
-// What DockerHolds looks up before a helper begins: whom it would affect, and what it needs.
+// What DockerHolds looks up before a helper begins.
 
-Result<HolderSpec> DockerHolds::spec_for(const HoldOrder& order, Deadline deadline) {
+HolderSpec DockerHolds::spec_for(const HoldOrder& order) const {
   const auto command = [&](const char* mode, const std::string& what) {
     return Lines{mode, "--fault=" + order.fault.value,
                  "--deadline-ms=" + std::to_string(order.deadline.count()),
@@ -362,8 +354,9 @@ Result<HolderSpec> DockerHolds::spec_for(const HoldOrder& order, Deadline deadli
   }
   spec.labels[kPlaceLabel] = throttle != nullptr ? kLimitsPlace : kDiskPlace;
   spec.capability = "DAC_OVERRIDE";  // The store's folder may belong to another user.
-  const auto given = give_disk(spec, order.target_id, throttle != nullptr, deadline);
-  if (!given) return given.error();
+  spec.network = "none";
+  spec.volume = order.volume;
+  spec.cgroup = order.cgroup;
   return spec;
 }
 
@@ -375,111 +368,54 @@ Result<HolderSpec> DockerHolds::cleaner_for(const Hold& hold, const json& target
   const auto throttle = read_throttle(hold.saved);
   if (!throttle) return throttle.error();
   spec.arguments.push_back("--throttle=" + to_text(*throttle));
-  spec.capability.clear();
-  if (auto given = give_cgroup(spec, target, deadline); !given) return given.error();
-  return spec;
+  const auto places =
+      places_of(wire::number_at(target, "State/Pid").value_or(0), hold.target_id, deadline);
+  if (!places) return places.error();
+  return HolderSpec{image_, spec.arguments, labels(), "none", "", {}, places->front()};
 }
 
-Status DockerHolds::give_disk(HolderSpec& spec, const std::string& target_id, bool limits,
-                              Deadline deadline) {
-  const auto target = engine_.inspect(target_id, deadline);
-  if (!target) return target.error();
-  auto volume = store_volume(*target);
-  if (!volume) return volume.error();
-  spec.network = "none";
-  spec.volume = std::move(volume).value();
-  return limits ? give_cgroup(spec, *target, deadline) : Status{kDone};
+Result<DockerHolds::Lines> DockerHolds::places_of(std::int64_t pid, const std::string& id,
+                                                  Deadline deadline) {
+  if (auto seen = places_of_process(pid, id)) return seen;
+  HolderSpec spec{image_,
+                  {"places", "--pid=" + std::to_string(pid), "--container=" + id},
+                  labels(),
+                  "none",
+                  "SYS_PTRACE"};
+  spec.sees_processes = true;
+  auto said = run("faultline-nethold-places-" + own_name_, spec, deadline);
+  return said && said->empty() ? Error{ErrorCode::upstream, "the helper found no cgroup"} : said;
 }
 
-Status DockerHolds::give_cgroup(HolderSpec& spec, const json& target, Deadline deadline) {
-  const auto info = engine_.get("/info", deadline);
-  if (!info) return info.error();
-  auto cgroup = target_cgroup(target, *info);
-  if (!cgroup) return cgroup.error();
-  spec.network = "none";
-  spec.cgroup = std::move(cgroup).value();
-  spec.cgroup_of = text_at(target, "Id");
-  return kDone;
+Status DockerHolds::check(const HoldOrder& order, Deadline deadline) {
+  const auto* const fill = std::get_if<DiskFill>(&order.what);
+  if (fill == nullptr) return kDone;
+  const auto found =
+      look(order, {"room", "--leave-mb=" + std::to_string(fill->leave_mb)}, deadline);
+  return found ? Status{kDone} : found.error();
 }
 
-Result<HolderSpec> DockerHolds::with_cgroup_of_process(const std::string& name, HolderSpec spec,
-                                                       Deadline deadline) {
-  const auto target = engine_.inspect(spec.cgroup_of, deadline);
-  if (!target) return target.error();
-  const auto pid = wire::number_at(*target, "State/Pid").value_or(0);
-  if (pid <= 0) return Error{ErrorCode::conflict, "it has no cgroup, because it does not run"};
-  HolderSpec reader{image_, {"cgroups", "--pid=" + std::to_string(pid)}, spec.labels, "none", ""};
-  reader.sees_processes = true;
-  const auto said = run(name, reader, deadline);
-  if (!said) return said.error();
-  auto cgroup = cgroup_of_process(*said, spec.cgroup_of);
-  if (!cgroup) return cgroup.error();
-  spec.cgroup = std::move(cgroup).value();
-  spec.cgroup_of.clear();  // It is looked up once.
-  return spec;
+Result<DiskThrottle> DockerHolds::look_at_disk(const HoldOrder& order, Deadline deadline) {
+  const auto found = look(order, {"look"}, deadline);
+  return found ? read_throttle(*found) : found.error();
 }
 
-Status DockerHolds::has_its_network_alone(const std::string& target_id, Deadline deadline) {
-  const auto running = engine_.list("/containers/json", deadline);
-  if (!running) return running.error();
-  for (const auto& other : *running) {
-    if (text_at(other, "HostConfig/NetworkMode") != "container:" + target_id) continue;
-    if (text_at(wire::at(other, "Labels"), kRoleLabel) == kHolderRole) continue;
-    const json& names = wire::list_at(other, "Names");
-    std::string name = names.empty() ? text_at(other, "Id") : text_at(names.front(), "");
-    if (name.starts_with('/')) name.erase(0, 1);
-    return Error{ErrorCode::unsupported, "the container " + name +
-                                             " is in the target's network and would be cut as "
-                                             "well; stop it, or give it a network of its own"};
-  }
-  return kDone;
-}
-
-Result<DiskThrottle> DockerHolds::look_at_disk(const FaultId& fault, const std::string& target_id,
-                                               Deadline deadline) {
-  const auto name = name_of(fault);
-  if (!name) return name.error();
-  const auto id_there = container_id(target_id);
-  if (!id_there) return id_there.error();
-  // With the labels of a helper that holds, so that it is found if chaosd dies meanwhile.
-  HolderSpec spec{image_, {"look"}, labels(), "none", ""};
-  spec.labels.merge(std::map<std::string, std::string>{
-      {kFaultLabel, fault.value}, {kTargetLabel, *id_there}, {kPlaceLabel, kLimitsPlace}});
-  spec.looks_only = true;
-  if (auto given = give_disk(spec, target_id, true, deadline); !given) return given.error();
-  const auto said = run(*name + "-look", spec, deadline);
+Result<std::string> DockerHolds::look(const HoldOrder& order, Lines command, Deadline deadline) {
+  const HolderSpec spec{image_, std::move(command), labels(),     "none",
+                        "",     order.volume,       order.cgroup, true};
+  const auto said = run("faultline-nethold-look-" + own_name_, spec, deadline);
   if (!said) return said.error();
   constexpr std::string_view kFound = "found ";
   constexpr std::string_view kCannot = "cannot ";
   const std::string last = said->empty() ? "" : said->back();
-  if (last.starts_with(kFound)) return read_throttle(last.substr(kFound.size()));
+  if (last.starts_with(kFound)) return last.substr(kFound.size());
   if (last.starts_with(kCannot)) return Error{ErrorCode::unsupported, last.substr(kCannot.size())};
   return Error{ErrorCode::upstream, "the helper said: " + last.substr(0, 200)};
 }
 
-Result<std::vector<std::string>> DockerHolds::exempt(const std::string& target_id,
-                                                     Deadline deadline) {
-  const auto target = engine_.inspect(target_id, deadline);
-  if (!target) return target.error();
-  auto addresses = own_addresses(deadline);
-  if (!addresses) return addresses;
-  const auto gateways = in_networks(*target, {"Gateway", "IPv6Gateway"});
-  addresses->insert(addresses->end(), gateways.begin(), gateways.end());
-  return addresses;
-}
-
-Result<std::vector<std::string>> DockerHolds::own_addresses(Deadline deadline) {
-  return addresses_in("/containers/json?filters=" + label_filter({kRoleLabel}), deadline);
-}
-
-Result<std::vector<std::string>> DockerHolds::addresses_in_use(const std::string& /*target_id*/,
-                                                               Deadline deadline) {
-  return addresses_in("/containers/json", deadline);
-}
-
-Result<std::vector<std::string>> DockerHolds::addresses_in(const std::string& target,
-                                                           Deadline deadline) {
-  const auto containers = engine_.list(target, deadline);
+Result<std::vector<std::string>> DockerHolds::addresses(bool only_ours, Deadline deadline) {
+  const auto filter = only_ours ? "?filters=" + label_filter({kRoleLabel}) : "";
+  const auto containers = engine_.list("/containers/json" + filter, deadline);
   if (!containers) return containers.error();
   std::vector<std::string> all;
   for (const auto& container : *containers) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <optional>
@@ -22,22 +23,22 @@ class DockerHolds final : public Holds {
   DockerHolds(DockerEngine& engine, std::string image, std::string owner)
       : engine_(engine), image_(std::move(image)), owner_(std::move(owner)) {}
 
+  Status check(const HoldOrder& order, Deadline deadline) override;
   Result<HoldReport> hold(const HoldOrder& order, Deadline deadline) override;
   Result<HoldReport> renew(const FaultId& fault, Deadline deadline) override;
   /// By a second process in the helper's container.
   Result<HoldReport> replace(const HoldOrder& order, Deadline deadline) override;
   Status release(const Hold& hold, Deadline deadline) override;
   Result<std::vector<Hold>> all(Deadline deadline) override;
-  Result<DiskThrottle> look_at_disk(const FaultId& fault, const std::string& target_id,
-                                    Deadline deadline) override;
-  Result<std::vector<std::string>> exempt(const std::string& target_id, Deadline deadline) override;
-  Result<std::vector<std::string>> own_addresses(Deadline deadline) override;
-  Result<std::vector<std::string>> addresses_in_use(const std::string& target_id,
-                                                    Deadline deadline) override;
+  Result<DiskThrottle> look_at_disk(const HoldOrder& order, Deadline deadline) override;
+  Result<std::vector<std::string>> addresses(bool only_ours, Deadline deadline) override;
 
   /// What the kernel of the Engine's machine does not support, tried by a helper in a network
   /// namespace of its own. Remembered once a helper has answered.
   [[nodiscard]] MissingAbilities probe(Deadline deadline);
+  /// places_of_process(), if necessary by a helper that can look into the Engine's processes.
+  [[nodiscard]] Result<std::vector<std::string>> places_of(std::int64_t pid, const std::string& id,
+                                                           Deadline deadline);
 
  private:
   using Lines = std::vector<std::string>;
@@ -50,24 +51,12 @@ class DockerHolds final : public Holds {
   };
 
   // What a helper is made from.
-  [[nodiscard]] Result<HolderSpec> spec_for(const HoldOrder& order, Deadline deadline);
+  [[nodiscard]] HolderSpec spec_for(const HoldOrder& order) const;
   /// The helper that cleans up after one that was killed.
   [[nodiscard]] Result<HolderSpec> cleaner_for(const Hold& hold, const nlohmann::json& target,
                                                Deadline deadline);
-  /// Mounts the target's disk, and for limits its cgroup.
-  [[nodiscard]] Status give_disk(HolderSpec& spec, const std::string& target_id, bool limits,
-                                 Deadline deadline);
-  [[nodiscard]] Status give_cgroup(HolderSpec& spec, const nlohmann::json& target,
-                                   Deadline deadline);
-  /// For a cgroup that is not in the usual place. The helper that reads where it is has the name
-  /// and the labels of the one that needs it, so that it is found if chaosd dies meanwhile.
-  [[nodiscard]] Result<HolderSpec> with_cgroup_of_process(const std::string& name, HolderSpec spec,
-                                                          Deadline deadline);
-  /// Whether rules in the target's network would affect only the target.
-  [[nodiscard]] Status has_its_network_alone(const std::string& target_id, Deadline deadline);
-  /// The addresses of the containers in a list.
-  [[nodiscard]] Result<std::vector<std::string>> addresses_in(const std::string& target,
-                                                              Deadline deadline);
+  /// Has a helper look at the order's disk, and returns what it has found.
+  [[nodiscard]] Result<std::string> look(const HoldOrder& order, Lines command, Deadline deadline);
   [[nodiscard]] std::map<std::string, std::string> labels() const;
 
   // One helper.
@@ -106,6 +95,9 @@ class DockerHolds final : public Holds {
   DockerEngine& engine_;
   const std::string image_;
   const std::string owner_;
+  /// Ends the names of helpers that only look, as other threads may look at the same time.
+  const std::string own_name_ = owner_ + "-" + std::to_string(made_++);
+  inline static std::atomic<int> made_ = 0;
   std::optional<MissingAbilities> probed_;
 };
 

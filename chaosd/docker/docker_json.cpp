@@ -44,7 +44,8 @@ bool names_a_host(const std::string& address) {
 }
 
 /// What it may advertise itself as, each once.
-std::vector<std::string> read_addresses(const std::string& name, const json& inspected) {
+std::vector<std::string> read_addresses(const std::string& name, const json& inspected,
+                                        const NodeCommand& command) {
   std::vector<std::string> addresses;
   const auto add = [&](const std::string& address) {
     if (address.empty()) return;
@@ -53,14 +54,8 @@ std::vector<std::string> read_addresses(const std::string& name, const json& ins
     }
   };
   for (const std::string_view flag : {"--advertise-addr", "--listen-addr", "--sql-addr"}) {
-    for (const auto& value : flag_values(inspected, {flag})) {
-      // Network faults take their ports from here, so one on all addresses is kept as well.
-      const std::string port = value.substr(std::min(value.rfind(':'), value.size()));
-      if (names_a_host(value)) {
-        add(value);
-      } else if (port != ":26257" && names_a_host(name + port)) {
-        add(name + port);
-      }
+    for (const auto& value : command.values({flag})) {
+      if (names_a_host(value)) add(value);
     }
   }
   add(name);
@@ -125,7 +120,7 @@ Status check_engine(const std::string& api, const std::string& os) {
   return kDone;
 }
 
-Result<TargetInfo> read_container(const json& inspected) {
+Result<TargetInfo> read_container(const json& inspected, const NodeCommand* node) {
   for (const char* field : {"Id", "Name", "State/Status", "State/StartedAt"}) {
     if (text_at(inspected, field).empty()) return unreadable(std::string{field} + " is missing");
   }
@@ -137,7 +132,8 @@ Result<TargetInfo> read_container(const json& inspected) {
   // To the nanosecond, and kept when the run is over, as the pid is not.
   target.instance = text_at(inspected, "State/StartedAt");
   target.state_since = since(target.state, inspected);
-  target.addresses = read_addresses(target.name, inspected);
+  target.addresses = read_addresses(target.name, inspected,
+                                    node != nullptr ? *node : configured_command(inspected));
   if (target.state == ContainerState::exited) {
     target.exit_code = wire::number_at(inspected, "State/ExitCode");
     target.out_of_memory = is_true_at(inspected, "State/OOMKilled");
@@ -147,6 +143,7 @@ Result<TargetInfo> read_container(const json& inspected) {
   if (mode == "host" || mode.starts_with("container:") || mode.starts_with("ns:")) {
     target.network_of = mode;
   }
+  target.gateways = in_networks(inspected, {"Gateway", "IPv6Gateway"});
   target.removed_when_down = is_true_at(inspected, "HostConfig/AutoRemove");
   target.labels = labels_in(at(inspected, "Config/Labels"));
   return target;
@@ -170,7 +167,7 @@ std::map<std::string, std::string> labels_in(const json& labels) {
   return all;
 }
 
-std::vector<std::string> command_words(const json& inspected) {
+NodeCommand configured_command(const json& inspected) {
   // A command given to a shell is one argument with everything in it.
   std::string text;
   for (const auto& argument : at(inspected, "Args")) text += text_at(argument, "") + " ";
@@ -181,28 +178,7 @@ std::vector<std::string> command_words(const json& inspected) {
       text = line.substr(kReplacement.size());
     }
   }
-  std::replace_if(
-      text.begin(), text.end(), [](char c) { return c == '\t' || c == '\n'; }, ' ');
-  std::vector<std::string> words;
-  for (const auto word : split(text, ' ')) {
-    if (!word.empty()) words.emplace_back(word);
-  }
-  return words;
-}
-
-std::vector<std::string> flag_values(const json& inspected,
-                                     std::initializer_list<std::string_view> names) {
-  std::vector<std::string> values;
-  bool is_next = false;
-  for (const std::string_view word : command_words(inspected)) {
-    if (is_next) values.emplace_back(word);
-    const auto equals = std::min(word.find('='), word.size());
-    const bool is_named =
-        std::find(names.begin(), names.end(), word.substr(0, equals)) != names.end();
-    is_next = is_named && equals == word.size();
-    if (is_named && !is_next) values.emplace_back(word.substr(equals + 1));
-  }
-  return values;
+  return NodeCommand::of(text_at(inspected, "Path") + " " + text);
 }
 
 std::vector<std::string> in_networks(const json& container,

@@ -9,6 +9,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "chaosd/runtime/node_command.hpp"
 #include "chaosd/runtime/runtime.hpp"
 
 namespace faultline::chaos {
@@ -26,8 +27,9 @@ inline constexpr const char* kOwnerLabel = "io.faultline.owner";
 
 [[nodiscard]] Error unreadable(const std::string& why);
 
-/// From GET /containers/{id}/json.
-[[nodiscard]] Result<TargetInfo> read_container(const nlohmann::json& inspected);
+/// From GET /containers/{id}/json. `node` is the command of its node; null: the configured one.
+[[nodiscard]] Result<TargetInfo> read_container(const nlohmann::json& inspected,
+                                                const NodeCommand* node = nullptr);
 /// Whether a fault may touch it.
 [[nodiscard]] bool is_target(const TargetInfo& container, const std::string& label);
 /// From GET /version: "Docker Engine 20.10.24, API 1.41". An error if it is not supported.
@@ -41,12 +43,9 @@ inline constexpr const char* kOwnerLabel = "io.faultline.owner";
 
 /// The texts of an object's members, by name.
 [[nodiscard]] std::map<std::string, std::string> labels_in(const nlohmann::json& labels);
-/// The words of a container's command, without the program. COCKROACH_ARGS replaces them, as it
-/// does in CockroachDB's image.
-[[nodiscard]] std::vector<std::string> command_words(const nlohmann::json& inspected);
-/// The values that a container's command has for a flag, in the forms "--store=x" and "--store x".
-[[nodiscard]] std::vector<std::string> flag_values(const nlohmann::json& inspected,
-                                                   std::initializer_list<std::string_view> names);
+/// The command that a container was created with, which a script may change. COCKROACH_ARGS
+/// replaces its arguments, as it does in CockroachDB's image.
+[[nodiscard]] NodeCommand configured_command(const nlohmann::json& inspected);
 /// These fields of all networks of a container, except for empty ones.
 [[nodiscard]] std::vector<std::string> in_networks(const nlohmann::json& container,
                                                    std::initializer_list<const char*> fields);

@@ -6,7 +6,7 @@
 #include "chaosd/docker/docker_host.hpp"
 #include "chaosd/docker/docker_limits.hpp"
 #include "chaosd/docker/docker_marks.hpp"
-#include "common/base/files.hpp"
+#include "chaosd/faults/fault.hpp"
 #include "common/poll/wakeup.hpp"
 #include "common/wire/json_read.hpp"
 
@@ -15,6 +15,8 @@ namespace faultline::chaos {
 namespace {
 
 constexpr auto kOpenLimit = std::chrono::seconds{5};
+constexpr std::size_t kNodesKept = 2000;             // Most are then of removed containers.
+constexpr auto kTopTakes = std::chrono::seconds{1};  // At most, on a busy machine.
 // Between attempts to open the event feed of an Engine that is away.
 constexpr milliseconds kRetryFirst{250};
 constexpr milliseconds kRetryMost{4000};
@@ -27,22 +29,12 @@ Error not_listed(const TargetInfo& container) {
   return {ErrorCode::forbidden, "container " + container.name + " is not in --docker.containers"};
 }
 
-/// The mounts of a container's process, if it can be seen from here: not from another machine or
-/// container, where its pid means another process or none.
-std::string mountinfo_of(const nlohmann::json& inspected) {
-  const auto pid = wire::number_at(inspected, "State/Pid").value_or(0);
-  const std::string folder = "/proc/" + std::to_string(pid);
-  const auto cgroups = read_file(folder + "/cgroup");
-  if (!cgroups || cgroups->find(wire::text_at(inspected, "Id")) == std::string::npos) return {};
-  const auto mounts = read_file(folder + "/mountinfo");
-  return mounts ? *mounts : std::string{};
-}
-
 /// Checks right before each act whether the container has opted in.
 class DockerRuntime final : public Runtime {
  public:
   DockerRuntime(const std::string& endpoint, const DockerOptions& options, net::AddressBook& book)
-      : label_(options.label),
+      : nodes_(options.nodes),
+        label_(options.label),
         only_(options.only),
         book_(book),
         engine_(endpoint, book, options.tls, options.access),
@@ -50,10 +42,13 @@ class DockerRuntime final : public Runtime {
         limits_(engine_),
         marks_(engine_, options.label) {}
 
-  [[nodiscard]] RuntimeKind kind() const override { return RuntimeKind::docker; }
+  [[nodiscard]] const Fault& fault(FaultKind kind) const override {
+    return made_once<container_fault>(kind);
+  }
   [[nodiscard]] Result<std::string> describe(Deadline deadline) override;
   [[nodiscard]] Result<std::vector<TargetInfo>> list(Deadline deadline) override;
   [[nodiscard]] Result<TargetInfo> inspect(const std::string& id, Deadline deadline) override;
+  [[nodiscard]] Result<TargetInfo> examine(const std::string& id, Deadline deadline) override;
   Status stop(const std::string& id, std::chrono::seconds grace, Deadline deadline) override {
     return act(id, "stop?t=" + std::to_string(grace.count()), is_down, deadline);
   }
@@ -81,18 +76,30 @@ class DockerRuntime final : public Runtime {
   /// Checks the version of the Engine.
   [[nodiscard]] Status meet(Deadline deadline);
   [[nodiscard]] Result<std::vector<TargetInfo>> list_all(Deadline deadline);
-  /// Of the containers that may be targets.
-  [[nodiscard]] Result<std::vector<std::string>> candidate_ids(Deadline deadline);
+  /// Inspects the containers of `ids`, or else those of the list at `path`.
+  [[nodiscard]] Result<std::vector<nlohmann::json>> inspect_all(std::set<std::string> ids,
+                                                                const std::string& path,
+                                                                Deadline deadline);
   [[nodiscard]] bool may_break(const TargetInfo& container) const;
   /// Succeeds for a container outside the closed list on which a fault of an earlier run is open.
   [[nodiscard]] Status check_left_over(const TargetInfo& container, Deadline deadline);
-  /// As it is known outside: with its host, and with what is known of its store.
-  [[nodiscard]] TargetInfo of_host(TargetInfo target, const nlohmann::json& inspected) const;
+  /// As it is known outside: with its host, and with what the process of its node shows.
+  [[nodiscard]] TargetInfo described(const nlohmann::json& inspected, Deadline deadline);
+  [[nodiscard]] KnownNodes::Entry known_node(const std::string& id) const {
+    const std::lock_guard lock(nodes_->mutex);
+    return nodes_->entries[id];
+  }
+  void keep_node(const std::string& id, const KnownNodes::Entry& entry) {
+    const std::lock_guard lock(nodes_->mutex);
+    if (nodes_->entries.size() > kNodesKept) nodes_->entries.clear();
+    nodes_->entries[id] = entry;
+  }
   /// Posts `verb` to a container. If the Engine refuses, the state decides whether that is an
   /// error: the codes differ between versions.
   Status act(const std::string& id, const std::string& verb, bool (*is_wanted)(ContainerState),
              Deadline deadline);
 
+  std::shared_ptr<KnownNodes> nodes_;
   std::string label_;
   ClosedList only_;
   net::AddressBook& book_;
@@ -142,37 +149,39 @@ bool DockerRuntime::may_break(const TargetInfo& container) const {
          !container.labels.contains(kRoleLabel);
 }
 
-Result<std::vector<std::string>> DockerRuntime::candidate_ids(Deadline deadline) {
-  std::vector<std::string> ids{only_.ids.begin(), only_.ids.end()};
-  if (only_.is_used()) return ids;
-  const auto listed =
-      engine_.list("/containers/json?all=1&filters=" + label_filter({label_ + "=true"}), deadline);
+Result<std::vector<nlohmann::json>> DockerRuntime::inspect_all(std::set<std::string> ids,
+                                                               const std::string& path,
+                                                               Deadline deadline) {
+  const auto listed = ids.empty() ? engine_.list(path, deadline) : nlohmann::json::array();
   if (!listed) return listed.error();
   for (const auto& item : *listed) {
     const auto id = container_id(wire::text_at(item, "Id"));
     if (!id) return unreadable("a listed container has no Id");
-    ids.push_back(*id);
+    ids.insert(*id);
   }
-  return ids;
-}
-
-Result<std::vector<TargetInfo>> DockerRuntime::list_all(Deadline deadline) {
-  const auto ids = candidate_ids(deadline);
-  if (!ids) return ids.error();
   std::vector<net::HttpRequest> requests;
-  for (const auto& id : *ids) {
+  for (const auto& id : ids)
     requests.push_back(engine_.request("GET", "/containers/" + id + "/json"));
-  }
-  std::vector<TargetInfo> targets;
+  std::vector<nlohmann::json> all;
   for (const auto& inspected : engine_.call_all(requests, deadline)) {
     if (inspected && inspected->status == 404) continue;  // Removed since it was listed.
     if (auto ok = expect(inspected, {200}); !ok) return ok.error();
-    const auto document = wire::parse_json(inspected->body);
+    auto document = wire::parse_json(inspected->body);
     if (!document) return unreadable(document.error().message);
-    auto container = read_container(*document);
+    all.push_back(std::move(document).value());
+  }
+  return all;
+}
+
+Result<std::vector<TargetInfo>> DockerRuntime::list_all(Deadline deadline) {
+  const auto all = inspect_all(
+      only_.ids, "/containers/json?all=1&filters=" + label_filter({label_ + "=true"}), deadline);
+  if (!all) return all.error();
+  std::vector<TargetInfo> targets;
+  for (const auto& inspected : *all) {
+    const auto container = read_container(inspected);
     if (!container) return container.error();
-    if (!may_break(*container)) continue;
-    targets.push_back(of_host(std::move(container).value(), *document));
+    if (may_break(*container)) targets.push_back(described(inspected, deadline));
   }
   std::sort(targets.begin(), targets.end(),
             [](const TargetInfo& a, const TargetInfo& b) { return a.name < b.name; });
@@ -188,10 +197,10 @@ Result<TargetInfo> DockerRuntime::inspect(const std::string& id, Deadline deadli
   if (only_.is_used() && container->id != split_host(id).first) {
     return Error{ErrorCode::not_found, "container " + id.substr(0, 12) + " no longer exists"};
   }
-  if (may_break(*container)) return of_host(std::move(container).value(), *inspected);
+  if (may_break(*container)) return described(*inspected, deadline);
   if (only_.is_used()) {
     if (auto ours = check_left_over(*container, deadline); !ours) return ours.error();
-    return of_host(std::move(container).value(), *inspected);
+    return described(*inspected, deadline);
   }
   // Not `not_found`: if chaosd had another --docker.label before, it may still be broken by us.
   return Error{ErrorCode::forbidden,
@@ -208,8 +217,46 @@ Status DockerRuntime::check_left_over(const TargetInfo& container, Deadline dead
   return not_listed(container);
 }
 
-TargetInfo DockerRuntime::of_host(TargetInfo target, const nlohmann::json& inspected) const {
-  target.store_in_memory = is_store_in_memory(inspected, mountinfo_of(inspected));
+Result<TargetInfo> DockerRuntime::examine(const std::string& id, Deadline deadline) {
+  const std::string plain = split_host(id).first;
+  auto known = known_node(plain);
+  keep_node(plain, {"", known.node, known.places});  // A script may have started another node.
+  auto target = inspect(id, deadline);
+  const auto inspected = target ? engine_.inspect(id, deadline) : target.error();
+  const auto running =
+      inspected ? inspect_all({}, "/containers/json", deadline) : inspected.error();
+  if (!running) return running.error();
+  known = target->undescribed.empty() ? known_node(plain) : KnownNodes::Entry{};
+  if (known.node.pid != 0 && known.places.empty()) {
+    const auto found = holds_.places_of(known.node.pid, plain, deadline);
+    if (!found) target->undescribed = found.error().message;
+    if (found) known.places = *found;
+    keep_node(plain, known);
+  }
+  add_surroundings(*target, *inspected, known.node.command, known.places, *running);
+  return target;
+}
+
+TargetInfo DockerRuntime::described(const nlohmann::json& inspected, Deadline deadline) {
+  const TargetInfo plain = read_container(inspected).value();
+  auto known = known_node(plain.id);
+  std::string why = is_up(plain) ? "" : "it does not run";
+  // The Engine runs ps for this, so it is asked only until it has shown the node of this run.
+  if (why.empty() && known.instance != plain.instance) {
+    const auto top = deadline - std::chrono::steady_clock::now() < kTopTakes
+                         ? Error{ErrorCode::timeout, "there was no time to list its processes"}
+                         : engine_.get("/containers/" + plain.id + "/top", deadline);
+    const auto node = top ? read_node(*top, inspected) : top.error();
+    if (!node) why = node.error().message;
+    if (node && known.node.pid != node->pid) known.places.clear();
+    if (node) keep_node(plain.id, known = {plain.instance, *node, known.places});
+  }
+  // A node that is down, or not started yet, is still found by what it last advertised.
+  TargetInfo target =
+      known.node.pid == 0 ? plain : read_container(inspected, &known.node.command).value();
+  target.undescribed = why;
+  target.behind_script = known.node.behind_script;
+  if (why.empty()) target.ports = known.node.command.ports();
   target.host = engine_.host();
   target.id = with_host(target.id, target.host);
   target.name = with_host(target.name, target.host);
@@ -223,11 +270,6 @@ Status DockerRuntime::act(const std::string& id, const std::string& verb,
   const bool undoes = is_wanted == is_running || is_wanted == is_not_paused;
   if (!undoes && !may_break(*target)) return not_listed(*target);
   if (is_wanted(target->state)) return kDone;
-  if (is_wanted == is_down && target->removed_when_down) {
-    return Error{ErrorCode::conflict, target->name +
-                                          " was made with --rm: the Docker Engine would remove it "
-                                          "and its data when it goes down"};
-  }
   if (is_wanted == is_running && is_paused(target->state)) {
     return Error{ErrorCode::conflict, target->name + " is paused; unpause it instead"};
   }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <mutex>
 #include <set>
 #include <string>
 #include <string_view>
@@ -8,6 +9,7 @@
 #include "chaosd/docker/docker_engine.hpp"
 #include "chaosd/docker/docker_holds.hpp"
 #include "chaosd/docker/docker_json.hpp"
+#include "chaosd/docker/node_json.hpp"
 
 namespace faultline::chaos {
 
@@ -26,6 +28,18 @@ struct ClosedList {
   return id.size() == 64 && id.find_first_not_of("0123456789abcdef") == std::string_view::npos;
 }
 
+/// The node that was last found in each container, by its id. All threads share it, so that an
+/// injection does not read again what its plan has read.
+struct KnownNodes {
+  struct Entry {
+    std::string instance;  ///< The run in which it was found.
+    ContainerNode node;
+    std::vector<std::string> places = {};  ///< See places_of_process(); empty: not read yet.
+  };
+  std::mutex mutex;
+  std::map<std::string, Entry> entries;
+};
+
 struct DockerOptions {
   std::string host = "unix:///var/run/docker.sock";  ///< Or tcp://host:port.
   std::string label{kDefaultTargetLabel};            ///< Opt-in label; its value must be "true".
@@ -33,6 +47,7 @@ struct DockerOptions {
   std::shared_ptr<const net::TlsTrust> tls = {};     ///< For tcp; null: plain HTTP.
   HostAccess access = {};
   ClosedList only = {};  ///< If it is used, `label` only names the owner of helpers and marks.
+  std::shared_ptr<KnownNodes> nodes = std::make_shared<KnownNodes>();
 };
 
 /// The containers of one Docker Engine. `invalid` if the options cannot be used. `book` and the

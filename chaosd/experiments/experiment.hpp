@@ -42,6 +42,7 @@ struct ExperimentRun {
   std::optional<WallTime> ended_at;
   std::size_t step = 0;            ///< From 0; the current or the last one.
   std::vector<FaultView> records;  ///< One for each target, as last seen in the ledger.
+  FAULTLINE_FIELDS(number, state, ending, reason, started_at, ended_at, records);
 };
 
 /// The call with an Idempotency-Key that created it.
@@ -70,6 +71,8 @@ struct Experiment {
   std::int64_t runs_total = 0;
   std::int64_t missed = 0;         ///< Runs that were due and did not begin.
   std::deque<ExperimentRun> runs;  ///< The last ones, oldest first.
+  FAULTLINE_FIELDS(id, wanted, stop_reason, state, reason, next_run_at, ended_at, runs_total,
+                   missed);
 
   /// Null: there was none yet.
   [[nodiscard]] const ExperimentRun* last_run() const {

@@ -16,40 +16,6 @@ namespace {
 
 using nlohmann::json;
 
-json to_json(const ExperimentRun* run) {
-  if (run == nullptr) return nullptr;
-  json records = json::array();
-  for (const auto& fault : run->records) records.push_back(wire::to_json(fault));
-  return {{"number", run->number},
-          {"state", to_string(run->state)},
-          {"ending", to_string(run->ending)},
-          {"reason", run->reason},
-          {"started_at_ms", to_ms(run->started_at)},
-          {"ended_at_ms", wire::or_null(run->ended_at)},
-          {"step", run->step},
-          {"records", records}};
-}
-
-Result<ExperimentRun> run_of(const json& object) {
-  wire::ObjectReader reader{object, "/run"};
-  ExperimentRun run;
-  run.number = reader.integer("number");
-  run.state = reader.get<ExperimentState>("state");
-  run.ending = reader.get<ExperimentState>("ending");
-  run.reason = reader.text("reason");
-  run.started_at = reader.time("started_at_ms");
-  run.ended_at = reader.maybe_time("ended_at_ms");
-  run.step = static_cast<std::size_t>(std::max<std::int64_t>(0, reader.integer("step")));
-  if (reader.error()) return *reader.error();
-  const json records = object.value("records", json::array());
-  for (const auto& record : records) {
-    auto fault = wire::read<FaultView>(record);
-    if (!fault) return fault.error();
-    run.records.push_back(std::move(fault).value());
-  }
-  return run;
-}
-
 Result<Experiment> order_of(const json& object, const ReadExperiment& read) {
   wire::ObjectReader reader{object, "/asked"};
   Experiment experiment;
@@ -78,24 +44,19 @@ Result<Experiment> order_of(const json& object, const ReadExperiment& read) {
 Status apply_state(const json& object, Experiment& experiment) {
   wire::ObjectReader reader{object, "/now"};
   Experiment next = experiment;
-  next.wanted = reader.boolean("wanted");
-  next.stop_reason = reader.text("stop_reason");
-  next.state = reader.get<ExperimentState>("state");
-  next.reason = reader.text("reason");
-  next.next_run_at = reader.maybe_time("next_run_at_ms");
-  next.ended_at = reader.maybe_time("ended_at_ms");
-  next.runs_total = reader.integer("runs_total");
-  next.missed = reader.integer("missed");
+  reader.read_fields(next);
   if (auto turns = reader.get<std::optional<ForEachTargets>>("turns")) {
     if (*turns != next.turns) set_turns(next, std::move(*turns));
     next.accepted = reader.texts_or_empty("accepted");
     next.accepted.resize(next.steps.size());
   }
+  auto run = reader.get<std::optional<ExperimentRun>>("run");
+  const auto step = wire::number_at(object, "run/step");
+  if (run && !step) reader.fail("run", "has no step");
   if (reader.error()) return *reader.error();
-  if (const auto run = object.find("run"); run != object.end() && !run->is_null()) {
-    auto one = run_of(*run);
-    if (!one) return one.error();
-    keep_run(next, std::move(one).value());
+  if (run) {
+    run->step = static_cast<std::size_t>(std::max<std::int64_t>(0, *step));
+    keep_run(next, std::move(*run));
   }
   if (experiment.spec.steps.empty()) {
     next.state = experiment.state;
@@ -147,18 +108,10 @@ std::string line_of_order(const Experiment& experiment) {
 }
 
 std::string line_of_state(const Experiment& experiment, const ExperimentRun* run) {
-  json now = {{"id", experiment.id},
-              {"wanted", experiment.wanted},
-              {"stop_reason", experiment.stop_reason},
-              {"state", to_string(experiment.state)},
-              {"reason", experiment.reason},
-              {"next_run_at_ms", wire::or_null(experiment.next_run_at)},
-              {"ended_at_ms", wire::or_null(experiment.ended_at)},
-              {"runs_total", experiment.runs_total},
-              {"missed", experiment.missed},
-              {"run", to_json(run)}};
-  if (experiment.turns !=
-      ForEachTargets{}) {  // They may differ from run to run, and so do the steps.
+  json now = wire::to_json(experiment);
+  now["run"] = run == nullptr ? json{} : wire::to_json(*run);
+  if (run != nullptr) now["run"]["step"] = run->step;
+  if (experiment.turns != ForEachTargets{}) {  // They, and so the steps, may differ in each run.
     now["turns"] = wire::to_json(experiment.turns);
     now["accepted"] = experiment.accepted;
   }

@@ -26,11 +26,12 @@ std::string ended_early(const std::vector<FaultRecord>& faults, const Experiment
                         const Now& now) {
   for (const auto& record : faults) {
     const FaultView& view = record.view;
+    if (view.has_lost_node()) return view.id.value + ": " + view.unconfirmed;
     if (is_open(view.state)) continue;
     if (view.state == FaultState::failed) return view.id.value + " failed: " + view.reason;
     const bool of_this_step =
         view.experiment && view.experiment->step == static_cast<std::int64_t>(run.step) + 1;
-    if (!of_this_step || fault_of(view.kind).ends_at_once() || deadline_passed(record, now)) {
+    if (!of_this_step || row_of(view.kind).ends_at_once || deadline_passed(record, now)) {
       continue;
     }
     return view.id.value + " ended before its deadline: " + view.reason;

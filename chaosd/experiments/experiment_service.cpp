@@ -177,7 +177,7 @@ Result<std::vector<Plan>> ExperimentService::plans_of(const std::vector<Experime
     if (plan) {
       targets += plan->targets.size();
       plans.push_back(std::move(plan).value());
-    } else if (plan.error().code != ErrorCode::conflict) {
+    } else if (plan.error().code != ErrorCode::conflict || plan.error().field.ends_with("/kind")) {
       return in_step(plan.error(), step);
     } else if (!not_now) {
       not_now = in_step(plan.error(), step);

@@ -1,8 +1,11 @@
 #include "chaosd/faults/fault_params.hpp"
 
+#include <algorithm>
+
 namespace faultline::chaos {
 
-std::string describe(const FaultParams& params, const FaultShape& shape) {
+std::string describe(const FaultParams& params, FaultKind kind) {
+  const FaultRow& row = row_of(kind);
   std::string text;
   const auto add = [&](const std::string& part) { text += (text.empty() ? "" : "; ") + part; };
   if (params.path == NetPath::sql) {
@@ -11,17 +14,19 @@ std::string describe(const FaultParams& params, const FaultShape& shape) {
     std::string names;
     for (const auto& peer : params.peers) names += (names.empty() ? "" : ", ") + peer.name;
     add("with " + names);
-  } else if (shape.peers == FaultShape::Peers::optional) {
+  } else if (row.peers == PeerRule::optional) {
     add("with everybody");
   }
-  if (shape.directions.size() > 1) {
+  if (std::ranges::any_of(row.choices, [](const auto& one) {
+        return one.name == "direction" && one.words.size() > 1;
+      })) {
     switch (params.direction) {
       case NetDirection::both: add("both ways"); break;
       case NetDirection::in: add("what it receives"); break;
       case NetDirection::out: add("what it sends"); break;
     }
   }
-  for (const auto& number : shape.numbers) {
+  for (const auto& number : row.numbers) {
     const auto given = params.numbers.find(std::string{number.name});
     if (given != params.numbers.end()) {
       add(std::string{number.name} + " " + std::to_string(given->second));

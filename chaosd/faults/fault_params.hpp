@@ -3,10 +3,10 @@
 #include <cstdint>
 #include <map>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "chaosd/runtime/net_rules.hpp"
+#include "common/cluster/fault_kinds.hpp"
 
 namespace faultline::chaos {
 
@@ -14,6 +14,7 @@ namespace faultline::chaos {
 struct Peer {
   std::string name;
   std::string id;  ///< Its addresses are asked for when the fault is laid down.
+  FAULTLINE_FIELDS(name, id);
   bool operator==(const Peer&) const = default;
 };
 
@@ -21,13 +22,15 @@ struct Peer {
 /// `reapply`: it is laid upon the new run. `ignore`: nothing; its time just passes.
 FAULTLINE_ENUM(OnRestart, end, reapply, ignore);
 
-/// The parameters of one fault, as checked against the shape of its kind.
+/// The parameters of one fault, as checked against the row of its kind.
 struct FaultParams {
   std::vector<Peer> peers;
   NetDirection direction = NetDirection::both;
   OnRestart on_restart = OnRestart::end;
   NetPath path = NetPath::all;
   std::map<std::string, std::int64_t> numbers;  ///< By name, as in the request: "percent".
+  static constexpr std::array kLeftOutIfEmpty{"peers", "path"};  ///< Earlier versions lack them.
+  FAULTLINE_FIELDS(peers, direction, on_restart, path);
 
   [[nodiscard]] std::int64_t number(const std::string& name) const {
     const auto found = numbers.find(name);
@@ -35,26 +38,7 @@ struct FaultParams {
   }
 };
 
-/// A number that a kind takes, in the unit that its name ends with.
-struct NumberShape {
-  std::string_view name;
-  std::int64_t least = 0;
-  std::int64_t most = 0;
-  bool required = true;
-};
-
-/// Which parameters a kind takes. What is not in it is refused by name.
-struct FaultShape {
-  enum class Peers { none, optional, required };
-  Peers peers = Peers::none;
-  std::vector<NetDirection> directions = {};  ///< Empty: takes none. The first is the default.
-  std::vector<NumberShape> numbers = {};
-  bool needs_a_number = false;  ///< At least one, whichever.
-  bool takes_on_restart = false;
-  bool takes_path = false;
-};
-
 /// "from n2, n3; received; 30 percent", for people; empty when there is nothing to say.
-[[nodiscard]] std::string describe(const FaultParams& params, const FaultShape& shape);
+[[nodiscard]] std::string describe(const FaultParams& params, FaultKind kind);
 
 }  // namespace faultline::chaos

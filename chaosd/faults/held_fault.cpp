@@ -1,61 +1,60 @@
 #include "chaosd/faults/held_fault.hpp"
 
-#include "chaosd/runtime/text.hpp"
-
 namespace faultline::chaos {
 
-Status HeldFault::check_has_own(const TargetInfo& target, const std::string& what) const {
-  if (target.simulated != false) return kDone;
+Result<HoldOrder> HeldFault::hold_order(Runtime& runtime, const FaultOrder& order,
+                                        Result<HoldWhat> laid, Deadline deadline) const {
+  if (!laid) return laid.error();
+  HoldOrder held{order.fault, order.target_id, std::move(laid).value(), order.time_left, kLease};
+  if (place_ != HoldPlace::disk && place_ != HoldPlace::limits) return held;
+  const auto target = runtime.examine(order.target_id, deadline);
+  if (!target) return target.error();
+  if (!target->stores.empty()) held.volume = target->stores.front().volume;
+  if (place_ == HoldPlace::limits) held.cgroup = target->cgroup;
+  if (held.volume || target->simulated.has_value()) return held;
   return Error{ErrorCode::unsupported,
-               needs_containers(target.name + " shares this machine's " + what +
-                                " and is no simulated node (crdbsim start, with its address), so " +
-                                std::string{to_string(kind())} + " is not possible on it"),
-               "/kind"};
+               target->stores.empty()
+                   ? "its store is not known: " + target->undescribed
+                   : "its store " + target->stores.front().path +
+                         " is on no volume, but on the Engine's own disk; give it a volume"};
 }
 
-Result<Holds*> HeldFault::holds_of(Runtime& runtime) const {
-  if (Holds* const holds = runtime.holds()) return holds;
-  return Error{ErrorCode::unsupported,
-               needs_containers(std::string{to_string(kind())} + " needs containers")};
-}
-
-Result<HoldReport> HeldFault::renew(Runtime& runtime, const FaultOrder& order,
-                                    Deadline deadline) const {
-  const auto holds = holds_of(runtime);
-  if (!holds) return holds.error();
-  return (*holds)->renew(order.fault, deadline);
+Result<Manifests> HeldFault::rehearse(Runtime& runtime, const FaultOrder& order,
+                                      Deadline deadline) const {
+  const auto saved = save(runtime, order, deadline);
+  if (!saved) return saved.error();
+  FaultOrder later = order;
+  later.saved = *saved;
+  const auto held = hold_order(runtime, later, what(runtime, later, deadline), deadline);
+  const auto possible = held ? runtime.holds()->check(*held, deadline) : held.error();
+  if (!possible) return possible.error();
+  const auto* const manifests = std::get_if<Manifests>(&held->what);
+  return manifests != nullptr ? *manifests : Manifests{};
 }
 
 Status HeldFault::apply(Runtime& runtime, const FaultOrder& order, Deadline deadline) const {
-  const auto holds = holds_of(runtime);
-  if (!holds) return holds.error();
-  auto laid = what(runtime, order, deadline);
-  if (!laid) return laid.error();
-  const auto held = (*holds)->hold(
-      {order.fault, order.target_id, std::move(laid).value(), order.time_left, kLease}, deadline);
-  if (!held) return held.error();
-  return kDone;
+  const auto held = hold_order(runtime, order, what(runtime, order, deadline), deadline);
+  const auto report = held ? runtime.holds()->hold(*held, deadline) : held.error();
+  return report ? Status{kDone} : report.error();
 }
 
 Result<Proof> HeldFault::prove(Runtime& runtime, const FaultOrder& order,
                                const TargetInfo& /*target*/, Deadline deadline) const {
-  const auto report = renew(runtime, order, deadline);
+  const auto report = runtime.holds()->renew(order.fault, deadline);
   if (!report) return report.error();
   return proof_in(*report);
 }
 
 Result<std::string> HeldFault::keep(Runtime& runtime, const FaultOrder& order,
                                     Deadline deadline) const {
-  const auto report = renew(runtime, order, deadline);
+  const auto report = runtime.holds()->renew(order.fault, deadline);
   if (!report) return report.error();
   if (order.left_behind) return std::string{};
   return follow(runtime, order, *report, deadline);
 }
 
 Status HeldFault::undo(Runtime& runtime, const FaultOrder& order, Deadline deadline) const {
-  Holds* const holds = runtime.holds();
-  if (holds == nullptr) return kDone;  // Then nothing was ever laid down.
-  return holds->release({order.fault, order.target_id, place_, order.saved}, deadline);
+  return runtime.holds()->release({order.fault, order.target_id, place_, order.saved}, deadline);
 }
 
 }  // namespace faultline::chaos

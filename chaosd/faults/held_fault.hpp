@@ -7,14 +7,17 @@ namespace faultline::chaos {
 
 /// What the faults share that a helper holds beside the target, and that end by themselves when
 /// chaosd is silent: rules in its network, a file on the disk of its store, or limits there.
-class HeldFault : public MarkedFault {
+class HeldFault : public Fault {
  public:
-  HeldFault(FaultTraits traits, HoldPlace place) : MarkedFault(std::move(traits)), place_(place) {}
   /// The Engine removes a helper that is killed, with the labels that name the fault. Its file is
-  /// gone then too, but limits and network queues stay.
-  [[nodiscard]] bool needs_mark() const final {
-    return place_ == HoldPlace::network || place_ == HoldPlace::limits;
+  /// gone then too, but limits and network queues stay, so these need a mark.
+  HeldFault(FaultKind of_kind, FaultTraits its_traits, HoldPlace place)
+      : Fault(of_kind, std::move(its_traits)), place_(place) {
+    traits.leaves_marks = true;
+    traits.needs_mark = place == HoldPlace::network || place == HoldPlace::limits;
   }
+  Result<Manifests> rehearse(Runtime& runtime, const FaultOrder& order,
+                             Deadline deadline) const override;
   Status apply(Runtime& runtime, const FaultOrder& order, Deadline deadline) const final;
   /// By the kernel's own counters.
   [[nodiscard]] Result<Proof> prove(Runtime& runtime, const FaultOrder& order,
@@ -27,11 +30,9 @@ class HeldFault : public MarkedFault {
   static constexpr milliseconds kLease{30'000};
 
  protected:
-  /// Refuses a local process that is no simulator: `what` of it is the machine's.
-  [[nodiscard]] Status check_has_own(const TargetInfo& target, const std::string& what) const;
-  [[nodiscard]] Result<Holds*> holds_of(Runtime& runtime) const;
-  [[nodiscard]] Result<HoldReport> renew(Runtime& runtime, const FaultOrder& order,
-                                         Deadline deadline) const;
+  /// The order for a helper; for a disk, with the volume of the node's first store.
+  [[nodiscard]] Result<HoldOrder> hold_order(Runtime& runtime, const FaultOrder& order,
+                                             Result<HoldWhat> laid, Deadline deadline) const;
 
  private:
   [[nodiscard]] virtual Result<HoldWhat> what(Runtime& runtime, const FaultOrder& order,

@@ -45,17 +45,15 @@ bool has_restarted(Runtime& runtime, const FaultOrder& order, const std::string&
   return target && !run.empty() && !runtime.is_same_run(run, target->instance);
 }
 
-Result<LimitsControl*> control_of(Runtime& runtime) {
-  if (LimitsControl* const control = runtime.limits()) return control;
-  return Error{ErrorCode::unsupported, needs_containers("limits need containers")};
-}
-
 /// The limits before and ours are written to the journal first, with the run. Undoing compares: a
 /// limit that is neither of them was set by someone else since, and stays.
-class LimitsFault : public MarkedFault {
+class LimitsFault : public Fault {
  public:
-  using MarkedFault::MarkedFault;
-  [[nodiscard]] bool needs_mark() const final { return true; }
+  LimitsFault(FaultKind of_kind, Ability needed, std::vector<Ability> better_with)
+      : Fault(of_kind, {.needs = {needed},
+                        .better_with = std::move(better_with),
+                        .leaves_marks = true,
+                        .needs_mark = true}) {}
   Result<std::string> save(Runtime& runtime, const FaultOrder& order,
                            Deadline deadline) const final;
   Status apply(Runtime& runtime, const FaultOrder& order, Deadline deadline) const final;
@@ -80,11 +78,11 @@ class LimitsFault : public MarkedFault {
 
 Result<std::string> LimitsFault::save(Runtime& runtime, const FaultOrder& order,
                                       Deadline deadline) const {
-  const auto control = control_of(runtime);
-  if (!control) return control.error();
-  const auto before = (*control)->read(order.target_id, deadline);
+  if (runtime.limits() == nullptr)
+    return Error{ErrorCode::unsupported, needs_containers("limits need containers")};
+  const auto before = runtime.limits()->read(order.target_id, deadline);
   if (!before) return before.error();
-  const auto ours = lowered(*before, **control, order, deadline);
+  const auto ours = lowered(*before, *runtime.limits(), order, deadline);
   if (!ours) return ours.error();
   const auto target = runtime.inspect(order.target_id, deadline);
   if (!target) return target.error();
@@ -92,11 +90,9 @@ Result<std::string> LimitsFault::save(Runtime& runtime, const FaultOrder& order,
 }
 
 Status LimitsFault::apply(Runtime& runtime, const FaultOrder& order, Deadline deadline) const {
-  const auto control = control_of(runtime);
-  if (!control) return control.error();
   const auto saved = read_saved(order.saved);
   if (!saved) return saved.error();
-  return set(**control, order.target_id, saved->ours, deadline);
+  return set(*runtime.limits(), order.target_id, saved->ours, deadline);
 }
 
 Result<Proof> LimitsFault::prove(Runtime& runtime, const FaultOrder& order,
@@ -110,22 +106,20 @@ Result<Proof> LimitsFault::prove(Runtime& runtime, const FaultOrder& order,
 
 Status LimitsFault::undo(Runtime& runtime, const FaultOrder& order, Deadline deadline) const {
   if (order.saved.empty()) return kDone;  // Nothing was ever set.
-  const auto control = control_of(runtime);
-  if (!control) return control.error();
   const auto saved = read_saved(order.saved);
   if (!saved) return saved.error();
-  auto now = (*control)->read(order.target_id, deadline);
+  auto now = runtime.limits()->read(order.target_id, deadline);
   const auto is_back = [&] { return same(*now, saved->before) && !is_half_back(*now, *saved); };
   if (now && (!is_back() || has_restarted(runtime, order, saved->run, deadline))) {
     if (!same(*now, saved->ours) && !same(*now, saved->before)) return kDone;
-    if (auto done = set(**control, order.target_id, saved->before, deadline); !done) {
+    if (auto done = set(*runtime.limits(), order.target_id, saved->before, deadline); !done) {
       return unless_gone(done.error());
     }
-    now = (*control)->read(order.target_id, deadline);
+    now = runtime.limits()->read(order.target_id, deadline);
     if (now && !is_back()) return Error{ErrorCode::upstream, "its limit did not change back"};
   }
   if (!now) return unless_gone(now.error());
-  if (!may_end_the_run()) return kDone;
+  if (!row.may_end_process) return kDone;
   const auto target = runtime.inspect(order.target_id, deadline);
   if (!target) return unless_gone(target.error());
   if (!was_killed_by_it(*target, saved->run)) return kDone;
@@ -146,9 +140,10 @@ std::int64_t period(const Limits& limits) {
 
 std::int64_t quota(const Limits& limits) { return std::max<std::int64_t>(limits.cpu_quota_us, 0); }
 
+/// Percent of one CPU. Deterministic, unlike a program that competes with the node for the CPU.
 class CpuThrottleFault final : public LimitsFault {
  public:
-  using LimitsFault::LimitsFault;
+  CpuThrottleFault() : LimitsFault(FaultKind::cpu_throttle, Ability::cpu_quota, {}) {}
 
  private:
   [[nodiscard]] Result<Limits> lowered(const Limits& before, LimitsControl& control,
@@ -195,13 +190,13 @@ std::int64_t bounded(const Limits& limits) {
   return limits.memory < kBoundlessMemory ? limits.memory : 0;
 }
 
+/// What the target uses now and some megabytes more. Beyond that the kernel first takes back page
+/// cache and then kills the node, which is started when the fault is undone. A node that someone
+/// else has stopped or restarted is left alone.
 class MemoryPressureFault final : public LimitsFault {
  public:
-  using LimitsFault::LimitsFault;
-  [[nodiscard]] bool may_end_the_run() const override { return true; }
-  [[nodiscard]] Status validate_target(const TargetInfo& target) const override {
-    return check_survives_stop(target, kind());
-  }
+  MemoryPressureFault()
+      : LimitsFault(FaultKind::memory_pressure, Ability::memory_limit, {Ability::swap_limit}) {}
 
  private:
   [[nodiscard]] Result<Limits> lowered(const Limits& before, LimitsControl& control,
@@ -241,25 +236,7 @@ Result<Limits> MemoryPressureFault::lowered(const Limits& before, LimitsControl&
 
 }  // namespace
 
-Faults limits_faults() {
-  Faults all;
-  // Less CPU time: percent of one CPU, by the limits of the container. Deterministic, unlike a
-  // program that competes with the node for the CPU.
-  all.push_back(std::make_unique<CpuThrottleFault>(
-      FaultTraits{.kind = FaultKind::cpu_throttle,
-                  .share = Share::cpu,
-                  .needs = {Ability::cpu_quota},
-                  .shape = {.numbers = {{"percent", 1, 100'000}}}}));
-  // Less memory: what the target uses now and some megabytes more, by the limits of the container.
-  // Beyond that the kernel first takes back page cache and then kills the node, which is started
-  // when the fault is undone. A node that someone else has stopped or restarted is left alone.
-  all.push_back(std::make_unique<MemoryPressureFault>(
-      FaultTraits{.kind = FaultKind::memory_pressure,
-                  .share = Share::memory,
-                  .needs = {Ability::memory_limit},
-                  .better_with = {Ability::swap_limit},
-                  .shape = {.numbers = {{"headroom_mb", 8, 1'000'000}}}}));
-  return all;
-}
+std::unique_ptr<Fault> cpu_fault() { return std::make_unique<CpuThrottleFault>(); }
+std::unique_ptr<Fault> memory_fault() { return std::make_unique<MemoryPressureFault>(); }
 
 }  // namespace faultline::chaos

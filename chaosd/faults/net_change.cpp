@@ -1,7 +1,5 @@
 #include "chaosd/faults/net_change.hpp"
 
-#include "chaosd/runtime/text.hpp"
-
 namespace faultline::chaos {
 
 namespace {
@@ -80,18 +78,6 @@ std::vector<std::string> ip_addresses(const TargetInfo& target) {
     // "10.0.0.2" and "10.0.0.2:26257"; an IPv6 address has colons of its own.
     const std::string host = is_ipv6(address) ? address : address.substr(0, colon);
     if (is_ipv4(host) || is_ipv6(host)) add(found, {host});
-  }
-  return found;
-}
-
-std::vector<std::int64_t> ports_of(const TargetInfo& target) {
-  constexpr std::int64_t kCockroachPort = 26257;
-  std::vector<std::int64_t> found{kCockroachPort};
-  for (const auto& address : target.addresses) {
-    const auto colon = address.rfind(':');
-    if (colon == std::string::npos || is_ipv6(address)) continue;
-    const auto port = whole_number(std::string_view{address}.substr(colon + 1));
-    if (port && *port >= 1 && *port <= 65535) add(found, {*port});
   }
   return found;
 }

@@ -49,7 +49,5 @@ struct NetChange {
 
 /// The IP addresses of a target.
 [[nodiscard]] std::vector<std::string> ip_addresses(const TargetInfo& target);
-/// The ports that it may advertise, and CockroachDB's default 26257.
-[[nodiscard]] std::vector<std::int64_t> ports_of(const TargetInfo& target);
 
 }  // namespace faultline::chaos

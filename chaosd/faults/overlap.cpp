@@ -4,14 +4,13 @@
 #include <array>
 #include <cstdint>
 
-#include "chaosd/faults/fault.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::chaos {
 
 namespace {
 
-constexpr std::size_t kShares = static_cast<std::size_t>(Share::io) + 1;
+constexpr std::size_t kShares = kNames<Share>.size();
 
 /// Why two do not go together.
 enum class Clash : std::uint8_t {
@@ -57,10 +56,6 @@ bool share_a_peer(const FaultParams& a, const FaultParams& b) {
   });
 }
 
-int by_relay(const Overlapping& one) {
-  return one.kind == FaultKind::net_latency && one.params.path == NetPath::sql ? 1 : 0;
-}
-
 std::string clause(Clash clash) {
   switch (clash) {
     case Clash::fine: return "";
@@ -83,11 +78,12 @@ std::string clause(Clash clash) {
 }  // namespace
 
 std::string why_not_together(const Overlapping& a, const Overlapping& b) {
-  const auto row = static_cast<std::size_t>(fault_of(a.kind).traits().share);
-  const auto column = static_cast<std::size_t>(fault_of(b.kind).traits().share);
+  const auto row = static_cast<std::size_t>(row_of(a.kind).share);
+  const auto column = static_cast<std::size_t>(row_of(b.kind).share);
   const Clash clash = kMatrix[row][column];
   // A relay takes connections of clients, of which no queue and no peer knows.
-  const int relays = by_relay(a) + by_relay(b);
+  const int relays =
+      (a.params.path == NetPath::sql ? 1 : 0) + (b.params.path == NetPath::sql ? 1 : 0);
   if (relays == 2) return "its SQL clients are already delayed";
   if (relays == 1 && (clash == Clash::peers || clash == Clash::queue)) return "";
   if (clash == Clash::peers && !share_a_peer(a.params, b.params)) return "";

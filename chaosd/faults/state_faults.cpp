@@ -5,21 +5,24 @@ namespace faultline::chaos {
 
 namespace {
 
+/// A stop sends SIGTERM, on which CockroachDB drains, and SIGKILL after the grace period. Docker
+/// treats a kill as a manual stop, so no restart policy starts the target before we do. A restart
+/// is a stop and a start, as two steps of the journal: a crash of chaosd could leave the runtime's
+/// own restart half done.
 class StateFault final : public Fault {
  public:
-  using Fault::Fault;
-  [[nodiscard]] bool needs_mark() const override { return true; }
-  [[nodiscard]] Status validate_target(const TargetInfo& target) const override {
-    return pauses() ? Status{kDone} : check_survives_stop(target, kind());
-  }
+  explicit StateFault(FaultKind of_kind) : Fault(of_kind, {.needs_mark = true}) {}
   Status apply(Runtime& runtime, const FaultOrder& order, Deadline deadline) const override {
     if (pauses()) return runtime.pause(order.target_id, deadline);
-    if (kind() == FaultKind::kill) return runtime.kill(order.target_id, deadline);
+    if (!row.drains) return runtime.kill(order.target_id, deadline);
     return runtime.stop(order.target_id, order.grace, deadline);
   }
-  [[nodiscard]] bool in_effect(const TargetInfo& target) const override {
+  [[nodiscard]] Result<Proof> prove(Runtime& /*runtime*/, const FaultOrder& /*order*/,
+                                    const TargetInfo& target,
+                                    Deadline /*deadline*/) const override {
     // Not `restarting`: then the runtime's own restart policy is undoing it.
-    return target.state == (pauses() ? ContainerState::paused : ContainerState::exited);
+    const auto wanted = pauses() ? ContainerState::paused : ContainerState::exited;
+    return Proof{target.state == wanted, describe(target)};
   }
   [[nodiscard]] UndoPlan plan_undo(const TargetInfo& target,
                                    const std::string& touched) const override;
@@ -29,7 +32,7 @@ class StateFault final : public Fault {
   }
 
  private:
-  [[nodiscard]] bool pauses() const { return kind() == FaultKind::pause; }
+  [[nodiscard]] bool pauses() const { return row.share == Share::freeze; }
 };
 
 UndoPlan StateFault::plan_undo(const TargetInfo& target, const std::string& touched) const {
@@ -55,30 +58,6 @@ UndoPlan StateFault::plan_undo(const TargetInfo& target, const std::string& touc
 
 }  // namespace
 
-Faults state_faults() {
-  Faults all;
-  const auto add = [&](FaultTraits traits) {
-    all.push_back(std::make_unique<StateFault>(std::move(traits)));
-  };
-  // A clean shutdown: SIGTERM, on which CockroachDB drains, then SIGKILL after the grace period.
-  add({.kind = FaultKind::stop,
-       .share = Share::run,
-       .judged_as = ImpactFault::stop,
-       .takes_grace = true});
-  // A crash: SIGKILL. Docker treats it as a manual stop, so no restart policy starts the target
-  // before we do.
-  add({.kind = FaultKind::kill, .share = Share::run});
-  // A frozen node: its connections stay open and it answers nothing. After more than about 20 s
-  // CockroachDB may exit when it wakes, as if its disk had stalled.
-  add({.kind = FaultKind::pause, .share = Share::freeze, .judged_as = ImpactFault::pause});
-  // A clean shutdown and a start, as two steps of the journal. A crash of chaosd could leave the
-  // runtime's own restart half done. The target must run again at the deadline.
-  add({.kind = FaultKind::restart,
-       .share = Share::run,
-       .judged_as = ImpactFault::stop,
-       .takes_grace = true,
-       .ends_at_once = true});
-  return all;
-}
+std::unique_ptr<Fault> state_fault(FaultKind kind) { return std::make_unique<StateFault>(kind); }
 
 }  // namespace faultline::chaos

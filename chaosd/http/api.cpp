@@ -75,7 +75,6 @@ Result<bool> Call::open_only() const {
 }
 
 void answer_later(const Call& call, const Responder& respond, std::function<Reply()> answer) {
-  if (!call.parts.guard.may_block()) return respond(answer());
   call.parts.desk.submit([respond, answer = std::move(answer)] { respond(answer()); },
                          [respond](const Error& error) {
                            Reply reply = error_reply(error);

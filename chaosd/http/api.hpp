@@ -86,7 +86,7 @@ template <Reply (*answer)(const Call&)>
 void at_once(const Call& call, const Responder& respond) {
   respond(answer(call));
 }
-/// Answers now when there is nothing to wait for, else from the plan desk's thread; 503, with
+/// Answers from the plan desk's thread; 503, with
 /// nothing done, when too many wait there already, or when it has waited there for too long.
 void answer_later(const Call& call, const Responder& respond, std::function<Reply()> answer);
 

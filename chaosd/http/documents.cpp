@@ -112,7 +112,7 @@ api::Plan document_of(const Plan& plan, GuardMode mode) {
                                 .node_id = target.node_id,
                                 .state = target.state,
                                 .obstacle = target.obstacle});
-    for (const auto& text : target.manifests.objects) {
+    for (const auto& text : target.rehearsal.manifests.objects) {
       document.targets.back().manifests.push_back({text});
     }
   }

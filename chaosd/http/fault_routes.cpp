@@ -152,12 +152,13 @@ Reply renamed(Error error) {
   return error_reply(error);
 }
 
-Reply original_stop(const Call& call) {
-  ChaosService& service = call.parts.service;
-  const auto request = read_original_stop(call.query, service.default_duration());
-  if (!request) return error_reply(request.error());
-  const auto fault = service.inject(*request);
-  return fault ? fault_reply(*fault) : renamed(fault.error());
+void original_stop(const Call& call, const Responder& respond) {
+  const auto request = read_original_stop(call.query, call.parts.service.default_duration());
+  if (!request) return respond(error_reply(request.error()));
+  answer_later(call, respond, [&guard = call.parts.guard, request = *request] {
+    const auto fault = guard.inject_unplanned(request);
+    return fault ? fault_reply(*fault) : renamed(fault.error());
+  });
 }
 
 Reply original_start(const Call& call) {
@@ -184,7 +185,7 @@ std::vector<Route> fault_routes() {
           {"GET", one + "/plan", Role::viewer, at_once<get_plan>},
           {"POST", "/api/chaos/v1/plans", Role::viewer, plan_faults, Effect::none},
           {"POST", "/api/chaos/v1/heal", kOperator, at_once<heal_all>, Effect::heals},
-          {"POST", "/api/chaos/node/stop", kOperator, at_once<original_stop>},
+          {"POST", "/api/chaos/node/stop", kOperator, original_stop},
           {"POST", "/api/chaos/node/start", kOperator, at_once<original_start>, Effect::heals}};
 }
 

@@ -122,8 +122,11 @@ Result<FaultRequest> read_fault(const json& object, const std::string& path) {
   params.direction = maybe<std::string>(object, "direction");
   params.on_restart = maybe<std::string>(object, "on_restart");
   params.path = maybe<std::string>(object, "path");
-  for (const auto& name : number_names()) {
-    if (has(object, name)) params.numbers[name] = field<std::int64_t>(object, name);
+  for (const FaultKind kind : fault_kinds()) {
+    for (const auto& number : row_of(kind).numbers) {
+      if (has(object, number.name))
+        params.numbers.emplace(number.name, field<std::int64_t>(object, number.name));
+    }
   }
   for (const auto& peer : wire::list_at(object, "peers")) {
     if (peer.is_string()) params.peers.emplace_back(peer.get<std::string>());

@@ -141,9 +141,7 @@ Status create_object(ApiServer& server, const HoldOrder& order, std::size_t numb
   metadata["labels"] = {{kOwnerLabel, owner_of(server)}, {kFaultLabel, order.fault.value}};
   metadata["annotations"] = {{kTargetNote, order.target_id}};
   if (!owners.empty()) metadata["ownerReferences"] = owners;
-  std::string kind = text_at(object, "kind");
-  std::transform(kind.begin(), kind.end(), kind.begin(),
-                 [](char c) { return static_cast<char>(c | 0x20); });
+  const std::string kind = lower(text_at(object, "kind"));
   const auto made =
       server.call("POST", server.in_space(kChaosMeshGroup, kind), deadline, object.dump());
   if (made || made.error().code == ErrorCode::conflict) return kDone;  // There already.
@@ -175,8 +173,6 @@ Status withdraw_at(ApiServer& server, const std::string& path, const ChaosObject
   return written ? Status{kDone} : written.error();
 }
 
-}  // namespace
-
 /// Takes the rules of `object` back from the pods on which Chaos Mesh fails to apply them.
 ///
 /// Chaos Mesh gathers the rules of all network or disk faults of a pod in one PodNetworkChaos or
@@ -186,7 +182,17 @@ Status withdraw_at(ApiServer& server, const std::string& path, const ChaosObject
 /// Deleting the pod's object instead would leave the rules of other faults in the kernel.
 ///
 /// `object` must already be deleted, or Chaos Mesh would call it injected. The call is idempotent.
-Status withdraw_rules(ApiServer& server, const ChaosObject& object, Deadline deadline);
+Status withdraw_rules(ApiServer& server, const ChaosObject& object, Deadline deadline) {
+  for (const auto& pod : object.stuck_pods) {
+    const auto path =
+        server.in_space(kChaosMeshGroup, "pod" + object.kind + "/" + percent_encoded(pod));
+    auto done = withdraw_at(server, path, object, deadline);
+    if (!done && done.error().code != ErrorCode::not_found) return done;
+  }
+  return kDone;
+}
+
+}  // namespace
 
 Result<std::vector<ChaosObject>> read_chaos_objects(std::string_view body,
                                                     const std::string& path) {
@@ -333,16 +339,6 @@ Result<std::vector<Hold>> ChaosObjects::all(Deadline deadline) {
   std::vector<Hold> holds;
   for (const auto& object : *objects) holds.push_back(object.hold);
   return holds;
-}
-
-Status withdraw_rules(ApiServer& server, const ChaosObject& object, Deadline deadline) {
-  for (const auto& pod : object.stuck_pods) {
-    const auto path =
-        server.in_space(kChaosMeshGroup, "pod" + object.kind + "/" + percent_encoded(pod));
-    auto done = withdraw_at(server, path, object, deadline);
-    if (!done && done.error().code != ErrorCode::not_found) return done;
-  }
-  return kDone;
 }
 
 }  // namespace faultline::chaos::kubernetes

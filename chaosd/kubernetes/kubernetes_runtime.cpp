@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "chaosd/kubernetes/chaos_mesh.hpp"
 #include "chaosd/kubernetes/chaos_objects.hpp"
 #include "chaosd/kubernetes/opt_in.hpp"
 #include "chaosd/kubernetes/pod_json.hpp"
@@ -44,7 +45,9 @@ class KubernetesRuntime final : public Runtime {
         objects_(server_, options.owner_role),
         opt_in_(server_) {}
 
-  [[nodiscard]] RuntimeKind kind() const override { return RuntimeKind::kubernetes; }
+  [[nodiscard]] const Fault& fault(FaultKind kind) const override {
+    return made_once<pod_fault>(kind);
+  }
   [[nodiscard]] Result<std::string> describe(Deadline deadline) override;
   /// While a watch is open its pods are known, and only who has opted in is asked: which also shows
   /// that the API server still answers.

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "chaosd/faults/fault.hpp"
-
 namespace faultline::chaos {
 
 namespace {
@@ -16,8 +14,8 @@ Error leaving() { return {ErrorCode::unavailable, "chaosd is shutting down"}; }
 
 /// The grace period of a stop without grace_s: a drain takes a while, and must leave time in which
 /// the node is really down.
-std::chrono::seconds default_grace(const Fault& fault, std::int64_t duration_s) {
-  if (fault.kind() != FaultKind::stop && fault.kind() != FaultKind::restart) return {};
+std::chrono::seconds default_grace(FaultKind kind, std::int64_t duration_s) {
+  if (!row_of(kind).drains) return {};
   return std::min(kGraceDefault, std::chrono::seconds{std::max<std::int64_t>(1, duration_s / 2)});
 }
 
@@ -51,8 +49,8 @@ std::string_view to_string(ServiceMode mode) {
 
 Capabilities ChaosService::capabilities() const {
   Capabilities answer{board_.runtime(), board_.runtime_health(), limits_.max_duration, {}};
-  for (const Fault* fault : fault_catalogue()) {
-    auto support = board_.support_of(fault->kind());
+  for (const FaultKind kind : fault_kinds()) {
+    auto support = board_.support_of(kind);
     if (!answer.health.ok) {
       support.support = Support::unsupported;
       support.reason = "the runtime does not answer: " + answer.health.detail;
@@ -94,7 +92,7 @@ Status ChaosService::check_times(const FaultRequest& request) const {
                  "/duration_s"};
   }
   if (!request.grace_s) return kDone;
-  if (!fault_of(request.kind).traits().takes_grace) {
+  if (!row_of(request.kind).drains) {
     return Error{
         ErrorCode::invalid,
         "grace_s is for stop and restart; leave it out for " + std::string{to_string(request.kind)},
@@ -116,13 +114,9 @@ Result<TargetInfo> ChaosService::find_target(const std::string& name) const {
   if (auto complete = board_.complete(); !complete) return complete.error();
   std::string known;
   for (const auto& target : board_.targets()) known += (known.empty() ? "" : ", ") + target.name;
-  const bool pods = board_.runtime() == RuntimeKind::kubernetes;
   return Error{ErrorCode::not_found,
                "no target is named \"" + name +
-                   "\"; known targets: " + (known.empty() ? "none" : known) +
-                   (pods ? "; to add a pod, label its StatefulSet or namespace, or its CrdbCluster "
-                           "(--kubernetes.label)"
-                         : ""),
+                   "\"; known targets: " + (known.empty() ? "none" : known) + limits_.how_to_add,
                "/target"};
 }
 
@@ -159,8 +153,7 @@ Result<std::vector<TargetInfo>> ChaosService::select(const FaultRequest& request
 }
 
 Result<Draft> ChaosService::draft(const FaultRequest& request, const TargetInfo& target) const {
-  const Fault& fault = fault_of(request.kind, board_.runtime());
-  auto params = check_params(request.params, fault, target, [this](const auto& peer) {
+  auto params = check_params(request.params, request.kind, target, [this](const auto& peer) {
     const auto* name = std::get_if<std::string>(&peer);
     return name != nullptr ? find_target(*name) : board_.find_node(std::get<NodeId>(peer));
   });
@@ -171,13 +164,13 @@ Result<Draft> ChaosService::draft(const FaultRequest& request, const TargetInfo&
   record.view.kind = request.kind;
   record.view.target = target.name;
   record.params = std::move(params).value();
-  record.view.detail = describe(record.params, fault.shape());
+  record.view.detail = describe(record.params, request.kind);
   record.view.node_id = board_.node_of_target(target.name);
   // A latency fault that lacks only the other path is done in full.
   const auto support = board_.support_of(request.kind, target.host);
   if (support.support == Support::degraded && support.without.empty())
     record.view.degraded = support.reason;
-  if (target.simulated == true && fault.leaves_marks()) record.view.simulated = true;
+  if (support.simulated) record.view.simulated = true;
   for (const auto& peer : record.params.peers) {
     if (!record.view.peers) record.view.peers.emplace();
     record.view.peers->push_back(peer.name);
@@ -187,12 +180,10 @@ Result<Draft> ChaosService::draft(const FaultRequest& request, const TargetInfo&
   record.target_id = target.id;
   record.instance = target.instance;
   record.grace = request.grace_s ? std::chrono::seconds{*request.grace_s}
-                                 : default_grace(fault, request.duration_s);
+                                 : default_grace(request.kind, request.duration_s);
   record.deadline = {now.boot.boot_id, now.boot.since_boot + duration};
-  auto manifests = fault.manifests(order_of(record, now), board_.infos());
-  if (!manifests) return manifests.error();
   const char* field = request.target ? "/target" : request.node_id ? "/node_id" : "/select";
-  return Draft{std::move(record), target, field, std::move(manifests).value()};
+  return Draft{std::move(record), target, field};
 }
 
 Result<std::vector<Draft>> ChaosService::resolve(const InjectOrder& order) const {
@@ -222,6 +213,7 @@ Result<std::vector<Draft>> ChaosService::resolve(const InjectOrder& order) const
         }
       }
       one.field = at + one.field;
+      one.at = at;
       one.record.view.experiment = order.experiment;
       drafts.push_back(std::move(one));
     }
@@ -274,7 +266,7 @@ Result<std::vector<FaultView>> ChaosService::open(std::vector<Draft> drafts,
   const auto opened_at = clock_.now();
   std::vector<FaultView> views;
   for (auto& draft : drafts) {
-    if (auto free = check_obstacle(draft); !free) return free.error();
+    if (auto free = draft.free ? check_obstacle(draft) : draft.free; !free) return free.error();
     draft.record.view.id.value = "f-" + run_ + "-" + text(next_++);
     draft.record.plan = plan;
     // The plan may have waited for evidence, and that time is not part of the duration.
@@ -302,15 +294,6 @@ Result<std::vector<FaultView>> ChaosService::open(std::vector<Draft> drafts,
   return views;
 }
 
-Result<FaultView> ChaosService::inject(const FaultRequest& request) {
-  if (auto begin = may_begin(); !begin) return begin.error();
-  auto drafts = resolve({{request}});
-  if (!drafts) return drafts.error();
-  auto opened = open(std::move(drafts).value(), {}, {});
-  if (!opened) return opened.error();
-  return opened->front();
-}
-
 Result<FaultView> ChaosService::undo(const FaultId& id) {
   return ledger_.request_undo(id, "undone on request");
 }
@@ -328,10 +311,8 @@ Result<StartOutcome> ChaosService::start(const std::string& name) {
     if (view.container_id == target->id) outcome.target = std::move(view);
   }
   const auto undone = ledger_.request_undo_on(target->id, "undone on request");
-  if (!undone.empty()) {
-    outcome.fault = undone.front();
-    return outcome;
-  }
+  if (!undone.empty()) outcome.fault = undone.front();
+  if (outcome.fault && !outcome.fault->has_lost_node()) return outcome;
   if (auto asked = ledger_.request_start(target->id, target->name); !asked) return asked.error();
   return outcome;
 }

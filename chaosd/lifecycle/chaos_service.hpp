@@ -35,9 +35,12 @@ struct InjectOrder {
 /// One fault on one target that is not recorded yet and has no id.
 struct Draft {
   FaultRecord record;
-  TargetInfo target;  ///< As it was found.
-  std::string field;  ///< Pointer to the field that selected the target.
-  Manifests manifests = {};
+  TargetInfo target;    ///< As it was found.
+  std::string field;    ///< Pointer to the field that selected the target.
+  std::string at = {};  ///< Pointer to the fault in its order.
+  // The guard adds these. A fault with an obstacle is not rehearsed.
+  Status free = kDone;
+  Rehearsal rehearsal = {};
 };
 
 struct Capabilities {
@@ -63,6 +66,7 @@ struct ServiceLimits {
   std::chrono::seconds max_duration{1800};
   std::chrono::seconds default_duration{300};  ///< Only for the original calls.
   ServiceMode mode = ServiceMode::normal;
+  std::string how_to_add = {};  ///< Ends the error for an unknown target.
 };
 
 /// The use cases of chaosd. Checks and records requests; never waits for a runtime, so that the
@@ -91,8 +95,6 @@ class ChaosService {
   [[nodiscard]] std::vector<TargetView> known_targets() const { return board_.targets(); }
   [[nodiscard]] std::vector<FaultView> recent_faults() const;
 
-  /// One fault on one target, without a plan.
-  Result<FaultView> inject(const FaultRequest& request);
   /// Checks the order and finds the target of each fault. Changes nothing.
   [[nodiscard]] Result<std::vector<Draft>> resolve(const InjectOrder& order) const;
   /// `conflict` if the target does not run, or has an open fault that excludes this one.

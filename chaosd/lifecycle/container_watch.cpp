@@ -27,9 +27,17 @@ void ContainerWatch::step() {
     described_at_.reset();  // It may be another one when it is back.
   } else if (!described_at_ || now.steady - *described_at_ >= kDescribeEvery) {
     board_.put_runtime(runtime_->describe(now.steady + kListLimit), host_);
-    described_at_ = now.steady;
-    board_.put_support(support_without(runtime_->probe(now.steady + kProbeLimit), runtime_->kind()),
-                       host_);
+    const auto missing = runtime_->probe(now.steady + kProbeLimit);
+    // The helper's image may be built at any time, and should then be used soon.
+    described_at_ = now.steady - (missing.contains(Ability::nft) ? kDescribeEvery - kListLimit
+                                                                 : milliseconds{0});
+    std::vector<FaultSupport> all;
+    for (const FaultKind kind : fault_kinds()) {
+      auto& one = all.emplace_back(runtime_->fault(kind).support(missing));
+      one.simulated =
+          runtime_->fault(kind).traits.is_simulated && one.support != Support::unsupported;
+    }
+    board_.put_support(std::move(all), host_);
   }
 }
 

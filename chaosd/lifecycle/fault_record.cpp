@@ -51,7 +51,7 @@ Status overlap(const FaultRecord& first, const FaultRecord& second) {
 
 bool concerns(const FaultRecord& record, const std::string& target_id) {
   if (record.target_id == target_id) return true;
-  if (!fault_of(record.view.kind).names_others()) return false;
+  if (row_of(record.view.kind).family != FaultFamily::network) return false;
   const auto& peers = record.params.peers;
   return peers.empty() ||
          std::ranges::any_of(peers, [&](const Peer& peer) { return peer.id == target_id; });
@@ -73,6 +73,8 @@ std::string describe(const FaultView& fault) {
   }
   if (fault.overdue) text += ", overdue";
   if (!fault.reason.empty()) text += ": " + fault.reason;
+  if (fault.killed == true) text += "; it ended as a kill";
+  if (!fault.unconfirmed.empty() && !fault.has_lost_node()) text += "; " + fault.unconfirmed;
   return text;
 }
 

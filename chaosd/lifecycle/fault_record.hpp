@@ -55,6 +55,8 @@ struct FaultRecord {
   FaultParams params;
   std::optional<Outcome> outcome = {};  ///< Empty: the cluster has not been looked at yet.
   std::string saved;  ///< What undoing must know of the state before; see Fault::save.
+  static constexpr std::array kLeftOutIfEmpty{"params", "saved"};  ///< Earlier versions lack them.
+  FAULTLINE_FIELDS(target_id, instance, touched_instance, grace, params, saved);
 };
 
 /// By CLOCK_BOOTTIME within the boot in which the fault was requested, so that a step of the wall

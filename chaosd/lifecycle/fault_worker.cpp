@@ -33,9 +33,31 @@ bool effect_is_unclear(ErrorCode code) {
 
 constexpr milliseconds kMarksLimit = 15s;
 constexpr milliseconds kConfirmLimit = 60s;  ///< For a node to start and be called live.
-constexpr milliseconds kConfirmEvery = 1s;
+constexpr milliseconds kConfirmEvery = 250ms;
+constexpr milliseconds kCannotTellAfter = 5s;  ///< If the database is in no state to confirm it.
 
 constexpr milliseconds kMarkLimit{5000};
+
+void add_reason(FaultView& view, const std::string& reason) {
+  if (!contains(view.reason, reason)) view.reason += (view.reason.empty() ? "" : "; ") + reason;
+}
+
+/// CockroachDB exits with a code of its own after a drain. A signal's means that it was killed: by
+/// the runtime after the grace period, or by the kernel when a script in front of it had ended.
+void note_how_it_stopped(FaultRecord& record, const TargetInfo& target) {
+  if (target.exit_code >= 128) {
+    record.view.killed = true;
+    record.view.degraded = target.behind_script
+                               ? "it was killed without a drain, as the script that starts it did "
+                                 "not pass SIGTERM on and wait; start it with exec"
+                               : "it was killed, as it had not drained within " +
+                                     std::to_string(record.grace.count()) + " s";
+  } else if (target.behind_script) {
+    record.view.degraded =
+        "cannot tell whether it drained or was killed, as a script gets its SIGTERM; start it with "
+        "exec";
+  }
+}
 
 }  // namespace
 
@@ -137,7 +159,7 @@ void FaultWorker::inject(Job& job) {
 
 void FaultWorker::apply(Job& job) {
   // A drain takes its time. What is laid beside the target is found by its mark alone.
-  const bool beside = fault_of(job.record.view.kind).leaves_marks();
+  const bool beside = fault_of(job.record.view.kind).traits.leaves_marks;
   if (beside) job.record.touched_instance = job.record.instance;
   if (job.record.grace > 0s || beside) {
     if (const auto put = put_mark(job); !put) {
@@ -170,10 +192,11 @@ void FaultWorker::verify(Job& job) {
   const Now now = clock_.now();
   if (proof && proof->shown) {
     job.progress.settle_until = {};
-    if (fault.leaves_marks()) job.progress.check_at = now.steady + kKeepEvery;
+    if (fault.traits.leaves_marks) job.progress.check_at = now.steady + kKeepEvery;
     job.record.touched_instance = target->instance;
+    if (fault.row.drains) note_how_it_stopped(job.record, *target);
     // Beside the target there is no run of ours that the mark would have to name.
-    const bool complete = fault.leaves_marks() && job.progress.marked;
+    const bool complete = fault.traits.leaves_marks && job.progress.marked;
     if (const auto put = complete ? Status{kDone} : put_mark(job); !put) {
       return give_up_injection(
           job, "reverted, because its ownership mark could not be written: " + put.error().message,
@@ -210,6 +233,7 @@ void FaultWorker::give_up_injection(Job& job, const std::string& reason, millise
 void FaultWorker::undo(Job& job) {
   if (job.progress.ending) return end(job, FaultState::reverted, job.progress.ending->reason);
   auto& view = job.record.view;
+  if (job.progress.removed_at || !view.unconfirmed.empty()) return await_node(job);
   if (view.state == FaultState::active || view.state == FaultState::injecting) {
     if (job.progress.undo_requested) {
       view.reason = job.progress.undo_reason;
@@ -220,7 +244,7 @@ void FaultWorker::undo(Job& job) {
     (void)ledger_.commit(job.record);  // Logged there; healing goes on.
   }
   const Fault& fault = fault_of(view.kind);
-  if (fault.leaves_marks()) return undo_marks(job);
+  if (fault.traits.leaves_marks) return undo_marks(job);
   const auto asked = clock_.now().steady;
   const auto target = inspect(job);
   if (!target) {
@@ -234,7 +258,7 @@ void FaultWorker::undo(Job& job) {
     case UndoPlan::Action::wait: return retry_later(job, plan.note);
     case UndoPlan::Action::nothing: {
       // An answer that came late does not tell of the time in which it was waited for.
-      if (asked >= job.progress.settle_until) return end(job, FaultState::reverted, plan.note);
+      if (asked >= job.progress.settle_until) return conclude(job, plan.note);
       job.progress.not_before = clock_.now().steady + kSettleEvery;
       return;
     }
@@ -249,7 +273,7 @@ void FaultWorker::finish_undo(Job& job, const Status& done) {
     if (target.error().code != ErrorCode::not_found) return retry_unseen(job, target.error());
     return end(job, FaultState::reverted, target.error().message);
   }
-  if (target->state == ContainerState::running) return end(job, FaultState::reverted, "");
+  if (target->state == ContainerState::running) return conclude(job, "");
   // It came up and went down at once; that run is one of ours, so we try again.
   if (target->instance != job.record.touched_instance) {
     job.record.touched_instance = target->instance;
@@ -307,21 +331,22 @@ void FaultWorker::end(Job& job, FaultState state, const std::string& reason) {
   // First the mark, so that one which is found later is of a fault that was not undone. One that
   // cannot be taken now is left to the sweep.
   const bool was_begun = view.state != FaultState::queued;
-  if (marks() != nullptr && was_begun && fault_of(view.kind).needs_mark()) {
+  if (marks() != nullptr && was_begun && fault_of(view.kind).traits.needs_mark) {
     take_mark(view.id, job.record.target_id, *marks());
   }
   if (state == FaultState::reverted && waits_for_listing(job, reason)) return;
   // What was never proven to be active ends as failed, with the reason of the failure.
   const bool was_active = view.active_at.has_value();
   // That undoing it failed at first is over as well; an earlier run's reason is not known any more.
-  if (view.state == FaultState::revert_failed) view.reason = job.progress.reason_before;
+  const bool had_failed = view.state == FaultState::revert_failed;
+  if (had_failed) view.reason = job.progress.reason_before;
   view.state = was_active ? state : FaultState::failed;
-  if (view.reason.empty()) {
-    view.reason = reason;
-  } else if (!reason.empty() && view.reason.find(reason) == std::string::npos) {
-    view.reason += "; " + reason;
-  }
+  add_reason(view, reason);
   view.ended_at = job.progress.ending ? job.progress.ending->at : clock_.now().wall;
+  // The time that a node takes to start is part of the recovery, and not of the fault.
+  if (job.progress.removed_at && !had_failed && !fault_of(view.kind).traits.is_undone_by_others) {
+    view.ended_at = job.progress.removed_at->wall;
+  }
   (void)ledger_.commit(job.record);  // Logged there; after a crash undoing it again does no harm.
 }
 
@@ -334,7 +359,7 @@ void FaultWorker::check(Job& job) {
     return;
   }
   const Fault& fault = fault_of(job.record.view.kind);
-  if (fault.leaves_marks()) {
+  if (fault.traits.leaves_marks) {
     if (target && !job.progress.marked) (void)put_mark(job);  // Logged there; tried again.
     return check_marks(job, target);
   }
@@ -371,7 +396,8 @@ void FaultWorker::start(const Job& job) {
                  name + " could not be started: " + done.error().message});
 }
 
-// How a worker handles faults that create something beside the target: see Fault::leaves_marks.
+// How a worker handles faults that create something beside the target: see
+// FaultTraits::leaves_marks.
 
 void FaultWorker::undo_marks(Job& job) {
   const Fault& fault = fault_of(job.record.view.kind);
@@ -387,67 +413,112 @@ void FaultWorker::undo_marks(Job& job) {
   if (!job.progress.undone) {
     job.progress.undone = true;
     job.progress.settle_until =
-        std::max(job.progress.settle_until, clock_.now().steady + fault.settles_for());
+        std::max(job.progress.settle_until, clock_.now().steady + fault.traits.settles_for);
   }
   // An earlier request to the runtime may still take effect, so undo once more.
   if (clock_.now().steady < job.progress.settle_until) {
     job.progress.not_before = job.progress.settle_until;
     return;
   }
-  if (fault.is_undone_by_others()) return end_when_back(job);
-  end(job, FaultState::reverted, "");
+  if (fault.row.may_end_process) (void)inspect(job);
+  conclude(job, "");
 }
 
-/// Waits for the target first: the database calls a node live until some seconds after its end.
-void FaultWorker::end_when_back(Job& job) {
-  const Fault& fault = fault_of(job.record.view.kind);
-  const auto target = inspect(job);
+// How a fault ends once it is removed: the database must confirm that the same node runs again.
+
+/// A target that someone else has stopped or paused is not waited for.
+void FaultWorker::conclude(Job& job, const std::string& reason) {
+  auto& view = job.record.view;
+  const Fault& fault = fault_of(view.kind);
+  const bool may_be_gone = fault.row.may_end_process || fault.row.effect == NodeEffect::stops;
+  const bool awaits = guard_ != nullptr && may_be_gone && view.active_at && seen_running_;
+  if (!awaits && !fault.traits.is_undone_by_others) return end(job, FaultState::reverted, reason);
+  if (view.state == FaultState::revert_failed) view.reason = job.progress.reason_before;
+  view.state = FaultState::reverting;
+  add_reason(view, reason);
+  job.progress.attempts = 0;
+  await_node(job);
+}
+
+/// Errors as of Guard::confirm_back. The target comes first, as the database calls a node live
+/// until some seconds after its end.
+Status FaultWorker::node_is_back(Job& job, const TargetInfo& target) {
+  const FaultView& view = job.record.view;
+  const Fault& fault = fault_of(view.kind);
+  const bool by_others = fault.traits.is_undone_by_others;
+  if (const auto awaited = fault.awaited(target, order(job), view.active_at.has_value());
+      !awaited.empty()) {
+    if (by_others) return Error{ErrorCode::conflict, awaited};
+    // A node that wakes from a long pause may exit once. One that keeps exiting has not come back.
+    const bool starts =
+        exited_by_itself(target) && runtime_->start(target.id, clock_.now().steady + kActLimit);
+    const bool may_come = (starts && job.progress.attempts++ == 0) || is_up(target);
+    return Error{may_come ? ErrorCode::conflict : ErrorCode::not_found, awaited};
+  }
+  if (guard_ == nullptr) return kDone;
+  // The target's own clock is that of the node, but may note a start somewhat later than it does.
+  std::optional<WallTime> since;
+  if (target.state_since && !runtime_->is_same_run(job.record.instance, target.instance)) {
+    since = std::min(view.created_at, *target.state_since - 2s);
+  }
+  return guard_->confirm_back(view, since, by_others);
+}
+
+void FaultWorker::await_node(Job& job) {
+  auto& view = job.record.view;
+  auto& progress = job.progress;
+  const Fault& fault = fault_of(view.kind);
   const Now now = clock_.now();
-  std::string awaited;
-  if (target) {
-    awaited = fault.awaited(*target, order(job), job.record.view.active_at.has_value());
-  } else if (target.error().code != ErrorCode::not_found &&
-             target.error().code != ErrorCode::forbidden) {  // Else it is no target any more.
-    awaited = target.error().message;
+  if (!progress.removed_at) progress.removed_at = now;
+  // In Kubernetes, a restart may take all of its duration.
+  const bool has_time = fault.traits.is_undone_by_others && fault.row.ends_at_once &&
+                        !deadline_passed(job.record, now);
+  if (!progress.confirm_until || has_time) progress.confirm_until = now.steady + kConfirmLimit;
+  const bool late = now.steady >= *progress.confirm_until;
+  const auto target = inspect(job);
+  const bool is_gone = !target && (target.error().code == ErrorCode::not_found ||
+                                   target.error().code == ErrorCode::forbidden);
+  const Status back = target ? node_is_back(job, *target)
+                             : Error{is_gone ? ErrorCode::unsupported : ErrorCode::conflict,
+                                     target.error().message};
+  if (back) {
+    view.unconfirmed.clear();
+    return end(job, FaultState::reverted, "");
   }
-  if (awaited.empty()) {
-    return guard_ != nullptr ? end_when_confirmed(job) : end(job, FaultState::reverted, "");
+  const ErrorCode code = back.error().code;
+  std::string why = back.error().message;
+  const bool was_lost = view.has_lost_node();
+  if (was_lost && code == ErrorCode::unsupported)
+    return end(job, FaultState::failed, view.unconfirmed);
+  // Another fault may keep the node from joining, or the exporter from seeing it.
+  const bool others_act =
+      !fault.traits.is_undone_by_others &&
+      std::ranges::count(ledger_.faults(true), FaultState::active, &FaultView::state) > 0;
+  const bool is_blind =
+      code == ErrorCode::unavailable || (code == ErrorCode::conflict && others_act);
+  if (code == ErrorCode::unsupported ||
+      (is_blind && !was_lost && now.steady >= progress.removed_at->steady + kCannotTellAfter)) {
+    view.unconfirmed = "cannot tell whether the same node runs again: " + why;
+    if (code == ErrorCode::conflict) view.unconfirmed += " while other faults are active";
+    return end(job, FaultState::reverted, "");
   }
-  // A restart may take all of its duration.
-  if (!job.progress.confirm_until || (fault.ends_at_once() && !deadline_passed(job.record, now))) {
-    job.progress.confirm_until = now.steady + kConfirmLimit;
-  }
-  if (now.steady >= *job.progress.confirm_until) {
-    return retry_later(job, "it was removed, but " + awaited);
-  }
-  job.progress.not_before = now.steady + kConfirmEvery;
-}
-
-/// Waits for the database, as long as it says that the effect is still there.
-void FaultWorker::end_when_confirmed(Job& job) {
-  const SteadyTime now = clock_.now().steady;
-  if (!job.progress.confirm_until) job.progress.confirm_until = now + kConfirmLimit;
-  const bool late = now >= *job.progress.confirm_until;
-  const auto over = guard_->confirm_over(job.record.view.node_id, late);
-  if (over) return end(job, FaultState::reverted, "");
-  const ErrorCode code = over.error().code;
-  const std::string& message = over.error().message;
-  if (code == ErrorCode::unsupported || (code != ErrorCode::conflict && late)) {
-    return end(job, FaultState::reverted, "not confirmed by the database: " + message);
-  }
-  if (late) return retry_later(job, "it was removed, but " + message);
-  job.progress.not_before = now + kConfirmEvery;
+  if (was_lost && code != ErrorCode::not_found) why = view.unconfirmed;
+  const bool is_news = std::exchange(view.unconfirmed, why) != why;
+  if (late || was_lost || code == ErrorCode::not_found)
+    return retry_later(job, "it was removed, but " + why);
+  if (is_news) (void)ledger_.commit(job.record);  // Logged there; it is awaited all the same.
+  progress.not_before = now.steady + kConfirmEvery;
 }
 
 void FaultWorker::check_marks(Job& job, const Result<TargetInfo>& target) {
   const Fault& fault = fault_of(job.record.view.kind);
   job.progress.check_at = clock_.now().steady + kKeepEvery;
   if (!target) return lose_marks(job, "the target is gone", false);
-  if (!fault.ends_with_the_run()) return keep_marks(job);
+  if (!fault.traits.ends_with_the_run) return keep_marks(job);
   const bool other_run = !runtime_->is_same_run(job.record.touched_instance, target->instance);
   const bool down = is_down(target->state);
   if (!other_run && !down) return keep_marks(job);
-  if (!other_run && fault.may_end_the_run()) return;  // undo() starts it, if it gave up.
+  if (!other_run && fault.row.may_end_process) return;  // undo() starts it, if it gave up.
   switch (job.record.params.on_restart) {
     case OnRestart::end:
       return lose_marks(job,
@@ -455,7 +526,8 @@ void FaultWorker::check_marks(Job& job, const Result<TargetInfo>& target) {
                             ", which ended it (on_restart: end)",
                         false);
     case OnRestart::reapply:
-      if (target->state != ContainerState::running) return;  // Once it runs again.
+      // Once its node runs again.
+      if (target->state != ContainerState::running || !target->undescribed.empty()) return;
       return lose_marks(job, target->name + " was restarted", true);
     case OnRestart::ignore:
       if (!other_run) return;
@@ -547,7 +619,7 @@ void FaultWorker::sweep_holds(Holds* holds, Deadline until) {
   }
 }
 
-// How a worker handles ownership marks: see Fault::needs_mark.
+// How a worker handles ownership marks: see FaultTraits::needs_mark.
 //
 // The journal is written before a fault begins. Its mark is written when the effect is proven,
 // before the fault becomes active: earlier it would delay the fault. So a fault cannot be healed
@@ -555,7 +627,7 @@ void FaultWorker::sweep_holds(Holds* holds, Deadline until) {
 // begins, and again when it is proven.
 
 Status FaultWorker::put_mark(Job& job) {
-  if (marks() == nullptr || !fault_of(job.record.view.kind).needs_mark()) {
+  if (marks() == nullptr || !fault_of(job.record.view.kind).traits.needs_mark) {
     job.progress.marked = true;  // It needs none.
     return kDone;
   }
@@ -587,7 +659,7 @@ Result<bool> FaultWorker::is_already_limited_by_us(const Job& job) {
   const FaultView& view = job.record.view;
   const std::string& target_id = job.record.target_id;
   const Fault& fault = fault_of(view.kind);
-  if (marks() == nullptr || !fault.needs_mark() || !fault.leaves_marks()) return false;
+  if (marks() == nullptr || !fault.traits.needs_mark || !fault.traits.leaves_marks) return false;
   const auto found = marks()->find_marks(clock_.now().steady + kMarkLimit);
   if (!found) return found.error();
   return std::ranges::any_of(found->marks, [&](const Mark& mark) {

@@ -46,8 +46,9 @@ class FaultWorker {
   void undo(Job& job);
   void finish_undo(Job& job, const Status& done);
   void undo_marks(Job& job);
-  void end_when_back(Job& job);
-  void end_when_confirmed(Job& job);
+  void conclude(Job& job, const std::string& reason);
+  void await_node(Job& job);
+  [[nodiscard]] Status node_is_back(Job& job, const TargetInfo& target);
   void check(Job& job);
   void check_marks(Job& job, const Result<TargetInfo>& target);
   void keep_marks(Job& job);
@@ -63,9 +64,7 @@ class FaultWorker {
   void start(const Job& job);
 
   /// As the runtime of the targets does it.
-  [[nodiscard]] const Fault& fault_of(FaultKind kind) const {
-    return chaos::fault_of(kind, hosts_.kind());
-  }
+  [[nodiscard]] const Fault& fault_of(FaultKind kind) const { return hosts_.fault(kind); }
   /// Finds the runtime of the target's host.
   [[nodiscard]] Status route(const Job& job);
   [[nodiscard]] Result<TargetInfo> inspect(const Job& job);

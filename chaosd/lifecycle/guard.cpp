@@ -48,12 +48,8 @@ Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultI
                          "",
                          view.detail,
                          board_.nodes_of(draft.record.params.peers)};
-    if (!itself) {
-      if (const auto free = service_.check_obstacle(draft); !free) {
-        target.obstacle = free.error().message;
-      }
-    }
-    target.manifests = draft.manifests;
+    if (!draft.free) target.obstacle = draft.free.error().message;
+    target.rehearsal = draft.rehearsal;
     input.targets.push_back(std::move(target));
   }
   if (forecast == Forecast::none) {
@@ -98,16 +94,53 @@ Plan Guard::checked_plan(const PlanInput& input, Forecast forecast) const {
   return plan;
 }
 
-Status Guard::confirm_over(std::optional<NodeId> node, bool late) const {
+Status Guard::confirm_back(const FaultView& fault, std::optional<WallTime> since,
+                           bool connected) const {
   if (exporter_ == nullptr) {
     return Error{ErrorCode::unsupported, "no exporter is configured (--exporter.address)"};
   }
-  if (!node) return Error{ErrorCode::unsupported, "the node id of the target is not known"};
+  if (service_.closed()) return Error{ErrorCode::unsupported, "chaosd was shutting down"};
+  if (!fault.node_id) return Error{ErrorCode::unsupported, "its node id is not known"};
   const auto state = exporter_->state();
-  if (!state) return state.error();
-  if (state->well.contains(*node) && (late || !state->down.contains(*node))) return kDone;
-  return Error{ErrorCode::conflict, "CockroachDB does not call n" + std::to_string(node->value) +
-                                        " live with all its connections"};
+  if (!state) return Error{ErrorCode::unavailable, state.error().message};
+  const std::string name = node_name(*fault.node_id);
+  const auto node = std::ranges::find(state->nodes, *fault.node_id, &NodeAddress::id);
+  if (node == state->nodes.end())
+    return Error{ErrorCode::unavailable, "the exporter does not list " + name};
+  if (node->decommissioned) return kDone;
+  for (const auto& other : state->nodes) {
+    if (other.address != node->address || other.started_at <= node->started_at) continue;
+    return Error{ErrorCode::not_found, fault.target + " came back as " + node_name(other.id) +
+                                           ", without the data of " + name +
+                                           "; restore its store, or decommission " + name};
+  }
+  if (state->down.contains(node->id) || (since && node->started_at.value_or(*since) < *since)) {
+    return Error{ErrorCode::conflict, name + " has not been seen to run again"};
+  }
+  if (!connected || state->well.contains(node->id)) return kDone;
+  return Error{ErrorCode::conflict,
+               "CockroachDB does not call " + name + " live with all its connections"};
+}
+
+Result<std::vector<Draft>> Guard::drafts_of(const InjectOrder& order) const {
+  auto drafts = service_.resolve(order);
+  if (!drafts) return drafts;
+  const std::lock_guard lock(hosts_mutex_);
+  const Now drafted = clock_.now();
+  for (auto& draft : *drafts) {
+    draft.free = service_.check_obstacle(draft);
+    if (!draft.free) continue;
+    FaultOrder asked = order_of(draft.record, drafted);
+    asked.hosts = &hosts_;
+    auto rehearsal = rehearse(draft.record.view.kind, asked, draft.target.name,
+                              clock_.now().steady + kRehearsalLimit);
+    if (!rehearsal) {
+      const Error& error = rehearsal.error();
+      return Error{error.code, error.message, error.field.empty() ? "" : draft.at + error.field};
+    }
+    draft.rehearsal = std::move(rehearsal).value();
+  }
+  return drafts;
 }
 
 Result<InjectOrder> Guard::with_leaseholders(InjectOrder order) const {
@@ -137,7 +170,7 @@ Result<InjectOrder> Guard::with_leaseholders(InjectOrder order) const {
 Result<Plan> Guard::plan_order(const InjectOrder& asked, Forecast forecast) const {
   const auto order = with_leaseholders(asked);
   if (!order) return order.error();
-  const auto drafts = service_.resolve(*order);
+  const auto drafts = drafts_of(*order);
   if (!drafts) return drafts.error();
   return plan_of(*drafts, std::nullopt, forecast);
 }
@@ -159,15 +192,15 @@ Result<Injection> Guard::inject(const InjectOrder& asked) {
   if (!order) return order.error();
   std::unique_lock one_order(one_order_, std::defer_lock);
   if (mode_ != GuardMode::off) one_order.lock();
-  auto drafts = service_.resolve(*order);
+  auto drafts = drafts_of(*order);
   if (!drafts) return drafts.error();
   Injection injection;
   std::optional<PlanNote> note;
   std::optional<GuardTicket> ticket;
+  for (const auto& draft : *drafts) {  // The exporter is not asked about what is impossible.
+    if (!draft.free) return draft.free.error();
+  }
   if (mode_ != GuardMode::off) {
-    for (const auto& draft : *drafts) {  // The exporter is not asked about what is impossible.
-      if (auto free = service_.check_obstacle(draft); !free) return free.error();
-    }
     injection.plan = plan_of(*drafts, std::nullopt);
     const bool accepted = order->accept_plan == injection.plan.hash;
     if (injection.plan.verdict == GuardVerdict::needs_acceptance && !accepted) {
@@ -186,6 +219,13 @@ Result<Injection> Guard::inject(const InjectOrder& asked) {
   if (!opened) return opened.error();
   injection.faults = std::move(opened).value();
   return injection;
+}
+
+Result<FaultView> Guard::inject_unplanned(const FaultRequest& request) {
+  if (auto begin = service_.may_begin(); !begin) return begin.error();
+  const auto drafts = drafts_of({{request}});
+  const auto opened = drafts ? service_.open(*drafts, {}, {}) : drafts.error();
+  return opened ? Result{opened->front()} : opened.error();
 }
 
 Status Guard::recheck(const FaultRecord& record, const GuardTicket& ticket) const {

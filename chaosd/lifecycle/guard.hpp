@@ -19,27 +19,27 @@ struct Injection {
   std::vector<FaultView> faults;  ///< Empty: the plan needs acceptance and nothing was done.
 };
 
-/// Plans every fault before it is injected, and decides whether it may be. Asks the exporter, so
-/// that a call may block for HttpExporter::kImpactLimit and twice kEvidenceLimit, and for
-/// kLeaseholdersLimit if a selection needs it: called from the PlanDesk, the fault workers and the
-/// ExperimentRunner, never from a thread of the HTTP server. Any of these threads.
+/// Plans every fault before it is injected, and decides whether it may be. Asks the runtime and the
+/// exporter, so that a call may block for kRehearsalLimit a fault, HttpExporter::kImpactLimit and
+/// twice kEvidenceLimit, and for kLeaseholdersLimit if a selection needs it: called from the
+/// PlanDesk, the fault workers and the ExperimentRunner, never from a thread of the HTTP server.
+/// Any of these threads.
 class Guard {
  public:
-  /// All outlive this. Without an exporter (null) the impact of a fault is not known.
+  /// The references outlive this. Without an exporter (null) the impact of a fault is not known.
   Guard(GuardMode mode, ChaosService& service, const TargetBoard& board, const Ledger& ledger,
-        Exporter* exporter, const ChaosClock& clock)
+        Hosts hosts, Exporter* exporter, const ChaosClock& clock)
       : mode_(mode),
         service_(service),
         board_(board),
         ledger_(ledger),
+        hosts_(std::move(hosts)),
         exporter_(exporter),
         clock_(clock) {}
 
   [[nodiscard]] GuardMode mode() const { return mode_; }
   /// How many injections were answered with a plan to accept.
   [[nodiscard]] std::int64_t asked_to_accept() const { return asked_to_accept_; }
-  /// Whether a call may wait for the exporter.
-  [[nodiscard]] bool may_block() const { return exporter_ != nullptr; }
 
   /// Which evidence a plan waits for. A yes needs liveness records that were renewed after the
   /// question, which takes seconds. So that a fault begins at once when it is confirmed, the same
@@ -60,15 +60,20 @@ class Guard {
   /// Opens the faults, unless the plan needs acceptance and `accept_plan` is not its hash. With
   /// the guard off there is no plan.
   Result<Injection> inject(const InjectOrder& order);
+  /// One fault on one target, which is checked but not planned.
+  Result<FaultView> inject_unplanned(const FaultRequest& request);
   /// Plans again just before the injection if the plan is older than `kFresh`: an error names the
   /// risks that are new.
   [[nodiscard]] Status recheck(const FaultRecord& record, const GuardTicket& ticket) const;
 
-  /// Whether the database says that no fault affects this node any more. `conflict`: it says
-  /// otherwise; `unsupported`: it cannot be asked. A node that died a moment ago is still called
-  /// live; so its process must answer as well, unless it had its time (`late`).
-  [[nodiscard]] Status confirm_over(std::optional<NodeId> node, bool late) const;
+  /// Whether the database says that the node of a removed fault runs again: a process of that node
+  /// which began after `since`, if that is given, and with `connected` one that reaches all others.
+  /// `conflict`: not yet. `not_found`: another node has taken its place. `unsupported`: it cannot
+  /// be asked. Other errors: it cannot be asked now.
+  [[nodiscard]] Status confirm_back(const FaultView& fault, std::optional<WallTime> since,
+                                    bool connected) const;
 
+  static constexpr milliseconds kRehearsalLimit{20'000};
   static constexpr milliseconds kFresh{500};
   static constexpr milliseconds kCheckTakes{4'000};
   static constexpr milliseconds kYesServesFor{6'000};
@@ -83,6 +88,8 @@ class Guard {
   /// Removes the question's check from `checks_`, or begins one.
   [[nodiscard]] Check take_check(const ImpactQuestion& question) const;
   [[nodiscard]] Plan checked_plan(const PlanInput& input, Forecast forecast) const;
+  /// Resolves an order, and rehearses each fault whose target could have it now.
+  [[nodiscard]] Result<std::vector<Draft>> drafts_of(const InjectOrder& order) const;
   /// Looks up the leaseholders for selections that need them.
   [[nodiscard]] Result<InjectOrder> with_leaseholders(InjectOrder order) const;
   /// `itself`: the fault, if it is open already and only its plan is made again.
@@ -100,6 +107,8 @@ class Guard {
   ChaosService& service_;
   const TargetBoard& board_;
   const Ledger& ledger_;
+  mutable std::mutex hosts_mutex_;  // Held while hosts_ is asked, which has a deadline.
+  const Hosts hosts_;
   Exporter* const exporter_;
   const ChaosClock& clock_;
 };

@@ -31,81 +31,33 @@ struct JournalNotes {
   FAULTLINE_FIELDS(plan, outcome);
 };
 
-json to_json(const FaultParams& params) {
-  json peers = json::array();
-  for (const auto& peer : params.peers) peers.push_back({{"name", peer.name}, {"id", peer.id}});
-  return {{"peers", peers},
-          {"direction", to_string(params.direction)},
-          {"on_restart", to_string(params.on_restart)},
-          {"path", to_string(params.path)},
-          {"numbers", params.numbers}};
-}
-
-/// Records of earlier versions may have no parameters.
-Result<FaultParams> read_params(const json& object) {
-  FaultParams params;
-  if (!object.contains("params")) return params;
-  const json& given = object["params"];
-  wire::ObjectReader reader{given, "/params"};
-  params.direction = reader.get<NetDirection>("direction");
-  params.on_restart = reader.get<OnRestart>("on_restart");
-  // Earlier versions had one path.
-  params.path = given.contains("path") ? reader.get<NetPath>("path") : NetPath::all;
-  if (reader.error()) return *reader.error();
-  const json peers = given.value("peers", json::array());
-  for (const auto& peer : peers) {
-    wire::ObjectReader one{peer, "/params/peers"};
-    params.peers.push_back({one.text("name"), one.text("id")});
-    if (one.error()) return *one.error();
-  }
-  const json numbers = given.value("numbers", json::object());
-  for (const auto& [name, value] : numbers.items()) {
-    if (!value.is_number_integer()) {
-      return Error{ErrorCode::invalid, name + " is not a whole number", "/params/numbers"};
-    }
-    params.numbers[name] = value.get<std::int64_t>();
-  }
-  return params;
-}
-
 json to_json(const FaultRecord& record) {
-  return {{"v", kLineVersion},
-          {"fault", wire::to_json(record.view)},
-          {"plan", wire::to_json(record.plan)},
-          {"outcome", wire::to_json(record.outcome)},
-          {"target_id", record.target_id},
-          {"instance", record.instance},
-          {"touched_instance", record.touched_instance},
-          {"grace_s", record.grace.count()},
-          {"params", to_json(record.params)},
-          {"saved", record.saved},
-          {"boot_id", record.deadline.boot_id},
-          {"deadline_since_boot_ms", record.deadline.since_boot.count()}};
+  json line = wire::to_json(record);
+  line["params"]["numbers"] = record.params.numbers;
+  line.update({{"v", kLineVersion},
+               {"fault", wire::to_json(record.view)},
+               {"plan", wire::to_json(record.plan)},
+               {"outcome", wire::to_json(record.outcome)},
+               {"boot_id", record.deadline.boot_id},
+               {"deadline_since_boot_ms", record.deadline.since_boot.count()}});
+  return line;
 }
 
 Result<FaultRecord> from_json(const json& object) {
-  if (!object.is_object() || !object.contains("fault")) {
-    return Error{ErrorCode::invalid, "the record has no fault", "/fault"};
-  }
-  auto view = wire::read<FaultView>(object["fault"]);
-  if (!view) return view.error();
   wire::ObjectReader reader{object, ""};
   FaultRecord record;
-  record.view = std::move(view).value();
-  record.target_id = reader.text("target_id");
-  record.instance = reader.text("instance");
-  record.touched_instance = reader.text("touched_instance");
-  record.grace = std::chrono::seconds{reader.integer("grace_s")};
-  record.deadline.boot_id = reader.text("boot_id");
-  record.deadline.since_boot = milliseconds{reader.integer("deadline_since_boot_ms")};
-  record.saved = reader.text_or("saved", "");
+  record.view = reader.get<FaultView>("fault");
+  reader.read_fields(record);
+  record.deadline = {reader.text("boot_id"),
+                     milliseconds{reader.integer("deadline_since_boot_ms")}};
+  for (const auto& [name, value] : wire::at(object, "params/numbers").items()) {
+    if (!value.is_number_integer()) reader.fail("params", "has " + name + ", which is no number");
+    if (!reader.error()) record.params.numbers[name] = value.get<std::int64_t>();
+  }
   if (reader.error()) return *reader.error();
   auto notes = wire::read_leniently<JournalNotes>(object, wire::Texts::verbatim);
   record.plan = std::move(notes.plan);
   record.outcome = std::move(notes.outcome);
-  auto params = read_params(object);
-  if (!params) return params.error();
-  record.params = std::move(params).value();
   return record;
 }
 

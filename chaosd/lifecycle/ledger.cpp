@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "chaosd/faults/fault.hpp"
 #include "chaosd/lifecycle/outcome.hpp"
 #include "chaosd/runtime/fault_point.hpp"
 #include "chaosd/store/drop_ended.hpp"
@@ -330,11 +329,7 @@ Status Ledger::check_conflicts(const FaultRecord& record) const {
 LedgerStats Ledger::stats() const {
   const std::lock_guard lock(mutex_);
   LedgerStats stats;
-  for (const FaultState state :
-       {FaultState::queued, FaultState::injecting, FaultState::active, FaultState::reverting,
-        FaultState::reverted, FaultState::failed, FaultState::revert_failed}) {
-    stats.by_state[state] = 0;
-  }
+  for (const auto name : kNames<FaultState>) stats.by_state[*parse_enum<FaultState>(name)] = 0;
   for (const auto& entry : entries_) {
     stats.by_state[entry.record.view.state] += 1;
     stats.overdue += entry.record.view.overdue ? 1 : 0;
@@ -350,7 +345,7 @@ LedgerStats Ledger::stats() const {
 /// What a fault left beside the target is removed even while another worker is at the target, which
 /// may be a drain of minutes.
 bool Ledger::may_pass(const Entry& entry, Job::Work work) {
-  return work == Job::Work::undo && fault_of(entry.record.view.kind).leaves_marks();
+  return work == Job::Work::undo && row_of(entry.record.view.kind).family != FaultFamily::process;
 }
 
 bool Ledger::is_busy(const std::string& target_id) const {
@@ -389,7 +384,7 @@ std::optional<Job::Work> Ledger::due_by_itself(const Entry& entry, const Now& no
       return entry.progress.applied && !entry.progress.undo_requested ? Work::verify : Work::undo;
     case FaultState::active:
       if (entry.progress.undo_requested || deadline_passed(entry.record, now) ||
-          fault_of(entry.record.view.kind).ends_at_once()) {
+          row_of(entry.record.view.kind).ends_at_once) {
         return Work::undo;
       }
       if (entry.progress.suspect || now.steady >= entry.progress.check_at) return Work::check;

@@ -50,6 +50,7 @@ struct Progress {
   SteadyTime verify_until{};
   SteadyTime settle_until{};                     ///< Until then the effect may still appear late.
   std::optional<SteadyTime> confirm_until = {};  ///< The database has so long to say it is over.
+  std::optional<Now> removed_at = {};            ///< Since when its node has been awaited.
   bool unanswered = false;                       ///< The runtime did not answer the last call.
   int attempts = 0;
   std::optional<GuardTicket> ticket = {};  ///< Empty: the guard does not check it again.

@@ -154,7 +154,7 @@ ImpactQuestion Vigil::question(const std::vector<FaultRecord>& records,
   for (const auto& record : records) {
     if (!is_open(record.view.state)) continue;
     const auto peers = board_.nodes_of(record.params.peers);
-    is_partition = is_partition && record.view.kind == FaultKind::net_partition && !peers.empty();
+    is_partition = is_partition && row_of(record.view.kind).share == Share::cut && !peers.empty();
     asked.from.insert(peers.begin(), peers.end());
   }
   if (is_partition) return asked;

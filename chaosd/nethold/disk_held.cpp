@@ -63,12 +63,21 @@ class DiskHeld final : public Held {
       : leave_mb_(leave_mb), places_(std::move(places)) {}
 
   [[nodiscard]] Status install() override {
-    if (auto spared = spare_others(); !spared) return spared;
+    if (auto possible = check(); !possible) return possible;
     file_ = open_unnamed(places_.volume);
-    if (!file_) return failed("no file can be made on the volume");
+    return file_ ? take() : failed("no file can be made on the volume");
+  }
+
+  [[nodiscard]] Status check() const {
+    struct statfs found {};
+    // A file in memory counts as memory of this helper, which the kernel would kill.
+    if (::statfs(places_.volume.c_str(), &found) == 0 && found.f_type == TMPFS_MAGIC) {
+      return Error{ErrorCode::upstream, "its volume is in memory (tmpfs); give the store a disk"};
+    }
+    if (auto spared = spare_others(); !spared) return spared;
     const auto room = room_to_take();
     if (!room) return room.error();
-    if (*room >= kMb) return is_on_disk() ? take() : in_memory();
+    if (*room >= kMb) return kDone;
     return Error{ErrorCode::conflict, "only " + std::to_string(*room / kMb + leave_mb_) +
                                           " MB are free on its volume; leave_mb must be less"};
   }
@@ -106,20 +115,10 @@ class DiskHeld final : public Held {
                      " or more"};
   }
 
-  /// A file in memory counts as memory of this helper, which the kernel would kill.
-  [[nodiscard]] bool is_on_disk() const {
-    struct statfs found {};
-    return ::fstatfs(file_.get(), &found) != 0 || found.f_type != TMPFS_MAGIC;
-  }
-
-  [[nodiscard]] static Status in_memory() {
-    return Error{ErrorCode::upstream, "its volume is in memory (tmpfs); give the store a disk"};
-  }
-
   /// Free bytes beyond those that stay.
   [[nodiscard]] Result<std::int64_t> room_to_take() const {
     struct statvfs room {};
-    if (::fstatvfs(file_.get(), &room) != 0) {
+    if (::statvfs(places_.volume.c_str(), &room) != 0) {
       return failed("the free space of the volume cannot be read");
     }
     return static_cast<std::int64_t>(room.f_bfree) * static_cast<std::int64_t>(room.f_frsize) -
@@ -151,6 +150,8 @@ class DiskHeld final : public Held {
 };
 
 }  // namespace
+
+Status check_room(std::int64_t leave_mb) { return DiskHeld{leave_mb, {}}.check(); }
 
 std::unique_ptr<Held> hold_disk(std::int64_t leave_mb, Places places) {
   return std::make_unique<DiskHeld>(leave_mb, std::move(places));

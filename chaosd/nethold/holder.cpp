@@ -44,7 +44,8 @@ void say(const std::string& line) {
 }
 
 void stay_readable() {
-  if (::getpid() != 1) return;
+  // A helper that sees the processes of the machine is not process 1, but has the inbox.
+  if (::getpid() != 1 && ::access("/inbox", F_OK) != 0) return;
   int signal = SIGUSR1;
   while (signal == SIGUSR1 || signal == SIGUSR2) signal = await_signal(kReadableFor);
 }

@@ -60,6 +60,8 @@ struct Places {
 /// this process ends for any reason, so there is never anything to clean up. install() is refused
 /// with `conflict` if it is already that full, or if others use the same disk.
 [[nodiscard]] std::unique_ptr<Held> hold_disk(std::int64_t leave_mb, Places places = {});
+/// Whether install() would accept it. Changes nothing.
+[[nodiscard]] Status check_room(std::int64_t leave_mb);
 
 /// Lower limits of the target on the disk of its store. Unlike network rules they stay when this
 /// process is killed; the order has the limits before, for the cleanup. A trial proves the effect:

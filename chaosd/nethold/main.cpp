@@ -10,9 +10,8 @@
 #include "chaosd/nethold/io_cgroup.hpp"
 #include "chaosd/nethold/nft_table.hpp"
 #include "chaosd/nethold/shaper.hpp"
+#include "chaosd/runtime/node_command.hpp"
 #include "chaosd/runtime/text.hpp"
-#include "common/base/files.hpp"
-#include "common/base/text.hpp"
 
 namespace {
 
@@ -30,7 +29,8 @@ constexpr const char* kUsage =
     "  replace --rules=…   replaces the rules of the helper in this container\n"
     "  fill --fault=ID --deadline-ms=N --lease-ms=N --leave-mb=N\n"
     "  look                prints the disk of the store, and the container's limits there\n"
-    "  cgroups --pid=N     prints the cgroups of a process\n"
+    "  room --leave-mb=N   prints whether fill would be possible\n"
+    "  places --pid=N --container=ID    prints the cgroup of a node, and its stores' mounts\n"
     "  throttle --fault=ID --deadline-ms=N --lease-ms=N --throttle=DEVICE,BEFORE,OURS\n"
     "  clean --fault=ID [--throttle=…]    removes what a killed helper left\n"
     "  probe               prints what this kernel supports\n";
@@ -82,15 +82,6 @@ int replace(Options& options) {
 void look() {
   const auto found = look_at_disk();
   say(found ? "found " + chaos::to_text(*found) : "cannot " + found.error().message);
-}
-
-void say_cgroups(Options& options) {
-  const auto pid = chaos::whole_number(options["pid"]).value_or(0);
-  const auto text = read_file("/proc/" + std::to_string(pid) + "/cgroup");
-  if (!text) return say("failed " + text.error().message);
-  for (const auto line : faultline::split(*text, '\n')) {
-    if (!line.empty()) say(std::string{line});
-  }
 }
 
 Status clean_any(Options& options) {
@@ -170,8 +161,14 @@ int main(int argc, char** argv) {
   if (mode == "replace") return replace(options);
   if (mode == "look") {
     look();
-  } else if (mode == "cgroups") {
-    say_cgroups(options);
+  } else if (mode == "room") {
+    const auto room = check_room(chaos::whole_number(options["leave-mb"]).value_or(0));
+    say(room ? "found room" : "cannot " + room.error().message);
+  } else if (mode == "places") {
+    const auto mounts = chaos::places_of_process(chaos::whole_number(options["pid"]).value_or(0),
+                                                 options["container"]);
+    for (const auto& line : mounts ? *mounts : std::vector{"failed " + mounts.error().message})
+      say(line);
   } else if (mode == "clean") {
     const auto cleaned = clean_any(options);
     say(cleaned ? "removed by cleaning" : "failed " + cleaned.error().message);

@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "chaosd/runtime/ownership_marks.hpp"
+
 namespace faultline::nethold {
 
 using chaos::NetDirection;
@@ -64,12 +66,8 @@ Chain packet_chain(const Marks& marks, const NetRules& rules, bool incoming) {
 
 Result<Marks> marks_of(const std::string& fault_id) {
   Marks marks{"faultline_", 0};
-  const bool fits =
-      !fault_id.empty() && fault_id.size() <= 48 &&
-      fault_id.find_first_not_of("0123456789abcdefghijklmnopqrstuvwxyz-") == std::string::npos;
-  if (!fits) {
-    return Error{ErrorCode::invalid, "\"" + fault_id + "\" is not the id of a fault", "--fault"};
-  }
+  if (auto fits = chaos::can_be_marked({fault_id}); !fits)
+    return Error{ErrorCode::invalid, fits.error().message, "--fault"};
   std::uint32_t hash = 2166136261U;  // FNV-1a
   for (const char letter : fault_id) {
     marks.table += letter == '-' ? '_' : letter;

@@ -6,50 +6,61 @@ namespace faultline::chaos {
 
 namespace {
 
+/// For delay and jitter together, with path sql: the proof waits for an answer that is so late.
+constexpr std::int64_t kMostBySqlMs = 5000;
+
 Error refused(const std::string& name, const std::string& what) {
   return {ErrorCode::invalid, name + " " + what, "/" + name};
 }
 
-std::string not_taken(const Fault& fault) {
-  return "is not a parameter of " + std::string{to_string(fault.kind())} + "; leave it out";
+Error not_taken(const std::string& name, FaultKind kind) {
+  return refused(name, "is not a parameter of " + std::string{to_string(kind)} + "; leave it out");
 }
 
-Status check_numbers(const ParamRequest& request, const Fault& fault, FaultParams& params) {
-  const auto shape = fault.shape();
+Status check_numbers(const ParamRequest& request, FaultKind kind) {
+  const auto& taken = row_of(kind).numbers;
+  const auto range = [](const NumberParameter& one) {
+    return std::to_string(one.least) + " to " + std::to_string(one.most);
+  };
   for (const auto& [name, value] : request.numbers) {
-    const auto known = std::ranges::find_if(
-        shape.numbers, [&given = name](const NumberShape& one) { return one.name == given; });
-    if (known == shape.numbers.end()) return refused(name, not_taken(fault));
+    const auto known = std::ranges::find(taken, name, &NumberParameter::name);
+    if (known == taken.end()) return not_taken(name, kind);
     if (value < known->least || value > known->most) {
-      return refused(name, "is " + std::to_string(value) + "; use " + std::to_string(known->least) +
-                               " to " + std::to_string(known->most));
+      return refused(name, "is " + std::to_string(value) + "; use " + range(*known));
     }
-    params.numbers[name] = value;
   }
-  for (const auto& number : shape.numbers) {
+  const std::string missing = "is missing; " + std::string{to_string(kind)} + " needs ";
+  std::string names;
+  for (const auto& number : taken) {
     const std::string name{number.name};
-    if (number.required && !params.numbers.contains(name)) {
-      return refused(name, "is missing; " + std::string{to_string(fault.kind())} + " needs " +
-                               std::to_string(number.least) + " to " + std::to_string(number.most));
-    }
+    if (number.required && !request.numbers.contains(name))
+      return refused(name, missing + range(number));
+    names += (names.empty() ? "" : " or ") + name;
   }
-  if (shape.needs_a_number && params.numbers.empty()) {
-    std::string names;
-    for (const auto& number : shape.numbers) {
-      names += (names.empty() ? "" : " or ") + std::string{number.name};
-    }
-    return refused(std::string{shape.numbers.front().name},
-                   "is missing; " + std::string{to_string(fault.kind())} + " needs " + names);
-  }
-  return kDone;
+  if (taken.empty() || !request.numbers.empty()) return kDone;
+  return refused(std::string{taken.front().name}, missing + names);
 }
 
-Status check_peers(const ParamRequest& request, const Fault& fault, const TargetInfo& target,
+/// Sets `value` to the word that was asked for, or to the default of the kind.
+template <class Enum>
+Status choose(const std::string& name, const std::optional<std::string>& asked, FaultKind kind,
+              Enum& value) {
+  const auto& choices = row_of(kind).choices;
+  const auto taken = std::ranges::find(choices, name, &WordParameter::name);
+  if (taken == choices.end()) return asked ? not_taken(name, kind) : Status{kDone};
+  const std::string word = asked.value_or(std::string{taken->words.front()});
+  value = parse_enum<Enum>(word).value_or(value);
+  if (std::ranges::count(taken->words, word) > 0) return kDone;
+  std::string words;
+  for (const auto one : taken->words) words.append(words.empty() ? "" : " or ").append(one);
+  return refused(name, "is \"" + word + "\"; " + std::string{to_string(kind)} + " takes " + words);
+}
+
+Status check_peers(const ParamRequest& request, FaultKind kind, const TargetInfo& target,
                    const FindPeer& find, FaultParams& params) {
-  using Peers = FaultShape::Peers;
-  const Peers taken = fault.shape().peers;
-  if (taken == Peers::none && !request.peers.empty()) return refused("peers", not_taken(fault));
-  if (taken == Peers::required && request.peers.empty()) {
+  const PeerRule taken = row_of(kind).peers;
+  if (taken == PeerRule::none && !request.peers.empty()) return not_taken("peers", kind);
+  if (taken == PeerRule::required && request.peers.empty()) {
     return refused("peers", "is missing; name the targets, or their node ids, on the other side");
   }
   for (const auto& asked : request.peers) {
@@ -67,71 +78,85 @@ Status check_peers(const ParamRequest& request, const Fault& fault, const Target
   return kDone;
 }
 
-Status check_direction(const ParamRequest& request, const Fault& fault, FaultParams& params) {
-  const auto taken = fault.shape().directions;
-  if (taken.empty()) {
-    if (request.direction) return refused("direction", not_taken(fault));
-    return kDone;
+/// Refuses to end a process whose data would be lost, and returns what else that may cost.
+Result<std::vector<api::PlannedRisk>> risks_of_ending(const TargetInfo& target, Share share) {
+  const auto lost = [](const std::string& why, const std::string& remedy) {
+    return Error{ErrorCode::conflict, why + ", so its data would be lost when its process ends, " +
+                                          "and the fault could not be reverted; " + remedy};
+  };
+  if (target.removed_when_down) return lost("it was made with --rm", "create it without --rm");
+  for (const auto& store : target.stores) {
+    if (store.survives_stop) continue;
+    return lost(store.path.empty() ? "it has a store in memory (type=mem)"
+                                   : "its store " + store.path + " is in memory (tmpfs)",
+                "give the store a disk");
   }
-  params.direction = taken.front();
-  if (!request.direction) return kDone;
-  const auto asked = parse_enum<NetDirection>(*request.direction);
-  if (!asked || std::ranges::find(taken, *asked) == taken.end()) {
-    std::string allowed;
-    for (const auto direction : taken) {
-      allowed += (allowed.empty() ? "" : " or ") + std::string{to_string(direction)};
-    }
-    return refused("direction", "is \"" + *request.direction + "\"; " +
-                                    std::string{to_string(fault.kind())} + " takes " + allowed);
+  std::vector<api::PlannedRisk> risks;
+  if (!target.undescribed.empty()) {
+    risks.push_back({api::Risk::unknown_impact,
+                     {},
+                     "cannot tell whether the stores of " + target.name +
+                         " survive its end: " + target.undescribed});
   }
-  params.direction = *asked;
-  return kDone;
-}
-
-Status check_on_restart(const ParamRequest& request, const Fault& fault, FaultParams& params) {
-  if (!request.on_restart) return kDone;
-  if (!fault.shape().takes_on_restart) return refused("on_restart", not_taken(fault));
-  const auto asked = parse_enum<OnRestart>(*request.on_restart);
-  if (!asked) {
-    return refused("on_restart", "is \"" + *request.on_restart + "\"; use end, reapply or ignore");
+  if (!target.in_namespaces.empty()) {
+    risks.push_back({api::Risk::other_containers,
+                     {},
+                     "if " + target.name + " ends, its network or processes are lost for " +
+                         listed(target.in_namespaces) + ", which you must then restart"});
   }
-  params.on_restart = *asked;
-  return kDone;
-}
-
-Status check_path(const ParamRequest& request, const Fault& fault, FaultParams& params) {
-  if (!request.path) return kDone;
-  if (!fault.shape().takes_path) return refused("path", not_taken(fault));
-  const auto asked = parse_enum<NetPath>(*request.path);
-  if (!asked) return refused("path", "is \"" + *request.path + "\"; use all or sql");
-  params.path = *asked;
-  return kDone;
+  if (share == Share::disk && !target.on_disk.empty()) {
+    risks.push_back({api::Risk::other_containers,
+                     {},
+                     "the disk of " + target.name + " may also hold volumes of " +
+                         listed(target.on_disk) + ", which would be as full"});
+  }
+  return risks;
 }
 
 }  // namespace
 
-std::vector<std::string> number_names() {
-  std::vector<std::string> names;
-  for (const Fault* fault : fault_catalogue()) {
-    for (const auto& number : fault->shape().numbers) {
-      const std::string name{number.name};
-      if (std::ranges::find(names, name) == names.end()) names.push_back(name);
-    }
-  }
-  return names;
-}
-
-Result<FaultParams> check_params(const ParamRequest& request, const Fault& fault,
+Result<FaultParams> check_params(const ParamRequest& request, FaultKind kind,
                                  const TargetInfo& target, const FindPeer& find) {
   FaultParams params;
-  if (auto valid = check_numbers(request, fault, params); !valid) return valid.error();
-  if (auto valid = check_direction(request, fault, params); !valid) return valid.error();
-  if (auto valid = check_on_restart(request, fault, params); !valid) return valid.error();
-  if (auto valid = check_path(request, fault, params); !valid) return valid.error();
-  if (auto valid = check_peers(request, fault, target, find, params); !valid) return valid.error();
-  if (auto valid = fault.validate_params(params); !valid) return valid.error();
-  if (auto valid = fault.validate_target(target); !valid) return valid.error();
-  return params;
+  params.numbers = request.numbers;
+  for (const auto& valid : {check_numbers(request, kind),
+                            choose("direction", request.direction, kind, params.direction),
+                            choose("on_restart", request.on_restart, kind, params.on_restart),
+                            choose("path", request.path, kind, params.path),
+                            check_peers(request, kind, target, find, params)}) {
+    if (!valid) return valid.error();
+  }
+  if (params.path != NetPath::sql) return params;
+  if (!params.peers.empty()) {
+    return refused("peers",
+                   "cannot be combined with path sql, which delays clients only; leave one out");
+  }
+  const auto most = params.number("latency_ms") + params.number("jitter_ms");
+  if (most <= kMostBySqlMs) return params;
+  return refused("latency_ms", "and jitter_ms are " + std::to_string(most) +
+                                   " together; with path sql use up to " +
+                                   std::to_string(kMostBySqlMs));
+}
+
+Result<Rehearsal> rehearse(FaultKind kind, const FaultOrder& order, const std::string& target_name,
+                           Deadline deadline) {
+  const auto impossible = [&](Error error) {
+    const bool lasts = error.code == ErrorCode::unsupported || error.code == ErrorCode::conflict;
+    if (lasts && error.field.empty()) error.field = "/kind";
+    error.message.insert(0, target_name + " cannot have " + std::string{to_string(kind)} + ": ");
+    return error;
+  };
+  const auto runtime = order.hosts->of(order.target_id, deadline);
+  if (!runtime) return impossible(runtime.error());
+  const Fault& fault = (*runtime)->fault(kind);
+  Result<std::vector<api::PlannedRisk>> risks = std::vector<api::PlannedRisk>{};
+  if (fault.row.may_end_process) {
+    const auto target = (*runtime)->examine(order.target_id, deadline);
+    risks = target ? risks_of_ending(*target, fault.row.share) : target.error();
+  }
+  const auto manifests = risks ? fault.rehearse(**runtime, order, deadline) : risks.error();
+  if (!manifests) return impossible(manifests.error());
+  return Rehearsal{*manifests, *risks};
 }
 
 }  // namespace faultline::chaos

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "chaosd/faults/fault.hpp"
 #include "chaosd/store/digest.hpp"
 
 namespace faultline::chaos {
@@ -65,7 +64,7 @@ std::string unknown_reason(const PlanInput& input, const Result<Impact>& impact)
 
 /// The closest fault that the exporter can judge, and not a milder one.
 ImpactFault as_judged(const PlannedTarget& target) {
-  const ImpactFault closest = fault_of(target.kind).traits().judged_as;
+  const ImpactFault closest = row_of(target.kind).judged_as;
   const bool no_peers = closest == ImpactFault::partition && target.cut_from.empty();
   return no_peers ? ImpactFault::kill : closest;
 }
@@ -73,8 +72,8 @@ ImpactFault as_judged(const PlannedTarget& target) {
 /// A fault that only hinders a node is planned as its loss, and the forecast says so.
 std::string condition_of(const PlanInput& input) {
   const auto hindered = std::ranges::count_if(input.targets, [](const PlannedTarget& one) {
-    return one.kind != FaultKind::kill &&
-           fault_of(one.kind).traits().judged_as == ImpactFault::kill;
+    return row_of(one.kind).effect != NodeEffect::stops &&
+           row_of(one.kind).effect != NodeEffect::cuts;
   });
   if (hindered == 0) return "";
   return hindered == 1 ? "If the node fails because of it: " : "If the nodes fail because of it: ";
@@ -168,6 +167,10 @@ Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
   if (!plan.forecast) {
     plan.risks.push_back({Risk::unknown_impact, std::nullopt,
                           "the impact is not known: " + unknown_reason(input, impact)});
+  }
+  for (const auto& target : input.targets) {
+    plan.risks.insert(plan.risks.end(), target.rehearsal.risks.begin(),
+                      target.rehearsal.risks.end());
   }
   plan.answer = api::assess_risks(plan.risks, plan.forecast.has_value());
   judge(input, plan);

@@ -9,8 +9,7 @@
 #include <vector>
 
 #include "chaosd/planning/exporter_client.hpp"
-#include "chaosd/runtime/holds.hpp"
-#include "common/api/plan.hpp"
+#include "chaosd/planning/fault_check.hpp"
 #include "common/cluster/states.hpp"
 
 namespace faultline::chaos {
@@ -29,7 +28,7 @@ struct PlannedTarget {
   std::string obstacle;            ///< Why the fault is not possible now; empty: it is.
   std::string details = {};        ///< The fault's parameters; part of the hash.
   std::set<NodeId> cut_from = {};  ///< Of a partition; empty when one of them is not known.
-  Manifests manifests = {};        ///< What another engine would be asked to create.
+  Rehearsal rehearsal = {};
 };
 
 /// What is known when a plan is made.

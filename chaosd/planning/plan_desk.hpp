@@ -12,8 +12,8 @@
 
 namespace faultline::chaos {
 
-/// A queue for API calls that may block for the exporter, so that no thread of the HTTP server
-/// does. Works on one after another. `submit` from any thread; `step` from one.
+/// A queue for API calls that may block for a runtime or the exporter, so that no thread of the
+/// HTTP server does. Works on one after another. `submit` from any thread; `step` from one.
 class PlanDesk {
  public:
   /// `clock` outlives this.

@@ -11,7 +11,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "chaosd/faults/fault.hpp"
 #include "chaosd/process/launch.hpp"
+#include "chaosd/runtime/node_command.hpp"
 #include "chaosd/runtime/text.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/files.hpp"
@@ -92,7 +94,17 @@ std::map<std::string, ProcessSpec> simulators_among(const std::vector<ProcessSpe
   return simulators;
 }
 
+/// Signals work as in a container. All else only a simulated node can have, and only what probe()
+/// and SimulatorHolds accept.
+std::unique_ptr<Fault> process_fault(FaultKind kind) {
+  auto fault = container_fault(kind);
+  fault->traits.is_simulated = fault->row.family != FaultFamily::process;
+  return fault;
+}
+
 }  // namespace
+
+const Fault& ProcessRuntime::fault(FaultKind kind) const { return made_once<process_fault>(kind); }
 
 ProcessRuntime::ProcessRuntime(std::vector<ProcessSpec> specs, std::string file,
                                std::unique_ptr<OwnershipMarks> marks)
@@ -153,6 +165,7 @@ TargetInfo ProcessRuntime::target_of(const ProcessSpec& spec, const Seen& seen) 
   if (*target.simulated && seen.state == ContainerState::exited) {
     target.exit_code = own_exit_code(spec);
   }
+  if (spec.name == killed_ && !target.exit_code) target.exit_code = 128 + SIGKILL;
   // The instant of a pause is not recorded anywhere.
   if (seen.state == ContainerState::running) target.state_since = started_at(seen.start_ticks);
   if (seen.state != ContainerState::exited || !seen.instance.empty()) return target;
@@ -193,6 +206,15 @@ Result<TargetInfo> ProcessRuntime::inspect(const std::string& id, Deadline) {
   return target_of(**spec, *seen);
 }
 
+Result<TargetInfo> ProcessRuntime::examine(const std::string& id, Deadline deadline) {
+  auto target = inspect(id, deadline);
+  if (!target) return target;
+  for (const auto& path : NodeCommand{(*find(id))->argv}.stores()) {
+    target->stores.push_back({path, !path.empty()});
+  }
+  return target;
+}
+
 /// Of a run that is over its pid file keeps no more than the pid.
 bool ProcessRuntime::is_same_run(const std::string& earlier, const std::string& later) const {
   if (earlier == later) return true;
@@ -205,12 +227,14 @@ Status ProcessRuntime::stop(const std::string& id, std::chrono::seconds grace, D
   const auto found = open(id);
   if (!found) return found.error();
   const auto& [spec, process] = *found;
+  killed_.clear();
   if (!process) return kDone;
   if (auto sent = process->send(SIGTERM); !sent) return named(spec, sent.error());
   // A paused process would keep the signal pending until it runs again.
   if (auto sent = process->send(SIGCONT); !sent) return named(spec, sent.error());
   if (process->wait_end(std::min<Deadline>(deadline, now() + grace))) return kDone;
   if (now() >= deadline) return too_late(spec, "did not stop");
+  killed_ = spec.name;
   return end_by_kill(spec, *process, deadline);
 }
 

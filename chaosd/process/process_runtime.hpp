@@ -25,10 +25,11 @@ class ProcessRuntime final : public Runtime {
   explicit ProcessRuntime(std::vector<ProcessSpec> specs, std::string file = {},
                           std::unique_ptr<OwnershipMarks> marks = {});
 
-  [[nodiscard]] RuntimeKind kind() const override { return RuntimeKind::process; }
+  [[nodiscard]] const Fault& fault(FaultKind kind) const override;
   [[nodiscard]] Result<std::string> describe(Deadline deadline) override;
   [[nodiscard]] Result<std::vector<TargetInfo>> list(Deadline deadline) override;
   [[nodiscard]] Result<TargetInfo> inspect(const std::string& id, Deadline deadline) override;
+  [[nodiscard]] Result<TargetInfo> examine(const std::string& id, Deadline deadline) override;
   [[nodiscard]] bool is_same_run(const std::string& earlier,
                                  const std::string& later) const override;
   Status stop(const std::string& id, std::chrono::seconds grace, Deadline deadline) override;
@@ -69,6 +70,7 @@ class ProcessRuntime final : public Runtime {
   std::vector<ProcessSpec> specs_;
   SimulatorHolds holds_;
   std::string file_;
+  std::string killed_;  // The name of the process that the last stop() had to kill.
   const std::unique_ptr<OwnershipMarks> marks_;
   std::vector<Seen> seen_;  // By list() or wait_for_change(), last; one of each.
   std::string boot_;        // Of the machine: ticks and pids begin again with it.

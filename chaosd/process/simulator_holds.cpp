@@ -125,7 +125,15 @@ std::optional<std::int64_t> own_exit_code(const ProcessSpec& spec) {
 Result<const ProcessSpec*> SimulatorHolds::find(const std::string& target_id) const {
   const auto found = nodes_.find(target_id);
   if (found != nodes_.end()) return &found->second;
-  return Error{ErrorCode::unsupported, target_id + " is no simulated node of the process file"};
+  return Error{ErrorCode::unsupported,
+               needs_containers(target_id + " shares this machine's network and disk, and is no "
+                                            "simulated node (crdbsim start, with its address)")};
+}
+
+Status SimulatorHolds::check(const HoldOrder& order, Deadline /*deadline*/) {
+  const auto node = find(order.target_id);
+  const auto request = node ? impairment_of(order.what) : node.error();
+  return request ? Status{kDone} : request.error();
 }
 
 Result<HoldReport> SimulatorHolds::hold(const HoldOrder& order, Deadline deadline) {
@@ -156,7 +164,9 @@ Result<HoldReport> SimulatorHolds::renew(const FaultId& fault, Deadline deadline
 
 Status SimulatorHolds::release(const Hold& hold, Deadline deadline) {
   const auto node = find(hold.target_id);
-  if (!node) return Error{ErrorCode::unavailable, node.error().message + "; add it again"};
+  if (!node)
+    return Error{ErrorCode::unavailable,
+                 hold.target_id + " is no simulated node of the process file; add it again"};
   const auto answer =
       ask_simulator(**node, {{"verb", "release"}, {"fault", hold.fault.value}}, deadline, true);
   if (answer) return kDone;
@@ -175,16 +185,10 @@ Result<std::vector<Hold>> SimulatorHolds::all(Deadline deadline) {
   return holds;
 }
 
-Result<DiskThrottle> SimulatorHolds::look_at_disk(const FaultId& /*fault*/,
-                                                  const std::string& target_id,
-                                                  Deadline /*deadline*/) {
-  const auto node = find(target_id);
+Result<DiskThrottle> SimulatorHolds::look_at_disk(const HoldOrder& order, Deadline /*deadline*/) {
+  const auto node = find(order.target_id);
   if (!node) return node.error();
   const ProcessSpec& spec = **node;
-  const auto is_memory = [](const auto& word) { return word.find("type=mem") != word.npos; };
-  if (std::ranges::any_of(spec.argv, is_memory)) {
-    return Error{ErrorCode::conflict, spec.name + " has a store in memory; give it a directory"};
-  }
   const auto process = Pidfd::of(spec);
   if (!process) return process.error();
   if (!*process) return Error{ErrorCode::conflict, spec.name + " is not running"};

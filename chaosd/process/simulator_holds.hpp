@@ -29,13 +29,13 @@ class SimulatorHolds final : public Holds {
   [[nodiscard]] bool has(const std::string& target_id) const { return nodes_.contains(target_id); }
   [[nodiscard]] bool empty() const { return nodes_.empty(); }
 
+  Status check(const HoldOrder& order, Deadline deadline) override;
   Result<HoldReport> hold(const HoldOrder& order, Deadline deadline) override;
   Result<HoldReport> renew(const FaultId& fault, Deadline deadline) override;
   Status release(const Hold& hold, Deadline deadline) override;
   /// Returns the faults that the nodes hold, except those of paused nodes.
   Result<std::vector<Hold>> all(Deadline deadline) override;
-  Result<DiskThrottle> look_at_disk(const FaultId& fault, const std::string& target_id,
-                                    Deadline deadline) override;
+  Result<DiskThrottle> look_at_disk(const HoldOrder& order, Deadline deadline) override;
 
  private:
   [[nodiscard]] Result<const ProcessSpec*> find(const std::string& target_id) const;

@@ -39,12 +39,21 @@ struct Manifests {
 /// What a helper can hold, or another engine.
 using HoldWhat = std::variant<NetRules, DiskFill, DiskThrottle, Manifests>;
 
+/// The volume or directory of a container's store.
+struct StoreVolume {
+  std::string type;    ///< "volume" or "bind", as the Engine calls it.
+  std::string source;  ///< Its name, or its path on the Engine's machine.
+  bool operator==(const StoreVolume&) const = default;
+};
+
 struct HoldOrder {
   FaultId fault;  ///< One helper for each fault.
   std::string target_id;
   HoldWhat what;
-  milliseconds deadline{0};  ///< From now. The helper ends then, also without chaosd.
-  milliseconds lease{0};     ///< It also ends after so long without renew().
+  milliseconds deadline{0};                ///< From now. The helper ends then, also without chaosd.
+  milliseconds lease{0};                   ///< It also ends after so long without renew().
+  std::optional<StoreVolume> volume = {};  ///< For a fault of the disk,
+  std::string cgroup = {};                 ///< and for one that limits it.
 };
 
 /// What a helper reports, as the kernel shows it.
@@ -78,6 +87,8 @@ struct Hold {
 class Holds {
  public:
   virtual ~Holds() = default;
+  /// Whether hold() would accept it. Changes nothing. In a plan, the fault has no id yet.
+  virtual Status check(const HoldOrder& /*order*/, Deadline /*deadline*/) { return kDone; }
   /// Idempotent: a helper that already exists for this fault reports.
   virtual Result<HoldReport> hold(const HoldOrder& order, Deadline deadline) = 0;
   /// `not_found`: the helper of this fault is gone.
@@ -94,24 +105,11 @@ class Holds {
     return no_helper();
   }
   /// The disk of a target's store, and its present limits there, as `before` and as `ours`.
-  virtual Result<DiskThrottle> look_at_disk(const FaultId& /*fault*/,
-                                            const std::string& /*target_id*/,
-                                            Deadline /*deadline*/) {
+  virtual Result<DiskThrottle> look_at_disk(const HoldOrder& /*order*/, Deadline /*deadline*/) {
     return no_helper();
   }
-  /// The addresses that a network fault must not affect: our own containers, and the gateways
-  /// through which published ports come in.
-  virtual Result<std::vector<std::string>> exempt(const std::string& /*target_id*/,
-                                                  Deadline /*deadline*/) {
-    return no_helper();
-  }
-  /// Only those of our own containers.
-  virtual Result<std::vector<std::string>> own_addresses(Deadline /*deadline*/) {
-    return no_helper();
-  }
-  /// The addresses of all containers on the target's machine.
-  virtual Result<std::vector<std::string>> addresses_in_use(const std::string& /*target_id*/,
-                                                            Deadline /*deadline*/) {
+  /// The addresses of all containers on this machine, or only those of our own.
+  virtual Result<std::vector<std::string>> addresses(bool /*only_ours*/, Deadline /*deadline*/) {
     return no_helper();
   }
 

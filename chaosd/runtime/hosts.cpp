@@ -60,7 +60,7 @@ Result<std::vector<TargetInfo>> Hosts::list(Deadline deadline) const {
 Result<std::vector<std::string>> Hosts::own_addresses(Deadline deadline) const {
   std::vector<std::string> addresses;
   for (const auto& [runtime, own] : ask_all(deadline, [](Runtime&one, Deadline until) {
-         return one.holds()->own_addresses(until);
+         return one.holds()->addresses(true, until);
        })) {
     if (!own) return own.error();
     addresses.insert(addresses.end(), own->begin(), own->end());

@@ -29,7 +29,9 @@ class Hosts {
   explicit Hosts(std::vector<Host> hosts) : hosts_(std::move(hosts)) {}
 
   /// All are of one kind.
-  [[nodiscard]] RuntimeKind kind() const { return hosts_.front().runtime->kind(); }
+  [[nodiscard]] const Fault& fault(FaultKind kind) const {
+    return hosts_.front().runtime->fault(kind);
+  }
   /// The runtime of a target's host. `unavailable` if no flag names that host. An id without a
   /// host, from a journal that was written before the hosts had names, is looked up on all of them:
   /// `not_found` only if every host answers that it does not have it.

@@ -11,32 +11,6 @@ namespace {
 
 constexpr std::size_t kIdMost = 48;
 
-/// Reads fields and remembers the first error.
-class Fields {
- public:
-  explicit Fields(const MarkFields& fields) : fields_(fields) {}
-
-  std::string text(const std::string& name) {
-    const auto found = fields_.find(name);
-    if (found != fields_.end()) return found->second;
-    wrong(name, "is missing");
-    return {};
-  }
-  std::int64_t number(const std::string& name) {
-    const auto value = whole_number(text(name));
-    if (!value) wrong(name, "is not a number");
-    return value.value_or(0);
-  }
-  void wrong(const std::string& name, const std::string& what) {
-    if (!error_) error_ = Error{ErrorCode::malformed, "its " + name + " " + what, name};
-  }
-  [[nodiscard]] const std::optional<Error>& error() const { return error_; }
-
- private:
-  const MarkFields& fields_;
-  std::optional<Error> error_;
-};
-
 }  // namespace
 
 Status can_be_marked(const FaultId& fault) {
@@ -61,22 +35,22 @@ MarkFields to_fields(const Mark& mark) {
 }
 
 Result<Mark> read_mark(const MarkFields& given) {
-  Fields fields{given};
-  Mark mark;
-  mark.fault.value = fields.text("fault");
-  if (!can_be_marked(mark.fault)) fields.wrong("fault", "is not the id of a fault");
-  const auto kind = parse_enum<FaultKind>(fields.text("kind"));
-  if (!kind) fields.wrong("kind", "is not a known kind of fault");
-  mark.kind = kind.value_or(FaultKind::stop);
-  mark.target_id = fields.text("target-id");
-  mark.target = fields.text("target");
-  mark.touched = fields.text("touched");
-  mark.grace = std::chrono::seconds{fields.number("grace-s")};
-  mark.saved = fields.text("saved");
-  mark.since = from_ms(fields.number("since-ms"));
-  mark.until = from_ms(fields.number("until-ms"));
-  if (fields.error()) return *fields.error();
-  return mark;
+  const auto wrong = [](const std::string& name, const char* what) {
+    return Error{ErrorCode::malformed, "its " + name + " " + what, name};
+  };
+  for (const auto& [name, usual] : to_fields({})) {
+    if (!given.contains(name)) return wrong(name, "is missing");
+    if (whole_number(usual) && !whole_number(given.at(name))) return wrong(name, "is not a number");
+  }
+  if (!can_be_marked({given.at("fault")})) return wrong("fault", "is not the id of a fault");
+  const auto kind = parse_enum<FaultKind>(given.at("kind"));
+  if (!kind) return wrong("kind", "is not a known kind of fault");
+  const auto number = [&](const char* name) { return *whole_number(given.at(name)); };
+  return Mark{{given.at("fault")},        *kind,
+              given.at("target-id"),      given.at("target"),
+              given.at("touched"),        std::chrono::seconds{number("grace-s")},
+              given.at("saved"),          from_ms(number("since-ms")),
+              from_ms(number("until-ms"))};
 }
 
 }  // namespace faultline::chaos

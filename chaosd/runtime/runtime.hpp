@@ -17,6 +17,15 @@
 
 namespace faultline::chaos {
 
+class Fault;
+
+/// One store of a node.
+struct Store {
+  std::string path;            ///< As its command has it; empty for a store of the type mem.
+  bool survives_stop = false;  ///< False if it is in memory that ends with the run.
+  std::optional<StoreVolume> volume = {};  ///< Empty: it is on no volume.
+};
+
 /// The present state of a target. Only containers and processes that opted in are listed.
 struct TargetInfo {
   std::string name;      ///< Unique within one runtime: container name, or process name.
@@ -31,13 +40,24 @@ struct TargetInfo {
   bool removed_when_down = false;  ///< Its runtime removes it, with its data, when it goes down.
   /// "host" or "container:<id>" if it has no network of its own.
   std::string network_of = {};
+  std::vector<std::string> gateways = {};  ///< Through which published ports come in.
   std::string host = {};        ///< The Docker host, if there are several; id and name end with it.
   std::string reason = {};      ///< Why the state is unknown, where that is known.
   std::optional<Pod> pod = {};  ///< In Kubernetes.
-  bool store_in_memory = false;  ///< Its store is known to be on a tmpfs.
   /// Of a local process, which has no network or disk of its own: whether it is the simulator,
   /// which can act as if they failed.
   std::optional<bool> simulated = {};
+
+  // Of the node in a container, read from its running process.
+  std::string undescribed = {};          ///< Why these are not known; empty: they are.
+  std::vector<std::int64_t> ports = {};  ///< Of its traffic with nodes and SQL clients.
+  bool behind_script = false;            ///< SIGTERM reaches it only if a script passes it on.
+  // Only Runtime::examine() finds these.
+  std::vector<Store> stores = {};
+  std::string cgroup = {};                      ///< The folder with its I/O limits.
+  std::vector<std::string> in_network = {};     ///< Other containers in its network namespace,
+  std::vector<std::string> in_namespaces = {};  ///< in any of its namespaces,
+  std::vector<std::string> on_disk = {};  ///< and with a mount on the disk of its first store.
 };
 
 /// Running or paused: it has its addresses.
@@ -49,6 +69,13 @@ struct TargetInfo {
 [[nodiscard]] inline bool is_down(ContainerState state) {
   return state == ContainerState::exited || state == ContainerState::created ||
          state == ContainerState::removed;
+}
+
+/// Whether it exited by itself with an error. 0 follows a request, and 128 or more a signal, which
+/// someone else sent.
+[[nodiscard]] inline bool exited_by_itself(const TargetInfo& target) {
+  const auto code = target.exit_code.value_or(0);
+  return target.state == ContainerState::exited && code > 0 && code < 128;
 }
 
 /// "n1 is paused"; with the reason if the state is unknown.
@@ -66,11 +93,16 @@ struct TargetInfo {
 class Runtime {
  public:
   virtual ~Runtime() = default;
-  [[nodiscard]] virtual RuntimeKind kind() const = 0;
+  /// How this runtime injects and undoes a kind of fault.
+  [[nodiscard]] virtual const Fault& fault(FaultKind kind) const = 0;
   /// Whether the runtime answers, and what it is: "Docker Engine 20.10.24, API 1.41".
   [[nodiscard]] virtual Result<std::string> describe(Deadline deadline) = 0;
   [[nodiscard]] virtual Result<std::vector<TargetInfo>> list(Deadline deadline) = 0;
   [[nodiscard]] virtual Result<TargetInfo> inspect(const std::string& id, Deadline deadline) = 0;
+  /// The same, with its stores and the containers that depend on it. This may take a second.
+  [[nodiscard]] virtual Result<TargetInfo> examine(const std::string& id, Deadline deadline) {
+    return inspect(id, deadline);
+  }
   /// Whether two instances of one target, the later one second, are the same run: it may be
   /// spelled otherwise once it is over.
   [[nodiscard]] virtual bool is_same_run(const std::string& earlier,

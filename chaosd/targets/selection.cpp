@@ -31,14 +31,6 @@ Status check(const Selector& selector) {
   if (!by_table && !selector.table.empty()) {
     return invalid("table is for role leaseholder only; leave it out", "/select/table");
   }
-  for (const auto& tier : selector.locality) {
-    const auto equals = tier.find('=');
-    if (equals == std::string::npos || equals == 0 || equals + 1 == tier.size()) {
-      return invalid(
-          "locality \"" + tier + "\" is not a tier; use key=value, for example region=eu",
-          "/select/locality");
-    }
-  }
   if (selector.mode == SelectMode::random && selector.count < 1) {
     return invalid("count is " + std::to_string(selector.count) + "; mode random needs 1 or more",
                    "/select/count");

@@ -11,6 +11,17 @@ bool is_over(const api::Experiment& experiment) {
   return experiment.ended_at && (!experiment.last_run || experiment.last_run->ended_at);
 }
 
+/// While chaosd answers and waits for a node to come back, its own minute for that is added.
+template <class Faults>
+bool is_late(Deadline deadline, const Faults& faults, const std::string& trouble) {
+  const auto awaits_node = [](const api::Fault& fault) {
+    return !has_ended(fault) && !fault.unconfirmed.empty();
+  };
+  if (trouble.empty() && std::ranges::any_of(faults, awaits_node))
+    deadline += std::chrono::seconds{65};
+  return std::chrono::steady_clock::now() > deadline;
+}
+
 }  // namespace
 
 RunWatch::Outcome RunWatch::until_over(Deadline deadline) {
@@ -27,7 +38,14 @@ RunWatch::Outcome RunWatch::until_over(Deadline deadline) {
       return {End::over, experiment_, ""};
     }
     if (interrupt_.seen()) return {End::interrupted, experiment_, trouble};
-    if (std::chrono::steady_clock::now() > deadline) return {End::late, experiment_, trouble};
+    const auto faults =
+        experiment_.runs.empty() ? std::vector<api::Fault>{} : experiment_.runs.back().records;
+    if (const auto lost = std::ranges::find_if(faults, &api::Fault::has_lost_node);
+        lost != faults.end()) {
+      tell(milliseconds{0});
+      return {End::late, experiment_, lost->unconfirmed};
+    }
+    if (is_late(deadline, faults, trouble)) return {End::late, experiment_, trouble};
     tell(kOftenEnough);
   }
 }
@@ -66,8 +84,7 @@ FaultWatch::Outcome FaultWatch::until(const std::function<bool(const api::Fault&
     const bool done = trouble.empty() && std::all_of(faults_.begin(), faults_.end(), reached);
     if (done) return {End::done, faults_, ""};
     if (interrupt_.seen()) return {End::interrupted, faults_, std::move(trouble)};
-    if (std::chrono::steady_clock::now() > deadline)
-      return {End::late, faults_, std::move(trouble)};
+    if (is_late(deadline, faults_, trouble)) return {End::late, faults_, std::move(trouble)};
     (void)events_.next(kOftenEnough);
   }
 }
@@ -87,6 +104,6 @@ bool has_begun(const api::Fault& fault) {
 
 bool was_in_effect(const api::Fault& fault) { return fault.active_at.has_value(); }
 
-bool has_ended(const api::Fault& fault) { return fault.ended_at.has_value(); }
+bool has_ended(const api::Fault& fault) { return fault.ended_at || fault.has_lost_node(); }
 
 }  // namespace faultline::cli

@@ -53,8 +53,8 @@ class RunWatch {
         say_(std::move(say)),
         events_(chaosd, interrupt) {}
 
-  /// Until its faults are reverted and it has ended, Ctrl-C, or `deadline`. chaosd may be away
-  /// meanwhile.
+  /// Until its faults are reverted and it has ended, Ctrl-C, or `deadline`. A node that fails to
+  /// come back counts as late. chaosd may be away meanwhile.
   [[nodiscard]] Outcome until_over(Deadline deadline);
 
  private:
@@ -108,6 +108,7 @@ class FaultWatch {
 [[nodiscard]] bool has_begun(const api::Fault& fault);
 /// Its effect was proven, whatever has become of it since.
 [[nodiscard]] bool was_in_effect(const api::Fault& fault);
+/// It is over, or waiting is of no use because its node has failed to come back.
 [[nodiscard]] bool has_ended(const api::Fault& fault);
 
 }  // namespace faultline::cli

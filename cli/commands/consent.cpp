@@ -11,9 +11,11 @@
 namespace faultline::cli {
 
 bool needs_consent(const api::Plan& plan) {
-  const auto loses_quorum = [](const auto& risk) { return risk.kind == api::Risk::quorum_loss; };
+  const auto does_harm = [](const auto& risk) {
+    return risk.kind == api::Risk::quorum_loss || risk.kind == api::Risk::other_containers;
+  };
   return (plan.guard.verdict != api::GuardVerdict::allow && !is_refused(plan)) ||
-         std::ranges::any_of(plan.risks, loses_quorum);
+         std::ranges::any_of(plan.risks, does_harm);
 }
 
 bool is_accepted(const api::Plan& plan, const std::vector<std::string>& accepted) {

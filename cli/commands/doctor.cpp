@@ -4,12 +4,14 @@
 #include "cli/capture/capture_run.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/direct_flags.hpp"
+#include "cli/commands/run_preview.hpp"
 #include "cli/doctor/assumptions.hpp"
 #include "cli/doctor/from_here.hpp"
 #include "cli/doctor/grants.hpp"
 #include "cli/doctor/range_checks.hpp"
 #include "cli/doctor/wiring_checks.hpp"
 #include "cli/program/program.hpp"
+#include "common/cluster/fault_kinds.hpp"
 #include "exporter/sql/dialect.hpp"
 #include "exporter/sql/login.hpp"
 
@@ -64,9 +66,37 @@ std::vector<Check> check_gate(client::ExporterClient& exporter) {
            ""}};
 }
 
+/// A kind that the machine supports also counts as unsupported if its plan refuses some target.
 Result<api::Capabilities> capabilities_of(client::ChaosClient& chaosd) {
-  const auto able = chaosd.capabilities();
-  return able ? Result<api::Capabilities>{*able} : able.error();
+  const auto answer = chaosd.capabilities();
+  if (!answer) return answer.error();
+  api::Capabilities able = *answer;
+  const auto listed = chaosd.targets();
+  if (!listed) return able;
+  nlohmann::json select{{"mode", "all"}};
+  for (const auto& target : listed->targets) select["names"].push_back(target.name);
+  for (auto& one : able.faults) {
+    const auto kind = one.kind.known();
+    if (!kind || one.support == api::Support::unsupported) continue;
+    nlohmann::json fault{{"kind", one.kind.spelling}, {"select", select}, {"duration_s", 1}};
+    for (const auto& number : row_of(*kind).numbers) {
+      if (number.usual) fault[std::string{number.name}] = *number.usual;
+    }
+    // A kind that needs peers is possible where isolating a node is.
+    if (row_of(*kind).peers == PeerRule::required) fault["kind"] = "net.isolate";
+    nlohmann::json order{{"name", "doctor"}};
+    order["steps"][0]["faults"][0] = std::move(fault);
+    const auto plan = chaosd.plan_experiment(order, false);
+    if (plan || !plan.error().field.ends_with("/kind")) continue;
+    one.support = api::Support::unsupported;
+    // "db1 cannot have kill: …" loses its kind, so that kinds with one reason share a line.
+    const std::string& why = plan.error().message;
+    const auto colon = why.find(": ");
+    one.reason = colon == std::string::npos
+                     ? why
+                     : "on " + why.substr(0, why.find(' ')) + "," + why.substr(colon + 1);
+  }
+  return able;
 }
 
 std::vector<Check> check_open_faults(client::ChaosClient& chaosd) {
@@ -162,6 +192,7 @@ int capture_and_examine(Session& session, const DirectFlags& flags, const Captur
 int run_doctor(Session& session, const DirectFlags& flags, const CaptureFlags& given) {
   if (given.path) return capture_and_examine(session, flags, given);
   const auto direct = flags.source(session, is_read, DirectSource::Purpose::examination);
+  if (direct && !*direct) (void)use_names_of_running_faultline();
   return direct ? examine(session, direct->get()) : fail(direct.error());
 }
 

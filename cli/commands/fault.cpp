@@ -38,7 +38,8 @@ int code_for(const ReceivedFaults& faults) {
     return std::any_of(faults.begin(), faults.end(),
                        [&](const api::Fault& fault) { return fault.state == state; });
   };
-  if (any(FaultState::revert_failed)) return kNotReverted;
+  if (any(FaultState::revert_failed) || std::ranges::any_of(faults, &api::Fault::has_lost_node))
+    return kNotReverted;
   return any(FaultState::failed) || !std::all_of(faults.begin(), faults.end(), was_in_effect) ? kNo
                                                                                               : kOk;
 }
@@ -117,7 +118,7 @@ void add_fault(Program& program) {
       "The command returns once the fault is active, and chaosd reverts the fault at its\n"
       "deadline. If you press Ctrl-C before the command returns, it is reverted at once.\n"
       "It exits with 1 if the fault could not be injected or had no effect, with 3 if it was\n"
-      "refused, and with 4 if reverting it could not be confirmed.\n"
+      "refused, and with 4 if it may not be reverted, or its node did not come back.\n"
       "--output json: {faults: [FaultRecord]} as in schema/chaos-api.yaml.");
 }
 

@@ -1,5 +1,6 @@
 #include "cli/commands/heal.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -63,7 +64,7 @@ void add_heal(Program& program) {
       "Without an ID, this also stops running scenarios and their schedules. If the fault that\n"
       "you name belongs to a scenario, that run is aborted.\n"
       "It exits with 0 once the faults are reverted, with 2 if there is no such fault, and with\n"
-      "4 if a fault may still be active.\n"
+      "4 if a fault may still be active, or its node did not come back.\n"
       "--output json: {faults: [FaultRecord]} as in schema/chaos-api.yaml.");
 }
 
@@ -76,7 +77,9 @@ int await_reverted(Session& session, const Interrupt& interrupt, const ReceivedF
     text += fault_sentence(fault, SystemClock{}.wall()) + "\n";
   session.print(text, faults_json(outcome.faults));
   switch (outcome.end) {
-    case FaultWatch::End::done: return kOk;
+    case FaultWatch::End::done:
+      if (std::ranges::none_of(outcome.faults, &api::Fault::has_lost_node)) return kOk;
+      return fail(kNotReverted, "a node has not come back; its fault stays open until it does");
     case FaultWatch::End::interrupted:
       return fail(kInterrupted, "interrupted; chaosd goes on reverting, see `faultline status`");
     case FaultWatch::End::late: break;

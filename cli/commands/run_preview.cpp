@@ -18,6 +18,7 @@ namespace {
 bool is_lacking_here(const Error& error) {
   const auto& field = error.field;
   if (error.code == ErrorCode::unsupported) return true;
+  if (error.code == ErrorCode::conflict) return field.ends_with("/kind");
   if (error.code == ErrorCode::not_found) {
     return contains(field, "/node_id") || contains(field, "/peers");
   }
@@ -84,16 +85,20 @@ std::string why_not_caught_up(Session& session) {
   return state ? state->healing.catch_up.sentence : "";
 }
 
-Result<workload::SqlAccess> find_sql_access(const std::vector<std::string>& arguments) {
+Result<std::optional<launch::RunRecord>> use_names_of_running_faultline() {
   const auto meant =
       launch::meant_run(launch::announced_runs(launch::temporary_prefix(launch::own_variable)));
   const auto run = meant ? *meant : std::nullopt;
   std::error_code ignored;
-  if (run && std::filesystem::exists(run->folder + "/container-names", ignored)) {
-    if (auto names = net::use_names_file(run->folder + "/container-names"); !names) {
-      return names.error();
-    }
-  }
+  if (!run || !std::filesystem::exists(run->folder + "/container-names", ignored)) return run;
+  const auto names = net::use_names_file(run->folder + "/container-names");
+  return names ? Result{run} : names.error();
+}
+
+Result<workload::SqlAccess> find_sql_access(const std::vector<std::string>& arguments) {
+  const auto running = use_names_of_running_faultline();
+  if (!running) return running.error();
+  const auto& run = *running;
   // A workload that is meant for the demo must not reach the cluster of COCKROACH_URL.
   const bool is_demo = run && run->command == "demo";
   return workload::SqlAccess::create(arguments, !is_demo || !arguments.empty());

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "cli/commands/scenario_run.hpp"
+#include "cli/launch/run_record.hpp"
 
 namespace faultline::cli {
 
@@ -27,5 +28,9 @@ namespace faultline::cli {
 /// Finds where the user's SQL goes, from the `arguments` of DirectFlags. Call it before any thread.
 [[nodiscard]] Result<workload::SqlAccess> find_sql_access(
     const std::vector<std::string>& arguments);
+
+/// Makes this program resolve the names of containers as a running `faultline up` does. Returns the
+/// `up` or `demo` that runs, if there is one.
+[[nodiscard]] Result<std::optional<launch::RunRecord>> use_names_of_running_faultline();
 
 }  // namespace faultline::cli

@@ -1,7 +1,6 @@
 #include "cli/containers/container.hpp"
 
 #include <algorithm>
-#include <initializer_list>
 #include <string_view>
 
 #include <nlohmann/json.hpp>
@@ -18,8 +17,7 @@ namespace {
 using nlohmann::json;
 
 /// Returns whether the words run "cockroach start" (not "init"), also within a shell command.
-template <class Words>
-bool starts_a_node(const Words& words) {
+bool starts_a_node(const std::vector<std::string>& words) {
   bool is_cockroach = false;
   for (const std::string_view word : words) {
     if (word.empty() || word.starts_with('-')) continue;
@@ -30,38 +28,15 @@ bool starts_a_node(const Words& words) {
   return false;
 }
 
-/// The "HOST:PORT" of a CockroachDB flag, in which either part may be left out.
-struct FlagAddress {
-  std::string host;
-  std::string port;
-};
-
-/// Returns the host and the port, each from the first of `flags` that gives it.
-FlagAddress address_in_flags(const json& inspected, std::initializer_list<std::string_view> flags) {
-  FlagAddress address;
-  for (const auto flag : flags) {
-    const auto values = chaos::flag_values(inspected, {flag});
-    if (values.empty()) continue;
-    std::string value = values.back();
-    std::erase_if(value, [](char c) { return c == '"' || c == '\''; });
-    if (flag.ends_with("port")) value.insert(value.begin(), ':');
-    const auto colon = value.ends_with(']') ? std::string::npos : value.rfind(':');
-    const std::string port = colon == std::string::npos ? "" : value.substr(colon + 1);
-    if (address.host.empty()) address.host = lower(value.substr(0, colon));
-    if (address.port.empty() && parse_integer<std::uint16_t>(port)) address.port = port;
-  }
-  return address;
-}
-
 std::string host_and_port(std::string host, const std::string& port, const std::string& machine) {
   if (host.empty() || host == "0.0.0.0" || host == "::" || host == "[::]") host = machine;
   const bool needs_brackets = contains(host, ":") && !host.starts_with('[');
   return (needs_brackets ? "[" + host + "]" : host) + ":" + port;
 }
 
-NodePort port_of_node(const json& inspected, FlagAddress listen, const char* usual,
+NodePort port_of_node(const json& inspected, chaos::FlagAddress listen, const char* usual,
                       const std::string& machine) {
-  if (listen.port.empty()) listen.port = usual;
+  if (!parse_integer<std::uint16_t>(listen.port)) listen.port = usual;
   if (wire::text_at(inspected, "HostConfig/NetworkMode") == "host") {
     return {listen.port, host_and_port(listen.host, listen.port, machine)};
   }
@@ -78,8 +53,7 @@ NodePort port_of_node(const json& inspected, FlagAddress listen, const char* usu
   return {listen.port, ""};
 }
 
-bool is_insecure_node(const json& inspected) {
-  const auto words = chaos::command_words(inspected);
+bool is_insecure_node(const json& inspected, const std::vector<std::string>& words) {
   const json& variables = wire::list_at(inspected, "Config/Env");
   const auto is_flag = [](const std::string& word) {
     return word == "--insecure" || word == "--insecure=true";
@@ -93,8 +67,9 @@ bool is_insecure_node(const json& inspected) {
 
 }  // namespace
 
-Result<Container> container_from(const json& inspected, const std::string& machine) {
-  const auto target = chaos::read_container(inspected);
+Result<Container> container_from(const json& inspected, const std::string& machine,
+                                 const chaos::NodeCommand* running) {
+  const auto target = chaos::read_container(inspected, running);
   if (!target) return target.error();
   Container container;
   container.id = target->id;
@@ -102,10 +77,12 @@ Result<Container> container_from(const json& inspected, const std::string& machi
   container.state = target->state;
   container.is_ours = target->labels.contains(chaos::kRoleLabel);
   container.removed_when_down = target->removed_when_down;
-  auto words = chaos::command_words(inspected);
-  words.insert(words.begin(), wire::text_at(inspected, "Path"));
-  container.is_node = starts_a_node(words);
-  container.is_secure = !is_insecure_node(inspected);
+  const auto command = running != nullptr ? *running : chaos::configured_command(inspected);
+  container.is_node = running != nullptr || starts_a_node(command.words);
+  container.is_secure = !is_insecure_node(inspected, command.words);
+  container.launcher = wire::text_at(inspected, "Image") + wire::text_at(inspected, "Path") +
+                       std::to_string(wire::list_at(inspected, "Args").size());
+  for (const auto& node : command.joins()) container.joins.insert(node.host);
   if (target->network_of.empty()) {
     for (const auto& name : target->addresses) {
       if (contains(name, ":") || net::is_numeric(name) || name == "localhost") continue;
@@ -115,26 +92,18 @@ Result<Container> container_from(const json& inspected, const std::string& machi
       container.addresses[network] = wire::text_at(there, "IPAddress");
     }
   }
-  container.host = address_in_flags(inspected, {"--advertise-sql-addr", "--advertise-addr",
-                                                "--advertise-host", "--sql-addr", "--listen-addr"})
+  container.host = command
+                       .address({"--advertise-sql-addr", "--advertise-addr", "--advertise-host",
+                                 "--sql-addr", "--listen-addr"})
                        .host;
   if (container.host.empty()) container.host = lower(wire::text_at(inspected, "Config/Hostname"));
   if (!container.names.contains(container.host)) container.host = lower(container.name);
-  const auto sql = address_in_flags(inspected, {"--sql-addr", "--listen-addr", "--port"});
+  const auto sql = command.address({"--sql-addr", "--listen-addr", "--port"});
   container.sql = port_of_node(inspected, sql, "26257", machine);
-  auto http = address_in_flags(inspected, {"--http-addr", "--http-port"});
-  if (http.host.empty()) http.host = address_in_flags(inspected, {"--listen-addr"}).host;
+  auto http = command.address({"--http-addr", "--http-port"});
+  if (http.host.empty()) http.host = command.address({"--listen-addr"}).host;
   container.http = port_of_node(inspected, http, "8080", machine);
   return container;
-}
-
-json with_command_of_node(json inspected, const json& processes) {
-  for (const auto& process : wire::list_at(processes, "Processes")) {
-    if (!process.is_array() || process.empty()) continue;
-    const auto command = wire::text_at(process.back(), "");
-    if (starts_a_node(split(command, ' '))) inspected["Args"] = json::array({command});
-  }
-  return inspected;
 }
 
 }  // namespace faultline::cli

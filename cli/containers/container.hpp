@@ -7,6 +7,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "chaosd/runtime/node_command.hpp"
 #include "common/base/result.hpp"
 #include "common/cluster/states.hpp"
 
@@ -23,8 +24,11 @@ struct Container {
   std::string id;
   std::string name;
   ContainerState state = ContainerState::unknown;
-  bool is_ours = false;  ///< The container is a part of Faultline.
-  bool is_node = false;  ///< The fields below are only meaningful for a node.
+  bool is_ours = false;         ///< The container is a part of Faultline.
+  bool is_starting = false;     ///< Its processes were listed, and no node was among them.
+  std::string launcher;         ///< The same for containers that are started alike.
+  std::set<std::string> joins;  ///< The hosts that --join names.
+  bool is_node = false;         ///< The fields below are only meaningful for a node.
   bool is_secure = false;
   bool removed_when_down = false;
   std::set<std::string> names;  ///< The names by which other containers reach it, in lower case.
@@ -35,13 +39,10 @@ struct Container {
   NodePort http;
 };
 
-/// Parses GET /containers/{id}/json. `machine` is the host where the Engine publishes ports. Pure.
+/// Parses GET /containers/{id}/json. `machine` is the host where the Engine publishes ports.
+/// `running` is the command of the node's process; if it is null, the configured one counts. Pure.
 [[nodiscard]] Result<Container> container_from(const nlohmann::json& inspected,
-                                               const std::string& machine);
-
-/// Returns `inspected` with the node's command from `processes` (GET /containers/{id}/top), for a
-/// container whose own command is a script. Changes nothing if no process is a node. Pure.
-[[nodiscard]] nlohmann::json with_command_of_node(nlohmann::json inspected,
-                                                  const nlohmann::json& processes);
+                                               const std::string& machine,
+                                               const chaos::NodeCommand* running = nullptr);
 
 }  // namespace faultline::cli

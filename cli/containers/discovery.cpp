@@ -11,6 +11,7 @@
 #include <netdb.h>
 
 #include "chaosd/docker/docker_json.hpp"
+#include "chaosd/docker/node_json.hpp"
 #include "cli/containers/engine.hpp"
 #include "common/base/text.hpp"
 #include "common/wire/json_read.hpp"
@@ -90,13 +91,32 @@ Result<Container> look_into(chaos::DockerEngine& engine, const std::string& id,
                             const std::string& machine) {
   const auto inspected = engine.inspect(id, engine_deadline());
   if (!inspected) return inspected.error();
-  auto container = container_from(*inspected, machine);
-  if (!container || container->is_node || container->state != ContainerState::running) {
-    return container;
+  const auto top = engine.get("/containers/" + id + "/top", engine_deadline());
+  const auto node = top ? chaos::read_node(*top, *inspected) : top.error();
+  auto container = container_from(*inspected, machine, node ? &node->command : nullptr);
+  if (container) container->is_starting = !node && top && top->contains("Processes");
+  return container;
+}
+
+/// Returns the containers that run no node yet, and probably will: any if there is no node, and
+/// otherwise those that are started like a node, or that a node joins.
+std::vector<std::string> awaited_among(const std::vector<Container>& all) {
+  const auto runs = [](const Container& one) {
+    return one.is_node && !one.is_starting && one.state == ContainerState::running;
+  };
+  std::vector<std::string> names;
+  for (const auto& one : all) {
+    if (one.is_ours || (!one.is_starting && one.state != ContainerState::restarting)) continue;
+    const auto expects = [&](const Container& node) {
+      const auto is_joined = [&](const std::string& name) { return node.joins.contains(name); };
+      return runs(node) &&
+             (node.launcher == one.launcher || std::ranges::any_of(one.names, is_joined));
+    };
+    if (one.is_node || std::ranges::none_of(all, runs) || std::ranges::any_of(all, expects))
+      names.push_back(one.name);
   }
-  const auto processes = engine.get("/containers/" + id + "/top", engine_deadline());
-  return processes ? container_from(with_command_of_node(*inspected, *processes), machine)
-                   : container;
+  std::ranges::sort(names);
+  return names;
 }
 
 /// Returns the ids of the containers that a chaosd has stopped or paused, and not brought back.
@@ -245,15 +265,21 @@ Result<Discovery> discover(chaos::DockerEngine& engine, const ContainerChoice& c
   if (!marked) return marked.error();
   const auto here = networks_here(engine, machine);
   if (!here) return here.error();
-  Discovery found;
+  std::vector<Container> containers;
   for (const auto& id : *ids) {
-    const auto container = look_into(engine, id, machine.engine);
+    auto container = look_into(engine, id, machine.engine);
     if (!container && container.error().code == ErrorCode::not_found) continue;
     if (!container) return container.error();
-    if (auto why = why_left_out(*container, *marked); !why.empty()) {
-      found.left_out.push_back({container->name, std::move(why)});
+    containers.push_back(std::move(container).value());
+  }
+  Discovery found;
+  if (choice.waits) found.awaited = awaited_among(containers);
+  if (!found.awaited.empty()) return found;
+  for (const auto& container : containers) {
+    if (auto why = why_left_out(container, *marked); !why.empty()) {
+      found.left_out.push_back({container.name, std::move(why)});
     } else {
-      found.nodes.push_back({*container, network_to(*container, *here, machine)});
+      found.nodes.push_back({container, network_to(container, *here, machine)});
     }
   }
   std::ranges::sort(found.nodes, {}, [](const FoundNode& node) { return node.container.name; });

@@ -17,6 +17,7 @@ struct ContainerChoice {
   std::string compose_project;
   bool has_url = false;           ///< --url says how to log in, and where.
   bool has_certificates = false;  ///< --cockroach.certs-dir says how to log in.
+  bool waits = false;             ///< There is still time to wait for nodes that start late.
 };
 
 /// Holds what discovery needs to know about this machine's network.
@@ -44,8 +45,9 @@ struct LeftOut {
 
 /// The result of `discover`.
 struct Discovery {
-  std::vector<FoundNode> nodes;  ///< Never empty; sorted by name.
+  std::vector<FoundNode> nodes;  ///< Sorted by name; empty only while some are awaited.
   std::vector<LeftOut> left_out;
+  std::vector<std::string> awaited;  ///< Containers whose node has not started yet.
 };
 
 /// Finds the nodes among the containers that match, and how to reach each. It changes nothing. A

@@ -1,6 +1,7 @@
 #include "cli/view/plan_text.hpp"
 
 #include "cli/view/words.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::cli {
 
@@ -82,7 +83,8 @@ std::string fault_sentence(const api::Fault& fault, WallTime now) {
             duration_text(fault.expires_at - now) + " more";
   }
   if (!fault.degraded.empty()) text += " (degraded: " + fault.degraded + ")";
-  return text + (fault.reason.empty() ? "" : ": " + fault.reason);
+  if (!fault.reason.empty()) text += ": " + fault.reason;
+  return contains(text, fault.unconfirmed) ? text : text + "; " + fault.unconfirmed;
 }
 
 }  // namespace faultline::cli

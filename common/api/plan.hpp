@@ -16,7 +16,8 @@ namespace faultline::api {
 // chaosd's documents about plans. schema/chaos-api.yaml documents each field.
 
 /// A side effect that a fault may have on the cluster.
-FAULTLINE_ENUM(Risk, lease_loss, under_replication, quorum_loss, majority_of_nodes, unknown_impact);
+FAULTLINE_ENUM(Risk, lease_loss, under_replication, quorum_loss, majority_of_nodes, unknown_impact,
+               other_containers);
 
 FAULTLINE_ENUM(GuardVerdict, allow, needs_acceptance, refuse);
 

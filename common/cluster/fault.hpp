@@ -71,10 +71,20 @@ struct BasicFault {
   std::string degraded = {};  ///< What this machine cannot do of it; empty: it is done in full.
   std::optional<std::vector<std::string>> peers = {};  ///< The targets that a network fault names.
   std::optional<bool> simulated = {};  ///< True: the simulator acts as if it had this fault.
-  static constexpr std::array kLeftOutIfEmpty{"detail",   "experiment", "forecast",
-                                              "degraded", "peers",      "simulated"};
+  std::optional<bool> killed = {};     ///< True: the node should have drained, and was killed.
+  /// What the database has not confirmed of its end, and why; empty: nothing is in doubt.
+  std::string unconfirmed = {};
+  static constexpr std::array kLeftOutIfEmpty{"detail", "experiment", "forecast", "degraded",
+                                              "peers",  "simulated",  "killed",   "unconfirmed"};
   FAULTLINE_FIELDS(id, kind, state, target, detail, node_id, reason, created_at, active_at,
-                   expires_at, ended_at, overdue, experiment, forecast, degraded, peers, simulated);
+                   expires_at, ended_at, overdue, experiment, forecast, degraded, peers, simulated,
+                   killed, unconfirmed);
+
+  /// Whether it was removed, and its node has failed to come back.
+  [[nodiscard]] bool has_lost_node() const {
+    return !unconfirmed.empty() &&
+           (state == FaultState::revert_failed || state == FaultState::failed);
+  }
   bool operator==(const BasicFault&) const = default;
 };
 using FaultView = BasicFault<FaultKind, FaultState>;

@@ -67,9 +67,10 @@ struct Fault {
   std::string effect;  ///< On clients and ranges until the next fault began, as text.
   Forecast forecast;
   std::optional<bool> simulated = {};
-  static constexpr std::array kLeftOutIfEmpty{"simulated"};
+  std::string doubt = {};  ///< Why it says nothing about the cluster; empty: it had its effect.
+  static constexpr std::array kLeftOutIfEmpty{"simulated", "doubt"};
   FAULTLINE_FIELDS(id, kind, target, node_id, started_at, planned_end, ended_at, state, reason,
-                   effect, forecast, simulated);
+                   effect, forecast, simulated, doubt);
 };
 
 /// After the start of the first fault; 0: it never was otherwise.

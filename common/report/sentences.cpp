@@ -10,43 +10,7 @@
 
 namespace faultline::report {
 
-KindWords words_of(FaultKind kind) {
-  switch (kind) {
-    case FaultKind::stop: return {"Stop", "Stopping"};
-    case FaultKind::kill: return {"Kill", "Killing"};
-    case FaultKind::pause: return {"Pause", "Pausing"};
-    case FaultKind::restart: return {"Restart", "Restarting"};
-    case FaultKind::net_partition: return {"Partition", "Partitioning"};
-    case FaultKind::net_isolate: return {"Isolate", "Isolating"};
-    case FaultKind::net_loss: return {"Packet loss on", "Packet loss on"};
-    case FaultKind::net_latency: return {"Latency on", "Network latency on"};
-    case FaultKind::net_bandwidth: return {"Low bandwidth on", "Low bandwidth on"};
-    case FaultKind::cpu_throttle: return {"Throttle CPU of", "Throttling the CPU of"};
-    case FaultKind::memory_pressure: return {"Memory pressure on", "Memory pressure on"};
-    case FaultKind::disk_fill: return {"Fill disk of", "Filling the disk of"};
-    case FaultKind::disk_slow: return {"Slow disk on", "A slow disk on"};
-    case FaultKind::disk_stall: return {"Stall disk of", "Stalling the disk of"};
-  }
-  return {"Break", "Breaking"};
-}
-
 namespace {
-
-std::string_view noun_of(FaultKind kind) {
-  switch (kind) {
-    case FaultKind::net_partition: return "partition";
-    case FaultKind::net_isolate: return "isolation";
-    case FaultKind::net_loss: return "packet loss";
-    case FaultKind::net_latency: return "latency";
-    case FaultKind::net_bandwidth: return "bandwidth limit";
-    case FaultKind::cpu_throttle: return "CPU limit";
-    case FaultKind::memory_pressure: return "memory pressure";
-    case FaultKind::disk_fill: return "full disk";
-    case FaultKind::disk_slow: return "slow disk";
-    case FaultKind::disk_stall: return "disk stall";
-    default: return to_string(kind);
-  }
-}
 
 std::string formatted(const char* format, double value, const char* unit) {
   std::array<char, 48> text{};
@@ -127,15 +91,22 @@ std::string node_name(const FaultView& fault) { return name_in(fault); }
 std::string node_name(const Fault& fault) { return name_in(fault); }
 
 std::string label(const Fault& fault) {
-  return std::string{words_of(fault.kind).order} + " " + node_name(fault);
+  return std::string{row_of(fault.kind).words.order} + " " + node_name(fault);
 }
 
 std::string describe(const FaultView& fault) {
-  return std::string{noun_of(fault.kind)} + " of " + node_name(fault);
+  return std::string{row_of(fault.kind).words.noun} + " of " + node_name(fault);
 }
 
 std::string_view statements(ClientSource source) {
   return source == ClientSource::probe ? "writes" : "statements";
+}
+
+std::string doubt_in(const Report& report) {
+  for (const auto& fault : report.faults) {
+    if (!fault.doubt.empty()) return fault.doubt;
+  }
+  return "";
 }
 
 std::string cut_short(const Report& report) {

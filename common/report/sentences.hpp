@@ -7,6 +7,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/cluster/fault.hpp"
+#include "common/cluster/fault_kinds.hpp"
 #include "common/report/report.hpp"
 
 namespace faultline::report {
@@ -43,12 +44,8 @@ namespace faultline::report {
 /// Statements, as the source counts them: "writes" of the probe.
 [[nodiscard]] std::string_view statements(ClientSource source);
 
-/// How a fault of each kind is named: as an order, and as the subject of a sentence.
-struct KindWords {
-  std::string_view order;
-  std::string_view subject;
-};
-[[nodiscard]] KindWords words_of(FaultKind kind);
+/// Why one of its faults says nothing about the cluster; empty if all had their effect.
+[[nodiscard]] std::string doubt_in(const Report& report);
 
 /// "the run was stopped: on request", if it ended before its last step; else empty. What would have
 /// happened is unknown then.

@@ -35,7 +35,7 @@ bool is_blocked_by_fault(const NodeView& node, const Readings& readings, WallTim
   const auto* chaos = fresh(readings.containers, now, kContainersAgeMax);
   return chaos != nullptr && std::ranges::any_of(chaos->faults, [&](const FaultView& fault) {
            const bool blocks =
-               judge::cuts_connections(fault) || fault.kind == FaultKind::disk_stall;
+               judge::cuts_connections(fault) || row_of(fault.kind).effect == NodeEffect::stalls;
            return blocks && is_open(fault.state) && judge::is_on(fault, node);
          });
 }

@@ -9,6 +9,7 @@
 #include "chaosd/docker/docker_json.hpp"
 #include "chaosd/docker/docker_marks.hpp"
 #include "chaosd/docker/holder_json.hpp"
+#include "chaosd/docker/node_json.hpp"
 #include "chaosd/experiments/experiment_lines.hpp"
 #include "chaosd/http/request_bodies.hpp"
 #include "chaosd/http/request_reader.hpp"
@@ -67,8 +68,13 @@ void run_docker(std::string_view input) {
   (void)chaos::state_of(client::read_state(*document));
   (void)chaos::read_container(*document);
   (void)chaos::read_version(*document);
-  (void)chaos::store_volume(*document);
-  (void)chaos::target_cgroup(*document, *document);
+  chaos::TargetInfo target;
+  const auto node = chaos::read_node(*document, *document);
+  const auto command = node ? node->command : chaos::configured_command(*document);
+  (void)command.ports();
+  chaos::add_surroundings(target, *document, command, {"", wire::text_at(*document, "mount")},
+                          {*document});
+  (void)chaos::cgroup_folder(input, "c0ffee");
   (void)chaos::in_networks(*document, {"IPAddress"});
   for (const auto& volume : wire::list_at(*document, "Volumes")) run_mark(volume);
 }

@@ -3,7 +3,7 @@
 export type ChaosDocument =
   Acceptance | Capabilities | ExperimentList | ExperimentRecord | PlanNotAccepted;
 /**
- * net.*: affects CockroachDB's ports (26257 and the advertised ones) in the target's own network, but not loopback, the console
+ * net.*: affects the ports that the running nodes listen on, advertise and join, in the target's own network, but not loopback, the console
  * or Faultline's own containers. Rules follow containers that get another address. partition: blocks traffic between the
  * target and its peers. isolate: blocks traffic with everyone. loss: drops a percentage of packets. latency (see path) and
  * bandwidth: affect what the target sends.
@@ -60,8 +60,8 @@ export type ExperimentRecord = Experiment & {
   })[];
 };
 /**
- * active: its effect is proven. failed: it had no effect, or was reverted at once. revert_failed: chaosd keeps trying to revert
- * it.
+ * active: its effect is proven. failed: it had no effect, or was reverted at once. reverting: also while its node is awaited.
+ * revert_failed: chaosd keeps trying to revert it, or its node has not come back.
  *
  */
 export type FaultState =
@@ -260,9 +260,10 @@ export interface ExperimentStep {
   timeout_s?: number | null;
 }
 /**
- * Exactly one of target, node_id and select is required, except in a step with for_each. Containers started with --rm do not support faults that may end them:
- * stop, kill, restart, memory.pressure and disk.* (409). Targets that share the network of the host or of another container do
- * not support net.* (501). Limits must be below the machine's capacity.
+ * Exactly one of target, node_id and select is required, except in a step with for_each. A plan and an injection refuse the same
+ * faults, with the field /kind: one that may end the node (stop, kill, restart, memory.pressure, disk.*) if its data would be lost, as
+ * with --rm or a store in memory (409); a limit that would change nothing (409); and what the target cannot have (501), such as
+ * net.* in a shared network, or disk.* without a volume.
  *
  */
 export interface FaultRequest {
@@ -541,6 +542,14 @@ export interface Fault {
    * True: the simulator acts as if it had this fault. Otherwise omitted.
    */
   simulated?: boolean;
+  /**
+   * True: the node should have drained, and was killed. `degraded` says why. Otherwise omitted.
+   */
+  killed?: boolean;
+  /**
+   * What the database has not confirmed of its end, and why. With the state revert_failed or failed, the node has not come back. Omitted if nothing is in doubt.
+   */
+  unconfirmed?: string;
   experiment?: ExperimentMark;
   /**
    * What its plan expected. Omitted if there was none.
@@ -631,7 +640,12 @@ export interface Plan {
   }[];
   risks: {
     kind:
-      'lease_loss' | 'under_replication' | 'quorum_loss' | 'majority_of_nodes' | 'unknown_impact';
+      | 'lease_loss'
+      | 'under_replication'
+      | 'quorum_loss'
+      | 'majority_of_nodes'
+      | 'unknown_impact'
+      | 'other_containers';
     ranges: number | null;
     sentence: string;
     /**

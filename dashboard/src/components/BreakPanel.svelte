@@ -6,6 +6,7 @@
   import { kNoMarks, marksOf, marksSentence } from '../view/marks';
   import { placeNames } from '../view/places';
   import { planWords } from '../view/plan';
+  import { capital } from '../view/words';
   import Answer from './Answer.svelte';
   import FaultParameters from './FaultParameters.svelte';
   import PlacePicker from './PlacePicker.svelte';
@@ -13,12 +14,12 @@
   /** Every fault that chaosd can inject, with its plan before it happens. */
   const desk = useDesk();
   const { faults, cluster } = desk;
-  const kGroups = ['Process', 'Network', 'Machine', 'Disk'] as const;
+  const kGroups = new Set(kFaults.map((one) => capital(one.family)));
 
   const draft = $derived(faults.draft);
   const entry = $derived(entryOf(draft.kind));
   const nodes = $derived(cluster.snapshot?.nodes ?? []);
-  const isPartition = $derived(draft.kind === 'net.partition');
+  const isPartition = $derived(entry.peers === 'required');
   const support = $derived(
     new Map(faults.capabilities?.faults.map((one) => [one.kind, one] as const)),
   );
@@ -48,7 +49,7 @@
     draft.role !== null && plan ? plan.targets.flatMap((one) => one.node_id ?? []) : draft.nodes,
   );
   const watch = new ImpactWatch(desk.exporter, () => {
-    if (!(isPartition || entry.takesDown) || targets.length === 0) return null;
+    if (entry.onlyHinders || targets.length === 0) return null;
     const from = draft.peers.filter((id) => !targets.includes(id));
     return { nodes: targets, forecast: true, ...(isPartition && { from }) };
   });
@@ -70,7 +71,12 @@
   function choose(kind: Draft['kind']): void {
     // Without netem, only the clients of a node can be delayed.
     const fields = support.get(kind)?.paths_unsupported?.includes('all') ? { path: 'sql' } : {};
-    change({ kind, fields, peers: [], role: kind === 'net.partition' ? null : draft.role });
+    change({
+      kind,
+      fields,
+      peers: [],
+      role: entryOf(kind).peers === 'required' ? null : draft.role,
+    });
   }
 
   async function inject(): Promise<void> {
@@ -86,7 +92,9 @@
 <h2 class="sr-only">Break something</h2>
 <div class="pick">
   {#each kGroups as group (group)}
-    {@const able = kFaults.filter((one) => one.group === group && !unsupported.includes(one))}
+    {@const able = kFaults.filter(
+      (one) => capital(one.family) === group && !unsupported.includes(one),
+    )}
     {#if able.length > 0}
       <h3>{group}</h3>
       <div class="chips" role="group" aria-label={group}>

@@ -20,7 +20,7 @@
     change({ fields: { ...draft.fields, [name]: value } });
 </script>
 
-{#if entry.hasPeers}
+{#if entry.peers !== 'none'}
   <h3>Peers</h3>
   <div class="chips" role="group" aria-label="Peers">
     <button

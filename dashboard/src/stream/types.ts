@@ -651,6 +651,14 @@ export interface Fault {
    */
   simulated?: boolean;
   /**
+   * True: the node should have drained, and was killed. `degraded` says why. Otherwise omitted.
+   */
+  killed?: boolean;
+  /**
+   * What the database has not confirmed of its end, and why. With the state revert_failed or failed, the node has not come back. Omitted if nothing is in doubt.
+   */
+  unconfirmed?: string;
+  /**
    * The experiment that injected it. Omitted for single faults. Runs and steps count from 1.
    */
   experiment?: {

@@ -1,7 +1,8 @@
+import rows from '../../../schema/fault-kinds.json';
 import type { FaultKind, FaultOrder, Selector } from '../api/chaos_api';
 import { count } from './format';
 
-/** A number that a fault takes. The limits are chaosd's; a test compares them with its schema. */
+/** A number that a fault takes, with chaosd's limits. */
 export interface Field {
   name: keyof FaultOrder;
   /** Before the input. */
@@ -22,121 +23,130 @@ export interface Choice {
 
 export interface FaultEntry {
   kind: FaultKind;
-  group: 'Process' | 'Network' | 'Machine' | 'Disk';
+  family: string;
   /** On a button. */
   name: string;
   /** Before the name of a node, as in "Slow disk on n2". */
   word: string;
   /** What it does, in one sentence. */
   does: string;
-  /** The node stops serving its replicas. */
-  takesDown: boolean;
-  /** It can be limited to the traffic with some other nodes. */
-  hasPeers: boolean;
+  /** The node may well cope with it, although its plan counts the node as lost. */
+  onlyHinders: boolean;
+  /** Whether it takes other nodes as its peers: none, optional or required. */
+  peers: string;
   fields: Field[];
   choices: Choice[];
 }
 
-const field = (
-  name: keyof FaultOrder,
-  label: string,
-  unit: string,
-  [min, max]: [number, number],
-  value: number | null = null,
-): Field => ({ name, label, unit, min, max, value });
+/** A kind as common/cluster/fault_kinds.cpp describes it. */
+interface Row extends Pick<FaultEntry, 'family' | 'peers'> {
+  effect: string;
+  drains: boolean;
+  numbers: Record<string, Pick<Field, 'min' | 'max' | 'value'>>;
+  choices: Record<string, string[]>;
+}
 
-const entry = (
-  group: FaultEntry['group'],
-  kind: FaultKind,
-  [name, word = name]: [name: string, word?: string],
-  does: string,
-  more: Partial<FaultEntry>,
-): FaultEntry => {
-  const plain = { takesDown: false, hasPeers: false, fields: [], choices: [] };
-  return { kind, group, name, word, does, ...plain, ...more };
-};
+/** The label and the unit of each number of a kind. */
+type Labels<Kind extends FaultKind> = Record<
+  keyof (typeof rows)[Kind]['numbers'],
+  [string, string]
+>;
 
-const kDirections = { both: 'sent and received', in: 'received', out: 'sent' };
-const direction = (first: keyof typeof kDirections): Choice => {
-  return { name: 'direction', label: 'Packets', options: { [first]: '', ...kDirections } };
-};
-const kPath: Choice = {
-  name: 'path',
-  label: 'Path',
-  options: { all: 'all traffic', sql: 'only new SQL clients' },
-};
-const kOnRestart: Choice = {
-  name: 'on_restart',
-  label: 'Restart',
-  options: { end: 'ends the fault', reapply: 'injects it again', ignore: 'leaves it active' },
-};
-
-export const kFaults: FaultEntry[] = [
-  entry('Process', 'kill', ['Kill'], 'The process ends at once, as in a crash.', {
-    takesDown: true,
-  }),
-  entry('Process', 'stop', ['Stop'], 'The node drains, then it ends.', {
-    takesDown: true,
-    fields: [field('grace_s', 'Drain', 's', [0, Infinity])],
-  }),
-  entry('Process', 'pause', ['Pause'], 'The process stands still and does not answer.', {
-    takesDown: true,
-  }),
-  entry('Process', 'restart', ['Restart'], 'The node drains, ends and starts again.', {
-    takesDown: true,
-  }),
-  entry('Network', 'net.partition', ['Partition'], 'Cut off from the nodes that you choose.', {
-    hasPeers: true,
-    choices: [direction('both'), kOnRestart],
-  }),
-  entry('Network', 'net.isolate', ['Isolate'], 'Cut off from every other node.', {
-    takesDown: true,
-    choices: [direction('both'), kOnRestart],
-  }),
-  entry('Network', 'net.loss', ['Loss', 'Packet loss on'], 'Some packets are dropped.', {
-    hasPeers: true,
-    fields: [field('percent', 'Loss', '%', [1, 100], 30)],
-    choices: [direction('in'), kOnRestart],
-  }),
-  entry('Network', 'net.latency', ['Latency', 'Latency on'], 'Every round trip takes longer.', {
-    hasPeers: true,
-    fields: [
-      field('latency_ms', 'Delay', 'ms', [1, 60_000], 100),
-      field('jitter_ms', 'Jitter', 'ms', [0, 60_000]),
-    ],
-    choices: [kPath, kOnRestart],
-  }),
-  entry('Network', 'net.bandwidth', ['Bandwidth', 'Low bandwidth on'], 'The node sends slowly.', {
-    hasPeers: true,
-    fields: [field('rate_kbit', 'Rate', 'kbit/s', [8, 10_000_000], 1_000)],
-    choices: [kOnRestart],
-  }),
-  entry('Machine', 'cpu.throttle', ['CPU', 'Less CPU for'], 'The node gets less CPU time.', {
-    fields: [field('percent', 'Limit', '% of a CPU', [1, 6_400], 20)],
-  }),
-  entry(
-    'Machine',
-    'memory.pressure',
-    ['Memory', 'Less memory for'],
+/** The words of each kind, in the order in which the kinds are offered. */
+const kWords: { [Kind in FaultKind]: [name: string, word: string, does: string, Labels<Kind>] } = {
+  kill: ['Kill', 'Kill', 'The process ends at once, as in a crash.', {}],
+  stop: ['Stop', 'Stop', 'The node drains, then it ends.', {}],
+  pause: ['Pause', 'Pause', 'The process stands still and does not answer.', {}],
+  restart: ['Restart', 'Restart', 'The node drains, ends and starts again.', {}],
+  'net.partition': ['Partition', 'Partition', 'Cut off from the nodes that you choose.', {}],
+  'net.isolate': ['Isolate', 'Isolate', 'Cut off from every other node.', {}],
+  'net.loss': ['Loss', 'Packet loss on', 'Some packets are dropped.', { percent: ['Loss', '%'] }],
+  'net.latency': [
+    'Latency',
+    'Latency on',
+    'Every round trip takes longer.',
+    { latency_ms: ['Delay', 'ms'], jitter_ms: ['Jitter', 'ms'] },
+  ],
+  'net.bandwidth': [
+    'Bandwidth',
+    'Low bandwidth on',
+    'The node sends slowly.',
+    { rate_kbit: ['Rate', 'kbit/s'] },
+  ],
+  'cpu.throttle': [
+    'CPU',
+    'Less CPU for',
+    'The node gets less CPU time.',
+    { percent: ['Limit', '% of a CPU'] },
+  ],
+  'memory.pressure': [
+    'Memory',
+    'Less memory for',
     'The node has little memory left, and may be killed.',
-    { fields: [field('headroom_mb', 'Free', 'MB', [8, 1_000_000], 64)] },
-  ),
-  entry('Disk', 'disk.fill', ['Fill', 'Full disk on'], 'The disk of the store is full.', {
-    fields: [field('leave_mb', 'Free', 'MB', [0, 1_073_741_824], 16)],
-  }),
-  entry('Disk', 'disk.slow', ['Slow', 'Slow disk on'], 'Reads and writes of the store are slow.', {
-    fields: [
-      field('write_kb_s', 'Writes', 'KB/s', [8, 100_000], 256),
-      field('read_kb_s', 'Reads', 'KB/s', [8, 100_000]),
-      field('iops', 'IOPS', 'per second', [2, 5_000]),
-    ],
-    choices: [kOnRestart],
-  }),
-  entry('Disk', 'disk.stall', ['Stall', 'Stalled disk on'], 'The disk does not answer.', {
-    takesDown: true,
-    choices: [kOnRestart],
-  }),
+    { headroom_mb: ['Free', 'MB'] },
+  ],
+  'disk.fill': [
+    'Fill',
+    'Full disk on',
+    'The disk of the store is full.',
+    { leave_mb: ['Free', 'MB'] },
+  ],
+  'disk.slow': [
+    'Slow',
+    'Slow disk on',
+    'Reads and writes of the store are slow.',
+    { write_kb_s: ['Writes', 'KB/s'], read_kb_s: ['Reads', 'KB/s'], iops: ['IOPS', 'per second'] },
+  ],
+  'disk.stall': ['Stall', 'Stalled disk on', 'The disk does not answer.', {}],
+};
+
+const kChoices: Choice[] = [
+  {
+    name: 'direction',
+    label: 'Packets',
+    options: { both: 'sent and received', in: 'received', out: 'sent' },
+  },
+  { name: 'path', label: 'Path', options: { all: 'all traffic', sql: 'only new SQL clients' } },
+  {
+    name: 'on_restart',
+    label: 'Restart',
+    options: { end: 'ends the fault', reapply: 'injects it again', ignore: 'leaves it active' },
+  },
 ];
+const kGrace: Field = {
+  name: 'grace_s',
+  label: 'Drain',
+  unit: 's',
+  min: 0,
+  max: Infinity,
+  value: null,
+};
+
+export const kFaults = (Object.keys(kWords) as FaultKind[]).map((kind): FaultEntry => {
+  const { family, peers, effect, drains, numbers, choices }: Row = rows[kind];
+  const [name, word, does, labels] = kWords[kind];
+  const fields = Object.entries<[string, string]>(labels).map(
+    ([key, [label, unit]]) => ({ name: key, label, unit, ...numbers[key] }) as Field,
+  );
+  const offered = kChoices.flatMap((one) => {
+    const options = (choices[one.name] ?? []).map(
+      (value) => [value, one.options[value] ?? value] as const,
+    );
+    return options.length > 1 ? [{ ...one, options: Object.fromEntries(options) }] : [];
+  });
+  const onlyHinders = effect === 'drops' || effect === 'slows';
+  return {
+    kind,
+    family,
+    name,
+    word,
+    does,
+    onlyHinders,
+    peers,
+    fields: drains ? [kGrace] : fields,
+    choices: offered,
+  };
+});
 
 export const kDurationsS = [15, 30, 60, 300] as const;
 
@@ -174,7 +184,7 @@ export function valueOf({ fields }: Draft, { name, value }: Field): number | str
 export function orderOf(draft: Draft, allNodes: number[]): FaultOrder | null {
   const [first] = draft.nodes;
   if (first === undefined && draft.role === null) return null;
-  const { fields, choices, hasPeers } = entryOf(draft.kind);
+  const { fields, choices, peers: rule } = entryOf(draft.kind);
   const order: FaultOrder = { kind: draft.kind, duration_s: draft.durationS };
   if (draft.role !== null) order.select = { ...draft.role, mode: 'one' };
   else if (draft.nodes.length > 1) order.select = { node_ids: draft.nodes, mode: 'all' };
@@ -185,8 +195,8 @@ export function orderOf(draft: Draft, allNodes: number[]): FaultOrder | null {
     if (draft.fields[name]) Object.assign(order, { [name]: draft.fields[name] });
   const others = allNodes.filter((id) => !draft.nodes.includes(id));
   const peers = draft.peers.filter((id) => others.includes(id));
-  if (hasPeers && peers.length > 0) order['peers'] = peers;
-  if (draft.kind !== 'net.partition') return order;
+  if (rule !== 'none' && peers.length > 0) order['peers'] = peers;
+  if (rule !== 'required') return order;
   return draft.role === null && others.length > 0 ? { peers: others, ...order } : null;
 }
 

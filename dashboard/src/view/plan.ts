@@ -78,10 +78,11 @@ export function planWords(
   const lost =
     tables.length > 0 ? `${list(tables, 3)} would be unavailable` : 'Ranges would lose quorum';
   // chaosd plans a slow node as a lost one.
-  const worst = entryOf(kind).takesDown || kind === 'net.partition' ? '' : 'At worst: ';
+  const worst = entryOf(kind).onlyHinders ? 'At worst: ' : '';
+  const harms = risks.filter((risk) => risk.kind === 'other_containers');
   return {
     title: worst + (loses ? lost : 'No table would lose its majority'),
-    text: `${stop(forecast.sentence)} ${reverted}`,
+    text: [...[forecast, ...harms].map((one) => stop(one.sentence)), reverted].join(' '),
     brief:
       kind === 'net.partition' ? 'Every node runs, but the network is cut.' : entryOf(kind).does,
     tone: loses ? 'hurt' : 'none',

@@ -11,6 +11,9 @@ from support import wire
 from support.cluster import BIN, HOST, Daemon, free_ports, until
 
 API = "/api/chaos/v1"
+# It only sleeps, but has the flags of a node, from which chaosd reads its ports and its store.
+NODE = ("perl", "-esleep", "start", "--insecure", "--store=/data")
+BESIDE = " ".join(NODE) + " & "  # Begins a script that acts for such a node.
 
 
 def docker(*arguments):
@@ -54,7 +57,7 @@ class Bench:
         network = [] if "--network" in extra else ["--network", "none"]  # A network takes longer to set up than a container.
         # --init: a sleep that is process 1 would not hear SIGTERM.
         docker("run", "-d", "--init", "--name", full, *labels, *network, *extra, "debian:bookworm-slim",
-               *(command or ("sleep", "86400")))
+               *(command or NODE))
         self.names.append(full)
         return full
 

@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from bench import docker, look
+from bench import BESIDE, docker, look
 from support.cluster import BIN, until
 from test_network_faults import NetBench, helper  # noqa: F401  the fixture
 
@@ -107,7 +107,7 @@ def test_the_room_is_back_whoever_dies(bench, small_disk, who):
 def test_a_node_that_gave_up_on_its_full_disk_is_started_again(bench, small_disk):
     # Writes like a log, and ends with CockroachDB's own code for a full disk.
     target = begin(bench, small_disk, "sh", "-c",
-                   "while head -c 1048576 /dev/zero >> /data/log; do sleep 1; done 2>/dev/null; exit 10")
+                   BESIDE + "while head -c 1048576 /dev/zero >> /data/log; do sleep 1; done 2>/dev/null; exit 10")
     fault = bench.inject("disk.fill", target, leave_mb=0, duration_s=60)
     bench.await_fault(fault, "active")
     bench.await_container(target, "exited")
@@ -124,8 +124,9 @@ def test_the_engines_own_disk_is_spared(bench):
     bench.start_chaosd()
     bench.await_targets(volume, without)
     for target, why in ((volume, "own disk"), (without, "give it a volume")):
-        fault = bench.inject("disk.fill", target, leave_mb=100)
-        assert why in bench.await_fault(fault, "failed")["reason"]
+        for route in ("/plans", "/faults"):
+            refused = bench.call(route, method="POST", json_body={"kind": "disk.fill", "target": target, "duration_s": 60, "leave_mb": 100})
+            assert refused.status == 501 and why in refused.text, refused
     until(lambda: not bench.helpers(), 20, "no helper is left")
     docker("rm", "-f", volume)
     docker("volume", "rm", f"nf-volume-{bench.label[-8:]}")
@@ -139,8 +140,7 @@ def cli(bench, tmp_path, *arguments):
 def test_a_store_in_memory_is_refused_in_the_plan(bench):
     volume = f"nf-memory-{bench.label[-8:]}"
     docker("volume", "create", "-o", "type=tmpfs", "-o", "device=tmpfs", "-o", "o=size=256m", volume)
-    command = ("sh", "-c", "sleep 86400", "--store=/data")
-    targets = [bench.container("volume", "-v", f"{volume}:/data"), bench.container("tmpfs", "--tmpfs=/data", command=command)]
+    targets = [bench.container("volume", "-v", f"{volume}:/data"), bench.container("tmpfs", "--tmpfs=/data")]
     try:
         bench.start_chaosd()
         bench.await_targets(*targets)
@@ -154,5 +154,7 @@ def test_a_store_in_memory_is_refused_in_the_plan(bench):
 
 def test_the_command_exits_with_1_when_a_fault_could_not_be_injected(bench, small_disk, tmp_path):
     target = begin(bench, small_disk)
-    done = cli(bench, tmp_path, "fault", "disk.fill", target, "--for=60s", f"--set=leave_mb={2 * SIZE_MB}")
+    # A plan changes nothing, so only the injection finds that no file can be made.
+    subprocess.run(["chattr", "+i", small_disk.path], check=True)
+    done = cli(bench, tmp_path, "fault", "disk.fill", target, "--for=60s", "--set=leave_mb=8")
     assert done.returncode == 1 and "is failed: could not be injected" in done.stdout, done

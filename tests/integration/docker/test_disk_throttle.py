@@ -11,7 +11,7 @@ import time
 import pytest
 
 import netns
-from bench import docker, inspect, look
+from bench import BESIDE, docker, inspect, look
 from other_engine import OtherEngine
 from support.cluster import until
 from test_disk_faults import small_disk  # noqa: F401  the fixture
@@ -175,7 +175,7 @@ def test_limits_of_which_no_journal_knows_are_put_back_by_their_marks(bench, sma
 
 def test_a_node_that_gave_up_on_its_stalled_disk_is_started_again(bench, small_disk):  # noqa: F811
     # Ends with CockroachDB's own code when a write takes too long; which it can only when the disk answers again.
-    target = begin(bench, small_disk, command=("sh", "-c", "while timeout 2 dd if=/dev/zero of=/data/log bs=4k count=1 conv=fsync "
+    target = begin(bench, small_disk, command=("sh", "-c", BESIDE + "while timeout 2 dd if=/dev/zero of=/data/log bs=4k count=1 conv=fsync "
                                                "2>/dev/null; do sleep 0.2; done; exit 7"))
     began = look(target)["StartedAt"]
     fault = bench.inject("disk.stall", target, duration_s=60)
@@ -217,9 +217,9 @@ def test_a_store_without_a_disk_is_refused_with_the_reason(bench):
         bench.start_chaosd()
         bench.await_targets(memory, without)
         for target, why in ((memory, "without a disk of its own"), (without, "give it a volume")):
-            fault = bench.inject("disk.stall", target)
-            found = bench.await_fault(fault, "failed")["reason"]
-            assert found.startswith("nothing was done") and why in found
+            refused = bench.call("/faults", method="POST", json_body={"kind": "disk.stall", "target": target, "duration_s": 60})
+            assert refused.status == 501 and why in refused.json["detail"]
+        assert bench.call("/faults").json["faults"] == []
         until(lambda: not bench.helpers(), 20, "no helper is left")
         docker("rm", "-f", memory)
     finally:

@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from bench import Bench, docker, look
+from bench import NODE, Bench, docker, look
 from other_engine import OtherEngine, make_certificates
 from support import wire
 from support.cluster import BIN, HOST, Daemon, free_ports, until
@@ -38,7 +38,7 @@ class TwoHosts(Bench):
 
     def run_on_other(self):
         self.other.docker("run", "-d", "--init", "--network", "none", "--name", self.name, "--label", f"{self.label}=true",
-                          "debian:bookworm-slim", "sleep", "86400")
+                          "debian:bookworm-slim", *NODE)
 
     def start_chaosd(self, *flags):
         """A new process each time, over the same journal, so that the flags may change."""

@@ -80,7 +80,7 @@ TEST_F(RestApi, NoCallEndsWhatItsRuntimeWouldRemove) {
   stop.query["name"] = "n1";
   for (const auto& reply : {reply_to(stop), call("POST", kFaults, kKill)}) {
     EXPECT_EQ(reply.status, 409);
-    EXPECT_NE(reply.body.find("n1 was made with --rm"), std::string::npos) << reply.body;
+    EXPECT_NE(reply.body.find("it was made with --rm"), std::string::npos) << reply.body;
   }
   life->work();
   EXPECT_EQ(world.at("n1").state, ContainerState::running);
@@ -329,6 +329,33 @@ TEST_F(ChaosFixtures, TheSchemasListEveryKindOfFault) {
     }
   }
   EXPECT_GE(lists, 2);
+}
+
+/// The web UI reads this file. FAULTLINE_REWRITE=1 writes it again.
+TEST_F(ChaosFixtures, TheFileOfKindsHasEveryRow) {
+  std::string wanted = "{";
+  for (const FaultKind kind : fault_kinds()) {
+    const FaultRow& row = row_of(kind);
+    nlohmann::json one{{"family", to_string(row.family)},
+                       {"effect", to_string(row.effect)},
+                       {"drains", row.drains},
+                       {"peers", to_string(row.peers)},
+                       {"numbers", nlohmann::json::object()},
+                       {"choices", nlohmann::json::object()}};
+    for (const auto& number : row.numbers) {
+      one["numbers"][std::string{number.name}] = {
+          {"min", number.least},
+          {"max", number.most},
+          {"value", number.usual ? nlohmann::json(*number.usual) : nullptr}};
+    }
+    for (const auto& choice : row.choices) one["choices"][std::string{choice.name}] = choice.words;
+    wanted +=
+        (wanted == "{" ? "\n  \"" : ",\n  \"") + std::string{to_string(kind)} + "\": " + one.dump();
+  }
+  wanted += "\n}\n";
+  const std::string path = std::string{FAULTLINE_SOURCE_DIR} + "/schema/fault-kinds.json";
+  if (std::getenv("FAULTLINE_REWRITE") != nullptr) std::ofstream{path} << wanted;
+  EXPECT_EQ(read_file(path).value(), wanted);
 }
 
 TEST_F(FeedApi, TheAnswerIsWhatTheExporterReads) {

@@ -54,6 +54,8 @@ class ApiTest : public ChaosdTest {
   Reply reply_to(const HttpRequestIn& in) {
     std::vector<Reply> replies;
     api->handle(in, [&](Reply reply) { replies.push_back(std::move(reply)); });
+    while (life->desk.step()) {
+    }
     EXPECT_EQ(replies.size(), 1U) << in.method << " " << in.path;
     return replies.empty() ? Reply{} : replies.front();
   }

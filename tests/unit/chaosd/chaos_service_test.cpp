@@ -13,7 +13,7 @@ using ::testing::HasSubstr;
 class Service : public ChaosdTest {
  protected:
   [[nodiscard]] Error refusal(const FaultRequest& request) const {
-    const auto fault = life->service.inject(request);
+    const auto fault = life->open(request);
     EXPECT_FALSE(fault);
     EXPECT_TRUE(life->service.faults(false).empty()) << "a refusal leaves no fault behind";
     return fault ? Error{} : fault.error();
@@ -48,7 +48,7 @@ TEST_F(Service, ADurationOutsideTheLimitsIsRefused) {
     EXPECT_EQ(error.field, "/duration_s");
     EXPECT_THAT(error.message, HasSubstr("1 to 1800"));
   }
-  EXPECT_TRUE(life->service.inject(kill_of("n1", 1800)));
+  EXPECT_TRUE(life->open(kill_of("n1", 1800)));
 }
 
 TEST_F(Service, AnUnknownTargetIsRefusedWithAListOfTargets) {
@@ -71,8 +71,7 @@ TEST_F(Service, ExactlyOneOfTargetAndNodeIdMustBeGiven) {
 
 TEST_F(Service, ANodeIdSelectsTheTargetThatAdvertisesIt) {
   life->board.put_nodes(std::vector<NodeAddress>{{NodeId{7}, "n3:26257"}}, clock.now().wall);
-  const auto fault =
-      life->service.inject({FaultKind::kill, std::nullopt, NodeId{7}, 60, std::nullopt});
+  const auto fault = life->open({FaultKind::kill, std::nullopt, NodeId{7}, 60, std::nullopt});
   ASSERT_TRUE(fault);
   EXPECT_EQ(fault->target, "n3");
   EXPECT_EQ(fault->node_id, NodeId{7});
@@ -80,20 +79,20 @@ TEST_F(Service, ANodeIdSelectsTheTargetThatAdvertisesIt) {
 
 TEST_F(Service, ASecondOpenFaultOnATargetIsRefusedAndNamesTheFirst) {
   const auto first = life->inject(FaultKind::pause, "n1").id;
-  const auto second = life->service.inject(kill_of("n1"));
+  const auto second = life->open(kill_of("n1"));
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, ErrorCode::conflict);
   EXPECT_THAT(second.error().message, HasSubstr(first.value));
-  EXPECT_TRUE(life->service.inject(kill_of("n2"))) << "another target is free";
+  EXPECT_TRUE(life->open(kill_of("n2"))) << "another target is free";
 }
 
 TEST_F(Service, AnUndoneFaultFreesItsTarget) {
   const auto first = life->inject(FaultKind::pause, "n1").id;
   life->work();
   ASSERT_TRUE(life->service.undo(first));
-  EXPECT_FALSE(life->service.inject(kill_of("n1"))) << "while it is being undone";
+  EXPECT_FALSE(life->open(kill_of("n1"))) << "while it is being undone";
   life->work();
-  EXPECT_TRUE(life->service.inject(kill_of("n1")));
+  EXPECT_TRUE(life->open(kill_of("n1")));
 }
 
 TEST_F(Service, ATargetThatIsNotRunningIsRefused) {
@@ -120,7 +119,7 @@ TEST_F(Service, GraceIsOnlyForStopAndShorterThanTheFault) {
   request.grace_s = -1;
   EXPECT_EQ(refusal(request).field, "/grace_s");
   request.grace_s = 59;
-  EXPECT_TRUE(life->service.inject(request));
+  EXPECT_TRUE(life->open(request));
 }
 
 TEST_F(Service, AnUnreachableRuntimeIsAnErrorAndNotAnEmptyList) {
@@ -165,7 +164,7 @@ TEST_F(Service, ShuttingDownRefusesFaultsAndStillUndoes) {
   const auto id = life->inject(FaultKind::kill, "n1").id;
   life->work();
   life->service.close();
-  EXPECT_EQ(life->service.inject(kill_of("n2")).error().code, ErrorCode::unavailable);
+  EXPECT_EQ(life->open(kill_of("n2")).error().code, ErrorCode::unavailable);
   EXPECT_EQ(life->service.start("n2").error().code, ErrorCode::unavailable);
   EXPECT_TRUE(life->service.undo(id));
   life->work();

@@ -30,16 +30,16 @@ inline Logger silent_logger() {
 inline FaultRequest request_for(FaultKind kind, const std::string& target,
                                 std::int64_t duration_s = 60) {
   FaultRequest request{kind, target, std::nullopt, duration_s, std::nullopt};
-  const auto shape = fault_of(kind).shape();
+  const FaultRow& shape = row_of(kind);
   for (const auto& number : shape.numbers) {
     // In the middle of what is usual; the least of a CPU or of a loss would do as well.
     if (number.required) request.params.numbers[std::string{number.name}] = number.least + 29;
   }
-  if (shape.needs_a_number) {
+  if (!shape.numbers.empty()) {
     const auto& first = shape.numbers.front();
     request.params.numbers[std::string{first.name}] = first.least + 29;
   }
-  if (shape.peers == FaultShape::Peers::required) {
+  if (shape.peers == PeerRule::required) {
     request.params.peers.emplace_back(std::string{target == "n3" ? "n1" : "n3"});
   }
   return request;
@@ -89,8 +89,14 @@ class ChaosdLife {
     }
     return inject(request);
   }
+  /// Opens it without the guard, so that only the worker asks the runtime.
+  Result<FaultView> open(const FaultRequest& request) {
+    const auto drafts = service.resolve({{request}});
+    const auto opened = drafts ? service.open(*drafts, {}, {}) : drafts.error();
+    return opened ? Result{opened->front()} : opened.error();
+  }
   FaultView inject(const FaultRequest& request) {
-    const auto fault = service.inject(request);
+    const auto fault = open(request);
     EXPECT_TRUE(fault) << (fault ? "" : fault.error().message);
     return fault ? *fault : FaultView{};
   }
@@ -131,7 +137,7 @@ class ChaosdLife {
   FaultWorker healer{Lane::undo_only, only_host(world_), ledger_, feed, clock_, silent_logger()};
   Lever lever;
   ChaosService service{feed.boot(), {}, ledger_, board, clock_, lever};
-  Guard guard{GuardMode::off, service, board, ledger_, nullptr, clock_};
+  Guard guard{GuardMode::off, service, board, ledger_, only_host(world_), nullptr, clock_};
   PlanDesk desk{clock_, silent_logger()};
   ExperimentBook book;
   ExperimentService experiments{book, service, guard, ledger_, {}};

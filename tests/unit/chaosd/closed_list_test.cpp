@@ -138,14 +138,12 @@ TEST(ClosedListFlag, TakesOnlyFullIdsAndNamesItsHelpersAfterItsJournal) {
   EXPECT_NE(owner(kInList, "--state-dir=/a"), owner(kInList, "--state-dir=/b"));
 }
 
-TEST(NodePorts, NetworkFaultsLearnEveryPortOfTheCommand) {
+TEST(ConfiguredCommand, IsReplacedByTheVariableOfCockroachsImage) {
   auto inspected = json::parse(fixture("running.json"));
-  inspected["Args"] = {"start", "--listen-addr=:26357", "--sql-addr=roach1:26258"};
-  const auto addresses = read_container(inspected)->addresses;
-  EXPECT_THAT(addresses, Contains("roach1:26357"));
-  EXPECT_THAT(addresses, Contains("roach1:26258"));
-  inspected["Config"]["Env"] = {"COCKROACH_ARGS=start --listen-addr=0.0.0.0:1234"};
-  EXPECT_EQ(read_container(inspected)->addresses.front(), "roach1:1234");
+  inspected["Args"] = {"start", "--sql-addr=roach1:26258"};
+  EXPECT_THAT(read_container(inspected)->addresses, Contains("roach1:26258"));
+  inspected["Config"]["Env"] = {"COCKROACH_ARGS=start --listen-addr=db:1234"};
+  EXPECT_EQ(read_container(inspected)->addresses.front(), "db:1234");
 }
 
 }  // namespace

@@ -81,7 +81,7 @@ TEST_P(CrashMatrix, LeavesTheWorldAsItWas) {
   EXPECT_EQ(world.fingerprint(), expected);
   EXPECT_EQ(life->ledger().faults(true).size(), 0U);
   // What leaves marks is taken away whatever became of the target.
-  if (crashed && cell.meanwhile != Meanwhile::nothing && !fault_of(cell.kind).leaves_marks()) {
+  if (crashed && cell.meanwhile != Meanwhile::nothing && !fault_of(cell.kind).traits.leaves_marks) {
     EXPECT_EQ(world.calls.size(), calls_before) << "nothing of ours was left to undo";
   }
   for (const auto& call : world.calls) EXPECT_THAT(call, HasSubstr("id-n2"));
@@ -95,7 +95,7 @@ std::vector<Cell> cells() {
         for (const auto meanwhile :
              {Meanwhile::nothing, Meanwhile::restarted, Meanwhile::removed}) {
           for (const bool in_time : {true, false})
-            all.push_back({fault->kind(), at, after, meanwhile, in_time});
+            all.push_back({fault->kind, at, after, meanwhile, in_time});
         }
       }
     }
@@ -142,7 +142,7 @@ TEST_P(JournalMatrix, LeavesTheWorldAsItWas) {
 
 /// Only some are marked.
 bool is_reached(const Fault& fault, const std::string& state) {
-  return fault.needs_mark() || (state != "mark" && state != "unmark");
+  return fault.traits.needs_mark || (state != "mark" && state != "unmark");
 }
 
 void add_step_cells(RuntimeKind runtime, const Fault& fault, std::vector<StepCell>& all) {
@@ -152,7 +152,7 @@ void add_step_cells(RuntimeKind runtime, const Fault& fault, std::vector<StepCel
       if (!is_reached(fault, state)) continue;
       for (const auto meanwhile : {Meanwhile::nothing, Meanwhile::restarted, Meanwhile::removed}) {
         for (const bool in_time : {true, false}) {
-          all.push_back({runtime, fault.kind(), std::string{side} + state, meanwhile, in_time});
+          all.push_back({runtime, fault.kind, std::string{side} + state, meanwhile, in_time});
         }
       }
     }
@@ -165,7 +165,7 @@ std::vector<StepCell> step_cells() {
   for (const auto runtime : {RuntimeKind::docker, RuntimeKind::kubernetes}) {
     const auto missing = runtime == RuntimeKind::kubernetes ? in_pods : MissingAbilities{};
     for (const Fault* fault : fault_catalogue()) {
-      const Fault& there = fault_of(fault->kind(), runtime);
+      const Fault& there = fault_of(fault->kind, runtime);
       if (there.support(missing).support == Support::unsupported) continue;
       add_step_cells(runtime, there, all);
     }

@@ -82,7 +82,7 @@ TEST_F(DiskHeldTest, OnlyADiskThatIsMountedAsAWholeIsFilled) {
         .error()
         .message;
   };
-  EXPECT_THAT(refusal("/", "/proc"), HasSubstr("no file can be made on the volume"));
+  EXPECT_THAT(refusal("/", "/proc"), HasSubstr("only 0 MB are free"));
   EXPECT_THAT(refusal("/var/lib/n1", "/proc"), HasSubstr("is a folder of a disk"));
   EXPECT_THAT(refusal("/var/lib/n1", "/proc"), HasSubstr("leave_mb to 10240 or more"));
   EXPECT_THAT(refusal("/", "/elsewhere"), HasSubstr("is a folder of a disk"));

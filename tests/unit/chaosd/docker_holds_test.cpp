@@ -25,15 +25,15 @@ const std::string kName = "/containers/faultline-nethold-f-1a-1";
 struct EngineWithHelper {
   std::string status;    ///< Empty: there is no helper.
   bool answers = false;  ///< It is one that answers a question, and does not hold anything.
+  bool places = false;   ///< It is one that says where a process has its cgroup.
   int says = 1;          ///< Number of its last line; grows with every SIGUSR1.
   int create_status = 201;
   int taken = 0;  ///< So many more times the name is in use, though nothing can be removed.
   bool helper_says_nothing_new = false;
   bool helper_is_silent = false;
   std::string target = "running.json";
-  std::string mounts;  ///< Of the target; empty: none.
-  std::string line;    ///< What the helper says last, when it is no status.
-  std::string saved;   ///< The helper's label for what stood there before.
+  std::string line;   ///< What the helper says last, when it is no status.
+  std::string saved;  ///< The helper's label for what stood there before.
   std::string laid = "effect=drop,direction=both,port=26257";
   std::string next;  ///< What it says of its rules once a second process has run.
   std::string exec_says;
@@ -46,6 +46,7 @@ struct EngineWithHelper {
         taken -= 1;
         return {409, R"({"message":"Conflict. The container name is already in use"})"};
       }
+      places = request.find("-places") != std::string::npos;
       answers = request.find("-clean") != std::string::npos ||
                 request.find("-look") != std::string::npos ||
                 request.find("-probe") != std::string::npos;
@@ -78,8 +79,8 @@ struct EngineWithHelper {
       return {204, ""};
     }
     if (request.starts_with("GET /containers/json")) return {200, running};
-    if (request.find("/info") != std::string::npos) {
-      return {200, R"({"CgroupVersion":"2","CgroupDriver":"systemd"})"};
+    if (request.find("/logs") != std::string::npos && places) {
+      return {200, log_frame("/sys/fs/cgroup/docker/1fe0\ndone\n")};
     }
     if (request.find("/logs") != std::string::npos && helper_is_silent) return {200, ""};
     if (request.find("/logs") != std::string::npos && answers) {
@@ -93,9 +94,7 @@ struct EngineWithHelper {
                              " rules=4 met=2 owned=yes laid=" + laid + "\n")};
     }
     if (request.find(kTarget) != std::string::npos) {
-      auto page = nlohmann::json::parse(fixture(target));
-      if (!mounts.empty()) page["Mounts"] = nlohmann::json::parse(mounts);
-      return {200, page.dump()};
+      return {200, fixture(target)};
     }
     if (status.empty()) return {404, R"({"message":"No such container"})"};
     return {
@@ -124,64 +123,44 @@ TEST_F(HoldsTest, AHoldIsCreatedStartedAndReported) {
                                         "POST /containers/c0ffee/start"));
 }
 
-TEST_F(HoldsTest, ANetworkThatAnotherContainerIsInTooIsLeftAlone) {
-  const std::string in_it = R"("HostConfig":{"NetworkMode":"container:)" + kTarget + R"("}})";
-  world.running = R"([{"Names":["/faultline-nethold-f-1a-0"],"Labels":{"io.faultline.role":)"
-                  R"("nethold"},)" +
-                  in_it + R"(,{"Names":["/pump"],"Labels":{},)" + in_it + "]";
-  const auto refused = holds.hold(order, in(2s));
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, ErrorCode::unsupported);
-  EXPECT_THAT(refused.error().message, HasSubstr("the container pump is in the target's network"));
-  EXPECT_THAT(fake.posts(), ::testing::IsEmpty());
-
-  world.running = R"([{"Names":["/n2"],"HostConfig":{"NetworkMode":"container:0ther"}}])";
-  EXPECT_TRUE(holds.hold(order, in(2s)));
-}
-
-TEST_F(HoldsTest, AFillNeedsAVolumeAndLeavesNothingThatWouldHaveToBeCleaned) {
+TEST_F(HoldsTest, AFillIsCheckedByTheHelperAndLeavesNothingThatWouldHaveToBeCleaned) {
   order.what = DiskFill{64};
-  const auto refused = holds.hold(order, in(2s));
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, ErrorCode::unsupported);
-  EXPECT_THAT(refused.error().message, HasSubstr("no volume"));
-  EXPECT_THAT(fake.posts(), ::testing::IsEmpty());
+  world.line = "cannot only 8 MB are free";
+  EXPECT_EQ(holds.check(order, in(2s)).error().message, "only 8 MB are free");
+  world.line = "found room";
+  EXPECT_TRUE(holds.check(order, in(2s)));
 
+  const auto posts = fake.posts();
   world.status = "exited";
   ASSERT_TRUE(holds.release({{"f-1a-1"}, kTarget, HoldPlace::disk}, in(2s)));
-  EXPECT_THAT(fake.posts(), ::testing::IsEmpty());
+  EXPECT_EQ(fake.posts(), posts);
 }
 
-const std::string kData =
-    R"([{"Type":"volume","Name":"data","Destination":"/cockroach/data","RW":true}])";
 const std::string kThrottle = "8:0,0/0/0/0,2/2/0/0";
 
 TEST_F(HoldsTest, ADiskIsLookedAtByAHelperThatIsGoneAfterwards) {
-  world.mounts = kData;
+  order.what = DiskThrottle{};
   world.line = "found 8:0,0/9437184/0/0,0/9437184/0/0";
-  const auto share = holds.look_at_disk({"f-1a-1"}, kTarget, in(2s));
+  const auto share = holds.look_at_disk(order, in(2s));
   ASSERT_TRUE(share) << share.error().message;
   EXPECT_EQ(share->device, "8:0");
   EXPECT_EQ(share->before, (IoLimits{{0, 9'437'184, 0, 0}}));
   EXPECT_THAT(fake.requests(), Contains("DELETE /containers/c0ffee?force=1"));
 
   world.line = "cannot its store is on tmpfs";
-  const auto refused = holds.look_at_disk({"f-1a-1"}, kTarget, in(2s));
+  const auto refused = holds.look_at_disk(order, in(2s));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::unsupported);
   EXPECT_EQ(refused.error().message, "its store is on tmpfs");
   world.line = "8:0";
-  EXPECT_EQ(holds.look_at_disk({"f-1a-1"}, kTarget, in(2s)).error().code, ErrorCode::upstream);
+  EXPECT_EQ(holds.look_at_disk(order, in(2s)).error().code, ErrorCode::upstream);
 }
 
 TEST_F(HoldsTest, LimitsAreHeldAndNeedCleaningOnlyAfterAHelperThatWasKilled) {
-  world.mounts = kData;
   order.what = *read_throttle(kThrottle);
   ASSERT_TRUE(holds.hold(order, in(2s)));
   ASSERT_TRUE(holds.release({{"f-1a-1"}, kTarget, HoldPlace::limits, kThrottle}, in(2s)));
   EXPECT_THAT(fake.posts(), Not(Contains(HasSubstr("-clean"))));
-  EXPECT_THAT(fake.requests(),
-              Contains("DELETE /containers/faultline-nethold-f-1a-1-look?force=1"));
 
   world.status = "exited";
   world.line.clear();

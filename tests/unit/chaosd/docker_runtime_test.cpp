@@ -48,17 +48,37 @@ TEST(DockerRuntime, ListsWhatOptedInAndAsksTheEngineForNothingElse) {
     return {200,
             fixture(request.find("?all=1") != std::string::npos ? "list.json" : "running.json")};
   }};
-  const auto targets = runtime_of(engine, book)->list(in(2s));
+  const auto targets = runtime_of(engine, book)->list(in(60s));
   ASSERT_TRUE(targets) << targets.error().message;
   ASSERT_EQ(targets->size(), 1U);
   EXPECT_EQ(targets->front().name, "roach1");
   const auto asked = engine.requests();
-  ASSERT_EQ(asked.size(), 3U);
+  ASSERT_EQ(asked.size(), 4U);
   EXPECT_EQ(asked[0], "GET /_ping");
   EXPECT_EQ(asked[1],
             "GET /containers/json?all=1&filters=%7B%22label%22%3A%5B%22io.faultline."
             "target%3Dtrue%22%5D%7D");
   EXPECT_EQ(asked[2], "GET /containers/" + kId + "/json");
+  EXPECT_EQ(asked[3], "GET /containers/" + kId + "/top");
+}
+
+TEST(DockerRuntime, TheNodeIsReadFromItsProcessOnceInEachRun) {
+  std::string command = "sleep 5";
+  net::AddressBook book;
+  FakeEngine engine{[&](const std::string& request) -> FakeEngine::Answer {
+    if (!request.ends_with("/top")) return {200, fixture("running.json")};
+    return {200, R"({"Processes":[["root","9","8",")" + command + R"("]]})"};
+  }};
+  const auto runtime = runtime_of(engine, book);
+  EXPECT_THAT(runtime->inspect(kId, in(60s))->ports, IsEmpty());
+  for (const char* next : {"cockroach start --listen-addr=db:7", "sleep 5"}) {
+    (void)engine.requests();  // Its lock orders this thread after the Engine's.
+    command = next;
+    (void)engine.requests();
+    const auto target = runtime->inspect(kId, in(60s));
+    EXPECT_EQ(target->ports, std::vector<std::int64_t>{7});
+    EXPECT_EQ(target->addresses.front(), "db:7");
+  }
 }
 
 TEST(DockerRuntime, AContainerThatGoesBetweenListAndInspectIsLeftOut) {
@@ -181,19 +201,13 @@ TEST(DockerRuntime, KillsPausesAndUnpausesById) {
   EXPECT_THAT(exited.engine.posts(), ElementsAre("POST /containers/" + kId + "/start"));
 }
 
-TEST(DockerRuntime, WhatTheEngineWouldRemoveWhenItIsDownIsNeitherStoppedNorKilled) {
+TEST(DockerRuntime, WhatTheEngineWouldRemoveWhenItIsDownIsKnownAsSuch) {
   std::string body = fixture("running.json");
   body.replace(body.find(R"("HostConfig": {)"), 15, R"("HostConfig": {"AutoRemove": true,)");
   net::AddressBook book;
   FakeEngine engine{[&](const std::string&) { return FakeEngine::Answer{200, body}; }};
   const auto runtime = runtime_of(engine, book);
   EXPECT_TRUE(runtime->inspect(kId, in(2s))->removed_when_down);
-  for (const auto& refused : {runtime->stop(kId, 1s, in(2s)), runtime->kill(kId, in(2s))}) {
-    ASSERT_FALSE(refused);
-    EXPECT_EQ(refused.error().code, ErrorCode::conflict);
-    EXPECT_THAT(refused.error().message, HasSubstr("roach1 was made with --rm"));
-  }
-  EXPECT_THAT(engine.posts(), IsEmpty());
 }
 
 TEST(DockerRuntime, WhatIsTheCaseAlreadyIsSuccessWithoutTouchingAnything) {

@@ -209,7 +209,8 @@ TEST_F(ExperimentApi, ARefusalHasThePlansOfAllSteps) {
   life->meet_nodes();
   FakeExporter exporter;
   exporter.impact_answer = FakeExporter::losing_quorum();
-  Guard guard{GuardMode::enforce, life->service, life->board, life->ledger(), &exporter, clock};
+  Guard guard{GuardMode::enforce, life->service, life->board, life->ledger(),
+              only_host(world),   &exporter,     clock};
   ExperimentService experiments{life->book, life->service, guard, life->ledger(), {}};
   const Api guarded{{life->service, life->feed, *audit, clock, silent_logger(), guard, life->desk,
                      experiments, 0},
@@ -244,7 +245,8 @@ class ExperimentModes : public ApiTest {
   Reply in_mode(ServiceMode mode, const HttpRequestIn& in) {
     ChaosService service{"run9", {1800s, 300s, mode}, life->ledger(), life->board,
                          clock,  life->lever};
-    Guard guard{GuardMode::off, service, life->board, life->ledger(), nullptr, clock};
+    Guard guard{GuardMode::off,   service, life->board, life->ledger(),
+                only_host(world), nullptr, clock};
     ExperimentService experiments{life->book, service, guard, life->ledger(), {}};
     const Api other{
         {service, life->feed, *audit, clock, silent_logger(), guard, life->desk, experiments, 0},

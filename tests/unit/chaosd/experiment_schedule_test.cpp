@@ -117,7 +117,8 @@ TEST_F(RunnerSchedules, AScheduleMustBeLongEnoughForARun) {
 
 TEST_F(RunnerSchedules, ARunTakesAtMostADay) {
   ChaosService patient{"run9", {24h, 5min}, life->ledger(), life->board, clock, life->lever};
-  Guard lenient{GuardMode::off, patient, life->board, life->ledger(), nullptr, clock};
+  Guard lenient{GuardMode::off,   patient, life->board, life->ledger(),
+                only_host(world), nullptr, clock};
   ExperimentService days{life->book, patient, lenient, life->ledger(), {}};
   const std::string day = body(step_of(fault("kill", "n1", 86'400)));
   EXPECT_TRUE(days.create(*read_experiment(day), day));

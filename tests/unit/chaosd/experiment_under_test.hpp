@@ -30,8 +30,8 @@ class ExperimentTest : public ChaosdTest {
 
   void meet(GuardMode mode = GuardMode::enforce) {
     life->meet_nodes();
-    guard =
-        std::make_unique<Guard>(mode, life->service, life->board, life->ledger(), &exporter, clock);
+    guard = std::make_unique<Guard>(mode, life->service, life->board, life->ledger(),
+                                    only_host(world), &exporter, clock);
     const ConditionSources sources{&exporter, &queries};
     service = std::make_unique<ExperimentService>(life->book, life->service, *guard, life->ledger(),
                                                   sources);

@@ -11,6 +11,7 @@
 #include "chaosd/runtime/chaos_clock.hpp"
 #include "chaosd/runtime/hosts.hpp"
 #include "chaosd/runtime/text.hpp"
+#include "tests/unit/chaosd/implementations.hpp"
 
 namespace faultline::chaos {
 
@@ -75,7 +76,7 @@ struct FakeWorld {
   int holds_laid = 0;
   bool holds_meet_packets = true;
   std::vector<std::string> strangers;           ///< Addresses of containers that are no targets.
-  std::vector<std::string> ours{"10.0.0.254"};  ///< What is exempt: gateways and our own.
+  std::vector<std::string> ours{"10.0.0.253"};  ///< Those of our own containers.
   int renewals = 0;
   std::map<std::string, Mark> marks;     ///< By fault id.
   std::map<std::string, Limits> limits;  ///< By target id; none: unlimited.
@@ -96,6 +97,9 @@ struct FakeWorld {
     const std::string id = "id-" + name;
     const std::string run = std::to_string(++runs);
     targets[id] = {name, id, "run-" + run, ContainerState::running, {}, {name, "10.0.0." + run}};
+    targets[id].gateways = {"10.0.0.254"};
+    targets[id].ports = {26257};
+    targets[id].stores = {{"/data", true, StoreVolume{"volume", name}}};
     if (kind == RuntimeKind::kubernetes)
       targets[id].pod = Pod{"crdb", "db", "/data", 2000, 4096, 64};
     return targets[id];
@@ -137,7 +141,9 @@ class FakeRuntime final : public Runtime,
   [[nodiscard]] OwnershipMarks* marks() override { return this; }
   [[nodiscard]] MissingAbilities probe(Deadline) override { return world_.missing; }
 
-  [[nodiscard]] RuntimeKind kind() const override { return world_.kind; }
+  [[nodiscard]] const Fault& fault(FaultKind kind) const override {
+    return fault_of(kind, world_.kind);
+  }
   [[nodiscard]] Result<std::string> describe(Deadline) override {
     if (const auto error = error_of("describe")) return *error;
     return std::string{"Fake Engine 1.0"};
@@ -247,8 +253,8 @@ class FakeRuntime final : public Runtime,
     }
     return held;
   }
-  Result<DiskThrottle> look_at_disk(const FaultId&, const std::string& id,
-                                    Deadline deadline) override {
+  Result<DiskThrottle> look_at_disk(const HoldOrder& order, Deadline deadline) override {
+    const std::string& id = order.target_id;
     count_down();
     if (const auto error = error_of("look_at_disk")) return *error;
     if (deadline < world_.helper_starts_at) return Error{ErrorCode::timeout, "no answer"};
@@ -257,16 +263,9 @@ class FakeRuntime final : public Runtime,
     const IoLimits now = found == world_.io.end() ? IoLimits{} : found->second;
     return DiskThrottle{"8:0", now, now};
   }
-  Result<std::vector<std::string>> exempt(const std::string&, Deadline) override {
+  Result<std::vector<std::string>> addresses(bool only_ours, Deadline) override {
     count_down();
-    return world_.ours;
-  }
-  Result<std::vector<std::string>> own_addresses(Deadline) override {
-    count_down();
-    return std::vector<std::string>{"10.0.0.253"};
-  }
-  Result<std::vector<std::string>> addresses_in_use(const std::string&, Deadline) override {
-    count_down();
+    if (only_ours) return world_.ours;
     if (const auto error = error_of("addresses_in_use")) return *error;
     auto all = world_.strangers;
     for (const auto& [id, target] : world_.targets) {

@@ -23,7 +23,7 @@ Result<TargetInfo> find(const std::variant<std::string, NodeId>& peer) {
 }
 
 Result<FaultParams> check(FaultKind kind, const ParamRequest& request) {
-  return check_params(request, fault_of(kind), target("n1"), find);
+  return check_params(request, kind, target("n1"), find);
 }
 
 struct Refusal {
@@ -66,7 +66,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{FaultKind::net_partition,
                 {.peers = {"n2"}, .on_restart = "maybe"},
                 "/on_restart",
-                "use end, reapply or ignore"},
+                "takes end or reapply or ignore"},
         Refusal{FaultKind::net_isolate,
                 {.peers = {"n2"}},
                 "/peers",
@@ -85,7 +85,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{FaultKind::net_latency,
                 {.path = "tcp", .numbers = {{"latency_ms", 10}}},
                 "/path",
-                "use all or sql"},
+                "takes all or sql"},
         Refusal{FaultKind::net_latency,
                 {.peers = {"n2"}, .path = "sql", .numbers = {{"latency_ms", 10}}},
                 "/peers",
@@ -105,50 +105,6 @@ INSTANTIATE_TEST_SUITE_P(
                 {.numbers = {{"write_kb_s", 100}}},
                 "/write_kb_s",
                 "is not a parameter of disk.stall"}));
-
-TEST(FaultParamsCheck, AContainerThatIsRemovedWhenDownIsNeverStopped) {
-  TargetInfo passing = target("n1");
-  passing.removed_when_down = true;
-  const std::map<FaultKind, ParamRequest> ending{
-      {FaultKind::stop, {}},
-      {FaultKind::kill, {}},
-      {FaultKind::restart, {}},
-      {FaultKind::memory_pressure, {.numbers = {{"headroom_mb", 64}}}},
-      {FaultKind::disk_fill, {.numbers = {{"leave_mb", 64}}}},
-      {FaultKind::disk_slow, {.numbers = {{"iops", 10}}}},
-      {FaultKind::disk_stall, {}}};
-  for (const auto& [kind, request] : ending) {
-    const auto refused = check_params(request, fault_of(kind), passing, find);
-    ASSERT_FALSE(refused) << to_string(kind);
-    EXPECT_EQ(refused.error().code, ErrorCode::conflict);
-    EXPECT_EQ(refused.error().field, "/kind");
-    EXPECT_THAT(refused.error().message, HasSubstr("n1 was made with --rm"));
-    EXPECT_TRUE(check(kind, request)) << to_string(kind);
-  }
-  EXPECT_TRUE(check_params({}, fault_of(FaultKind::pause), passing, find));
-}
-
-TEST(FaultParamsCheck, ASharedNetworkIsNotBroken) {
-  const std::map<FaultKind, ParamRequest> in_the_network{
-      {FaultKind::net_partition, {.peers = {"n2"}}},
-      {FaultKind::net_isolate, {}},
-      {FaultKind::net_loss, {.numbers = {{"percent", 10}}}},
-      {FaultKind::net_latency, {.numbers = {{"latency_ms", 10}}}},
-      {FaultKind::net_bandwidth, {.numbers = {{"rate_kbit", 64}}}}};
-  for (const auto& [mode, says] :
-       {std::pair{"host", "of its host"}, std::pair{"container:0a", "of another container"}}) {
-    TargetInfo guest = target("n1");
-    guest.network_of = mode;
-    for (const auto& [kind, request] : in_the_network) {
-      const auto refused = check_params(request, fault_of(kind), guest, find);
-      ASSERT_FALSE(refused) << to_string(kind);
-      EXPECT_EQ(refused.error().code, ErrorCode::unsupported);
-      EXPECT_THAT(refused.error().message, HasSubstr(says));
-      EXPECT_TRUE(check(kind, request)) << to_string(kind);
-    }
-    EXPECT_TRUE(check_params({}, fault_of(FaultKind::kill), guest, find));
-  }
-}
 
 TEST(FaultParamsCheck, MissingParametersHaveDefaults) {
   EXPECT_EQ(check(FaultKind::net_partition, {.peers = {"n2"}})->direction, NetDirection::both);

@@ -39,7 +39,7 @@ TEST_P(FaultEnding, TheNextFaultIsAcceptedOnceTheLastHasEnded) {
   EXPECT_EQ(life->fault(id).state, FaultState::reverted);
   EXPECT_EQ(life->fault(id).reason, "undone on request");
   EXPECT_EQ(life->fault(id).ended_at, undone_at);
-  EXPECT_TRUE(life->service.inject(request_for(GetParam(), "n2")));
+  EXPECT_TRUE(life->open(request_for(GetParam(), "n2")));
 }
 
 TEST_P(FaultEnding, AWatchThatStandsStillKeepsNoFaultOpen) {

@@ -57,29 +57,35 @@ std::vector<UndoRow> undo_rows() {
 
 INSTANTIATE_TEST_SUITE_P(Table, UndoPlans, ::testing::ValuesIn(undo_rows()));
 
-TEST(FaultCatalogue, HasEveryKindOnce) {
-  ASSERT_EQ(fault_catalogue().size(), kNames<FaultKind>.size());
-  for (std::size_t kind = 0; kind < kNames<FaultKind>.size(); ++kind) {
-    EXPECT_EQ(fault_of(static_cast<FaultKind>(kind)).kind(), static_cast<FaultKind>(kind));
+TEST(FaultCatalogue, EachRuntimeImplementsEveryKind) {
+  ASSERT_EQ(fault_kinds().size(), kNames<FaultKind>.size());
+  for (const FaultKind kind : fault_kinds()) {
+    EXPECT_EQ(fault_of(kind).kind, kind);
+    EXPECT_EQ(fault_of(kind, RuntimeKind::kubernetes).kind, kind);
   }
 }
 
 TEST(FaultCatalogue, OnlyStopAndRestartTakeAGraceAndOnlyARestartEndsAtOnce) {
-  for (const Fault* fault : fault_catalogue()) {
-    EXPECT_EQ(fault->traits().takes_grace,
-              fault->kind() == FaultKind::stop || fault->kind() == FaultKind::restart);
-    EXPECT_EQ(fault->traits().ends_at_once, fault->kind() == FaultKind::restart);
+  for (const FaultKind kind : fault_kinds()) {
+    EXPECT_EQ(row_of(kind).drains, kind == FaultKind::stop || kind == FaultKind::restart);
+    EXPECT_EQ(row_of(kind).ends_at_once, kind == FaultKind::restart);
   }
 }
 
+bool is_proven(FaultKind kind, ContainerState state) {
+  FakeWorld world;
+  FakeRuntime runtime{world};
+  return fault_of(kind).prove(runtime, {}, target_in(state), {})->shown;
+}
+
 TEST(FaultProof, ARestartingTargetIsNotDown) {
-  EXPECT_FALSE(fault_of(FaultKind::kill).in_effect(target_in(ContainerState::restarting)));
-  EXPECT_TRUE(fault_of(FaultKind::kill).in_effect(target_in(ContainerState::exited)));
+  EXPECT_FALSE(is_proven(FaultKind::kill, ContainerState::restarting));
+  EXPECT_TRUE(is_proven(FaultKind::kill, ContainerState::exited));
 }
 
 TEST(FaultProof, OnlyAPausedTargetIsPaused) {
-  EXPECT_TRUE(fault_of(FaultKind::pause).in_effect(target_in(ContainerState::paused)));
-  EXPECT_FALSE(fault_of(FaultKind::pause).in_effect(target_in(ContainerState::exited)));
+  EXPECT_TRUE(is_proven(FaultKind::pause, ContainerState::paused));
+  EXPECT_FALSE(is_proven(FaultKind::pause, ContainerState::exited));
 }
 
 TEST(FaultApply, CallsTheOneVerbOfItsKind) {
@@ -102,7 +108,7 @@ FaultSupport support_of(FaultKind kind, const MissingAbilities& missing) {
 
 TEST(FaultSupport, AKindNeedsTheAbilitiesThatItDeclares) {
   for (const Fault* fault : fault_catalogue()) {
-    EXPECT_EQ(fault->support({}).support, Support::supported) << to_string(fault->kind());
+    EXPECT_EQ(fault->support({}).support, Support::supported) << to_string(fault->kind);
   }
   const MissingAbilities no_rules{{Ability::nft, "refused"}};
   EXPECT_EQ(support_of(FaultKind::net_partition, no_rules).support, Support::unsupported);

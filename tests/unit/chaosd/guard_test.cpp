@@ -25,8 +25,8 @@ class Guarded : public ApiTest {
     use(GuardMode::enforce);
   }
   void use(GuardMode mode) {
-    guard =
-        std::make_unique<Guard>(mode, life->service, life->board, life->ledger(), &exporter, clock);
+    guard = std::make_unique<Guard>(mode, life->service, life->board, life->ledger(),
+                                    only_host(world), &exporter, clock);
     api = std::make_unique<Api>(
         ApiParts{life->service, life->feed, *audit, clock, silent_logger(), *guard, life->desk,
                  life->experiments, 0},
@@ -309,7 +309,9 @@ TEST_F(Guarded, TooManyWaitingPlansAre503) {
   for (std::size_t i = 0; i < PlanDesk::kWaitingMax; ++i) {
     api->handle(request("POST", kPlans, kKill), [&](const Reply&) { answered += 1; });
   }
-  EXPECT_EQ(reply_to(request("POST", kPlans, kKill)).status, 503);
+  int status = 0;
+  api->handle(request("POST", kPlans, kKill), [&](const Reply& reply) { status = reply.status; });
+  EXPECT_EQ(status, 503);
   EXPECT_EQ(answered, 0);
   while (life->desk.step()) {
   }

@@ -32,7 +32,8 @@ class Served : public ApiTest {
  protected:
   Served()
       : server(HttpServer::start({"127.0.0.1:0"}, *api, silent_logger()).value()),
-        feed_thread([this](const std::stop_token& stop) { life->feed.run(stop); }) {}
+        feed_thread([this](const std::stop_token& stop) { life->feed.run(stop); }),
+        desk_thread([this](const std::stop_token& stop) { life->desk.run(stop); }) {}
   ~Served() override {
     life->feed.close();
     server->stop(2s);
@@ -94,6 +95,7 @@ class Served : public ApiTest {
   net::AddressBook book;
   std::unique_ptr<HttpServer> server;
   std::jthread feed_thread;
+  std::jthread desk_thread;
 };
 
 TEST_F(Served, AFaultGoesInAndComesBack) {

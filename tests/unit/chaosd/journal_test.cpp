@@ -215,8 +215,7 @@ TEST_F(JournalOfALife, WithoutAWritableJournalNothingIsInjected) {
   ASSERT_TRUE(opened);
   const auto fault = [this] {
     const FullDisk full;
-    const auto answer =
-        life->service.inject({FaultKind::kill, "n1", std::nullopt, 60, std::nullopt});
+    const auto answer = life->open({FaultKind::kill, "n1", std::nullopt, 60, std::nullopt});
     life->work();
     return answer;
   }();
@@ -251,7 +250,7 @@ TEST_F(JournalOfALife, WithAFullDiskAtTheStartFaultsAreUndone) {
     EXPECT_FALSE(life->contents.unwritten.empty());
     life->pass(6s);
     EXPECT_EQ(world.at("n1").state, ContainerState::running);
-    EXPECT_FALSE(life->service.inject({FaultKind::kill, "n2", std::nullopt, 60, std::nullopt}));
+    EXPECT_FALSE(life->open({FaultKind::kill, "n2", std::nullopt, 60, std::nullopt}));
   }
   life->inject(FaultKind::kill, "n2", 60);
   life->work();

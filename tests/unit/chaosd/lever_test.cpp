@@ -107,8 +107,8 @@ class Modes : public ApiTest {
     limits.mode = mode;
     service = std::make_unique<ChaosService>("run1", limits, life->ledger(), life->board, clock,
                                              life->lever);
-    guard = std::make_unique<Guard>(GuardMode::off, *service, life->board, life->ledger(), nullptr,
-                                    clock);
+    guard = std::make_unique<Guard>(GuardMode::off, *service, life->board, life->ledger(),
+                                    only_host(world), nullptr, clock);
     api = std::make_unique<Api>(
         ApiParts{*service, life->feed, *audit, clock, silent_logger(), *guard, life->desk,
                  life->experiments, 0},

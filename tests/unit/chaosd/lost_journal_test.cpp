@@ -54,7 +54,7 @@ TEST_P(LostJournalOf, IsHealedWithoutItsJournal) {
 
 std::vector<FaultKind> kinds() {
   std::vector<FaultKind> all;
-  for (const Fault* fault : fault_catalogue()) all.push_back(fault->kind());
+  for (const Fault* fault : fault_catalogue()) all.push_back(fault->kind);
   return all;
 }
 
@@ -81,18 +81,19 @@ TEST_P(LostJournalMatrix, LeavesTheWorldAsItWas) {
   life->pass(40s, kCrashStep);  // A drain may still be under way for as long as its grace.
   EXPECT_EQ(world.fingerprint(), before);
   EXPECT_EQ(life->ledger().faults(true).size(), 0U);
-  if (cell.restarted && !fault_of(cell.kind).leaves_marks()) EXPECT_EQ(world.calls.size(), calls);
+  if (cell.restarted && !fault_of(cell.kind).traits.leaves_marks)
+    EXPECT_EQ(world.calls.size(), calls);
 }
 
 std::vector<LossCell> loss_cells() {
   std::vector<LossCell> all;
   for (const Fault* fault : fault_catalogue()) {
-    if (!fault->needs_mark()) continue;
+    if (!fault->traits.needs_mark) continue;
     for (const char* point :
          {"before:queued", "after:queued", "before:injecting", "after:injecting", "after:mark",
           "before:active", "after:active", "before:reverting", "after:reverting", "before:unmark",
           "after:unmark", "before:reverted", "after:reverted"}) {
-      for (const bool restarted : {false, true}) all.push_back({fault->kind(), point, restarted});
+      for (const bool restarted : {false, true}) all.push_back({fault->kind, point, restarted});
     }
   }
   return all;

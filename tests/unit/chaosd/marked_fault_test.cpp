@@ -19,7 +19,7 @@ class MarkedLife : public ChaosdTest {
   FaultView inject(FaultKind kind, OnRestart policy = OnRestart::end,
                    std::int64_t duration_s = 60) {
     auto request = request_for(kind, "n1", duration_s);
-    if (fault_of(kind).shape().takes_on_restart) {
+    if (!row_of(kind).choices.empty()) {
       request.params.on_restart = std::string{to_string(policy)};
     }
     const auto view = life->inject(request);
@@ -79,7 +79,7 @@ TEST_F(MarkedLife, APeerOnAnotherHostWithoutAnyAddressOfItsOwnIsRefused) {
 TEST_F(MarkedLife, AnIsolationAppliesToAllAddressesThatAreNotExempt) {
   const auto fault = inject(FaultKind::net_isolate);
   EXPECT_THAT(rules(fault).peers, IsEmpty());
-  EXPECT_THAT(rules(fault).exempt, ElementsAre("10.0.0.254"));
+  EXPECT_THAT(rules(fault).exempt, ElementsAre("10.0.0.253", "10.0.0.254"));
   EXPECT_THAT(rules(fault).witnesses, ElementsAre("10.0.0.2", "10.0.0.3"));
 }
 
@@ -230,7 +230,7 @@ TEST_F(MarkedLife, AStallIsReappliedOverTheLimitsOfTheNewRun) {
 TEST_F(MarkedLife, AKindThatTheMachineDoesNotSupportIsRefused) {
   world.missing = {{Ability::delay, "this kernel has no netem"}, {Ability::relay, "and no nat"}};
   life->pass(31s);  // The watch asks again.
-  const auto refused = life->service.inject(request_for(FaultKind::net_latency, "n1"));
+  const auto refused = life->open(request_for(FaultKind::net_latency, "n1"));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::unsupported);
   EXPECT_THAT(refused.error().message, HasSubstr("this kernel has no netem"));
@@ -243,7 +243,7 @@ TEST_F(MarkedLife, WithoutNetemThePathOfSqlClientsIsNamedAndCanBeSlowedDown) {
   auto request = request_for(FaultKind::net_latency, "n1");
   for (const std::optional<std::string>& path : {std::optional<std::string>{}, {"all"}}) {
     request.params.path = path;
-    const auto refused = life->service.inject(request);
+    const auto refused = life->open(request);
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().code, ErrorCode::unsupported);
     EXPECT_EQ(refused.error().field, "/path");
@@ -348,7 +348,6 @@ TEST(NetFaultAddresses, AreTheOnesThatAreIpAddressesAndThePortsThatAreAdvertised
   TargetInfo target;
   target.addresses = {"crdb-1:26258", "crdb-1", "172.18.0.2", "10.0.0.7:26259", "fd00::2"};
   EXPECT_THAT(ip_addresses(target), ElementsAre("172.18.0.2", "10.0.0.7", "fd00::2"));
-  EXPECT_THAT(ports_of(target), ElementsAre(26257, 26258, 26259));
 }
 
 }  // namespace

@@ -142,9 +142,9 @@ TEST_F(NetFollow, AnAddressInAnotherNetworkIsFollowedWithoutARestart) {
 
 TEST_F(NetFollow, ANewContainerOfOursIsExemptFromTheNextRenewalOn) {
   const auto id = inject(FaultKind::net_isolate).id;
-  world.ours = {"10.0.0.254", "10.0.0.77"};
+  world.ours.emplace_back("10.0.0.77");
   life->pass(5s);
-  EXPECT_THAT(rules(id).exempt, UnorderedElementsAre("10.0.0.254", "10.0.0.77"));
+  EXPECT_THAT(rules(id).exempt, UnorderedElementsAre("10.0.0.253", "10.0.0.254", "10.0.0.77"));
   EXPECT_THAT(life->fault(id).reason, HasSubstr("now exempt 10.0.0.77"));
 }
 

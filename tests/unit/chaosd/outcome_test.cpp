@@ -134,7 +134,8 @@ class Scored : public ApiTest {
  protected:
   Scored() { life->meet_nodes(); }
   FaultId inject(const std::string& target) {
-    Guard guard{GuardMode::enforce, life->service, life->board, life->ledger(), &exporter, clock};
+    Guard guard{GuardMode::enforce, life->service, life->board, life->ledger(),
+                only_host(world),   &exporter,     clock};
     const auto done = guard.inject({{request_for(FaultKind::pause, target)}});
     EXPECT_TRUE(done && !done->faults.empty());
     life->work();

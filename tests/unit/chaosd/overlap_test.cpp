@@ -11,7 +11,7 @@ using ::testing::HasSubstr;
 
 FaultRequest about(FaultKind kind, const std::string& peer) {
   FaultRequest request = request_for(kind, "n1");
-  if (fault_of(kind).shape().peers != FaultShape::Peers::none) {
+  if (fault_of(kind).row.peers != PeerRule::none) {
     request.params.peers = {std::string{peer}};
   }
   return request;
@@ -19,7 +19,7 @@ FaultRequest about(FaultKind kind, const std::string& peer) {
 
 FaultParams params_about(FaultKind kind, const std::string& peer) {
   FaultParams params;
-  if (fault_of(kind).shape().peers != FaultShape::Peers::none) {
+  if (fault_of(kind).row.peers != PeerRule::none) {
     params.peers = {{peer, "id-" + peer}};
   }
   return params;
@@ -36,7 +36,7 @@ bool together(FaultKind a, FaultKind b, const std::string& peer_of_b) {
 TEST(Overlap, OneOwnerPerResource) {
   using K = FaultKind;
   for (const Fault* fault : fault_catalogue()) {
-    EXPECT_FALSE(together(fault->kind(), fault->kind(), "n3")) << to_string(fault->kind());
+    EXPECT_FALSE(together(fault->kind, fault->kind, "n3")) << to_string(fault->kind);
   }
   EXPECT_FALSE(together(K::kill, K::pause, "n3"));
   EXPECT_FALSE(together(K::net_latency, K::net_bandwidth, "n2")) << "one queue";
@@ -91,7 +91,7 @@ std::vector<Pair> pairs() {
   for (const Fault* first : fault_catalogue()) {
     for (const Fault* second : fault_catalogue()) {
       all.push_back({first, second, "n3"});
-      if (second->shape().peers != FaultShape::Peers::none) all.push_back({first, second, "n2"});
+      if (second->row.peers != PeerRule::none) all.push_back({first, second, "n2"});
     }
   }
   return all;
@@ -103,9 +103,9 @@ class EveryPair : public ChaosdTest, public ::testing::WithParamInterface<bool> 
  protected:
   /// The second fault, if it was let in beside the first.
   std::optional<FaultId> beside(const FaultView& first, const Pair& pair) {
-    const auto answer = life->service.inject(about(pair.second->kind(), pair.peer_of_second));
+    const auto answer = life->open(about(pair.second->kind, pair.peer_of_second));
     const bool first_is_open = is_open(life->fault(first.id).state);
-    const bool goes = together(pair.first->kind(), pair.second->kind(), pair.peer_of_second);
+    const bool goes = together(pair.first->kind, pair.second->kind, pair.peer_of_second);
     if (answer) {
       EXPECT_TRUE(goes || !first_is_open);
       life->work();
@@ -128,9 +128,9 @@ TEST_P(EveryPair, IsRefusedByNameOrUndoneToTheWorldBefore) {
   const bool first_in_first_out = GetParam();
   const auto before = world.fingerprint();
   for (const auto& pair : pairs()) {
-    SCOPED_TRACE(std::string{to_string(pair.first->kind())} + " then " +
-                 std::string{to_string(pair.second->kind())} + " about " + pair.peer_of_second);
-    const auto first = life->inject(about(pair.first->kind(), "n3"));
+    SCOPED_TRACE(std::string{to_string(pair.first->kind)} + " then " +
+                 std::string{to_string(pair.second->kind)} + " about " + pair.peer_of_second);
+    const auto first = life->inject(about(pair.first->kind, "n3"));
     life->work();
     life->watch.step();
     std::vector<FaultId> open{first.id};
@@ -139,7 +139,7 @@ TEST_P(EveryPair, IsRefusedByNameOrUndoneToTheWorldBefore) {
     for (const auto& id : open) {
       ASSERT_TRUE(life->service.undo(id));
       life->work();
-      const auto settles = fault_of(life->fault(id).kind).settles_for();
+      const auto settles = fault_of(life->fault(id).kind).traits.settles_for;
       if (settles.count() > 0) life->pass(settles);
       EXPECT_EQ(life->fault(id).state, FaultState::reverted) << life->fault(id).reason;
     }

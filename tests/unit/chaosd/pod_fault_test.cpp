@@ -35,7 +35,7 @@ class PodFault : public ChaosdTest {
     for (const auto& [id, target] : world.targets) targets.push_back(target);
     FaultOrder order{.target_id = "id-n1"};
     order.params.numbers = {{"rate_kbit", 1000}};
-    return fault_of(kind, world.kind).manifests(order, targets);
+    return chaos_mesh_objects(kind, order, targets);
   }
 };
 

@@ -53,11 +53,11 @@ class RandomLife : public ChaosdTest {
 
   void inject() {
     const Fault& fault = *one_of(fault_catalogue());
-    auto request = request_for(fault.kind(), any_target(), 1 + below(20));
-    if (fault.shape().takes_on_restart) {
+    auto request = request_for(fault.kind, any_target(), 1 + below(20));
+    if (!fault.row.choices.empty()) {
       request.params.on_restart = std::string{to_string(static_cast<OnRestart>(below(3)))};
     }
-    survive([&] { (void)life->service.inject(request); });  // Refused as often as not.
+    survive([&] { (void)life->open(request); });  // Refused as often as not.
   }
   void undo() {
     survive([&] {

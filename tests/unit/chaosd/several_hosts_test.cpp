@@ -52,15 +52,26 @@ class SeveralHosts : public ApiTest {
             AccessRules{{}, {"chaosd:8096"}, {}}};
     own.handle(request(method, path, body),
                [&](Reply reply) { replies.push_back(std::move(reply)); });
+    while (life->desk.step()) {
+    }
     return replies.empty() ? Reply{} : replies.front();
   }
   static std::string fault(const std::string& kind, const std::string& selected) {
     return R"({"kind":")" + kind + R"(","duration_s":60,)" + selected + "}";
   }
 
+  Hosts both_hosts() {
+    for (const auto& one : {on("eu", "n1"), on("eu", "n2"), on("us", "n1")})
+      world.targets[one.id] = one;
+    std::vector<Hosts::Host> hosts;
+    for (const char* name : {"eu", "us"})
+      hosts.push_back({name, std::make_unique<FakeRuntime>(world)});
+    return Hosts{std::move(hosts)};
+  }
+
   TargetBoard board{RuntimeKind::docker, life->feed, {"eu", "us"}};
   ChaosService service{"run", {}, life->ledger(), board, clock, life->lever};
-  Guard guard{GuardMode::off, service, board, life->ledger(), nullptr, clock};
+  Guard guard{GuardMode::off, service, board, life->ledger(), both_hosts(), nullptr, clock};
 };
 
 TEST_F(SeveralHosts, AListingOfOneHostLeavesTheOthersAlone) {

@@ -23,8 +23,8 @@ class VigilTest : public ChaosdTest {
     use(GuardMode::enforce);
   }
   void use(GuardMode mode) {
-    guard =
-        std::make_unique<Guard>(mode, life->service, life->board, life->ledger(), &exporter, clock);
+    guard = std::make_unique<Guard>(mode, life->service, life->board, life->ledger(),
+                                    only_host(world), &exporter, clock);
     vigil = std::make_unique<Vigil>(mode, life->ledger(), life->board, exporter, life->feed, clock,
                                     silent_logger());
   }

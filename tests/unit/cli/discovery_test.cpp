@@ -48,7 +48,7 @@ class Discover : public testing::Test {
     for (const auto& [name, one] : containers) {
       const std::string path = "GET /containers/" + one["Id"].get<std::string>();
       if (request == path + "/json") return {200, one.dump()};
-      if (request == path + "/top") return {200, processes.dump()};
+      if (request == path + "/top") return {200, processes[name].dump()};
       listed.push_back(
           {{"Id", one["Id"]}, {"Names", {one["Name"]}}, {"Labels", one["Config"]["Labels"]}});
     }
@@ -114,9 +114,24 @@ TEST_F(Discover, ANodeThatAnEarlierRunKilledStaysInTheList) {
 
 TEST_F(Discover, ANodeBehindAScriptIsFoundByItsProcess) {
   add("roach4", "")["Path"] = "/entrypoint.sh";
-  processes["Processes"].push_back(
-      json::array({"root", "1", "/cockroach/cockroach start --insecure --port=99"}));
+  processes["roach4"]["Processes"].push_back(
+      json::array({"root", "9", "8", "/cockroach/cockroach start --insecure --port=99"}));
   EXPECT_EQ(find().value().nodes.at(3).container.sql.number, "99");
+}
+
+TEST_F(Discover, OnlyContainersThatWillProbablyRunANodeAreAwaited) {
+  containers["roach1"]["Args"] = {"start --insecure --join=roach-joined:26257"};
+  add("roach-alike", "");
+  for (const char* name : {"roach-joined", "roach-proxy"}) add(name, "")["Path"] = "/other.sh";
+  for (const char* name : {"roach3", "roach-alike", "roach-joined", "roach-proxy"}) {
+    processes[name]["Processes"].push_back(json::array({"root", "9", "8", "sleep 5"}));
+  }
+  EXPECT_THAT(find({.patterns = {"roach*"}, .compose_project = "", .waits = true}).value().awaited,
+              ElementsAre("roach-alike", "roach-joined", "roach3"));
+  EXPECT_THAT(
+      find({.patterns = {"roach-proxy"}, .compose_project = "", .waits = true}).value().awaited,
+      ElementsAre("roach-proxy"));
+  EXPECT_EQ(find().value().nodes.size(), 3U);
 }
 
 TEST_F(Discover, OfTwoNetworksItTakesTheOneInWhichTheNodeListens) {

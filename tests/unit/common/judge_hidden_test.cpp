@@ -61,8 +61,40 @@ TEST_F(QuietRun, PassesIfASafePartitionIsOrderedFromItsLargerSide) {
     script.faults.back()["peers"] = {"crdb-3"};
   }
   script.run(6).nodes[2].more["up"] = false;
+  script.nodes[2].more["connectivity"]["peers_lost"] = 2;
   script.more["verdict"]["can_lose_nodes"] = 0;
   EXPECT_EQ(ended_at(15).result, RunResult::passed);
+}
+
+TEST_F(QuietRun, CannotTellIfAnIsolatedNodeShowsNothingWhileAnotherDoes) {
+  script.experiments[0]["expect"] = nlohmann::json::object();
+  begin("net.isolate", 2, 0, 0, 15);
+  script.nodes[0].more["process"]["state"] = "unresponsive";
+  const auto report = ended_at(15);
+  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_THAT(report.summary,
+              HasSubstr("The isolation of n2 had no effect that the database showed"));
+}
+
+TEST_F(QuietRun, CannotTellIfALongStallShowsNothing) {
+  begin("disk.stall", 2, 0, 0, 15);
+  EXPECT_THAT(ended_at(15).expectations.at(0).sentence,
+              HasSubstr("cannot tell: the disk stall of n2 had no effect"));
+}
+
+TEST_F(QuietRun, CannotTellIfInjectingTookMostOfTheTime) {
+  begin("cpu.throttle", 2, 0, 0, 10);
+  script.faults[0]["active_at_ms"] = Script::at(9);
+  const auto report = ended_at(10);
+  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_THAT(report.faults.at(0).doubt, HasSubstr("active for only 1 s of its 10 s"));
+}
+
+TEST_F(QuietRun, AStopThatEndedAsAKillIsNotBlamedOnTheDrain) {
+  begin("stop", 2, 0, 0);
+  script.faults[0].update({{"killed", true}, {"degraded", "it was killed"}});
+  set_down(script, 2, true);
+  EXPECT_THAT(ended_at(5).title, HasSubstr("Stopping n2, which ended as a kill, "));
 }
 
 TEST_F(QuietRun, CannotTellOfQuorumWhileTwoDisksStall) {

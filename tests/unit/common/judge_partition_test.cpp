@@ -257,6 +257,7 @@ TEST_F(FiveNodes, AStaleReadBeforeTheRunIsNotHeldAgainstIt) {
   script.experiment({{"stale_reads", 0}})["started_at_ms"] = Script::at(5.5);
   cut(1, {"crdb-2"});
   script.faults[0]["created_at_ms"] = script.faults[0]["active_at_ms"] = Script::at(5.5);
+  script.nodes[0].more["connectivity"]["peers_lost"] = 1;
   EXPECT_EQ(report_of_run().result, RunResult::passed);
 }
 

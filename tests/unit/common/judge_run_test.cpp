@@ -20,8 +20,10 @@ class RunOfOnePause : public ::testing::Test {
                               {"clients_back_within_s", 10},
                               {"healed_within_s", 30}});
     script.fault("f-1", "pause", 2, 0, 20)["experiment"] = {{"id", "e-3"}, {"run", 1}, {"step", 1}};
+    script.nodes[1].more["process"]["state"] = "unresponsive";
   }
   void end(double at = 20) {
+    script.nodes[1].more.erase("process");
     script.end_fault(0, at);
     script.experiments[0]["state"] = "done";
     script.experiments[0]["ended_at_ms"] = Script::at(at);
@@ -267,8 +269,10 @@ report::Report with_traffic(double before, double after) {
   for (auto& node : script.nodes) node.rate = before;
   script.run(0).experiment({{"ranges_without_quorum", 0}, {"clients_back_within_s", 10}});
   script.fault("f-1", "pause", 2, 0, 5);
+  script.nodes[1].more["process"]["state"] = "unresponsive";
   for (auto& node : script.nodes) node.rate = after;
   script.run(5).end_fault(0, 5);
+  script.nodes[1].more.erase("process");
   script.experiments[0].merge_patch({{"state", "done"}, {"ended_at_ms", Script::at(5)}});
   return make_report(script.run(30).text).value();
 }

@@ -16,6 +16,7 @@ class RunWithWrites : public ::testing::Test {
   void begin(const nlohmann::json& expect) {
     script.run(0).experiment(expect);
     script.fault("f-1", "pause", 2, 0, 20)["experiment"] = {{"id", "e-3"}, {"run", 1}, {"step", 1}};
+    script.nodes[1].more["connectivity"]["peers_lost"] = 2;  // The pause shows.
   }
   Expectation now() { return make_report(script.text).value().expectations.at(0); }
   Expectation in_the_end(int run_ends = 20) {
@@ -130,6 +131,7 @@ TEST_F(RunWithWrites, AStepAfterChaosdsClockWasSetBackIsWhereItWasSeen) {
   script.run(20).end_fault(0, 20);
   script.run(30).fault("f-2", "pause", 3, -3'570, -3'560)["experiment"] = {
       {"id", "e-3"}, {"run", 1}, {"step", 2}};
+  script.nodes[2].more["process"]["state"] = "unresponsive";
   script.underreplicated = 5;
   script.run(40).end_fault(1, -3'560);
   script.underreplicated = 0;

@@ -1,4 +1,4 @@
-#include "chaosd/faults/chaos_mesh.hpp"
+#include "chaosd/kubernetes/chaos_mesh.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -23,8 +23,7 @@ struct Scene {
   [[nodiscard]] const Pod& pod() const { return *target.pod; }
   [[nodiscard]] std::int64_t number(const char* name) const { return order.params.number(name); }
   [[nodiscard]] Error impossible(const std::string& why, const std::string& field = "/kind") const {
-    return {ErrorCode::unsupported,
-            target.name + " cannot have " + std::string{to_string(kind)} + ": " + why, field};
+    return {ErrorCode::unsupported, why, field};
   }
 };
 

@@ -6,6 +6,9 @@
 
 namespace faultline::chaos {
 
+/// The implementation of a kind in Kubernetes.
+[[nodiscard]] std::unique_ptr<Fault> pod_fault(FaultKind kind);
+
 // `targets` has the target and its peers. Pure.
 
 /// The objects of Chaos Mesh that make this fault, without a label: whoever creates them marks them

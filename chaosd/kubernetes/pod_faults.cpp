@@ -1,8 +1,8 @@
 // Every kind of fault in Kubernetes: objects of Chaos Mesh (chaos_mesh.cpp has the table).
 #include <algorithm>
 
-#include "chaosd/faults/chaos_mesh.hpp"
 #include "chaosd/faults/held_fault.hpp"
+#include "chaosd/kubernetes/chaos_mesh.hpp"
 #include "chaosd/runtime/text.hpp"
 
 namespace faultline::chaos {
@@ -26,19 +26,6 @@ Ability needed_by(Share share) {
   FAULTLINE_ENSURE(false, "every fault needs something of Chaos Mesh");
 }
 
-FaultTraits in_kubernetes(FaultTraits traits) {
-  traits.needs = {needed_by(traits.share)};
-  if (traits.kind == FaultKind::memory_pressure) traits.needs.push_back(Ability::memory_use);
-  traits.better_with = {};
-  return traits;
-}
-
-bool is_state(Share share) { return share == Share::run || share == Share::freeze; }
-bool is_network(Share share) {
-  return share == Share::isolation || share == Share::cut || share == Share::loss ||
-         share == Share::shape;
-}
-
 /// "name=uid": another pod of the same name is another one.
 std::string pod_identity(const TargetInfo& target) {
   return target.name + "=" + target.instance.substr(0, target.instance.find('/'));
@@ -46,22 +33,16 @@ std::string pod_identity(const TargetInfo& target) {
 
 class PodFault final : public HeldFault {
  public:
-  explicit PodFault(const Fault& declared)
-      : HeldFault(in_kubernetes(declared.traits()), HoldPlace::engine), declared_(declared) {}
-  [[nodiscard]] FaultSupport support(const MissingAbilities& missing) const override;
-  [[nodiscard]] Status validate_params(const FaultParams& params) const override {
-    return declared_.validate_params(params);
+  explicit PodFault(FaultKind of_kind)
+      : HeldFault(of_kind, {.is_undone_by_others = true}, HoldPlace::engine) {
+    traits.needs = {needed_by(row.share)};
+    if (row.share == Share::memory) traits.needs.push_back(Ability::memory_use);
+    // Chaos Mesh keeps a pod down whatever its containers do; all else is about one container.
+    traits.ends_with_the_run = row.family != FaultFamily::process;
   }
-  [[nodiscard]] bool is_undone_by_others() const override { return true; }
+  [[nodiscard]] FaultSupport support(const MissingAbilities& missing) const override;
   [[nodiscard]] std::string awaited(const TargetInfo& target, const FaultOrder& order,
                                     bool was_active) const override;
-  /// Chaos Mesh keeps a pod down whatever its containers do; all else is about one container.
-  [[nodiscard]] bool ends_with_the_run() const override { return !is_state(traits().share); }
-  [[nodiscard]] bool may_end_the_run() const override { return declared_.may_end_the_run(); }
-  [[nodiscard]] Result<Manifests> manifests(const FaultOrder& order,
-                                            const std::vector<TargetInfo>& targets) const override {
-    return chaos_mesh_objects(kind(), order, targets);
-  }
   Result<std::string> save(Runtime& runtime, const FaultOrder& order,
                            Deadline deadline) const override;
 
@@ -70,7 +51,7 @@ class PodFault final : public HeldFault {
                                       Deadline deadline) const override {
     const auto targets = order.hosts->list(deadline);
     if (!targets) return targets.error();
-    auto made = manifests(order, *targets);
+    auto made = chaos_mesh_objects(kind, order, *targets);
     if (!made) return made.error();
     return HoldWhat{std::move(made).value()};
   }
@@ -84,32 +65,30 @@ class PodFault final : public HeldFault {
   /// now.
   [[nodiscard]] Result<std::vector<std::string>> looked_up(const FaultOrder& order,
                                                            Deadline deadline) const;
-
-  const Fault& declared_;
 };
 
 FaultSupport PodFault::support(const MissingAbilities& missing) const {
   FaultSupport support = Fault::support(missing);
   if (support.support != Support::supported) return support;
-  if (kind() == FaultKind::net_latency) {
+  if (kind == FaultKind::net_latency) {
     const std::string why = "Chaos Mesh cannot delay SQL clients alone";
-    return {kind(), Support::degraded, "path sql is not possible: " + why, {{NetPath::sql, why}}};
+    return {kind, Support::degraded, "path sql is not possible: " + why, {{NetPath::sql, why}}};
   }
-  if (kind() == FaultKind::cpu_throttle) {
-    return {kind(), Support::degraded,
+  if (kind == FaultKind::cpu_throttle) {
+    return {kind, Support::degraded,
             "Chaos Mesh adds load beside the node and sets no limit, so a busy node keeps about "
             "half of its CPUs or more, even if less was asked for"};
   }
-  if (kind() == FaultKind::kill) {
-    return {kind(), Support::degraded,
+  if (kind == FaultKind::kill) {
+    return {kind, Support::degraded,
             "the node gets SIGTERM just before SIGKILL, so a drain may begin; after repeated kills "
             "the kubelet's back-off keeps it down for 10, 20, 40 s longer"};
   }
-  if (needed_by(traits().share) == Ability::io_chaos) {
+  if (row.family == FaultFamily::disk) {
     std::string why = "Chaos Mesh can inject it on amd64 only, and warns that it may damage data";
-    if (kind() == FaultKind::disk_fill) why += "; writes fail, but free space looks unchanged";
+    if (kind == FaultKind::disk_fill) why += "; writes fail, but free space looks unchanged";
     why += "; if the node exits, the kubelet restarts it without the fault";
-    return {kind(), Support::degraded, why};
+    return {kind, Support::degraded, why};
   }
   return support;
 }
@@ -118,23 +97,19 @@ FaultSupport PodFault::support(const MissingAbilities& missing) const {
 /// it has put the image back.
 std::string PodFault::awaited(const TargetInfo& target, const FaultOrder& order,
                               bool was_active) const {
-  if (!is_state(traits().share)) return {};
-  if (target.state != ContainerState::running) {
-    const bool says_why = target.pod && !target.pod->waiting.empty();
-    return describe(target) + (says_why ? " (" + target.pod->waiting + ")" : "");
-  }
-  const bool is_old =
-      kind() == FaultKind::restart && was_active && pod_identity(target) == order.saved;
+  if (row.family != FaultFamily::process) return {};
+  if (target.state != ContainerState::running) return Fault::awaited(target, order, was_active);
+  const bool is_old = row.ends_at_once && was_active && pod_identity(target) == order.saved;
   return is_old ? target.name + " has not been replaced by a new pod" : "";
 }
 
 Result<std::vector<std::string>> PodFault::looked_up(const FaultOrder& order,
                                                      Deadline deadline) const {
   std::vector<std::string> all;
-  if (!is_state(traits().share) && !is_network(traits().share)) return all;
+  if (row.family != FaultFamily::process && row.family != FaultFamily::network) return all;
   const auto targets = order.hosts->list(deadline);
   if (!targets) return targets.error();
-  if (is_state(traits().share)) {
+  if (row.family == FaultFamily::process) {
     for (const auto& target : *targets) {
       if (target.id != order.target_id || target.state != ContainerState::running) continue;
       all.push_back(pod_identity(target));
@@ -169,7 +144,7 @@ Result<std::string> PodFault::follow(Runtime& /*runtime*/, const FaultOrder& ord
     const std::string name = one.substr(0, one.find('='));
     return Error{
         ErrorCode::conflict,
-        is_state(traits().share)
+        row.family == FaultFamily::process
             ? name + " is another pod now, which Chaos Mesh does not keep down"
             : name + " has another address now, which the rules of Chaos Mesh do not follow"};
   }
@@ -178,12 +153,6 @@ Result<std::string> PodFault::follow(Runtime& /*runtime*/, const FaultOrder& ord
 
 }  // namespace
 
-Faults pod_faults() {
-  Faults all;
-  for (const Fault* declared : fault_catalogue()) {
-    all.push_back(std::make_unique<PodFault>(*declared));
-  }
-  return all;
-}
+std::unique_ptr<Fault> pod_fault(FaultKind kind) { return std::make_unique<PodFault>(kind); }
 
 }  // namespace faultline::chaos

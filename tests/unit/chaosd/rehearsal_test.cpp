@@ -1,0 +1,105 @@
+// A plan refuses what the injection would refuse, and names what else a fault costs.
+#include <gmock/gmock.h>
+
+#include "tests/unit/chaosd/chaosd_under_test.hpp"
+
+namespace faultline::chaos {
+namespace {
+
+using ::testing::HasSubstr;
+
+class Rehearsals : public ChaosdTest {
+ protected:
+  Result<Plan> plan(const FaultRequest& request) {
+    life->watch.step();
+    return life->guard.plan_without_forecast({{request}});
+  }
+  /// Expects that the plan and both ways to inject give one refusal, and that nothing was done.
+  void expect_refused(const FaultRequest& request, ErrorCode code, const std::string& words) {
+    SCOPED_TRACE(to_string(request.kind));
+    const auto planned = plan(request);
+    ASSERT_FALSE(planned);
+    EXPECT_EQ(planned.error().code, code);
+    EXPECT_EQ(planned.error().field, "/kind");
+    EXPECT_THAT(planned.error().message, HasSubstr(words));
+    EXPECT_EQ(life->guard.inject({{request}}).error().message, planned.error().message);
+    EXPECT_EQ(life->guard.inject_unplanned(request).error().message, planned.error().message);
+    EXPECT_THAT(world.calls, ::testing::IsEmpty());
+  }
+  /// Expects that for the kinds whose row is `concerned`, and a plan for all others.
+  void expect_refused_where(bool (*concerned)(const FaultRow&), ErrorCode code,
+                            const std::string& words) {
+    for (const FaultKind kind : fault_kinds()) {
+      if (concerned(row_of(kind))) {
+        expect_refused(request_for(kind, "n1"), code, words);
+      } else {
+        EXPECT_TRUE(plan(request_for(kind, "n1"))) << to_string(kind);
+      }
+    }
+  }
+  std::string risks_of(FaultKind kind, Risk wanted) {
+    std::string text;
+    const auto planned = plan(request_for(kind, "n1"));
+    for (const auto& risk : planned->risks) {
+      if (risk.kind == wanted && risk.needs_acceptance) text += risk.sentence;
+    }
+    return text;
+  }
+
+  static bool may_end(const FaultRow& row) { return row.may_end_process; }
+  static bool of_network(const FaultRow& row) { return row.family == FaultFamily::network; }
+  static bool of_disk(const FaultRow& row) { return row.family == FaultFamily::disk; }
+};
+
+TEST_F(Rehearsals, AContainerThatIsRemovedWhenDownIsNeverStopped) {
+  world.at("n1").removed_when_down = true;
+  expect_refused_where(may_end, ErrorCode::conflict, "made with --rm");
+}
+
+TEST_F(Rehearsals, ANodeWithAnyStoreInMemoryIsNeverStopped) {
+  world.at("n1").stores.push_back({"/second", false});
+  expect_refused_where(may_end, ErrorCode::conflict, "its store /second is in memory");
+}
+
+TEST_F(Rehearsals, ASharedNetworkIsNotBroken) {
+  world.at("n1").in_network = {"pump"};
+  expect_refused_where(of_network, ErrorCode::unsupported, "the network of pump");
+  world.at("n1").network_of = "host";
+  expect_refused_where(of_network, ErrorCode::unsupported, "the network of its host");
+  world.at("n1").network_of = "container:0a";
+  expect_refused_where(of_network, ErrorCode::unsupported, "the network of another container");
+}
+
+TEST_F(Rehearsals, NoPortIsGuessed) {
+  world.at("n1").ports.clear();
+  expect_refused_where(of_network, ErrorCode::unsupported, "its ports are not known");
+}
+
+TEST_F(Rehearsals, NoVolumeIsGuessed) {
+  world.at("n1").stores.front().volume.reset();
+  expect_refused_where(of_disk, ErrorCode::unsupported, "its store /data is on no volume");
+  world.at("n1").stores.clear();
+  world.at("n1").undescribed = "no helper";
+  expect_refused_where(of_disk, ErrorCode::unsupported, "its store is not known: no helper");
+  EXPECT_THAT(risks_of(FaultKind::kill, Risk::unknown_impact),
+              HasSubstr("cannot tell whether the stores of n1 survive"));
+}
+
+TEST_F(Rehearsals, ALimitThatWouldChangeNothingIsRefused) {
+  auto request = request_for(FaultKind::cpu_throttle, "n1");
+  request.params.numbers["percent"] = 400;
+  expect_refused(request, ErrorCode::conflict, "its machine has 4 CPUs");
+  world.io["id-n1"] = {{2, 2, 0, 0}};
+  expect_refused(request_for(FaultKind::disk_stall, "n1"), ErrorCode::conflict, "as low as these");
+}
+
+TEST_F(Rehearsals, HarmToOtherContainersNeedsConsent) {
+  world.at("n1").in_namespaces = {"pump"};
+  world.at("n1").on_disk = {"n2", "app"};
+  EXPECT_THAT(risks_of(FaultKind::restart, Risk::other_containers), HasSubstr("pump"));
+  EXPECT_THAT(risks_of(FaultKind::disk_fill, Risk::other_containers), HasSubstr("n2 and app"));
+  EXPECT_EQ(risks_of(FaultKind::pause, Risk::other_containers), "");
+}
+
+}  // namespace
+}  // namespace faultline::chaos
