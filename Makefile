@@ -1,6 +1,7 @@
 # The front door. Each line is one command; what it does is in tools/.
 
 demo:        ; @tools/build --install demo page && exec tools/demo
+helper:      ; @tools/build helper && build/demo/bin/faultline helper-image
 build:       ; @tools/install_deps build && tools/build programs page
 install:     ; @tools/install
 check:       ; @tools/test --only packages rules unit page
@@ -28,7 +29,7 @@ clean:       ; @tools/demo stop; tools/kubernetes down; rm -rf build .demo dashb
 RELEASE = FAULTLINE_BUILD="$${FAULTLINE_BUILD:-$(CURDIR)/build/release}"
 
 # These begin with a program in Python, which a minimal Debian lacks.
-demo check test integration e2e tsan podman first-start: | /usr/bin/python3
+demo helper check test integration e2e tsan podman first-start: | /usr/bin/python3
 /usr/bin/python3: ; @tools/install_deps python
 
-.PHONY: demo build install check test test-all lint bench fuzz fuzz-api soak podman tsan states integration kubernetes matrix e2e pictures first-start release debian-13 installations clean
+.PHONY: demo helper build install check test test-all lint bench fuzz fuzz-api soak podman tsan states integration kubernetes matrix e2e pictures first-start release debian-13 installations clean

@@ -214,7 +214,7 @@ void add_run(Program& program) {
   command.add_flag("--skip-unsupported", request->skip_unsupported,
                    "Skip scenarios that need a fault, a node or a probe that is not here");
   add_duration(command, "--steady-timeout", request->options.steady_timeout,
-               "How long to wait for the steady state before a run (60s)");
+               "How long to wait for the probe, and for the steady state (60s)");
   add_duration(command, "--exporter-timeout", request->options.exporter_timeout,
                "How long to wait for an unreachable exporter after a run (60s)");
   request->cluster.add_cluster_to(command, "For the SQL of the workload and the checks");

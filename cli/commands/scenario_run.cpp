@@ -72,10 +72,13 @@ Result<client::Received<api::ExperimentPlan>> ScenarioRunner::plan(const Scenari
 }
 
 Status ScenarioRunner::check(const Scenario& scenario) {
+  await_probe(scenario);
   if (auto ids = await_node_ids(session_, scenario.order, &interrupt_); !ids) return ids;
   const auto plans = plans_from(session_, scenario, kNoForecast);
   // A target that is down now may be up at its turn.
-  if (!plans && plans.error().code != ErrorCode::conflict) return plans.error();
+  const bool may_pass = plans || (plans.error().code == ErrorCode::conflict &&
+                                  !plans.error().field.ends_with("/kind"));
+  if (!may_pass) return plans.error();
   return check_expectations(scenario);
 }
 
@@ -107,14 +110,25 @@ Status ScenarioRunner::check_expectations(const Scenario& scenario) {
   if (need == nullptr) return kDone;
   const std::string name = need->name;
   if (measured.probe_enabled) {
-    return Error{ErrorCode::unavailable,
-                 name +
-                     " cannot be checked yet: the probe has not begun to write; try again, "
-                     "or see `faultline doctor`"};
+    return Error{
+        ErrorCode::unavailable,
+        name + " cannot be checked yet: the probe has not begun to write; see `faultline doctor`"};
   }
   const auto sentence = name + " cannot be checked: " + need->lack +
                         "; add --probe to `faultline up`, or --collector.probe to the exporter";
   return in_terms_of_file(scenario, {ErrorCode::invalid, sentence, "/expect/" + name});
+}
+
+void ScenarioRunner::await_probe(const Scenario& scenario) {
+  const SteadyTime deadline = from_now(options_.steady_timeout);
+  for (bool waiting = false; !interrupt_.seen() && !is_past(deadline); interrupt_.wait(500ms)) {
+    const auto state = session_.exporter().state();
+    if (!state) return;
+    const Measured measured = measured_in(*state);
+    if (!measured.probe_enabled || unmet_need(scenario.experiment.expect, measured) == nullptr)
+      return;
+    if (!std::exchange(waiting, true)) session_.say("Waiting: the probe has not begun to write");
+  }
 }
 
 Status ScenarioRunner::check_alone() {
@@ -172,7 +186,8 @@ Result<client::Received<api::ExperimentRecord>> ScenarioRunner::begin(
     // An exporter that has just started does not know yet which node has a role.
     const auto& field = created.error().field;
     const bool not_steady = error.code == ErrorCode::conflict &&
-                            (field.starts_with("/steady_state") || field.ends_with("/select/role"));
+                            (field.starts_with("/steady_state") || field.starts_with("/expect/") ||
+                             field.ends_with("/select/role"));
     if (!to_accept && !not_steady) return error;
     if (is_past(deadline) && (not_steady || has_accepted)) return error;
     if (to_accept) {

@@ -59,6 +59,8 @@ class ScenarioRunner {
  private:
   /// Whether the exporter will have what the expectations are about.
   [[nodiscard]] Status check_expectations(const Scenario& scenario);
+  /// Waits for a probe that is on and needed to begin, for at most the steady timeout.
+  void await_probe(const Scenario& scenario);
   /// Fails with `conflict` while another experiment runs.
   [[nodiscard]] Status check_alone();
   /// The exporter's state, once the workload and the checks may begin.

@@ -64,7 +64,7 @@ Status start_daemons(launch::Supervisor& supervisor, const launch::Wiring& wirin
 }
 
 void print_addresses(const launch::RunRecord& run, const launch::Wiring& wiring,
-                     const UpFlags& flags, const std::string& command) {
+                     const UpFlags& flags, const std::string& command, bool has_helper) {
   std::string text = "\nFaultline is up:   " + run.page_url() + "\n\n";
   if (wiring.chaosd_program.empty()) {
     text +=
@@ -75,7 +75,8 @@ void print_addresses(const launch::RunRecord& run, const launch::Wiring& wiring,
   }
   text += "  Ask:      " + command + " status\n";
   if (!wiring.chaosd_program.empty()) {
-    text += "  Break:    " + command + " run isolate-one-node --report report.html\n";
+    text += "  Break:    " + command + " run " + (has_helper ? "isolate" : "lose") +
+            "-one-node --report report.html\n";
     text += "  More:     " + command + " scenarios\n";
   }
   text += "  Metrics:  http://" + launch::on_loopback(wiring.exporter_port) + "/metrics\n";
@@ -161,7 +162,8 @@ int run_up(UpFlags& flags) {
   if (status) {
     supervisor.announce();
     const auto began = std::chrono::steady_clock::now();
-    print_addresses(run, *wiring, flags, launch::command_for(run, installation));
+    print_addresses(run, *wiring, flags, launch::command_for(run, installation),
+                    attachment->has_helper);
     say_what_is_seen(supervisor, wiring->exporter_port);
     launch::say_when_well(supervisor, wiring->exporter_port, began, launch::RangesRefresh::none);
     supervisor.supervise([] { return false; });

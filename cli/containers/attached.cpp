@@ -5,12 +5,14 @@
 #include <utility>
 
 #include "cli/commands/consent.hpp"
+#include "cli/commands/flags.hpp"
 #include "cli/containers/helper_image.hpp"
 #include "cli/containers/wiring.hpp"
 #include "cli/launch/cluster_access.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/standard_output.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::cli {
 
@@ -29,6 +31,22 @@ Status agree_to_list(const Interrupt& interrupt) {
   }
   if (is_agreed("Go on?", interrupt)) return kDone;
   return Error{ErrorCode::conflict, "nothing was started"};
+}
+
+/// Looks until no node is awaited any more. After `patience` it takes the nodes that there are.
+Result<Discovery> await_nodes(chaos::DockerEngine& engine, ContainerChoice choice,
+                              const ThisMachine& machine, milliseconds patience,
+                              const Interrupt& interrupt) {
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  for (bool is_said = false; !interrupt.seen(); interrupt.wait(std::chrono::seconds{1})) {
+    choice.waits = std::chrono::steady_clock::now() < deadline;
+    auto found = discover(engine, choice, machine);
+    if (!found || found->awaited.empty()) return found;
+    if (std::exchange(is_said, true)) continue;
+    print_out("Waiting up to " + duration_text(patience) + " (--wait) for `cockroach start` in " +
+              printable(listed(found->awaited)) + ".\n");
+  }
+  return Error{ErrorCode::conflict, "interrupted"};
 }
 
 /// Builds the helper image if it is missing, and returns its name.
@@ -68,6 +86,8 @@ void ContainerFlags::add_to(CLI::App& command) {
       ->group(heading);
   command.add_flag("--yes", yes, "Do not ask whether these containers may be broken")
       ->group(heading);
+  add_duration(command, "--wait", wait, "How long to wait for nodes that start late (60s)")
+      ->group(heading);
 }
 
 Result<Attachment> attach_containers(const ContainerFlags& flags, const AttachContext& context,
@@ -79,7 +99,8 @@ Result<Attachment> attach_containers(const ContainerFlags& flags, const AttachCo
   ContainerChoice choice = flags.choice;
   choice.has_url = has_argument(context, "--url=") || has_argument(context, "--cockroach.sql=");
   choice.has_certificates = has_argument(context, "--cockroach.certs-dir=");
-  const auto found = discover(engine, choice, ThisMachine::look(address->machine(), book));
+  const auto found = await_nodes(engine, choice, ThisMachine::look(address->machine(), book),
+                                 flags.wait, interrupt);
   if (!found) return found.error();
   auto arguments = choice.has_url ? std::vector<std::string>{} : seed_arguments(*found);
   arguments.insert(arguments.end(), context.cluster_arguments.begin(),
@@ -102,9 +123,10 @@ Result<Attachment> attach_containers(const ContainerFlags& flags, const AttachCo
   attached.chaosd_arguments.push_back(closed_list_argument(*found));
   if (const auto image = provide_helper_image(installation, engine)) {
     attached.chaosd_arguments.push_back("--docker.helper-image=" + *image);
+    attached.has_helper = true;
   } else {
     print_out(printable("There is no image for network and disk faults: " + image.error().message) +
-              ".\nThe other faults work. `faultline helper-image` tries again.\n");
+              ".\nThe other faults work.\n");
   }
   if (auto written = attached.names->step(); !written) return written.error();
   attached.names->follow();

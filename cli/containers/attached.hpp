@@ -17,6 +17,7 @@ namespace faultline::cli {
 struct ContainerFlags {
   ContainerChoice choice;
   bool yes = false;
+  milliseconds wait{60'000};  ///< How long to wait for nodes that start late.
 
   void add_to(CLI::App& command);
   [[nodiscard]] bool given() const {
@@ -29,6 +30,7 @@ struct Attachment {
   std::vector<std::string> exporter_arguments;
   std::vector<std::string> chaosd_arguments;  ///< Empty if the run only watches.
   std::unique_ptr<NameKeeper> names;          ///< Null without containers.
+  bool has_helper = false;                    ///< Network and disk faults are possible.
 };
 
 /// Holds the other settings of `faultline up` that attach_containers needs.

@@ -74,7 +74,8 @@ Error Installation::missing(const std::filesystem::path& path, std::string_view 
   std::string remedy = "unpack the whole archive of Faultline, or run `make install` again";
   if (prefix_ == "/usr") remedy = "install the package " + std::string{package};
   if (std::filesystem::exists(prefix_ / "CMakeCache.txt", ignored)) {
-    remedy = "`make demo` or `make build` builds it";
+    remedy = path.filename() == "faultline-nethold" ? "`make helper` builds it"
+                                                    : "`make demo` or `make build` builds it";
   }
   return {ErrorCode::not_found, path.string() + " is missing: " + remedy};
 }
