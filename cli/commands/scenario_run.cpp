@@ -55,6 +55,16 @@ Status check_node_counts(const Scenario& scenario, const ClusterSnapshot& state)
                                         "; see `faultline status`"};
 }
 
+/// Returns whether the cluster has all its nodes up, but cannot lose one although it is large
+/// enough. A new cluster is so until its ranges have been replicated.
+bool may_be_new(Session& session) {
+  constexpr std::size_t kNodesForQuorum = 3;
+  const auto state = session.exporter().state();
+  return state && state->cluster.nodes_up == std::ssize(state->nodes) &&
+         std::max(state->nodes.size(), state->targets.size()) >= kNodesForQuorum &&
+         state->verdict.can_lose_nodes.value_or(0) == 0;
+}
+
 /// For who asks only whether it is possible: a forecast waits for signs of life, for seconds.
 constexpr bool kNoForecast = false;
 
@@ -179,6 +189,7 @@ Result<client::Received<api::ExperimentRecord>> ScenarioRunner::begin(
       interrupt_.wait(1s);
       continue;
     }
+    const bool may_become_safe = !has_accepted && !is_past(deadline) && may_be_new(session_);
     auto created = session_.chaosd().create_experiment(order);
     if (created) return created;
     const Error error = in_terms_of_file(scenario, created.error());
@@ -190,13 +201,15 @@ Result<client::Received<api::ExperimentRecord>> ScenarioRunner::begin(
                              field.ends_with("/select/role"));
     if (!to_accept && !not_steady) return error;
     if (is_past(deadline) && (not_steady || has_accepted)) return error;
-    if (to_accept) {
+    if (to_accept && !may_become_safe) {
       if (auto agreed = agree(scenario, to_accept->plans); !agreed) return agreed.error();
       client::accept_plan(order, to_accept->plan_hash);
       has_accepted = true;
       continue;
     }
-    if (!std::exchange(waiting, true)) session_.say("Waiting: " + created.error().message);
+    if (!std::exchange(waiting, true))
+      session_.say("Waiting: " +
+                   (to_accept ? "the cluster cannot lose a node yet" : created.error().message));
     interrupt_.wait(1s);
   }
 }
