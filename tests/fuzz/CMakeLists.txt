@@ -6,7 +6,7 @@ faultline_library(fuzz_targets SOURCES targets.cpp LINKS faultline_chaosd chaosd
 faultline_test(unit_fuzz_corpus LABEL unit ONE_THREAD SOURCES corpus_test.cpp LINKS fuzz_targets)
 
 if(FAULTLINE_FUZZ)
-  foreach(name IN ITEMS journal docker kubernetes body selector input)
+  foreach(name IN ITEMS journal docker kubernetes body selector input relay)
     faultline_program(fuzz_${name} OUTPUT fuzz_${name} SOURCES fuzz_main.cpp LINKS fuzz_targets)
     target_compile_definitions(fuzz_${name} PRIVATE FAULTLINE_FUZZ_TARGET="${name}")
     target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)

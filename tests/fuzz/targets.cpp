@@ -23,6 +23,7 @@
 #include "common/base/utf8.hpp"
 #include "common/input/text.hpp"
 #include "common/input/yaml.hpp"
+#include "common/pgwire/commit_watch.hpp"
 #include "common/recording/line_reader.hpp"
 #include "common/wire/json_read.hpp"
 
@@ -191,7 +192,37 @@ void run_input(std::string_view bytes) {
   });
 }
 
-constexpr std::array<Target, 7> kTargets{{{"journal", run_journal},
+/// What passes the relay. Each part between two bytes 0xff is a turn of the client or the server.
+void run_relay(std::string_view bytes) {
+  const auto play = [&](int percent, bool as_error, std::size_t piece) {
+    ClientFault fault;
+    fault.percent = percent;
+    fault.as_error = as_error;
+    CommitWatch watch;
+    std::string sent;
+    std::string passed;
+    bool is_client = false;
+    for (const auto turn : split(bytes, '\xff')) {
+      is_client = !is_client;
+      if (!is_client) sent += turn;
+      for (std::size_t at = 0; at < turn.size(); at += piece) {
+        if (is_client) watch.from_client(turn.substr(at, piece));
+        if (!is_client) passed += watch.from_server(turn.substr(at, piece), &fault);
+      }
+    }
+    passed += watch.rest();
+    FAULTLINE_ENSURE(fault.commits > 0 || passed == sent, "only a counted commit changes a byte");
+    return std::pair{passed, fault.commits.load()};
+  };
+  FAULTLINE_ENSURE(play(0, false, bytes.size()).second == 0, "0 percent hits nothing");
+  for (const bool as_error : {false, true}) {
+    FAULTLINE_ENSURE(play(100, as_error, 1) == play(100, as_error, bytes.size()),
+                     "a message may be split at any byte");
+  }
+}
+
+constexpr std::array<Target, 8> kTargets{{{"relay", run_relay},
+                                          {"journal", run_journal},
                                           {"docker", run_docker},
                                           {"kubernetes", run_kubernetes},
                                           {"body", run_body},

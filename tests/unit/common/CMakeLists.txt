@@ -12,5 +12,5 @@ faultline_test(unit_common LABEL unit
   LINKS faultline_judge faultline_http)
 
 faultline_test(unit_input LABEL unit ONE_THREAD
-  SOURCES input_text_test.cpp input_yaml_test.cpp input_property_test.cpp line_reader_test.cpp
+  SOURCES input_text_test.cpp input_yaml_test.cpp input_property_test.cpp line_reader_test.cpp commit_watch_test.cpp
   LINKS faultline_yaml)
