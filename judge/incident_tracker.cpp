@@ -45,7 +45,7 @@ std::string grade(const FaultView& fault, const report::Forecast& score, const I
 }
 
 /// Returns why a fault that is over says nothing about the cluster, or an empty string.
-std::string doubt_about(const FaultView& fault, bool was_shown) {
+std::string doubt_about(const FaultView& fault, const Incident& incident, bool was_shown) {
   if (!fault.active_at || !fault.ended_at) return "";
   const FaultRow& row = row_of(fault.kind);
   const auto name = "the " + report::describe(fault);
@@ -56,6 +56,13 @@ std::string doubt_about(const FaultView& fault, bool was_shown) {
     return name + " took so long to inject that it was active for only " + report::duration(left) +
            " of its " + report::duration(planned);
   }
+  // An application need not use every node, so one hit counts for all faults of the kind.
+  const auto has_hit = [&](const FaultView& one) {
+    return one.kind == fault.kind && one.hits.value_or(ClientHits{}).connections > 0;
+  };
+  if (spares_node(fault.kind) && std::ranges::none_of(incident.faults, has_hit))
+    return "no " + std::string{to_string(fault.kind)} +
+           " was seen to hit a client of the application";
   // A stall need not show before the liveness record of the node has expired.
   const bool must_show = row.effect == NodeEffect::stops || row.effect == NodeEffect::cuts ||
                          (row.effect == NodeEffect::stalls && left > timings::kRecordExpiredAfter);
@@ -260,10 +267,11 @@ report::Fault IncidentTracker::fault_of(const FaultView& view) const {
           ended,
           view.state,
           view.reason,
-          effect_text(own.until_next, source_, partly),
+          view.hits ? report::describe(*view.hits) : effect_text(own.until_next, source_, partly),
           score,
           view.simulated,
-          is_open() ? "" : doubt_about(view, partly || shown_.contains(view.id.value))};
+          is_open() ? "" : doubt_about(view, incident_, partly || shown_.contains(view.id.value)),
+          view.hits};
 }
 
 report::Report IncidentTracker::figures(const ExperimentView* run) const {
@@ -360,7 +368,8 @@ std::vector<std::string> IncidentTracker::notes() const {
   if (damaged_) all.emplace_back("A part of the recording is damaged and was left out.");
   for (const auto& fault : incident_.faults) {
     const auto name = report::describe(fault);
-    const auto simulated = "The " + name + " was simulated.";
+    const auto simulated = spares_node(fault.kind) ? "The faults of clients were simulated."
+                                                   : "The " + name + " was simulated.";
     if (fault.simulated == true && std::ranges::count(all, simulated) == 0)
       all.push_back(simulated);
     if (!fault.degraded.empty())

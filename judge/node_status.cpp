@@ -86,6 +86,7 @@ bool is_live(const NodeView& node) {
 }
 
 bool is_on(const FaultView& fault, const NodeView& node) {
+  if (spares_node(fault.kind)) return false;
   return fault.node_id ? fault.node_id == node.id : fault.target == node.container.name;
 }
 

@@ -31,7 +31,8 @@ StoryLine cause_line(WallTime at, LineCode code, const std::string& what) {
 bool OtherCauses::explains(const FaultView& fault, NodeId node, const Absence& absence) {
   const bool is_paused = absence.code == NodeCode::paused;
   const auto shows_within = is_paused ? kTogether : kEffectShowsWithin;
-  if (fault.created_at > absence.since + kFaultIsHeardWithin) return false;
+  if (spares_node(fault.kind) || fault.created_at > absence.since + kFaultIsHeardWithin)
+    return false;
   if (fault.ended_at && *fault.ended_at + shows_within < absence.well_at) return false;
   if (fault.node_id.value_or(node) == node) return !is_paused || !cuts_connections(fault);
   return row_of(fault.kind).share == Share::cut && !is_of_process(absence.code);

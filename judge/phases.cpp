@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/cluster/fault_kinds.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
 #include "judge/words.hpp"
@@ -139,6 +140,8 @@ RecoveryPhase Phases::clients_back(const report::Report& report, const Effect& e
   auto phase = new_phase(PhaseCode::clients_back, "Clients back", "none failed",
                          "when " + client_words(report.clients.source) + " stopped failing");
   if (!report.clients.failed_share) return as_not_seen(phase, "clients were not measured");
+  if (std::ranges::any_of(report.faults, spares_node, &report::Fault::kind))
+    phase.text = "none failed, apart from those that the faults hit";
   if (report.clients.all) phase.meaning += " on every side";
   if (failing_since_) phase.text = "only single seconds had failures";
   Condition all = clients_;

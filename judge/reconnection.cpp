@@ -174,7 +174,8 @@ std::vector<NodeId> Reconnection::back_from_stop(const ClusterSnapshot& snapshot
     return stopped.contains(cut.a) || stopped.contains(cut.b);
   };
   const auto only_stops = [](const FaultView& fault) {
-    return !is_open(fault.state) || row_of(fault.kind).effect == NodeEffect::stops;
+    return !is_open(fault.state) || spares_node(fault.kind) ||
+           row_of(fault.kind).effect == NodeEffect::stops;
   };
   const bool is_all = !snapshot.judgement.partition &&
                       std::ranges::all_of(snapshot.connectivity.cuts, is_old) &&

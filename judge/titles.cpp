@@ -156,6 +156,12 @@ std::string did(const Report& report, const Effect& effect, bool partly) {
     return "stopped " + share_words(effect, clients.source) + lasted(time, partly) +
            spread_words(report, time);
   }
+  ClientHits hits;
+  for (const auto& fault : report.faults) {
+    hits.connections += fault.hits.value_or(ClientHits{}).connections;
+    hits.commits += fault.hits.value_or(ClientHits{}).commits;
+  }
+  if (hits.connections > 0) return report::describe(hits);
   if (partly) return "was not seen in full";
   if (!report::doubt_in(report).empty()) return "tested nothing, as far as the database shows";
   constexpr double kSlower = 2;
@@ -197,6 +203,8 @@ std::string sides_sentence(const Report& report) {
 }
 
 std::string probe_limit_sentence(const Report& report, const Effect& effect) {
+  if (std::ranges::any_of(report.faults, spares_node, &report::Fault::kind))
+    return " Faults of clients spare the probe, so only your checks show what they did.";
   const bool understates = report.clients.source == ClientSource::probe &&
                            effect.tables_unavailable_longest > failed_for(effect) + kGoodNewsAfter;
   return understates

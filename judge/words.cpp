@@ -46,6 +46,7 @@ std::map<std::string, std::vector<NodeId>> nodes_by_word(const std::map<NodeId, 
 
 std::string end_words(FaultKind kind, const NamedNodes& subject) {
   const FaultRow& row = row_of(kind);
+  if (spares_node(kind)) return "the clients of " + subject.name + " are left alone again";
   if (row.share == Share::run) return subject.with("starts again", "start again");
   if (row.share == Share::freeze) return subject.with("runs again", "run again");
   return subject.with("is", "are") +

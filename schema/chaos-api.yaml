@@ -939,7 +939,7 @@ components:
         since_ms: {type: integer}
     FaultKind:
       type: string
-      enum: [stop, kill, pause, restart, net.partition, net.isolate, net.loss, net.latency, net.bandwidth, cpu.throttle, memory.pressure, disk.fill, disk.slow, disk.stall]
+      enum: [stop, kill, pause, restart, net.partition, net.isolate, net.loss, net.latency, net.bandwidth, cpu.throttle, memory.pressure, disk.fill, disk.slow, disk.stall, client.reset, client.silence, client.ambiguous]
       description: |
         net.*: affects the ports that the running nodes listen on, advertise and join, in the target's own network, but not loopback, the console
         or Faultline's own containers. Rules follow containers that get another address. partition: blocks traffic between the
@@ -949,6 +949,8 @@ components:
         disk.fill: fills the volume of the store. If the node stops meanwhile, it is started again.
         disk.slow, disk.stall: limit the container's I/O on the disk of its store; stall blocks it. CockroachDB stops by itself when a
         sync takes 20 s. The fault then stays active until its deadline, and the node is started again.
+        client.*: hit only the SQL clients of the node. reset: resets their open connections. silence: drops the packets of those.
+        ambiguous: loses the replies to some commits that took effect; it is refused on a node that offers TLS.
     FaultState:
       type: string
       enum: [queued, injecting, active, reverting, reverted, failed, revert_failed]
@@ -1006,8 +1008,13 @@ components:
             net.loss. net.latency and net.bandwidth only support out.
         percent:
           type: [integer, "null"]
-          minimum: 1
-          description: "net.loss: 1 to 100 percent of the packets. cpu.throttle: percent of one CPU."
+          minimum: 0
+          description: "net.loss: 1 to 100 percent of the packets. cpu.throttle: percent of one CPU, at least 1. client.ambiguous: up to 100 percent of the commits."
+        every_s: {type: [integer, "null"], minimum: 1, maximum: 3600, description: "client.reset: the time between resets. By default there is one, at the start."}
+        reply:
+          type: [string, "null"]
+          enum: [close, error, null]
+          description: "client.ambiguous: what the client gets in place of the reply. close (default): its connection ends. error: error 40003."
         latency_ms: {type: [integer, "null"], minimum: 1, maximum: 60000, description: "net.latency: added to a round trip. With path sql at most 5000, including jitter_ms."}
         jitter_ms: {type: [integer, "null"], minimum: 0, maximum: 60000, description: "net.latency. The default is 0."}
         path:
@@ -1065,6 +1072,13 @@ components:
         simulated: {type: boolean, description: "True: the simulator acts as if it had this fault. Otherwise omitted."}
         killed: {type: boolean, description: "True: the node should have drained, and was killed. `degraded` says why. Otherwise omitted."}
         unconfirmed: {type: string, description: "What the database has not confirmed of its end, and why. With the state revert_failed or failed, the node has not come back. Omitted if nothing is in doubt."}
+        hits:
+          type: object
+          required: [connections, commits]
+          description: "What a fault of clients has hit so far, renewed every 5 seconds and at its end. Omitted if nothing was counted."
+          properties:
+            connections: {type: integer}
+            commits: {type: integer, description: "They took effect, and their replies were lost."}
         experiment: {$ref: "#/components/schemas/ExperimentMark"}
         forecast:
           description: "What its plan expected. Omitted if there was none."
@@ -1128,8 +1142,8 @@ components:
       required: [mode]
       additionalProperties: false
       description: |
-        Targets that match all given criteria. At least one of names, node_ids, labels, locality and role is required. No match is an
-        error. The same seed selects the same of these targets.
+        Targets that match all given criteria. At least one of names, node_ids, labels, locality and role is required, except for client.*.
+        No match is an error. The same seed selects the same of these targets.
       properties:
         names: {type: [array, "null"], minItems: 1, maxItems: 256, items: {type: string, minLength: 1}, description: The names of the targets.}
         node_ids: {type: [array, "null"], minItems: 1, maxItems: 256, items: {type: integer}, description: CockroachDB's node ids.}

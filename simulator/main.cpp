@@ -209,6 +209,10 @@ int start(const host::StartOptions& options) {
     if (!server) return fail(server.error(), 1);
     sql_only = std::move(*server);
   }
+  peers.tell_of_clients([&](const std::shared_ptr<ClientFault>& fault) {
+    (*listener)->disturb(fault);
+    if (sql_only) sql_only->disturb(fault);
+  });
   announce(options);
   peers.start(options.time_scale);
   io.run();

@@ -209,6 +209,16 @@ bool DockerHolds::end(const std::string& id, Deadline deadline) {
   return expect(asked, {204}) && await_log(id, is_removed, deadline);
 }
 
+Result<ClientHits> DockerHolds::hits(const Hold& hold, bool ends, Deadline deadline) {
+  const auto name = name_of(hold.fault);
+  const auto holder = name ? inspect(*name, deadline) : name.error();
+  if (!holder) return holder.error();
+  if (ends && !end(holder->id, deadline))
+    return Error{ErrorCode::timeout, "the helper did not end"};
+  const auto said = log(holder->id, deadline);
+  return said ? read_hits(said->empty() ? "" : said->back()) : said.error();
+}
+
 Status DockerHolds::release(const Hold& asked, Deadline deadline) {
   Hold hold = asked;
   hold.target_id = split_host(asked.target_id).first;
@@ -342,6 +352,7 @@ HolderSpec DockerHolds::spec_for(const HoldOrder& order) const {
   spec.labels[kTargetLabel] = order.target_id;
   if (const auto* const rules = std::get_if<NetRules>(&order.what)) {
     spec.arguments = command("hold", "--rules=" + to_word(*rules));
+    if (hits_clients(rules->effect)) spec.capability += ",NET_RAW";
     return spec;
   }
   const auto* const throttle = std::get_if<DiskThrottle>(&order.what);
@@ -388,10 +399,14 @@ Result<DockerHolds::Lines> DockerHolds::places_of(std::int64_t pid, const std::s
 }
 
 Status DockerHolds::check(const HoldOrder& order, Deadline deadline) {
-  const auto* const fill = std::get_if<DiskFill>(&order.what);
-  if (fill == nullptr) return kDone;
-  const auto found =
-      look(order, {"room", "--leave-mb=" + std::to_string(fill->leave_mb)}, deadline);
+  Lines command;
+  if (const auto* const fill = std::get_if<DiskFill>(&order.what))
+    command = {"room", "--leave-mb=" + std::to_string(fill->leave_mb)};
+  const auto* const rules = std::get_if<NetRules>(&order.what);
+  if (rules != nullptr && hits_clients(rules->effect))
+    command = {"clients", "--rules=" + to_word(*rules)};
+  if (command.empty()) return kDone;
+  const auto found = look(order, std::move(command), deadline);
   return found ? Status{kDone} : found.error();
 }
 
@@ -401,7 +416,10 @@ Result<DiskThrottle> DockerHolds::look_at_disk(const HoldOrder& order, Deadline 
 }
 
 Result<std::string> DockerHolds::look(const HoldOrder& order, Lines command, Deadline deadline) {
-  const HolderSpec spec{image_, std::move(command), labels(),     "none",
+  const auto network = std::holds_alternative<NetRules>(order.what)
+                           ? "container:" + split_host(order.target_id).first
+                           : "none";
+  const HolderSpec spec{image_, std::move(command), labels(),     network,
                         "",     order.volume,       order.cgroup, true};
   const auto said = run("faultline-nethold-look-" + own_name_, spec, deadline);
   if (!said) return said.error();

@@ -39,6 +39,7 @@ class DockerHolds final : public Holds {
   /// places_of_process(), if necessary by a helper that can look into the Engine's processes.
   [[nodiscard]] Result<std::vector<std::string>> places_of(std::int64_t pid, const std::string& id,
                                                            Deadline deadline);
+  Result<ClientHits> hits(const Hold& hold, bool ends, Deadline deadline) override;
 
  private:
   using Lines = std::vector<std::string>;
@@ -55,7 +56,7 @@ class DockerHolds final : public Holds {
   /// The helper that cleans up after one that was killed.
   [[nodiscard]] Result<HolderSpec> cleaner_for(const Hold& hold, const nlohmann::json& target,
                                                Deadline deadline);
-  /// Has a helper look at the order's disk, and returns what it has found.
+  /// Has a helper look at the order's disk or network, and returns what it has found.
   [[nodiscard]] Result<std::string> look(const HoldOrder& order, Lines command, Deadline deadline);
   [[nodiscard]] std::map<std::string, std::string> labels() const;
 

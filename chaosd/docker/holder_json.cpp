@@ -45,7 +45,7 @@ json create_body(const HolderSpec& spec) {
   if (spec.volume) mount(spec.volume->type, spec.volume->source, "/held");
   if (!spec.cgroup.empty()) mount("bind", spec.cgroup, "/cgroup");
   json capabilities = json::array();
-  if (!spec.capability.empty()) capabilities.push_back(spec.capability);
+  if (!spec.capability.empty()) capabilities = split(spec.capability, ',');
   json body{{"Image", spec.image},
             {"Cmd", spec.arguments},
             {"User", "0:0"},
@@ -119,13 +119,19 @@ Result<HeldLine> read_held_line(const std::string& line) {
   return held;
 }
 
+Result<ClientHits> read_hits(const std::string& line) {
+  if (!contains(line, " commits=")) return Error{ErrorCode::upstream, "the helper gave no counts"};
+  return ClientHits{value_of(line, "connections"), value_of(line, "commits")};
+}
+
 MissingAbilities read_probe(const std::vector<std::string>& lines) {
   MissingAbilities missing;
   for (const auto& [ability, name] :
        {std::pair{Ability::nft, "nft"}, std::pair{Ability::owner, "owner"},
         std::pair{Ability::rate, "rate"}, std::pair{Ability::delay, "delay"},
-        std::pair{Ability::relay, "relay"}, std::pair{Ability::fill, "fill"},
-        std::pair{Ability::throttle, "throttle"}, std::pair{Ability::writeback, "writeback"}}) {
+        std::pair{Ability::relay, "relay"}, std::pair{Ability::clients, "clients"},
+        std::pair{Ability::fill, "fill"}, std::pair{Ability::throttle, "throttle"},
+        std::pair{Ability::writeback, "writeback"}}) {
     if (auto why = why_not(name, lines); !why.empty()) missing[ability] = why;
   }
   if (const auto owner = missing.find(Ability::owner); owner != missing.end()) {

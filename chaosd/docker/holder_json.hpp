@@ -29,15 +29,15 @@ struct HolderSpec {
   std::string image;
   std::vector<std::string> arguments;
   std::map<std::string, std::string> labels;
-  std::string network;  ///< "container:<id>" or "none".
-  std::string capability = "NET_ADMIN";
+  std::string network;                     ///< "container:<id>" or "none".
+  std::string capability = "NET_ADMIN";    ///< Several are separated by commas.
   std::optional<StoreVolume> volume = {};  ///< Mounted at /held.
   std::string cgroup = {};                 ///< Of the target; mounted at /cgroup.
   bool looks_only = false;                 ///< Both are mounted read-only.
   bool sees_processes = false;             ///< Those of the Engine's machine, and their cgroups.
 };
 
-/// The body of POST /containers/create: at most one capability, no shell, never restarted by the
+/// The body of POST /containers/create: only these capabilities, no shell, never restarted by the
 /// Engine. Only the mounts above are writable, and /inbox, in memory, for new rules.
 [[nodiscard]] nlohmann::json create_body(const HolderSpec& spec);
 
@@ -49,6 +49,8 @@ struct HeldLine {
   HoldReport report;
 };
 [[nodiscard]] Result<HeldLine> read_held_line(const std::string& line);
+/// Reads "connections=2 commits=3" in a line of a helper that holds a fault of clients.
+[[nodiscard]] Result<ClientHits> read_hits(const std::string& line);
 /// What the helper's answer to `probe` says.
 [[nodiscard]] MissingAbilities read_probe(const std::vector<std::string>& lines);
 

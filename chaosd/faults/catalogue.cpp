@@ -26,6 +26,9 @@ std::unique_ptr<Fault> container_fault(FaultKind kind) {
     case FaultKind::disk_fill: return fill_fault();
     case FaultKind::disk_slow:
     case FaultKind::disk_stall: return throttle_fault(kind);
+    case FaultKind::client_reset: return net_fault(kind, NetEffect::reset);
+    case FaultKind::client_silence: return net_fault(kind, NetEffect::silence);
+    case FaultKind::client_ambiguous: return net_fault(kind, NetEffect::ambiguous);
   }
   FAULTLINE_ENSURE(false, "every kind has an implementation for containers");
 }

@@ -32,6 +32,7 @@ std::string describe(const FaultParams& params, FaultKind kind) {
       add(std::string{number.name} + " " + std::to_string(given->second));
     }
   }
+  if (params.reply == LostReply::error) add("as error 40003");
   return text;
 }
 

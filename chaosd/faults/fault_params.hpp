@@ -28,9 +28,11 @@ struct FaultParams {
   NetDirection direction = NetDirection::both;
   OnRestart on_restart = OnRestart::end;
   NetPath path = NetPath::all;
+  LostReply reply = LostReply::close;
   std::map<std::string, std::int64_t> numbers;  ///< By name, as in the request: "percent".
-  static constexpr std::array kLeftOutIfEmpty{"peers", "path"};  ///< Earlier versions lack them.
-  FAULTLINE_FIELDS(peers, direction, on_restart, path);
+  static constexpr std::array kLeftOutIfEmpty{"peers", "path",
+                                              "reply"};  ///< Earlier versions lack them.
+  FAULTLINE_FIELDS(peers, direction, on_restart, path, reply);
 
   [[nodiscard]] std::int64_t number(const std::string& name) const {
     const auto found = numbers.find(name);

@@ -89,7 +89,8 @@ Error not_known(Error error) {
 /// address: the rules follow.
 ///
 /// A cut in one direction closes the connection for both, as CockroachDB needs to dial back. With
-/// path sql a relay delays new client connections, half in each direction.
+/// path sql a relay delays new client connections, half in each direction. Faults of clients
+/// spare the same addresses as that relay, and their helper finds the connections.
 class NetFault final : public HeldFault {
  public:
   NetFault(FaultKind of_kind, NetEffect effect)
@@ -97,6 +98,7 @@ class NetFault final : public HeldFault {
         effect_(effect) {
     traits.ends_with_the_run = true;
     if (effect == NetEffect::rate) traits.needs.insert(traits.needs.begin(), Ability::rate);
+    if (hits_clients(effect)) traits.needs = {Ability::nft, Ability::clients, Ability::owner};
   }
   /// Each path of a delay needs other abilities.
   [[nodiscard]] FaultSupport support(const MissingAbilities& missing) const final;
@@ -127,6 +129,8 @@ class NetFault final : public HeldFault {
                               Deadline deadline) const;
 
   [[nodiscard]] Proof proof_in(const HoldReport& report) const final {
+    // Clients may connect later. The report's judge sees whether any was hit.
+    if (hits_clients(effect_)) return {true, ""};
     if (report.rules == 0) return {false, "the kernel does not have its rules"};
     return {report.met > 0, report.note.empty() ? "no packet has matched its rules" : report.note};
   }
@@ -160,9 +164,11 @@ Result<NetPicture> NetFault::look(Runtime& runtime, const FaultOrder& order,
   rules.rate_kbit = order.params.number("rate_kbit");
   rules.delay = milliseconds{order.params.number("latency_ms")};
   rules.jitter = milliseconds{order.params.number("jitter_ms")};
+  rules.every_s = order.params.number("every_s");
+  rules.reply = order.params.reply;
   if (traits.is_simulated) return with_simulated_peers(picture, runtime, order, deadline);
   rules.ports = target->ports;
-  if (rules.ports.empty()) {
+  if (rules.ports.empty() && !hits_clients(effect_)) {
     const auto& why = target->undescribed;
     return Error{ErrorCode::unsupported, "its ports are not known: " +
                                              (why.empty() ? "give each flag a port number" : why)};
@@ -176,20 +182,20 @@ Result<NetPicture> NetFault::look(Runtime& runtime, const FaultOrder& order,
     rules.witnesses = rules.peers;
     return picture;
   }
-  // With a relay not the gateways: clients from outside come through them.
-  const bool by_relay = rules.effect == NetEffect::relay;
-  auto exempt =
-      by_relay ? order.hosts->own_addresses(deadline) : runtime.holds()->addresses(true, deadline);
+  // For clients not the gateways: those from outside come through them.
+  const bool of_clients = rules.effect == NetEffect::relay || hits_clients(effect_);
+  auto exempt = of_clients ? order.hosts->own_addresses(deadline)
+                           : runtime.holds()->addresses(true, deadline);
   if (!exempt) return exempt.error();
   rules.exempt = std::move(exempt).value();
-  if (!by_relay) add(rules.exempt, target->gateways);
-  if (by_relay) rules.witnesses = ip_addresses(*target);
+  if (!of_clients) add(rules.exempt, target->gateways);
+  if (of_clients) rules.witnesses = ip_addresses(*target);
   const auto others = order.hosts->list(deadline);
   if (!others) return others.error();
   for (const auto& other : *others) {
     if (other.id == order.target_id) continue;
-    add(by_relay ? rules.exempt : rules.witnesses, ip_addresses(other));
-    if (!by_relay) add(rules.ports, other.ports);
+    add(of_clients ? rules.exempt : rules.witnesses, ip_addresses(other));
+    if (rules.effect != NetEffect::relay && !rules.ports.empty()) add(rules.ports, other.ports);
   }
   return picture;
 }

@@ -27,6 +27,7 @@ enum class Clash : std::uint8_t {
   cgroup,   ///< One is a limit of the run that the other ends.
   idle,     ///< What is frozen does nothing to its disk.
   tried,    ///< The one is tried with a file on the disk that the other fills.
+  clients,  ///< Both take hold of the connections of its clients.
 };
 
 /// Row and column as in Share. The whole matrix: nothing else decides what overlaps.
@@ -34,17 +35,18 @@ constexpr auto kMatrix = [] {
   using enum Clash;
   using Row = std::array<Clash, kShares>;
   return std::array<Row, kShares>{
-      //  run      freeze   isolation cut      loss     shape    cpu    memory  disk  io
-      Row{run, run, network, network, network, network, fine, memory, room, cgroup},   // run
-      Row{run, run, fine, fine, fine, fine, fine, memory, fine, idle},                 // freeze
-      Row{network, fine, covered, covered, covered, covered, fine, fine, fine, fine},  // isolation
-      Row{network, fine, covered, peers, peers, peers, fine, fine, fine, fine},        // cut
-      Row{network, fine, covered, peers, peers, fine, fine, fine, fine, fine},         // loss
-      Row{network, fine, covered, peers, fine, queue, fine, fine, fine, fine},         // shape
-      Row{fine, fine, fine, fine, fine, fine, limit, fine, fine, fine},                // cpu
-      Row{memory, memory, fine, fine, fine, fine, fine, limit, fine, fine},            // memory
-      Row{room, fine, fine, fine, fine, fine, fine, fine, full, tried},                // disk
-      Row{cgroup, idle, fine, fine, fine, fine, fine, fine, tried, limit},             // io
+      // Run, freeze, isolation, cut, loss, shape, cpu, memory, disk, io, clients.
+      Row{run, run, network, network, network, network, fine, memory, room, cgroup, network},
+      Row{run, run, fine, fine, fine, fine, fine, memory, fine, idle, fine},
+      Row{network, fine, covered, covered, covered, covered, fine, fine, fine, fine, fine},
+      Row{network, fine, covered, peers, peers, peers, fine, fine, fine, fine, fine},
+      Row{network, fine, covered, peers, peers, fine, fine, fine, fine, fine, fine},
+      Row{network, fine, covered, peers, fine, queue, fine, fine, fine, fine, fine},
+      Row{fine, fine, fine, fine, fine, fine, limit, fine, fine, fine, fine},
+      Row{memory, memory, fine, fine, fine, fine, fine, limit, fine, fine, fine},
+      Row{room, fine, fine, fine, fine, fine, fine, fine, full, tried, fine},
+      Row{cgroup, idle, fine, fine, fine, fine, fine, fine, tried, limit, fine},
+      Row{network, fine, fine, fine, fine, fine, fine, fine, fine, fine, clients},
   };
 }();
 
@@ -71,6 +73,7 @@ std::string clause(Clash clash) {
     case Clash::cgroup: return "I/O limits end with the process, which the other fault ends";
     case Clash::idle: return "a paused node does not use its disk";
     case Clash::tried: return "one must write to the disk that the other fills";
+    case Clash::clients: return "both affect the connections of its SQL clients";
   }
   FAULTLINE_ENSURE(false, "every clash has its clause");
 }
@@ -85,6 +88,7 @@ std::string why_not_together(const Overlapping& a, const Overlapping& b) {
   const int relays =
       (a.params.path == NetPath::sql ? 1 : 0) + (b.params.path == NetPath::sql ? 1 : 0);
   if (relays == 2) return "its SQL clients are already delayed";
+  if (relays == 1 && (spares_node(a.kind) || spares_node(b.kind))) return clause(Clash::clients);
   if (relays == 1 && (clash == Clash::peers || clash == Clash::queue)) return "";
   if (clash == Clash::peers && !share_a_peer(a.params, b.params)) return "";
   return clause(clash);

@@ -122,6 +122,7 @@ Result<FaultRequest> read_fault(const json& object, const std::string& path) {
   params.direction = maybe<std::string>(object, "direction");
   params.on_restart = maybe<std::string>(object, "on_restart");
   params.path = maybe<std::string>(object, "path");
+  params.reply = maybe<std::string>(object, "reply");
   for (const FaultKind kind : fault_kinds()) {
     for (const auto& number : row_of(kind).numbers) {
       if (has(object, number.name))

@@ -223,6 +223,9 @@ Parts parts_of(const Scene& scene) {
     case FaultKind::disk_fill: return disk_fill(scene);
     case FaultKind::disk_slow: return disk_slow(scene);
     case FaultKind::disk_stall: return disk_stall(scene);
+    case FaultKind::client_reset:
+    case FaultKind::client_silence:
+    case FaultKind::client_ambiguous: return scene.impossible("Chaos Mesh cannot hit clients");
     case FaultKind::pause: break;
   }
   return scene.impossible("Chaos Mesh cannot pause a process");

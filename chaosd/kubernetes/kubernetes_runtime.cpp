@@ -207,7 +207,10 @@ Result<std::string> KubernetesRuntime::describe(Deadline deadline) {
 }
 
 MissingAbilities KubernetesRuntime::probe(Deadline deadline) {
-  MissingAbilities missing{{Ability::freeze, "Chaos Mesh cannot pause a process; use kill"}};
+  MissingAbilities missing{{Ability::freeze, "Chaos Mesh cannot pause a process; use kill"},
+                           {Ability::clients,
+                            "Chaos Mesh can neither tell open connections from new ones nor "
+                            "recognize a commit; test the application in Docker"}};
   const auto kinds = ask_kinds(server_, deadline);
   for (const auto& [ability, kind] :
        {std::pair{Ability::pod_chaos, "podchaos"},

@@ -22,6 +22,7 @@ Ability needed_by(Share share) {
     case Share::memory: return Ability::stress_chaos;
     case Share::disk:
     case Share::io: return Ability::io_chaos;
+    case Share::clients: return Ability::clients;
   }
   FAULTLINE_ENSURE(false, "every fault needs something of Chaos Mesh");
 }

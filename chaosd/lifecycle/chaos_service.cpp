@@ -145,7 +145,11 @@ Result<std::vector<TargetInfo>> ChaosService::select(const FaultRequest& request
       if (target || target.error().code == ErrorCode::not_found) continue;
       return Error{target.error().code, target.error().message, "/select/names"};
     }
-    return select_targets(selector, board_.candidates());
+    const auto candidates = board_.candidates();
+    if (spares_node(request.kind) && selector.names.empty()) {  // It needs no criterion.
+      for (const auto& one : candidates) selector.names.push_back(one.target.name);
+    }
+    return select_targets(selector, candidates);
   }
   auto target = board_.find_node(*request.node_id);
   if (!target) return target.error();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "chaosd/faults/overlap.hpp"
+#include "common/report/sentences.hpp"
 
 namespace faultline::chaos {
 
@@ -51,7 +52,8 @@ Status overlap(const FaultRecord& first, const FaultRecord& second) {
 
 bool concerns(const FaultRecord& record, const std::string& target_id) {
   if (record.target_id == target_id) return true;
-  if (row_of(record.view.kind).family != FaultFamily::network) return false;
+  const auto family = row_of(record.view.kind).family;
+  if (family != FaultFamily::network && family != FaultFamily::clients) return false;
   const auto& peers = record.params.peers;
   return peers.empty() ||
          std::ranges::any_of(peers, [&](const Peer& peer) { return peer.id == target_id; });
@@ -73,6 +75,7 @@ std::string describe(const FaultView& fault) {
   }
   if (fault.overdue) text += ", overdue";
   if (!fault.reason.empty()) text += ": " + fault.reason;
+  if (fault.hits) text += "; it has " + report::describe(*fault.hits);
   if (fault.killed == true) text += "; it ended as a kill";
   if (!fault.unconfirmed.empty() && !fault.has_lost_node()) text += "; " + fault.unconfirmed;
   return text;

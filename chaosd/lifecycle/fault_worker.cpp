@@ -402,6 +402,7 @@ void FaultWorker::start(const Job& job) {
 void FaultWorker::undo_marks(Job& job) {
   const Fault& fault = fault_of(job.record.view.kind);
   const Status found = route(job);
+  if (found && job.record.view.active_at && !job.progress.undone) (void)count_hits(job, true);
   const Status done = found ? fault.undo(*runtime_, order(job), clock_.now().steady + kMarksLimit)
                             : unless_gone(found.error());
   if (!done) {
@@ -491,9 +492,10 @@ void FaultWorker::await_node(Job& job) {
   if (was_lost && code == ErrorCode::unsupported)
     return end(job, FaultState::failed, view.unconfirmed);
   // Another fault may keep the node from joining, or the exporter from seeing it.
-  const bool others_act =
-      !fault.traits.is_undone_by_others &&
-      std::ranges::count(ledger_.faults(true), FaultState::active, &FaultView::state) > 0;
+  const bool others_act = !fault.traits.is_undone_by_others &&
+                          std::ranges::any_of(ledger_.faults(true), [](const FaultView& other) {
+                            return other.state == FaultState::active && !spares_node(other.kind);
+                          });
   const bool is_blind =
       code == ErrorCode::unavailable || (code == ErrorCode::conflict && others_act);
   if (code == ErrorCode::unsupported ||
@@ -539,12 +541,23 @@ void FaultWorker::check_marks(Job& job, const Result<TargetInfo>& target) {
   }
 }
 
+/// Returns whether the counts have changed.
+bool FaultWorker::count_hits(Job& job, bool ends) {
+  auto& view = job.record.view;
+  if (!spares_node(view.kind)) return false;
+  const auto hits = runtime_->holds()->hits({view.id, job.record.target_id}, ends,
+                                            clock_.now().steady + kInspectLimit);
+  if (hits) return std::exchange(view.hits, *hits).value_or(ClientHits{}) != *hits;
+  if (ends) view.degraded = "its last counts could not be read, so it may have hit more";
+  return false;
+}
+
 void FaultWorker::keep_marks(Job& job) {
   const auto kept =
       fault_of(job.record.view.kind).keep(*runtime_, order(job), clock_.now().steady + kMarksLimit);
-  if (kept && kept->empty()) return;
+  if (kept && !count_hits(job, false) && kept->empty()) return;
   if (kept) {
-    job.record.view.reason = *kept;
+    if (!kept->empty()) job.record.view.reason = *kept;
     (void)ledger_.commit(job.record);  // Logged there; what holds it knows what it holds.
     return;
   }

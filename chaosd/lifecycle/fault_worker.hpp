@@ -52,6 +52,7 @@ class FaultWorker {
   void check(Job& job);
   void check_marks(Job& job, const Result<TargetInfo>& target);
   void keep_marks(Job& job);
+  bool count_hits(Job& job, bool ends);
   void lose_marks(Job& job, const std::string& reason, bool can_reapply);
   void reapply(Job& job, const std::string& reason);
   // Of one host; null: it has none. Called for all hosts at the same time.

@@ -35,7 +35,8 @@ Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultI
   input.mode = mode_;
   input.nodes_known = board_.nodes_known();
   for (const auto& fault : ledger_.faults(true)) {
-    if (fault.node_id && fault.id != itself) input.broken_already.insert(*fault.node_id);
+    if (fault.node_id && fault.id != itself && !spares_node(fault.kind))
+      input.broken_already.insert(*fault.node_id);
   }
   if (const auto begin = service_.may_begin(); !begin) input.refusal = begin.error().message;
   for (const auto& draft : drafts) {
@@ -52,7 +53,7 @@ Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultI
     target.rehearsal = draft.rehearsal;
     input.targets.push_back(std::move(target));
   }
-  if (forecast == Forecast::none) {
+  if (forecast == Forecast::none || spares_nodes(input)) {
     return make_plan(input, Error{ErrorCode::unavailable, "no forecast was asked for"});
   }
   if (exporter_ != nullptr && nodes_of(input).empty()) {

@@ -26,7 +26,7 @@ std::set<NodeId> nodes_of(const std::vector<FaultRecord>& records, bool open_onl
   std::set<NodeId> nodes;
   for (const auto& record : records) {
     if (open_only && !is_open(record.view.state)) continue;
-    if (record.view.node_id) nodes.insert(*record.view.node_id);
+    if (record.view.node_id && !spares_node(record.view.kind)) nodes.insert(*record.view.node_id);
   }
   return nodes;
 }
@@ -152,7 +152,7 @@ ImpactQuestion Vigil::question(const std::vector<FaultRecord>& records,
   ImpactQuestion asked{nodes_of(records, true), ImpactFault::partition, {}};
   bool is_partition = asked.nodes.size() == 1;
   for (const auto& record : records) {
-    if (!is_open(record.view.state)) continue;
+    if (!is_open(record.view.state) || spares_node(record.view.kind)) continue;
     const auto peers = board_.nodes_of(record.params.peers);
     is_partition = is_partition && row_of(record.view.kind).share == Share::cut && !peers.empty();
     asked.from.insert(peers.begin(), peers.end());

@@ -17,7 +17,7 @@ namespace {
 
 constexpr milliseconds kReadableFor = 10s;
 constexpr const char* kStopped = "because it was stopped";
-constexpr milliseconds kLookEvery = 500ms;  // In case the machine slept in between.
+constexpr milliseconds kLookEvery = 200ms;  // For tend(), and in case the machine has slept.
 
 milliseconds since_boot() {
   timespec time{};
@@ -54,7 +54,7 @@ void Holder::report(bool first) {
   const auto met = held_->met(first);
   if (!met) return say("failed " + met.error().message);
   say("held n=" + std::to_string(++reports_) + " rules=" + std::to_string(held_->parts()) +
-      " met=" + std::to_string(*met) + " owned=" + (held_->owned() ? "yes" : "no") +
+      " met=" + std::to_string(*met) + " owned=" + (held_->owned() ? "yes" : "no") + held_->hits() +
       (held_->laid().empty() ? "" : " laid=" + held_->laid()) +
       (held_->note().empty() ? "" : " note=" + held_->note()));
 }
@@ -76,6 +76,7 @@ std::string Holder::keep() {
     const int signal = await_signal(std::min(left + 1ms, kLookEvery));
     if (signal == SIGINT) return "on request";
     if (signal == SIGTERM) return kStopped;
+    if (const auto tended = held_->tend(); !tended) return "as " + tended.error().message;
     if (signal == 0) continue;
     lease_.renewed = since_boot();
     if (signal == SIGUSR1) report(false);
@@ -90,7 +91,7 @@ void Holder::take_away(const std::string& why) {
     say("failed " + removed.error().message);
     (void)await_signal(kLookEvery);
   }
-  say("removed " + why);
+  say("removed " + why + held_->hits());
   if (why != kStopped) stay_readable();
 }
 

@@ -34,6 +34,10 @@ class Held {
   [[nodiscard]] virtual Result<std::int64_t> met(bool first) = 0;
   /// Why the last met() saw no proof; one sentence without quotes.
   [[nodiscard]] virtual std::string note() const { return {}; }
+  /// What it has hit, for the end of a status line: " connections=2 commits=3".
+  [[nodiscard]] virtual std::string hits() const { return {}; }
+  /// Does what is due. It is called several times a second.
+  [[nodiscard]] virtual Status tend() { return kDone; }
 };
 
 /// Rules for packets, and a queue if traffic is slowed down, in this network namespace.
@@ -46,6 +50,12 @@ class Held {
 /// this process, and so do the connections through the relay.
 [[nodiscard]] Result<std::unique_ptr<Held>> hold_relay(const std::string& fault_id,
                                                        chaos::NetRules rules);
+
+/// A fault of the SQL clients of the server in this network namespace.
+[[nodiscard]] Result<std::unique_ptr<Held>> hold_clients(const std::string& fault_id,
+                                                         chaos::NetRules rules);
+/// Whether hold_clients() would accept it. Changes nothing.
+[[nodiscard]] Status check_clients(const chaos::NetRules& rules);
 
 /// Where a helper finds what belongs to the target, and the machine's own.
 struct Places {

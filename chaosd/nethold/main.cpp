@@ -30,6 +30,7 @@ constexpr const char* kUsage =
     "  fill --fault=ID --deadline-ms=N --lease-ms=N --leave-mb=N\n"
     "  look                prints the disk of the store, and the container's limits there\n"
     "  room --leave-mb=N   prints whether fill would be possible\n"
+    "  clients --rules=…   prints whether that fault of SQL clients would be possible\n"
     "  places --pid=N --container=ID    prints the cgroup of a node, and its stores' mounts\n"
     "  throttle --fault=ID --deadline-ms=N --lease-ms=N --throttle=DEVICE,BEFORE,OURS\n"
     "  clean --fault=ID [--throttle=…]    removes what a killed helper left\n"
@@ -53,6 +54,7 @@ Result<std::unique_ptr<Held>> read_held(const std::string& mode, Options& option
   }
   const auto rules = chaos::read_word(options["rules"]);
   if (!rules) return rules.error();
+  if (chaos::hits_clients(rules->effect)) return hold_clients(options["fault"], *rules);
   const bool relays = rules->effect == chaos::NetEffect::relay;
   return (relays ? hold_relay : hold_packets)(options["fault"], *rules);
 }
@@ -127,6 +129,7 @@ void probe() {
   }
   if (table) {
     answer("relay", table->install(relay_chains(rules, 1, true)));
+    answer("clients", table->install(client_chains(chaos::NetEffect::reset, {{{"::1", 1}, {1}}})));
     (void)table->remove();
   }
   auto shaper = Shaper::create(*marks, Shaper::Devices::loopback);
@@ -164,6 +167,10 @@ int main(int argc, char** argv) {
   } else if (mode == "room") {
     const auto room = check_room(chaos::whole_number(options["leave-mb"]).value_or(0));
     say(room ? "found room" : "cannot " + room.error().message);
+  } else if (mode == "clients") {
+    const auto rules = chaos::read_word(options["rules"]);
+    const auto possible = rules ? check_clients(*rules) : rules.error();
+    say(possible ? "found a SQL port" : "cannot " + possible.error().message);
   } else if (mode == "places") {
     const auto mounts = chaos::places_of_process(chaos::whole_number(options["pid"]).value_or(0),
                                                  options["container"]);

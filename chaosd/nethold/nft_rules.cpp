@@ -73,12 +73,24 @@ std::string by_chance(std::uint64_t percent) {
   return load_meta(NFT_META_PRANDOM) + compare(NFT_CMP_LTE, bytes_of(htonl(highest)));
 }
 
+std::string match_tcp_flags(const Rule& rule) {
+  constexpr std::uint32_t kFlagsAt = 13;
+  const auto masked = number(NFTA_BITWISE_SREG, NFT_REG_1) + number(NFTA_BITWISE_DREG, NFT_REG_1) +
+                      number(NFTA_BITWISE_LEN, 1) +
+                      nested(NFTA_BITWISE_MASK, raw(NFTA_DATA_VALUE, one_byte(rule.tcp_flags))) +
+                      nested(NFTA_BITWISE_XOR, raw(NFTA_DATA_VALUE, one_byte(0)));
+  return load_field(NFT_PAYLOAD_TRANSPORT_HEADER, kFlagsAt, 1) + expression("bitwise", masked) +
+         compare(NFT_CMP_EQ, one_byte(rule.tcp_flags_set));
+}
+
 std::string action_of(const Rule& rule) {
   const auto count = expression("objref", number(NFTA_OBJREF_IMM_TYPE, NFT_OBJECT_COUNTER) +
                                               text(NFTA_OBJREF_IMM_NAME, kCounterName));
   switch (rule.action) {
     case Rule::Action::pass: break;
     case Rule::Action::drop: return count + verdict(NF_DROP);
+    case Rule::Action::reset:
+      return count + expression("reject", number(NFTA_REJECT_TYPE, NFT_REJECT_TCP_RST));
     case Rule::Action::lose: return count + by_chance(rule.argument) + verdict(NF_DROP);
     case Rule::Action::classify:
       return count + load_value(bytes_of(rule.argument)) +
@@ -134,13 +146,17 @@ class RuleWriter {
 
   std::string match_ports(const Rule& rule) {
     std::set<std::string> protocols{one_byte(IPPROTO_TCP)};
-    if (rule.action != Rule::Action::redirect) protocols.insert(one_byte(IPPROTO_UDP));
+    if (rule.tcp_flags == 0) protocols.insert(one_byte(IPPROTO_UDP));
     std::set<std::string> keys;
     for (const auto port : rule.ports) keys.insert(port_bytes(port));
     std::string all = load_meta(NFT_META_L4PROTO) + is_one_of(KeyType::protocol, protocols);
-    all +=
-        load_field(NFT_PAYLOAD_TRANSPORT_HEADER, rule.ports_side == Rule::Side::source ? 0 : 2, 2);
-    return all + is_one_of(KeyType::port, keys);
+    const std::uint32_t at = rule.ports_side == Rule::Side::source ? 0 : 2;
+    all += load_field(NFT_PAYLOAD_TRANSPORT_HEADER, at, 2) + is_one_of(KeyType::port, keys);
+    if (rule.other_port != 0) {
+      all += load_field(NFT_PAYLOAD_TRANSPORT_HEADER, 2 - at, 2) +
+             compare(NFT_CMP_EQ, port_bytes(rule.other_port));
+    }
+    return rule.tcp_flags == 0 ? all : all + match_tcp_flags(rule);
   }
 
   std::string is_one_of(KeyType type, const std::set<std::string>& keys) {

@@ -8,6 +8,7 @@
 
 #include <linux/netfilter_ipv4.h>
 #include <boost/asio/ip/v6_only.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 
@@ -41,11 +42,13 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
  public:
   Connection(Relay& relay, tcp::socket client)
       : relay_(relay), client_(std::move(client)), server_(relay.io_) {
-    relay_.connections_ += 1;
+    relay_.connections_.insert(this);
+    if (relay_.fault_ != nullptr) watch_.emplace();
   }
   /// If it did not end by itself, both ends are reset.
   ~Connection() {
-    relay_.connections_ -= 1;
+    relay_.connections_.erase(this);
+    relay_.notice_drained();
     if (ended_ == 2) return;
     for (tcp::socket* socket : {&client_, &server_}) {
       error_code ignored;
@@ -67,6 +70,13 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
       self->read(self->up_);
       self->read(self->down_);
     });
+  }
+
+  /// Passes no more requests, and has the node close the session once it has replied.
+  void drain() {
+    if (!std::exchange(up_.ended, true)) is_draining_ = true;
+    const bool awaits = watch_ && watch_->awaits_reply() && !watch_->has_ended();
+    if (!awaits && std::exchange(is_draining_, false)) push(up_, {});
   }
 
  private:
@@ -104,13 +114,30 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
           const auto size = flow.from.read_some(asio::buffer(bytes), error);
           if (error != asio::error::would_block) {
             flow.ended = error.failed();
-            push(flow, {bytes.data(), size});
+            pass(flow, {bytes.data(), size});
           }
           read(flow);
         });
   }
 
+  void pass(Flow& flow, std::string_view bytes) {
+    if (!watch_) return push(flow, bytes);
+    if (&flow == &up_) {
+      watch_->from_client(bytes);
+      return push(flow, bytes);
+    }
+    const auto reply = bytes.empty() ? watch_->rest() : watch_->from_server(bytes, relay_.fault_);
+    if (!reply.empty()) push(flow, reply);
+    if (bytes.empty()) push(flow, {});
+    if (is_draining_ || watch_->has_ended()) drain();
+  }
+
   void push(Flow& flow, std::string_view bytes) {
+    if (relay_.late_.delay == 0us && flow.pieces.empty() && !bytes.empty()) {
+      error_code ignored;  // Then the rest waits, or meets the error again.
+      bytes.remove_prefix(flow.to.write_some(asio::buffer(bytes), ignored));
+      if (bytes.empty()) return;
+    }
     std::uniform_int_distribution<std::int64_t> spread{-relay_.late_.jitter.count(),
                                                        relay_.late_.jitter.count()};
     const auto late = relay_.late_.delay + std::chrono::microseconds{spread(relay_.random_)};
@@ -158,10 +185,12 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
   Flow up_{client_, server_};
   Flow down_{server_, client_};
   int ended_ = 0;  ///< Directions.
+  std::optional<CommitWatch> watch_;
+  bool is_draining_ = false;
 };
 
-Result<std::unique_ptr<Relay>> Relay::create(Lateness late, Find destination) {
-  std::unique_ptr<Relay> relay{new Relay{late, std::move(destination)}};
+Result<std::unique_ptr<Relay>> Relay::create(Lateness late, Find destination, ClientFault* fault) {
+  std::unique_ptr<Relay> relay{new Relay{late, std::move(destination), fault}};
   try {
     relay->listen({tcp::v4(), 0});
   } catch (const boost::system::system_error& error) {
@@ -179,6 +208,23 @@ Result<std::unique_ptr<Relay>> Relay::create(Lateness late, Find destination) {
 
 Relay::~Relay() { io_.stop(); }
 
+void Relay::drain(std::chrono::milliseconds patience) {
+  std::promise<void> promise;
+  const auto drained = promise.get_future();
+  asio::post(io_, [this, promise = std::move(promise)]() mutable {
+    drained_ = std::move(promise);
+    for (Connection* const connection : connections_) connection->drain();
+    notice_drained();
+  });
+  (void)drained.wait_for(patience);
+}
+
+void Relay::notice_drained() {
+  if (!drained_ || !connections_.empty()) return;
+  drained_->set_value();
+  drained_.reset();
+}
+
 void Relay::listen(const tcp::endpoint& at) {
   tcp::acceptor listener{io_, at.protocol()};
   if (at.protocol() == tcp::v6()) listener.set_option(asio::ip::v6_only{true});
@@ -190,7 +236,7 @@ void Relay::listen(const tcp::endpoint& at) {
 }
 
 void Relay::accept(tcp::acceptor& listener) {
-  if (connections_ >= kMostConnections) return accept_later(listener);
+  if (connections_.size() >= kMostConnections) return accept_later(listener);
   listener.async_accept([this, &listener](error_code error, tcp::socket client) {
     if (error) return accept_later(listener);  // No descriptor is free.
     if (const auto destination = destination_(client)) {

@@ -4,10 +4,12 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <future>
 #include <list>
 #include <memory>
 #include <optional>
 #include <random>
+#include <set>
 #include <thread>
 #include <vector>
 
@@ -15,6 +17,7 @@
 #include <boost/asio/ip/tcp.hpp>
 
 #include "common/base/result.hpp"
+#include "common/pgwire/commit_watch.hpp"
 
 namespace faultline::nethold {
 
@@ -43,8 +46,10 @@ class Relay {
   static constexpr std::size_t kMostTogether = std::size_t{24} << 20U;
   static constexpr std::size_t kPiece = std::size_t{16} << 10U;  ///< Read at once.
 
-  /// Listens on a free port of all addresses. `unavailable` with the kernel's error.
-  [[nodiscard]] static Result<std::unique_ptr<Relay>> create(Lateness late, Find destination);
+  /// Listens on a free port of all addresses. `unavailable` with the kernel's error. If there
+  /// is a `fault`, which must outlive the relay, it loses the replies to some commits.
+  [[nodiscard]] static Result<std::unique_ptr<Relay>> create(Lateness late, Find destination,
+                                                             ClientFault* fault = nullptr);
   ~Relay();
   Relay(const Relay&) = delete;
   Relay& operator=(const Relay&) = delete;
@@ -52,20 +57,26 @@ class Relay {
   [[nodiscard]] std::uint16_t port() const { return port_; }
   [[nodiscard]] bool hears_ipv6() const { return listeners_.size() == 2; }
   [[nodiscard]] std::size_t bytes_held() const { return held_; }
+  /// Closes each connection once its client has its reply, and waits until all are closed.
+  void drain(std::chrono::milliseconds patience);
 
  private:
   class Connection;
-  Relay(Lateness late, Find destination) : late_(late), destination_(std::move(destination)) {}
+  Relay(Lateness late, Find destination, ClientFault* fault)
+      : late_(late), destination_(std::move(destination)), fault_(fault) {}
   void listen(const tcp::endpoint& at);
   void accept(tcp::acceptor& listener);
   void accept_later(tcp::acceptor& listener);
+  void notice_drained();
 
   const Lateness late_;
   const Find destination_;
+  ClientFault* const fault_;
   std::uint16_t port_ = 0;
   // What follows belongs to the thread.
   std::minstd_rand random_{std::random_device{}()};
-  std::size_t connections_ = 0;
+  std::set<Connection*> connections_;
+  std::optional<std::promise<void>> drained_;  ///< Kept when the last connection has gone.
   std::atomic<std::size_t> held_{0};
   boost::asio::io_context io_{1};  // Destroys the connections.
   std::list<tcp::acceptor> listeners_;

@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include <netinet/tcp.h>
+
 #include "chaosd/runtime/ownership_marks.hpp"
 
 namespace faultline::nethold {
@@ -87,6 +89,8 @@ std::vector<Chain> packet_chains(const Marks& marks, const NetRules& rules) {
 std::vector<Chain> relay_chains(const NetRules& rules, std::uint16_t port, bool ipv6) {
   Rule redirect{.family = ipv6 ? Rule::Family::any : Rule::Family::ipv4,
                 .ports = rules.ports,
+                .tcp_flags = TH_SYN | TH_ACK,
+                .tcp_flags_set = TH_SYN,
                 .action = Rule::Action::redirect,
                 .argument = port};
   Chain clients{.name = kClientsChain, .incoming = true, .translates = true};
@@ -94,6 +98,25 @@ std::vector<Chain> relay_chains(const NetRules& rules, std::uint16_t port, bool 
   clients.rules.push_back(redirect);
   redirect.mark = kWitnessMark;
   return {clients, {.name = "witness", .translates = true, .rules = {redirect}}};
+}
+
+std::vector<Chain> client_chains(NetEffect effect, const ClientPorts& clients) {
+  Chain received{.name = "received", .incoming = true};
+  Chain sent{.name = "sent"};
+  for (const auto& [between, ports] : clients) {
+    Rule rule = rules_for_peers({between.first}).front();
+    rule.ports = ports;
+    rule.other_port = between.second;
+    rule.action = effect == NetEffect::silence ? Rule::Action::drop : Rule::Action::reset;
+    if (effect == NetEffect::silence) sent.rules.push_back(rule);
+    // A client's own reset must reach the node, which then rolls its transaction back.
+    if (effect == NetEffect::reset) rule.tcp_flags = TH_RST;
+    if (effect == NetEffect::ambiguous) rule.tcp_flags = rule.tcp_flags_set = TH_PUSH;
+    rule.ports_side = Rule::Side::source;
+    received.rules.push_back(std::move(rule));
+  }
+  received.rules.insert(received.rules.begin(), Rule{.loopback_only = true});
+  return {received, sent};
 }
 
 int count_rules(const std::vector<Chain>& chains) {

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "chaosd/runtime/net_rules.hpp"
@@ -25,6 +27,7 @@ struct Rule {
   enum class Action : std::uint8_t {
     pass,      ///< The rest of the chain does not apply. Only these packets are not counted.
     drop,      //
+    reset,     ///< Drops them, and answers with a TCP reset.
     lose,      ///< Drops `argument` percent of them.
     classify,  ///< Gives them the priority `argument`.
     redirect,  ///< To the local port `argument`.
@@ -34,8 +37,11 @@ struct Rule {
   std::uint32_t mark = 0;  ///< 0: any.
   Family family = Family::any;
   std::vector<std::string> peers = {};   ///< Addresses of that family; empty: any.
-  std::vector<std::int64_t> ports = {};  ///< Of TCP, and of UDP unless it redirects; empty: any.
+  std::vector<std::int64_t> ports = {};  ///< Of TCP, and of UDP if it has no flags; empty: any.
   Side ports_side = Side::destination;
+  std::uint16_t other_port = 0;    ///< On the other side than `ports`; 0: any.
+  std::uint8_t tcp_flags = 0;      ///< The flags of TCP to look at,
+  std::uint8_t tcp_flags_set = 0;  ///< and those of them that must be set.
   Action action = Action::pass;
   std::uint32_t argument = 0;
   bool operator==(const Rule&) const = default;
@@ -58,10 +64,15 @@ inline constexpr std::uint32_t kWitnessMark = 0x00fa17fa;
 /// The chain that redirects clients to the relay.
 inline constexpr const char* kClientsChain = "clients";
 /// The chains that redirect new connections to CockroachDB's ports to the relay at `port`, except
-/// those from exempt addresses and from the target itself. Open connections are not affected: the
-/// kernel only translates the address of a connection at its first packet.
+/// those from exempt addresses and from the target itself. Open connections are not affected.
 [[nodiscard]] std::vector<Chain> relay_chains(const chaos::NetRules& rules, std::uint16_t port,
                                               bool ipv6);
+
+/// The ports of some clients, by their address and by the port of the target that they use.
+using ClientPorts = std::map<std::pair<std::string, std::uint16_t>, std::vector<std::int64_t>>;
+/// The chains that reset or silence these connections. Before ambiguous commits, a connection is
+/// reset only in place of a request, so that it loses no reply without being counted.
+[[nodiscard]] std::vector<Chain> client_chains(chaos::NetEffect effect, const ClientPorts& clients);
 
 /// How many of their rules act on packets.
 [[nodiscard]] int count_rules(const std::vector<Chain>& chains);

@@ -62,7 +62,10 @@ bool RoundTrip::go_on(Question& one) {
   }
   std::array<char, 8> answer{};
   const auto read = ::recv(one.socket.get(), answer.data(), answer.size(), 0);
-  if (read > 0) took_ = Clock::now() - *one.asked;
+  if (read > 0) {
+    took_ = Clock::now() - *one.asked;
+    answer_.assign(answer.data(), static_cast<std::size_t>(read));
+  }
   return read > 0 || (read < 0 && (errno == EAGAIN || errno == EINTR));
 }
 

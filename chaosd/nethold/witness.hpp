@@ -26,6 +26,8 @@ class RoundTrip {
   /// The time until the first answer. Empty: none in time, or a signal to end; then it may be
   /// called again.
   [[nodiscard]] std::optional<Clock::duration> await(std::chrono::milliseconds patience);
+  /// The first answer. That of a SQL port is "S" if it offers TLS, and otherwise "N".
+  [[nodiscard]] const std::string& answer() const { return answer_; }
   /// All connections ended without an answer.
   [[nodiscard]] bool failed() const { return questions_.empty(); }
 
@@ -39,6 +41,7 @@ class RoundTrip {
 
   std::vector<Question> questions_;
   std::optional<Clock::duration> took_;
+  std::string answer_;
 };
 
 }  // namespace faultline::nethold

@@ -37,7 +37,7 @@ Status check_numbers(const ParamRequest& request, FaultKind kind) {
       return refused(name, missing + range(number));
     names += (names.empty() ? "" : " or ") + name;
   }
-  if (taken.empty() || !request.numbers.empty()) return kDone;
+  if (taken.size() < 2 || !request.numbers.empty()) return kDone;
   return refused(std::string{taken.front().name}, missing + names);
 }
 
@@ -123,6 +123,7 @@ Result<FaultParams> check_params(const ParamRequest& request, FaultKind kind,
                             choose("direction", request.direction, kind, params.direction),
                             choose("on_restart", request.on_restart, kind, params.on_restart),
                             choose("path", request.path, kind, params.path),
+                            choose("reply", request.reply, kind, params.reply),
                             check_peers(request, kind, target, find, params)}) {
     if (!valid) return valid.error();
   }

@@ -17,6 +17,7 @@ struct ParamRequest {
   std::optional<std::string> direction = {};
   std::optional<std::string> on_restart = {};
   std::optional<std::string> path = {};
+  std::optional<std::string> reply = {};
   std::map<std::string, std::int64_t> numbers = {};
 };
 

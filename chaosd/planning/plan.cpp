@@ -54,7 +54,7 @@ void add_ranges(std::vector<PlannedRisk>& risks, const Impact& impact) {
 
 std::string unknown_reason(const PlanInput& input, const Result<Impact>& impact) {
   for (const auto& target : input.targets) {
-    if (target.node_id) continue;
+    if (target.node_id || spares_node(target.kind)) continue;
     const std::string cause = impact ? "" : impact.error().message;
     return "the node id of " + target.name + " is not known" + (cause.empty() ? "" : ": " + cause);
   }
@@ -72,7 +72,7 @@ ImpactFault as_judged(const PlannedTarget& target) {
 /// A fault that only hinders a node is planned as its loss, and the forecast says so.
 std::string condition_of(const PlanInput& input) {
   const auto hindered = std::ranges::count_if(input.targets, [](const PlannedTarget& one) {
-    return row_of(one.kind).effect != NodeEffect::stops &&
+    return !spares_node(one.kind) && row_of(one.kind).effect != NodeEffect::stops &&
            row_of(one.kind).effect != NodeEffect::cuts;
   });
   if (hindered == 0) return "";
@@ -126,9 +126,14 @@ void judge(const PlanInput& input, Plan& plan) {
 std::set<NodeId> nodes_of(const PlanInput& input) {
   std::set<NodeId> nodes = input.broken_already;
   for (const auto& target : input.targets) {
-    if (target.node_id) nodes.insert(*target.node_id);
+    if (target.node_id && !spares_node(target.kind)) nodes.insert(*target.node_id);
   }
   return nodes;
+}
+
+bool spares_nodes(const PlanInput& input) {
+  return !input.targets.empty() &&
+         std::ranges::all_of(input.targets, spares_node, &PlannedTarget::kind);
 }
 
 ImpactQuestion question_of(const PlanInput& input) {
@@ -150,15 +155,18 @@ ImpactQuestion question_of(const PlanInput& input) {
 Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
   Plan plan;
   plan.targets = input.targets;
-  const bool all_nodes_known =
-      std::ranges::all_of(input.targets, [](const auto& one) { return one.node_id.has_value(); });
-  if (all_nodes_known && impact && impact->valid) {
+  const bool all_nodes_known = std::ranges::all_of(
+      input.targets, [](const auto& one) { return one.node_id || spares_node(one.kind); });
+  if (spares_nodes(input)) {
+    plan.forecast =
+        api::Forecast{{0, 0, 0, "Only SQL clients are hit, so no range is affected."}, {}, {}};
+  } else if (all_nodes_known && impact && impact->valid) {
     plan.forecast = forecast_of(*impact);
     plan.forecast->sentence.insert(0, condition_of(input));
     plan.awaits_raft_gauges = awaits_raft_gauges(*impact);
     add_ranges(plan.risks, *impact);
   }
-  const std::size_t broken = nodes_of(input).size();
+  const std::size_t broken = spares_nodes(input) ? 0 : nodes_of(input).size();
   if (input.nodes_known >= 2 && broken * 2 > input.nodes_known) {
     plan.risks.push_back({Risk::majority_of_nodes, std::nullopt,
                           std::to_string(broken) + " of " + std::to_string(input.nodes_known) +

@@ -57,6 +57,8 @@ struct Plan {
   bool is_checking = false;         ///< As api::Plan::checking.
 };
 
+/// Whether all of its faults hit only clients, so that the exporter need not be asked.
+[[nodiscard]] bool spares_nodes(const PlanInput& input);
 /// The nodes that would be broken: the targets and those with an open fault.
 [[nodiscard]] std::set<NodeId> nodes_of(const PlanInput& input);
 /// What to ask the exporter. A mixture of kinds, a partition beside other open faults, and a node

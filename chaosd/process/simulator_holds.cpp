@@ -27,7 +27,8 @@ struct SimulatorAnswer {
   bool held = false;
   std::int64_t met = 0;
   std::vector<FaultId> faults;
-  FAULTLINE_FIELDS(ok, error, held, met, faults);
+  std::optional<ClientHits> hits;
+  FAULTLINE_FIELDS(ok, error, held, met, faults, hits);
 };
 
 std::string control_address(const ProcessSpec& spec) {
@@ -78,6 +79,12 @@ HoldReport report_in(const SimulatorAnswer& answer) {
 
 Result<json> impairment_of(const HoldWhat& what) {
   if (const auto* rules = std::get_if<NetRules>(&what)) {
+    if (hits_clients(rules->effect)) {
+      return json{{"clients", to_string(rules->effect)},
+                  {"every_s", rules->every_s},
+                  {"percent", rules->percent},
+                  {"as_error", rules->reply == LostReply::error}};
+    }
     constexpr std::int64_t kAll = 100;
     return json{{"peers", rules->peers},
                 {"in", rules->direction != NetDirection::out},
@@ -133,7 +140,19 @@ Result<const ProcessSpec*> SimulatorHolds::find(const std::string& target_id) co
 Status SimulatorHolds::check(const HoldOrder& order, Deadline /*deadline*/) {
   const auto node = find(order.target_id);
   const auto request = node ? impairment_of(order.what) : node.error();
-  return request ? Status{kDone} : request.error();
+  if (!request) return request.error();
+  const bool is_secure = std::ranges::count((*node)->argv, "--insecure") == 0;
+  if (is_secure && request->value("clients", "") == "ambiguous")
+    return Error{ErrorCode::unsupported, kNeedsPlainText};
+  return kDone;
+}
+
+Result<ClientHits> SimulatorHolds::hits(const Hold& hold, bool ends, Deadline deadline) {
+  const auto node = find(hold.target_id);
+  const json request{{"verb", ends ? "release" : "renew"}, {"fault", hold.fault.value}};
+  const auto answer = node ? ask_simulator(**node, request, deadline) : node.error();
+  if (answer && answer->hits) return *answer->hits;
+  return answer ? Error{ErrorCode::not_found, "the node has no counts"} : answer.error();
 }
 
 Result<HoldReport> SimulatorHolds::hold(const HoldOrder& order, Deadline deadline) {

@@ -36,6 +36,7 @@ class SimulatorHolds final : public Holds {
   /// Returns the faults that the nodes hold, except those of paused nodes.
   Result<std::vector<Hold>> all(Deadline deadline) override;
   Result<DiskThrottle> look_at_disk(const HoldOrder& order, Deadline deadline) override;
+  Result<ClientHits> hits(const Hold& hold, bool ends, Deadline deadline) override;
 
  private:
   [[nodiscard]] Result<const ProcessSpec*> find(const std::string& target_id) const;

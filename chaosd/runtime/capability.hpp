@@ -17,6 +17,7 @@ enum class Ability : std::uint8_t {
   rate,          ///< Limits of bandwidth.
   delay,         ///< netem.
   relay,         ///< Redirecting SQL clients.
+  clients,       ///< Resetting and silencing their connections, and losing replies.
   fill,          ///< Filling the disk of a store.
   throttle,      ///< Limits of disk I/O.
   writeback,     ///< The same for what the kernel writes back later.

@@ -12,6 +12,7 @@
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
+#include "common/cluster/fault.hpp"
 
 namespace faultline::chaos {
 
@@ -69,6 +70,11 @@ struct HoldReport {
   bool partly = false;  ///< There is no proof, but a part of it is in effect.
 };
 
+/// Why client.ambiguous is refused on a secure node.
+inline constexpr const char* kNeedsPlainText =
+    "it offers TLS, which hides commits from Faultline; use a node with --insecure, or "
+    "client.reset";
+
 /// What a killed helper may have left. engine: nothing, as there is none.
 enum class HoldPlace : std::uint8_t { network, disk, limits, engine };
 
@@ -106,6 +112,10 @@ class Holds {
   }
   /// The disk of a target's store, and its present limits there, as `before` and as `ours`.
   virtual Result<DiskThrottle> look_at_disk(const HoldOrder& /*order*/, Deadline /*deadline*/) {
+    return no_helper();
+  }
+  /// What a fault of clients has hit. With `ends` it hits nothing more, so the counts are final.
+  virtual Result<ClientHits> hits(const Hold& /*hold*/, bool /*ends*/, Deadline /*deadline*/) {
     return no_helper();
   }
   /// The addresses of all containers on this machine, or only those of our own.

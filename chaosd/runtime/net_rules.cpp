@@ -34,6 +34,7 @@ bool read_one(NetRules& rules, std::string_view name, std::string_view value) {
   if (name == "witness") return add_address(rules.witnesses, value);
   if (name == "effect") return read_enum(rules.effect, value);
   if (name == "direction") return read_enum(rules.direction, value);
+  if (name == "reply") return read_enum(rules.reply, value);
   if (name == "no-peers") {
     rules.no_peers = value == "yes";
     return rules.no_peers;
@@ -48,7 +49,9 @@ bool read_one(NetRules& rules, std::string_view name, std::string_view value) {
   if (name == "rate-kbit") rules.rate_kbit = *given;
   if (name == "delay-ms") rules.delay = std::chrono::milliseconds{*given};
   if (name == "jitter-ms") rules.jitter = std::chrono::milliseconds{*given};
-  return name == "percent" || name == "rate-kbit" || name == "delay-ms" || name == "jitter-ms";
+  if (name == "every-s") rules.every_s = *given;
+  return name == "every-s" || name == "percent" || name == "rate-kbit" || name == "delay-ms" ||
+         name == "jitter-ms";
 }
 
 }  // namespace
@@ -81,6 +84,8 @@ std::string to_word(const NetRules& rules) {
   add_number("rate-kbit", rules.rate_kbit);
   add_number("delay-ms", rules.delay.count());
   add_number("jitter-ms", rules.jitter.count());
+  add_number("every-s", rules.every_s);
+  if (rules.reply == LostReply::error) add("reply", "error");
   return word;
 }
 
@@ -91,7 +96,7 @@ Result<NetRules> read_word(std::string_view word) {
     const auto value = part.substr(std::min(equals + 1, part.size()));
     if (!read_one(rules, part.substr(0, equals), value)) return bad(part.substr(0, equals), value);
   }
-  if (rules.ports.empty()) return bad("port", "");
+  if (rules.ports.empty() && !hits_clients(rules.effect)) return bad("port", "");
   if (rules.effect == NetEffect::loss && (rules.percent < 1 || rules.percent > 100)) {
     return bad("percent", std::to_string(rules.percent));
   }

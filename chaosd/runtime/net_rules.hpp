@@ -14,8 +14,11 @@ namespace faultline::chaos {
 using faultline::to_string;  // Of the enums of this namespace.
 
 /// What happens to the packets that match the rules. relay: new connections are redirected to the
-/// helper, which passes their bytes on late.
-FAULTLINE_ENUM(NetEffect, drop, loss, rate, delay, relay);
+/// helper, which passes their bytes on late. The last three are the faults of SQL clients.
+FAULTLINE_ENUM(NetEffect, drop, loss, rate, delay, relay, reset, silence, ambiguous);
+[[nodiscard]] inline bool hits_clients(NetEffect effect) { return effect >= NetEffect::reset; }
+/// What a client gets in place of a lost reply: the end of its connection, or error 40003.
+FAULTLINE_ENUM(LostReply, close, error);
 /// Which traffic is slowed down: all of it, or that of the target's SQL clients.
 FAULTLINE_ENUM(NetPath, all, sql);
 /// As seen from the target: what it receives, what it sends, or both.
@@ -32,11 +35,13 @@ struct NetRules {
   /// IP addresses to connect to, so that a packet matches the rules at once. relay: the target's
   /// own, as the helper is its own client.
   std::vector<std::string> witnesses;
-  std::vector<std::int64_t> ports;
-  std::int64_t percent = 0;    ///< loss: of the packets, 1 to 100.
-  std::int64_t rate_kbit = 0;  ///< rate: 1000 bits a second.
+  std::vector<std::int64_t> ports;  ///< For a fault of clients, none means that they are unknown.
+  std::int64_t percent = 0;         ///< loss: of the packets. ambiguous: of the commits.
+  std::int64_t rate_kbit = 0;       ///< rate: 1000 bits a second.
   std::chrono::milliseconds delay{0};
   std::chrono::milliseconds jitter{0};
+  std::int64_t every_s = 0;  ///< reset: 0 is once.
+  LostReply reply = LostReply::close;
   bool operator==(const NetRules&) const = default;
 };
 

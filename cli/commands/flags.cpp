@@ -40,7 +40,8 @@ void add_fault_flags(CLI::App& command, FaultWish& wish) {
       ->required();
   command
       .add_option("TARGET", wish.targets,
-                  "Nodes by id (n3), container or pod (crdb-3), host, or host:port")
+                  "Nodes by id (n3), container or pod (crdb-3), host, or host:port; for client.*, "
+                  "all by default")
       ->delimiter(',');
   add_list(command, "--locality", wish.locality, "TIER",
            "Every target in this locality, such as zone=b");

@@ -11,6 +11,7 @@
 #include "cli/view/words.hpp"
 #include "common/api/codec.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/fault_kinds.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 
@@ -109,7 +110,9 @@ Result<json> fault_order(const FaultWish& wish, const api::Capabilities& capabil
   if (auto known = check_kind(wish.kind, capabilities); !known) return known.error();
   const auto fields = common_fields(wish, targets);
   if (!fields) return fields.error();
-  const bool selects = !wish.locality.empty() || !wish.role.empty();
+  const auto kind = parse_enum<FaultKind>(wish.kind);
+  const bool takes_all = kind && spares_node(*kind) && wish.targets.empty();
+  const bool selects = takes_all || !wish.locality.empty() || !wish.role.empty();
   if (selects != wish.targets.empty()) {
     return invalid(selects ? "name targets, or choose them with --locality and --role; not both"
                            : "name a target, such as n3, or give --locality or --role");

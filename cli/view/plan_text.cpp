@@ -2,6 +2,7 @@
 
 #include "cli/view/words.hpp"
 #include "common/base/text.hpp"
+#include "common/report/sentences.hpp"
 
 namespace faultline::cli {
 
@@ -82,6 +83,7 @@ std::string fault_sentence(const api::Fault& fault, WallTime now) {
     text += " until " + clock_text(fault.expires_at) + ", for " +
             duration_text(fault.expires_at - now) + " more";
   }
+  if (fault.hits) text += ", and has " + report::describe(*fault.hits);
   if (!fault.degraded.empty()) text += " (degraded: " + fault.degraded + ")";
   if (!fault.reason.empty()) text += ": " + fault.reason;
   return contains(text, fault.unconfirmed) ? text : text + "; " + fault.unconfirmed;

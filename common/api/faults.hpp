@@ -54,8 +54,8 @@ struct FaultRecord : Fault {
   std::optional<KeptForecast> forecast;  ///< Replaces the shorter forecast in Fault.
   std::optional<Outcome> outcome;
   std::optional<std::string> score;
-  static constexpr std::array kLeftOutIfEmpty{"detail",    "experiment", "degraded",   "peers",
-                                              "simulated", "killed",     "unconfirmed"};
+  static constexpr std::array kLeftOutIfEmpty{"detail",    "experiment", "degraded",    "peers",
+                                              "simulated", "killed",     "unconfirmed", "hits"};
   FAULTLINE_FIELDS(forecast, outcome, score);
 };
 

@@ -27,6 +27,8 @@ class Descriptor {
 
   [[nodiscard]] int get() const { return file_; }
   explicit operator bool() const { return file_ >= 0; }
+  /// Returns the descriptor, which the caller must then close.
+  [[nodiscard]] int release() { return std::exchange(file_, -1); }
   void reset() {
     if (file_ >= 0) ::close(std::exchange(file_, -1));
   }

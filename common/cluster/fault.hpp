@@ -50,6 +50,14 @@ struct FaultForecast {
   bool operator==(const FaultForecast&) const = default;
 };
 
+/// What a fault of clients has hit.
+struct ClientHits {
+  std::int64_t connections = 0;
+  std::int64_t commits = 0;  ///< They took effect, and their replies were lost.
+  FAULTLINE_FIELDS(connections, commits);
+  bool operator==(const ClientHits&) const = default;
+};
+
 /// A fault, from the request to the undoing. Written by chaosd only. Clients read it as
 /// api::Fault, which can hold the kinds and states of a newer chaosd.
 template <class Kind, class State>
@@ -74,11 +82,13 @@ struct BasicFault {
   std::optional<bool> killed = {};     ///< True: the node should have drained, and was killed.
   /// What the database has not confirmed of its end, and why; empty: nothing is in doubt.
   std::string unconfirmed = {};
-  static constexpr std::array kLeftOutIfEmpty{"detail", "experiment", "forecast", "degraded",
-                                              "peers",  "simulated",  "killed",   "unconfirmed"};
+  std::optional<ClientHits> hits = {};  ///< Empty: not counted.
+  static constexpr std::array kLeftOutIfEmpty{"detail",   "experiment",  "forecast",
+                                              "degraded", "peers",       "simulated",
+                                              "killed",   "unconfirmed", "hits"};
   FAULTLINE_FIELDS(id, kind, state, target, detail, node_id, reason, created_at, active_at,
                    expires_at, ended_at, overdue, experiment, forecast, degraded, peers, simulated,
-                   killed, unconfirmed);
+                   killed, unconfirmed, hits);
 
   /// Whether it was removed, and its node has failed to come back.
   [[nodiscard]] bool has_lost_node() const {

@@ -31,7 +31,8 @@ FaultRow cut_row(Share share, ImpactFault judged_as, KindWords words, PeerRule p
   return row;
 }
 
-/// Returns the row of a kind that hinders a node, which is forecast as the loss of that node.
+/// Returns the row of a kind that hinders a node or its clients. The node is forecast as lost,
+/// unless it is spared.
 FaultRow hindrance_row(FaultFamily family, Share share, NodeEffect effect, KindWords words,
                        std::vector<NumberParameter> numbers,
                        std::vector<WordParameter> choices = {}) {
@@ -93,6 +94,18 @@ FaultRow make_row(FaultKind kind) {
       return hindrance_row(disk, Share::io, stalls,
                            {"Stall disk of", "Stalling the disk of", "disk stall"}, {},
                            {on_restart()});
+    case FaultKind::client_reset:
+      return hindrance_row(clients, Share::clients, none,
+                           {"Reset clients of", "Resetting the clients of", "client reset"},
+                           {{"every_s", 1, 3'600}});
+    case FaultKind::client_silence:
+      return hindrance_row(clients, Share::clients, none,
+                           {"Silence clients of", "Silencing the clients of", "client silence"},
+                           {});
+    case FaultKind::client_ambiguous:
+      return hindrance_row(clients, Share::clients, none,
+                           {"Ambiguous commits on", "Ambiguous commits on", "loss of replies"},
+                           {{"percent", 0, 100, 10, kRequired}}, {{"reply", {"close", "error"}}});
   }
   FAULTLINE_ENSURE(false, "every kind of fault has a row");
 }

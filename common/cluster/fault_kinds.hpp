@@ -10,14 +10,14 @@
 
 namespace faultline {
 
-FAULTLINE_ENUM(FaultFamily, process, network, machine, disk);
+FAULTLINE_ENUM(FaultFamily, process, network, machine, disk, clients);
 
 /// The part of a target that a fault uses. chaosd/faults/overlap.cpp says which go together.
-FAULTLINE_ENUM(Share, run, freeze, isolation, cut, loss, shape, cpu, memory, disk, io);
+FAULTLINE_ENUM(Share, run, freeze, isolation, cut, loss, shape, cpu, memory, disk, io, clients);
 
 /// What a fault does to its node. The database must show that a node is stopped or cut off, or
 /// stalls for long. A node that loses packets or is slowed down may cope without any sign.
-FAULTLINE_ENUM(NodeEffect, stops, cuts, stalls, drops, slows);
+FAULTLINE_ENUM(NodeEffect, stops, cuts, stalls, drops, slows, none);
 
 /// Says whether a kind takes the parameter `peers`.
 FAULTLINE_ENUM(PeerRule, none, optional, required);
@@ -57,11 +57,16 @@ struct FaultRow {
   bool drains = false;           ///< The node gets SIGTERM first, and the kind takes `grace_s`.
   bool ends_at_once = false;     ///< It is reverted when its effect is proven, not at its deadline.
   PeerRule peers = PeerRule::none;
-  std::vector<NumberParameter> numbers = {};  ///< If there are any, a request needs at least one.
+  std::vector<NumberParameter> numbers = {};  ///< Of several, a request needs at least one.
   std::vector<WordParameter> choices = {};
 };
 
 [[nodiscard]] const FaultRow& row_of(FaultKind kind);
+
+/// Returns whether a kind hits only the clients of its node, which stays as healthy as it was.
+[[nodiscard]] inline bool spares_node(FaultKind kind) {
+  return row_of(kind).effect == NodeEffect::none;
+}
 
 /// Returns every kind, in the order of the enum.
 [[nodiscard]] const std::vector<FaultKind>& fault_kinds();

@@ -42,12 +42,17 @@ enum class FaultKind : std::uint8_t {
   disk_fill,
   disk_slow,
   disk_stall,
+  client_reset,
+  client_silence,
+  client_ambiguous,
 };
 constexpr std::string_view names_of(FaultKind) {
   return "stop, kill, pause, restart, net.partition, net.isolate, net.loss, net.latency, "
-         "net.bandwidth, cpu.throttle, memory.pressure, disk.fill, disk.slow, disk.stall";
+         "net.bandwidth, cpu.throttle, memory.pressure, disk.fill, disk.slow, disk.stall, "
+         "client.reset, client.silence, client.ambiguous";
 }
-static_assert(static_cast<std::size_t>(FaultKind::disk_stall) + 1 == kNames<FaultKind>.size());
+static_assert(static_cast<std::size_t>(FaultKind::client_ambiguous) + 1 ==
+              kNames<FaultKind>.size());
 
 /// queued -> injecting -> active -> reverting -> reverted; `failed` had no effect
 /// or was undone at once; `revert_failed` is retried for ever and alarms.

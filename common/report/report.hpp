@@ -11,6 +11,7 @@
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
+#include "common/cluster/fault.hpp"
 #include "common/cluster/judgement.hpp"
 #include "common/cluster/states.hpp"
 
@@ -68,9 +69,10 @@ struct Fault {
   Forecast forecast;
   std::optional<bool> simulated = {};
   std::string doubt = {};  ///< Why it says nothing about the cluster; empty: it had its effect.
-  static constexpr std::array kLeftOutIfEmpty{"simulated", "doubt"};
+  std::optional<ClientHits> hits = {};
+  static constexpr std::array kLeftOutIfEmpty{"simulated", "doubt", "hits"};
   FAULTLINE_FIELDS(id, kind, target, node_id, started_at, planned_end, ended_at, state, reason,
-                   effect, forecast, simulated, doubt);
+                   effect, forecast, simulated, doubt, hits);
 };
 
 /// After the start of the first fault; 0: it never was otherwise.

@@ -98,6 +98,11 @@ std::string describe(const FaultView& fault) {
   return std::string{row_of(fault.kind).words.noun} + " of " + node_name(fault);
 }
 
+std::string describe(const ClientHits& hits) {
+  return "hit " + (hits.commits > 0 ? count(hits.commits, "commit", "commits") + " and " : "") +
+         count(hits.connections, "connection", "connections");
+}
+
 std::string_view statements(ClientSource source) {
   return source == ClientSource::probe ? "writes" : "statements";
 }

@@ -40,6 +40,8 @@ namespace faultline::report {
 [[nodiscard]] std::string label(const Fault& fault);
 /// "kill of n2".
 [[nodiscard]] std::string describe(const FaultView& fault);
+/// Returns "hit 3 commits and 2 connections".
+[[nodiscard]] std::string describe(const ClientHits& hits);
 
 /// Statements, as the source counts them: "writes" of the probe.
 [[nodiscard]] std::string_view statements(ClientSource source);

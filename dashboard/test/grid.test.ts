@@ -151,7 +151,12 @@ describe('a fault that is being put together', () => {
     );
     for (const { name, min, max } of fields) {
       const { minimum, maximum = max } = properties[name] as Property;
-      expect([name, min, max]).toEqual([name, minimum, maximum]);
+      // Kinds that share a parameter may begin at different values. The schema has the lowest.
+      const lowest = Math.min(
+        min,
+        ...fields.filter((one) => one.name === name).map((one) => one.min),
+      );
+      expect([name, lowest, max]).toEqual([name, minimum, maximum]);
     }
     for (const { name, options } of choices)
       expect(new Set([...Object.keys(options), null])).toEqual(new Set(properties[name]?.enum));

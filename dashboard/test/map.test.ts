@@ -9,7 +9,7 @@ import { wiresOf } from '../src/view/wires';
 import { countOf, hopsOf, writesOf, type Write } from '../src/view/write';
 import { node } from './fixtures';
 import { accounts, five, side, split } from './map_scenes';
-import { at, down, incident, kZero, line, rangesOn, sceneOf } from './scenes';
+import { at, down, incident, kill, kZero, line, rangesOn, sceneOf } from './scenes';
 
 const kOrder = [1, 2, 3, 4, 5];
 
@@ -182,6 +182,19 @@ describe('the map', () => {
     });
     expect(clientsAt(node(snapshot, 1), snapshot).text).toBe('✕ 67 % fail');
     expect(clientsAt(node(snapshot, 2), snapshot).text).toBe('not measured');
+  });
+
+  test('shows a fault of clients at the clients of its node, with what it has hit', () => {
+    const snapshot = five((it) => {
+      const hits = { connections: 2, commits: 3 };
+      it.faults = [
+        { ...kill(1, 0, 60), kind: 'client.ambiguous', hits },
+        { ...kill(2, 0, 60), kind: 'client.reset' },
+      ];
+    });
+    const texts = [1, 2].map((id) => clientsAt(node(snapshot, id), snapshot).text);
+    expect(texts).toEqual(['3 replies lost', 'none hit yet']);
+    expect(clientsAt(node(snapshot, 3), snapshot).state).not.toBe('did');
   });
 });
 

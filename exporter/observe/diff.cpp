@@ -5,6 +5,7 @@
 
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/fault_kinds.hpp"
 #include "exporter/observe/liveness.hpp"
 #include "exporter/observe/standing.hpp"
 #include "judge/words.hpp"
@@ -246,7 +247,7 @@ void add_sources(EventList& list, const ClusterSnapshot& before, const ClusterSn
 const FaultView* fault_behind(const ClusterSnapshot& snapshot, NodeId id) {
   const FaultView* found = nullptr;
   for (const auto& fault : snapshot.faults) {
-    if (fault.node_id != id || !lasting(fault, snapshot.at)) continue;
+    if (fault.node_id != id || spares_node(fault.kind) || !lasting(fault, snapshot.at)) continue;
     if (found == nullptr || found->created_at < fault.created_at) found = &fault;
   }
   return found;
@@ -257,7 +258,7 @@ const FaultView* only_fault(const ClusterSnapshot& snapshot, Severity severity) 
   for (const auto& fault : snapshot.faults) {
     const bool may_explain =
         severity == Severity::info ? lasting(fault, snapshot.at) : is_open(fault.state);
-    if (!may_explain) continue;
+    if (!may_explain || spares_node(fault.kind)) continue;
     if (found != nullptr) return nullptr;
     found = &fault;
   }

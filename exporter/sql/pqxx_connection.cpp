@@ -12,6 +12,10 @@
 #include <pqxx/result>
 #include <pqxx/version>
 
+#include <netinet/in.h>
+
+#include "common/pgwire/commit_watch.hpp"
+
 namespace faultline::sql {
 
 #if PQXX_VERSION_MAJOR >= 7
@@ -73,6 +77,8 @@ PGconn* begin_login(const Parameters& parameters) {
   PGconn* const handle = ::PQconnectStartParams(names.data(), values.data(), 0);
   const auto ignore = [](void*, const PGresult*) {};
   ::PQsetNoticeReceiver(handle, ignore, nullptr);
+  for (const auto& [level, name] : {std::pair{IPPROTO_IP, IP_TOS}, {IPPROTO_IPV6, IPV6_TCLASS}})
+    (void)::setsockopt(::PQsocket(handle), level, name, &kOwnTrafficClass, sizeof(int));
   return handle;
 }
 

@@ -16,7 +16,13 @@ json refusal(const std::string& why) { return {{"ok", false}, {"error", why}}; }
 
 json report_of(Impairments& faults, const std::string& id) {
   const auto met = faults.renew(id);
-  return {{"ok", true}, {"held", met.has_value()}, {"met", met.value_or(0)}};
+  json report{{"ok", true}, {"held", met.has_value()}, {"met", met.value_or(0)}};
+  if (ClientFault* const counts = faults.counts_of(id)) {
+    if (!met) counts->percent = 0;  // The counts of a fault that has ended are final.
+    report["hits"] = {{"connections", counts->connections.load()},
+                      {"commits", counts->commits.load()}};
+  }
+  return report;
 }
 
 json hold_fault(Impairments& faults, const json& asked, Time now) {
@@ -37,6 +43,14 @@ json hold_fault(Impairments& faults, const json& asked, Time now) {
                   number("rate_kbit"),
                   number("disk_bytes_s"),
                   number("disk_syncs_s")};
+  if (const auto effect = asked.value("clients", ""); !effect.empty()) {
+    what.clients = std::make_shared<ClientFault>();
+    if (effect == "reset") what.clients->effect = ClientFault::Effect::reset;
+    if (effect == "silence") what.clients->effect = ClientFault::Effect::silence;
+    what.clients->every = std::chrono::seconds{number("every_s")};
+    what.clients->percent = number("percent");
+    what.clients->as_error = asked.value("as_error", false);
+  }
   if (!faults.hold(id, std::move(what), time("lasts_ms"), time("lease_ms"), now)) {
     return refusal("it has too many faults");
   }
@@ -53,12 +67,13 @@ std::optional<std::string> answer_fault_control(Impairments& faults, const std::
     const auto verb = asked.value("verb", "");
     if (verb == "hold") return hold_fault(faults, asked, now).dump();
     if (verb == "renew") return report_of(faults, asked.at("fault").get<std::string>()).dump();
-    if (verb == "release") {
-      faults.release(asked.at("fault").get<std::string>());
-    } else if (verb != "holds") {
-      return std::nullopt;
-    }
-    return json{{"ok", true}, {"faults", faults.ids()}}.dump();
+    if (verb != "release" && verb != "holds") return std::nullopt;
+    const auto released = verb == "release" ? asked.at("fault").get<std::string>() : "";
+    faults.release(released);
+    auto answer =
+        faults.counts_of(released) != nullptr ? report_of(faults, released) : json{{"ok", true}};
+    answer["faults"] = faults.ids();
+    return answer.dump();
   } catch (const json::exception&) {
     return refusal("a field of the request is missing or has the wrong type").dump();
   }

@@ -29,6 +29,10 @@ bool Impairments::hold(const std::string& id, Impairment what, Time lasts, Time 
   expire(now);
   if (held_.contains(id)) return true;
   if (held_.size() >= kHeldMax) return false;
+  if (what.clients) {
+    latest_id_ = id;
+    latest_clients_ = what.clients;
+  }
   held_.emplace(id, Held{std::move(what), now + lasts, lease, lease});
   return true;
 }
@@ -54,6 +58,10 @@ std::vector<std::string> Impairments::ids() const {
   all.reserve(held_.size());
   for (const auto& [id, held] : held_) all.push_back(id);
   return all;
+}
+
+std::shared_ptr<ClientFault> Impairments::client_fault() const {
+  return held_.contains(latest_id_) ? latest_clients_ : nullptr;
 }
 
 bool Impairments::touches(const std::string& peer, Way way) const {

@@ -2,11 +2,13 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <random>
 #include <string>
 #include <vector>
 
+#include "common/pgwire/commit_watch.hpp"
 #include "simulator/cluster/types.hpp"
 
 namespace faultline::sim::host {
@@ -27,6 +29,7 @@ struct Impairment {
   std::int64_t rate_kbit = 0;
   std::int64_t disk_bytes_per_second = 0;
   std::int64_t disk_syncs_per_second = 0;
+  std::shared_ptr<ClientFault> clients = {};  ///< What it does to SQL clients, if anything.
 
   [[nodiscard]] bool is_of_disk() const {
     return disk_bytes_per_second > 0 || disk_syncs_per_second > 0;
@@ -51,6 +54,12 @@ class Impairments {
   /// Ends the faults whose time is over. Call it several times a second.
   void expire(Time now);
   [[nodiscard]] std::vector<std::string> ids() const;
+  /// Returns the fault of SQL clients that is in effect, or null.
+  [[nodiscard]] std::shared_ptr<ClientFault> client_fault() const;
+  /// Returns that fault if it is the latest one of SQL clients, even after its end, or else null.
+  [[nodiscard]] ClientFault* counts_of(const std::string& id) const {
+    return id == latest_id_ ? latest_clients_.get() : nullptr;
+  }
 
   /// Returns whether any fault applies to the messages of that peer.
   [[nodiscard]] bool touches(const std::string& peer, Way way) const;
@@ -91,6 +100,8 @@ class Impairments {
   cluster::Timing timing_;
   std::mt19937_64 random_;
   std::map<std::string, Held> held_;
+  std::string latest_id_;
+  std::shared_ptr<ClientFault> latest_clients_;
   Time looked_at_ = 0;
   std::optional<Sync> sync_;
   std::uint64_t synced_ = 0;

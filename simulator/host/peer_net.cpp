@@ -151,6 +151,7 @@ void PeerNet::tick() {
     }
   }
   faults_.expire(steady_now());
+  if (disturb_) disturb_(faults_.client_fault());
   pass_waiting();
   timer_.expires_after(tick_);
   timer_.async_wait([this](const error_code& failed) {
@@ -399,6 +400,7 @@ void PeerNet::read_control(const std::shared_ptr<Inbound>& inbound) {
                            const std::string request = inbound->line.substr(0, size);
                            const auto answer = answer_fault_control(faults_, request, steady_now());
                            inbound->line = (answer ? *answer : control_(request)) + "\n";
+                           if (disturb_) disturb_(faults_.client_fault());
                            pass_waiting();
                            asio::async_write(inbound->socket, asio::buffer(inbound->line),
                                              [inbound](const error_code&, std::size_t) {});

@@ -40,6 +40,10 @@ class PeerNet {
           Impairments faults, Logger log);
   ~PeerNet();
 
+  /// Gives `disturb` the fault of SQL clients, or null, at each tick and each control request.
+  void tell_of_clients(std::function<void(const std::shared_ptr<ClientFault>&)> disturb) {
+    disturb_ = std::move(disturb);
+  }
   void start(double time_scale);
   void stop();
   /// Takes over an accepted socket that starts with one of the magics. Any thread.
@@ -82,6 +86,7 @@ class PeerNet {
   Control control_;
   Written written_;
   Impairments faults_;
+  std::function<void(const std::shared_ptr<ClientFault>&)> disturb_;
   Logger log_;
   boost::asio::steady_timer timer_;
   boost::asio::steady_timer look_timer_;

@@ -1,5 +1,6 @@
 #include "simulator/pgwire/server.hpp"
 
+#include <linux/filter.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -20,6 +21,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/descriptor.hpp"
 #include "simulator/pgwire/connection.hpp"
 #include "simulator/pgwire/tls.hpp"
 
@@ -34,29 +36,6 @@ constexpr int kBacklog = 128;
 // BackendKeyData's pid carries the node id above 20 random bits, as for small node ids
 // in the real server.
 constexpr unsigned kNodeShift = 20;
-
-class Descriptor {
- public:
-  explicit Descriptor(int number = -1) : number_(number) {}
-  ~Descriptor() { reset(); }
-  Descriptor(Descriptor&& other) noexcept : number_(other.release()) {}
-  Descriptor& operator=(Descriptor&& other) noexcept {
-    reset(other.release());
-    return *this;
-  }
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
-
-  [[nodiscard]] int get() const { return number_; }
-  int release() { return std::exchange(number_, -1); }
-  void reset(int number = -1) {
-    if (number_ >= 0) (void)::close(number_);
-    number_ = number;
-  }
-
- private:
-  int number_;
-};
 
 Error system_error(const std::string& what) {
   return {ErrorCode::unavailable, what + ": " + std::strerror(errno)};
@@ -112,8 +91,29 @@ struct Client {
   CancelKey key;
   ConnectionFlags flags;
   std::atomic<bool> finished{false};
+  std::atomic<bool> is_users{false};  ///< It has a session that is not Faultline's own.
   std::thread thread;
 };
+
+/// Resets a connection, and leaves its descriptor open. Returns whether it did.
+bool reset(int descriptor) {
+  const sockaddr nowhere{AF_UNSPEC, {}};
+  return ::connect(descriptor, &nowhere, sizeof nowhere) == 0;
+}
+
+/// Makes the kernel drop all that a connection receives. Returns whether it does.
+bool silence(int descriptor) {
+  sock_filter drop{BPF_RET, 0, 0, 0};
+  const sock_fprog filter{1, &drop};
+  return ::setsockopt(descriptor, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter) == 0;
+}
+
+/// Ends a silence. A keepalive then finds out whether the client has given up meanwhile.
+void listen_again(int descriptor) {
+  const int one = 1;
+  if (::setsockopt(descriptor, SOL_SOCKET, SO_DETACH_FILTER, &one, sizeof one) == 0)
+    (void)::setsockopt(descriptor, IPPROTO_TCP, TCP_KEEPIDLE, &one, sizeof one);
+}
 
 }  // namespace
 
@@ -137,6 +137,22 @@ class Server::Impl {
   [[nodiscard]] std::size_t connections_count() const {
     const std::lock_guard lock(mutex_);
     return clients_.size();
+  }
+
+  void disturb(const std::shared_ptr<ClientFault>& fault) {
+    const auto now = std::chrono::steady_clock::now();
+    const std::lock_guard lock(mutex_);
+    if (std::exchange(fault_, fault) != fault) {
+      for (const auto& client : clients_) listen_again(client->descriptor);
+      due_ = now;
+    }
+    if (!fault || fault->effect == ClientFault::Effect::ambiguous || now < due_) return;
+    due_ = fault->every.count() > 0 ? now + fault->every : decltype(due_)::max();
+    const auto hit = fault->effect == ClientFault::Effect::reset ? reset : silence;
+    for (const auto& client : clients_) {
+      const bool is_open = client->is_users && !client->finished && !client->flags.gone;
+      if (is_open && hit(client->descriptor)) fault->connections += 1;
+    }
   }
 
   void stop() {
@@ -288,9 +304,15 @@ class Server::Impl {
     close_half(descriptor);
   }
 
-  void converse(int descriptor, const Client& client, Connection& connection) {
+  [[nodiscard]] std::shared_ptr<ClientFault> client_fault() const {
+    const std::lock_guard lock(mutex_);
+    return fault_;
+  }
+
+  void converse(int descriptor, Client& client, Connection& connection) {
     std::array<char, 65536> buffer{};
     Channel channel(descriptor);
+    CommitWatch watch;
     while (!connection.is_closed()) {
       if (connection.waits_for_login()) {
         if (client.flags.gone) return;
@@ -303,17 +325,21 @@ class Server::Impl {
           connection.shut_down();
         } else {
           connection.feed({buffer.data(), static_cast<std::size_t>(got)});
+          watch.from_client({buffer.data(), static_cast<std::size_t>(got)});
+          client.is_users = watch.is_users();
         }
       }
       bool more = true;
       while (more) {
         more = connection.step();
-        if (!channel.send_all(connection.take_output())) return;
+        const auto reply = watch.from_server(connection.take_output(), client_fault().get());
+        if (!channel.send_all(reply) || watch.has_ended()) return;
       }
       if (!connection.wants_tls()) continue;
       auto peer = channel.start_tls(*hooks_.tls);
       if (peer == nullptr) return;
       connection.tls_established(std::move(peer));
+      watch = {};
     }
   }
 
@@ -328,9 +354,11 @@ class Server::Impl {
   std::uint16_t port_;
   std::mt19937_64 random_;  ///< Of the acceptor.
   std::atomic<bool> stopping_{false};
-  mutable std::mutex mutex_;  ///< Guards clients_.
+  mutable std::mutex mutex_;  ///< Guards clients_, fault_ and due_.
   std::list<std::unique_ptr<Client>> clients_;
-  std::thread acceptor_;  ///< Last: it uses everything above.
+  std::shared_ptr<ClientFault> fault_;
+  std::chrono::steady_clock::time_point due_;  ///< When the fault next hits the open connections.
+  std::thread acceptor_;                       ///< Last: it uses everything above.
 };
 
 Result<std::unique_ptr<Server>> Server::create(const ServerOptions& options, sql::Catalog& catalog,
@@ -345,6 +373,7 @@ Server::Server(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Server::~Server() = default;
 std::uint16_t Server::port() const { return impl_->port(); }
 std::size_t Server::connections_count() const { return impl_->connections_count(); }
+void Server::disturb(const std::shared_ptr<ClientFault>& fault) { impl_->disturb(fault); }
 void Server::stop() { impl_->stop(); }
 
 }  // namespace faultline::sim::pgwire

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "common/base/result.hpp"
+#include "common/pgwire/commit_watch.hpp"
 #include "simulator/sql/catalog.hpp"
 
 namespace faultline::sim::pgwire {
@@ -53,6 +54,9 @@ class Server {
 
   [[nodiscard]] std::uint16_t port() const;
   [[nodiscard]] std::size_t connections_count() const;
+
+  /// Applies this fault to the clients from now on; null ends it. Call it several times a second.
+  void disturb(const std::shared_ptr<ClientFault>& fault);
 
   /// Sends 57P01 to idle sessions, cancels running statements, and joins all threads. The
   /// destructor calls it, too.

@@ -89,20 +89,49 @@ def test_what_is_simulated_says_so_and_what_is_not_possible_says_why(lab):
         return {one["kind"] for one in faults if one.get("simulated")}
 
     network = {f"net.{name}" for name in ("partition", "isolate", "loss", "latency", "bandwidth")}
-    assert until(possible, 30, "chaosd has probed") == network | {"disk.slow", "disk.stall"}
+    clients = {"client.reset", "client.silence", "client.ambiguous"}
+    assert until(possible, 30, "chaosd has probed") == network | clients | {
+        "disk.slow",
+        "disk.stall",
+    }
     for more, why in [
         ({"kind": "net.isolate", "target": "sleeper-1"}, "is no simulated node"),
         ({"kind": "disk.stall", "target": "sleeper-1"}, "is no simulated node"),
         ({"kind": "net.latency", "latency_ms": 9, "path": "sql"}, "to each other"),
         ({"kind": "cpu.throttle", "percent": 9}, "use --runtime docker"),
+        ({"kind": "net.partition", "peers": ["sleeper-1"]}, "sleeper-1 is no simulated node"),
+        ({"kind": "disk.slow", "read_kb_s": 8}, "give write_kb_s or iops"),
     ]:
         answer = lab.api.post("faults", {"target": "crdb-3", "duration_s": 60, **more})
         assert answer.status >= 400 and why in answer.json["detail"], answer
-    for fault, why in [
-        (lab.inject("net.partition", peers=["sleeper-1"]), "sleeper-1 is no simulated node"),
-        (lab.inject("disk.slow", "crdb-2", read_kb_s=8), "give write_kb_s or iops"),
-    ]:
-        assert why in lab.await_state(fault, "failed")["reason"]
+
+
+@pytest.mark.parametrize(
+    ("kind", "more", "words"),
+    [
+        ("client.reset", {}, "server closed the connection"),
+        ("client.silence", {}, "timed out"),
+        ("client.ambiguous", {"percent": 100}, "server closed the connection"),
+        ("client.ambiguous", {"percent": 100, "reply": "error"}, "result is ambiguous"),
+    ],
+)
+def test_a_fault_of_clients_hits_the_application_and_spares_faultline(lab, kind, more, words):
+    def cursor(**settings):
+        link = psycopg2.connect(f"postgresql://root@{lab.cluster.node(3).address}", **settings)
+        link.autocommit = True
+        return link.cursor()
+
+    own, users = cursor(application_name="faultline-exporter"), cursor(tcp_user_timeout=1000)
+    own.execute("DELETE FROM bank.t WHERE id = 7")
+    fault = lab.await_state(lab.inject(kind, **more), "active")["id"]
+    with pytest.raises(psycopg2.Error, match=words):
+        users.execute("INSERT INTO bank.t VALUES (7)")
+    own.execute("DELETE FROM bank.t WHERE id = 7")
+    cursor().execute("SELECT 1")
+    lab.heal()
+    commits = int(kind == "client.ambiguous")
+    assert own.rowcount == commits
+    assert lab.api.fault(fault)["hits"] == {"connections": 1, "commits": commits}
 
 
 @pytest.mark.parametrize(

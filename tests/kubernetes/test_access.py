@@ -37,6 +37,7 @@ def test_what_is_impossible_is_said_before(scene):
     scene.start()
     until(lambda: "pause" in unsupported(scene), 20, "the capabilities are known")
     assert "Chaos Mesh cannot pause a process" in refused(scene, {"kind": "pause"})
+    assert "open connections from new ones" in refused(scene, {"kind": "client.reset"})
     assert "hostNetwork" in refused(scene, {"kind": "net.isolate", "target": "cockroachdb-2"})
     assert "persistent volume" in refused(scene, {"kind": "disk.stall", "target": "cockroachdb-2"})
     assert "use iops" in refused(scene, {"kind": "disk.slow", "write_kb_s": 256})

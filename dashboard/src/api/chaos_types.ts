@@ -11,6 +11,8 @@ export type ChaosDocument =
  * disk.fill: fills the volume of the store. If the node stops meanwhile, it is started again.
  * disk.slow, disk.stall: limit the container's I/O on the disk of its store; stall blocks it. CockroachDB stops by itself when a
  * sync takes 20 s. The fault then stays active until its deadline, and the node is started again.
+ * client.*: hit only the SQL clients of the node. reset: resets their open connections. silence: drops the packets of those.
+ * ambiguous: loses the replies to some commits that took effect; it is refused on a node that offers TLS.
  *
  */
 export type FaultKind =
@@ -27,7 +29,10 @@ export type FaultKind =
   | 'memory.pressure'
   | 'disk.fill'
   | 'disk.slow'
-  | 'disk.stall';
+  | 'disk.stall'
+  | 'client.reset'
+  | 'client.silence'
+  | 'client.ambiguous';
 /**
  * scheduled: waits for the next run. stopping: its faults are being reverted. stopped: on request. aborted: ended early, see the
  * reason. refused: did not start, see the reason. An experiment with a schedule is done when the schedule ends, whatever the
@@ -298,9 +303,17 @@ export interface FaultRequest {
    */
   direction?: 'both' | 'in' | 'out' | null;
   /**
-   * net.loss: 1 to 100 percent of the packets. cpu.throttle: percent of one CPU.
+   * net.loss: 1 to 100 percent of the packets. cpu.throttle: percent of one CPU, at least 1. client.ambiguous: up to 100 percent of the commits.
    */
   percent?: number | null;
+  /**
+   * client.reset: the time between resets. By default there is one, at the start.
+   */
+  every_s?: number | null;
+  /**
+   * client.ambiguous: what the client gets in place of the reply. close (default): its connection ends. error: error 40003.
+   */
+  reply?: 'close' | 'error' | null;
   /**
    * net.latency: added to a round trip. With path sql at most 5000, including jitter_ms.
    */
@@ -351,8 +364,8 @@ export interface FaultRequest {
   on_restart?: 'end' | 'reapply' | 'ignore' | null;
 }
 /**
- * Targets that match all given criteria. At least one of names, node_ids, labels, locality and role is required. No match is an
- * error. The same seed selects the same of these targets.
+ * Targets that match all given criteria. At least one of names, node_ids, labels, locality and role is required, except for client.*.
+ * No match is an error. The same seed selects the same of these targets.
  *
  */
 export interface Selector {
@@ -550,6 +563,16 @@ export interface Fault {
    * What the database has not confirmed of its end, and why. With the state revert_failed or failed, the node has not come back. Omitted if nothing is in doubt.
    */
   unconfirmed?: string;
+  /**
+   * What a fault of clients has hit so far, renewed every 5 seconds and at its end. Omitted if nothing was counted.
+   */
+  hits?: {
+    connections: number;
+    /**
+     * They took effect, and their replies were lost.
+     */
+    commits: number;
+  };
   experiment?: ExperimentMark;
   /**
    * What its plan expected. Omitted if there was none.

@@ -49,7 +49,7 @@
     draft.role !== null && plan ? plan.targets.flatMap((one) => one.node_id ?? []) : draft.nodes,
   );
   const watch = new ImpactWatch(desk.exporter, () => {
-    if (entry.onlyHinders || targets.length === 0) return null;
+    if (entry.onlyHinders || entry.family === 'clients' || targets.length === 0) return null;
     const from = draft.peers.filter((id) => !targets.includes(id));
     return { nodes: targets, forecast: true, ...(isPartition && { from }) };
   });

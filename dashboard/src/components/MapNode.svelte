@@ -120,12 +120,18 @@
     padding: 0 0.35em;
     border-radius: 0.35em;
   }
-  .hurt svg {
-    fill: var(--hurt);
+  .hurt {
+    --tone: var(--hurt);
   }
-  .hurt .outcome {
+  .did {
+    --tone: var(--did);
+  }
+  :is(.hurt, .did) svg {
+    fill: var(--tone);
+  }
+  :is(.hurt, .did) .outcome {
     color: var(--card);
-    background: var(--hurt);
+    background: var(--tone);
     font-weight: 700;
   }
   .away {

@@ -615,7 +615,10 @@ export interface Fault {
     | 'memory.pressure'
     | 'disk.fill'
     | 'disk.slow'
-    | 'disk.stall';
+    | 'disk.stall'
+    | 'client.reset'
+    | 'client.silence'
+    | 'client.ambiguous';
   state: 'queued' | 'injecting' | 'active' | 'reverting' | 'reverted' | 'failed' | 'revert_failed';
   /**
    * Name of the container or process.
@@ -654,6 +657,13 @@ export interface Fault {
    * True: the node should have drained, and was killed. `degraded` says why. Otherwise omitted.
    */
   killed?: boolean;
+  /**
+   * What a fault of clients has hit so far, renewed every 5 seconds and at its end. Omitted if nothing was counted.
+   */
+  hits?: {
+    connections: number;
+    commits: number;
+  };
   /**
    * What the database has not confirmed of its end, and why. With the state revert_failed or failed, the node has not come back. Omitted if nothing is in doubt.
    */

@@ -98,6 +98,24 @@ const kWords: { [Kind in FaultKind]: [name: string, word: string, does: string, 
     { write_kb_s: ['Writes', 'KB/s'], read_kb_s: ['Reads', 'KB/s'], iops: ['IOPS', 'per second'] },
   ],
   'disk.stall': ['Stall', 'Stalled disk on', 'The disk does not answer.', {}],
+  'client.reset': [
+    'Reset',
+    'Reset clients of',
+    'Open connections are reset; new ones work.',
+    { every_s: ['Every', 's'] },
+  ],
+  'client.silence': [
+    'Silence',
+    'Silence clients of',
+    'Open connections go silent; new ones work.',
+    {},
+  ],
+  'client.ambiguous': [
+    'Commits',
+    'Ambiguous commits on',
+    'Some commits take effect, but their replies are lost.',
+    { percent: ['Share', '%'] },
+  ],
 };
 
 const kChoices: Choice[] = [
@@ -107,6 +125,11 @@ const kChoices: Choice[] = [
     options: { both: 'sent and received', in: 'received', out: 'sent' },
   },
   { name: 'path', label: 'Path', options: { all: 'all traffic', sql: 'only new SQL clients' } },
+  {
+    name: 'reply',
+    label: 'Reply',
+    options: { close: 'the connection ends', error: 'error 40003' },
+  },
   {
     name: 'on_restart',
     label: 'Restart',

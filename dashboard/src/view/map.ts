@@ -1,7 +1,9 @@
 import { loadOf } from '../stream/load';
-import type { ClientsOfNode, Node, Range, Ranges, Side, Snapshot } from '../stream/types';
+import type { ClientsOfNode, Fault, Node, Range, Ranges, Side, Snapshot } from '../stream/types';
+import { entryOf } from './catalogue';
 import { count, percent, plural } from './format';
 import { tiersOf } from './grid';
+import { openFaultsOf } from './node_state';
 import { capital, type Tone } from './words';
 import type { Write } from './write';
 
@@ -58,10 +60,22 @@ export function cracksOf(order: number[], sides: Side[]): [number, number][] {
 }
 
 interface Clients {
-  state: 'well' | 'hurt' | 'away';
+  state: 'well' | 'hurt' | 'away' | 'did';
   text: string;
   short: string;
   latency: string;
+}
+
+/** Returns the label for clients under a fault, such as "3 replies lost". */
+function clientsHitBy({ kind, hits }: Fault): Clients {
+  const number = hits?.connections
+    ? count(kind === 'client.ambiguous' ? hits.commits : hits.connections)
+    : '';
+  const word =
+    { 'client.reset': 'reset', 'client.silence': 'silenced' }[kind as string] ?? 'replies lost';
+  if (!number) return { state: 'did', text: 'none hit yet', short: '0 hit', latency: '' };
+  const text = `${number} ${number === '1' ? word.replace('replies', 'reply') : word}`;
+  return { state: 'did', text, short: `${number} hit`, latency: '' };
 }
 
 /**
@@ -84,6 +98,11 @@ export function clientsAt(node: Node, snapshot: Snapshot, writes: Write[] = []):
     unknown: ['away', 'not measured', '–'],
   };
   const [state, text, short] = words[code];
+  // A fault of clients spares the probe, whose good news must not hide it.
+  const fault = openFaultsOf(node, snapshot.faults).find(
+    ({ kind }) => entryOf(kind).family === 'clients',
+  );
+  if (fault && state !== 'hurt') return clientsHitBy(fault);
   const ms = state === 'well' ? (loadOf(node, snapshot)?.p50_ms ?? null) : null;
   return { state, text, short, latency: ms === null ? '' : `${count(Math.ceil(ms))} ms` };
 }

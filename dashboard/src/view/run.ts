@@ -96,5 +96,7 @@ function whom({ node_id: id, target, select }: FaultOrder, { snapshot }: Known):
   const ids = id ? [id] : select?.node_ids;
   if (ids) return placeNames(snapshot.nodes, ids);
   if (select?.locality) return String(select.locality);
+  if (select?.mode === 'all' && Object.values(select).filter(Boolean).length === 1)
+    return 'all nodes';
   return typeof target === 'string' ? target : 'a node';
 }

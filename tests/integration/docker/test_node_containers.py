@@ -186,7 +186,9 @@ def chaosds(up, engine, images, tmp_path_factory):
     apart.program.chmod(0o755)
     ids = ",".join(inspect(PREFIX + name)["Id"] for name in BY_NAME)
     try:
-        apart.start_chaosd(f"--docker.containers={ids}", f"--docker.helper-image={images['nethold']}")
+        apart.start_chaosd(
+            f"--docker.containers={ids}", f"--docker.helper-image={images['nethold']}"
+        )
         yield [up.url, apart.chaosd.url]
     finally:
         apart.close()
@@ -236,6 +238,18 @@ def test_an_isolation_cuts_the_ports_that_the_node_really_uses(up, way):
     await_live(node, True)
 
 
+@each(["plain", "script"])
+def test_a_fault_of_clients_hits_the_application_and_neither_nodes_nor_faultline(up, way):
+    address = netns.address_of(PREFIX + way.name)
+    with contextlib.closing(psycopg2.connect(host=address, port=way.ports[1], user="root")) as link:
+        fault = inject(up, "client.reset", way, "--for=5m", "--set=every_s=1")
+        with pytest.raises(psycopg2.OperationalError):
+            link.cursor().execute("SELECT 1")
+    heal(up)
+    ended = wire.call(f"{up.url}/api/chaos/v1/faults/{fault['id']}").json
+    assert ended["hits"] == {"connections": 1, "commits": 0}
+
+
 def limited_devices(name):
     cgroups = netns.fingerprint(name)["cgroups"]
     return {line.split()[0] for text in cgroups for line in text.splitlines() if ":" in line}
@@ -261,7 +275,9 @@ def test_a_restart_brings_the_same_node_back_and_says_whether_it_drained(up, way
     grace = 1 if way.killed else 100
     fault = inject(up, "restart", way, "--for=5m", f"--set=grace_s={grace}", "--wait")
     assert fault["state"] == "reverted" and "unconfirmed" not in fault, fault
-    assert fault.get("killed", False) == way.killed == ("without a drain" in fault.get("degraded", ""))
+    assert (
+        fault.get("killed", False) == way.killed == ("without a drain" in fault.get("degraded", ""))
+    )
     assert look(PREFIX + way.name)["StartedAt"] != began
     assert until(lambda: ask(way, OWN_ID), 60, "it answers") == node
 

@@ -160,7 +160,8 @@ void add_step_cells(RuntimeKind runtime, const Fault& fault, std::vector<StepCel
 }
 
 std::vector<StepCell> step_cells() {
-  const MissingAbilities in_pods{{Ability::freeze, "not with Chaos Mesh"}};
+  const MissingAbilities in_pods{{Ability::freeze, "not with Chaos Mesh"},
+                                 {Ability::clients, "nor these"}};
   std::vector<StepCell> all;
   for (const auto runtime : {RuntimeKind::docker, RuntimeKind::kubernetes}) {
     const auto missing = runtime == RuntimeKind::kubernetes ? in_pods : MissingAbilities{};

@@ -71,6 +71,19 @@ TEST_F(Guarded, APlanHasTheForecastAndChangesNothing) {
   EXPECT_TRUE(life->service.faults(false).empty());
 }
 
+TEST_F(Guarded, AFaultOfAllClientsCostsNoQuorumAndCountsAsNoBrokenNode) {
+  exporter.impact_answer = FakeExporter::losing_quorum(14);
+  const auto* const all = R"({"kind":"client.reset","select":{"mode":"all"},"duration_s":60})";
+  EXPECT_EQ(json_of(planned(kPlans, all))["answer"], "yes");
+  EXPECT_EQ(planned(kFaults, all).status, 202);
+  EXPECT_EQ(life->service.faults(true).size(), 3U);
+  EXPECT_TRUE(exporter.impact_questions.empty());
+  planned(kPlans, R"({"kind":"pause","target":"n1","duration_s":60})");
+  EXPECT_EQ(exporter.impact_questions.at(0).nodes, std::set{NodeId{1}});
+  EXPECT_EQ(planned(kPlans, R"({"kind":"kill","select":{"mode":"all"},"duration_s":60})").status,
+            422);
+}
+
 TEST_F(Guarded, AHarmlessFaultIsInjectedAtOnce) {
   const auto reply = planned(kFaults, kKill);
   EXPECT_EQ(reply.status, 202);

@@ -126,7 +126,12 @@ TEST(NetholdRelayRules, RedirectNewClientsExceptExemptOnesAndLoopback) {
   rules.ports = {26257, 26258};
   rules.exempt = {"10.0.0.2", "fd00::2"};
   const auto chains = relay_chains(rules, 40001, true);
-  Rule lead{.ports = rules.ports, .action = Rule::Action::redirect, .argument = 40001};
+  // Only a SYN, as the kernel takes a connection that it has not tracked so far for a new one.
+  Rule lead{.ports = rules.ports,
+            .tcp_flags = 0x12,
+            .tcp_flags_set = 0x02,
+            .action = Rule::Action::redirect,
+            .argument = 40001};
   EXPECT_THAT(
       chains.at(0).rules,
       ::testing::ElementsAre(Rule{.loopback_only = true},

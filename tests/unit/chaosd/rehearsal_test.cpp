@@ -47,7 +47,9 @@ class Rehearsals : public ChaosdTest {
   }
 
   static bool may_end(const FaultRow& row) { return row.may_end_process; }
-  static bool of_network(const FaultRow& row) { return row.family == FaultFamily::network; }
+  static bool of_network(const FaultRow& row) {
+    return row.family == FaultFamily::network || row.family == FaultFamily::clients;
+  }
   static bool of_disk(const FaultRow& row) { return row.family == FaultFamily::disk; }
 };
 
@@ -72,7 +74,9 @@ TEST_F(Rehearsals, ASharedNetworkIsNotBroken) {
 
 TEST_F(Rehearsals, NoPortIsGuessed) {
   world.at("n1").ports.clear();
-  expect_refused_where(of_network, ErrorCode::unsupported, "its ports are not known");
+  // The helper of a fault of clients asks each listening port whether it is for SQL.
+  const auto needs_ports = [](const FaultRow& row) { return row.family == FaultFamily::network; };
+  expect_refused_where(needs_ports, ErrorCode::unsupported, "its ports are not known");
 }
 
 TEST_F(Rehearsals, NoVolumeIsGuessed) {

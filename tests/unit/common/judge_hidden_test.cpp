@@ -76,6 +76,20 @@ TEST_F(QuietRun, CannotTellIfAnIsolatedNodeShowsNothingWhileAnotherDoes) {
               HasSubstr("The isolation of n2 had no effect that the database showed"));
 }
 
+TEST_F(QuietRun, PassesIfAFaultOfClientsHasHitOneOnAnyNode) {
+  for (const int node : {1, 2, 3}) begin("client.ambiguous", node, 0, 0);
+  script.faults[1]["hits"] = {{"connections", 2}, {"commits", 3}};
+  const auto report = ended_at(5);
+  EXPECT_EQ(report.result, RunResult::passed);
+  EXPECT_EQ(report.title, "Ambiguous commits on three nodes hit 3 commits and 2 connections");
+}
+
+TEST_F(QuietRun, CannotTellIfAFaultOfClientsHasHitNone) {
+  begin("client.reset", 2, 0, 0);
+  script.faults[0]["hits"] = {{"connections", 0}, {"commits", 0}};
+  EXPECT_EQ(ended_at(5).result, RunResult::cannot_tell);
+}
+
 TEST_F(QuietRun, CannotTellIfALongStallShowsNothing) {
   begin("disk.stall", 2, 0, 0, 15);
   EXPECT_THAT(ended_at(15).expectations.at(0).sentence,

@@ -1,0 +1,218 @@
+// The faults of SQL clients: rules for their open connections, and a relay for ambiguous commits.
+#include <algorithm>
+#include <map>
+
+#include <poll.h>
+
+#include "chaosd/nethold/holder.hpp"
+#include "chaosd/nethold/nft_table.hpp"
+#include "chaosd/nethold/relay.hpp"
+#include "chaosd/nethold/sockets.hpp"
+#include "chaosd/nethold/witness.hpp"
+#include "chaosd/runtime/holds.hpp"
+
+namespace faultline::nethold {
+
+namespace {
+
+using namespace std::chrono_literals;
+using chaos::NetEffect;
+using chaos::NetRules;
+using Clock = std::chrono::steady_clock;
+
+constexpr int kPursueEveryMs = 50;
+
+bool has(const auto& list, const auto& item) { return std::ranges::count(list, item) > 0; }
+
+/// What the server in this network namespace listens on.
+struct ServerPorts {
+  std::vector<std::int64_t> sql;
+  bool offers_tls = false;
+  bool has_other = false;  ///< One of the node's ports is not for SQL, so nodes connect there.
+};
+
+/// Asks each of the node's ports for TLS, or each port if the node's are not known.
+ServerPorts ask_ports(const NetRules& rules, const Sockets& sockets) {
+  std::map<std::int64_t, std::unique_ptr<RoundTrip>> asked;
+  for (const auto& at : sockets.listeners) {
+    if (!rules.ports.empty() && !has(rules.ports, at.port())) continue;
+    const auto address = at.address().is_unspecified() ? "127.0.0.1" : at.address().to_string();
+    if (asked.contains(at.port())) continue;
+    asked[at.port()] = std::make_unique<RoundTrip>(begin_connections({address}, {at.port()}));
+  }
+  ServerPorts ports;
+  for (auto until = Clock::now() + 3s; !asked.empty() && Clock::now() < until;) {
+    std::erase_if(asked, [&](const auto& one) {
+      RoundTrip& trip = *one.second;
+      if (!trip.await(0ms) && !trip.failed()) return false;
+      const bool is_sql = trip.answer() == "S" || trip.answer() == "N";
+      if (is_sql) ports.sql.push_back(one.first);
+      if (is_sql) until = std::min(until, Clock::now() + 300ms);
+      ports.offers_tls = ports.offers_tls || trip.answer() == "S";
+      ports.has_other = ports.has_other || !is_sql;
+      return true;
+    });
+  }
+  ports.has_other = !rules.ports.empty() && (ports.has_other || !asked.empty());
+  return ports;
+}
+
+/// Returns the rules with the SQL ports in place of the node's. Nodes connect to each other in both
+/// directions, so the addresses that this one has called are exempt too, even if they are no
+/// targets.
+Result<NetRules> for_clients(NetRules rules) {
+  const auto sockets = list_sockets();
+  const auto ports = ask_ports(rules, sockets);
+  if (ports.sql.empty())
+    return Error{ErrorCode::unsupported, "none of its ports answers as a SQL port"};
+  if (ports.offers_tls && rules.effect == NetEffect::ambiguous)
+    return Error{ErrorCode::unsupported, chaos::kNeedsPlainText};
+  for (const Link& out : sockets.links) {
+    if (!has(rules.ports, out.remote.port()) && !has(ports.sql, out.remote.port())) continue;
+    if (ports.has_other) break;
+    const auto node = out.remote.address().to_string();
+    const bool calls_back = std::ranges::any_of(sockets.links, [&](const Link& in) {
+      return in.remote.address() == out.remote.address() && has(ports.sql, in.local.port());
+    });
+    if (!calls_back && !has(rules.exempt, node)) {
+      return Error{ErrorCode::unsupported,
+                   "the node at " + node +
+                       " connects from another address, and could be taken "
+                       "for a client; give SQL a port of its own with --sql-addr"};
+    }
+    if (!has(rules.exempt, node)) rules.exempt.push_back(node);
+  }
+  rules.ports = ports.sql;
+  return rules;
+}
+
+class ClientsHeld final : public Held {
+ public:
+  ClientsHeld(NetRules asked, NetRules found, NftTable table)
+      : asked_(std::move(asked)), rules_(std::move(found)), table_(std::move(table)) {
+    fault_.percent = rules_.percent;
+    fault_.as_error = rules_.reply == chaos::LostReply::error;
+  }
+
+  [[nodiscard]] Status install() override {
+    if (rules_.effect == NetEffect::ambiguous) {
+      const auto find = [ports = rules_.ports](tcp::socket& client) {
+        return original_destination(client, ports);
+      };
+      auto relay = Relay::create({}, find, &fault_);
+      if (!relay) return relay.error();
+      relay_ = std::move(relay).value();
+    }
+    // The relay comes first, so that no client connects past it after the others were chosen.
+    if (auto laid = table_.install(chains()); !laid) return laid;
+    auto struck = strike();
+    // A reset is complete before the fault counts as active, unless a client does not answer.
+    const auto until = Clock::now() + 2s;
+    while (struck && rules_.effect == NetEffect::reset && !hit_.empty() && Clock::now() < until) {
+      (void)::poll(nullptr, 0, kPursueEveryMs);
+      struck = pursue();
+    }
+    return struck;
+  }
+
+  [[nodiscard]] Status replace(NetRules rules) override {
+    std::erase_if(rules_.exempt, [&](const auto& address) { return has(asked_.exempt, address); });
+    rules_.exempt.insert(rules_.exempt.end(), rules.exempt.begin(), rules.exempt.end());
+    asked_ = std::move(rules);
+    return table_.replace(chains());
+  }
+
+  [[nodiscard]] Status tend() override { return Clock::now() >= due_ ? strike() : pursue(); }
+
+  [[nodiscard]] Status remove() override {
+    if (relay_) {
+      // No more clients are redirected. Closing their connections needs the address translation.
+      (void)table_.empty(kClientsChain);
+      fault_.percent = 0;
+      relay_->drain(2s);
+      relay_.reset();
+    }
+    return table_.remove();
+  }
+
+  [[nodiscard]] Result<std::int64_t> met(bool /*first*/) override { return table_.packets(); }
+  [[nodiscard]] std::string laid() const override { return chaos::to_word(asked_); }
+  [[nodiscard]] int parts() const override { return table_.rules(); }
+  [[nodiscard]] bool owned() const override { return table_.owned(); }
+  [[nodiscard]] std::string hits() const override {
+    return " connections=" + std::to_string(fault_.connections) +
+           " commits=" + std::to_string(fault_.commits);
+  }
+
+ private:
+  [[nodiscard]] std::vector<Chain> chains() const {
+    ClientPorts clients;
+    for (const auto& [local, remote] : hit_)
+      clients[{remote.address().to_string(), local.port()}].push_back(remote.port());
+    auto all = client_chains(rules_.effect, clients);
+    if (!relay_) return all;
+    for (auto& chain : relay_chains(rules_, relay_->port(), relay_->hears_ipv6()))
+      all.push_back(std::move(chain));
+    return all;
+  }
+
+  /// Lays rules for the connections of clients that are open now.
+  [[nodiscard]] Status strike() {
+    due_ = rules_.every_s > 0 ? Clock::now() + std::chrono::seconds{rules_.every_s}
+                              : Clock::time_point::max();
+    auto open = list_sockets().links;
+    auto spared = rules_.exempt;  // A node may have joined since the fault began.
+    for (const auto& [local, remote] : open) {
+      if (has(asked_.ports, remote.port())) spared.push_back(remote.address().to_string());
+    }
+    std::erase_if(open, [&](const Link& link) {
+      return hit_.contains(link) || !has(rules_.ports, link.local.port()) ||
+             has(spared, link.remote.address().to_string());
+    });
+    const auto clients = foreign_among(std::move(open));
+    if (!clients) return clients.error();
+    hit_.insert(clients->begin(), clients->end());
+    if (!relay_) fault_.connections += std::ssize(*clients);
+    return table_.replace(chains());
+  }
+
+  /// Makes both ends notice a reset. A nudged client meets the rule although it is idle. A nudged
+  /// node writes to the client, whose kernel tells it if the connection is gone.
+  [[nodiscard]] Status pursue() {
+    if (hit_.empty() || rules_.effect == NetEffect::silence) return kDone;
+    const auto open = list_sockets().links;
+    const auto gone = std::erase_if(hit_, [&](const Link& link) { return !open.contains(link); });
+    for (const auto& [local, remote] : hit_) {
+      if (!relay_) (void)nudge(local, remote);
+      (void)nudge(remote, local);
+    }
+    return gone > 0 ? table_.replace(chains()) : Status{kDone};
+  }
+
+  NetRules asked_;  ///< As chaosd gave them.
+  NetRules rules_;  ///< See for_clients().
+  NftTable table_;
+  ClientFault fault_;
+  std::unique_ptr<Relay> relay_;
+  std::set<Link> hit_;
+  Clock::time_point due_;
+};
+
+}  // namespace
+
+Status check_clients(const NetRules& rules) {
+  const auto found = for_clients(rules);
+  return found ? Status{kDone} : found.error();
+}
+
+Result<std::unique_ptr<Held>> hold_clients(const std::string& fault_id, NetRules rules) {
+  const auto marks = marks_of(fault_id);
+  auto table = marks ? NftTable::create(*marks) : marks.error();
+  if (!table) return table.error();
+  auto found = for_clients(rules);
+  if (!found) return found.error();
+  return std::unique_ptr<Held>{std::make_unique<ClientsHeld>(
+      std::move(rules), std::move(found).value(), std::move(table).value())};
+}
+
+}  // namespace faultline::nethold

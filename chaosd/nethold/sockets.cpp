@@ -1,0 +1,151 @@
+#include "chaosd/nethold/sockets.hpp"
+
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <fstream>
+#include <optional>
+#include <sstream>
+#include <string>
+
+#include <net/ethernet.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+
+#include "chaosd/nethold/netlink.hpp"
+#include "common/base/descriptor.hpp"
+#include "common/base/text.hpp"
+#include "common/pgwire/commit_watch.hpp"
+
+namespace faultline::nethold {
+
+namespace {
+
+namespace ip = boost::asio::ip;
+using namespace std::chrono_literals;
+using namespace std::string_literals;
+using netlink::bytes_of;
+
+Error refused_by_kernel() {
+  return {ErrorCode::upstream, "a raw socket failed: " + std::generic_category().message(errno)};
+}
+
+/// Reads 4 or 16 bytes. An IPv4 address in the form of IPv6 becomes one of IPv4.
+ip::address address_from(std::string_view bytes) {
+  const auto whole = (bytes.size() == 4 ? std::string(10, '\0') + "\xff\xff" : "").append(bytes);
+  ip::address_v6::bytes_type all{};
+  std::memcpy(all.data(), whole.data(), std::min(whole.size(), all.size()));
+  const ip::address_v6 address{all};
+  if (!address.is_v4_mapped()) return address;
+  return ip::make_address_v4(ip::v4_mapped, address);
+}
+
+std::string address_bytes(const tcp::endpoint& end) {
+  const auto address = end.address();
+  return address.is_v4() ? bytes_of(address.to_v4().to_bytes())
+                         : bytes_of(address.to_v6().to_bytes());
+}
+
+/// Reads "0100007F:6691" of /proc/net/tcp, whose address is in words of this machine's byte order.
+tcp::endpoint endpoint_from(std::string_view text) {
+  constexpr int kHex = 16;
+  constexpr std::size_t kWordDigits = 8;
+  const auto parts = split(text, ':');
+  std::string bytes;
+  for (std::size_t at = 0; at < parts.front().size(); at += kWordDigits) {
+    const auto word = parse_integer<std::uint32_t>(parts.front().substr(at, kWordDigits), kHex);
+    bytes += bytes_of(word.value_or(0));
+  }
+  return {address_from(bytes), parse_integer<std::uint16_t>(parts.back(), kHex).value_or(0)};
+}
+
+std::uint16_t word_at(std::string_view bytes, std::size_t at) {
+  return static_cast<std::uint16_t>(static_cast<unsigned char>(bytes[at]) * 256U +
+                                    static_cast<unsigned char>(bytes[at + 1]));
+}
+
+/// Returns the Internet checksum of an even number of bytes, in the network's byte order.
+std::string checksum(std::string_view bytes) {
+  std::uint32_t sum = 0;
+  for (std::size_t at = 0; at < bytes.size(); at += 2) sum += word_at(bytes, at);
+  return bytes_of(htons(static_cast<std::uint16_t>(0xffffU - sum % 0xffffU)));
+}
+
+/// Returns the connection of a received TCP packet, and whether it has Faultline's traffic class.
+std::optional<std::pair<Link, bool>> sender_of(std::string_view packet) {
+  const unsigned first = word_at(packet, 0);
+  const bool is_v4 = first >> 12U == 4;
+  if (packet[is_v4 ? 9 : 6] != IPPROTO_TCP) return std::nullopt;
+  const std::size_t size = is_v4 ? 4 : 16;
+  const std::size_t source = is_v4 ? 12 : 8;
+  const std::size_t ports = is_v4 ? 4 * ((first >> 8U) & 0xfU) : 40;
+  const Link link{{address_from(packet.substr(source + size, size)), word_at(packet, ports + 2)},
+                  {address_from(packet.substr(source, size)), word_at(packet, ports)}};
+  // The last two bits of the class signal congestion.
+  return std::pair{link, ((is_v4 ? first : first >> 4U) & 0xfcU) == kOwnTrafficClass};
+}
+
+}  // namespace
+
+Sockets list_sockets() {
+  Sockets all;
+  for (const char* const path : {"/proc/self/net/tcp", "/proc/self/net/tcp6"}) {
+    std::ifstream table{path};
+    for (std::string line; std::getline(table, line);) {
+      std::array<std::string, 4> fields;  // A number, the two ends, and the state.
+      std::istringstream{line} >> fields[0] >> fields[1] >> fields[2] >> fields[3];
+      const Link link{endpoint_from(fields[1]), endpoint_from(fields[2])};
+      if (link.local.address().is_loopback()) continue;
+      if (fields[3] == "0A") all.listeners.insert(link.local);
+      if (fields[3] == "01" && link.local.address() != link.remote.address())
+        all.links.insert(link);
+    }
+  }
+  return all;
+}
+
+Status nudge(const tcp::endpoint& from, const tcp::endpoint& to) {
+  const auto addresses = address_bytes(from) + address_bytes(to);
+  // The ports, sequence numbers of 0, a header of 5 words, the flags, and a window.
+  auto segment = bytes_of(htons(from.port())) + bytes_of(htons(to.port())) + std::string(8, '\0') +
+                 '\x50' + static_cast<char>(TH_SYN | TH_ACK) + "\xff\xff";
+  segment += checksum(addresses + "\0\x06\0\x14"s + segment) + "\0\0"s;
+  // The start of an IP header for 20 bytes of TCP and 64 hops. The kernel completes that of IPv4.
+  const auto header =
+      to.address().is_v4() ? "\x45\0\0\x28\0\0\0\0\x40\x06\0\0"s : "\x60\0\0\0\0\x14\x06\x40"s;
+  const auto packet = header + addresses + segment;
+  const tcp::endpoint host{to.address(), 0};
+  const Descriptor raw{::socket(host.protocol().family(), SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW)};
+  if (!raw) return refused_by_kernel();
+  // A packet that cannot be sent gets no answer, which tells enough.
+  (void)::sendto(raw.get(), packet.data(), packet.size(), MSG_DONTWAIT, host.data(),
+                 static_cast<socklen_t>(host.size()));
+  return kDone;
+}
+
+Result<std::set<Link>> foreign_among(std::set<Link> links) {
+  constexpr int kBufferBytes = 8 << 20;
+  constexpr int kLookMs = 50;
+  const Descriptor tap{::socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, htons(ETH_P_ALL))};
+  if (!tap) return refused_by_kernel();
+  (void)::setsockopt(tap.get(), SOL_SOCKET, SO_RCVBUFFORCE, &kBufferBytes, sizeof kBufferBytes);
+  std::set<Link> foreign;
+  const auto now = std::chrono::steady_clock::now;
+  for (auto due = now(), until = due + 1s; !links.empty() && now() < until;) {
+    if (now() >= due) {
+      const auto open = list_sockets().links;
+      std::erase_if(links, [&](const Link& link) { return !open.contains(link); });
+      for (const Link& link : links) (void)nudge(link.local, link.remote);
+      due = now() + 200ms;
+    }
+    std::array<char, 64> headers{};
+    pollfd readable{tap.get(), POLLIN, 0};
+    if (::poll(&readable, 1, kLookMs) <= 0) continue;
+    (void)!::recv(tap.get(), headers.data(), headers.size(), MSG_DONTWAIT);
+    const auto sender = sender_of({headers.data(), headers.size()});
+    if (sender && links.erase(sender->first) > 0 && !sender->second) foreign.insert(sender->first);
+  }
+  return foreign;
+}
+
+}  // namespace faultline::nethold

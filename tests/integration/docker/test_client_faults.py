@@ -1,0 +1,250 @@
+"""The faults of clients, with a real PostgreSQL server in a container, and real drivers."""
+
+import contextlib
+import os
+import pathlib
+import select
+import signal
+import socket
+import struct
+import subprocess
+import sys
+import time
+
+import psycopg2
+import pytest
+
+import netns
+from bench import docker
+from support import postgres_container
+from support.cluster import free_ports, until
+from test_network_faults import NetBench, helper  # noqa: F401
+
+HERE = pathlib.Path(__file__).parent / "drivers"
+JARS = ":".join(f"/usr/share/java/{name}.jar" for name in ("postgresql", "HikariCP", "slf4j-api"))
+DRIVERS = [
+    pytest.param([sys.executable, HERE / "pay.py"], id="psycopg"),
+    pytest.param(["node", HERE / "pay.mjs"], id="node-postgres", marks=pytest.mark.soak),
+    pytest.param(["java", "-cp", JARS, HERE / "Pay.java"], id="JDBC", marks=pytest.mark.soak),
+]
+OWN_TRAFFIC_CLASS = 0x1C
+STARTUP = b"\0\3\0\0user\0root\0database\0postgres\0\0"
+
+
+class Shop:
+    """PostgreSQL with a published port, a second target, and chaosd."""
+
+    def __init__(self, bench):
+        self.bench, [port] = bench, free_ports(1)
+        self.peer = bench.node("peer")
+        flags = ["--network", bench.network, f"-p=127.0.0.1:{port}:5432", *postgres_container.FLAGS]
+        self.name = bench.container("postgres", *flags, command=postgres_container.COMMAND)
+        self.ways = {
+            "direct": (netns.address_of(self.name), 5432),
+            "published": ("127.0.0.1", port),
+        }
+        until(self.is_up, 120, "PostgreSQL has started")
+        self.own = self.connect(application_name="faultline-exporter")
+        with socket.socket(fileno=os.dup(self.own.fileno())) as same:
+            same.setsockopt(socket.IPPROTO_IP, socket.IP_TOS, OWN_TRAFFIC_CLASS)
+        self.ask("CREATE TABLE payments (paid INT8)")
+        self.before = netns.fingerprint(self.name)
+        bench.start_chaosd()
+
+    def url(self, way="direct"):
+        return "postgresql://{}:{}/postgres?user=root".format(*self.ways[way])
+
+    def connect(self, way="direct", **settings):
+        link = psycopg2.connect(self.url(way), **settings)
+        link.autocommit = True
+        return link
+
+    def is_up(self):
+        with contextlib.suppress(psycopg2.Error), contextlib.closing(self.connect()):
+            return True
+        return False
+
+    def ask(self, statement):
+        """Uses one connection like Faultline's own for all tests, so no fault may touch it."""
+        cursor = self.own.cursor()
+        cursor.execute(statement)
+        return cursor.fetchone()[0] if cursor.description else None
+
+    def inject(self, kind, **more):
+        fault = self.bench.inject(kind, self.name, 600, **more)
+        self.bench.await_fault(fault, "active")
+        return fault
+
+    def end(self, fault):
+        self.bench.call(f"/faults/{fault}", method="DELETE")
+        ended = self.bench.await_fault(fault, "reverted")
+        assert netns.fingerprint(self.name) == self.before and "degraded" not in ended
+        return ended["hits"]
+
+    def sessions(self):
+        return self.ask("SELECT count(*) FROM pg_stat_activity WHERE client_port > 0") - 1
+
+
+@pytest.fixture(scope="module")
+def shared(tmp_path_factory, engine, helper):  # noqa: F811
+    bench = NetBench(tmp_path_factory.mktemp("clients"), engine, helper)
+    try:
+        yield Shop(bench)
+    finally:
+        bench.close()
+
+
+@pytest.fixture
+def shop(shared):
+    shared.bench.call("/heal", method="POST")
+    until(lambda: not shared.bench.call("/faults?state=open").json["faults"], 60, "all is healed")
+    others = "client_port > 0 AND pid <> pg_backend_pid()"
+    shared.ask(f"SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE {others}")
+    until(lambda: shared.sessions() == 0, 60, "earlier sessions have ended")
+    shared.ask("DELETE FROM payments")
+    return shared
+
+
+def works(link):
+    with contextlib.suppress(psycopg2.Error):
+        link.cursor().execute("SELECT 1")
+        return True
+    return False
+
+
+@contextlib.contextmanager
+def session_of_peer(shop):
+    """A session from another target, which stands for a node. It must outlive the block."""
+    with netns.inside(shop.peer):
+        link = shop.connect()
+    yield
+    assert works(link)
+    link.close()
+
+
+@contextlib.contextmanager
+def paying(shop, driver, way, folder):
+    """Runs a client until the end of the block. Gives a function that returns its errors."""
+    if driver[0] == "node":
+        subprocess.run(["npm", "install", f"--prefix={folder}", "pg@8.16.3"], check=True)
+    log = folder / "errors"
+    with log.open("w") as errors:
+        client = subprocess.Popen(
+            [*driver, shop.url(way), folder / "stop"],
+            stdout=errors,
+            env={**os.environ, "NODE_PATH": str(folder / "node_modules")},
+        )
+    try:
+        await_payments(shop)
+        yield lambda: log.read_text().split()
+        (folder / "stop").touch()
+        assert client.wait(120) == 0
+    finally:
+        client.kill()
+
+
+def await_payments(shop):
+    count = "SELECT count(*) FROM payments"
+    wanted = shop.ask(count) + 200
+    until(lambda: shop.ask(count) >= wanted, 120, "payments go on")
+
+
+@pytest.mark.parametrize("driver", DRIVERS)
+@pytest.mark.parametrize(("way", "reply"), [("direct", "close"), ("published", "error")])
+def test_each_ambiguous_commit_is_a_duplicate_row(shop, driver, way, reply, tmp_path):
+    with session_of_peer(shop), paying(shop, driver, way, tmp_path) as errors:
+        fault = shop.inject("client.ambiguous", percent=10, reply=reply)
+        until(lambda: len(errors()) > 120, 120, "the client has met the fault")
+        hits = shop.end(fault)
+        await_payments(shop)
+    assert shop.ask("SELECT count(*) - count(DISTINCT paid) FROM payments") == hits["commits"] > 50
+    assert errors().count("40003") == (hits["commits"] if reply == "error" else 0)
+    ways = "SELECT count(DISTINCT paid % 4) FROM (SELECT paid FROM payments GROUP BY 1"
+    assert shop.ask(f"{ways} HAVING count(*) > 1) AS twice") == 4
+
+
+@pytest.mark.parametrize("driver", DRIVERS)
+@pytest.mark.parametrize("kind", ["client.reset", "client.silence"])
+def test_a_driver_with_timeouts_goes_on_with_new_connections(shop, driver, kind, tmp_path):
+    with paying(shop, driver, "direct", tmp_path) as errors:
+        fault = shop.inject(kind)
+        until(errors, 120, "the client has met the fault")
+        await_payments(shop)
+        assert shop.end(fault)["connections"] > 0
+
+
+@pytest.mark.parametrize("way", ["direct", "published"])
+def test_a_reset_reaches_idle_and_waiting_clients_and_their_server(shop, way):
+    idle, waiting = shop.connect(way), shop.connect(way)
+    idle.cursor().execute("BEGIN; INSERT INTO payments VALUES (1)")
+    with socket.socket(fileno=os.dup(waiting.fileno())) as same, session_of_peer(shop):
+        statement = b"SET client_connection_check_interval = 100\0", b"SELECT pg_sleep(600)\0"
+        waiting.cursor().execute(statement[0][:-1])
+        same.sendall(b"Q" + struct.pack(">I", len(statement[1]) + 4) + statement[1])
+        fault = shop.inject("client.reset")
+        for link in (idle, waiting):
+            assert select.select([link], [], [], 60)[0] and not works(link)
+        until(lambda: shop.sessions() == 1, 60, "the server has ended both sessions")
+        with contextlib.closing(shop.connect(way)) as new:
+            assert shop.end(fault) == {"connections": 2, "commits": 0} and works(new)
+    assert shop.ask("SELECT count(*) FROM payments") == 0
+
+
+def test_resets_at_an_interval_reach_new_connections(shop):
+    fault = shop.inject("client.reset", every_s=1)
+    for _ in range(3):
+        link = until(lambda: shop.is_up() and shop.connect(), 60, "a new connection works")
+        assert select.select([link], [], [], 60)[0] and not works(link)
+    assert shop.end(fault)["connections"] >= 3
+
+
+@pytest.mark.parametrize("way", ["direct", "published"])
+def test_a_silent_connection_is_not_closed_and_goes_on_afterwards(shop, way):
+    with socket.create_connection(shop.ways[way], 60) as link, session_of_peer(shop):
+        link.sendall(struct.pack(">I", len(STARTUP) + 4) + STARTUP)
+        while not link.recv(4096).endswith(b"Z\0\0\0\5I"):
+            pass
+        fault = shop.inject("client.silence")
+        link.sendall(b"Q\0\0\0\5\0")
+        with contextlib.closing(shop.connect(way)) as new:
+            assert works(new)
+        time.sleep(1)
+        assert not select.select([link], [], [], 0)[0]
+        assert shop.end(fault) == {"connections": 1, "commits": 0}
+        assert link.recv(1) == b"I"
+
+
+@pytest.mark.parametrize("victim", ["chaosd", "helper"])
+def test_ambiguous_commits_end_when_what_holds_them_dies(shop, victim):
+    fault = shop.bench.inject("client.ambiguous", shop.name, 8, percent=100)
+    until(lambda: netns.fingerprint(shop.name) != shop.before, 60, "its rules are there")
+    if victim == "chaosd":
+        os.kill(shop.bench.chaosd.process.pid, signal.SIGKILL)
+    else:
+        shop.bench.await_fault(fault, "active")
+        docker("kill", shop.bench.holder())
+    until(lambda: netns.fingerprint(shop.name) == shop.before, 60, "its rules are gone")
+    shop.connect().cursor().execute("INSERT INTO payments VALUES (1)")
+    if victim == "chaosd":
+        shop.bench.chaosd.kill()
+        shop.bench.start_chaosd()
+    else:
+        assert "may have hit more" in shop.bench.await_fault(fault, "reverted")["degraded"]
+
+
+def test_with_tls_only_ambiguous_commits_are_refused(shop):
+    files = "-keyout /tmp/data/server.key -out /tmp/data/server.crt"
+    docker(
+        "exec",
+        shop.name,
+        *f"openssl req -config /dev/null -x509 -nodes -subj /CN=db {files}".split(),
+    )
+    shop.ask("ALTER SYSTEM SET ssl = on")
+    shop.ask("SELECT pg_reload_conf()")
+    until(lambda: shop.ask("SHOW ssl") == "on", 60, "the server offers TLS")
+    link = shop.connect(sslmode="require")
+    order = {"kind": "client.ambiguous", "target": shop.name, "duration_s": 60, "percent": 5}
+    for route in ("/plans", "/faults"):
+        refused = shop.bench.call(route, method="POST", json_body=order)
+        assert refused.status == 501 and "it offers TLS" in refused.json["detail"]
+    assert shop.end(shop.inject("client.reset"))["connections"] == 1 and not works(link)
