@@ -66,8 +66,8 @@ _package(cli NAME faultline TARGET cli DEPENDS ca-certificates
     through faultline-chaosd, and runs scenarios that prove what a cluster
     survives. Its commands demo and up start the recommended packages' programs.")
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION ${data} COMPONENT cli FILES_MATCHING PATTERN *.yaml)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples DESTINATION ${data} COMPONENT cli FILES_MATCHING PATTERN *.yaml PATTERN *.sql)
-install(PROGRAMS ${PROJECT_SOURCE_DIR}/examples/bank/transfers.sh DESTINATION ${data}/examples/bank COMPONENT cli)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples DESTINATION ${data} COMPONENT cli USE_SOURCE_PERMISSIONS
+  FILES_MATCHING PATTERN *.yaml PATTERN *.sql PATTERN *.sh PATTERN *.py PATTERN __pycache__ EXCLUDE)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/schema DESTINATION ${data} COMPONENT cli
   FILES_MATCHING PATTERN *.json PATTERN *.yaml PATTERN fixtures EXCLUDE)
 install(FILES ${PROJECT_SOURCE_DIR}/compose/tutorial.yml DESTINATION ${data}/compose COMPONENT cli)

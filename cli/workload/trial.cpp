@@ -190,8 +190,13 @@ Attempt WorkloadRunner::attempt_command(const Check& check, When when, milliseco
     return {Attempt::End::failed,
             "did not end within " + report::duration(timeout) + " (timeout_s)", end->output};
   }
+  // A command that says one short line explains its result with it.
+  constexpr std::size_t kLineMax = 200;
+  const auto line = end->output.substr(0, end->output.find('\n'));
+  const bool explains =
+      !line.empty() && line.size() <= kLineMax && end->output.size() <= line.size() + 1;
   return {end->status == 0 ? Attempt::End::passed : Attempt::End::failed,
-          launch::end_in_words(end->status), end->output};
+          launch::end_in_words(end->status) + (explains ? ": " + line : ""), end->output};
 }
 
 void WorkloadRunner::start_workload(const Workload& workload) {

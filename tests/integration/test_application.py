@@ -266,3 +266,20 @@ def test_nothing_outlives_kill_9(run):
     until((run.folder / "runs").exists, 120, "the workload runs")
     run.process.kill()
     until(lambda: not run.left_running(), 60, "the workload and its children end")
+
+
+@pytest.mark.parametrize(("client", "code"), [("blind", 1), ("careful", 0)])
+def test_only_the_careful_payment_client_passes(run, client, code):
+    shutil.copytree(EXAMPLE.parent / "payments", run.folder, dirs_exist_ok=True)
+    text = (run.folder / f"{client}.yaml").read_text().replace("max_gap_s: 8", "max_gap_s: 400")
+    text = text.replace("percent: 10", "percent: 50").replace("duration_s: 12", "duration_s: 5")
+    said = run.start(text, "--allow-commands").ends_with(code)
+    assert re.search(r"hit [\d,]+ commits? and", said), said
+    assert ("payments were made twice" in said) == (client == "blind")
+    assert ("payments was made once" in said) == (client == "careful")
+
+
+def test_a_fault_that_hits_no_client_cannot_tell_and_spares_faultlines_connections(run):
+    fault = "{kind: client.reset, select: {mode: all}, every_s: 1, duration_s: 4}"
+    text = f"title: x\nmethod: [{{faults: [{fault}]}}]\nchecks: [{MONEY}]\n"
+    assert "no client.reset was seen to hit a client" in run.start(text).ends_with(3).lower()
