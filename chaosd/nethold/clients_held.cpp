@@ -10,6 +10,7 @@
 #include "chaosd/nethold/sockets.hpp"
 #include "chaosd/nethold/witness.hpp"
 #include "chaosd/runtime/holds.hpp"
+#include "common/base/clock.hpp"
 
 namespace faultline::nethold {
 
@@ -18,7 +19,6 @@ namespace {
 using namespace std::chrono_literals;
 using chaos::NetEffect;
 using chaos::NetRules;
-using Clock = std::chrono::steady_clock;
 
 constexpr int kPursueEveryMs = 50;
 
@@ -41,13 +41,14 @@ ServerPorts ask_ports(const NetRules& rules, const Sockets& sockets) {
     asked[at.port()] = std::make_unique<RoundTrip>(begin_connections({address}, {at.port()}));
   }
   ServerPorts ports;
-  for (auto until = Clock::now() + 3s; !asked.empty() && Clock::now() < until;) {
+  for (auto until = std::chrono::steady_clock::now() + 3s;
+       !asked.empty() && std::chrono::steady_clock::now() < until;) {
     std::erase_if(asked, [&](const auto& one) {
       RoundTrip& trip = *one.second;
       if (!trip.await(0ms) && !trip.failed()) return false;
       const bool is_sql = trip.answer() == "S" || trip.answer() == "N";
       if (is_sql) ports.sql.push_back(one.first);
-      if (is_sql) until = std::min(until, Clock::now() + 300ms);
+      if (is_sql) until = std::min(until, std::chrono::steady_clock::now() + 300ms);
       ports.offers_tls = ports.offers_tls || trip.answer() == "S";
       ports.has_other = ports.has_other || !is_sql;
       return true;
@@ -107,8 +108,9 @@ class ClientsHeld final : public Held {
     if (auto laid = table_.install(chains()); !laid) return laid;
     auto struck = strike();
     // A reset is complete before the fault counts as active, unless a client does not answer.
-    const auto until = Clock::now() + 2s;
-    while (struck && rules_.effect == NetEffect::reset && !hit_.empty() && Clock::now() < until) {
+    const auto until = std::chrono::steady_clock::now() + 2s;
+    while (struck && rules_.effect == NetEffect::reset && !hit_.empty() &&
+           std::chrono::steady_clock::now() < until) {
       (void)::poll(nullptr, 0, kPursueEveryMs);
       struck = pursue();
     }
@@ -122,7 +124,9 @@ class ClientsHeld final : public Held {
     return table_.replace(chains());
   }
 
-  [[nodiscard]] Status tend() override { return Clock::now() >= due_ ? strike() : pursue(); }
+  [[nodiscard]] Status tend() override {
+    return std::chrono::steady_clock::now() >= due_ ? strike() : pursue();
+  }
 
   [[nodiscard]] Status remove() override {
     if (relay_) {
@@ -158,8 +162,9 @@ class ClientsHeld final : public Held {
 
   /// Lays rules for the connections of clients that are open now.
   [[nodiscard]] Status strike() {
-    due_ = rules_.every_s > 0 ? Clock::now() + std::chrono::seconds{rules_.every_s}
-                              : Clock::time_point::max();
+    due_ = rules_.every_s > 0
+               ? std::chrono::steady_clock::now() + std::chrono::seconds{rules_.every_s}
+               : SteadyTime::max();
     auto open = list_sockets().links;
     auto spared = rules_.exempt;  // A node may have joined since the fault began.
     for (const auto& [local, remote] : open) {
@@ -195,7 +200,7 @@ class ClientsHeld final : public Held {
   ClientFault fault_;
   std::unique_ptr<Relay> relay_;
   std::set<Link> hit_;
-  Clock::time_point due_;
+  SteadyTime due_;
 };
 
 }  // namespace
