@@ -1,7 +1,7 @@
 """The commands of the README and the tutorial, as a reader types them, on simulated nodes.
 
-Only the ports and the program's folder differ. A command that needs Docker or an archive is run by
-the test that OTHER_TESTS names, and make only says what it would do."""
+Only the ports and the program's folder differ. A command that needs Docker, an archive or an example
+is run by the test that OTHER_TESTS names, and make only says what it would do."""
 
 import re
 import shlex
@@ -16,7 +16,10 @@ from manual_pages import commands
 
 README, TUTORIAL = ROOT / "README.md", ROOT / "docs/TUTORIAL.md"
 CONTAINERS = "tests/integration/docker/test_up_containers.py"
+APPLICATION = "tests/integration/test_application.py"
 OTHER_TESTS = {
+    "faultline run examples/payments/blind.yaml --allow-commands": APPLICATION,
+    "faultline run examples/payments/careful.yaml --allow-commands": APPLICATION,
     "docker compose -f compose/tutorial.yml up -d": CONTAINERS,
     "docker compose -f compose/tutorial.yml down -v": CONTAINERS,
     "faultline up --containers 'roach*'": CONTAINERS,

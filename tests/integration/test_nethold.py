@@ -87,7 +87,8 @@ def test_loss_drops_its_share_without_the_optional_module_numgen(hold, percent, 
 
 def test_a_relay_gets_new_clients_that_are_not_exempt(hold):
     hold(f"effect=relay,delay-ms=1,port=26257,exempt={PEER}")
-    lead = rf"(meta nfproto ipv4 )?tcp dport 26257 {COUNTED} redirect to :\d+ }}"
+    syn = r"tcp flags (syn / syn,ack|& \(syn \| ack\) == syn)"  # As nft 1.0 and 1.1 print it.
+    lead = rf"(meta nfproto ipv4 )?tcp dport 26257 {syn} {COUNTED} redirect to :\d+ }}"
     for hook, first in (
         ("prerouting", f'iifname "lo" return ip saddr {PEER} return'),
         ("output", "meta mark 0x00fa17fa"),

@@ -73,8 +73,8 @@ def test_an_account_without_the_role_learns_what_it_needs(scene, server):
     scene.start()
     log_in(scene, server, "stranger")
     until(lambda: "the role that the Helm chart has" in scene.api.get("capabilities").text, 60, "it says what to do")
-    failed = scene.until_fault(scene.api.inject("net.isolate", TARGET, 60)["id"], "failed")
-    assert "stranger" in failed["reason"] and "the role that the Helm chart has" in failed["reason"]
+    refused = scene.api.post("faults", {"kind": "net.isolate", "target": TARGET, "duration_s": 60})
+    assert refused.status == 403 and "stranger" in refused.text and "the role that the Helm chart has" in refused.text
     assert scene.left() == {}
 
 
