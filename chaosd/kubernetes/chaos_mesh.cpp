@@ -54,6 +54,11 @@ Parts kill(const Scene& scene) {
 }
 
 Parts restart(const Scene& scene) {
+  if (scene.pod().store_ends_with_pod) {
+    return scene.impossible(
+        "it deletes the pod, and with it the volume of its store, so the fault could not be "
+        "reverted; use stop, or give the store a persistent volume");
+  }
   const json spec{{"action", "pod-kill"}, {"gracePeriod", scene.order.grace.count()}};
   return std::vector{Part{"PodChaos", spec, false}};
 }
@@ -109,6 +114,11 @@ Parts bandwidth(const Scene& scene) {
 
 Parts disk(const Scene& scene, json spec) {
   const std::string& volume = scene.pod().volume;
+  if (scene.target.stores.empty()) {
+    return scene.impossible(
+        "its store is not known; write `cockroach start` in the pod's command, with --store and "
+        "an absolute path without variables");
+  }
   if (volume.empty()) {
     return scene.impossible("its store is on no persistent volume, which Chaos Mesh would need");
   }

@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "chaosd/runtime/node_command.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::chaos::kubernetes {
@@ -124,6 +125,21 @@ NodeEvidence node_evidence(const ContainerSpec& container) {
   }
   return by_image && (words.empty() || container.has_node_port) ? NodeEvidence::image
                                                                 : NodeEvidence::none;
+}
+
+std::vector<std::string> stores_of(const ContainerSpec& container) {
+  std::string text;
+  for (const auto& word : container.command) text += word + " ";
+  for (const auto& word : container.args) text += word + " ";
+  if (!text.empty() && node_evidence(container) != NodeEvidence::command) return {};
+  // The whole script is read, because `$(…)` may stand between the node's flags.
+  NodeCommand node;
+  for (auto& command : commands_of_script(text)) {
+    // The short form of --store may belong to another program, as in `hostname -s`.
+    if (std::ranges::count(command, "start") == 0) std::erase(command, "-s");
+    node.words.insert(node.words.end(), command.begin(), command.end());
+  }
+  return node.stores();
 }
 
 bool runs_faultline(const ContainerSpec& container) {

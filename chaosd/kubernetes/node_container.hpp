@@ -24,6 +24,10 @@ enum class NodeEvidence : std::uint8_t { none, image, command };
 /// mere mention of the name, as in a connection string or a registry, does not count.
 [[nodiscard]] NodeEvidence node_evidence(const ContainerSpec& container);
 
+/// Returns the paths of the node's stores, as `NodeCommand::stores` does. There are none if the
+/// spec does not show the node's command, as with a start script in a file.
+[[nodiscard]] std::vector<std::string> stores_of(const ContainerSpec& container);
+
 /// Returns whether the container runs one of Faultline's own programs.
 [[nodiscard]] bool runs_faultline(const ContainerSpec& container);
 

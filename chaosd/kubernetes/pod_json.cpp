@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
+#include <filesystem>
 
 #include "chaosd/kubernetes/node_container.hpp"
+#include "chaosd/runtime/node_command.hpp"
 #include "chaosd/runtime/text.hpp"
 #include "common/base/clock.hpp"
 #include "common/base/files.hpp"
+#include "common/base/text.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::chaos::kubernetes {
@@ -117,21 +120,48 @@ const json* find_node_container(const json& pod, SeenPod& seen) {
   return node;
 }
 
-/// The mount of its store if that is a persistent volume: `datadir`, as CockroachDB's chart and
-/// operators name it, or else the first. Others hold logs, or the log of WAL failover.
-std::string volume_of(const json& pod, const json& container) {
-  std::string first;
+/// Returns the deepest of the container's mounts that holds `path`, or null.
+const json* mount_of(const json& container, const std::string& path) {
+  const json* deepest = nullptr;
   for (const auto& mount : list_at(container, "volumeMounts")) {
-    const std::string name = text_at(mount, "name");
-    const json& volumes = list_at(pod, "spec/volumes");
-    const bool persists = std::any_of(volumes.begin(), volumes.end(), [&](const json& volume) {
-      return text_at(volume, "name") == name && at(volume, "persistentVolumeClaim").is_object();
-    });
-    std::string path = persists ? text_at(mount, "mountPath") : std::string{};
-    if (name == "datadir") return path;
-    if (first.empty()) first = std::move(path);
+    const std::string point = text_at(mount, "mountPath");
+    if (!is_under(path + "/", point)) continue;
+    if (deepest == nullptr || is_under(point, text_at(*deepest, "mountPath"))) deepest = &mount;
   }
-  return first;
+  return deepest;
+}
+
+/// Returns whether the pod's volume `name` has a source such as "emptyDir".
+bool volume_is(const json& pod, const std::string& name, std::string_view source) {
+  return std::ranges::any_of(list_at(pod, "spec/volumes"), [&](const json& volume) {
+    return text_at(volume, "name") == name && at(volume, source).is_object();
+  });
+}
+
+/// Returns the stores that the node's command names, and notes in `place` what they are on.
+std::vector<Store> read_stores(const json& pod, const json& container, Pod& place) {
+  const bool has_claim = std::ranges::any_of(list_at(container, "volumeMounts"), [&](auto& mount) {
+    return volume_is(pod, text_at(mount, "name"), "persistentVolumeClaim");
+  });
+  std::filesystem::path folder = text_at(container, "workingDir");
+  if (folder.empty()) folder = "/cockroach";  // That of CockroachDB's image.
+  std::vector<Store> stores;
+  for (const auto& path : stores_of(spec_of_container(pod, container))) {
+    if (contains(path, "$")) return {};
+    const json* mount =
+        path.empty() ? nullptr : mount_of(container, (folder / path).lexically_normal());
+    // Another image has another folder, and a variable may hide the flag.
+    if (mount == nullptr && has_claim && !path.empty() && !path.starts_with('/')) return {};
+    stores.push_back({path, mount != nullptr});
+    if (mount == nullptr) continue;
+    const std::string name = text_at(*mount, "name");
+    if (volume_is(pod, name, "emptyDir") || volume_is(pod, name, "ephemeral")) {
+      place.store_ends_with_pod = true;
+    } else if (stores.size() == 1 && volume_is(pod, name, "persistentVolumeClaim")) {
+      place.volume = text_at(*mount, "mountPath");
+    }
+  }
+  return stores;
 }
 
 /// A pod that has ended still shows the address, which another may have by now.
@@ -214,7 +244,7 @@ Result<SeenPod> pod_of(const json& pod) {
   const json* const node = find_node_container(pod, seen);
   if (node == nullptr) return unreadable("a pod with containers");
   place.container = text_at(*node, "name");
-  place.volume = volume_of(pod, *node);
+  target.stores = read_stores(pod, *node, place);
   place.cpu_millis = whole(quantity(text_at(*node, "resources/limits/cpu")) * 1000);
   place.memory_mb = megabytes(text_at(*node, "resources/limits/memory"));
   place.has_ip = !ip_of(pod).empty();

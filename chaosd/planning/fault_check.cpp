@@ -87,8 +87,9 @@ Result<std::vector<api::PlannedRisk>> risks_of_ending(const TargetInfo& target, 
   if (target.removed_when_down) return lost("it was made with --rm", "create it without --rm");
   for (const auto& store : target.stores) {
     if (store.survives_stop) continue;
+    const char* const where = target.pod ? " is on no volume" : " is in memory (tmpfs)";
     return lost(store.path.empty() ? "it has a store in memory (type=mem)"
-                                   : "its store " + store.path + " is in memory (tmpfs)",
+                                   : "its store " + store.path + where,
                 "give the store a disk");
   }
   std::vector<api::PlannedRisk> risks;

@@ -45,6 +45,14 @@ def test_what_is_impossible_is_said_before(scene):
     assert "use less" in refused(scene, {"kind": "cpu.throttle", "percent": 400})
 
 
+def test_a_fault_that_would_lose_a_store_is_refused(scene):
+    scene.core.pods["cockroachdb-1"]["spec"]["volumes"] = [{"name": "datadir", "emptyDir": {}}]
+    del scene.core.pods["cockroachdb-2"]["spec"]["containers"][0]["volumeMounts"]
+    scene.start()
+    assert "it deletes the pod" in refused(scene, {"kind": "restart", "target": "cockroachdb-1"})
+    assert "is on no volume" in refused(scene, {"kind": "kill", "target": "cockroachdb-2"})
+
+
 def test_only_what_has_opted_in_is_a_target(scene):
     scene.core.set_labels = {}
     scene.start()

@@ -82,17 +82,48 @@ TEST(NodeContainer, AnInitContainerMakesNoNode) {
   EXPECT_FALSE(pod.runs_cockroach);
 }
 
-TEST(NodeContainer, TheStoreIsNotTheVolumeOfTheLogs) {
-  const std::string container = R"({"name": "db", "image": "cockroach", "volumeMounts": [
-      {"name": "logs", "mountPath": "/logs"}, {"name": "datadir", "mountPath": "/data"}]})";
-  const auto volume_with = [&](const std::string& source) {
-    return pod_with(container, R"(, "volumes": [{"name": "logs", "persistentVolumeClaim": {}},
-        {"name": "datadir", ")" + source +
-                                   R"(": {}}])")
-        .target.pod->volume;
-  };
-  EXPECT_EQ(volume_with("persistentVolumeClaim"), "/data");
-  EXPECT_EQ(volume_with("emptyDir"), "");
+/// A pod that runs `script`, with claims at /logs and /data, and `source` at the default store.
+TargetInfo node_with(const std::string& script,
+                     const std::string& source = "persistentVolumeClaim") {
+  return pod_with(R"({"name": "db", "image": "cockroach", "ports": [{"name": "grpc"}],
+      "command": ["sh", "-c", )" +
+                      nlohmann::json(script).dump() + R"(], "volumeMounts": [
+      {"name": "datadir", "mountPath": "/logs"}, {"name": "big", "mountPath": "/data"},
+      {"name": "usual", "mountPath": "/cockroach/cockroach-data/"}]})",
+                  R"(, "volumes": [{"name": "datadir", "persistentVolumeClaim": {}},
+      {"name": "big", "persistentVolumeClaim": {}}, {"name": "usual", ")" +
+                      source + R"(": {}}])")
+      .target;
+}
+
+TEST(NodeContainer, TheVolumeIsTheOneThatHoldsTheStore) {
+  for (const auto& [flags, volume] : std::vector<std::pair<std::string, std::string>>{
+           {"--advertise-host $(hostname -s)", "/cockroach/cockroach-data/"},
+           {"--store=path=cockroach-data,size=100Gi", "/cockroach/cockroach-data/"},
+           {"--cache $(expr $LIMIT / 4)MiB --store \"/data/n1\"", "/data"},
+           {"-s /data --store=/logs", "/data"},
+           {"--store=/database", ""}}) {
+    EXPECT_EQ(node_with("exec cockroach start " + flags).pod->volume, volume) << flags;
+  }
+}
+
+TEST(NodeContainer, AStoreThatTheSpecDoesNotShowIsNotGuessed) {
+  for (const char* script : {"/scripts/run.sh", "cockroach start --store=$DATA",
+                             "cd /data; cockroach start --store=n1"}) {
+    const auto node = node_with(script);
+    EXPECT_TRUE(node.stores.empty()) << script;
+    EXPECT_EQ(node.pod->volume, "") << script;
+  }
+}
+
+TEST(NodeContainer, AStoreEndsWithItsContainerOrPodUnlessItsVolumeLasts) {
+  EXPECT_FALSE(node_with("cockroach start --store=/tmp/n1").stores.at(0).survives_stop);
+  EXPECT_FALSE(node_with("cockroach start --store=type=mem,size=1GiB").stores.at(0).survives_stop);
+  EXPECT_FALSE(node_with("cockroach start").pod->store_ends_with_pod);
+  const auto scratch = node_with("cockroach start", "emptyDir");
+  EXPECT_TRUE(scratch.stores.at(0).survives_stop);
+  EXPECT_TRUE(scratch.pod->store_ends_with_pod);
+  EXPECT_EQ(scratch.pod->volume, "");
 }
 
 TEST(OptIn, TheLabelOfACrdbClusterCountsForItsStatefulSet) {
