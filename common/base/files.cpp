@@ -23,20 +23,16 @@ Error failure(int reason, const std::string& path) {
 }  // namespace
 
 Result<std::string> read_file(const std::string& path) {
-  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return failure(errno, path);
+  const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  if (!file) return failure(errno, path);
   std::string text;
   std::array<char, 4096> chunk{};
-  ssize_t got = 0;
-  int reason = 0;
-  do {
-    got = ::read(file, chunk.data(), chunk.size());
+  for (;;) {
+    const ssize_t got = ::read(file.get(), chunk.data(), chunk.size());
+    if (got == 0) return text;
     if (got > 0) text.append(chunk.data(), static_cast<std::size_t>(got));
-    reason = errno;
-  } while (got > 0 || (got < 0 && reason == EINTR));
-  ::close(file);
-  if (got < 0) return failure(reason, path);
-  return text;
+    if (got < 0 && errno != EINTR) return failure(errno, path);
+  }
 }
 
 Result<Descriptor> replace_file(const std::string& path, std::string_view bytes,

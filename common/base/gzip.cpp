@@ -26,17 +26,13 @@ void set_input(z_stream& stream, std::string_view text) {
 
 }  // namespace
 
-struct GzipWriter::Stream {
-  z_stream z{};
-};
-
-void GzipWriter::Free::operator()(Stream* stream) const {
-  deflateEnd(&stream->z);
+void GzipWriter::Free::operator()(z_stream* stream) const {
+  deflateEnd(stream);
   delete stream;
 }
 
-GzipWriter::GzipWriter(int level) : stream_(new Stream) {
-  const int result = deflateInit2(&stream_->z, level, Z_DEFLATED, MAX_WBITS + kGzipWrapper,
+GzipWriter::GzipWriter(int level) : stream_(new z_stream{}) {
+  const int result = deflateInit2(stream_.get(), level, Z_DEFLATED, MAX_WBITS + kGzipWrapper,
                                   kMemoryLevel, Z_DEFAULT_STRATEGY);
   FAULTLINE_ENSURE(result == Z_OK, "zlib fails here only without memory");
 }
@@ -46,7 +42,7 @@ std::string GzipWriter::flush() { return deflate({}, Z_SYNC_FLUSH); }
 std::string GzipWriter::finish() { return deflate({}, Z_FINISH); }
 
 std::string GzipWriter::deflate(std::string_view text, int mode) {
-  auto& z = stream_->z;
+  auto& z = *stream_;
   set_input(z, text);
   std::string out;
   std::array<char, 16 * 1024> buffer;
@@ -60,16 +56,12 @@ std::string GzipWriter::deflate(std::string_view text, int mode) {
   return out;
 }
 
-struct GzipReader::Stream {
-  z_stream z{};
-};
-
-GzipReader::GzipReader() : stream_(std::make_unique<Stream>()) {
-  const int result = inflateInit2(&stream_->z, MAX_WBITS + kGzipWrapper);
+GzipReader::GzipReader() : stream_(std::make_unique<z_stream>()) {
+  const int result = inflateInit2(stream_.get(), MAX_WBITS + kGzipWrapper);
   FAULTLINE_ENSURE(result == Z_OK, "zlib fails here only without memory");
 }
 
-GzipReader::~GzipReader() { inflateEnd(&stream_->z); }
+GzipReader::~GzipReader() { inflateEnd(stream_.get()); }
 
 bool GzipReader::find_next_stream() {
   // zlib has read some bytes more than it has used.
@@ -78,7 +70,7 @@ bool GzipReader::find_next_stream() {
   read_ = is_searching_ ? bytes_.size() : begin;
   if (is_searching_) return false;
   least_ = begin + 1;
-  inflateReset(&stream_->z);
+  inflateReset(stream_.get());
   return true;
 }
 
@@ -87,7 +79,7 @@ bool GzipReader::add(std::string_view bytes, const OnText& on_text) {
   bytes_.erase(0, done).append(bytes);
   read_ -= done;
   least_ -= std::min(least_, done);
-  auto& z = stream_->z;
+  auto& z = *stream_;
   std::array<char, 64 * 1024> buffer;
   for (bool is_full = false; is_full || read_ < bytes_.size() || is_searching_;) {
     if (is_searching_) {

@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+struct z_stream_s;  // zlib's.
+
 namespace faultline {
 
 /// Compresses a text that grows, as one gzip stream. Each call returns the bytes that are ready;
@@ -20,13 +22,12 @@ class GzipWriter {
   [[nodiscard]] std::string finish();
 
  private:
-  struct Stream;
   struct Free {
-    void operator()(Stream* stream) const;
+    void operator()(z_stream_s* stream) const;
   };
   std::string deflate(std::string_view text, int mode);
 
-  std::unique_ptr<Stream, Free> stream_;
+  std::unique_ptr<z_stream_s, Free> stream_;
 };
 
 /// Reads gzip streams, one after another as zcat does, from bytes that come piece by piece. After
@@ -51,10 +52,9 @@ class GzipReader {
   [[nodiscard]] const std::string& damage() const { return damage_; }
 
  private:
-  struct Stream;
   bool find_next_stream();
 
-  std::unique_ptr<Stream> stream_;
+  std::unique_ptr<z_stream_s> stream_;
   std::string bytes_;      ///< Some that were read, for the search after damage; then the rest.
   std::size_t read_ = 0;   ///< How many of them.
   std::size_t least_ = 1;  ///< Where in them a stream after this one can begin.

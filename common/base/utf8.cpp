@@ -54,14 +54,8 @@ std::string valid_utf8(std::string_view text) {
   std::string out;
   out.reserve(text.size());
   while (!text.empty()) {
-    const auto size = character(text);
-    if (size == 0) {
-      out += "\xEF\xBF\xBD";
-      text.remove_prefix(1);
-      continue;
-    }
-    out.append(text.substr(0, size));
-    text.remove_prefix(size);
+    const char32_t code = take_code_point(text);
+    append_utf8(out, code >= kStrayByte ? U'\uFFFD' : code);
   }
   return out;
 }

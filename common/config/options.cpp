@@ -72,7 +72,7 @@ std::string bytes_text(std::size_t bytes) {
   return std::to_string(bytes);
 }
 
-std::optional<std::size_t> parse_bytes(std::string_view text) {
+Result<std::size_t> parse_bytes(std::string_view text) {
   std::size_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   text.remove_prefix(static_cast<std::size_t>(end - text.data()));
@@ -80,7 +80,7 @@ std::optional<std::size_t> parse_bytes(std::string_view text) {
     const bool fits = number <= std::numeric_limits<std::size_t>::max() >> shift;
     if (error == std::errc{} && text == unit && fits) return number << shift;
   }
-  return std::nullopt;
+  return Error{ErrorCode::invalid, "use a size with its unit, such as 512MiB"};
 }
 
 }  // namespace
@@ -113,6 +113,19 @@ struct Options::Impl {
                          const auto wrong = take(texts.back());
                          return wrong.empty() ? wrong : quoted(texts.back()) + "; " + wrong;
                        }});
+  }
+
+  /// A value from `least` to `most`, which `parse` reads and `show` writes.
+  template <class T, class Parse, class Show>
+  void add_amount(const std::string& flag, T& value, const std::string& help, T least, T most,
+                  Parse parse, Show show) {
+    add_value(flag, help, show(value), [=, &value](const std::string& text) -> std::string {
+      const auto read = parse(text);
+      if (!read) return read.error().message;
+      if (*read < least || *read > most) return "use " + show(least) + " to " + show(most);
+      value = *read;
+      return "";
+    });
   }
 
   std::string program;
@@ -207,30 +220,12 @@ void Options::add_switch(const std::string& flag, bool& value, const std::string
 
 void Options::add_duration(const std::string& flag, milliseconds& value, const std::string& help,
                            milliseconds least, milliseconds most) {
-  impl_->add_value(flag, help, duration_text(value),
-                   [&value, least, most](const std::string& text) -> std::string {
-                     const auto read = parse_duration(text);
-                     if (!read) return read.error().message;
-                     if (*read < least || *read > most) {
-                       return "use " + duration_text(least) + " to " + duration_text(most);
-                     }
-                     value = *read;
-                     return "";
-                   });
+  impl_->add_amount(flag, value, help, least, most, parse_duration, duration_text);
 }
 
 void Options::add_bytes(const std::string& flag, std::size_t& value, const std::string& help,
                         std::size_t least, std::size_t most) {
-  impl_->add_value(flag, help, bytes_text(value),
-                   [&value, least, most](const std::string& text) -> std::string {
-                     const auto read = parse_bytes(text);
-                     if (!read) return "use a size with its unit, such as 512MiB";
-                     if (*read < least || *read > most) {
-                       return "use " + bytes_text(least) + " to " + bytes_text(most);
-                     }
-                     value = *read;
-                     return "";
-                   });
+  impl_->add_amount(flag, value, help, least, most, parse_bytes, bytes_text);
 }
 
 Outcome Options::read(const std::vector<std::string>& arguments, const Environment& environment) {

@@ -49,9 +49,6 @@ class ObjectReader {
   [[nodiscard]] std::optional<std::string> maybe_text(const char* name) {
     return get<std::optional<std::string>>(name);
   }
-  [[nodiscard]] std::optional<WallTime> maybe_time(const char* name) {
-    return get<std::optional<WallTime>>(name);
-  }
   [[nodiscard]] std::string text_or(const char* name, std::string fallback) {
     return maybe_text(name).value_or(std::move(fallback));
   }
