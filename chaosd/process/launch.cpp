@@ -19,23 +19,12 @@ namespace faultline::chaos {
 
 namespace {
 
-/// The step that failed in the child, and errno there.
-enum class Step : int { fork, folder, output, pid_file, execute };
+/// The step that failed in the child, and errno there. `step` is a string literal, which has the
+/// same address in the parent.
 struct Failure {
-  Step step;
-  int code;
+  const char* step = "cannot fork";
+  int code = 0;
 };
-
-const char* words(Step step) {
-  switch (step) {
-    case Step::fork: return "cannot fork";
-    case Step::folder: return "cannot enter its working folder";
-    case Step::output: return "cannot set up its output";
-    case Step::pid_file: return "cannot write its pid file";
-    case Step::execute: return "cannot execute its program";
-  }
-  return "cannot start";
-}
 
 /// Everything the child needs, made before the fork: afterwards, in a copy of a
 /// program with threads, it may not allocate.
@@ -66,7 +55,7 @@ LaunchPlan make_plan(const ProcessSpec& spec) {
   return plan;
 }
 
-[[noreturn]] void fail(int report, Step step) {
+[[noreturn]] void fail(int report, const char* step) {
   const Failure failure{step, errno};
   (void)!::write(report, &failure, sizeof failure);
   ::_exit(127);
@@ -93,23 +82,23 @@ bool write_pid(const LaunchPlan& plan, const char* pid_file) {
   ::sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
 
-  if (::chdir(spec.cwd.c_str()) != 0) fail(report, Step::folder);
+  if (::chdir(spec.cwd.c_str()) != 0) fail(report, "cannot enter its working folder");
   const int input = ::open("/dev/null", O_RDONLY);
   const int output = ::open(spec.log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0644);
   // The report goes above the three, where neither of them can overwrite it.
   const int kept = ::fcntl(report, F_DUPFD_CLOEXEC, 3);
-  if (kept < 0) fail(report, Step::output);
+  if (kept < 0) fail(report, "cannot set up its output");
   if (input < 0 || output < 0 || ::dup2(input, 0) < 0 || ::dup2(output, 1) < 0 ||
       ::dup2(output, 2) < 0) {
-    fail(kept, Step::output);
+    fail(kept, "cannot set up its output");
   }
   if (::syscall(SYS_close_range, 3U, ~0U, CLOSE_RANGE_CLOEXEC) != 0) {
     constexpr int kFilesMost = 65'536;  // Before Linux 5.11, and where the call is denied.
     for (int file = 3; file < kFilesMost; ++file) ::fcntl(file, F_SETFD, FD_CLOEXEC);
   }
-  if (!write_pid(plan, spec.pid_file.c_str())) fail(kept, Step::pid_file);
+  if (!write_pid(plan, spec.pid_file.c_str())) fail(kept, "cannot write its pid file");
   ::execvpe(plan.argv.front(), plan.argv.data(), plan.envp.data());
-  fail(kept, Step::execute);
+  fail(kept, "cannot execute its program");
 }
 
 }  // namespace
@@ -127,7 +116,7 @@ Status launch(const ProcessSpec& spec, Deadline deadline) {
     // Forked twice: init is the parent of the grandchild.
     const pid_t grandchild = ::fork();
     if (grandchild == 0) become(plan, spec, report[1]);
-    if (grandchild < 0) fail(report[1], Step::fork);
+    if (grandchild < 0) fail(report[1], "cannot fork");
     ::_exit(0);
   }
   const int fork_error = errno;
@@ -149,8 +138,8 @@ Status launch(const ProcessSpec& spec, Deadline deadline) {
     return Error{ErrorCode::timeout, "starting " + spec.name + " takes too long"};
   }
   if (count == 0) return kDone;
-  return Error{ErrorCode::upstream, "cannot start " + spec.name + ": " + words(failure.step) +
-                                        " (" + std::strerror(failure.code) + ")"};
+  return Error{ErrorCode::upstream, "cannot start " + spec.name + ": " + failure.step + " (" +
+                                        std::strerror(failure.code) + ")"};
 }
 
 }  // namespace faultline::chaos
