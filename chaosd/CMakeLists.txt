@@ -12,7 +12,7 @@ string(SUBSTRING "${FAULTLINE_OPENAPI}" ${components} -1 FAULTLINE_OPENAPI_COMPO
 configure_file(http/openapi.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp @ONLY)
 
 faultline_library(chaosd_runtime
-  SOURCES runtime/capability.cpp runtime/hosts.cpp runtime/limits.cpp runtime/net_rules.cpp runtime/node_command.cpp runtime/ownership_marks.cpp
+  SOURCES runtime/hosts.cpp runtime/limits.cpp runtime/net_rules.cpp runtime/node_command.cpp runtime/ownership_marks.cpp
   LINKS faultline_common)
 
 # Requests to a Docker Engine, which `faultline up` makes as well.
@@ -51,7 +51,7 @@ faultline_library(faultline_chaosd
     kubernetes/chaos_objects.cpp kubernetes/kubernetes_runtime.cpp kubernetes/node_container.cpp kubernetes/opt_in.cpp
     kubernetes/pod_json.cpp
     metrics/page.cpp
-    process/launch.cpp process/pidfd.cpp process/proc_entry.cpp process/process_file.cpp process/process_runtime.cpp
+    process/launch.cpp process/pidfd.cpp process/process_file.cpp process/process_runtime.cpp
     process/simulator_holds.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
   LINKS chaosd_core PkgConfig::PISTACHE prometheus-cpp::core faultline_kubernetes)

@@ -47,8 +47,4 @@ struct FaultSupport {
   bool operator==(const FaultSupport&) const = default;
 };
 
-/// The support of several hosts together, by their names: a kind is supported when all support it,
-/// unsupported when none does, else degraded; the reason names the hosts that differ. Pure.
-[[nodiscard]] FaultSupport common_support(const std::map<std::string, FaultSupport>& by_host);
-
 }  // namespace faultline::chaos

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,6 +17,10 @@ namespace faultline::chaos {
 [[nodiscard]] std::string with_host(const std::string& text, const std::string& host);
 /// Without its host; the second is empty if there is none.
 [[nodiscard]] std::pair<std::string, std::string> split_host(const std::string& text);
+
+/// The support of several hosts together, by their names: a kind is supported when all support it,
+/// unsupported when none does, else degraded; the reason names the hosts that differ. Pure.
+[[nodiscard]] FaultSupport common_support(const std::map<std::string, FaultSupport>& by_host);
 
 /// One runtime for each Docker host, or a single one without a name. Each target is acted on by the
 /// runtime of its own host. One caller at a time: each worker has its own Hosts.

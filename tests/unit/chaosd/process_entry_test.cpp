@@ -1,4 +1,4 @@
-#include "chaosd/process/proc_entry.hpp"
+#include "chaosd/process/pidfd.hpp"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 
 #include <gmock/gmock.h>
 
-#include "chaosd/runtime/capability.hpp"
+#include "chaosd/runtime/hosts.hpp"
 #include "tests/unit/chaosd/api_under_test.hpp"
 
 namespace faultline::chaos {
