@@ -211,8 +211,7 @@ Status check_clients(const NetRules& rules) {
 }
 
 Result<std::unique_ptr<Held>> hold_clients(const std::string& fault_id, NetRules rules) {
-  const auto marks = marks_of(fault_id);
-  auto table = marks ? NftTable::create(*marks) : marks.error();
+  auto table = NftTable::create(fault_id);
   if (!table) return table.error();
   auto found = for_clients(rules);
   if (!found) return found.error();

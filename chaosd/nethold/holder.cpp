@@ -6,25 +6,19 @@
 
 #include <unistd.h>
 
+#include "chaosd/runtime/chaos_clock.hpp"
 #include "common/base/files.hpp"
 
 namespace faultline::nethold {
 
 using namespace std::chrono_literals;
-using std::chrono::milliseconds;
+using chaos::since_boot;
 
 namespace {
 
 constexpr milliseconds kReadableFor = 10s;
 constexpr const char* kStopped = "because it was stopped";
 constexpr milliseconds kLookEvery = 200ms;  // For tend(), and in case the machine has slept.
-
-milliseconds since_boot() {
-  timespec time{};
-  clock_gettime(CLOCK_BOOTTIME, &time);
-  return std::chrono::duration_cast<milliseconds>(std::chrono::seconds{time.tv_sec} +
-                                                  std::chrono::nanoseconds{time.tv_nsec});
-}
 
 /// The signal that came, or 0 when none came in time.
 int await_signal(milliseconds patience) {

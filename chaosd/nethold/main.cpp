@@ -118,7 +118,7 @@ void probe() {
   rules.effect = chaos::NetEffect::loss;
   rules.percent = 1;
   rules.ports = {26257};
-  auto table = NftTable::create(*marks);
+  auto table = NftTable::create("probe");
   Status tried = table ? table->install(packet_chains(*marks, rules)) : Status{table.error()};
   answer("nft", tried);
   if (tried) {

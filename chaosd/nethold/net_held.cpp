@@ -13,18 +13,15 @@ namespace {
 
 class NetHeld final : public Held {
  public:
-  NetHeld(chaos::NetRules rules, Marks marks, NftTable table, std::optional<Shaper> shaper)
-      : rules_(std::move(rules)),
-        marks_(std::move(marks)),
-        table_(std::move(table)),
-        shaper_(std::move(shaper)) {}
+  NetHeld(chaos::NetRules rules, NftTable table, std::optional<Shaper> shaper)
+      : rules_(std::move(rules)), table_(std::move(table)), shaper_(std::move(shaper)) {}
 
   [[nodiscard]] Status install() override {
     // The queue first: a packet that is given the priority of no class is not slowed down.
     if (shaper_) {
       if (auto shaped = shaper_->install(rules_); !shaped) return shaped;
     }
-    return table_.install(packet_chains(marks_, rules_));
+    return table_.install(packet_chains(table_.marks(), rules_));
   }
 
   [[nodiscard]] Status replace(chaos::NetRules rules) override {
@@ -34,7 +31,8 @@ class NetHeld final : public Held {
       if (!shaped) return shaped.error();
       shaped_before_ = *shaped;
     }
-    if (auto replaced = table_.replace(packet_chains(marks_, rules)); !replaced) return replaced;
+    if (auto replaced = table_.replace(packet_chains(table_.marks(), rules)); !replaced)
+      return replaced;
     rules_ = std::move(rules);
     return kDone;
   }
@@ -76,7 +74,6 @@ class NetHeld final : public Held {
   }
 
   chaos::NetRules rules_;
-  Marks marks_;
   NftTable table_;
   std::optional<Shaper> shaper_;
   std::int64_t shaped_before_ = 0;  ///< Packets that the queue delayed for earlier rules.
@@ -85,27 +82,23 @@ class NetHeld final : public Held {
 }  // namespace
 
 Result<std::unique_ptr<Held>> hold_packets(const std::string& fault_id, chaos::NetRules rules) {
-  const auto marks = marks_of(fault_id);
-  if (!marks) return marks.error();
-  auto table = NftTable::create(*marks);
+  auto table = NftTable::create(fault_id);
   if (!table) return table.error();
   std::optional<Shaper> shaper;
   if (rules.effect == chaos::NetEffect::rate || rules.effect == chaos::NetEffect::delay) {
-    auto made = Shaper::create(*marks, Shaper::Devices::all_but_loopback);
+    auto made = Shaper::create(table->marks(), Shaper::Devices::all_but_loopback);
     if (!made) return made.error();
     shaper = std::move(made).value();
   }
-  return std::unique_ptr<Held>{std::make_unique<NetHeld>(
-      std::move(rules), *marks, std::move(table).value(), std::move(shaper))};
+  return std::unique_ptr<Held>{
+      std::make_unique<NetHeld>(std::move(rules), std::move(table).value(), std::move(shaper))};
 }
 
 Status clean(const std::string& fault_id) {
-  const auto marks = marks_of(fault_id);
-  if (!marks) return marks.error();
-  auto table = NftTable::create(*marks);
+  auto table = NftTable::create(fault_id);
   if (!table) return table.error();
   if (auto removed = table->remove(); !removed) return removed;
-  auto shaper = Shaper::create(*marks, Shaper::Devices::all_but_loopback);
+  auto shaper = Shaper::create(table->marks(), Shaper::Devices::all_but_loopback);
   if (!shaper) return shaper.error();
   return shaper->remove();
 }

@@ -246,10 +246,12 @@ std::string flush_chain(const std::string& table, const std::string& chain) {
 }  // namespace
 }  // namespace netlink
 
-Result<NftTable> NftTable::create(Marks marks) {
+Result<NftTable> NftTable::create(const std::string& fault_id) {
+  const auto marks = marks_of(fault_id);
+  if (!marks) return marks.error();
   auto socket = netlink::Socket::create();
   if (!socket) return socket.error();
-  return NftTable{std::move(socket).value(), std::move(marks)};
+  return NftTable{std::move(socket).value(), *marks};
 }
 
 Status NftTable::install(const std::vector<Chain>& chains) {

@@ -15,8 +15,8 @@ namespace faultline::nethold {
 /// ends.
 class NftTable {
  public:
-  /// Fails if the kernel has no netlink for netfilter.
-  [[nodiscard]] static Result<NftTable> create(Marks marks);
+  /// Fails as marks_of() does, or if the kernel has no netlink for netfilter.
+  [[nodiscard]] static Result<NftTable> create(const std::string& fault_id);
 
   /// Installs the chains and reads them back. `upstream`: the kernel's error.
   [[nodiscard]] Status install(const std::vector<Chain>& chains);
@@ -29,6 +29,7 @@ class NftTable {
   [[nodiscard]] Status remove();
   /// Packets that have matched the rules; an error if the table is gone.
   [[nodiscard]] Result<std::int64_t> packets();
+  [[nodiscard]] const Marks& marks() const { return marks_; }
   /// How many rules there are.
   [[nodiscard]] int rules() const { return rules_; }
   /// Whether the kernel removes the table by itself when this process is killed.

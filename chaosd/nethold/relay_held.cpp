@@ -100,9 +100,7 @@ class RelayHeld final : public Held {
 }  // namespace
 
 Result<std::unique_ptr<Held>> hold_relay(const std::string& fault_id, chaos::NetRules rules) {
-  const auto marks = marks_of(fault_id);
-  if (!marks) return marks.error();
-  auto table = NftTable::create(*marks);
+  auto table = NftTable::create(fault_id);
   if (!table) return table.error();
   // Half of the delay in each direction.
   const Lateness late{std::chrono::microseconds{rules.delay} / 2,

@@ -14,7 +14,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "chaosd/runtime/chaos_clock.hpp"
 #include "common/base/files.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 
@@ -125,13 +127,9 @@ bool Pidfd::wait_end(Deadline deadline) const {
 Result<std::vector<std::string>> read_command(pid_t pid) {
   const auto text = read_file("/proc/" + std::to_string(pid) + "/cmdline");
   if (!text) return text.error();
-  std::vector<std::string> words;
-  for (std::size_t at = 0; at < text->size();) {
-    const auto end = std::min(text->find('\0', at), text->size());
-    words.push_back(text->substr(at, end - at));
-    at = end + 1;
-  }
-  return words;
+  auto words = split(*text, '\0');
+  if (words.back().empty()) words.pop_back();  // The last word ends with a zero byte too.
+  return std::vector<std::string>(words.begin(), words.end());
 }
 
 bool is_command_of(const std::vector<std::string>& command, const std::vector<std::string>& argv) {
@@ -167,13 +165,7 @@ Result<pid_t> read_pid_file(const std::string& path) {
 WallTime started_at(std::uint64_t start_ticks) {
   static const auto kTicksPerSecond = static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK));
   // Read once: otherwise the same start would differ by a millisecond from time to time.
-  static const WallTime kBoot = [] {
-    timespec up{};
-    ::clock_gettime(CLOCK_BOOTTIME, &up);
-    return std::chrono::time_point_cast<milliseconds>(std::chrono::system_clock::now() -
-                                                      std::chrono::seconds{up.tv_sec} -
-                                                      std::chrono::nanoseconds{up.tv_nsec});
-  }();
+  static const WallTime kBoot = SystemClock{}.wall() - since_boot();
   return kBoot + milliseconds{static_cast<std::int64_t>(start_ticks * 1000 / kTicksPerSecond)};
 }
 

@@ -1,6 +1,5 @@
 #include "chaosd/runtime/chaos_clock.hpp"
 
-#include <ctime>
 #include <fstream>
 
 namespace faultline::chaos {
@@ -11,13 +10,8 @@ SystemChaosClock::SystemChaosClock() {
 }
 
 Now SystemChaosClock::now() const {
-  timespec since{};
-  clock_gettime(CLOCK_BOOTTIME, &since);
-  const auto boot = std::chrono::duration_cast<milliseconds>(
-      std::chrono::seconds{since.tv_sec} + std::chrono::nanoseconds{since.tv_nsec});
-  return {std::chrono::time_point_cast<milliseconds>(std::chrono::system_clock::now()),
-          std::chrono::steady_clock::now(),
-          {boot_id_, boot}};
+  const auto boot = since_boot();
+  return {SystemClock{}.wall(), std::chrono::steady_clock::now(), {boot_id_, boot}};
 }
 
 }  // namespace faultline::chaos

@@ -1,10 +1,19 @@
 #pragma once
 
+#include <ctime>
 #include <string>
 
 #include "common/base/clock.hpp"
 
 namespace faultline::chaos {
+
+/// Returns the time since the machine booted, including the time that it was suspended.
+[[nodiscard]] inline milliseconds since_boot() {
+  timespec time{};
+  clock_gettime(CLOCK_BOOTTIME, &time);
+  return std::chrono::duration_cast<milliseconds>(std::chrono::seconds{time.tv_sec} +
+                                                  std::chrono::nanoseconds{time.tv_nsec});
+}
 
 /// An instant that survives a restart of chaosd and a step of the wall clock, but
 /// not a reboot: CLOCK_BOOTTIME (it counts suspended time) of one boot of the machine.

@@ -1,23 +1,16 @@
 #include "chaosd/runtime/ownership_marks.hpp"
 
-#include <algorithm>
 #include <optional>
 
 #include "chaosd/runtime/text.hpp"
 
 namespace faultline::chaos {
 
-namespace {
-
-constexpr std::size_t kIdMost = 48;
-
-}  // namespace
-
 Status can_be_marked(const FaultId& fault) {
-  const bool fits = !fault.value.empty() && fault.value.size() <= kIdMost &&
-                    std::all_of(fault.value.begin(), fault.value.end(), [](char c) {
-                      return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || c == '-';
-                    });
+  constexpr std::size_t kIdMost = 48;
+  const bool fits =
+      !fault.value.empty() && fault.value.size() <= kIdMost &&
+      fault.value.find_first_not_of("0123456789abcdefghijklmnopqrstuvwxyz-") == std::string::npos;
   if (fits) return kDone;
   return Error{ErrorCode::invalid, "\"" + fault.value + "\" is not the id of a fault"};
 }
