@@ -10,14 +10,11 @@ namespace faultline::chaos {
 
 namespace {
 
-Error wrong(const std::string& flag, const std::string& text, const std::string& why) {
-  return {ErrorCode::invalid, flag + " is \"" + text + "\"; " + why, flag};
-}
 Error wrong_host(const std::string& text, const std::string& why) {
-  return wrong("--docker.host", text, why);
+  return {ErrorCode::invalid, "--docker.host is \"" + text + "\"; " + why, "--docker.host"};
 }
 Error wrong_folder(const std::string& text, const std::string& why) {
-  return wrong("--docker.tls-dir", text, why);
+  return {ErrorCode::invalid, "--docker.tls-dir is \"" + text + "\"; " + why, "--docker.tls-dir"};
 }
 
 /// It becomes part of target names and ids.
@@ -28,46 +25,28 @@ bool is_name(std::string_view text) {
   });
 }
 
-struct Named {
-  std::string name;
-  std::string rest;
-};
-
 /// "eu=tcp://…", or no name: an address or a folder has a colon or a slash before its first "=".
-Named split_name(const std::string& text) {
+std::pair<std::string, std::string> split_name(const std::string& text) {
   const auto equals = text.find('=');
   if (equals == std::string::npos || !is_name(text.substr(0, equals))) return {"", text};
   return {text.substr(0, equals), text.substr(equals + 1)};
-}
-
-/// Without a name of its own.
-Result<std::string> name_by(const std::string& address, const net::Endpoint& to) {
-  if (to.is_unix()) return std::string{"local"};
-  if (is_name(to.host)) return to.host;
-  return wrong_host(address, "give it a name, as eu=" + address);
-}
-
-Result<net::Endpoint> endpoint_of(const std::string& text, const std::string& address) {
-  const bool tcp = address.starts_with(kTcp);
-  const bool will_do = tcp || address.starts_with("unix:");
-  auto endpoint = net::parse_endpoint(tcp ? address.substr(kTcp.size()) : address);
-  if (will_do && endpoint) return endpoint;
-  return wrong_host(text,
-                    "use unix:///var/run/docker.sock or tcp://host:port, with NAME= before it "
-                    "where there are several");
 }
 
 Result<std::vector<DockerHost>> read_addresses(const DockerHostFlags& flags) {
   std::vector<DockerHost> hosts;
   for (const auto& text : flags.hosts) {
     const auto [name, address] = split_name(text);
-    const auto to = endpoint_of(text, address);
-    if (!to) return to.error();
+    const bool tcp = address.starts_with(kTcp);
+    const auto to = net::parse_endpoint(tcp ? address.substr(kTcp.size()) : address);
+    if (!to || (!tcp && !address.starts_with("unix:"))) {
+      return wrong_host(text,
+                        "use unix:///var/run/docker.sock or tcp://host:port, with NAME= before it "
+                        "where there are several");
+    }
     DockerHost host{name, address};
     if (host.name.empty() && flags.hosts.size() > 1) {
-      auto named = name_by(address, *to);
-      if (!named) return named.error();
-      host.name = std::move(*named);
+      host.name = to->is_unix() ? "local" : to->host;
+      if (!is_name(host.name)) return wrong_host(address, "give it a name, as eu=" + address);
     }
     for (const auto& other : hosts) {
       if (other.address == host.address) return wrong_host(text, "give each address once");

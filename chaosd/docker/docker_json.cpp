@@ -72,15 +72,6 @@ std::vector<std::string> read_addresses(const std::string& name, const json& ins
   return addresses;
 }
 
-std::string state_events_of(const char* criterion, const json& values) {
-  return percent_encoded(json{
-      {"type", {"container"}},
-      {criterion, values},
-      {"event",
-       {"create", "start", "die", "stop", "pause", "unpause", "restart", "oom", "rename",
-        "destroy"}}}.dump());
-}
-
 }  // namespace
 
 Error unreadable(const std::string& why) {
@@ -196,12 +187,17 @@ std::string label_filter(const std::vector<std::string>& labels) {
   return percent_encoded(json{{"label", labels}}.dump());
 }
 
-std::string event_filter(const std::string& label) {
-  return state_events_of("label", json::array({label + "=true"}));
-}
-
-std::string event_filter_of(const std::set<std::string>& ids) {
-  return state_events_of("container", json(ids));
+std::string event_filter(const std::string& label, const std::set<std::string>& ids) {
+  json filter{{"type", {"container"}},
+              {"event",
+               {"create", "start", "die", "stop", "pause", "unpause", "restart", "oom", "rename",
+                "destroy"}}};
+  if (ids.empty()) {
+    filter["label"] = json::array({label + "=true"});
+  } else {
+    filter["container"] = ids;
+  }
+  return percent_encoded(filter.dump());
 }
 
 }  // namespace faultline::chaos

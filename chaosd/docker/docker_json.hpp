@@ -54,9 +54,8 @@ inline constexpr const char* kOwnerLabel = "io.faultline.owner";
 /// percent-encoded.
 [[nodiscard]] std::string label_filter(const std::vector<std::string>& labels);
 /// The same for GET /events: only events that change the state of a target. Health checks would be
-/// three events per second and container.
-[[nodiscard]] std::string event_filter(const std::string& label);
-/// The same for these containers.
-[[nodiscard]] std::string event_filter_of(const std::set<std::string>& ids);
+/// three events per second and container. The targets are `ids`, or else those with the label.
+[[nodiscard]] std::string event_filter(const std::string& label,
+                                       const std::set<std::string>& ids = {});
 
 }  // namespace faultline::chaos

@@ -291,7 +291,7 @@ MissingAbilities DockerRuntime::probe(Deadline deadline) {
 Status DockerRuntime::wait_for_change(Deadline deadline, const std::stop_token& stop) {
   const auto now = std::chrono::steady_clock::now();
   if (!events_) {
-    const auto filter = only_.is_used() ? event_filter_of(only_.ids) : event_filter(label_);
+    const auto filter = event_filter(label_, only_.ids);
     auto opened =
         net::HttpLineStream::open(book_, engine_.request("GET", "/events?filters=" + filter),
                                   std::min<Deadline>(deadline, now + kOpenLimit), stop);

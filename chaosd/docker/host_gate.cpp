@@ -33,10 +33,6 @@ Result<HostGate::Entry> HostGate::enter(Deadline deadline) {
 void HostGate::leave(Entry entry, const Status& outcome) {
   const std::lock_guard lock(mutex_);
   if (entry == Entry::trial) trial_running_ = false;
-  learn(outcome);
-}
-
-void HostGate::learn(const Status& outcome) {
   const Sight now = is_away(outcome) ? Sight::away : Sight::answers;
   if (now == Sight::away) why_ = outcome.error().message;
   if (now == sight_) return;

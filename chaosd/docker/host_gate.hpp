@@ -31,7 +31,6 @@ class HostGate {
 
  private:
   enum class Sight : std::uint8_t { never_asked, answers, away };
-  void learn(const Status& outcome);  // With mutex_ held.
 
   const std::string host_;
   const Logger log_;
