@@ -13,8 +13,7 @@ namespace {
 bool is_open_one(const Experiment& experiment) { return experiment.is_open(); }
 bool has_ended(const Experiment& experiment) { return !experiment.is_open(); }
 
-template <class List>
-std::string text_of(const List& experiments) {
+std::string text_of(const std::vector<Experiment>& experiments) {
   std::string text;
   for (const auto& experiment : experiments) text += lines_of(experiment);
   return text;
@@ -34,16 +33,15 @@ std::string point_of(const Experiment& experiment) {
 Result<ExperimentBook::Opened> ExperimentBook::open(const std::string& directory,
                                                     const ReadExperiment& read, WallTime now) {
   Opened opened{DurableFile{directory + "/experiments.jsonl"}};
-  const auto text = opened.file.load(opened.damage);
+  ExperimentFile& contents = opened.contents;
+  const auto text = opened.file.load(contents);
   if (!text) return text.error();
   if (text->empty()) return opened;
-  ExperimentFile file = read_experiment_file(*text, read);
-  opened.damage.corrupt_lines = file.corrupt_lines;
-  opened.damage.newer_lines = std::move(file.newer_lines);
-  opened.experiments = std::move(file.experiments);
-  for (auto& experiment : opened.experiments) recover(experiment, file.corrupt_lines > 0, now);
-  drop_ended(opened.experiments, kEndedKept, has_ended);
-  opened.file.renew(text_of(opened.experiments), opened.damage);
+  contents = read_experiment_file(*text, read);
+  for (auto& experiment : contents.experiments)
+    recover(experiment, contents.corrupt_lines > 0, now);
+  drop_ended(contents.experiments, kEndedKept, has_ended);
+  opened.file.renew(text_of(contents.experiments), contents);
   return opened;
 }
 
@@ -52,8 +50,8 @@ ExperimentBook::ExperimentBook(Opened opened, const ChaosClock& clock, EventFeed
       feed_(feed),
       log_(std::move(log)),
       file_(std::move(opened.file)),
-      entries_(opened.experiments.begin(), opened.experiments.end()) {
-  log_damage(opened.damage, "experiments.jsonl", log_);
+      entries_(std::move(opened.contents.experiments)) {
+  log_damage(opened.contents, "experiments.jsonl", log_);
   for (const auto& experiment : entries_) {
     if (experiment.is_open() || !experiment.reason.empty()) publish(experiment);
   }
@@ -150,7 +148,7 @@ std::optional<Experiment> ExperimentBook::find(const std::string& id) const {
 
 std::vector<Experiment> ExperimentBook::all() const {
   const std::lock_guard lock(mutex_);
-  return {entries_.begin(), entries_.end()};
+  return entries_;
 }
 
 std::vector<Experiment> ExperimentBook::open_ones() const {

@@ -2,7 +2,6 @@
 
 #include <condition_variable>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -75,16 +74,15 @@ class ExperimentBook {
   mutable std::mutex mutex_;  // Guards what follows.
   std::condition_variable_any changed_;
   DurableFile file_;
-  std::deque<Experiment> entries_;  ///< In order of creation.
-  ExperimentStats counted_;         ///< The counters: runs, missed, failures.
-  std::uint64_t version_ = 0;       ///< Grows with each change by an API call.
-  std::uint64_t seen_version_ = 0;  ///< When wait() returned last.
+  std::vector<Experiment> entries_;  ///< In order of creation.
+  ExperimentStats counted_;          ///< The counters: runs, missed, failures.
+  std::uint64_t version_ = 0;        ///< Grows with each change by an API call.
+  std::uint64_t seen_version_ = 0;   ///< When wait() returned last.
 };
 
 struct ExperimentBook::Opened {
   DurableFile file;
-  std::vector<Experiment> experiments = {};
-  FileDamage damage = {};
+  ExperimentFile contents = {};
 };
 
 }  // namespace faultline::chaos

@@ -1,22 +1,21 @@
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "chaosd/experiments/experiment.hpp"
+#include "chaosd/store/durable_file.hpp"
 
 namespace faultline::chaos {
 
 /// Reads the body of POST /experiments, from a client or from the disk. Pure.
 using ReadExperiment = std::function<Result<ExperimentSpec>(std::string_view body)>;
 
-struct ExperimentFile {
-  std::vector<Experiment> experiments;  ///< In order of creation.
-  std::int64_t corrupt_lines = 0;       ///< Unreadable lines before the last one.
-  std::string newer_lines;  ///< All lines of the experiments that only a newer version can read.
+/// The experiments of a file in order of creation, and what was wrong with it.
+struct ExperimentFile : FileDamage {
+  std::vector<Experiment> experiments;
 };
 
 // experiments.jsonl has one line for each request, and one for each change of its state, with the

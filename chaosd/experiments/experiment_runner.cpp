@@ -139,14 +139,14 @@ std::string ExperimentRunner::why_not_begin(Experiment& experiment) {
     if (!plan) return at_step(experiment, i) + plan.error().message;
     before = *plan;
     const std::string& accepted = experiment.accepted[i];
-    if (plan->verdict == GuardVerdict::refuse) {
-      return at_step(experiment, i) + joined(plan->reasons);
+    if (plan->guard.verdict == GuardVerdict::refuse) {
+      return at_step(experiment, i) + joined(plan->guard.reasons);
     }
-    if (plan->verdict == GuardVerdict::needs_acceptance && accepted != plan->hash) {
+    if (plan->guard.verdict == GuardVerdict::needs_acceptance && accepted != plan->plan_hash) {
       return at_step(experiment, i) +
              (accepted.empty() ? "the plan now needs acceptance: "
                                : "the plan is not the one that was accepted: ") +
-             joined(plan->reasons);
+             joined(plan->guard.reasons);
     }
   }
   return "";
@@ -212,7 +212,7 @@ void ExperimentRunner::inject(Experiment& experiment) {
   if (!done) {
     why_not = done.error().message;
   } else if (done->faults.empty()) {
-    why_not = "the plan is not one that was accepted: " + joined(done->plan.reasons);
+    why_not = "the plan is not one that was accepted: " + joined(done->plan.guard.reasons);
   }
   (void)refresh(run, experiment.id, ledger_);
   if (!why_not.empty()) {
@@ -236,7 +236,7 @@ bool ExperimentRunner::waits_for_evidence(Experiment& experiment, Rest rest, con
   if (!may_pass || now - *rest.held_since >= kWaitMost) return false;
   experiment.runs.back().step -= 1;
   progress_of(experiment).rest = rest;
-  say_waits_for(experiment, "waiting before the next step: " + joined(plan.reasons));
+  say_waits_for(experiment, "waiting before the next step: " + joined(plan.guard.reasons));
   keep(experiment);
   return true;
 }

@@ -15,9 +15,9 @@ std::string pointer(const char* list, std::size_t index) {
 }
 
 /// Of all plans that the caller accepts.
-std::string hash_of(const std::vector<Plan>& plans) {
+std::string hash_of(const std::vector<std::optional<Plan>>& plans) {
   std::string text;
-  for (const auto& plan : plans) text += plan.hash + "\n";
+  for (const auto& plan : plans) text += plan ? plan->plan_hash + "\n" : "";
   return short_hash(text);
 }
 
@@ -54,14 +54,6 @@ Status check_count(std::size_t faults) {
 }
 
 }  // namespace
-
-std::vector<const Plan*> ExperimentAdmission::plans_by_step() const {
-  std::vector<const Plan*> all;
-  all.reserve(steps.size());
-  auto next = plans.begin();
-  for (const auto& step : steps) all.push_back(step.faults.empty() ? nullptr : &*next++);
-  return all;
-}
 
 Status ExperimentService::check_conditions(const ExperimentSpec& spec) const {
   std::vector<std::string> queries;
@@ -155,16 +147,18 @@ Result<ForEachTargets> ExperimentService::turns_now(const ExperimentSpec& spec) 
 }
 
 /// A mistake in any step comes before what is only not possible now.
-Result<std::vector<Plan>> ExperimentService::plans_of(const std::vector<ExperimentStep>& steps,
-                                                      bool with_forecast) const {
+Result<std::vector<std::optional<Plan>>> ExperimentService::plans_of(
+    const std::vector<ExperimentStep>& steps, bool with_forecast) const {
   std::size_t faults = 0;
   for (const auto& step : steps) faults += step.faults.size();
   if (auto few = check_count(faults); !few) return few.error();
   const SteadyTime deadline = service_.steady_now() + kPlanMost;
-  std::vector<Plan> plans;
+  std::vector<std::optional<Plan>> plans(steps.size());
+  const Plan* before = nullptr;
   std::optional<Error> not_now;
   std::size_t targets = 0;
-  for (const auto& step : steps) {
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    const ExperimentStep& step = steps[i];
     if (step.faults.empty()) continue;
     if (service_.steady_now() > deadline) {
       return not_now.value_or(Error{ErrorCode::unavailable,
@@ -172,11 +166,11 @@ Result<std::vector<Plan>> ExperimentService::plans_of(const std::vector<Experime
                                         std::to_string(steps.size()) + " steps in " +
                                         std::to_string(kPlanMost.count()) + " s; try again"});
     }
-    auto plan = with_forecast ? guard_.plan(order_of(step), plans.empty() ? nullptr : &plans.back())
+    auto plan = with_forecast ? guard_.plan(order_of(step), before)
                               : guard_.plan_without_forecast(order_of(step));
     if (plan) {
       targets += plan->targets.size();
-      plans.push_back(std::move(plan).value());
+      before = &plans[i].emplace(std::move(plan).value());
     } else if (plan.error().code != ErrorCode::conflict || plan.error().field.ends_with("/kind")) {
       return in_step(plan.error(), step);
     } else if (!not_now) {
@@ -222,17 +216,16 @@ Result<ExperimentAdmission> ExperimentService::create(const ExperimentSpec& spec
   ExperimentAdmission admission = std::move(planned).value();
   Experiment experiment;
   bool has_risks = false;
-  for (const Plan* const plan : admission.plans_by_step()) {
+  for (const auto& plan : admission.plans) {
     const std::size_t step = experiment.accepted.size();
-    if (plan != nullptr && plan->verdict == GuardVerdict::refuse) {
+    if (plan && plan->guard.verdict == GuardVerdict::refuse) {
       return Error{
           ErrorCode::conflict,
-          name_of(admission.steps, step) + " is not possible now: " + joined(plan->reasons),
+          name_of(admission.steps, step) + " is not possible now: " + joined(plan->guard.reasons),
           pointer("steps", admission.steps[step].written_as)};
     }
-    const bool needs_acceptance =
-        plan != nullptr && plan->verdict == GuardVerdict::needs_acceptance;
-    experiment.accepted.push_back(needs_acceptance ? plan->hash : "");
+    const bool needs_acceptance = plan && plan->guard.verdict == GuardVerdict::needs_acceptance;
+    experiment.accepted.push_back(needs_acceptance ? plan->plan_hash : "");
     has_risks = has_risks || needs_acceptance;
   }
   if (has_risks && spec.accept_plan != admission.hash) return admission;

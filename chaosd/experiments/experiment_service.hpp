@@ -16,12 +16,9 @@ namespace faultline::chaos {
 struct ExperimentAdmission {
   ForEachTargets turns;
   std::vector<ExperimentStep> steps;          ///< Expanded.
-  std::vector<Plan> plans;                    ///< One for each of them that has faults.
+  std::vector<std::optional<Plan>> plans;     ///< One for each of them; empty if it only waits.
   std::string hash;                           ///< Of all plans.
   std::optional<Experiment> experiment = {};  ///< Empty: nothing was done.
-
-  /// For each step its plan; null if it only waits.
-  [[nodiscard]] std::vector<const Plan*> plans_by_step() const;
 };
 
 /// The use cases of experiments. `create` and `plan` may block for the exporter and for Prometheus,
@@ -70,8 +67,8 @@ class ExperimentService {
   [[nodiscard]] Result<ExperimentAdmission> plan_steps(const ExperimentSpec& spec,
                                                        bool with_forecast) const;
   [[nodiscard]] Result<ForEachTargets> turns_now(const ExperimentSpec& spec) const;
-  [[nodiscard]] Result<std::vector<Plan>> plans_of(const std::vector<ExperimentStep>& steps,
-                                                   bool with_forecast) const;
+  [[nodiscard]] Result<std::vector<std::optional<Plan>>> plans_of(
+      const std::vector<ExperimentStep>& steps, bool with_forecast) const;
   void add_records(Experiment& experiment) const;
 
   ExperimentBook& book_;

@@ -97,28 +97,6 @@ api::FaultRecord document_of(const FaultRecord& record, WallTime now) {
   return document;
 }
 
-api::Plan document_of(const Plan& plan, GuardMode mode) {
-  api::Plan document{.plan_hash = plan.hash,
-                     .targets = {},
-                     .risks = plan.risks,
-                     .guard = {.mode = mode, .verdict = plan.verdict, .reasons = plan.reasons},
-                     .forecast = plan.forecast,
-                     .answer = plan.answer,
-                     .checking = plan.is_checking};
-  for (const auto& target : plan.targets) {
-    document.targets.push_back({.kind = target.kind,
-                                .target = target.name,
-                                .container_id = target.id,
-                                .node_id = target.node_id,
-                                .state = target.state,
-                                .obstacle = target.obstacle});
-    for (const auto& text : target.rehearsal.manifests.objects) {
-      document.targets.back().manifests.push_back({text});
-    }
-  }
-  return document;
-}
-
 api::FaultPlan kept_plan_of(const FaultRecord& record) {
   const auto& plan = record.plan;
   if (!plan) return {record.view.id, std::nullopt};
@@ -159,37 +137,33 @@ api::ExperimentRecord record_of(const Experiment& experiment) {
   return record;
 }
 
-api::ExperimentPlan document_of(const ExperimentAdmission& planned, std::string_view body,
-                                GuardMode mode) {
+api::ExperimentPlan document_of(const ExperimentAdmission& planned, std::string_view body) {
   api::ExperimentPlan document{.plan_hash = planned.hash, .steps = {}};
   for (auto& step : expanded_steps(planned.steps, wire::parse_json(body))) {
     document.steps.push_back({std::move(step), std::nullopt});
   }
-  const auto plans = planned.plans_by_step();
-  for (std::size_t i = 0; i < plans.size(); ++i) {
-    if (plans[i] != nullptr) document.steps[i].plan = document_of(*plans[i], mode);
-  }
+  for (std::size_t i = 0; i < planned.plans.size(); ++i) document.steps[i].plan = planned.plans[i];
   return document;
 }
 
-Reply not_accepted_reply(const Plan& plan, GuardMode mode,
-                         const std::optional<std::string>& given) {
-  api::PlanNotAccepted problem{not_accepted("the plan has changed since it was accepted: ",
-                                            given.has_value(), joined(plan.reasons), plan.hash)};
-  problem.plan = document_of(plan, mode);
+Reply not_accepted_reply(const Plan& plan, const std::optional<std::string>& given) {
+  api::PlanNotAccepted problem{
+      not_accepted("the plan has changed since it was accepted: ", given.has_value(),
+                   joined(plan.guard.reasons), plan.plan_hash)};
+  problem.plan = plan;
   return problem_reply(problem, api::encode(problem));
 }
 
-Reply not_accepted_reply(const ExperimentAdmission& admission, GuardMode mode,
+Reply not_accepted_reply(const ExperimentAdmission& admission,
                          const std::optional<std::string>& given) {
   std::vector<std::string> reasons;
   std::vector<api::Plan> plans;
-  const auto by_step = admission.plans_by_step();
-  for (std::size_t i = 0; i < by_step.size(); ++i) {
-    if (by_step[i] == nullptr) continue;
-    plans.push_back(document_of(*by_step[i], mode));
-    if (by_step[i]->verdict != GuardVerdict::needs_acceptance) continue;
-    for (const auto& reason : by_step[i]->reasons) {
+  for (std::size_t i = 0; i < admission.plans.size(); ++i) {
+    const auto& plan = admission.plans[i];
+    if (!plan) continue;
+    plans.push_back(*plan);
+    if (plan->guard.verdict != GuardVerdict::needs_acceptance) continue;
+    for (const auto& reason : plan->guard.reasons) {
       reasons.push_back(name_of(admission.steps, i) + ": " + reason);
     }
   }

@@ -12,13 +12,12 @@ namespace faultline::chaos {
 [[nodiscard]] api::Target document_of(const TargetView& target);
 [[nodiscard]] api::Fault document_of(const FaultView& fault);
 [[nodiscard]] api::FaultRecord document_of(const FaultRecord& record, WallTime now);
-[[nodiscard]] api::Plan document_of(const Plan& plan, GuardMode mode);
 [[nodiscard]] api::FaultPlan kept_plan_of(const FaultRecord& record);
 [[nodiscard]] api::Experiment document_of(const Experiment& experiment);
 [[nodiscard]] api::ExperimentRecord record_of(const Experiment& experiment);
 /// `body`: the request.
 [[nodiscard]] api::ExperimentPlan document_of(const ExperimentAdmission& planned,
-                                              std::string_view body, GuardMode mode);
+                                              std::string_view body);
 
 template <class T>
 [[nodiscard]] auto documents_of(const std::vector<T>& all) {
@@ -29,9 +28,8 @@ template <class T>
 }
 
 // 409 with the plan, or that of each step, and what would do. `given` is the hash that did not fit.
-[[nodiscard]] Reply not_accepted_reply(const Plan& plan, GuardMode mode,
-                                       const std::optional<std::string>& given);
-[[nodiscard]] Reply not_accepted_reply(const ExperimentAdmission& admission, GuardMode mode,
+[[nodiscard]] Reply not_accepted_reply(const Plan& plan, const std::optional<std::string>& given);
+[[nodiscard]] Reply not_accepted_reply(const ExperimentAdmission& admission,
                                        const std::optional<std::string>& given);
 
 }  // namespace faultline::chaos

@@ -35,7 +35,7 @@ void create(const Call& call, const Responder& respond) {
                  const auto admission = parts.experiments.create(spec, body, once);
                  if (!admission) return error_reply(admission.error());
                  if (admission->experiment) return accepted_reply(*admission->experiment);
-                 return not_accepted_reply(*admission, parts.guard.mode(), spec.accept_plan);
+                 return not_accepted_reply(*admission, spec.accept_plan);
                });
 }
 
@@ -49,8 +49,7 @@ void plan_experiment(const Call& call, const Responder& respond) {
   answer_later(call, respond, [&parts = call.parts, spec = *spec, body, with_forecast] {
     const auto planned = parts.experiments.plan(spec, with_forecast);
     if (!planned) return error_reply(planned.error());
-    return json_reply(200, api::encode(document_of(*planned, body, parts.guard.mode())),
-                      "plans " + planned->hash);
+    return json_reply(200, api::encode(document_of(*planned, body)), "plans " + planned->hash);
   });
 }
 

@@ -84,7 +84,7 @@ Reply injection_reply(const InjectOrder& order, const Injection& injection) {
   std::string sentence;
   for (const auto& fault : faults) sentence += (sentence.empty() ? "" : ", ") + sentence_of(fault);
   api::Injected injected{{documents_of(faults)}, std::nullopt};
-  if (!injection.plan.hash.empty()) injected.plan_hash = injection.plan.hash;
+  if (!injection.plan.plan_hash.empty()) injected.plan_hash = injection.plan.plan_hash;
   Reply reply = json_reply(202, api::encode(injected), sentence);
   reply.headers.emplace_back("Location", kFaults);
   return reply;
@@ -97,7 +97,7 @@ void inject_faults(const Call& call, const Responder& respond) {
     const auto injection = guard.inject(order);
     if (!injection) return error_reply(injection.error());
     if (!injection->faults.empty()) return injection_reply(order, *injection);
-    return not_accepted_reply(injection->plan, guard.mode(), order.accept_plan);
+    return not_accepted_reply(injection->plan, order.accept_plan);
   });
 }
 
@@ -114,8 +114,8 @@ void plan_faults(const Call& call, const Responder& respond) {
   answer_later(call, respond, [&guard = call.parts.guard, order = *order, forecast] {
     const auto plan = guard.plan_order(order, forecast);
     if (!plan) return error_reply(plan.error());
-    return json_reply(200, api::encode(document_of(*plan, guard.mode())),
-                      "plan " + plan->hash + ": " + std::string{to_string(plan->verdict)});
+    return json_reply(200, api::encode<api::Plan>(*plan),
+                      "plan " + plan->plan_hash + ": " + plan->guard.verdict.spelling);
   });
 }
 

@@ -35,12 +35,12 @@ Reply say_ready(const Call& call) {
   if (call.parts.service.closed()) {
     return error_reply({ErrorCode::unavailable, "chaosd is shutting down"});
   }
-  if (!capabilities.health.ok) {
-    return error_reply({ErrorCode::unavailable, capabilities.health.detail});
+  if (!capabilities.runtime_ok) {
+    return error_reply({ErrorCode::unavailable, capabilities.runtime_detail});
   }
   std::string words = "ready\n";
-  for (const auto& [name, host] : capabilities.hosts) {
-    if (!host.ok) words += "host " + name + " does not answer: " + host.detail + "\n";
+  for (const auto& host : capabilities.hosts) {
+    if (!host.ok) words += "host " + host.name + " does not answer: " + host.detail + "\n";
   }
   return {200, words, "text/plain"};
 }
@@ -51,20 +51,14 @@ Reply get_openapi(const Call& /*call*/) {
 
 Reply get_metrics(const Call& call) {
   const ApiParts& parts = call.parts;
-  const auto capabilities = parts.service.capabilities();
-  metrics::ChaosdStats stats{.ledger = parts.service.ledger_stats(),
-                             .experiments = parts.experiments.stats(),
-                             .runtime_ok = capabilities.health.ok,
-                             .lever_engaged = parts.service.lever().engaged,
-                             .plans_to_accept = parts.guard.asked_to_accept(),
-                             .audit_seq = parts.audit.newest_seq(),
-                             .audit_failures = parts.audit.failures(),
-                             .audit_whole = parts.audit.is_whole(),
-                             .journal_corrupt_lines = parts.journal_corrupt_lines,
-                             .requests = call.counts.by_status(),
-                             .refused_connections = call.counts.refused_connections};
-  for (const auto& [name, health] : capabilities.hosts) stats.hosts_ok[name] = health.ok;
-  return {200, metrics::render_page(stats), "text/plain; version=0.0.4; charset=utf-8"};
+  const metrics::Sources sources{parts.service,
+                                 parts.experiments,
+                                 parts.guard,
+                                 parts.audit,
+                                 parts.journal_corrupt_lines,
+                                 call.counts.by_status(),
+                                 call.counts.refused_connections};
+  return {200, metrics::render_page(sources), "text/plain; version=0.0.4; charset=utf-8"};
 }
 
 }  // namespace

@@ -14,26 +14,9 @@ namespace {
 using nlohmann::json;
 
 Reply get_capabilities(const Call& call) {
-  const ApiParts& parts = call.parts;
-  const Capabilities capabilities = parts.service.capabilities();
-  api::Capabilities document{.runtime = capabilities.runtime,
-                             .runtime_ok = capabilities.health.ok,
-                             .runtime_detail = capabilities.health.detail,
-                             .max_duration = capabilities.max_duration,
-                             .mode = std::string{to_string(parts.service.mode())},
-                             .guard = parts.guard.mode(),
-                             .lever_engaged = parts.service.lever().engaged};
-  for (const auto& fault : capabilities.faults) {
-    api::FaultSupport one{.kind = fault.kind, .support = fault.support, .reason = fault.reason};
-    if (fault.simulated) one.simulated = true;
-    for (const auto& [path, why] : fault.without) {
-      one.paths_unsupported.emplace_back(to_string(path));
-    }
-    document.faults.push_back(std::move(one));
-  }
-  for (const auto& [name, health] : capabilities.hosts) {
-    document.hosts.push_back({.name = name, .ok = health.ok, .detail = health.detail});
-  }
+  auto document = call.parts.service.capabilities();
+  document.guard = call.parts.guard.mode();
+  document.lever_engaged = call.parts.service.lever().engaged;
   return json_reply(200, api::encode(document));
 }
 
@@ -64,13 +47,8 @@ Reply list_audit(const Call& call) {
 constexpr std::int64_t kWaitMaxMs = 30'000;
 
 /// Everything as of now, which may be a little newer than the batch, never older.
-api::Events events_of(const FeedBatch& batch, const ChaosService& service,
+api::Events events_of(FeedBatch document, const ChaosService& service,
                       const ExperimentService& experiments) {
-  api::Events document;
-  document.boot = batch.boot;
-  document.seq = batch.seq;
-  document.gap = batch.gap;
-  document.events = batch.events;
   document.targets = documents_of(service.known_targets());
   document.faults = documents_of(service.recent_faults());
   for (const auto& experiment : experiments.recent()) {

@@ -47,17 +47,28 @@ std::string_view to_string(ServiceMode mode) {
   FAULTLINE_ENSURE(false, "every mode has a name");
 }
 
-Capabilities ChaosService::capabilities() const {
-  Capabilities answer{board_.runtime(), board_.runtime_health(), limits_.max_duration, {}};
-  for (const FaultKind kind : fault_kinds()) {
-    auto support = board_.support_of(kind);
-    if (!answer.health.ok) {
-      support.support = Support::unsupported;
-      support.reason = "the runtime does not answer: " + answer.health.detail;
-    }
-    answer.faults.push_back(std::move(support));
-  }
+api::Capabilities ChaosService::capabilities() const {
+  const RuntimeHealth health = board_.runtime_health();
+  api::Capabilities answer;
+  answer.runtime = board_.runtime();
+  answer.runtime_ok = health.ok;
+  answer.runtime_detail = health.detail;
+  answer.max_duration = limits_.max_duration;
+  answer.mode = to_string(limits_.mode);
   answer.hosts = board_.hosts_health();
+  for (const FaultKind kind : fault_kinds()) {
+    const auto support = board_.support_of(kind);
+    api::FaultSupport one{.kind = kind, .support = support.support, .reason = support.reason};
+    if (!health.ok) {
+      one.support = Support::unsupported;
+      one.reason = "the runtime does not answer: " + health.detail;
+    }
+    if (support.simulated) one.simulated = true;
+    for (const auto& [path, why] : support.without) {
+      one.paths_unsupported.emplace_back(to_string(path));
+    }
+    answer.faults.push_back(std::move(one));
+  }
   return answer;
 }
 

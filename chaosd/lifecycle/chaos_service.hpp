@@ -43,14 +43,6 @@ struct Draft {
   Rehearsal rehearsal = {};
 };
 
-struct Capabilities {
-  RuntimeKind runtime;
-  RuntimeHealth health;
-  std::chrono::seconds max_duration;
-  std::vector<FaultSupport> faults;
-  HostsHealth hosts = {};
-};
-
 struct StartOutcome {
   TargetView target;
   std::optional<FaultView> fault;  ///< The first open fault that is undone instead.
@@ -83,7 +75,8 @@ class ChaosService {
         clock_(clock),
         lever_(lever) {}
 
-  [[nodiscard]] Capabilities capabilities() const;
+  /// Leaves `guard` and `lever_engaged` for the caller to set.
+  [[nodiscard]] api::Capabilities capabilities() const;
   [[nodiscard]] Result<std::vector<TargetView>> targets() const;
   [[nodiscard]] std::vector<FaultView> faults(bool open_only) const {
     return ledger_.faults(open_only);

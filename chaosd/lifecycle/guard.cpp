@@ -8,7 +8,7 @@ namespace faultline::chaos {
 namespace {
 
 PlanNote note_of(const Plan& plan, bool accepted) {
-  return {plan.forecast.value_or(api::Forecast{}), plan.hash, std::string{to_string(plan.verdict)},
+  return {plan.forecast.value_or(api::Forecast{}), plan.plan_hash, plan.guard.verdict.spelling,
           accepted};
 }
 
@@ -89,9 +89,9 @@ Plan Guard::checked_plan(const PlanInput& input, Forecast forecast) const {
   if (answer == ImpactAnswer::yes && !std::exchange(check.has_passed, true))
     check.ends = clock_.now().steady + kYesServesFor;
   auto plan = make_plan(input, impact);
-  plan.is_checking = !waits && impact && impact->pending && answer == ImpactAnswer::cannot_tell;
+  plan.checking = !waits && impact && impact->pending && answer == ImpactAnswer::cannot_tell;
   const std::lock_guard lock(checks_mutex_);
-  if (plan.is_checking || check.has_passed) checks_.push_back(std::move(check));
+  if (plan.checking || check.has_passed) checks_.push_back(std::move(check));
   return plan;
 }
 
@@ -203,8 +203,8 @@ Result<Injection> Guard::inject(const InjectOrder& asked) {
   }
   if (mode_ != GuardMode::off) {
     injection.plan = plan_of(*drafts, std::nullopt);
-    const bool accepted = order->accept_plan == injection.plan.hash;
-    if (injection.plan.verdict == GuardVerdict::needs_acceptance && !accepted) {
+    const bool accepted = order->accept_plan == injection.plan.plan_hash;
+    if (injection.plan.guard.verdict == GuardVerdict::needs_acceptance && !accepted) {
       asked_to_accept_ += 1;
       return injection;
     }

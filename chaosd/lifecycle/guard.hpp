@@ -47,7 +47,7 @@ class Guard {
   enum class Forecast {
     with_evidence,      ///< Continues a check, or begins one, and waits for it.
     with_new_evidence,  ///< Begins a check, and waits for it.
-    at_once,            ///< As `with_evidence`, but for `kCheckTakes` it returns `is_checking`.
+    at_once,            ///< As `with_evidence`, but for `kCheckTakes` it returns `checking`.
     for_later,
     none
   };

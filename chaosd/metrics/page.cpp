@@ -65,43 +65,46 @@ void add_experiments(Page& page, const ExperimentStats& stats) {
 
 }  // namespace
 
-std::string render_page(const ChaosdStats& stats) {
+std::string render_page(const Sources& sources) {
+  const auto capabilities = sources.service.capabilities();
+  const LedgerStats ledger = sources.service.ledger_stats();
   Page page;
-  page.add("faultline_chaosd_faults", "Faults in memory, by state.", "state",
-           stats.ledger.by_state);
-  page.add("faultline_chaosd_faults_overdue", "Active faults past their deadline.",
-           stats.ledger.overdue);
+  page.add("faultline_chaosd_faults", "Faults in memory, by state.", "state", ledger.by_state);
+  page.add("faultline_chaosd_faults_overdue", "Active faults past their deadline.", ledger.overdue);
   page.add("faultline_chaosd_targets_worked_on", "Targets that a worker is acting on now.",
-           stats.ledger.targets_worked_on);
+           ledger.targets_worked_on);
   page.add("faultline_chaosd_journal_lines_total", "Lines written to the journal.",
-           stats.ledger.journal_lines);
+           ledger.journal_lines);
   page.add("faultline_chaosd_journal_failures_total", "Failed writes to the journal.",
-           stats.ledger.journal_failures);
+           ledger.journal_failures);
   page.add("faultline_chaosd_journal_corrupt_lines",
-           "Unreadable lines in the journal when chaosd started.", stats.journal_corrupt_lines);
-  add_experiments(page, stats.experiments);
+           "Unreadable lines in the journal when chaosd started.", sources.journal_corrupt_lines);
+  add_experiments(page, sources.experiments.stats());
   page.add("faultline_chaosd_audit_seq", "Number of the newest entry of the audit log.",
-           stats.audit_seq);
+           sources.audit.newest_seq());
   page.add("faultline_chaosd_audit_failures_total", "Failed writes to the audit log.",
-           stats.audit_failures);
+           sources.audit.failures());
   page.add("faultline_chaosd_audit_whole",
            "Deprecated. 1 if no entry of the audit log was missing at the start, and none since.",
-           stats.audit_whole ? 1 : 0);
+           sources.audit.is_whole() ? 1 : 0);
   page.add("faultline_chaosd_http_requests_total", "HTTP responses by status code.", "code",
-           stats.requests);
+           sources.requests);
   page.add("faultline_chaosd_http_refused_connections_total",
-           "Connections that were refused because there were too many.", stats.refused_connections);
+           "Connections that were refused because there were too many.",
+           sources.refused_connections);
   page.add("faultline_chaosd_guard_plans_to_accept_total",
-           "Injections that were refused until their plan is accepted.", stats.plans_to_accept);
+           "Injections that were refused until their plan is accepted.",
+           sources.guard.asked_to_accept());
   page.add("faultline_chaosd_lever_engaged",
            "1 while the emergency stop is engaged and no new fault is accepted.",
-           stats.lever_engaged ? 1 : 0);
+           sources.service.lever().engaged ? 1 : 0);
   page.add("faultline_chaosd_runtime_up",
            "1 while the targets can be listed, on at least one Docker host if there are several.",
-           stats.runtime_ok ? 1 : 0);
+           capabilities.runtime_ok ? 1 : 0);
+  std::map<std::string, bool> hosts_ok;
+  for (const auto& host : capabilities.hosts) hosts_ok[host.name] = host.ok;
   page.add("faultline_chaosd_docker_host_up",
-           "1 while the containers of this Docker host can be listed.", "docker_host",
-           stats.hosts_ok);
+           "1 while the containers of this Docker host can be listed.", "docker_host", hosts_ok);
   return page.text();
 }
 

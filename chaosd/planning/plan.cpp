@@ -101,24 +101,23 @@ std::string fingerprint(const PlanInput& input, const Plan& plan) {
   return text;
 }
 
-void judge(const PlanInput& input, Plan& plan) {
-  if (!input.refusal.empty()) plan.reasons.push_back(input.refusal);
+api::GuardDecision decide(const PlanInput& input, const std::vector<PlannedRisk>& risks) {
+  std::vector<std::string> reasons;
+  if (!input.refusal.empty()) reasons.push_back(input.refusal);
   for (const auto& target : input.targets) {
-    if (!target.obstacle.empty()) plan.reasons.push_back(target.obstacle);
+    if (!target.obstacle.empty()) reasons.push_back(target.obstacle);
   }
-  if (!plan.reasons.empty()) {
-    plan.verdict = GuardVerdict::refuse;
-    return;
-  }
-  for (const auto& risk : plan.risks) {
-    if (risk.needs_acceptance) plan.reasons.push_back(risk.sentence);
+  if (!reasons.empty()) return {input.mode, GuardVerdict::refuse, reasons};
+  for (const auto& risk : risks) {
+    if (risk.needs_acceptance) reasons.push_back(risk.sentence);
   }
   if (input.mode != GuardMode::enforce) {
-    plan.reasons.push_back("--guard is " + std::string{to_string(input.mode)} +
-                           ": no plan needs acceptance");
-  } else if (!plan.reasons.empty()) {
-    plan.verdict = GuardVerdict::needs_acceptance;
+    reasons.push_back("--guard is " + std::string{to_string(input.mode)} +
+                      ": no plan needs acceptance");
+  } else if (!reasons.empty()) {
+    return {input.mode, GuardVerdict::needs_acceptance, reasons};
   }
+  return {input.mode, GuardVerdict::allow, reasons};
 }
 
 }  // namespace
@@ -154,7 +153,6 @@ ImpactQuestion question_of(const PlanInput& input) {
 
 Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
   Plan plan;
-  plan.targets = input.targets;
   const bool all_nodes_known = std::ranges::all_of(
       input.targets, [](const auto& one) { return one.node_id || spares_node(one.kind); });
   if (spares_nodes(input)) {
@@ -177,12 +175,15 @@ Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
                           "the impact is not known: " + unknown_reason(input, impact)});
   }
   for (const auto& target : input.targets) {
-    plan.risks.insert(plan.risks.end(), target.rehearsal.risks.begin(),
-                      target.rehearsal.risks.end());
+    const auto& [manifests, risks] = target.rehearsal;
+    plan.targets.push_back(
+        {target.kind, target.name, target.id, target.node_id, target.state, target.obstacle});
+    for (const auto& text : manifests.objects) plan.targets.back().manifests.push_back({text});
+    plan.risks.insert(plan.risks.end(), risks.begin(), risks.end());
   }
   plan.answer = api::assess_risks(plan.risks, plan.forecast.has_value());
-  judge(input, plan);
-  plan.hash = short_hash(fingerprint(input, plan));
+  plan.guard = decide(input, plan.risks);
+  plan.plan_hash = short_hash(fingerprint(input, plan));
   return plan;
 }
 

@@ -42,19 +42,10 @@ struct PlanInput {
   GuardMode mode = GuardMode::off;
 };
 
-/// What a fault would do, before it is injected.
-struct Plan {
-  /// Of kinds, targets, what is broken already and the risks that need acceptance. Counts are
-  /// left out, as they change all the time.
-  std::string hash;
-  std::vector<PlannedTarget> targets;
-  std::vector<PlannedRisk> risks;
-  GuardVerdict verdict = GuardVerdict::allow;
-  std::vector<std::string> reasons;                 ///< Of the verdict; sentences.
-  std::optional<api::Forecast> forecast;            ///< Empty when it is not known.
-  ImpactAnswer answer = ImpactAnswer::cannot_tell;  ///< Whether it is safe.
+/// What a fault would do, before it is injected. `plan_hash` is of kinds, targets, what is broken
+/// already and the risks that need acceptance. Counts are left out, as they change all the time.
+struct Plan : api::Plan {
   bool awaits_raft_gauges = false;  ///< Its only doubt is whether a node has caught up.
-  bool is_checking = false;         ///< As api::Plan::checking.
 };
 
 /// Whether all of its faults hit only clients, so that the exporter need not be asked.

@@ -21,7 +21,9 @@ void EventFeed::publish(ChaosEvent event) {
 }
 
 FeedBatch EventFeed::batch_after(const std::optional<std::int64_t>& after, bool same_boot) const {
-  FeedBatch batch{boot_, seq_, false, {}};
+  FeedBatch batch;
+  batch.boot = boot_;
+  batch.seq = seq_;
   const std::int64_t from = after && same_boot ? *after : 0;
   const std::int64_t oldest = events_.empty() ? seq_ + 1 : events_.front().seq;
   // A seq in the future is from another run of chaosd.

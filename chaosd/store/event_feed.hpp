@@ -18,13 +18,9 @@
 namespace faultline::chaos {
 
 using ChaosEvent = api::Event;
-
-struct FeedBatch {
-  std::string boot;
-  std::int64_t seq = 0;
-  bool gap = false;  ///< Events after the requested seq are missing: too old, or of another boot.
-  std::vector<ChaosEvent> events;
-};
+/// The feed sets `boot`, `seq`, `events` and `gap`, which says that events after the requested seq
+/// are missing: too old, or of another boot.
+using FeedBatch = api::Events;
 
 struct FeedQuery {
   std::optional<std::int64_t> after;  ///< Empty: answer at once.

@@ -320,11 +320,11 @@ RuntimeHealth TargetBoard::runtime_health() const {
   return all;
 }
 
-HostsHealth TargetBoard::hosts_health() const {
+std::vector<api::HostHealth> TargetBoard::hosts_health() const {
   const std::lock_guard lock(mutex_);
-  HostsHealth all;
+  std::vector<api::HostHealth> all;
   for (const auto& [host, sight] : hosts_) {
-    if (!host.empty()) all[host] = sight.health;
+    if (!host.empty()) all.push_back({host, sight.health.ok, sight.health.detail});
   }
   return all;
 }

@@ -37,8 +37,6 @@ struct RuntimeHealth {
   bool ok = false;
   std::string detail = "not asked yet";
 };
-/// Of each of several hosts, by name.
-using HostsHealth = std::map<std::string, RuntimeHealth>;
 
 /// What is known of the targets now: written by the watch (states) and the
 /// resolver (node ids), read by all. Tells the feed what changed. Any thread.
@@ -80,7 +78,7 @@ class TargetBoard {
   /// Of several hosts: ok while one of them answers; the detail is of each.
   [[nodiscard]] RuntimeHealth runtime_health() const;
   /// Empty when there is but one without a name.
-  [[nodiscard]] HostsHealth hosts_health() const;
+  [[nodiscard]] std::vector<api::HostHealth> hosts_health() const;
   /// What the runtime's probe said of a kind; supported when it has said nothing. Of several
   /// hosts: what those that have said it have in common.
   [[nodiscard]] FaultSupport support_of(FaultKind kind) const;

@@ -129,7 +129,7 @@ TEST_F(Service, AnUnreachableRuntimeIsAnErrorAndNotAnEmptyList) {
   EXPECT_EQ(life->service.targets().error().code, ErrorCode::unavailable);
   EXPECT_EQ(refusal(kill_of("n1")).code, ErrorCode::unavailable);
   const auto capabilities = life->service.capabilities();
-  EXPECT_FALSE(capabilities.health.ok);
+  EXPECT_FALSE(capabilities.runtime_ok);
   ASSERT_EQ(capabilities.faults.size(), fault_catalogue().size());
   EXPECT_EQ(capabilities.faults[0].support, Support::unsupported);
   EXPECT_THAT(capabilities.faults[0].reason, HasSubstr("no such socket"));

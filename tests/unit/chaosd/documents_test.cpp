@@ -31,7 +31,7 @@ class Documents : public ApiTest {
     input.targets.push_back({FaultKind::kill, "n1", "id", NodeId{1}, ContainerState::running, ""});
     input.broken_already = broken;
     input.nodes_known = 3;
-    return api::encode(document_of(make_plan(input, impact), input.mode));
+    return api::encode<api::Plan>(make_plan(input, impact));
   }
   static json as_earlier_release(json plan) {
     plan.erase("answer");

@@ -187,7 +187,10 @@ TEST_F(ExperimentSteps, ALaterStepWaitsForEvidenceAtItsTurnAndNotBefore) {
   EXPECT_EQ(state(id), ExperimentState::aborted);
   EXPECT_THAT(targets(id), ElementsAre("n1"));
   const auto again = ask(body(kEachNode)).value();
-  EXPECT_EQ(std::ranges::count(again.plans, GuardVerdict::needs_acceptance, &Plan::verdict), 3);
+  const auto needs_acceptance = [](const auto& plan) {
+    return plan && plan->guard.verdict == GuardVerdict::needs_acceptance;
+  };
+  EXPECT_EQ(std::ranges::count_if(again.plans, needs_acceptance), 3);
 }
 
 TEST_F(ExperimentSteps, ZonesOfTheSameNameInTwoRegionsAreTwo) {
@@ -197,7 +200,7 @@ TEST_F(ExperimentSteps, ZonesOfTheSameNameInTwoRegionsAreTwo) {
   const auto text = body(R"({"wait_s":1},)" + std::string{kEachZone});
   const auto planned = service->plan(read_experiment(text).value());
   ASSERT_TRUE(planned) << planned.error().message;
-  const auto steps = api::encode(document_of(*planned, text, GuardMode::enforce))["steps"];
+  const auto steps = api::encode(document_of(*planned, text))["steps"];
   std::vector<std::string> turns;
   for (const auto& step : steps) turns.push_back(step["turn"]);
   EXPECT_THAT(turns,

@@ -196,7 +196,7 @@ TEST_F(Guarded, OfTwoConcurrentOrdersTheSecondIncludesTheFirst) {
   const auto after = second.get();
   ASSERT_TRUE(after);
   EXPECT_TRUE(after->faults.empty()) << "two of three are a majority";
-  EXPECT_EQ(after->plan.verdict, GuardVerdict::needs_acceptance);
+  EXPECT_EQ(after->plan.guard.verdict, GuardVerdict::needs_acceptance);
   EXPECT_EQ(exporter.impact_questions.back().nodes, (std::set{NodeId{1}, NodeId{3}}));
 }
 

@@ -29,7 +29,7 @@ std::vector<Risk> risks_of(const Plan& plan) {
 
 TEST(Plan, MovingLeasesIsAllowed) {
   const auto plan = make_plan(kill_of_n2(), FakeExporter::harmless());
-  EXPECT_EQ(plan.verdict, GuardVerdict::allow);
+  EXPECT_EQ(plan.guard.verdict, GuardVerdict::allow);
   EXPECT_THAT(risks_of(plan), ElementsAre(Risk::lease_loss, Risk::under_replication));
   EXPECT_EQ(plan.risks[0].ranges, 20);
 }
@@ -46,9 +46,9 @@ TEST(Plan, OfAFaultThatOnlyHindersANodeSaysThatItIsTheWorstCase) {
 
 TEST(Plan, LosingQuorumNeedsAcceptanceAndSaysHowMuch) {
   const auto plan = make_plan(kill_of_n2(), FakeExporter::losing_quorum(14));
-  EXPECT_EQ(plan.verdict, GuardVerdict::needs_acceptance);
+  EXPECT_EQ(plan.guard.verdict, GuardVerdict::needs_acceptance);
   EXPECT_THAT(risks_of(plan), Contains(Risk::quorum_loss));
-  EXPECT_THAT(plan.reasons, ElementsAre(HasSubstr("14 ranges would lose quorum")));
+  EXPECT_THAT(plan.guard.reasons, ElementsAre(HasSubstr("14 ranges would lose quorum")));
 }
 
 TEST(Plan, OnlyTheExportersYesNeedsNoAcceptanceWhateverTheCounts) {
@@ -58,9 +58,9 @@ TEST(Plan, OnlyTheExportersYesNeedsNoAcceptanceWhateverTheCounts) {
                                      {ImpactAnswer::no, Risk::quorum_loss}}) {
     impact.answer = answer;
     const auto plan = make_plan(kill_of_n2(), impact);
-    EXPECT_EQ(plan.verdict, GuardVerdict::needs_acceptance);
+    EXPECT_EQ(plan.guard.verdict, GuardVerdict::needs_acceptance);
     EXPECT_THAT(risks_of(plan), Contains(risk));
-    EXPECT_THAT(plan.reasons, ElementsAre("n3 does not answer"));
+    EXPECT_THAT(plan.guard.reasons, ElementsAre("n3 does not answer"));
   }
 }
 
@@ -71,9 +71,9 @@ TEST(Plan, AnUnknownImpactNeedsAcceptance) {
        {Result<Impact>{blind},
         Result<Impact>{Error{ErrorCode::timeout, "no placement was read yet"}}}) {
     const auto plan = make_plan(kill_of_n2(), impact);
-    EXPECT_EQ(plan.verdict, GuardVerdict::needs_acceptance);
+    EXPECT_EQ(plan.guard.verdict, GuardVerdict::needs_acceptance);
     EXPECT_THAT(risks_of(plan), ElementsAre(Risk::unknown_impact));
-    EXPECT_THAT(plan.reasons, ElementsAre(HasSubstr("no placement was read yet")));
+    EXPECT_THAT(plan.guard.reasons, ElementsAre(HasSubstr("no placement was read yet")));
     EXPECT_FALSE(plan.forecast);
   }
 }
@@ -83,7 +83,7 @@ TEST(Plan, ATargetWithoutANodeIdHasAnUnknownImpact) {
   input.targets.push_back({FaultKind::kill, "n3", "id-n3", {}, ContainerState::running, ""});
   const auto plan = make_plan(input, FakeExporter::harmless());
   EXPECT_THAT(risks_of(plan), Contains(Risk::unknown_impact));
-  EXPECT_THAT(plan.reasons, ElementsAre(HasSubstr("node id of n3")));
+  EXPECT_THAT(plan.guard.reasons, ElementsAre(HasSubstr("node id of n3")));
 }
 
 TEST(Plan, TheExporterIsAskedAboutTheClosestFault) {
@@ -124,8 +124,8 @@ TEST(Plan, OpenFaultsCountToo) {
   input.broken_already = {NodeId{4}, NodeId{5}};
   EXPECT_EQ(nodes_of(input), (std::set{NodeId{2}, NodeId{4}, NodeId{5}}));
   const auto plan = make_plan(input, FakeExporter::harmless());
-  EXPECT_EQ(plan.verdict, GuardVerdict::needs_acceptance);
-  EXPECT_THAT(plan.reasons, ElementsAre(HasSubstr("3 of 5 nodes")));
+  EXPECT_EQ(plan.guard.verdict, GuardVerdict::needs_acceptance);
+  EXPECT_THAT(plan.guard.reasons, ElementsAre(HasSubstr("3 of 5 nodes")));
 }
 
 TEST(Plan, HalfOfTheNodesIsNotAMajority) {
@@ -143,49 +143,50 @@ TEST(Plan, AnObstacleIsRefusedWhateverTheRisk) {
   auto input = kill_of_n2();
   input.targets[0].obstacle = "n2 is exited; only a running target can be broken";
   const auto plan = make_plan(input, FakeExporter::losing_quorum());
-  EXPECT_EQ(plan.verdict, GuardVerdict::refuse);
-  EXPECT_THAT(plan.reasons, ElementsAre(HasSubstr("n2 is exited")));
+  EXPECT_EQ(plan.guard.verdict, GuardVerdict::refuse);
+  EXPECT_THAT(plan.guard.reasons, ElementsAre(HasSubstr("n2 is exited")));
 }
 
 TEST(Plan, AGuardThatWarnsAllowsAndNamesTheRisk) {
   auto input = kill_of_n2();
   input.mode = GuardMode::warn;
   const auto plan = make_plan(input, FakeExporter::losing_quorum());
-  EXPECT_EQ(plan.verdict, GuardVerdict::allow);
+  EXPECT_EQ(plan.guard.verdict, GuardVerdict::allow);
   EXPECT_THAT(risks_of(plan), Contains(Risk::quorum_loss));
-  EXPECT_THAT(plan.reasons, ElementsAre(HasSubstr("lose quorum"), HasSubstr("--guard is warn")));
+  EXPECT_THAT(plan.guard.reasons,
+              ElementsAre(HasSubstr("lose quorum"), HasSubstr("--guard is warn")));
 }
 
 TEST(PlanHash, ChangesWithTheSituation) {
   const auto input = kill_of_n2();
-  const auto hash = make_plan(input, FakeExporter::losing_quorum(14)).hash;
+  const auto hash = make_plan(input, FakeExporter::losing_quorum(14)).plan_hash;
   EXPECT_EQ(hash.size(), 32U);
-  EXPECT_EQ(make_plan(input, FakeExporter::losing_quorum(13)).hash, hash) << "counts change";
+  EXPECT_EQ(make_plan(input, FakeExporter::losing_quorum(13)).plan_hash, hash) << "counts change";
   auto no_leases = FakeExporter::losing_quorum(14);
   no_leases.lease_lost = 0;
-  EXPECT_EQ(make_plan(input, no_leases).hash, hash) << "leases need no acceptance";
+  EXPECT_EQ(make_plan(input, no_leases).plan_hash, hash) << "leases need no acceptance";
 
-  EXPECT_NE(make_plan(input, FakeExporter::harmless()).hash, hash);
+  EXPECT_NE(make_plan(input, FakeExporter::harmless()).plan_hash, hash);
   auto system = FakeExporter::losing_quorum(14);
   system.system_ranges = {"liveness"};
-  EXPECT_NE(make_plan(input, system).hash, hash);
+  EXPECT_NE(make_plan(input, system).plan_hash, hash);
   auto other = input;
   other.targets[0].kind = FaultKind::pause;
-  EXPECT_NE(make_plan(other, FakeExporter::losing_quorum(14)).hash, hash);
+  EXPECT_NE(make_plan(other, FakeExporter::losing_quorum(14)).plan_hash, hash);
   other = input;
   other.targets[0].id = "id-of-another-run";
-  EXPECT_NE(make_plan(other, FakeExporter::losing_quorum(14)).hash, hash);
+  EXPECT_NE(make_plan(other, FakeExporter::losing_quorum(14)).plan_hash, hash);
   other = input;
   other.broken_already = {NodeId{5}};
-  EXPECT_NE(make_plan(other, FakeExporter::losing_quorum(14)).hash, hash);
+  EXPECT_NE(make_plan(other, FakeExporter::losing_quorum(14)).plan_hash, hash);
 }
 
 TEST(PlanHash, TheOrderOfTargetsDoesNotMatter) {
   auto input = kill_of_n2();
   input.targets.push_back({FaultKind::kill, "n3", "id-n3", NodeId{3}, ContainerState::running, ""});
-  const auto hash = make_plan(input, FakeExporter::harmless()).hash;
+  const auto hash = make_plan(input, FakeExporter::harmless()).plan_hash;
   std::swap(input.targets[0], input.targets[1]);
-  EXPECT_EQ(make_plan(input, FakeExporter::harmless()).hash, hash);
+  EXPECT_EQ(make_plan(input, FakeExporter::harmless()).plan_hash, hash);
 }
 
 TEST(NewRisks, AreThoseThatWereNotAccepted) {

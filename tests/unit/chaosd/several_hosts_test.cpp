@@ -87,9 +87,12 @@ TEST_F(SeveralHosts, OneEngineUnderTwoNamesIsRefusedForTheSecond) {
   put("us", std::vector{same});
   board.put_runtime(std::string{"Docker Engine 1"}, "us");
   const auto health = board.hosts_health();
-  EXPECT_TRUE(health.at("eu").ok);
-  EXPECT_FALSE(health.at("us").ok);
-  EXPECT_THAT(health.at("us").detail, HasSubstr("has the same container id-n2-eu as host eu"));
+  ASSERT_EQ(health.size(), 2U);
+  EXPECT_EQ(health[0].name, "eu");
+  EXPECT_EQ(health[1].name, "us");
+  EXPECT_TRUE(health[0].ok);
+  EXPECT_FALSE(health[1].ok);
+  EXPECT_THAT(health[1].detail, HasSubstr("has the same container id-n2-eu as host eu"));
 }
 
 TEST_F(SeveralHosts, OfAHostThatIsAwayEverythingIsUnknownAndNothingIsGone) {

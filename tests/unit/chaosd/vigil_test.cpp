@@ -36,7 +36,7 @@ class VigilTest : public ChaosdTest {
     return done && !done->faults.empty() ? done->faults.front().id : FaultId{};
   }
   std::string hash_of(FaultKind kind, const std::string& target) {
-    return guard->plan({{request_for(kind, target)}})->hash;
+    return guard->plan({{request_for(kind, target)}})->plan_hash;
   }
   /// Without a fault.
   void kill(const std::string& target) {
