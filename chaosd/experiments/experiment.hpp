@@ -20,7 +20,6 @@ namespace faultline::chaos {
 /// An experiment as it was requested.
 struct ExperimentSpec {
   std::string name;
-  std::string hypothesis;
   std::vector<ExperimentStep> steps;  ///< As they were written.
   std::optional<Schedule> schedule;   ///< Empty: once, now.
   std::vector<AbortCondition> abort;

@@ -167,7 +167,7 @@ Result<std::vector<std::optional<Plan>>> ExperimentService::plans_of(
                                         std::to_string(kPlanMost.count()) + " s; try again"});
     }
     auto plan = with_forecast ? guard_.plan(order_of(step), before)
-                              : guard_.plan_without_forecast(order_of(step));
+                              : guard_.plan_order(order_of(step), Guard::Forecast::none);
     if (plan) {
       targets += plan->targets.size();
       before = &plans[i].emplace(std::move(plan).value());

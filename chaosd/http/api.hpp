@@ -133,7 +133,7 @@ class Api {
   void write_audit(const Handling& handling, const Reply& reply) const;
 
   const ApiParts parts_;
-  const AccessControl access_;
+  const AccessRules access_;
   mutable IdempotencyBook book_;
   mutable RequestCounts counts_;
   mutable std::atomic<std::int64_t> next_request_ = 1;

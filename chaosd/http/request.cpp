@@ -19,26 +19,26 @@ Result<std::string> percent_decode(std::string_view text, bool plus_is_space) {
   return std::move(*decoded);
 }
 
-Status AccessControl::check_source(const HttpRequestIn& request) const {
+Status AccessRules::check_source(const HttpRequestIn& request) const {
   if (!request.host || request.host->empty()) {
     return Error{ErrorCode::malformed, "the request has no Host"};
   }
-  if (!net::host_is_allowed(*request.host, rules_.hosts)) {
+  if (!net::host_is_allowed(*request.host, hosts)) {
     return Error{ErrorCode::forbidden, "this Host is not allowed; add it with --web.allow-host"};
   }
-  if (net::origin_allowed(request.origin, *request.host, rules_.origins)) return kDone;
+  if (net::origin_allowed(request.origin, *request.host, origins)) return kDone;
   return Error{
       ErrorCode::forbidden,
       "requests from pages of this Origin are not allowed; add it with --web.allow-origin"};
 }
 
-Result<Role> AccessControl::identify(const HttpRequestIn& request) const {
-  if (!rules_.tokens) return Role::fault_operator;
+Result<Role> AccessRules::identify(const HttpRequestIn& request) const {
+  if (!tokens) return Role::fault_operator;
   const Error refused{ErrorCode::unauthorized,
                       request.authorization ? "the token is not valid"
                                             : "a token is needed: Authorization: Bearer TOKEN"};
   if (!request.authorization) return refused;
-  const auto role = rules_.tokens->role_of(bearer_token(*request.authorization));
+  const auto role = tokens->role_of(bearer_token(*request.authorization));
   if (!role) return refused;
   return *role;
 }

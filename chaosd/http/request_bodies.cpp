@@ -238,7 +238,6 @@ Result<ExperimentSpec> read_experiment(std::string_view body) {
   if (auto valid = check_body(order, "ExperimentOrder"); !valid) return valid.error();
   ExperimentSpec spec;
   spec.name = field<std::string>(order, "name");
-  spec.hypothesis = field<std::string>(order, "hypothesis");
   spec.accept_plan = maybe<std::string>(order, "accept_plan");
   spec.steady_state = maybe<SteadyState>(order, "steady_state");
   spec.expect = field<Expectations>(order, "expect");

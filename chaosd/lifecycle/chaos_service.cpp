@@ -314,7 +314,9 @@ Result<FaultView> ChaosService::undo(const FaultId& id) {
 }
 
 std::vector<FaultView> ChaosService::heal(const std::string& reason) {
-  return ledger_.request_undo_all(reason);
+  auto undone = ledger_.request_undo_if([](const FaultRecord&) { return true; }, reason);
+  ledger_.request_sweep();
+  return undone;
 }
 
 Result<StartOutcome> ChaosService::start(const std::string& name) {
@@ -325,7 +327,9 @@ Result<StartOutcome> ChaosService::start(const std::string& name) {
   for (auto& view : board_.targets()) {
     if (view.container_id == target->id) outcome.target = std::move(view);
   }
-  const auto undone = ledger_.request_undo_on(target->id, "undone on request");
+  const auto undone = ledger_.request_undo_if(
+      [&](const FaultRecord& record) { return record.target_id == target->id; },
+      "undone on request");
   if (!undone.empty()) outcome.fault = undone.front();
   if (outcome.fault && !outcome.fault->has_lost_node()) return outcome;
   if (auto asked = ledger_.request_start(target->id, target->name); !asked) return asked.error();

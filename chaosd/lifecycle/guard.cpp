@@ -176,10 +176,6 @@ Result<Plan> Guard::plan_order(const InjectOrder& asked, Forecast forecast) cons
   return plan_of(*drafts, std::nullopt, forecast);
 }
 
-Result<Plan> Guard::plan_without_forecast(const InjectOrder& order) const {
-  return plan_order(order, Forecast::none);
-}
-
 Result<Plan> Guard::plan(const InjectOrder& order, const Plan* before) const {
   // If evidence is missing now, it may be at this step's turn too, and that must be accepted.
   const bool is_later = before != nullptr && std::ranges::count(before->risks, Risk::unknown_impact,

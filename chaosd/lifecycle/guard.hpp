@@ -49,14 +49,12 @@ class Guard {
     with_new_evidence,  ///< Begins a check, and waits for it.
     at_once,            ///< As `with_evidence`, but for `kCheckTakes` it returns `checking`.
     for_later,
-    none
+    none  ///< Only whether it is possible: the exporter is not asked.
   };
   [[nodiscard]] Result<Plan> plan_order(const InjectOrder& order, Forecast forecast) const;
   /// What the order would do. Changes nothing. `before`: the plan, made just now, of a step that
   /// comes before this one; null if there is none.
   [[nodiscard]] Result<Plan> plan(const InjectOrder& order, const Plan* before = nullptr) const;
-  /// Only whether it is possible: the exporter is not asked, so the impact is unknown.
-  [[nodiscard]] Result<Plan> plan_without_forecast(const InjectOrder& order) const;
   /// Opens the faults, unless the plan needs acceptance and `accept_plan` is not its hash. With
   /// the guard off there is no plan.
   Result<Injection> inject(const InjectOrder& order);

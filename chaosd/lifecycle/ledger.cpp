@@ -139,7 +139,7 @@ FaultView Ledger::undo_entry(Entry& entry, const std::string& reason) {
   return entry.record.view;
 }
 
-std::vector<FaultView> Ledger::undo_open(const Wanted& wanted, const std::string& reason) {
+std::vector<FaultView> Ledger::request_undo_if(const Wanted& wanted, const std::string& reason) {
   const std::lock_guard lock(mutex_);
   std::vector<FaultView> views;
   for (auto& entry : entries_) {
@@ -159,21 +159,9 @@ Result<FaultView> Ledger::request_undo(const FaultId& id, const std::string& rea
   return view;
 }
 
-std::vector<FaultView> Ledger::request_undo_all(const std::string& reason) {
-  auto undone = undo_open([](const FaultRecord&) { return true; }, reason);
-  request_sweep();
-  return undone;
-}
-
-std::vector<FaultView> Ledger::request_undo_on(const std::string& target_id,
-                                               const std::string& reason) {
-  return undo_open([&](const FaultRecord& record) { return record.target_id == target_id; },
-                   reason);
-}
-
 std::vector<FaultView> Ledger::request_undo_of(const std::string& experiment,
                                                const std::string& reason) {
-  return undo_open(
+  return request_undo_if(
       [&](const FaultRecord& record) {
         return record.view.experiment && record.view.experiment->id == experiment;
       },
@@ -348,10 +336,6 @@ bool Ledger::may_pass(const Entry& entry, Job::Work work) {
   return work == Job::Work::undo && row_of(entry.record.view.kind).family != FaultFamily::process;
 }
 
-bool Ledger::is_busy(const std::string& target_id) const {
-  return busy_targets_.contains(target_id);
-}
-
 Status Ledger::request_start(const std::string& target_id, const std::string& name) {
   const std::lock_guard lock(mutex_);
   for (const auto& job : starts_) {
@@ -372,7 +356,8 @@ Status Ledger::request_start(const std::string& target_id, const std::string& na
 std::optional<Job::Work> Ledger::due(const Entry& entry, const Now& now) const {
   if (entry.claimed || now.steady < entry.progress.not_before) return std::nullopt;
   const auto work = due_by_itself(entry, now);
-  if (work && is_busy(entry.record.target_id) && !may_pass(entry, *work)) return std::nullopt;
+  if (work && busy_targets_.contains(entry.record.target_id) && !may_pass(entry, *work))
+    return std::nullopt;
   return work;
 }
 
@@ -398,8 +383,9 @@ std::optional<Job::Work> Ledger::due_by_itself(const Entry& entry, const Now& no
 }
 
 std::optional<Job> Ledger::take_start() {
-  const auto start = std::find_if(starts_.begin(), starts_.end(),
-                                  [&](const Job& job) { return !is_busy(job.record.target_id); });
+  const auto start = std::find_if(starts_.begin(), starts_.end(), [&](const Job& job) {
+    return !busy_targets_.contains(job.record.target_id);
+  });
   if (start == starts_.end()) return std::nullopt;
   Job job = std::move(*start);
   starts_.erase(start);
@@ -457,7 +443,9 @@ milliseconds Ledger::idle_for(Lane lane) const {
 }
 
 milliseconds Ledger::until_due(Lane lane) const {
-  const auto is_free = [&](const Job& job) { return !is_busy(job.record.target_id); };
+  const auto is_free = [&](const Job& job) {
+    return !busy_targets_.contains(job.record.target_id);
+  };
   if (takes(lane, Job::Work::start) && std::any_of(starts_.begin(), starts_.end(), is_free)) {
     return milliseconds{0};
   }
@@ -477,7 +465,7 @@ milliseconds Ledger::until_due(Lane lane) const {
       continue;
     }
     // release() wakes us when the target is free.
-    const bool busy = is_busy(entry.record.target_id);
+    const bool busy = busy_targets_.contains(entry.record.target_id);
     if (entry.record.view.state != FaultState::active) continue;
     if (!busy || may_pass(entry, Job::Work::undo)) {
       left = std::min(left, time_left(entry.record, now));

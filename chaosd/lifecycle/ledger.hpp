@@ -90,6 +90,8 @@ enum class Lane { any, undo_only };
 /// thread.
 class Ledger {
  public:
+  using Wanted = std::function<bool(const FaultRecord&)>;
+
   /// `clock`, `feed` outlive this.
   Ledger(Journal journal, const ChaosClock& clock, EventFeed& feed, Logger log);
 
@@ -104,10 +106,9 @@ class Ledger {
   Status open(const std::vector<FaultRecord>& records, const std::optional<GuardTicket>& ticket);
   /// A fault that has ended stays as it is.
   Result<FaultView> request_undo(const FaultId& id, const std::string& reason);
-  // The same for every open fault (with a sweep), for those on one target, and for those of one
-  // experiment; the answer is the faults that are being undone.
-  std::vector<FaultView> request_undo_all(const std::string& reason);
-  std::vector<FaultView> request_undo_on(const std::string& target_id, const std::string& reason);
+  // The same for the open faults that are `wanted`, and for those of one experiment; the answer is
+  // the faults that are being undone.
+  std::vector<FaultView> request_undo_if(const Wanted& wanted, const std::string& reason);
   std::vector<FaultView> request_undo_of(const std::string& experiment, const std::string& reason);
   /// Asks for a search for effects and marks that belong to no open fault.
   void request_sweep();
@@ -149,18 +150,15 @@ class Ledger {
     milliseconds outcome_on_disk{0};  ///< Outcome::watched when it was last written.
     bool is_on_disk = true;           ///< False: the journal has an earlier state of it.
   };
-  using Wanted = std::function<bool(const FaultRecord&)>;
 
   [[nodiscard]] std::vector<FaultRecord> records(const Wanted& wanted) const;
   [[nodiscard]] std::optional<Job::Work> due(const Entry& entry, const Now& now) const;
   [[nodiscard]] static std::optional<Job::Work> due_by_itself(const Entry& entry, const Now& now);
   [[nodiscard]] static bool may_pass(const Entry& entry, Job::Work work);
-  [[nodiscard]] bool is_busy(const std::string& target_id) const;
   [[nodiscard]] std::optional<Job> take_start();
   [[nodiscard]] milliseconds until_due(Lane lane) const;
   [[nodiscard]] Status conflict_with_open(const FaultRecord& record) const;
   [[nodiscard]] Entry* entry_of(const FaultId& id);
-  std::vector<FaultView> undo_open(const Wanted& wanted, const std::string& reason);
   FaultView undo_entry(Entry& entry, const std::string& reason);
   Status append(const FaultRecord& record);
   Status append_missing_states();

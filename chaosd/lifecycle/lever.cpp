@@ -8,14 +8,7 @@
 
 namespace faultline::chaos {
 
-namespace {
-
-std::string lever_file(const std::string& directory) { return directory + "/lever.json"; }
-
-}  // namespace
-
-LeverState Lever::read(const std::string& directory, WallTime now) {
-  const std::string path = lever_file(directory);
+LeverState Lever::read(const std::string& path, WallTime now) {
   const auto text = read_file(path);
   if (!text && text.error().code == ErrorCode::not_found) return {false, "", now};
   const LeverState unreadable{
@@ -30,15 +23,10 @@ LeverState Lever::state() const {
   return state_;
 }
 
-Status Lever::write(const LeverState& state) const {
-  DurableFile file{lever_file(directory_)};
-  return file.replace(wire::dump(api::encode(state)) + "\n");
-}
-
 Status Lever::set(bool engaged, const std::string& reason) {
   const std::lock_guard lock(mutex_);
   const LeverState wanted{engaged, reason, clock_.now().wall};
-  auto written = write(wanted);
+  auto written = DurableFile{path_}.replace(wire::dump(api::encode(wanted)) + "\n");
   // Engaging must work without the disk.
   if (written || engaged) state_ = wanted;
   return written;

@@ -5,7 +5,6 @@
 
 #include "chaosd/runtime/chaos_clock.hpp"
 #include "common/api/chaos_status.hpp"
-#include "common/base/log.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::chaos {
@@ -16,13 +15,9 @@ using LeverState = api::Lever;
 /// `state-dir/lever.json`; if that cannot be read, the lever counts as engaged. Any thread.
 class Lever {
  public:
-  [[nodiscard]] static LeverState read(const std::string& directory, WallTime now);
-
   /// `clock` outlives this.
-  Lever(std::string directory, const ChaosClock& clock)
-      : directory_(std::move(directory)),
-        clock_(clock),
-        state_(read(directory_, clock.now().wall)) {}
+  Lever(const std::string& directory, const ChaosClock& clock)
+      : path_(directory + "/lever.json"), clock_(clock), state_(read(path_, clock.now().wall)) {}
 
   [[nodiscard]] LeverState state() const;
   /// On disk before it returns. `unavailable`: it cannot be written. Then it is engaged all the
@@ -30,9 +25,9 @@ class Lever {
   Status set(bool engaged, const std::string& reason);
 
  private:
-  [[nodiscard]] Status write(const LeverState& state) const;
+  [[nodiscard]] static LeverState read(const std::string& path, WallTime now);
 
-  const std::string directory_;
+  const std::string path_;
   const ChaosClock& clock_;
   mutable std::mutex mutex_;  // Guards state_; held while it is written, which is rare.
   LeverState state_;

@@ -5,11 +5,6 @@
 
 namespace faultline::chaos {
 
-std::int64_t EventFeed::seq() const {
-  const std::lock_guard lock(mutex_);
-  return seq_;
-}
-
 void EventFeed::publish(ChaosEvent event) {
   {
     const std::lock_guard lock(mutex_);

@@ -37,9 +37,6 @@ class EventFeed {
 
   explicit EventFeed(std::string boot) : boot_(std::move(boot)) {}
 
-  [[nodiscard]] const std::string& boot() const { return boot_; }
-  [[nodiscard]] std::int64_t seq() const;
-
   void publish(ChaosEvent event);
   /// Calls `answer` exactly once, now or later. `unavailable`: too many polls wait, and `answer` is
   /// not called.
@@ -66,7 +63,7 @@ class EventFeed {
                                       bool same_boot) const;
 
   const std::string boot_;
-  mutable std::mutex mutex_;  // Guards what follows.
+  std::mutex mutex_;  // Guards what follows.
   std::condition_variable_any changed_;
   std::deque<ChaosEvent> events_;
   std::vector<Waiting> waiting_;

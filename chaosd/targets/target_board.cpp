@@ -51,14 +51,6 @@ std::string names_or_none(const std::vector<std::string>& names) {
 
 }  // namespace
 
-std::vector<std::optional<NodeId>> nodes_of_targets(const std::vector<TargetInfo>& targets,
-                                                    const std::vector<NodeAddress>& nodes) {
-  std::vector<NamedNode> named;
-  named.reserve(targets.size());
-  for (const auto& target : targets) named.push_back(named_target(target, std::nullopt));
-  return match_targets(named, claims_of_members(nodes));
-}
-
 TargetView TargetBoard::view_of(const TargetInfo& target) const {
   const auto known = node_ids_.find(target.id);
   const auto node = known == node_ids_.end() ? std::nullopt : std::optional{known->second};
@@ -188,7 +180,9 @@ void TargetBoard::put_nodes(const Result<std::vector<NodeAddress>>& nodes, WallT
 
 void TargetBoard::resolve() {
   node_ids_.clear();
-  const auto ids = nodes_of_targets(targets_, known_nodes_);
+  std::vector<NamedNode> named;
+  for (const auto& target : targets_) named.push_back(named_target(target, std::nullopt));
+  const auto ids = match_targets(named, claims_of_members(known_nodes_));
   for (std::size_t i = 0; i < ids.size(); ++i) {
     if (ids[i]) node_ids_[targets_[i].id] = *ids[i];
   }

@@ -29,10 +29,6 @@ struct NodeAddress {
   std::optional<WallTime> started_at = {};
 };
 
-/// `match_targets` for the nodes that are not decommissioned. Pure.
-[[nodiscard]] std::vector<std::optional<NodeId>> nodes_of_targets(
-    const std::vector<TargetInfo>& targets, const std::vector<NodeAddress>& nodes);
-
 struct RuntimeHealth {
   bool ok = false;
   std::string detail = "not asked yet";

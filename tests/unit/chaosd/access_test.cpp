@@ -21,9 +21,7 @@ HttpRequestIn request_with_token(const std::string& header) {
   return request;
 }
 
-AccessControl control_with_tokens() {
-  return AccessControl{{TokenBook::parse(kTokens).value(), {}, {}}};
-}
+AccessRules control_with_tokens() { return {TokenBook::parse(kTokens).value(), {}, {}}; }
 
 TEST(TokenBook, ReadsRolesAndSkipsComments) {
   const auto book = TokenBook::parse(kTokens);
@@ -58,7 +56,7 @@ TEST(TokenBook, ShortTokensBlanksAndEmptyFilesAreRefused) {
 }
 
 TEST(Identify, WithoutATokenFileEveryCallerIsOperator) {
-  EXPECT_EQ(AccessControl{{}}.identify({}).value(), Role::fault_operator);
+  EXPECT_EQ(AccessRules{}.identify({}).value(), Role::fault_operator);
 }
 
 TEST(Identify, TheSchemeIsNotCaseSensitiveAndTheTokenIs) {
@@ -87,8 +85,8 @@ struct SourceRow {
 class Source : public ::testing::TestWithParam<SourceRow> {};
 
 TEST_P(Source, IsJudgedByHostAndOrigin) {
-  const AccessControl control{
-      {std::nullopt, {"chaosd:8096", "chaos.example"}, {"https://console.example"}}};
+  const AccessRules control{
+      std::nullopt, {"chaosd:8096", "chaos.example"}, {"https://console.example"}};
   const auto& row = GetParam();
   HttpRequestIn request;
   request.host = row.host;
@@ -120,9 +118,7 @@ INSTANTIATE_TEST_SUITE_P(
         SourceRow{"localhost:8096", "https://console.example.evil", false},
         SourceRow{"localhost:8096", "null", false}, SourceRow{"localhost:8096", "", false}));
 
-TEST(SourceCheck, ARequestWithoutHostIsRefused) {
-  EXPECT_FALSE(AccessControl{{}}.check_source({}));
-}
+TEST(SourceCheck, ARequestWithoutHostIsRefused) { EXPECT_FALSE(AccessRules{}.check_source({})); }
 
 }  // namespace
 }  // namespace faultline::chaos

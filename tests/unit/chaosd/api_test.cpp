@@ -152,13 +152,13 @@ TEST_F(RestApi, NoGetChangesAnything) {
   life->inject(FaultKind::kill, "n1");
   life->work();
   const auto calls = world.calls;
-  const auto seq = life->feed.seq();
+  const auto seq = life->newest_seq();
   for (const auto& route : api->routes()) {
     if (route.method == "GET") call("GET", route.path);
   }
   life->work();
   EXPECT_EQ(world.calls, calls);
-  EXPECT_EQ(life->feed.seq(), seq);
+  EXPECT_EQ(life->newest_seq(), seq);
   EXPECT_TRUE(audit->last(10).empty());
 }
 
@@ -375,7 +375,8 @@ TEST_F(FeedApi, TheAnswerIsWhatTheExporterReads) {
 
 TEST_F(FeedApi, APollWithoutNewsIsAnsweredLaterAndOnce) {
   auto in = request("GET", "/api/chaos/v1/events");
-  in.query = {{"after", std::to_string(life->feed.seq())}, {"boot", "run1"}, {"wait_ms", "25000"}};
+  in.query = {
+      {"after", std::to_string(life->newest_seq())}, {"boot", "run1"}, {"wait_ms", "25000"}};
   std::vector<Reply> replies;
   api->handle(in, [&](Reply reply) { replies.push_back(std::move(reply)); });
   EXPECT_TRUE(replies.empty());
@@ -389,7 +390,7 @@ TEST_F(FeedApi, APollWithoutNewsIsAnsweredLaterAndOnce) {
 
 TEST_F(FeedApi, OneTooManyPollsIs503WithRetryAfter) {
   auto in = request("GET", "/api/chaos/v1/events");
-  in.query = {{"after", std::to_string(life->feed.seq())}, {"wait_ms", "25000"}};
+  in.query = {{"after", std::to_string(life->newest_seq())}, {"wait_ms", "25000"}};
   int answered = 0;
   for (int i = 0; i < 64; ++i) api->handle(in, [&](const Reply&) { answered += 1; });
   EXPECT_EQ(answered, 0);

@@ -53,6 +53,7 @@ class ChaosdLife {
              const std::string& run)
       : clock_(clock),
         world_(world),
+        run_(run),
         feed(run),
         ledger_(start(folder)),
         lever(folder, clock),
@@ -73,6 +74,12 @@ class ChaosdLife {
       watch.step();
       work();
     }
+  }
+  /// Returns the number of the newest event, as a client learns it.
+  std::int64_t newest_seq() {
+    std::int64_t seq = 0;
+    EXPECT_TRUE(feed.poll({}, {}, [&](const FeedBatch& batch) { seq = batch.seq; }));
+    return seq;
   }
   /// n1 to n3 are the nodes 1 to 3 of a cluster.
   void meet_nodes() {
@@ -120,6 +127,7 @@ class ChaosdLife {
 
   FakeChaosClock& clock_;
   FakeWorld& world_;
+  const std::string run_;
   std::unique_ptr<Ledger> own_ledger_;
 
  public:
@@ -136,7 +144,7 @@ class ChaosdLife {
   FaultWorker worker{Lane::any, only_host(world_), ledger_, feed, clock_, silent_logger()};
   FaultWorker healer{Lane::undo_only, only_host(world_), ledger_, feed, clock_, silent_logger()};
   Lever lever;
-  ChaosService service{feed.boot(), {}, ledger_, board, clock_, lever};
+  ChaosService service{run_, {}, ledger_, board, clock_, lever};
   Guard guard{GuardMode::off, service, board, ledger_, only_host(world_), nullptr, clock_};
   PlanDesk desk{clock_, silent_logger()};
   ExperimentBook book;

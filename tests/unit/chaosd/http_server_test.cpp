@@ -126,7 +126,7 @@ TEST_F(Served, ALongPollIsAnsweredFromTheFeedsThread) {
   // The poll's end is set by the fake clock, and the feed's thread compares it with the real one.
   clock.advance(
       std::chrono::ceil<milliseconds>(std::chrono::steady_clock::now().time_since_epoch()));
-  const auto seq = std::to_string(life->feed.seq());
+  const auto seq = std::to_string(life->newest_seq());
   auto answer = std::async(std::launch::async, [&] {
     return send("GET", "/api/chaos/v1/events?boot=run1&wait_ms=9000&after=" + seq);
   });
@@ -142,7 +142,7 @@ TEST_F(Served, ALongPollThatHangsUpDisturbsNoOtherClient) {
   for (int i = 0; i < 20; ++i) {
     const int connection = connect(*server);
     const std::string poll =
-        "GET /api/chaos/v1/events?wait_ms=9000&after=" + std::to_string(life->feed.seq()) +
+        "GET /api/chaos/v1/events?wait_ms=9000&after=" + std::to_string(life->newest_seq()) +
         " HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + kViewer + "\r\n\r\n";
     ASSERT_GT(::send(connection, poll.data(), poll.size(), MSG_NOSIGNAL), 0);
     const linger reset{1, 0};
@@ -155,7 +155,7 @@ TEST_F(Served, ALongPollThatHangsUpDisturbsNoOtherClient) {
 }
 
 TEST_F(Served, LeavingAnswersThePollsThatWait) {
-  const auto seq = std::to_string(life->feed.seq());
+  const auto seq = std::to_string(life->newest_seq());
   auto answer = std::async(std::launch::async, [&] {
     return send("GET", "/api/chaos/v1/events?wait_ms=9000&after=" + seq);
   });
@@ -390,7 +390,7 @@ TEST_F(Served, ARequestMustArriveInTimeAndItsReplyMayTakeLonger) {
   const int polling = connect(*hasty);
   const std::string half = "GET /-/healthy HTTP/1.1\r\nHost:";
   const std::string poll =
-      "GET /api/chaos/v1/events?wait_ms=9000&after=" + std::to_string(life->feed.seq()) +
+      "GET /api/chaos/v1/events?wait_ms=9000&after=" + std::to_string(life->newest_seq()) +
       " HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + kViewer + "\r\n\r\n";
   ASSERT_GT(::send(slow, half.data(), half.size(), MSG_NOSIGNAL), 0);
   ASSERT_GT(::send(polling, poll.data(), poll.size(), MSG_NOSIGNAL), 0);

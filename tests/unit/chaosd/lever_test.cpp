@@ -72,7 +72,7 @@ TEST_F(SafetyLever, SurvivesARestart) {
 TEST_F(SafetyLever, AnUnreadableFileCountsAsEngaged) {
   for (const char* text : {"", "{", "[]", R"({"engaged":"no","reason":"","since_ms":0})"}) {
     std::ofstream{folder.path() + "/lever.json", std::ios::trunc} << text;
-    EXPECT_TRUE(Lever::read(folder.path(), clock.now().wall).engaged) << text;
+    EXPECT_TRUE(Lever(folder.path(), clock).state().engaged) << text;
   }
 }
 

@@ -93,7 +93,7 @@ class NetFollow : public ChaosdTest {
   }
   [[nodiscard]] std::vector<std::string> sentences() {
     std::vector<std::string> all;
-    const auto status = life->feed.poll({0, life->feed.boot(), 0ms}, clock.now().steady,
+    const auto status = life->feed.poll({0, life->service.run(), 0ms}, clock.now().steady,
                                         [&](const FeedBatch& batch) {
                                           for (const auto& event : batch.events) {
                                             if (event.kind == ChaosEvent::Kind::fault_state) {

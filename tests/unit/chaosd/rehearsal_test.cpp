@@ -12,7 +12,7 @@ class Rehearsals : public ChaosdTest {
  protected:
   Result<Plan> plan(const FaultRequest& request) {
     life->watch.step();
-    return life->guard.plan_without_forecast({{request}});
+    return life->guard.plan_order({{request}}, Guard::Forecast::none);
   }
   /// Expects that the plan and both ways to inject give one refusal, and that nothing was done.
   void expect_refused(const FaultRequest& request, ErrorCode code, const std::string& words) {

@@ -16,7 +16,11 @@ TargetInfo target_with(const std::string& name, std::vector<std::string> address
 
 std::optional<NodeId> node_of_first(const std::vector<TargetInfo>& targets,
                                     const std::vector<NodeAddress>& nodes) {
-  return nodes_of_targets(targets, nodes).front();
+  EventFeed feed{"run"};
+  TargetBoard board{RuntimeKind::docker, feed};
+  board.put_targets(targets, {});
+  board.put_nodes(nodes, {});
+  return board.node_of_target(targets.front().name);
 }
 
 TEST(NodeOf, HostAndPortDecide) {
@@ -78,7 +82,7 @@ class Board : public ChaosdTest {
 };
 
 TEST_F(Board, PublishesEachChangeOnce) {
-  const auto seq = life->feed.seq();
+  const auto seq = life->newest_seq();
   world.at("n2").state = ContainerState::exited;
   life->watch.step();
   life->watch.step();
@@ -86,14 +90,14 @@ TEST_F(Board, PublishesEachChangeOnce) {
 }
 
 TEST_F(Board, ARestartBetweenTwoListingsIsAChangeToo) {
-  const auto seq = life->feed.seq();
+  const auto seq = life->newest_seq();
   world.start("n2");
   life->watch.step();
   EXPECT_THAT(sentences(seq), ::testing::ElementsAre("n2 is running"));
 }
 
 TEST_F(Board, AnotherNetworkIsAChangeOfWhatRunsOnly) {
-  const auto seq = life->feed.seq();
+  const auto seq = life->newest_seq();
   world.at("n2").addresses.push_back("10.9.0.2");
   life->watch.step();
   EXPECT_THAT(sentences(seq), ::testing::ElementsAre("n2 has other addresses now"));
@@ -105,7 +109,7 @@ TEST_F(Board, AnotherNetworkIsAChangeOfWhatRunsOnly) {
 }
 
 TEST_F(Board, ATargetThatIsGoneIsPublishedAsRemoved) {
-  const auto seq = life->feed.seq();
+  const auto seq = life->newest_seq();
   world.targets.erase("id-n3");
   life->watch.step();
   EXPECT_THAT(sentences(seq), ::testing::ElementsAre("n3 is removed"));
@@ -136,7 +140,7 @@ TEST_F(Board, NodeIdsStayWhileTheExporterIsAway) {
 }
 
 TEST_F(Board, ANodeIdThatBecomesKnownIsNewsOnce) {
-  const auto seq = life->feed.seq();
+  const auto seq = life->newest_seq();
   for (int i = 0; i < 2; ++i) {
     life->board.put_nodes(std::vector<NodeAddress>{{NodeId{5}, "n2:26257"}}, clock.now().wall);
   }

@@ -176,7 +176,7 @@ TEST_F(VigilTest, ATargetOfAnotherFaultDoesNotCountAsDead) {
 
 TEST_F(VigilTest, WithoutTheExporterTheFaultStaysAndOneEventSaysSo) {
   const auto id = inject(FaultKind::pause, "n2");
-  const auto before = life->feed.seq();
+  const auto before = life->newest_seq();
   exporter.state_answer = Error{ErrorCode::timeout, "the exporter does not answer: no answer"};
   exporter.impact_answer = Error{ErrorCode::timeout, "the exporter does not answer: no answer"};
   look();
