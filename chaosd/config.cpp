@@ -112,9 +112,7 @@ std::string convert(ChaosdConfig& config, RawFlags& raw) {
   using std::chrono::seconds;
   config.runtime = parse_enum<RuntimeKind>(raw.runtime).value_or(RuntimeKind::docker);
   if (raw.guard.empty()) raw.guard = config.exporter ? "enforce" : "off";
-  for (const GuardMode mode : {GuardMode::off, GuardMode::warn, GuardMode::enforce}) {
-    if (raw.guard == to_string(mode)) config.guard = mode;
-  }
+  config.guard = parse_enum<GuardMode>(raw.guard).value_or(GuardMode::off);
   config.limits.max_duration = duration_cast<seconds>(raw.max_duration);
   config.limits.default_duration = duration_cast<seconds>(raw.default_duration);
   if (raw.read_only) config.limits.mode = ServiceMode::read_only;

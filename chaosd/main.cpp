@@ -7,6 +7,8 @@
 #include <random>
 #include <thread>
 
+#include <spdlog/fmt/fmt.h>
+
 #include "chaosd/config.hpp"
 #include "chaosd/experiments/experiment_runner.hpp"
 #include "chaosd/experiments/experiment_service.hpp"
@@ -59,11 +61,7 @@ class Signals {
 
 /// Unlike that of any other run: it is in every fault's id and marks the feed's epoch.
 std::string name_of_this_run(const Now& now) {
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "%08llx%04x",
-                static_cast<unsigned long long>(to_ms(now.wall) / 1000),
-                std::random_device{}() & 0xFFFFU);
-  return text.data();
+  return fmt::format("{:08x}{:04x}", to_ms(now.wall) / 1000, std::random_device{}() & 0xFFFFU);
 }
 
 /// Connections take a quarter of the open files at most, two each: to revert a fault files must be

@@ -10,7 +10,6 @@ namespace faultline::chaos {
 
 namespace {
 
-bool is_open_one(const Experiment& experiment) { return experiment.is_open(); }
 bool has_ended(const Experiment& experiment) { return !experiment.is_open(); }
 
 std::string text_of(const std::vector<Experiment>& experiments) {
@@ -58,8 +57,7 @@ ExperimentBook::ExperimentBook(Opened opened, const ChaosClock& clock, EventFeed
 }
 
 Experiment* ExperimentBook::entry_of(const std::string& id) {
-  const auto entry =
-      std::ranges::find_if(entries_, [&](const Experiment& one) { return one.id == id; });
+  const auto entry = std::ranges::find(entries_, id, &Experiment::id);
   return entry == entries_.end() ? nullptr : &*entry;
 }
 
@@ -77,7 +75,7 @@ Status ExperimentBook::append(const std::string& lines, const std::string& point
 
 Status ExperimentBook::add(const Experiment& experiment) {
   const std::lock_guard lock(mutex_);
-  const auto open = static_cast<std::size_t>(std::ranges::count_if(entries_, is_open_one));
+  const auto open = static_cast<std::size_t>(std::ranges::count_if(entries_, &Experiment::is_open));
   if (open >= kOpenMax) {
     return Error{ErrorCode::conflict,
                  std::to_string(open) + " experiments are active; stop some first"};
@@ -140,10 +138,8 @@ Result<Experiment> ExperimentBook::want_off(const std::string& id, const std::st
 
 std::optional<Experiment> ExperimentBook::find(const std::string& id) const {
   const std::lock_guard lock(mutex_);
-  for (const auto& entry : entries_) {
-    if (entry.id == id) return entry;
-  }
-  return std::nullopt;
+  const auto entry = std::ranges::find(entries_, id, &Experiment::id);
+  return entry == entries_.end() ? std::nullopt : std::optional{*entry};
 }
 
 std::vector<Experiment> ExperimentBook::all() const {
@@ -154,7 +150,7 @@ std::vector<Experiment> ExperimentBook::all() const {
 std::vector<Experiment> ExperimentBook::open_ones() const {
   const std::lock_guard lock(mutex_);
   std::vector<Experiment> open;
-  std::ranges::copy_if(entries_, std::back_inserter(open), is_open_one);
+  std::ranges::copy_if(entries_, std::back_inserter(open), &Experiment::is_open);
   return open;
 }
 

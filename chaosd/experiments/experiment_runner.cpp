@@ -49,8 +49,7 @@ bool all_over(const ExperimentRun& run) {
 std::vector<FaultView*> refresh(ExperimentRun& run, const std::string& experiment,
                                 const Ledger& ledger) {
   for (const auto& fault : ledger.records_of_run(experiment, run.number)) {
-    const bool known = std::ranges::any_of(
-        run.records, [&](const FaultView& record) { return record.id == fault.view.id; });
+    const bool known = std::ranges::count(run.records, fault.view.id, &FaultView::id) > 0;
     if (!known) run.records.push_back(fault.view);
   }
   std::vector<FaultView*> missing;
@@ -232,8 +231,7 @@ bool ExperimentRunner::waits_for_evidence(Experiment& experiment, Rest rest, con
   constexpr std::chrono::seconds kWaitMost{90};
   const SteadyTime now = clock_.now().steady;
   rest.held_since = rest.held_since.value_or(now);
-  const bool may_pass = plan.awaits_raft_gauges;
-  if (!may_pass || now - *rest.held_since >= kWaitMost) return false;
+  if (!plan.awaits_raft_gauges || now - *rest.held_since >= kWaitMost) return false;
   experiment.runs.back().step -= 1;
   progress_of(experiment).rest = rest;
   say_waits_for(experiment, "waiting before the next step: " + joined(plan.guard.reasons));

@@ -31,19 +31,17 @@ Result<QueryAnswer> read_query_answer(int status, std::string_view body) {
     return Error{query_is_wrong ? ErrorCode::invalid : ErrorCode::upstream,
                  "Prometheus says: " + said};
   }
-  const auto data = document->find("data");
-  if (status != 200 || outcome != "success" || data == document->end()) return no_answer;
-  wire::ObjectReader inner{*data, "/data"};
-  const std::string type = inner.text("resultType");
-  if (inner.error()) return no_answer;
+  const auto& given_type = wire::at(*document, "data/resultType");
+  if (status != 200 || outcome != "success" || !given_type.is_string()) return no_answer;
+  const auto type = given_type.get<std::string>();
   if (type != "vector") {
     return Error{ErrorCode::invalid, "the query returns a " + type +
                                          "; write it like the expression of an alert rule, which "
                                          "returns a vector that is empty while all is well"};
   }
-  const auto result = data->find("result");
-  if (result == data->end() || !result->is_array()) return no_answer;
-  return QueryAnswer{static_cast<std::int64_t>(result->size())};
+  const auto& result = wire::at(*document, "data/result");
+  if (!result.is_array()) return no_answer;
+  return QueryAnswer{std::ssize(result)};
 }
 
 std::vector<Result<QueryAnswer>> PrometheusQueries::ask(const std::vector<std::string>& queries) {

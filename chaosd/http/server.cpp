@@ -14,10 +14,10 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include "chaosd/http/reply.hpp"
 #include "chaosd/http/request_reader.hpp"
+#include "common/base/descriptor.hpp"
 
 namespace faultline::chaos {
 
@@ -51,15 +51,12 @@ class Client {
  public:
   /// `place` is held as long as this lives.
   Client(int socket, std::shared_ptr<void> place)
-      : socket_(::fcntl(socket, F_DUPFD_CLOEXEC, 0)), place_(std::move(place)) {}
+      : place_(std::move(place)), socket_(::fcntl(socket, F_DUPFD_CLOEXEC, 0)) {}
   ~Client() {
     if (reader_.has_begun() && !replied_) {
       send(problem_reply(408, "timeout", "the request did not arrive in time"));
     }
-    ::close(socket_);
   }
-  Client(const Client&) = delete;
-  Client& operator=(const Client&) = delete;
 
   /// Nothing, too, for what follows the request.
   ReadResult read(std::string_view bytes) {
@@ -80,19 +77,19 @@ class Client {
   bool send_rest() {
     while (!unsent_.empty()) {
       const auto sent =
-          ::send(socket_, unsent_.data(), unsent_.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+          ::send(socket(), unsent_.data(), unsent_.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
       if (sent < 0) return errno != EAGAIN;
       unsent_.erase(0, static_cast<std::size_t>(sent));
     }
     // Only this direction: to close with bytes unread could cost the client its reply.
-    ::shutdown(socket_, SHUT_WR);
+    ::shutdown(socket(), SHUT_WR);
     return true;
   }
-  [[nodiscard]] int socket() const { return socket_; }
+  [[nodiscard]] int socket() const { return socket_.get(); }
 
  private:
-  const int socket_;
   const std::shared_ptr<void> place_;
+  const Descriptor socket_;  ///< After `place_`, so that it is closed before that is given up.
   RequestReader reader_;
   bool has_read_ = false;  ///< The request, or that it is none.
   bool is_head_ = false;

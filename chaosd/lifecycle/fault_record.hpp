@@ -41,6 +41,7 @@ struct Outcome {
   std::string grade = {};                          ///< The report's word for the forecast.
   FAULTLINE_FIELDS(ranges_unavailable, under_replicated, can_lose_nodes, verdicts, watched, blind,
                    together_with, complete, grade);
+  bool operator==(const Outcome&) const = default;
 };
 
 /// A fault with everything that undoing it needs after a crash; one line of the journal.

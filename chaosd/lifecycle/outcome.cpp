@@ -1,7 +1,6 @@
 #include "chaosd/lifecycle/outcome.hpp"
 
 #include <algorithm>
-#include <tuple>
 
 namespace faultline::chaos {
 
@@ -44,12 +43,9 @@ void add_figures(Outcome& outcome, const Result<FaultFigures>& figures) {
   outcome.watched = figures->watched.value_or(milliseconds{0});
 }
 
-bool same_facts(const Outcome& a, const Outcome& b) {
-  const auto facts = [](const Outcome& one) {
-    return std::tie(one.ranges_unavailable, one.under_replicated, one.can_lose_nodes, one.verdicts,
-                    one.blind, one.together_with, one.complete, one.grade);
-  };
-  return facts(a) == facts(b);
+bool same_facts(Outcome a, const Outcome& b) {
+  a.watched = b.watched;
+  return a == b;
 }
 
 milliseconds unwatched(const FaultRecord& record, WallTime now) {

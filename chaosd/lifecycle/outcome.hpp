@@ -15,7 +15,7 @@ void add_look(Outcome& outcome, const Result<ClusterState>& state);
 void add_figures(Outcome& outcome, const Result<FaultFigures>& figures);
 
 /// Equal but for the time watched.
-[[nodiscard]] bool same_facts(const Outcome& a, const Outcome& b);
+[[nodiscard]] bool same_facts(Outcome a, const Outcome& b);
 
 /// The grade that the exporter's report gives the plan's forecast, as a sentence. It begins with
 /// "as forecast", "better", "worse" or "unknown"; empty before the fault was in effect.

@@ -172,8 +172,8 @@ std::string Vigil::why_undo(const std::vector<FaultRecord>& records, const std::
     // The sum is the same whether the cluster has noticed the deaths or not.
     const auto lost = *impact->quorum_lost + *impact->quorum_lost_already - forecast_of(records);
     if (lost <= 0) return "";
-    return cause + ", and together with this fault " + std::to_string(lost) +
-           (lost == 1 ? " range" : " ranges") + " would lose quorum: undone";
+    return cause + ", and together with this fault " + counted(lost, "range") +
+           " would lose quorum: undone";
   }
   // Without quorum the survivors may not report the ranges, but the verdict is still known.
   if (state && state->verdict == VerdictState::unavailable) {

@@ -3,14 +3,11 @@
 #include <algorithm>
 
 #include "chaosd/store/digest.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 
 namespace {
-
-std::string ranges_text(std::int64_t count) {
-  return std::to_string(count) + (count == 1 ? " range" : " ranges");
-}
 
 api::Forecast forecast_of(const Impact& impact) {
   return {{.lease_lost = impact.lease_lost,
@@ -24,7 +21,7 @@ api::Forecast forecast_of(const Impact& impact) {
 }
 
 std::string quorum_sentence(const Impact& impact) {
-  std::string text = ranges_text(*impact.quorum_lost) + " would lose quorum";
+  std::string text = counted(*impact.quorum_lost, "range") + " would lose quorum";
   if (!impact.system_ranges.empty()) {
     text += ", among them ranges that the cluster itself needs:";
     for (const auto& name : impact.system_ranges) text += " " + name;
@@ -37,12 +34,13 @@ std::string quorum_sentence(const Impact& impact) {
 
 void add_ranges(std::vector<PlannedRisk>& risks, const Impact& impact) {
   if (impact.lease_lost.value_or(0) > 0) {
-    risks.push_back({Risk::lease_loss, impact.lease_lost,
-                     ranges_text(*impact.lease_lost) + " would lose their lease for a moment"});
+    risks.push_back(
+        {Risk::lease_loss, impact.lease_lost,
+         counted(*impact.lease_lost, "range") + " would lose their lease for a moment"});
   }
   if (impact.under_replicated.value_or(0) > 0) {
     risks.push_back({Risk::under_replication, impact.under_replicated,
-                     ranges_text(*impact.under_replicated) + " would be under-replicated"});
+                     counted(*impact.under_replicated, "range") + " would be under-replicated"});
   }
   if (impact.quorum_lost.value_or(0) > 0) {
     risks.push_back({Risk::quorum_loss, impact.quorum_lost, quorum_sentence(impact)});

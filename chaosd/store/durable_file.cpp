@@ -1,7 +1,6 @@
 #include "chaosd/store/durable_file.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -9,6 +8,7 @@
 #include <utility>
 
 #include <fcntl.h>
+#include <spdlog/fmt/fmt.h>
 #include <unistd.h>
 #include <zlib.h>
 
@@ -21,11 +21,8 @@ namespace {
 
 /// CRC-32.
 std::string checksum(std::string_view text) {
-  std::array<char, 9> hex{};
-  std::snprintf(
-      hex.data(), hex.size(), "%08lx",
-      ::crc32(0, reinterpret_cast<const Bytef*>(text.data()), static_cast<uInt>(text.size())));
-  return hex.data();
+  const auto* bytes = reinterpret_cast<const Bytef*>(text.data());
+  return fmt::format("{:08x}", ::crc32(0, bytes, static_cast<uInt>(text.size())));
 }
 
 Status write_and_flush(const Descriptor& file, std::string_view text, const std::string& path) {
