@@ -267,10 +267,8 @@ Result<Experiment> ExperimentService::stop(const std::string& id, const std::str
   if (was && was->current() != nullptr) {
     (void)ledger_.request_undo_of(id, "its experiment ends: " + reason);
   }
-  if (!stopped) return stopped.error();
-  Experiment experiment = std::move(stopped).value();
-  add_records(experiment);
-  return experiment;
+  if (stopped) add_records(*stopped);
+  return stopped;
 }
 
 Status ExperimentService::stop_all(const std::string& reason) {

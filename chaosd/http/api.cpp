@@ -91,28 +91,16 @@ Api::Api(ApiParts parts, AccessRules rules) : parts_(std::move(parts)), access_(
   for (const auto& route : routes_) router_.add(route.method, route.path);
 }
 
-const Route* Api::find(const HttpRequestIn& request, Call& call, Reply& refusal) const {
-  // The server leaves the body out of the reply to HEAD.
-  const std::string method = request.method == "HEAD" ? "GET" : request.method;
-  if (const auto match = router_.find(method, request.path)) {
-    auto decoded = percent_decode(match->id, false);
-    if (!decoded) {
-      refusal = error_reply(decoded.error());
-      return nullptr;
-    }
-    call.id = std::move(decoded).value();
-    return &routes_.at(match->route);
-  }
+Reply Api::no_route_reply(const HttpRequestIn& request) const {
   const std::string allowed = router_.allowed_methods(request.path);
   if (allowed.empty()) {
-    refusal = error_reply(
+    return error_reply(
         {ErrorCode::not_found, "nothing is served at this path; see /api/chaos/v1/openapi.yaml"});
-  } else {
-    refusal = problem_reply(405, "method_not_allowed",
-                            request.method + " is not allowed here; use " + allowed);
-    refusal.headers.emplace_back("Allow", allowed);
   }
-  return nullptr;
+  Reply reply = problem_reply(405, "method_not_allowed",
+                              request.method + " is not allowed here; use " + allowed);
+  reply.headers.emplace_back("Allow", allowed);
+  return reply;
 }
 
 /// One request on its way to its reply; outlives the call, as the reply may come later.
@@ -150,45 +138,49 @@ std::optional<Reply> Api::known_reply(Handling& handling, const HttpRequestIn& r
   return known;
 }
 
-void Api::dispatch(const HttpRequestIn& request, const Responder& respond,
-                   Handling& handling) const {
+std::optional<Reply> Api::dispatch(const HttpRequestIn& request, const Responder& respond,
+                                   Handling& handling) const {
   if (const auto source = access_.check_source(request); !source) {
-    return respond(error_reply(source.error()));
+    return error_reply(source.error());
   }
-  Call call{parts_, counts_, request};
-  Reply refusal;
-  const Route* route = find(request, call, refusal);
-  if (route == nullptr) return respond(std::move(refusal));
-  if (route->needs != Role::anyone) {
+  // The server leaves the body out of the reply to HEAD.
+  const auto match = router_.find(request.method == "HEAD" ? "GET" : request.method, request.path);
+  if (!match) return no_route_reply(request);
+  const auto id = percent_decode(match->id, false);
+  if (!id) return error_reply(id.error());
+  const Route& route = routes_.at(match->route);
+  Call call{parts_, counts_, request, *id};
+  if (route.needs != Role::anyone) {
     const auto who = access_.identify(request);
-    if (!who) return respond(error_reply(who.error()));
+    if (!who) return error_reply(who.error());
     handling.role = *who;
-    if (*who < route->needs) {
-      return respond(error_reply(
-          {ErrorCode::forbidden, "this needs the role " + std::string{to_string(route->needs)} +
-                                     "; the caller is " + std::string{to_string(*who)}}));
+    if (*who < route.needs) {
+      return error_reply(
+          {ErrorCode::forbidden, "this needs the role " + std::string{to_string(route.needs)} +
+                                     "; the caller is " + std::string{to_string(*who)}});
     }
   }
-  if (const auto mode = check_mode(*route, request); !mode) {
-    return respond(error_reply(mode.error()));
+  if (const auto mode = check_mode(route, request); !mode) {
+    return error_reply(mode.error());
   }
   for (const auto& [name, value] : request.query) {
     auto decoded_name = percent_decode(name, true);
     auto decoded = percent_decode(value, true);
-    if (!decoded_name) return respond(error_reply(decoded_name.error()));
-    if (!decoded) return respond(error_reply(decoded.error()));
+    if (!decoded_name) return error_reply(decoded_name.error());
+    if (!decoded) return error_reply(decoded.error());
     if (!call.query.emplace(*decoded_name, std::move(decoded).value()).second) {
-      return respond(error_reply(
-          {ErrorCode::malformed, "the parameter " + *decoded_name + " is given twice"}));
+      return error_reply(
+          {ErrorCode::malformed, "the parameter " + *decoded_name + " is given twice"});
     }
   }
   if (!request.body.empty() && changes_something(request.method) && !is_json(request)) {
-    return respond(problem_reply(415, "unsupported_media_type",
-                                 "the body must come with Content-Type: application/json"));
+    return problem_reply(415, "unsupported_media_type",
+                         "the body must come with Content-Type: application/json");
   }
-  if (auto known = known_reply(handling, request)) return respond(std::move(*known));
+  if (auto known = known_reply(handling, request)) return known;
   call.once = handling.once;
-  route->handle(call, respond);
+  route.handle(call, respond);
+  return std::nullopt;
 }
 
 void Api::finish(Handling& handling, Reply reply, const Responder& respond) const {
@@ -222,7 +214,7 @@ void Api::handle(const HttpRequestIn& request, const Responder& respond) const {
     finish(*handling, std::move(reply), respond);
   };
   try {
-    dispatch(request, guarded, *handling);
+    if (auto reply = dispatch(request, guarded, *handling)) guarded(std::move(*reply));
   } catch (const std::exception& exception) {
     parts_.log->error("request failed request_id={} method={} path={} error={}", handling->id,
                       request.method, request.path, exception.what());

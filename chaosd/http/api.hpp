@@ -123,8 +123,10 @@ class Api {
  private:
   struct Handling;
   [[nodiscard]] std::string next_id() const;
-  void dispatch(const HttpRequestIn& request, const Responder& respond, Handling& handling) const;
-  [[nodiscard]] const Route* find(const HttpRequestIn& request, Call& call, Reply& refusal) const;
+  /// Returns the reply to a request that is refused or repeated; any other goes to its route.
+  [[nodiscard]] std::optional<Reply> dispatch(const HttpRequestIn& request,
+                                              const Responder& respond, Handling& handling) const;
+  [[nodiscard]] Reply no_route_reply(const HttpRequestIn& request) const;
   [[nodiscard]] Status check_mode(const Route& route, const HttpRequestIn& request) const;
   /// The reply to a call whose Idempotency-Key is known or wrong; empty: it is to be done.
   [[nodiscard]] std::optional<Reply> known_reply(Handling& handling,

@@ -139,10 +139,10 @@ api::ExperimentRecord record_of(const Experiment& experiment) {
 
 api::ExperimentPlan document_of(const ExperimentAdmission& planned, std::string_view body) {
   api::ExperimentPlan document{.plan_hash = planned.hash, .steps = {}};
-  for (auto& step : expanded_steps(planned.steps, wire::parse_json(body))) {
-    document.steps.push_back({std::move(step), std::nullopt});
+  const auto steps = expanded_steps(planned.steps, wire::parse_json(body));
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    document.steps.push_back({steps[i], planned.plans[i]});
   }
-  for (std::size_t i = 0; i < planned.plans.size(); ++i) document.steps[i].plan = planned.plans[i];
   return document;
 }
 

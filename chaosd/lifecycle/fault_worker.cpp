@@ -369,10 +369,8 @@ void FaultWorker::check(Job& job) {
       if (!job.progress.marked) (void)put_mark(job);  // Logged there.
       return;
     }
-    job.progress.undo_reason = "it ended early";
-  } else {
-    job.progress.undo_reason = "the target is gone";
   }
+  job.progress.undo_reason = target ? "it ended early" : "the target is gone";
   job.progress.undo_requested = true;
   undo(job);
 }

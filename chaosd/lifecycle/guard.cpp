@@ -41,28 +41,18 @@ Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultI
   if (const auto begin = service_.may_begin(); !begin) input.refusal = begin.error().message;
   for (const auto& draft : drafts) {
     const auto& view = draft.record.view;
-    PlannedTarget target{view.kind,
-                         view.target,
-                         draft.record.target_id,
-                         view.node_id,
-                         draft.target.state,
-                         "",
-                         view.detail,
-                         board_.nodes_of(draft.record.params.peers)};
-    if (!draft.free) target.obstacle = draft.free.error().message;
-    target.rehearsal = draft.rehearsal;
-    input.targets.push_back(std::move(target));
+    const std::string obstacle = draft.free ? "" : draft.free.error().message;
+    input.targets.push_back({view.kind, view.target, draft.record.target_id, view.node_id,
+                             draft.target.state, obstacle, view.detail,
+                             board_.nodes_of(draft.record.params.peers), draft.rehearsal});
   }
-  if (forecast == Forecast::none || spares_nodes(input)) {
-    return make_plan(input, Error{ErrorCode::unavailable, "no forecast was asked for"});
-  }
-  if (exporter_ != nullptr && nodes_of(input).empty()) {
-    return make_plan(input, Error{ErrorCode::unavailable, board_.nodes_failure()});
-  }
-  if (exporter_ == nullptr) {
-    return make_plan(
-        input, Error{ErrorCode::unavailable, "no exporter is configured (--exporter.address)"});
-  }
+  const auto unknown = [&](const std::string& why) {
+    return make_plan(input, Error{ErrorCode::unavailable, why});
+  };
+  if (forecast == Forecast::none || spares_nodes(input))
+    return unknown("no forecast was asked for");
+  if (exporter_ == nullptr) return unknown("no exporter is configured (--exporter.address)");
+  if (nodes_of(input).empty()) return unknown(board_.nodes_failure());
   if (forecast == Forecast::for_later) return make_plan(input, later_impact(question_of(input)));
   return checked_plan(input, forecast);
 }

@@ -61,53 +61,6 @@ Result<FaultRecord> from_json(const json& object) {
   return record;
 }
 
-/// Collects the latest record of each fault.
-class JournalReader {
- public:
-  void read(std::string_view line) {
-    const auto document = wire::parse_json(body_of_line(line).value_or(""));
-    if (!document) {
-      contents_.corrupt_lines += 1;
-      return;
-    }
-    const bool is_known = has_known_version(*document);
-    const std::string id =
-        wire::read_leniently<JournalHead>(*document, wire::Texts::verbatim).fault.id;
-    auto record = from_json(*document);
-    if (is_known && record) return keep(id, std::move(record).value());
-    if (is_known && id.empty()) {
-      contents_.corrupt_lines += 1;
-      return;
-    }
-    // It is as it was written, so its version, kind or state is one that only its writer knows.
-    // What we know of this fault is then out of date, and stays before it.
-    if (const auto place = places_.find(id); place != places_.end()) {
-      auto& known = records_[place->second];
-      if (known) contents_.newer_lines += journal_line(*known);
-      known.reset();
-    }
-    contents_.newer_lines.append(line).push_back('\n');
-  }
-
-  [[nodiscard]] JournalContents finish() {
-    for (auto& record : records_) {
-      if (record) contents_.records.push_back(std::move(*record));
-    }
-    return std::move(contents_);
-  }
-
- private:
-  void keep(const std::string& id, FaultRecord record) {
-    const auto [place, is_new] = places_.try_emplace(id, records_.size());
-    if (is_new) records_.emplace_back();
-    records_[place->second] = std::move(record);
-  }
-
-  JournalContents contents_;
-  std::vector<std::optional<FaultRecord>> records_;
-  std::unordered_map<std::string, std::size_t> places_;
-};
-
 }  // namespace
 
 std::string journal_line(const FaultRecord& record) {
@@ -115,12 +68,41 @@ std::string journal_line(const FaultRecord& record) {
 }
 
 JournalContents read_journal(std::string_view text) {
-  JournalReader reader;
+  JournalContents contents;
+  std::vector<std::optional<FaultRecord>> latest;  // Of each fault, in order of creation.
+  std::unordered_map<std::string, std::size_t> places;
   for (auto end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
-    reader.read(text.substr(0, end));
+    const auto line = text.substr(0, end);
     text.remove_prefix(end + 1);
+    const auto document = wire::parse_json(body_of_line(line).value_or(""));
+    if (!document) {
+      contents.corrupt_lines += 1;
+      continue;
+    }
+    const bool is_known = has_known_version(*document);
+    const std::string id =
+        wire::read_leniently<JournalHead>(*document, wire::Texts::verbatim).fault.id;
+    auto record = from_json(*document);
+    if (is_known && record) {
+      const auto [place, is_new] = places.try_emplace(id, latest.size());
+      if (is_new) latest.emplace_back();
+      latest[place->second] = std::move(record).value();
+    } else if (is_known && id.empty()) {
+      contents.corrupt_lines += 1;
+    } else {
+      // It is as it was written, so its version, kind or state is one that only its writer knows.
+      // What we know of this fault is then out of date, and stays before it.
+      if (const auto place = places.find(id); place != places.end()) {
+        auto& known = latest[place->second];
+        if (known) contents.newer_lines += journal_line(*known);
+        known.reset();
+      }
+      contents.newer_lines.append(line).push_back('\n');
+    }
   }
-  JournalContents contents = reader.finish();
+  for (auto& record : latest) {
+    if (record) contents.records.push_back(std::move(*record));
+  }
   contents.torn_tail = !text.empty();  // Its append never returned, so it had no effect.
   return contents;
 }

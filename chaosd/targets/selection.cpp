@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "chaosd/runtime/text.hpp"
+#include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
 
 namespace faultline::chaos {
@@ -122,8 +122,7 @@ Status keep_leaseholders(const Selector& selector, std::vector<Candidate>& match
 /// Keeps the targets with the role.
 Status keep_role(const Selector& selector, std::vector<Candidate>& matching) {
   if (selector.role == NodeRole::leaseholder) return keep_leaseholders(selector, matching);
-  const NodeRole role = *selector.role;
-  if (role == NodeRole::gateway) {
+  if (selector.role == NodeRole::gateway) {
     std::erase_if(matching, [](const auto& one) { return !one.is_gateway; });
     if (!matching.empty()) return kDone;
     return Error{ErrorCode::conflict,
@@ -202,8 +201,7 @@ Result<std::vector<TargetInfo>> select_targets(const Selector& selector,
     if (matches(selector, one)) matching.push_back(one);
   }
   if (matching.empty()) {
-    return Error{ErrorCode::invalid, "no target matches all criteria of select; leave one out",
-                 "/select"};
+    return invalid("no target matches all criteria of select; leave one out", "/select");
   }
   std::ranges::sort(matching,
                     [](const auto& a, const auto& b) { return a.target.name < b.target.name; });
