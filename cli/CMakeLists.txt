@@ -5,13 +5,13 @@ configure_file(scenario/scenario_schema.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/scena
 
 faultline_library(faultline_cli
   SOURCES
-    capture/capture.cpp capture/capture_run.cpp capture/redactor.cpp
+    capture/capture.cpp capture/redactor.cpp
     client/direct_source.cpp client/exporter_source.cpp client/interrupt.cpp client/node_choice.cpp client/watches.cpp
     commands/advice.cpp commands/can_i.cpp commands/consent.cpp commands/demo.cpp commands/direct_flags.cpp commands/doctor.cpp
-    commands/documentation.cpp commands/fault.cpp commands/flags.cpp commands/heal.cpp commands/launch_flags.cpp commands/release.cpp
-    commands/reports.cpp commands/rolling_restart.cpp commands/run.cpp commands/run_files.cpp commands/run_preview.cpp
+    commands/documentation.cpp commands/fault.cpp commands/flags.cpp commands/launch_flags.cpp commands/release.cpp
+    commands/reports.cpp commands/rolling_restart.cpp commands/run.cpp commands/run_files.cpp
     commands/scenario_run.cpp commands/scenarios.cpp commands/status.cpp commands/up.cpp
-    containers/attached.cpp containers/container.cpp containers/discovery.cpp containers/engine.cpp containers/helper_image.cpp
+    containers/container.cpp containers/discovery.cpp containers/engine.cpp containers/helper_image.cpp
     containers/name_keeper.cpp containers/wiring.cpp
     doctor/assumptions.cpp doctor/checks.cpp doctor/from_here.cpp doctor/grants.cpp doctor/range_checks.cpp doctor/wiring_checks.cpp
     faults/fault_order.cpp faults/manifests.cpp faults/node_ids.cpp

@@ -1,17 +1,31 @@
-#include <algorithm>
-#include <memory>
+#include <unistd.h>
 
-#include "cli/capture/capture_run.hpp"
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <memory>
+#include <utility>
+
+#include "cli/capture/capture.hpp"
+#include "cli/client/interrupt.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/direct_flags.hpp"
-#include "cli/commands/run_preview.hpp"
 #include "cli/doctor/assumptions.hpp"
 #include "cli/doctor/from_here.hpp"
 #include "cli/doctor/grants.hpp"
 #include "cli/doctor/range_checks.hpp"
 #include "cli/doctor/wiring_checks.hpp"
+#include "cli/launch/run_record.hpp"
 #include "cli/program/program.hpp"
+#include "cli/view/words.hpp"
+#include "common/base/files.hpp"
+#include "common/base/printable.hpp"
+#include "common/base/url_secrets.hpp"
 #include "common/cluster/fault_kinds.hpp"
+#include "common/config/options.hpp"
+#include "exporter/cadences.hpp"
 #include "exporter/sql/dialect.hpp"
 #include "exporter/sql/login.hpp"
 
@@ -157,6 +171,91 @@ int examine(Session& session, DirectSource* asked, const std::vector<Check>& las
   return problem ? kNo : kOk;
 }
 
+/// Holds the values of --capture and --for.
+struct CaptureOrder {
+  std::string path;
+  std::optional<milliseconds> duration;  ///< If empty, until each node's metrics were read twice.
+};
+
+constexpr milliseconds kConcludeEvery{1'000};
+/// The time to read each node's metrics twice. A node whose address must be asked for comes later.
+constexpr milliseconds kTimeForTwoPages = exporter::kMetrics.rest + milliseconds{3'000};
+
+bool is_each_source_read(const ClusterSnapshot& state) {
+  return std::ranges::all_of(state.sources,
+                             [](const auto& one) { return one.took_ms.has_value(); });
+}
+
+Status check_path(const std::string& path) {
+  const auto wrong = [&](const std::string& why) {
+    return Error{ErrorCode::invalid, "cannot write " + path + ": " + why};
+  };
+  if (path.empty() || path == "-")
+    return Error{ErrorCode::invalid, "--capture needs the name of a file, such as capture.gz"};
+  if (auto writable = check_writable(path); !writable) return writable;
+  // The capture is renamed to that name, which would replace a device, a pipe or a link.
+  std::error_code ignored;
+  const auto status = std::filesystem::symlink_status(path, ignored);
+  if (exists(status) && !is_regular_file(status)) return wrong("it is not a regular file");
+  auto draft = path + ".new-XXXXXX";
+  if (!Descriptor{::mkstemp(draft.data())}) return wrong(std::strerror(errno));
+  ::unlink(draft.c_str());
+  return kDone;
+}
+
+/// Reads the two flags, and checks that the capture can be saved, without touching a file of that
+/// name. Fails with `invalid`.
+Result<CaptureOrder> order_of(const std::string& path, const std::optional<std::string>& duration) {
+  if (const auto usable = check_path(path); !usable) return usable.error();
+  if (!duration) return CaptureOrder{path, {}};
+  const auto read = config::parse_duration(*duration);
+  if (read && read->count() > 0 && *read <= std::chrono::hours{24})
+    return CaptureOrder{path, *read};
+  return Error{ErrorCode::invalid, "--for is \"" + printable(without_secrets(*duration)) +
+                                       "\"; use a duration of up to 24h, such as 30s or 10m"};
+}
+
+/// Watches the cluster through `source`, whose transport is `capture`, until the time is up, the
+/// capture is full or a signal comes. Meanwhile it shows the headline. Then it saves the capture,
+/// and returns a sentence that says so. If no node answers, it fails and leaves the file as it is.
+Result<std::string> watch_and_save(DirectSource& source, capture::Capture& capture,
+                                   const CaptureOrder& order, const Interrupt& interrupt,
+                                   const Session& session) {
+  auto& cluster = source.cluster();
+  const auto& clock = cluster.clock();
+  const auto began = clock.steady();
+  capture.begin(cluster.config());
+  // A capture is also useful if the server refuses our statements.
+  const auto read = source.state();
+  if (!read && !(capture.has_answers() && cluster.board().latest()))
+    return Error{read.error().code, "nothing was captured: " + read.error().message};
+  session.say("Capturing for " + duration_text(order.duration.value_or(kTimeForTwoPages)) +
+              ". Ctrl-C saves the capture sooner.");
+  auto all_read_at = clock.steady();
+  for (std::string shown;;) {
+    cluster.look();  // Otherwise the nodes' metrics would be read in turns, not all at once.
+    capture.conclude(cluster);
+    const auto now = clock.steady();
+    const auto state = cluster.board().latest();
+    const auto& title = state->judgement.headline.title;
+    if (std::exchange(shown, title) != title) session.say("  " + printable(title));
+    if (!is_each_source_read(*state)) all_read_at = now;
+    const auto end = order.duration ? began + *order.duration : all_read_at + kTimeForTwoPages;
+    if (now >= end || capture.is_full() || interrupt.seen()) break;
+    interrupt.wait(std::min(kConcludeEvery, std::chrono::ceil<milliseconds>(end - now)));
+  }
+  const auto took = std::chrono::round<std::chrono::seconds>(clock.steady() - began);
+  const auto saved =
+      replace_file(order.path, capture.finish(),
+                   {.is_private = true, .is_flushed = true, .has_other_writers = true});
+  if (!saved) return saved.error();
+  return "a capture of " + duration_text(took) + " is in " + order.path +
+         (capture.is_full() ? " (it ended at its limit of " +
+                                  std::to_string(capture::kTextBytesMax >> 20U) + " MiB of text)"
+                            : "") +
+         "; you can read it with zless before you send it";
+}
+
 /// The texts of --capture and --for.
 struct CaptureFlags {
   std::optional<std::string> path;
@@ -165,7 +264,7 @@ struct CaptureFlags {
 
 /// The checks go on with the capture's sources, so that nothing is read a second time for them.
 int capture_and_examine(Session& session, const DirectFlags& flags, const CaptureFlags& given) {
-  const auto order = capture::order_of(given.path.value_or(""), given.duration);
+  const auto order = order_of(given.path.value_or(""), given.duration);
   if (!order) return fail(order.error());
   const SystemClock clock;
   capture::Capture capture{clock};
@@ -174,7 +273,7 @@ int capture_and_examine(Session& session, const DirectFlags& flags, const Captur
   if (!*direct)
     return fail(kUsage, "--capture reads the nodes themselves; name the cluster with --url");
   std::optional<Interrupt> interrupt{std::in_place};
-  const auto saved = capture::watch_and_save(**direct, capture, *order, *interrupt, session);
+  const auto saved = watch_and_save(**direct, capture, *order, *interrupt, session);
   if (!saved) return fail(saved.error());
   const std::vector<Check> checks{{Finding::ok, *saved, ""}};
   if (interrupt->seen()) {
@@ -192,7 +291,7 @@ int capture_and_examine(Session& session, const DirectFlags& flags, const Captur
 int run_doctor(Session& session, const DirectFlags& flags, const CaptureFlags& given) {
   if (given.path) return capture_and_examine(session, flags, given);
   const auto direct = flags.source(session, is_read, DirectSource::Purpose::examination);
-  if (direct && !*direct) (void)use_names_of_running_faultline();
+  if (direct && !*direct) (void)launch::use_names_of_running_faultline();
   return direct ? examine(session, direct->get()) : fail(direct.error());
 }
 

@@ -7,12 +7,13 @@
 #include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
 #include "cli/commands/run_files.hpp"
-#include "cli/commands/run_preview.hpp"
 #include "cli/commands/scenario_run.hpp"
+#include "cli/launch/run_record.hpp"
 #include "cli/program/program.hpp"
 #include "cli/scenario/scenario_library.hpp"
 #include "cli/view/report_text.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 
 namespace faultline::cli {
@@ -105,6 +106,33 @@ Result<std::vector<Scenario>> read_all(const RunRequest& request) {
   return scenarios;
 }
 
+bool is_lacking_here(const Error& error) {
+  const auto& field = error.field;
+  if (error.code == ErrorCode::unsupported) return true;
+  if (error.code == ErrorCode::conflict) return field.ends_with("/kind");
+  if (error.code == ErrorCode::not_found) {
+    return contains(field, "/node_id") || contains(field, "/peers");
+  }
+  return error.code == ErrorCode::invalid && (field.starts_with("/expect/") || field == "/abort" ||
+                                              field.ends_with("/select/locality"));
+}
+
+/// Returns what this cluster or chaosd lacks for the scenario, or an empty string. `checked` is the
+/// result of ScenarioRunner::check. A mistake in the file, an unreachable daemon and a node that is
+/// down do not count.
+std::string why_unsupported(Session& session, const Scenario& scenario, const Status& checked) {
+  const auto needed = scenario.steady_state().nodes_up.value_or(0);
+  const auto state = session.exporter().state();
+  const auto nodes = state ? std::ssize(state->nodes) : 0;
+  if (nodes > 0 && nodes < needed) {
+    return scenario.path + ": it needs " + counted(needed, "node") + ", and the cluster has " +
+           std::to_string(nodes);
+  }
+  if (checked) return "";
+  // If no cluster is known, every node seems to be missing, which says nothing about the scenario.
+  return nodes > 0 && is_lacking_here(checked.error()) ? checked.error().message : "";
+}
+
 /// For each scenario why it is skipped, or nothing.
 Result<std::vector<std::string>> check_all(Session& session, ScenarioRunner& runner,
                                            const RunRequest& request,
@@ -116,6 +144,16 @@ Result<std::vector<std::string>> check_all(Session& session, ScenarioRunner& run
     if (!known && reasons.back().empty()) return known.error();
   }
   return reasons;
+}
+
+/// Finds where the user's SQL goes, from the `arguments` of DirectFlags. Call it before any thread.
+Result<workload::SqlAccess> find_sql_access(const std::vector<std::string>& arguments) {
+  const auto running = launch::use_names_of_running_faultline();
+  if (!running) return running.error();
+  const auto& run = *running;
+  // A workload that is meant for the demo must not reach the cluster of COCKROACH_URL.
+  const bool is_demo = run && run->command == "demo";
+  return workload::SqlAccess::create(arguments, !is_demo || !arguments.empty());
 }
 
 int finish_runs(Session& session, const RunRequest& request, const std::vector<RunEnd>& runs) {
@@ -177,7 +215,7 @@ int run_all(Session& session, const RunRequest& request) {
     const int times = skip.is_skipped || request.dry_run ? 1 : request.repeat;
     for (int run = 0; run < times && goes_on(); ++run) {
       runs.push_back(skip.is_skipped   ? skip
-                     : request.dry_run ? dry_run(session, runner, scenario)
+                     : request.dry_run ? runner.dry_run(scenario)
                                        : runner.run(scenario));
       say_how_it_ended(session, runs.back());
     }

@@ -5,13 +5,13 @@
 
 #include "cli/commands/consent.hpp"
 #include "cli/commands/run_files.hpp"
-#include "cli/commands/run_preview.hpp"
 #include "cli/faults/node_ids.hpp"
 #include "cli/view/plan_text.hpp"
 #include "cli/view/words.hpp"
 #include "cli/workload/trial.hpp"
 #include "common/base/printable.hpp"
 #include "common/cluster/measured.hpp"
+#include "common/cluster/steady_state.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
 #include "common/report/tables.hpp"
@@ -55,6 +55,20 @@ Status check_node_counts(const Scenario& scenario, const ClusterSnapshot& state)
                                         "; see `faultline status`"};
 }
 
+/// Returns why the scenario's steady state does not hold in `state`, or an empty string if it
+/// holds. chaosd decides that again when the run begins. The function is pure.
+std::string why_not_steady(const Scenario& scenario, const ClusterSnapshot& state) {
+  return faultline::why_not_steady(scenario.steady_state(),
+                                   {state.cluster.nodes_up, state.verdict.can_lose_nodes,
+                                    state.ranges_unavailable, state.ranges_underreplicated});
+}
+
+/// Returns a sentence on the nodes that have yet to catch up, or "" if the exporter names none.
+std::string why_not_caught_up(Session& session) {
+  const auto state = session.exporter().state();
+  return state ? state->healing.catch_up.sentence : "";
+}
+
 /// Returns whether the cluster has all its nodes up, but cannot lose one although it is large
 /// enough. A new cluster is so until its ranges have been replicated.
 bool may_be_new(Session& session) {
@@ -77,8 +91,37 @@ Result<client::Received<api::ExperimentPlan>> plans_from(Session& session, const
 
 }  // namespace
 
-Result<client::Received<api::ExperimentPlan>> ScenarioRunner::plan(const Scenario& scenario) {
-  return plans_from(session_, scenario);
+RunEnd ScenarioRunner::dry_run(const Scenario& scenario) {
+  RunEnd end{kOk, scenario.path, "this was a dry run; nothing was broken"};
+  session_.say("Plan of " + printable(scenario.path) + ": " + scenario.experiment.name);
+  const auto plan = plans_from(session_, scenario);
+  if (!plan) return {exit_code_of(plan.error()), scenario.path, plan.error().message};
+  end.plan = plan->document;
+  std::string text = workload::definition_text(scenario.application);
+  if (!scenario.application.first_command().empty()) text += "Commands need --allow-commands.\n";
+  std::size_t number = 0;
+  std::string refusal;
+  bool asks = false;
+  for (const auto& step : plan->steps) {
+    text += "\n" + session_.paint()(Tone::strong, step_title(step, ++number)) + "\n";
+    if (!step.plan) continue;
+    text += plan_text(*step.plan, needs_consent(*step.plan), session_.paint());
+    if (refusal.empty() && is_refused(*step.plan)) refusal = refusal_text(*step.plan);
+    asks = asks || needs_consent(*step.plan);
+  }
+  if (asks && !scenario.accept.empty()) {
+    text += "\nThe scenario consents to " + listed(scenario.accept) + ".\n";
+  }
+  if (const auto state = session_.exporter().state()) {
+    const auto why = why_not_steady(scenario, *state);
+    if (!why.empty()) text += "\nIt would wait first: " + why + ".\n";
+  }
+  session_.say(text);
+  end.is_skipped = refusal.empty();
+  if (refusal.empty()) return end;
+  end.code = kCouldNotRun;
+  end.trouble = "chaosd would refuse it: " + refusal;
+  return end;
 }
 
 Status ScenarioRunner::check(const Scenario& scenario) {

@@ -48,8 +48,8 @@ class ScenarioRunner {
   ScenarioRunner(Session& session, Interrupt& interrupt, Options options)
       : session_(session), interrupt_(interrupt), options_(std::move(options)) {}
 
-  /// Every step as it would run now. Breaks nothing.
-  [[nodiscard]] Result<client::Received<api::ExperimentPlan>> plan(const Scenario& scenario);
+  /// Prints the steps with their plans, the workload and the checks. Breaks nothing.
+  [[nodiscard]] RunEnd dry_run(const Scenario& scenario);
   /// Whether chaosd knows every target and kind of fault. Breaks nothing.
   [[nodiscard]] Status check(const Scenario& scenario);
   /// The same, and whether it could begin as things are now.

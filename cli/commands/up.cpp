@@ -1,18 +1,25 @@
+#include <algorithm>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "cli/commands/commands.hpp"
+#include "cli/commands/consent.hpp"
 #include "cli/commands/direct_flags.hpp"
+#include "cli/commands/flags.hpp"
 #include "cli/commands/launch_flags.hpp"
-#include "cli/containers/attached.hpp"
 #include "cli/containers/engine.hpp"
 #include "cli/containers/helper_image.hpp"
+#include "cli/containers/name_keeper.hpp"
+#include "cli/containers/wiring.hpp"
 #include "cli/launch/cluster_access.hpp"
 #include "cli/launch/folders.hpp"
 #include "cli/launch/left_faults.hpp"
 #include "cli/launch/readiness.hpp"
 #include "cli/program/program.hpp"
+#include "cli/view/words.hpp"
+#include "common/base/printable.hpp"
 #include "common/base/standard_output.hpp"
 
 namespace faultline::cli {
@@ -26,21 +33,109 @@ constexpr std::chrono::seconds kExporterGrace{10};
 struct UpFlags {
   LaunchFlags shared;
   DirectFlags cluster;
-  ContainerFlags containers;
+  ContainerChoice containers;
+  bool yes = false;
+  milliseconds wait{60'000};  ///< How long to wait for nodes that start late.
   bool probe = false;
   bool no_probe = false;
+
+  [[nodiscard]] bool has_containers() const {
+    return !containers.patterns.empty() || !containers.compose_project.empty();
+  }
 };
 
-Result<Attachment> attach_to_cluster(const UpFlags& flags, launch::Supervisor& supervisor,
-                                     const Installation& installation) {
-  Result<Attachment> attachment = Attachment{flags.cluster.given(), {}, {}};
-  if (flags.containers.given()) {
-    const AttachContext context{flags.cluster.given(), flags.probe,
-                                supervisor.folder().run().folder};
-    attachment = attach_containers(flags.containers, context, installation, supervisor.interrupt());
+/// Holds the flags and names that the daemons need to reach the user's cluster.
+struct Attachment {
+  std::vector<std::string> exporter_arguments;
+  std::vector<std::string> chaosd_arguments;  ///< Empty if the run only watches.
+  std::unique_ptr<NameKeeper> names;          ///< Null without containers.
+  bool has_helper = false;                    ///< Network and disk faults are possible.
+};
+
+Status agree_to_list(const Interrupt& interrupt) {
+  if (!can_ask()) {
+    return Error{
+        ErrorCode::invalid,
+        "there is no terminal to ask on; add --yes to let Faultline break these containers"};
   }
-  if (attachment && flags.probe) attachment->exporter_arguments.emplace_back("--collector.probe");
-  return attachment;
+  if (is_agreed("Go on?", interrupt)) return kDone;
+  return Error{ErrorCode::conflict, "nothing was started"};
+}
+
+/// Looks until no node is awaited any more. After `patience` it takes the nodes that there are.
+Result<Discovery> await_nodes(chaos::DockerEngine& engine, ContainerChoice choice,
+                              const ThisMachine& machine, milliseconds patience,
+                              const Interrupt& interrupt) {
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  for (bool is_said = false; !interrupt.seen(); interrupt.wait(std::chrono::seconds{1})) {
+    choice.waits = std::chrono::steady_clock::now() < deadline;
+    auto found = discover(engine, choice, machine);
+    if (!found || found->awaited.empty()) return found;
+    if (std::exchange(is_said, true)) continue;
+    print_out("Waiting up to " + duration_text(patience) + " (--wait) for `cockroach start` in " +
+              printable(listed(found->awaited)) + ".\n");
+  }
+  return Error{ErrorCode::conflict, "interrupted"};
+}
+
+/// Builds the helper image if it is missing, and returns its name.
+Result<std::string> provide_helper_image(const Installation& installation,
+                                         chaos::DockerEngine& engine) {
+  const auto image = HelperImage::create(installation);
+  if (!image) return image.error();
+  const std::string name = image->own_name();
+  if (image->is_on(engine, name)) return name;
+  print_out("Building the image " + name + " for network and disk faults.\n");
+  if (auto built = image->build(engine, name); !built) return built.error();
+  return name;
+}
+
+/// Finds the nodes, lists them on stdout, asks for consent unless --yes is given, and builds the
+/// helper image if it is missing. If the build fails, it says which faults are lost and continues.
+Result<Attachment> attach_containers(const UpFlags& flags, const std::string& folder,
+                                     const Installation& installation, const Interrupt& interrupt) {
+  net::AddressBook book;
+  const auto address = find_engine(book);
+  if (!address) return address.error();
+  auto engine = address->client(book);
+  const auto& given = flags.cluster.given();
+  const auto has_argument = [&](std::string_view flag) {
+    return std::ranges::any_of(given, [&](const auto& one) { return one.starts_with(flag); });
+  };
+  ContainerChoice choice = flags.containers;
+  choice.has_url = has_argument("--url=") || has_argument("--cockroach.sql=");
+  choice.has_certificates = has_argument("--cockroach.certs-dir=");
+  const auto found = await_nodes(engine, choice, ThisMachine::look(address->machine(), book),
+                                 flags.wait, interrupt);
+  if (!found) return found.error();
+  auto arguments = choice.has_url ? std::vector<std::string>{} : seed_arguments(*found);
+  arguments.insert(arguments.end(), given.begin(), given.end());
+  if (auto usable = launch::check_cluster(arguments, launch::own_variable); !usable) {
+    return usable.error();
+  }
+  print_out(discovery_text(*found));
+  if (flags.probe) {
+    print_out("The probe will write to a database of its own; --no-probe turns it off.\n");
+  }
+  if (auto agreed = flags.yes ? Status{kDone} : agree_to_list(interrupt); !agreed) {
+    return agreed.error();
+  }
+
+  const std::string names_file = folder + "/container-names";
+  Attachment attached{std::move(arguments), address->chaosd_arguments(),
+                      std::make_unique<NameKeeper>(*address, *found, names_file)};
+  attached.exporter_arguments.push_back("--names.file=" + names_file);
+  attached.chaosd_arguments.push_back(closed_list_argument(*found));
+  if (const auto image = provide_helper_image(installation, engine)) {
+    attached.chaosd_arguments.push_back("--docker.helper-image=" + *image);
+    attached.has_helper = true;
+  } else {
+    print_out(printable("There is no image for network and disk faults: " + image.error().message) +
+              ".\nThe other faults work.\n");
+  }
+  if (auto written = attached.names->step(); !written) return written.error();
+  attached.names->follow();
+  return attached;
 }
 
 Status start_daemons(launch::Supervisor& supervisor, const launch::Wiring& wiring,
@@ -119,7 +214,7 @@ int shut_down(launch::Supervisor& supervisor, const Installation& installation,
 }
 
 int run_up(UpFlags& flags) {
-  if (flags.containers.given()) {
+  if (flags.has_containers()) {
     flags.probe = !flags.no_probe;  // Scenarios count lost writes.
   } else if (auto named = launch::check_cluster(flags.cluster.given(), launch::own_variable);
              !named) {
@@ -149,12 +244,16 @@ int run_up(UpFlags& flags) {
                                   " and start again, or start afresh with another --dir");
   }
 
-  const auto chaosd = !flags.containers.given() ? Result<std::string>{""}
-                                                : installation.program("faultline-chaosd");
+  const auto chaosd =
+      !flags.has_containers() ? Result<std::string>{""} : installation.program("faultline-chaosd");
   if (!chaosd) return cannot(chaosd.error());
-  const auto attachment = attach_to_cluster(flags, supervisor, installation);
+  Result<Attachment> attachment = Attachment{flags.cluster.given(), {}, {}};
+  if (flags.has_containers()) {
+    attachment = attach_containers(flags, run.folder, installation, supervisor.interrupt());
+  }
   if (supervisor.interrupt().seen()) return fail(kInterrupted, "interrupted; nothing was started");
   if (!attachment) return fail(attachment.error());
+  if (flags.probe) attachment->exporter_arguments.emplace_back("--collector.probe");
   const auto wiring = shared.wiring(*parts, *chaosd, run.folder);
   if (!wiring) return cannot(wiring.error());
   status = start_daemons(supervisor, *wiring, *attachment);
@@ -186,6 +285,36 @@ int build_helper_image() {
   return kOk;
 }
 
+void add_container_flags(CLI::App& command, UpFlags& flags) {
+  const std::string heading = "To break the cluster's containers as well";
+  const auto not_empty = [](const std::string& text) {
+    return std::string{split_commas(text).empty() ? "it is empty" : ""};
+  };
+  command
+      .add_option_function<std::vector<std::string>>(
+          "--containers",
+          [&flags](const std::vector<std::string>& values) {
+            for (const auto& value : values) {
+              for (auto& one : split_commas(value))
+                flags.containers.patterns.push_back(std::move(one));
+            }
+          },
+          "Names of the nodes' containers, or patterns such as 'roach*'")
+      ->type_name("PATTERN")
+      ->check(not_empty)
+      ->group(heading);
+  command
+      .add_option("--compose-project", flags.containers.compose_project,
+                  "The nodes of a Compose project")
+      ->type_name("NAME")
+      ->check(not_empty)
+      ->group(heading);
+  command.add_flag("--yes", flags.yes, "Do not ask whether these containers may be broken")
+      ->group(heading);
+  add_duration(command, "--wait", flags.wait, "How long to wait for nodes that start late (60s)")
+      ->group(heading);
+}
+
 }  // namespace
 
 void add_up(Program& program) {
@@ -200,7 +329,7 @@ void add_up(Program& program) {
       .add_flag("--no-probe", flags->no_probe,
                 "Turn off the test writes, which are on by default with containers")
       ->excludes("--probe");
-  flags->containers.add_to(command);
+  add_container_flags(command, *flags);
   flags->shared.add_to(
       command, "Keep reports, logs and active faults there; default ~/.local/state/faultline/up");
   command.footer(

@@ -8,6 +8,7 @@
 #include "cli/launch/folders.hpp"
 #include "common/base/files.hpp"
 #include "common/base/text.hpp"
+#include "common/net/names_file.hpp"
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
@@ -100,6 +101,15 @@ Result<std::optional<RunRecord>> meant_run(const std::vector<RunRecord>& runs) {
   if (runs.empty()) return std::optional<RunRecord>{};
   return Error{ErrorCode::invalid,
                listed(names) + " are running; say which one with --exporter and --chaosd"};
+}
+
+Result<std::optional<RunRecord>> use_names_of_running_faultline() {
+  const auto meant = meant_run(announced_runs(temporary_prefix(own_variable)));
+  const auto run = meant ? *meant : std::nullopt;
+  std::error_code ignored;
+  if (!run || !std::filesystem::exists(run->folder + "/container-names", ignored)) return run;
+  const auto names = net::use_names_file(run->folder + "/container-names");
+  return names ? Result{run} : names.error();
 }
 
 std::vector<ProcessId> processes_with_argument(const std::string& prefix) {
