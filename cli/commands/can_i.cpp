@@ -9,7 +9,6 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
-#include "cli/maintenance/holder.hpp"
 #include "cli/maintenance/steady_yes.hpp"
 #include "cli/maintenance/stop_answer.hpp"
 #include "cli/program/program.hpp"

@@ -9,7 +9,6 @@
 #include "cli/commands/consent.hpp"
 #include "cli/commands/flags.hpp"
 #include "cli/faults/fault_order.hpp"
-#include "cli/faults/manifests.hpp"
 #include "cli/faults/node_ids.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/plan_text.hpp"

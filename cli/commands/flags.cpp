@@ -1,7 +1,13 @@
 #include "cli/commands/flags.hpp"
 
 #include "cli/view/words.hpp"
+#include "common/api/reservations.hpp"
 #include "common/config/options.hpp"
+
+#include <pwd.h>
+#include <unistd.h>
+
+#include <array>
 
 namespace faultline::cli {
 
@@ -32,6 +38,16 @@ CLI::Option* add_duration(CLI::App& command, const std::string& flag, millisecon
           },
           help)
       ->type_name("DURATION");
+}
+
+std::string default_holder() {
+  // A container may run as a user who has no name.
+  const auto* account = ::getpwuid(::getuid());
+  const std::string user = account != nullptr ? account->pw_name : std::to_string(::getuid());
+  std::array<char, 256> host{};
+  const bool has_host = ::gethostname(host.data(), host.size() - 1) == 0;
+  return (has_host ? user + "@" + host.data() : user)
+      .substr(0, api::ReserveRequest::kHolderBytesMax);
 }
 
 }  // namespace faultline::cli

@@ -19,4 +19,7 @@ void add_list(CLI::App& command, const std::string& flag, std::vector<std::strin
 CLI::Option* add_duration(CLI::App& command, const std::string& flag, milliseconds& value,
                           const std::string& help);
 
+/// Returns user@host, the name in which nodes are reserved unless the user gives another.
+[[nodiscard]] std::string default_holder();
+
 }  // namespace faultline::cli

@@ -7,7 +7,7 @@
 
 #include "cli/client/node_choice.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/maintenance/holder.hpp"
+#include "cli/commands/flags.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/status_text.hpp"
 #include "common/base/printable.hpp"

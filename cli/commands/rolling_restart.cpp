@@ -11,7 +11,6 @@
 #include "cli/commands/consent.hpp"
 #include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
-#include "cli/maintenance/holder.hpp"
 #include "cli/maintenance/stop_answer.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/restart_text.hpp"

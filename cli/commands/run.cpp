@@ -10,7 +10,7 @@
 #include "cli/commands/scenario_run.hpp"
 #include "cli/launch/run_record.hpp"
 #include "cli/program/program.hpp"
-#include "cli/scenario/scenario_library.hpp"
+#include "cli/scenario/scenario_file.hpp"
 #include "cli/view/report_text.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"

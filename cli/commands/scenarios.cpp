@@ -5,7 +5,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/scenario_run.hpp"
 #include "cli/program/program.hpp"
-#include "cli/scenario/scenario_library.hpp"
+#include "cli/scenario/scenario_file.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/wire/json_write.hpp"

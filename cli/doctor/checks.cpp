@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 
 #include <nlohmann/json.hpp>
@@ -10,6 +11,8 @@
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
 #include "common/cluster/node_names.hpp"
+#include "exporter/sources/placement.hpp"
+#include "exporter/sql/dialect.hpp"
 
 namespace faultline::cli {
 
@@ -170,6 +173,118 @@ std::vector<Check> check_fault_kinds(const api::Capabilities& capabilities) {
   return checks;
 }
 
+constexpr std::string_view kRun = ": run GRANT ";
+constexpr std::string_view kSystem = "SYSTEM ";
+constexpr std::string_view kTo = " TO ";
+
+/// "the user x may not read y: run GRANT …", taken apart.
+struct Refusal {
+  std::string deed;  ///< "the user x may not read y".
+  std::string what;  ///< "SYSTEM VIEWCLUSTERMETADATA".
+  std::string user;  ///< As SQL wants it.
+  bool operator<(const Refusal& other) const { return what < other.what; }
+};
+
+std::optional<Refusal> taken_apart(const std::string& error) {
+  const auto run = error.find(kRun);
+  const auto to = error.rfind(kTo);
+  if (run == std::string::npos || to == std::string::npos || to < run) return std::nullopt;
+  const auto what = run + kRun.size();
+  return Refusal{error.substr(0, run), error.substr(what, to - what),
+                 error.substr(to + kTo.size())};
+}
+
+const sql::Privilege* privilege_of(const Refusal& refusal) {
+  const auto found = std::find_if(
+      sql::kPrivileges.begin(), sql::kPrivileges.end(),
+      [&](const auto& each) { return refusal.what == std::string{kSystem}.append(each.name); });
+  return found == sql::kPrivileges.end() ? nullptr : &*found;
+}
+
+/// Checks that the probe is on. Without chaosd the exporter only watches, and needs no probe.
+Check check_probe(const ClusterSnapshot& state, bool has_chaosd, const SetupAdvice& advice) {
+  if (state.ledger) return {Finding::ok, "the probe is on", ""};
+  for (const auto& source : state.sources) {
+    if (source.name != "probe") continue;
+    return {Finding::warning, "the probe is on, and has not begun to write",
+            "it needs a node that answers, a login and its grants"};
+  }
+  return {has_chaosd ? Finding::warning : Finding::ok,
+          "the probe is off: lost writes are not counted, and scenarios that ask for them are "
+          "refused",
+          advice.probe};
+}
+
+Check check_exporter_follows(const ClusterSnapshot& state, const SetupAdvice& advice) {
+  for (const auto& source : state.sources) {
+    if (source.name != "containers") continue;
+    if (source.ok) return {Finding::ok, "the exporter follows chaosd", ""};
+    return {Finding::warning, "chaosd answers here, but not to the exporter",
+            "check the exporter's --chaosd.address and --chaosd.token-file"};
+  }
+  return {Finding::warning, "the exporter does not follow chaosd: faults get no report",
+          advice.reports};
+}
+
+std::vector<Check> check_targets_are_nodes(const ClusterSnapshot& state,
+                                           const std::vector<api::Target>& targets,
+                                           const SetupAdvice& advice) {
+  std::set<NodeId> matched;
+  for (const auto& target : targets) {
+    if (const auto id = target.node_id) matched.insert(*id);
+  }
+  if (targets.empty()) return {};  // check_targets reports that case.
+  if (matched.empty()) {
+    return {{Finding::warning, "chaosd knows the node of no target: no plan can be judged",
+             "start chaosd with --exporter.address; if it has that, check that the targets' names "
+             "are the hosts that the nodes advertise"}};
+  }
+  std::vector<NodeId> without;
+  for (const auto& node : state.nodes) {
+    if (!matched.contains(node.id) && node.status.code != NodeCode::decommissioned) {
+      without.push_back(node.id);
+    }
+  }
+  if (without.empty()) return {{Finding::ok, "chaosd has a target for every node", ""}};
+  return {{Finding::warning, node_names(without) + " cannot be broken: chaosd has no such target",
+           advice.targets}};
+}
+
+constexpr auto kRangesOfLargeScan = sources::PlacementSource::kManyRanges;
+
+/// Returns the number of ranges, or 0 if unknown. Without descriptors, it assumes three replicas.
+std::int64_t estimate_ranges(const ClusterSnapshot& state) {
+  const auto& nodes = state.nodes;
+  std::int64_t replicas = 0;
+  for (const auto& node : nodes) replicas += node.ranges.value_or(0);
+  const auto each = std::clamp<std::int64_t>(std::ssize(nodes), 1, 3);
+  return state.ranges_total.value_or(replicas / each);
+}
+
+/// Returns why a store seems to be missing, or "". No status table lists a lost store. But nodes
+/// usually have equally many stores, and store ids have no gaps until a node leaves.
+std::string sign_of_missing_store(const ClusterSnapshot& state) {
+  std::map<std::size_t, std::vector<NodeId>> by_count;
+  std::set<std::int64_t> ids;
+  bool all_told = true;
+  for (const auto& node : state.nodes) {
+    const auto stores = node.stores.value_or(std::vector<StoreView>{});
+    all_told = all_told && !stores.empty();
+    if (stores.empty()) continue;
+    by_count[stores.size()].push_back(node.id);
+    for (const auto& store : stores) ids.insert(store.id.value);
+  }
+  std::int64_t gap = 1;
+  while (ids.contains(gap)) ++gap;
+  std::vector<std::string> signs;
+  if (by_count.size() > 1) {
+    signs.push_back("other nodes have more stores than " + node_names(by_count.begin()->second));
+  }
+  if (all_told && gap <= std::ssize(ids))
+    signs.push_back("no node has store " + std::to_string(gap));
+  return listed(signs);
+}
+
 }  // namespace
 
 std::vector<Check> check_exporter(const Result<ClusterSnapshot>& state, const SetupAdvice& advice) {
@@ -294,6 +409,98 @@ SetupAdvice setup_advice_for(const Result<ClusterSnapshot>& state,
   const bool has_pods = capabilities ? capabilities->runtime == RuntimeKind::kubernetes
                                      : state && std::ranges::any_of(state->nodes, has_namespace);
   return has_pods ? kInKubernetes : kOnMachines;
+}
+
+std::vector<Check> check_grants(const ClusterSnapshot& state,
+                                const std::vector<std::string>& refusals) {
+  std::set<Refusal> missing;  // One for each privilege.
+  auto errors = refusals;
+  for (const auto& source : state.sources) errors.push_back(source.error);
+  for (const auto& error : errors) {
+    if (auto refusal = taken_apart(error)) missing.insert(std::move(*refusal));
+  }
+  if (missing.empty()) return {};
+  std::vector<Check> checks;
+  std::string system;
+  std::string others;
+  const auto user = missing.begin()->user;
+  for (const auto& each : missing) {
+    const auto* privilege = privilege_of(each);
+    const auto lost =
+        privilege == nullptr ? "" : "; not known without it: " + std::string{privilege->needed_for};
+    checks.push_back({Finding::problem, each.deed + lost, ""});
+    if (each.what.starts_with(kSystem)) {
+      system += (system.empty() ? "" : ", ") + each.what.substr(kSystem.size());
+    } else {
+      others += " GRANT " + each.what + std::string{kTo} + user + ";";
+    }
+  }
+  if (!system.empty()) {
+    others = " GRANT " + std::string{kSystem} + system + std::string{kTo} + user + ";" + others;
+  }
+  checks.push_back({Finding::problem, "privileges are missing", "as an admin, run" + others});
+  return checks;
+}
+
+std::vector<Check> check_wiring(const ClusterSnapshot& state,
+                                const Result<api::TargetList>& targets, const SetupAdvice& advice) {
+  std::vector<Check> checks;
+  if (targets) {
+    checks = check_targets_are_nodes(state, targets->targets, advice);
+    checks.push_back(check_exporter_follows(state, advice));
+  }
+  checks.push_back(check_probe(state, targets.has_value(), advice));
+  return checks;
+}
+
+std::vector<Check> check_stores(const ClusterSnapshot& state) {
+  std::vector<Check> checks;
+  for (const auto& store : state.cluster.missing_stores) {
+    const auto id = store.node;
+    const auto node = id ? node_name(*id) : "its node";
+    checks.push_back(
+        {Finding::problem,
+         "store " + std::to_string(store.id.value) + (id ? " of " + node : "") +
+             " is missing, and ranges have replicas on it",
+         "restart " + node +
+             " with all its --store flags, or stop no node until those replicas are replaced"});
+  }
+  // The computed verdict is valid only if every replica is on a known store, so none is missing.
+  if (!checks.empty() || state.verdict.computed.valid) return checks;
+  const auto sign = sign_of_missing_store(state);
+  if (sign.empty()) return {};
+  return {{Finding::warning, "a store may be missing: " + sign,
+           "check the --store flags of the nodes, unless that is intended"}};
+}
+
+std::vector<Check> check_scan_cost(const ClusterSnapshot& state) {
+  constexpr std::int64_t kRangesPerMegabyte = 1'000;
+  const auto ranges = estimate_ranges(state);
+  if (ranges == 0) return {};
+  const auto cost = "a scan of the descriptors of about " + counted(ranges, "range") +
+                    " takes one node an estimated " +
+                    std::to_string((ranges - 1) / kRangesPerMegabyte + 1) +
+                    " MB of memory, outside --max-sql-memory";
+  if (ranges < kRangesOfLargeScan) return {{Finding::ok, cost, ""}};
+  return {
+      {Finding::warning, cost + ", and CockroachDB does not recommend it for production",
+       "the exporter scans every 10 minutes and for questions, and so does each question with "
+       "--url; --no-collector.placement turns the exporter's scans off, and with them `can-i`"}};
+}
+
+bool are_tables_named(const Ranges& ranges) {
+  return std::ranges::none_of(ranges.tables, [](const TableRanges& table) {
+    const auto& name = table.name;
+    return name.starts_with("table ") && name.find_first_not_of("0123456789", 6) == name.npos;
+  });
+}
+
+Check missing_table_names() {
+  return {Finding::warning,
+          "some table names cannot be read, so answers show ids and `survival --database` may not "
+          "answer",
+          "unless those tables were dropped, grant the user CONNECT on each database, or "
+          "VIEWSYSTEMTABLE"};
 }
 
 }  // namespace faultline::cli

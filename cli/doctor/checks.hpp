@@ -8,6 +8,7 @@
 #include "cli/view/table.hpp"
 #include "common/api/chaos_status.hpp"
 #include "common/base/result.hpp"
+#include "common/cluster/ranges.hpp"
 #include "common/cluster/snapshot.hpp"
 
 namespace faultline::cli {
@@ -65,6 +66,29 @@ struct Check {
                                                const SetupAdvice& advice = kOnMachines);
 /// One line for each open fault that should have ended. Pure.
 [[nodiscard]] std::vector<Check> check_faults(const std::vector<api::Fault>& faults);
+
+/// What the user may not do, out of the errors of the sources of a Snapshot and `refusals`: one
+/// line for each missing privilege, with what does not work, and one with the statement to paste.
+/// Pure.
+[[nodiscard]] std::vector<Check> check_grants(const ClusterSnapshot& state,
+                                              const std::vector<std::string>& refusals);
+
+/// Checks that the exporter and chaosd know of each other, that every node has a target, and that
+/// the probe is on. `targets` is chaosd's list, or the error from asking. The function is pure.
+[[nodiscard]] std::vector<Check> check_wiring(const ClusterSnapshot& state,
+                                              const Result<api::TargetList>& targets,
+                                              const SetupAdvice& advice = kOnMachines);
+
+/// Reports the missing stores. Without the range descriptors, it warns if a store seems missing.
+[[nodiscard]] std::vector<Check> check_stores(const ClusterSnapshot& state);
+
+/// Reports what a scan of the range descriptors costs a node, as a warning if there are many.
+[[nodiscard]] std::vector<Check> check_scan_cost(const ClusterSnapshot& state);
+
+/// Returns whether the name of every table in /api/v1/ranges is known.
+[[nodiscard]] bool are_tables_named(const Ranges& ranges);
+/// Returns the warning that some table names cannot be read.
+[[nodiscard]] Check missing_table_names();
 
 [[nodiscard]] std::string checks_text(const std::vector<Check>& checks, Paint paint);
 /// {"checks": [{"result": "ok"|"warning"|"problem", "sentence", "advice"}]}

@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cli/restart/restart_tracker.hpp"
@@ -47,5 +48,11 @@ struct Obstacle {
                                                 const std::vector<NodeId>& others);
 /// Joins two sentences with a full stop. `note` may be empty.
 [[nodiscard]] std::string with_note(const std::string& reason, const std::string& note);
+
+/// Returns a warning, without a full stop, if a major upgrade may finalize itself, or else "". The
+/// text depends only on the release that the cluster leaves, so it stays the same during a run.
+/// `expected_version` is empty, or like "25.4", "v25.4.1" or "v26". The function is pure.
+[[nodiscard]] std::string finalization_warning(const ClusterSnapshot& state,
+                                               std::string_view expected_version);
 
 }  // namespace faultline::cli

@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "cli/restart/finalization.hpp"
+#include "cli/restart/obstacles.hpp"
 #include "cli/view/words.hpp"
 #include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"

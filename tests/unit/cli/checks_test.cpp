@@ -4,8 +4,6 @@
 #include <gtest/gtest.h>
 
 #include "cli/client/exporter_source.hpp"
-#include "cli/doctor/grants.hpp"
-#include "cli/doctor/wiring_checks.hpp"
 #include "common/client/exporter_client.hpp"
 #include "exporter/sql/access.hpp"
 #include "tests/unit/cli/fixture.hpp"

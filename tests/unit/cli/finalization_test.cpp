@@ -1,8 +1,9 @@
-#include "cli/restart/finalization.hpp"
 
 #include <initializer_list>
 
 #include <gtest/gtest.h>
+
+#include "cli/restart/obstacles.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "cli/faults/manifests.hpp"
+#include "cli/faults/fault_order.hpp"
 #include "common/api/codec.hpp"
 
 #include <gtest/gtest.h>

@@ -1,10 +1,10 @@
-#include "cli/scenario/scenario_library.hpp"
 
 #include <filesystem>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "cli/scenario/scenario_file.hpp"
 #include "tests/unit/chaosd/temporary_folder.hpp"
 
 namespace faultline::cli {
