@@ -7,6 +7,9 @@ namespace faultline::cli {
 
 namespace {
 
+/// Ctrl-C is noticed after so long.
+constexpr milliseconds kOftenEnough{500};
+
 bool is_over(const api::Experiment& experiment) {
   return experiment.ended_at && (!experiment.last_run || experiment.last_run->ended_at);
 }
@@ -22,37 +25,46 @@ bool is_late(Deadline deadline, const Faults& faults, const std::string& trouble
   return std::chrono::steady_clock::now() > deadline;
 }
 
+/// Reads every fault again; why not, if that fails.
+std::string read_again(client::ChaosClient& chaosd, ReceivedFaults& faults) {
+  for (auto& fault : faults) {
+    auto record = chaosd.fault(fault.id);
+    if (!record) return record.error().message;
+    fault = std::move(record).value();
+  }
+  return "";
+}
+
 }  // namespace
 
-RunWatch::Outcome RunWatch::until_over(Deadline deadline) {
+ChaosWatch::Outcome ChaosWatch::until_over(api::ExperimentRecord& experiment, Deadline deadline) {
+  const auto tell = [&](milliseconds longest) {
+    for (const auto& event : next_events(longest)) {
+      if (event.experiment_id == experiment.id) say_(event.at, event.sentence);
+    }
+  };
   while (true) {
-    auto now = chaosd_.experiment(experiment_.id);
-    if (now) experiment_ = *now;
+    auto now = chaosd_.experiment(experiment.id);
+    if (now) experiment = *now;
     const std::string trouble = now ? "" : now.error().message;
     if (!now && !std::exchange(away_, true)) {
       say_(SystemClock{}.wall(), trouble + "; still trying");
     }
     if (now) away_ = false;
-    if (now && is_over(experiment_)) {
+    if (now && is_over(experiment)) {
       tell(milliseconds{0});
-      return {End::over, experiment_, ""};
+      return {End::done, ""};
     }
-    if (interrupt_.seen()) return {End::interrupted, experiment_, trouble};
+    if (interrupt_.seen()) return {End::interrupted, trouble};
     const auto faults =
-        experiment_.runs.empty() ? std::vector<api::Fault>{} : experiment_.runs.back().records;
+        experiment.runs.empty() ? std::vector<api::Fault>{} : experiment.runs.back().records;
     if (const auto lost = std::ranges::find_if(faults, &api::Fault::has_lost_node);
         lost != faults.end()) {
       tell(milliseconds{0});
-      return {End::late, experiment_, lost->unconfirmed};
+      return {End::late, lost->unconfirmed};
     }
-    if (is_late(deadline, faults, trouble)) return {End::late, experiment_, trouble};
+    if (is_late(deadline, faults, trouble)) return {End::late, trouble};
     tell(kOftenEnough);
-  }
-}
-
-void RunWatch::tell(milliseconds longest) {
-  for (const auto& event : events_.next(longest)) {
-    if (event.experiment_id == experiment_.id) say_(event.at, event.sentence);
   }
 }
 
@@ -66,7 +78,7 @@ std::chrono::seconds longest_run(const api::ExperimentRecord& experiment) {
   return std::chrono::seconds{sum};
 }
 
-std::vector<api::Event> EventPoll::next(milliseconds longest) {
+std::vector<api::Event> ChaosWatch::next_events(milliseconds longest) {
   const auto news = chaosd_.events(boot_, seq_, longest);
   if (!news) {
     interrupt_.wait(longest);
@@ -77,25 +89,17 @@ std::vector<api::Event> EventPoll::next(milliseconds longest) {
   return news->events;
 }
 
-FaultWatch::Outcome FaultWatch::until(const std::function<bool(const api::Fault&)>& reached,
+ChaosWatch::Outcome ChaosWatch::until(ReceivedFaults& faults,
+                                      const std::function<bool(const api::Fault&)>& reached,
                                       Deadline deadline) {
   while (true) {
-    auto trouble = refresh();
-    const bool done = trouble.empty() && std::all_of(faults_.begin(), faults_.end(), reached);
-    if (done) return {End::done, faults_, ""};
-    if (interrupt_.seen()) return {End::interrupted, faults_, std::move(trouble)};
-    if (is_late(deadline, faults_, trouble)) return {End::late, faults_, std::move(trouble)};
-    (void)events_.next(kOftenEnough);
+    auto trouble = read_again(chaosd_, faults);
+    const bool done = trouble.empty() && std::all_of(faults.begin(), faults.end(), reached);
+    if (done) return {End::done, ""};
+    if (interrupt_.seen()) return {End::interrupted, std::move(trouble)};
+    if (is_late(deadline, faults, trouble)) return {End::late, std::move(trouble)};
+    next_events(kOftenEnough);
   }
-}
-
-std::string FaultWatch::refresh() {
-  for (auto& fault : faults_) {
-    auto record = chaosd_.fault(fault.id);
-    if (!record) return record.error().message;
-    fault = std::move(record).value();
-  }
-  return "";
 }
 
 bool has_begun(const api::Fault& fault) {

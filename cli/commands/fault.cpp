@@ -84,21 +84,20 @@ nlohmann::json faults_json(const ReceivedFaults& faults) {
 
 /// Waits until chaosd has reverted these faults, says so for each one, and prints them as JSON if
 /// that is wanted. kNotReverted if it takes over a minute, kInterrupted after Ctrl-C.
-int await_reverted(Session& session, const Interrupt& interrupt, const ReceivedFaults& faults) {
+int await_reverted(Session& session, const Interrupt& interrupt, ReceivedFaults faults) {
   constexpr std::chrono::seconds kPatience{60};  // A drain cannot be called back, and takes 30 s.
-  FaultWatch watch{session.chaosd(), interrupt, faults};
-  const auto outcome = watch.until(has_ended, std::chrono::steady_clock::now() + kPatience);
+  ChaosWatch watch{session.chaosd(), interrupt};
+  const auto outcome = watch.until(faults, has_ended, std::chrono::steady_clock::now() + kPatience);
   std::string text;
-  for (const auto& fault : outcome.faults)
-    text += fault_sentence(fault, SystemClock{}.wall()) + "\n";
-  session.print(text, faults_json(outcome.faults));
+  for (const auto& fault : faults) text += fault_sentence(fault, SystemClock{}.wall()) + "\n";
+  session.print(text, faults_json(faults));
   switch (outcome.end) {
-    case FaultWatch::End::done:
-      if (std::ranges::none_of(outcome.faults, &api::Fault::has_lost_node)) return kOk;
+    case ChaosWatch::End::done:
+      if (std::ranges::none_of(faults, &api::Fault::has_lost_node)) return kOk;
       return fail(kNotReverted, "a node has not come back; its fault stays open until it does");
-    case FaultWatch::End::interrupted:
+    case ChaosWatch::End::interrupted:
       return fail(kInterrupted, "interrupted; chaosd goes on reverting, see `faultline status`");
-    case FaultWatch::End::late: break;
+    case ChaosWatch::End::late: break;
   }
   return fail(kNotReverted, "not everything was reverted within 60 s" +
                                 (outcome.trouble.empty() ? "" : " (" + outcome.trouble + ")") +
@@ -128,27 +127,26 @@ int code_for(const ReceivedFaults& faults) {
                                                                                               : kOk;
 }
 
-int follow(Session& session, Interrupt& interrupt, const ReceivedFaults& faults,
-           const Request& request) {
+int follow(Session& session, Interrupt& interrupt, ReceivedFaults faults, const Request& request) {
   constexpr std::chrono::seconds kMargin{20};  // chaosd reverts within 15 s, even after a crash.
   const auto deadline = std::chrono::steady_clock::now() + request.wish.duration + kMargin;
-  FaultWatch watch{session.chaosd(), interrupt, faults};
-  auto outcome = watch.until(has_begun, deadline);
+  ChaosWatch watch{session.chaosd(), interrupt};
+  auto outcome = watch.until(faults, has_begun, deadline);
   const auto report = [&] {
-    for (const auto& fault : outcome.faults) {
+    for (const auto& fault : faults) {
       session.say(fault_sentence(fault, SystemClock{}.wall()));
     }
   };
-  if (outcome.end == FaultWatch::End::done) report();
-  if (outcome.end == FaultWatch::End::done && request.wait) {
-    outcome = watch.until(has_ended, deadline);
-    if (outcome.end == FaultWatch::End::done) report();
+  if (outcome.end == ChaosWatch::End::done) report();
+  if (outcome.end == ChaosWatch::End::done && request.wait) {
+    outcome = watch.until(faults, has_ended, deadline);
+    if (outcome.end == ChaosWatch::End::done) report();
   }
-  if (outcome.end == FaultWatch::End::interrupted) {
-    return revert(session, interrupt, outcome.faults);
+  if (outcome.end == ChaosWatch::End::interrupted) {
+    return revert(session, interrupt, faults);
   }
-  session.print("", faults_json(outcome.faults));
-  if (outcome.end == FaultWatch::End::done) return code_for(outcome.faults);
+  session.print("", faults_json(faults));
+  if (outcome.end == ChaosWatch::End::done) return code_for(faults);
   return fail(kNotReverted, "the fault may still be in effect" +
                                 (outcome.trouble.empty() ? "" : ": " + outcome.trouble) +
                                 "; run `faultline heal` when chaosd answers");

@@ -306,38 +306,39 @@ RunEnd ScenarioRunner::run_faults(const Scenario& scenario, workload::WorkloadRu
   const auto say = [this](WallTime at, const std::string& sentence) {
     session_.say(clock_text(at) + "  " + printable(sentence));
   };
-  RunWatch watch{session_.chaosd(), interrupt_, *created, say};
-  const auto outcome = watch.until_over(from_now(longest_run(*created) + kRevertMargin));
+  ChaosWatch watch{session_.chaosd(), interrupt_, say};
+  api::ExperimentRecord experiment = *created;
+  const auto outcome =
+      watch.until_over(experiment, from_now(longest_run(*created) + kRevertMargin));
   switch (outcome.end) {
-    case RunWatch::End::interrupted:
+    case ChaosWatch::End::interrupted:
       trial.interrupt();
-      result = revert(result, created->id, watch);
+      result = revert(result, experiment, watch);
       return with_report_so_far(result, created->id + ".1", trial);
-    case RunWatch::End::late:
+    case ChaosWatch::End::late:
       return failed(result, kNotReverted,
                     "a fault may not be reverted" +
                         (outcome.trouble.empty() ? "" : ": " + outcome.trouble) +
                         "; run `faultline heal`");
-    case RunWatch::End::over: break;
+    case ChaosWatch::End::done: break;
   }
-  return conclude(result, outcome.experiment, std::chrono::ceil<milliseconds>(from_now(0s) - began),
-                  trial);
+  return conclude(result, experiment, std::chrono::ceil<milliseconds>(from_now(0s) - began), trial);
 }
 
-RunEnd ScenarioRunner::revert(RunEnd result, const std::string& id, RunWatch& watch) {
+RunEnd ScenarioRunner::revert(RunEnd result, api::ExperimentRecord& experiment, ChaosWatch& watch) {
   interrupt_.reset();
   session_.say("Interrupted: reverting every fault");
-  if (const auto asked = session_.chaosd().stop_experiment(id); !asked) {
+  if (const auto asked = session_.chaosd().stop_experiment(experiment.id); !asked) {
     return failed(result, kNotReverted,
                   asked.error().message + "; each fault stays until its deadline");
   }
-  switch (watch.until_over(from_now(kRevertMargin)).end) {
-    case RunWatch::End::over:
+  switch (watch.until_over(experiment, from_now(kRevertMargin)).end) {
+    case ChaosWatch::End::done:
       return failed(result, kInterrupted, "interrupted; every fault is reverted");
-    case RunWatch::End::interrupted:
+    case ChaosWatch::End::interrupted:
       return failed(result, kInterrupted,
                     "interrupted; chaosd goes on reverting, see `faultline status`");
-    case RunWatch::End::late: break;
+    case ChaosWatch::End::late: break;
   }
   return failed(result, kNotReverted,
                 "not everything was reverted within 60 s; chaosd keeps trying, see "
