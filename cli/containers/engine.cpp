@@ -1,9 +1,9 @@
 #include "cli/containers/engine.hpp"
 
-#include <cstdlib>
 #include <filesystem>
 
 #include "chaosd/store/digest.hpp"
+#include "cli/launch/folders.hpp"
 #include "common/base/files.hpp"
 #include "common/base/text.hpp"
 #include "common/wire/json_read.hpp"
@@ -92,10 +92,8 @@ Result<EngineAddress> engine_address(const Variables& variables) {
 }
 
 Result<EngineAddress> find_engine(net::AddressBook& book) {
-  auto engine = engine_address([](const char* name) {
-    const char* value = std::getenv(name);
-    return std::string{value == nullptr ? "" : value};
-  });
+  auto engine =
+      engine_address([](const char* name) { return launch::own_variable(name).value_or(""); });
   if (!engine) return engine;
   const auto pinged = chaos::expect(engine->client(book).ping(engine_deadline()), {200});
   if (pinged) return engine;

@@ -18,6 +18,7 @@
 #include "chaosd/docker/docker_json.hpp"
 #include "chaosd/store/digest.hpp"
 #include "cli/containers/engine.hpp"
+#include "cli/launch/child.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/encodings.hpp"
 #include "common/base/files.hpp"
@@ -42,10 +43,7 @@ Result<std::string> trace_of(std::vector<std::string> command) {
   ::posix_spawn_file_actions_init(&actions);
   ::posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
   std::string variable = "LD_TRACE_LOADED_OBJECTS=1";
-  std::vector<char*> arguments;
-  arguments.reserve(command.size() + 1);
-  for (auto& word : command) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
+  const auto arguments = launch::pointers_to(command);
   const std::array<char*, 2> variables{variable.data(), nullptr};
   pid_t pid = 0;
   const int failed =

@@ -20,15 +20,6 @@ namespace {
 
 using nlohmann::json;
 
-std::string_view to_string(Finding finding) {
-  switch (finding) {
-    case Finding::ok: return "ok";
-    case Finding::warning: return "warning";
-    case Finding::problem: return "problem";
-  }
-  return "";
-}
-
 Tone tone_of(Finding finding) {
   switch (finding) {
     case Finding::ok: return Tone::good;

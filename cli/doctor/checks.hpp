@@ -8,6 +8,7 @@
 #include "cli/view/table.hpp"
 #include "common/api/chaos_status.hpp"
 #include "common/base/result.hpp"
+#include "common/cluster/names.hpp"
 #include "common/cluster/ranges.hpp"
 #include "common/cluster/snapshot.hpp"
 
@@ -46,7 +47,7 @@ inline constexpr SetupAdvice kInKubernetes{
 [[nodiscard]] SetupAdvice setup_advice_for(const Result<ClusterSnapshot>& state,
                                            const Result<api::Capabilities>& capabilities);
 
-enum class Finding : unsigned char { ok, warning, problem };
+FAULTLINE_ENUM(Finding, ok, warning, problem);
 
 /// One line of `faultline doctor`.
 struct Check {

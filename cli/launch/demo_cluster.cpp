@@ -39,22 +39,25 @@ Child client_of(const DemoCluster& cluster, const std::string& verb) {
           {cluster.program, verb, "--insecure", "--host=" + sql_address_of(cluster, 1)}};
 }
 
-Child bank_maker(const DemoCluster& cluster) {
+Child sql_client_of(const DemoCluster& cluster, const std::vector<std::string>& statements) {
   auto command = client_of(cluster, "sql");
-  command.argv.insert(command.argv.end(), {"-e", "CREATE DATABASE bank"});
-  command.argv.insert(
-      command.argv.end(),
-      {"-e", "CREATE TABLE bank.accounts (id INT8 PRIMARY KEY, note STRING, balance INT8)", "-e",
-       "INSERT INTO bank.accounts VALUES (1, 'first', 500000), (2, 'second', 300000), "
-       "(3, 'third', 200000)"});
+  for (const auto& one : statements) command.argv.insert(command.argv.end(), {"-e", one});
+  return command;
+}
+
+Child bank_maker(const DemoCluster& cluster) {
+  std::vector<std::string> statements{
+      "CREATE DATABASE bank",
+      "CREATE TABLE bank.accounts (id INT8 PRIMARY KEY, note STRING, balance INT8)",
+      "INSERT INTO bank.accounts VALUES (1, 'first', 500000), (2, 'second', 300000), "
+      "(3, 'third', 200000)"};
   for (const std::string table : kBankTables) {
     if (table == "accounts") continue;
-    command.argv.insert(
-        command.argv.end(),
-        {"-e", "CREATE TABLE bank." + table + " (id INT8 PRIMARY KEY, note STRING)", "-e",
-         "INSERT INTO bank." + table + " VALUES (1, 'first'), (2, 'second'), (3, 'third')"});
+    statements.push_back("CREATE TABLE bank." + table + " (id INT8 PRIMARY KEY, note STRING)");
+    statements.push_back("INSERT INTO bank." + table +
+                         " VALUES (1, 'first'), (2, 'second'), (3, 'third')");
   }
-  return command;
+  return sql_client_of(cluster, statements);
 }
 
 /// Returns the command that lets every table survive without region "us", or any of three regions.
@@ -62,12 +65,9 @@ Child placer_of(const DemoCluster& cluster) {
   const std::string shares = cluster.nodes_count <= kTwoRegionsNodesMax
                                  ? "+region=eu: 2, +region=us: 1"
                                  : "+region=eu: 1, +region=us: 1, +region=ap: 1";
-  auto command = client_of(cluster, "sql");
-  command.argv.insert(
-      command.argv.end(),
-      {"-e", "ALTER RANGE default CONFIGURE ZONE USING num_replicas = 3, constraints = '{" +
-                 shares + "}'"});
-  return command;
+  return sql_client_of(
+      cluster, {"ALTER RANGE default CONFIGURE ZONE USING num_replicas = 3, constraints = '{" +
+                shares + "}'"});
 }
 
 /// Returns the command that speeds up the first replication, which would take about 15 s. The
@@ -75,10 +75,8 @@ Child placer_of(const DemoCluster& cluster) {
 Child hurry_of(const DemoCluster& cluster) {
   constexpr std::int64_t kHurrySeconds = 10;
   const auto until = to_ms(SystemClock{}.wall()) / 1000 + kHurrySeconds;
-  auto command = client_of(cluster, "sql");
-  command.argv.insert(command.argv.end(),
-                      {"-e", "SET CLUSTER SETTING crdbsim.hurry.until = " + std::to_string(until)});
-  return command;
+  return sql_client_of(cluster,
+                       {"SET CLUSTER SETTING crdbsim.hurry.until = " + std::to_string(until)});
 }
 
 /// Removes an earlier demo's files. It refuses if no demo made them, as they may be the user's.

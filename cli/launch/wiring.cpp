@@ -3,10 +3,10 @@
 #include <unistd.h>
 
 #include <array>
-#include <string_view>
 #include <vector>
 
 #include "cli/launch/folders.hpp"
+#include "common/base/log.hpp"
 
 namespace faultline::cli::launch {
 
@@ -49,10 +49,7 @@ Result<std::string> random_token() {
   if (getentropy(bytes.data(), bytes.size()) != 0) {
     return Error{ErrorCode::unavailable, "the system gives no random bytes for chaosd's tokens"};
   }
-  constexpr std::string_view kHexDigits = "0123456789abcdef";
-  std::string token;
-  for (const unsigned byte : bytes) token += {kHexDigits[byte / 16], kHexDigits[byte % 16]};
-  return token;
+  return fmt::format("{:02x}", fmt::join(bytes, ""));
 }
 
 }  // namespace

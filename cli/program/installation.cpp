@@ -11,11 +11,6 @@ namespace faultline::cli {
 
 namespace {
 
-bool is_runnable_file(const std::filesystem::path& path) {
-  std::error_code ignored;
-  return std::filesystem::is_regular_file(path, ignored) && access(path.c_str(), X_OK) == 0;
-}
-
 std::string_view package_with(std::string_view name) {
   if (name == "faultline-nethold") return "faultline-chaosd";
   if (name == "crdbsim") return "faultline-simulator";
@@ -24,6 +19,11 @@ std::string_view package_with(std::string_view name) {
 }
 
 }  // namespace
+
+bool is_runnable_file(const std::filesystem::path& path) {
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(path, ignored) && access(path.c_str(), X_OK) == 0;
+}
 
 Installation Installation::of_this_program() {
   std::error_code ignored;

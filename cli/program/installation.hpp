@@ -39,4 +39,7 @@ class Installation {
   std::string search_path_;
 };
 
+/// Returns whether `path` is a regular file that this user may execute.
+[[nodiscard]] bool is_runnable_file(const std::filesystem::path& path);
+
 }  // namespace faultline::cli

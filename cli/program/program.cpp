@@ -1,7 +1,6 @@
 #include "cli/program/program.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <sstream>
 #include <utility>
 
@@ -31,11 +30,6 @@ as "exporter: http://localhost:8095". If none of them names a daemon, a running 
 `faultline up` is used. Answers come from faultline-exporter, or from the cluster itself if you give
 --url or a --cockroach flag to can-i, restart-plan, rolling-restart, survival or doctor. run uses
 these flags for its SQL checks. faultline-chaosd injects the faults.)";
-
-std::optional<std::string> from_environment(const char* name) {
-  const char* value = std::getenv(name);
-  return value == nullptr ? std::nullopt : std::optional<std::string>{value};
-}
 
 /// The command that was reached, for its flags and the commands below it.
 const CLI::App& deepest(const CLI::App& app) {
@@ -101,42 +95,36 @@ Program::Program()
   app_.set_version_flag("--version", "faultline " + std::string{config::program_version()},
                         "Print the version and exit");
   const auto add_setting = [&](const std::string& flag, std::string& value, const std::string& type,
-                               const std::string& variable, const std::string& help) {
-    return app_.add_option(flag, value, help)
-        ->envname(variable)
-        ->type_name(type)
-        ->capture_default_str();
+                               const std::string& help) {
+    const auto variable = config::Options::environment_name(flag.substr(2));
+    app_.add_option(flag, value, help)->envname(variable)->type_name(type)->capture_default_str();
   };
-  add_setting("--exporter", settings_.exporter, "URL", "FAULTLINE_EXPORTER",
+  add_setting("--exporter", settings_.exporter, "URL",
               "Where faultline-exporter answers: its own port, or Caddy's");
-  add_setting("--chaosd", settings_.chaosd, "URL", "FAULTLINE_CHAOSD",
+  add_setting("--chaosd", settings_.chaosd, "URL",
               "Where faultline-chaosd answers: its own port, or Caddy's, which adds the token");
   const auto add_login = [&](const std::string& flag, LoginSettings& login) {
     const auto variable = config::Options::environment_name(flag.substr(2));
-    add_setting(flag + "-user", login.user, "NAME", variable + "_USER",
+    add_setting(flag + "-user", login.user, "NAME",
                 "User for the login at " + flag + ", unless it is in the URL");
-    add_setting(flag + "-password-file", login.password_file, "FILE", variable + "_PASSWORD_FILE",
+    add_setting(flag + "-password-file", login.password_file, "FILE",
                 "File with that user's password; or set " + variable + "_PASSWORD");
-    login.password = from_environment((variable + "_PASSWORD").c_str()).value_or("");
+    login.password = launch::own_variable((variable + "_PASSWORD").c_str()).value_or("");
   };
   add_login("--exporter", settings_.exporter_login);
   add_login("--chaosd", settings_.chaosd_login);
-  add_setting("--token-file", settings_.token_file, "FILE", "FAULTLINE_TOKEN_FILE",
+  add_setting("--token-file", settings_.token_file, "FILE",
               "File with a token for chaosd in its first line");
   add_setting("--exporter-token-file", settings_.exporter_token_file, "FILE",
-              "FAULTLINE_EXPORTER_TOKEN_FILE",
               "File with a token for the exporter, to reserve and release nodes");
-  add_setting("--ca-file", settings_.ca_file, "FILE", "FAULTLINE_CA_FILE",
+  add_setting("--ca-file", settings_.ca_file, "FILE",
               "Certificates that https URLs are checked with");
-  add_setting("--cert-file", settings_.cert_file, "FILE", "FAULTLINE_CERT_FILE",
-              "Client certificate for https URLs");
-  add_setting("--key-file", settings_.key_file, "FILE", "FAULTLINE_KEY_FILE",
-              "Key of that certificate");
-  add_setting("--output", settings_.output, "{text,json}", "FAULTLINE_OUTPUT",
-              "Text for people, or JSON for programs");
+  add_setting("--cert-file", settings_.cert_file, "FILE", "Client certificate for https URLs");
+  add_setting("--key-file", settings_.key_file, "FILE", "Key of that certificate");
+  add_setting("--output", settings_.output, "{text,json}", "Text for people, or JSON for programs");
   app_.require_subcommand(1);
   app_.fallthrough();  // So that these flags may stand behind the command, too.
-  settings_read_ = read_settings(settings_path(from_environment), settings_);
+  settings_read_ = read_settings(settings_path(launch::own_variable), settings_);
 }
 
 CLI::App& Program::add_group(const std::string& name, const std::string& summary) {

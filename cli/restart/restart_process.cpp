@@ -70,8 +70,7 @@ class SpawnedRestart final : public RestartProcess {
 
  private:
   int spawn(std::vector<std::string>& words) {
-    std::vector<char*> argv(words.size() + 1);
-    std::ranges::transform(words, argv.begin(), [](std::string& word) { return word.data(); });
+    const auto argv = launch::pointers_to(words);
     posix_spawn_file_actions_t files{};
     posix_spawn_file_actions_init(&files);
     posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);

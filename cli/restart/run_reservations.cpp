@@ -3,18 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "cli/restart/obstacles.hpp"
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
 
 namespace faultline::cli {
-
-namespace {
-
-bool share_a_node(const std::vector<NodeId>& some, const std::vector<NodeId>& others) {
-  return std::ranges::find_first_of(some, others) != some.end();
-}
-
-}  // namespace
 
 std::string run_holder(const std::string& user, WallTime started_before) {
   const auto mark = std::string{RestartRun::kHolderMark} + report::iso_time(started_before) + ")";
@@ -46,7 +39,7 @@ Status RunReservations::refresh() {
 }
 
 bool RunReservations::is_of_resumed_run(const Reservation& one) const {
-  return share_a_node(one.nodes, terms_.run.nodes) &&
+  return !nodes_in_both(one.nodes, terms_.run.nodes).empty() &&
          std::ranges::any_of(terms_.resumes, [&](WallTime before) {
            return one.holder.ends_with(run_holder("", before));
          });
@@ -56,7 +49,7 @@ ClusterSource::Reply<api::Reserved> RunReservations::reserve(const std::vector<N
   api::ReserveRequest request{nodes, terms_.duration, terms_.holder, api::new_reservation_id(),
                               terms_.duration};
   request.run = terms_.run;
-  if (share_a_node(nodes, of_earlier_run())) request.replaces = earlier_->id;
+  if (!nodes_in_both(nodes, of_earlier_run()).empty()) request.replaces = earlier_->id;
   auto answer = exporter_->reserve(request);
   const bool is_refused =
       answer ? !answer->reservation : answer.error().code == ErrorCode::forbidden;
@@ -115,7 +108,8 @@ std::vector<NodeId> RunReservations::of_others() const {
 
 const Reservation* RunReservations::of_another_run(const std::vector<NodeId>& nodes) const {
   const auto found = std::ranges::find_if(others_, [&](const Reservation& one) {
-    return contains(one.holder, RestartRun::kHolderMark) && share_a_node(one.nodes, nodes);
+    return contains(one.holder, RestartRun::kHolderMark) &&
+           !nodes_in_both(one.nodes, nodes).empty();
   });
   return found == others_.end() ? nullptr : &*found;
 }

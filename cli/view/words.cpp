@@ -31,10 +31,8 @@ std::string target_name(std::optional<NodeId> id, const std::string& name) {
 
 std::vector<std::string> split_commas(std::string_view text) {
   std::vector<std::string> parts;
-  while (!text.empty()) {
-    const auto end = std::min(text.find(','), text.size());
-    if (end > 0) parts.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
+  for (const auto part : split(text, ',')) {
+    if (!part.empty()) parts.emplace_back(part);
   }
   return parts;
 }

@@ -181,13 +181,10 @@ std::string search_path() {
 Result<std::string> find_program(const std::string& name, const std::string& folder) {
   namespace fs = std::filesystem;
   std::error_code ignored;
-  const auto can_run = [&](const fs::path& file) {
-    return fs::is_regular_file(file, ignored) && access(file.c_str(), X_OK) == 0;
-  };
   const auto beside = fs::absolute(fs::path{folder} / name, ignored);
   const bool is_beside = fs::is_regular_file(beside, ignored);
   if (contains(name, "/")) {
-    if (can_run(beside)) return beside.string();
+    if (is_runnable_file(beside)) return beside.string();
     const std::string shown = beside.lexically_normal();
     return Error{ErrorCode::invalid,
                  is_beside ? shown + " is not executable; use chmod +x"
@@ -198,7 +195,7 @@ Result<std::string> find_program(const std::string& name, const std::string& fol
   const std::string places = search_path();
   for (const auto place : split(places, ':')) {
     const auto file = fs::absolute(fs::path{place} / name, ignored);
-    if (!place.empty() && can_run(file)) return file.string();
+    if (!place.empty() && is_runnable_file(file)) return file.string();
   }
   const std::string advice = is_beside             ? "; write ./" + name
                              : contains(name, " ") ? "; make each argument an entry of the list"
