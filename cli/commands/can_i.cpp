@@ -168,8 +168,7 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
   command.add_option("NODE", question->nodes, "Nodes by id (n3), container (crdb-3) or address")
       ->delimiter(',');
   question->direct.add_to(command);
-  add_list(command, "--locality", question->locality, "TIER",
-           "All nodes in this locality, such as zone=b");
+  add_locality(command, question->locality, "All nodes in this locality, such as zone=b");
   auto* wait = add_duration(command, "--wait", question->wait,
                             "Ask until the answer has been yes for --stable, at most this long");
   add_duration(command, "--stable", question->stable, "With --wait: how long yes must hold")

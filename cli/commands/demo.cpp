@@ -113,10 +113,9 @@ Status run_demo(DemoFlags& flags) {
       fmt::format("\nFaultline is up after {:.1f} s:   {}\n\n{}\n{}Ctrl-C stops everything.\n",
                   launch::seconds_since(began), run.page_url(),
                   demo_tour(cluster, *wiring, command), flags.shared.warning()));
-  launch::say_when_well(supervisor, wiring->exporter_port, began,
-                        launch::RangesRefresh::asks_for_ranges, [&](const Ranges& ranges) {
-                          return launch::demo_advice(ranges, cluster.nodes_count, command);
-                        });
+  launch::say_when_well(supervisor, wiring->exporter_port, began, [&](const Ranges& ranges) {
+    return launch::demo_advice(ranges, cluster.nodes_count, command);
+  });
   supervisor.supervise([] { return false; });
   // No fault needs to be reverted, because the demo's faults end with its nodes.
   supervisor.tell("cleaning up");
@@ -128,7 +127,7 @@ Status stop_demo(const DemoFlags& flags) {
   const bool is_temporary = flags.shared.dir.empty();
   auto run = launch::run_in(wanted.folder);
   if (!run && is_temporary) {
-    auto runs = launch::announced_runs(launch::temporary_prefix(launch::own_variable));
+    auto runs = launch::announced_runs();
     std::erase_if(runs, [&](const auto& one) {
       const bool is_meant = one.port == wanted.port || wanted.port == launch::kDefaultPagePort;
       return one.command != "demo" || !is_meant;

@@ -38,8 +38,7 @@ void add_fault_flags(CLI::App& command, FaultWish& wish) {
                   "Nodes by id (n3), container or pod (crdb-3), host, or host:port; for client.*, "
                   "all by default")
       ->delimiter(',');
-  add_list(command, "--locality", wish.locality, "TIER",
-           "Every target in this locality, such as zone=b");
+  add_locality(command, wish.locality, "Every target in this locality, such as zone=b");
   command.add_option("--role", wish.role, "The target with this role, such as most_leases")
       ->type_name("ROLE");
   command.add_option("--table", wish.table, "Table of --role leaseholder, as bank.public.accounts")

@@ -11,18 +11,17 @@
 
 namespace faultline::cli {
 
-void add_list(CLI::App& command, const std::string& flag, std::vector<std::string>& values,
-              const std::string& type, const std::string& help) {
+void add_locality(CLI::App& command, std::vector<std::string>& values, const std::string& help) {
   // With CLI11's own delimiter, a list of only commas takes the next flag for its value.
-  const auto take = [flag, &values](const std::vector<std::string>& lists) {
+  const auto take = [&values](const std::vector<std::string>& lists) {
     for (const auto& list : lists) {
       const auto items = list.empty() ? std::vector{list} : split_commas(list);
-      if (items.empty()) throw CLI::ValidationError(flag, "the list is given but empty");
+      if (items.empty()) throw CLI::ValidationError("--locality", "the list is given but empty");
       values.insert(values.end(), items.begin(), items.end());
     }
   };
-  command.add_option_function<std::vector<std::string>>(flag, take, help)
-      ->type_name(type)
+  command.add_option_function<std::vector<std::string>>("--locality", take, help)
+      ->type_name("TIER")
       ->allow_extra_args(false);
 }
 

@@ -11,9 +11,8 @@ namespace faultline::cli {
 
 // Flags that several commands have.
 
-/// Repeatable, and each one may be a comma list.
-void add_list(CLI::App& command, const std::string& flag, std::vector<std::string>& values,
-              const std::string& type, const std::string& help);
+/// Adds --locality. It is repeatable, and each one may be a comma list.
+void add_locality(CLI::App& command, std::vector<std::string>& values, const std::string& help);
 
 /// "60s", "5m".
 CLI::Option* add_duration(CLI::App& command, const std::string& flag, milliseconds& value,

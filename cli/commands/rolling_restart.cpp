@@ -219,8 +219,8 @@ void add_rolling_restart(Program& program) {
       .add_option("NODE", flags->nodes,
                   "Nodes by id (n3), container or address; all if there is no --locality either")
       ->delimiter(',');
-  add_list(command, "--locality", flags->locality, "TIER",
-           "The nodes in this locality, such as zone=b, in addition to those named");
+  add_locality(command, flags->locality,
+               "The nodes in this locality, such as zone=b, in addition to those named");
   command
       .add_option("--max-parallel", flags->options.max_parallel,
                   "Restart at most this many nodes together")

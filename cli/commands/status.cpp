@@ -43,28 +43,19 @@ class Screen {
 };
 
 /// Asks the exporter. One of an earlier release sends no judgement, so its state is judged here.
-class JudgedState {
- public:
-  explicit JudgedState(Session& session) : session_(session) {}
-
-  [[nodiscard]] Result<client::Received<ClusterSnapshot>> read() {
-    auto state = session_.exporter().state();
-    if (!state) return state;
-    return with_judgement(std::move(*state), judge_);
-  }
-
- private:
-  Session& session_;
-  judge::Judge judge_;
-};
+Result<client::Received<ClusterSnapshot>> judged_state(Session& session, judge::Judge& judge) {
+  auto state = session.exporter().state();
+  if (!state) return state;
+  return with_judgement(std::move(*state), judge);
+}
 
 /// Keeps the last state on the screen, with the reason, while the exporter does not answer.
-int watch_on_terminal(Session& session, JudgedState& source) {
+int watch_on_terminal(Session& session, judge::Judge& judge) {
   const Interrupt interrupt;
   Screen screen;
   std::string text;
   while (!interrupt.seen()) {
-    const auto state = source.read();
+    const auto state = judged_state(session, judge);
     if (state) text = status_text(*state, session.paint());
     screen.show(state ? text
                       : session.paint()(Tone::bad, "Old data: " + state.error().message) + "\n" +
@@ -75,11 +66,11 @@ int watch_on_terminal(Session& session, JudgedState& source) {
 }
 
 /// One line for each thing that is not as it was.
-int watch_in_lines(Session& session, JudgedState& source) {
+int watch_in_lines(Session& session, judge::Judge& judge) {
   const Interrupt interrupt;
   std::vector<std::string> before;
   while (!interrupt.seen() && !is_output_gone()) {
-    const auto state = source.read();
+    const auto state = judged_state(session, judge);
     auto facts = state ? status_facts(*state) : std::vector{state.error().message};
     // Programs also wait for the verdict, which changes sooner than the headline.
     if (state && session.wants_json()) facts.push_back(state->verdict.sentence);
@@ -98,15 +89,15 @@ int watch_in_lines(Session& session, JudgedState& source) {
 }
 
 int show(Session& session, bool watch) {
-  JudgedState source{session};
-  const auto state = source.read();
+  judge::Judge judge;
+  const auto state = judged_state(session, judge);
   if (!state) return fail(state.error());
   if (!watch) {
     session.print(status_text(*state, session.paint()), state->document);
     return state->ledger && state->ledger->lost > 0 ? kNo : kOk;
   }
   const bool live = isatty(STDOUT_FILENO) == 1 && !session.wants_json();
-  return live ? watch_on_terminal(session, source) : watch_in_lines(session, source);
+  return live ? watch_on_terminal(session, judge) : watch_in_lines(session, judge);
 }
 
 }  // namespace

@@ -110,7 +110,7 @@ Result<Attachment> attach_containers(const UpFlags& flags, const std::string& fo
   if (!found) return found.error();
   auto arguments = choice.has_url ? std::vector<std::string>{} : seed_arguments(*found);
   arguments.insert(arguments.end(), given.begin(), given.end());
-  if (auto usable = launch::check_cluster(arguments, launch::own_variable); !usable) {
+  if (auto usable = launch::check_cluster(arguments); !usable) {
     return usable.error();
   }
   print_out(discovery_text(*found));
@@ -216,8 +216,7 @@ int shut_down(launch::Supervisor& supervisor, const Installation& installation,
 int run_up(UpFlags& flags) {
   if (flags.has_containers()) {
     flags.probe = !flags.no_probe;  // Scenarios count lost writes.
-  } else if (auto named = launch::check_cluster(flags.cluster.given(), launch::own_variable);
-             !named) {
+  } else if (auto named = launch::check_cluster(flags.cluster.given()); !named) {
     return fail(named.error());
   }
   const auto cannot = [](const Error& error) { return fail(kCouldNotRun, error.message); };
@@ -264,7 +263,7 @@ int run_up(UpFlags& flags) {
     print_addresses(run, *wiring, flags, launch::command_for(run, installation),
                     attachment->has_helper);
     say_what_is_seen(supervisor, wiring->exporter_port);
-    launch::say_when_well(supervisor, wiring->exporter_port, began, launch::RangesRefresh::none);
+    launch::say_when_well(supervisor, wiring->exporter_port, began);
     supervisor.supervise([] { return false; });
   }
   return shut_down(supervisor, installation, *wiring);

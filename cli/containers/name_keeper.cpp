@@ -39,8 +39,6 @@ NameKeeper::NameKeeper(EngineAddress address, Discovery found, std::string path)
       path_(std::move(path)),
       engine_(address_.client(book_)) {}
 
-Status NameKeeper::step() { return refresh({}); }
-
 void NameKeeper::follow() {
   // Signals are for the thread that supervises the daemons.
   sigset_t all;
@@ -67,7 +65,7 @@ Result<std::vector<Container>> NameKeeper::present_nodes(const std::stop_token& 
   return present;
 }
 
-Status NameKeeper::refresh(const std::stop_token& stop) {
+Status NameKeeper::step(const std::stop_token& stop) {
   const auto present = present_nodes(stop);
   if (!present) return present.error();
   const std::string text =
@@ -92,7 +90,7 @@ void NameKeeper::run(const std::stop_token& stop) {
           net::HttpLineStream::open(book_, engine_.request("GET", feed), keeper_deadline(), stop);
       if (opened) events = std::move(opened).value();
     }
-    const bool is_current = refresh(stop).has_value();
+    const bool is_current = step(stop).has_value();
     const auto now = std::chrono::steady_clock::now();
     if (!events || !is_current) {
       (void)pause.wait(stop, now + 1s);

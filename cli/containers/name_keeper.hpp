@@ -19,14 +19,13 @@ class NameKeeper {
   NameKeeper(EngineAddress address, Discovery found, std::string path);
 
   /// Writes the file if its contents would change. Do not call it after `follow`.
-  [[nodiscard]] Status step();
+  [[nodiscard]] Status step(const std::stop_token& stop = {});
   /// Starts a thread that updates the file whenever a container starts or ends. While the Engine
   /// does not answer, the file stays as it is.
   void follow();
 
  private:
   [[nodiscard]] Result<std::vector<Container>> present_nodes(const std::stop_token& stop);
-  [[nodiscard]] Status refresh(const std::stop_token& stop);
   void run(const std::stop_token& stop);
 
   const EngineAddress address_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/launch/folders.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 #include "exporter/config/cluster_config.hpp"
@@ -9,13 +10,13 @@
 
 namespace faultline::cli::launch {
 
-Status check_cluster(const std::vector<std::string>& arguments, const Variables& variables) {
+Status check_cluster(const std::vector<std::string>& arguments) {
   exporter::ClusterConfig cluster;
   config::Options options{"faultline", ""};
   exporter::add_cluster_flags(options, cluster);
   const auto read = options.read(arguments, [&](const std::string& name) {
     const bool is_ours = name.starts_with("FAULTLINE_CHAOSD_");
-    return is_ours ? std::nullopt : variables(name.c_str());
+    return is_ours ? std::nullopt : own_variable(name.c_str());
   });
   if (read.exit_code) return Error{ErrorCode::invalid, read.error};
   if (!options.given("url") && !options.given("cockroach.sql")) {

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "cli/launch/child.hpp"
-#include "cli/launch/folders.hpp"
 #include "common/cluster/snapshot.hpp"
 
 namespace faultline::cli::launch {
@@ -13,8 +12,7 @@ namespace faultline::cli::launch {
 // flags of the exporter, such as --url=postgresql://root@n1:26257.
 
 /// Checks the flags. Fails with `invalid` if the exporter would refuse them or no cluster is named.
-[[nodiscard]] Status check_cluster(const std::vector<std::string>& arguments,
-                                   const Variables& variables);
+[[nodiscard]] Status check_cluster(const std::vector<std::string>& arguments);
 
 /// Adds the flags to the exporter's command. An address with a password goes into an environment
 /// variable instead, which other users cannot read. Pure.

@@ -58,7 +58,7 @@ Status await_daemons(Supervisor& supervisor, const Wiring& wiring) {
   return status;
 }
 
-void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, RangesRefresh haste,
+void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began,
                    const Preface& preface) {
   LocalClient client;
   auto exporter = client.exporter(exporter_port);
@@ -80,9 +80,7 @@ void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, 
     const bool is_well =
         headline.code == HeadlineCode::all_well && state->verdict.can_lose_nodes > 0;
     if (is_well && print_preface()) return true;
-    if (haste == RangesRefresh::asks_for_ranges) {
-      (void)exporter.ask(api::ImpactRequest{{NodeId{1}}}, {milliseconds{250}});
-    }
+    if (preface) (void)exporter.ask(api::ImpactRequest{{NodeId{1}}}, {milliseconds{250}});
     return false;
   };
   supervisor.supervise(has_settled, std::chrono::steady_clock::now() + std::chrono::minutes{2});
@@ -97,7 +95,7 @@ double seconds_since(SteadyTime began) {
 std::string command_for(const RunRecord& run, const Installation& installation) {
   Settings settings;
   const bool is_read = read_settings(settings_path(own_variable), settings).has_value();
-  const auto meant = meant_run(announced_runs(temporary_prefix(own_variable)));
+  const auto meant = meant_run(announced_runs());
   const bool is_found = is_read && !settings.file_names_daemon &&
                         !own_variable("FAULTLINE_EXPORTER") && !own_variable("FAULTLINE_CHAOSD") &&
                         meant && *meant && (*meant)->port == run.port;

@@ -30,16 +30,14 @@ class LocalClient {
 /// Waits until the exporter, the web UI and, if it was started, chaosd answer.
 [[nodiscard]] Status await_daemons(Supervisor& supervisor, const Wiring& wiring);
 
-/// Says whether to make the exporter read the ranges sooner than every ten seconds, by asking what
-/// a fault would do. That adds load only to print a line sooner, so it is for simulated clusters.
-enum class RangesRefresh { none, asks_for_ranges };
-
 /// Returns the text to print before the headline, or nothing if the ranges must still move.
 using Preface = std::function<std::optional<std::string>(const Ranges&)>;
 
 /// Prints the exporter's headline once all is well and the cluster can lose a node, or in any case
 /// after two minutes. Prints nothing if a fault is injected first, since then nobody is waiting.
-void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began, RangesRefresh haste,
+/// With a `preface` it makes the exporter read the ranges sooner than every ten seconds, by asking
+/// what a fault would do. That adds load only to print a line sooner, so it is for the demo.
+void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began,
                    const Preface& preface = {});
 
 [[nodiscard]] double seconds_since(SteadyTime began);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
-#include <string_view>
 
 #include "cli/launch/folders.hpp"
 #include "common/base/files.hpp"
@@ -12,8 +11,6 @@
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
-
-#include <unistd.h>
 
 namespace faultline::cli::launch {
 
@@ -46,6 +43,12 @@ struct StoredRun {
   FAULTLINE_FIELDS(port, folder, boot, demo, up, processes);
 };
 
+/// Returns the kernel's boot id, which changes with each reboot, or "" if it is not known.
+std::string boot_of_machine() {
+  const auto id = read_file("/proc/sys/kernel/random/boot_id");
+  return id ? id->substr(0, id->find('\n')) : "";
+}
+
 }  // namespace
 
 Status write_run_record(const std::string& path, const RunRecord& record) {
@@ -73,11 +76,12 @@ std::optional<RunRecord> read_run_record(const std::string& path) {
   return record;
 }
 
-std::string announcement_path(const std::string& prefix, int port) {
-  return prefix + std::to_string(port) + ".json";
+std::string announcement_path(int port) {
+  return temporary_prefix(own_variable) + std::to_string(port) + ".json";
 }
 
-std::vector<RunRecord> announced_runs(const std::string& prefix) {
+std::vector<RunRecord> announced_runs() {
+  const auto prefix = temporary_prefix(own_variable);
   std::vector<RunRecord> runs;
   std::error_code error;
   const auto folder = std::filesystem::path{prefix}.parent_path();
@@ -104,34 +108,12 @@ Result<std::optional<RunRecord>> meant_run(const std::vector<RunRecord>& runs) {
 }
 
 Result<std::optional<RunRecord>> use_names_of_running_faultline() {
-  const auto meant = meant_run(announced_runs(temporary_prefix(own_variable)));
+  const auto meant = meant_run(announced_runs());
   const auto run = meant ? *meant : std::nullopt;
   std::error_code ignored;
   if (!run || !std::filesystem::exists(run->folder + "/container-names", ignored)) return run;
   const auto names = net::use_names_file(run->folder + "/container-names");
   return names ? Result{run} : names.error();
-}
-
-std::vector<ProcessId> processes_with_argument(const std::string& prefix) {
-  std::vector<ProcessId> found;
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry{"/proc", error}, end; !error && entry != end;
-       entry.increment(error)) {
-    const auto pid = parse_integer<pid_t>(entry->path().filename().string());
-    if (!pid || *pid == getpid()) continue;
-    const auto process = ProcessId::of(*pid);
-    const auto command = read_file(entry->path() / "cmdline");
-    const auto matches = [&](std::string_view word) { return word.starts_with(prefix); };
-    if (process && command && std::ranges::any_of(split(*command, '\0'), matches)) {
-      found.push_back(*process);
-    }
-  }
-  return found;
-}
-
-std::string boot_of_machine() {
-  const auto id = read_file("/proc/sys/kernel/random/boot_id");
-  return id ? id->substr(0, id->find('\n')) : "";
 }
 
 }  // namespace faultline::cli::launch

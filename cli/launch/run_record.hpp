@@ -9,12 +9,6 @@
 
 namespace faultline::cli::launch {
 
-/// Returns the other processes that have an argument that begins with `prefix`.
-[[nodiscard]] std::vector<ProcessId> processes_with_argument(const std::string& prefix);
-
-/// Returns the kernel's boot id, which changes with each reboot, or "" if it is not known.
-[[nodiscard]] std::string boot_of_machine();
-
 inline constexpr int kDefaultPagePort = 8088;
 
 /// Lists the processes of one `faultline demo` or `faultline up`. It is saved as run.json in the
@@ -42,10 +36,10 @@ struct RunRecord {
 /// Returns nothing if the file is missing, damaged, another user's, or from before the last reboot.
 [[nodiscard]] std::optional<RunRecord> read_run_record(const std::string& path);
 
-/// Returns the path of the copy that other commands read. `prefix` comes from temporary_prefix().
-[[nodiscard]] std::string announcement_path(const std::string& prefix, int port);
+/// Returns the path of the copy that other commands read.
+[[nodiscard]] std::string announcement_path(int port);
 /// Returns the announced runs whose supervisor is still running, sorted by port.
-[[nodiscard]] std::vector<RunRecord> announced_runs(const std::string& prefix);
+[[nodiscard]] std::vector<RunRecord> announced_runs();
 
 /// Chooses the run that a command without flags uses: the run on the default port, or else the only
 /// run. Among several others it fails rather than guess, as one may be a real cluster. Returns

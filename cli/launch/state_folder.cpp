@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -14,6 +15,8 @@
 #include <utility>
 
 #include "cli/launch/folders.hpp"
+#include "common/base/files.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::cli::launch {
 
@@ -51,6 +54,24 @@ Result<Descriptor> lock_when_free(const std::string& folder, const Interrupt& in
   }
 }
 
+/// Returns the other processes that have an argument that begins with `prefix`.
+std::vector<ProcessId> processes_with_argument(const std::string& prefix) {
+  std::vector<ProcessId> found;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry{"/proc", error}, end; !error && entry != end;
+       entry.increment(error)) {
+    const auto pid = parse_integer<pid_t>(entry->path().filename().string());
+    if (!pid || *pid == getpid()) continue;
+    const auto process = ProcessId::of(*pid);
+    const auto command = read_file(entry->path() / "cmdline");
+    const auto matches = [&](std::string_view word) { return word.starts_with(prefix); };
+    if (process && command && std::ranges::any_of(split(*command, '\0'), matches)) {
+      found.push_back(*process);
+    }
+  }
+  return found;
+}
+
 /// Kills the run's processes. With `is_patient` it first waits out each grace: the kernel has sent
 /// SIGTERM already, and a second one would make chaosd exit before it has reverted its faults.
 void end_processes_of(const RunRecord& run, const std::string& folder, bool is_patient) {
@@ -63,7 +84,7 @@ void end_processes_of(const RunRecord& run, const std::string& folder, bool is_p
     if (run.command != "demo") break;
     for (const auto& process : processes_with_argument(mark)) process.kill();
   }
-  const auto announcement = announcement_path(temporary_prefix(own_variable), run.port);
+  const auto announcement = announcement_path(run.port);
   const auto announced = read_run_record(announcement);
   if (announced && announced->supervisor == run.supervisor) unlink(announcement.c_str());
   unlink((folder + kRunFile).c_str());
@@ -130,7 +151,7 @@ Status StateFolder::note(const Child& child, pid_t pid) {
 Status StateFolder::announce() const {
   auto brief = run_;
   brief.processes.clear();
-  return write_run_record(announcement_path(temporary_prefix(own_variable), run_.port), brief);
+  return write_run_record(announcement_path(run_.port), brief);
 }
 
 Status StateFolder::start_janitor() {

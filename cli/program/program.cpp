@@ -53,6 +53,28 @@ std::vector<std::string> words_like(const CLI::App& command, const std::string& 
   return known;
 }
 
+/// The words of CLI11's error in one sentence that says what to do. `left` is what was not
+/// understood, if that was the trouble.
+std::string usage_error(const CLI::App& app, const CLI::ParseError& error,
+                        const std::vector<std::string>& left) {
+  const CLI::App& command = deepest(app);
+  const bool expects_command = !command.get_subcommands({}).empty();
+  const auto help = "see `" + full_name(command) + " --help`";
+  if (!left.empty()) {
+    const auto& word = left.front();
+    const char* what = word.starts_with('-') ? "unknown flag "
+                       : expects_command     ? "unknown command "
+                                             : "unexpected argument ";
+    const auto close = suggestion(word.substr(0, word.find('=')), words_like(command, word));
+    // The value of a misspelt flag may be a password.
+    const auto shown = word.starts_with('-') ? word.substr(0, word.find('=')) : word;
+    return what + shown + (close.empty() ? "; " + help : close);
+  }
+  if (error.get_name() == "RequiredError" && expects_command)
+    return "a command is missing; " + help;
+  return std::string{error.what()} + "; " + help;
+}
+
 void note_who_gave(const CLI::App& app, Settings& settings) {
   for (const auto* option : app.get_options()) {
     if (option->count() == 0) continue;
@@ -67,8 +89,7 @@ Status use_running_faultline(Settings& settings) {
       settings.given.contains("--chaosd")) {
     return kDone;
   }
-  const auto run =
-      launch::meant_run(launch::announced_runs(launch::temporary_prefix(launch::own_variable)));
+  const auto run = launch::meant_run(launch::announced_runs());
   if (!run) return run.error();
   if (*run) settings.exporter = settings.chaosd = (*run)->url();
   return kDone;
@@ -79,12 +100,6 @@ bool names_cluster_itself(const CLI::App& command) {
   return std::ranges::any_of(command.parse_order(), [](const CLI::Option* option) {
     return option->get_name() == "--url" || option->get_name().starts_with("--cockroach.");
   });
-}
-
-void print_candidates(const std::vector<Candidate>& candidates) {
-  for (const auto& one : candidates) {
-    print_out(one.word + "\t" + one.description + "\n");
-  }
 }
 
 }  // namespace
@@ -163,7 +178,9 @@ int Program::run(int argc, const char* const* argv) {
   // What goes wrong is in a command's own output, which log lines would break up.
   if (auto quiet = configure_logging({"error", "logfmt"}); !quiet) return fail(quiet.error());
   if (argc > 1 && std::string_view{argv[1]} == kCompleteCommand) {
-    print_candidates(complete(app_, {argv + 2, argv + argc}));
+    for (const auto& one : complete(app_, {argv + 2, argv + argc})) {
+      print_out(one.word + "\t" + one.description + "\n");
+    }
     return kOk;
   }
   try {
@@ -203,26 +220,6 @@ int Program::give_up(ExitCode code, const std::string& why) const {
     if (settings_.output == "json") print_out(document + "\n");
   }
   return fail(code, why);
-}
-
-std::string usage_error(const CLI::App& app, const CLI::ParseError& error,
-                        const std::vector<std::string>& left) {
-  const CLI::App& command = deepest(app);
-  const bool expects_command = !command.get_subcommands({}).empty();
-  const auto help = "see `" + full_name(command) + " --help`";
-  if (!left.empty()) {
-    const auto& word = left.front();
-    const char* what = word.starts_with('-') ? "unknown flag "
-                       : expects_command     ? "unknown command "
-                                             : "unexpected argument ";
-    const auto close = suggestion(word.substr(0, word.find('=')), words_like(command, word));
-    // The value of a misspelt flag may be a password.
-    const auto shown = word.starts_with('-') ? word.substr(0, word.find('=')) : word;
-    return what + shown + (close.empty() ? "; " + help : close);
-  }
-  if (error.get_name() == "RequiredError" && expects_command)
-    return "a command is missing; " + help;
-  return std::string{error.what()} + "; " + help;
 }
 
 }  // namespace faultline::cli

@@ -58,9 +58,4 @@ class Program {
   std::map<const CLI::App*, std::vector<std::string>*> rests_;
 };
 
-/// The words of CLI11's error in one sentence that says what to do. `left` is what was not
-/// understood, if that was the trouble.
-[[nodiscard]] std::string usage_error(const CLI::App& app, const CLI::ParseError& error,
-                                      const std::vector<std::string>& left);
-
 }  // namespace faultline::cli
