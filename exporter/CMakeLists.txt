@@ -9,12 +9,12 @@ faultline_library(faultline_exporter_observe
     observe/assemble.cpp observe/catch_up.cpp observe/client_load.cpp observe/connectivity.cpp observe/descriptors.cpp observe/diff.cpp
     observe/healing.cpp observe/impact_basis.cpp observe/inventory.cpp observe/liveness.cpp observe/log_events.cpp observe/lost_stores.cpp
     observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp observe/opinions.cpp observe/outage.cpp observe/quorum.cpp
-    observe/raft_backlog.cpp observe/ranges.cpp observe/returns.cpp observe/snapshot_board.cpp observe/standing.cpp observe/store_gauges.cpp
+    observe/raft_backlog.cpp observe/ranges.cpp observe/snapshot_board.cpp observe/standing.cpp observe/store_gauges.cpp
     observe/stuck_writes.cpp observe/verdict.cpp
     probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp
     questions/ask.cpp
     reservations/reservation_store.cpp reservations/reservation_table.cpp reservations/reservations.cpp
-    safety/batches.cpp safety/decommission.cpp safety/evidence.cpp safety/impact.cpp safety/restart_plan.cpp safety/survival.cpp
+    safety/decommission.cpp safety/evidence.cpp safety/impact.cpp safety/restart_plan.cpp safety/survival.cpp
     sources/cluster_log.cpp sources/cluster_settings.cpp sources/containers.cpp sources/drains.cpp sources/gateway_session.cpp
     sources/gossip.cpp sources/kv_status.cpp sources/kv_tier.cpp sources/lease_watch.cpp sources/leaseholder_desk.cpp
     sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp sources/node_pages.cpp sources/placement.cpp sources/process.cpp
@@ -26,7 +26,7 @@ faultline_library(faultline_exporter_observe
 faultline_library(faultline_exporter
   SOURCES
     collectors.cpp targets.cpp watched_cluster.cpp
-    admission/eviction_gate.cpp admission/gate_history.cpp admission/gate_problems.cpp admission/gate_server.cpp admission/pods.cpp
+    admission/eviction_gate.cpp admission/gate_history.cpp admission/gate_server.cpp admission/pods.cpp
     admission/replica_notes.cpp admission/review.cpp
     config/cluster_config.cpp config/cluster_url.cpp config/config.cpp config/targets_file.cpp
     http/gate.cpp http/http_connection.cpp http/http_session.cpp http/listener.cpp http/pages.cpp http/query.cpp http/question_pages.cpp

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "exporter/observe/impact_basis.hpp"
+#include "exporter/observe/opinions.hpp"
 #include "exporter/observe/raft_backlog.hpp"
-#include "exporter/observe/returns.hpp"
 #include "exporter/observe/stuck_writes.hpp"
 
 namespace faultline::observe {
