@@ -238,6 +238,25 @@ std::string between_turns_sentence(const std::vector<MaintenanceOwner>& owners,
   return "No node is reserved now.";
 }
 
+/// Writes the title and the text of `view`, whose nodes must be filled in. Pure.
+void describe_maintenance(MaintenanceView& view, const std::vector<MaintenanceOwner>& owners,
+                          const ClusterSnapshot& snapshot) {
+  view.title = maintenance_title(view, owners);
+  const auto add = [&](const std::string& more) {
+    view.text += (view.text.empty() || more.empty() ? "" : " ") + more;
+  };
+  const auto silent = std::ranges::find_if(
+      owners, [](const MaintenanceOwner& who) { return who.is_silent && who.has_work_left(); });
+  if (silent != owners.end()) {
+    add("The run has not gone on. If it has stopped, resume it with --started-before " +
+        report::iso_time(silent->run->started_before) + ".");
+  }
+  const auto awaited = awaited_nodes_sentence(view);
+  add(awaited);
+  add(delays_sentence(snapshot.delayed_stops, awaited.empty()));
+  if (view.text.empty()) add(between_turns_sentence(owners, snapshot));
+}
+
 }  // namespace
 
 void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
@@ -404,26 +423,6 @@ void MaintenanceStory::find_end() {
     owners_.clear();
     turns_.clear();
   }
-}
-
-// Writes the title and the text for the maintenance that maintenance.cpp has found.
-
-void describe_maintenance(MaintenanceView& view, const std::vector<MaintenanceOwner>& owners,
-                          const ClusterSnapshot& snapshot) {
-  view.title = maintenance_title(view, owners);
-  const auto add = [&](const std::string& more) {
-    view.text += (view.text.empty() || more.empty() ? "" : " ") + more;
-  };
-  const auto silent = std::ranges::find_if(
-      owners, [](const MaintenanceOwner& who) { return who.is_silent && who.has_work_left(); });
-  if (silent != owners.end()) {
-    add("The run has not gone on. If it has stopped, resume it with --started-before " +
-        report::iso_time(silent->run->started_before) + ".");
-  }
-  const auto awaited = awaited_nodes_sentence(view);
-  add(awaited);
-  add(delays_sentence(snapshot.delayed_stops, awaited.empty()));
-  if (view.text.empty()) add(between_turns_sentence(owners, snapshot));
 }
 
 }  // namespace faultline::judge

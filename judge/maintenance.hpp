@@ -62,8 +62,4 @@ class MaintenanceStory {
   WallTime now_;
 };
 
-/// Writes the title and the text of `view`, whose nodes must be filled in. Pure.
-void describe_maintenance(MaintenanceView& view, const std::vector<MaintenanceOwner>& owners,
-                          const ClusterSnapshot& snapshot);
-
 }  // namespace faultline::judge

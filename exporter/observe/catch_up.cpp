@@ -551,6 +551,29 @@ std::string what_a_yes_rests_on(const CatchUpFindings& found, const StuckWrites&
   return text;
 }
 
+/// Adds the sentences that say what an answer waits for, or what a yes rests on.
+void describe_catch_up(DoubtedFollowers& followers, const CatchUpFindings& found,
+                       const CatchUpWait& wait, const StuckWrites& stuck) {
+  auto& catch_up = followers.catch_up;
+  const auto& backlog = found.backlog;
+  if (catch_up.is_awaited() && !backlog.leaders.empty()) {
+    const auto receiving = std::ranges::count_if(catch_up.nodes, [&](NodeId id) {
+      return backlog.receivers.contains(id) || backlog.queueing.contains(id);
+    });
+    catch_up.snapshots = std::max<std::int64_t>(backlog.sum.snapshots, receiving);
+    if (!found.any_down && !backlog.missing.contains("raftlog.behind"))
+      catch_up.entries_behind = backlog.sum.entries;
+  }
+  if (catch_up.is_awaited()) catch_up.sentence = waiting_sentence(catch_up, found, wait);
+  followers.rests_on = what_a_yes_rests_on(found, stuck, catch_up.is_awaited());
+  if (const auto& nodes = stuck.nodes(); !nodes.empty()) {
+    catch_up.sentence += (catch_up.sentence.empty() ? "" : "; ") + few_node_names(nodes) +
+                         (nodes.size() == 1 ? " reports" : " report") +
+                         " stuck writes (slow Raft requests or tripped circuit breakers)";
+  }
+  if (!catch_up.sentence.empty()) followers.wait_for = advice_while_waiting(catch_up, found, stuck);
+}
+
 }  // namespace
 
 CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinions& opinions,
@@ -590,30 +613,6 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
   if (found.backlog.uses_status && found.backlog.counted_after < memory.returned_at)
     followers.status_due = memory.returned_at + kCountArrives + timings::kClockOffsetMax;
   return {std::move(followers), std::move(stalls), std::move(memory)};
-}
-
-// Writes the sentences that describe what catch_up.cpp has found.
-
-void describe_catch_up(DoubtedFollowers& followers, const CatchUpFindings& found,
-                       const CatchUpWait& wait, const StuckWrites& stuck) {
-  auto& catch_up = followers.catch_up;
-  const auto& backlog = found.backlog;
-  if (catch_up.is_awaited() && !backlog.leaders.empty()) {
-    const auto receiving = std::ranges::count_if(catch_up.nodes, [&](NodeId id) {
-      return backlog.receivers.contains(id) || backlog.queueing.contains(id);
-    });
-    catch_up.snapshots = std::max<std::int64_t>(backlog.sum.snapshots, receiving);
-    if (!found.any_down && !backlog.missing.contains("raftlog.behind"))
-      catch_up.entries_behind = backlog.sum.entries;
-  }
-  if (catch_up.is_awaited()) catch_up.sentence = waiting_sentence(catch_up, found, wait);
-  followers.rests_on = what_a_yes_rests_on(found, stuck, catch_up.is_awaited());
-  if (const auto& nodes = stuck.nodes(); !nodes.empty()) {
-    catch_up.sentence += (catch_up.sentence.empty() ? "" : "; ") + few_node_names(nodes) +
-                         (nodes.size() == 1 ? " reports" : " report") +
-                         " stuck writes (slow Raft requests or tripped circuit breakers)";
-  }
-  if (!catch_up.sentence.empty()) followers.wait_for = advice_while_waiting(catch_up, found, stuck);
 }
 
 }  // namespace faultline::observe

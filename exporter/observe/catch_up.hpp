@@ -73,8 +73,4 @@ struct CaughtUp {
                                        const Opinions& opinions, const Readings& readings,
                                        milliseconds limit, WallTime now);
 
-/// Adds the sentences that say what an answer waits for, or what a yes rests on.
-void describe_catch_up(DoubtedFollowers& followers, const CatchUpFindings& found,
-                       const CatchUpWait& wait, const StuckWrites& stuck);
-
 }  // namespace faultline::observe

@@ -119,6 +119,9 @@ milliseconds time_of_snapshot(const sources::PlacementPart& placement) {
       std::llround(std::min(bytes / static_cast<double>(replicas) / kBytesPerMs, kLongestMs))};
 }
 
+/// Whether new replicas are being made for `copied`, whose remedy is `copy`.
+bool has_begun(const Remedied& copied, WallTime now) { return *copied.at - kBeginsBefore <= now; }
+
 const Remedied* copied_now(const HealingPlan& plan, WallTime now) {
   const auto copied = plan.remedies.find(Remedy::copy);
   const bool any = copied != plan.remedies.end() && has_begun(copied->second, now);
@@ -182,6 +185,7 @@ bool is_held_down(const Remedied& some, const ClusterSnapshot& snapshot) {
   });
 }
 
+/// Returns one remedy in words, such as "n2 counts as dead in 3:10, then 53 ranges are copied".
 std::string clause(Remedy remedy, const Remedied& some, const HealingPlan& plan,
                    const ClusterSnapshot& snapshot, const std::optional<WallTime>& done_at) {
   const auto now = snapshot.at;
@@ -223,8 +227,6 @@ std::string clause(Remedy remedy, const Remedied& some, const HealingPlan& plan,
 }
 
 }  // namespace
-
-bool has_begun(const Remedied& copied, WallTime now) { return *copied.at - kBeginsBefore <= now; }
 
 HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& basis,
                          milliseconds time_until_store_dead) {
@@ -334,17 +336,11 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
     done_at = std::chrono::ceil<std::chrono::seconds>(std::max(*done_at, now));
   }
   healing.done_at = done_at;
-  healing.sentence = words_of(plan, snapshot, done_at);
-  return healing;
-}
-
-std::string words_of(const HealingPlan& plan, const ClusterSnapshot& snapshot,
-                     const std::optional<WallTime>& done_at) {
-  std::string text;
   for (const auto& [remedy, some] : plan.remedies) {
-    text += (text.empty() ? "" : "; ") + clause(remedy, some, plan, snapshot, done_at);
+    if (!healing.sentence.empty()) healing.sentence += "; ";
+    healing.sentence += clause(remedy, some, plan, snapshot, done_at);
   }
-  return text;
+  return healing;
 }
 
 }  // namespace faultline::observe

@@ -5,7 +5,6 @@
 #include <memory>
 #include <optional>
 #include <set>
-#include <string>
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
@@ -33,9 +32,6 @@ struct Remedied {
   std::optional<std::int64_t> range = {};
   std::set<NodeId> replicas = {};
 };
-
-/// Whether new replicas are being made for `copied`, whose remedy is `copy`.
-[[nodiscard]] bool has_begun(const Remedied& copied, WallTime now);
 
 struct HealingPlan {
   std::map<Remedy, Remedied> remedies;
@@ -71,9 +67,5 @@ struct CopyPace {
 
 /// Not healed while a node has to catch up. Pure.
 [[nodiscard]] Healing with_catch_up(Healing healing, const CatchUp& catch_up);
-
-/// The forecast in words, such as "n2 counts as dead in 3:10, then 53 ranges are copied". Pure.
-[[nodiscard]] std::string words_of(const HealingPlan& plan, const ClusterSnapshot& snapshot,
-                                   const std::optional<WallTime>& done_at);
 
 }  // namespace faultline::observe

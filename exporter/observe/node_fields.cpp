@@ -10,6 +10,9 @@ namespace faultline::observe {
 
 namespace {
 
+/// The reason of a process or probe that is unknown because its node is new here.
+constexpr auto kNotProbed = "not probed yet";
+
 template <class Part>
 WallTime read_at(const std::optional<poll::Reading<Part>>& reading) {
   return *reading->health.read_at;
@@ -48,7 +51,7 @@ NodeProcess not_probed(NodeId id, const Readings& readings, const Directory& dir
   if (before != nullptr) process.since = before->process.since;
   process.reason = kNotProbed;
   if (const auto other = directory.replaced_by.find(id); other != directory.replaced_by.end()) {
-    process.reason = node_name(other->second) + kReplaced;
+    process.reason = node_name(other->second) + " now uses its address";
     // While its record holds it runs somewhere else, at an address that we do not know.
     if (has_record(id, readings)) return process;
     process.state = ProcessState::unreachable;

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <map>
-#include <string_view>
 
 #include "common/cluster/snapshot.hpp"
 #include "exporter/observe/inventory.hpp"
@@ -24,11 +23,6 @@ namespace faultline::observe {
 [[nodiscard]] const sources::ProcessProbe* process_probe_of(NodeId id, const Readings& readings,
                                                             const Directory& directory,
                                                             WallTime now);
-
-/// The reason of a process or probe that is unknown because its node is new here.
-inline constexpr std::string_view kNotProbed = "not probed yet";
-/// Follows the name of the other node.
-inline constexpr auto kReplaced = " now uses its address";
 
 [[nodiscard]] NodeProcess process_of(NodeId id, const Readings& readings,
                                      const Directory& directory, const NodeView* before,

@@ -114,6 +114,19 @@ class Aftermath {
       sides_;  // In a partial partition: the nodes that each of the two sides sees.
 };
 
+/// Returns how many ranges have no quorum after the fault, if only the nodes in `up` are up before
+/// it. Needs descriptors.
+std::int64_t ranges_lost(const ImpactBasis& basis, const ImpactQuestion& question,
+                         const std::set<NodeId>& up) {
+  const Aftermath after{basis, question, up};
+  std::int64_t lost = 0;
+  const auto& groups = basis.placement->groups;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    if (!after.best(groups[i]).second) lost += groups[i].ranges;
+  }
+  return lost;
+}
+
 /// Sets the answer's counts. Returns false if a node that sees no quorum may hold some lease.
 bool count_losses(Impact& answer, const sources::VoterGroups& groups, const Aftermath& after) {
   answer.quorum_lost = answer.quorum_lost_already = answer.under_replicated = 0;
@@ -369,6 +382,31 @@ void weigh_evidence(Impact& impact, const ImpactBasis& basis, const ImpactQuesti
   }
 }
 
+/// Adds the answer to whether the fault is safe. It is no if some range has no quorum even with all
+/// nodes in doubt up. It is yes if every range has a quorum on the nodes that have shown life since
+/// the question, and the liveness records and descriptors are newer than the question too.
+/// Otherwise it is `cannot_tell`, with `pending` set if waiting could still make it a yes. Pure.
+Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion& question) {
+  const auto nodes = witness_nodes(basis, question);
+  weigh_evidence(impact, basis, question, nodes);
+  if (impact.answer == ImpactAnswer::yes) note_evidence(impact.note, basis);
+  const auto& looks = basis.looks;
+  const bool is_old = std::min({looks.processes, looks.gossip, looks.ranges}) < question.asked;
+  if (is_old && impact.answer != ImpactAnswer::yes && question.waited < kFirstLook) {
+    impact.pending = true;
+  }
+  impact.answer_sentence = impact.reasons.front().sentence;
+  for (const auto& [code, gone] : nodes.gone) {
+    impact.reasons.push_back({code, gone_sentence(code, gone, basis), gone});
+    impact.answer_sentence += "; " + impact.reasons.back().sentence;
+  }
+  if (impact.answer == ImpactAnswer::yes && !looks.chaosd_error.empty() &&
+      !question.ignores_chaosd) {
+    impact.answer_sentence += "; " + chaosd_unknown(looks);
+  }
+  return impact;
+}
+
 std::string none_or_some(std::int64_t count, const std::string& noun) {
   return count == 0 ? "no " + noun + "s" : counted(count, noun);
 }
@@ -389,6 +427,45 @@ std::string act(const Impact& impact) {
          (impact.from.empty() ? "" : " from " + node_names(impact.from));
 }
 
+/// Returns the prediction as a sentence, built from the other fields of `impact`.
+std::string sentence_of(const Impact& impact) {
+  if (!impact.quorum_lost) {
+    return "Unknown what " + act(impact) + " would do: " + impact.reason;
+  }
+  std::string text =
+      act(impact) + " takes quorum from " + none_or_some(*impact.quorum_lost, "range");
+  if (!impact.system_ranges.empty()) {
+    text += " (";
+    for (const auto& name : impact.system_ranges) text += name + ", ";
+    text.replace(text.size() - 2, 2, ")");
+  }
+  const auto& system = impact.system_ranges;
+  if (std::find(system.begin(), system.end(), "liveness") != system.end()) {
+    text += "; without liveness records the whole cluster stops";
+  }
+  if (impact.lease_lost) text += "; " + none_or_some(*impact.lease_lost, "lease") + " lost";
+  if (*impact.under_replicated > 0) {
+    text += "; " + counted(*impact.under_replicated, "range") + " with one replica less";
+  }
+  if (*impact.quorum_lost_already > 0) {
+    text += "; " + counted(*impact.quorum_lost_already, "range") + " already without quorum";
+  }
+  return impact.valid ? judge::capital(text) : "Not certain (" + impact.reason + "): " + text;
+}
+
+/// Returns an empty string if the cluster has the node. Otherwise returns an error message, to
+/// follow the parameter's name, that lists the nodes that the cluster has.
+std::string unknown_node(const ImpactBasis& basis, NodeId id) {
+  constexpr std::size_t kListed = 20;
+  std::vector<NodeId> known;
+  for (const auto& node : basis.nodes) {
+    if (node.id == id) return "";
+    if (known.size() < kListed) known.push_back(node.id);
+  }
+  return "names " + node_name(id) + ", which the cluster does not have; it has " +
+         node_names(known) + (basis.nodes.size() > kListed ? " and more" : "");
+}
+
 }  // namespace
 
 Status check_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
@@ -403,17 +480,6 @@ Status check_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
     }
   }
   return kDone;
-}
-
-std::int64_t ranges_lost(const ImpactBasis& basis, const ImpactQuestion& question,
-                         const std::set<NodeId>& up) {
-  const Aftermath after{basis, question, up};
-  std::int64_t lost = 0;
-  const auto& groups = basis.placement->groups;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    if (!after.best(groups[i]).second) lost += groups[i].ranges;
-  }
-  return lost;
 }
 
 Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, WallTime now) {
@@ -464,63 +530,6 @@ const observe::Absence* absence_of(const ImpactBasis& basis, const ImpactQuestio
     return one.node == id && !(of_chaosd && question.ignores_chaosd);
   });
   return found == basis.absences.end() ? nullptr : &*found;
-}
-
-Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion& question) {
-  const auto nodes = witness_nodes(basis, question);
-  weigh_evidence(impact, basis, question, nodes);
-  if (impact.answer == ImpactAnswer::yes) note_evidence(impact.note, basis);
-  const auto& looks = basis.looks;
-  const bool is_old = std::min({looks.processes, looks.gossip, looks.ranges}) < question.asked;
-  if (is_old && impact.answer != ImpactAnswer::yes && question.waited < kFirstLook) {
-    impact.pending = true;
-  }
-  impact.answer_sentence = impact.reasons.front().sentence;
-  for (const auto& [code, gone] : nodes.gone) {
-    impact.reasons.push_back({code, gone_sentence(code, gone, basis), gone});
-    impact.answer_sentence += "; " + impact.reasons.back().sentence;
-  }
-  if (impact.answer == ImpactAnswer::yes && !looks.chaosd_error.empty() &&
-      !question.ignores_chaosd) {
-    impact.answer_sentence += "; " + chaosd_unknown(looks);
-  }
-  return impact;
-}
-
-std::string unknown_node(const ImpactBasis& basis, NodeId id) {
-  constexpr std::size_t kListed = 20;
-  std::vector<NodeId> known;
-  for (const auto& node : basis.nodes) {
-    if (node.id == id) return "";
-    if (known.size() < kListed) known.push_back(node.id);
-  }
-  return "names " + node_name(id) + ", which the cluster does not have; it has " +
-         node_names(known) + (basis.nodes.size() > kListed ? " and more" : "");
-}
-
-std::string sentence_of(const Impact& impact) {
-  if (!impact.quorum_lost) {
-    return "Unknown what " + act(impact) + " would do: " + impact.reason;
-  }
-  std::string text =
-      act(impact) + " takes quorum from " + none_or_some(*impact.quorum_lost, "range");
-  if (!impact.system_ranges.empty()) {
-    text += " (";
-    for (const auto& name : impact.system_ranges) text += name + ", ";
-    text.replace(text.size() - 2, 2, ")");
-  }
-  const auto& system = impact.system_ranges;
-  if (std::find(system.begin(), system.end(), "liveness") != system.end()) {
-    text += "; without liveness records the whole cluster stops";
-  }
-  if (impact.lease_lost) text += "; " + none_or_some(*impact.lease_lost, "lease") + " lost";
-  if (*impact.under_replicated > 0) {
-    text += "; " + counted(*impact.under_replicated, "range") + " with one replica less";
-  }
-  if (*impact.quorum_lost_already > 0) {
-    text += "; " + counted(*impact.quorum_lost_already, "range") + " already without quorum";
-  }
-  return impact.valid ? judge::capital(text) : "Not certain (" + impact.reason + "): " + text;
 }
 
 }  // namespace faultline::questions

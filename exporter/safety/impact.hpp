@@ -1,7 +1,5 @@
 #pragma once
 
-#include <set>
-#include <string>
 #include <vector>
 
 #include "common/base/result.hpp"
@@ -42,12 +40,6 @@ inline constexpr std::size_t kImpactRangesMax = 200;
 [[nodiscard]] Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question,
                                     WallTime now);
 
-/// Adds the answer to whether the fault is safe. It is no if some range has no quorum even with all
-/// nodes in doubt up. It is yes if every range has a quorum on the nodes that have shown life since
-/// the question, and the liveness records and descriptors are newer than the question too.
-/// Otherwise it is `cannot_tell`, with `pending` set if waiting could still make it a yes. Pure.
-[[nodiscard]] Impact with_answer(Impact impact, const ImpactBasis& basis,
-                                 const ImpactQuestion& question);
 /// Returns whether only a renewed liveness record counts as a sign of life. The exception is a
 /// question with `ignores_chaosd` while chaosd has open faults. These may keep all nodes from the
 /// liveness range for some seconds, and the next fault of a scenario cannot wait for that.
@@ -55,15 +47,5 @@ inline constexpr std::size_t kImpactRangesMax = 200;
 /// Returns why the node counts as gone for this question, or null if it has no such absence.
 [[nodiscard]] const observe::Absence* absence_of(const ImpactBasis& basis,
                                                  const ImpactQuestion& question, NodeId id);
-/// Returns how many ranges have no quorum after the fault, if only the nodes in `up` are up before
-/// it. Needs descriptors.
-[[nodiscard]] std::int64_t ranges_lost(const ImpactBasis& basis, const ImpactQuestion& question,
-                                       const std::set<NodeId>& up);
-
-/// Returns an empty string if the cluster has the node. Otherwise returns an error message, to
-/// follow the parameter's name, that lists the nodes that the cluster has.
-[[nodiscard]] std::string unknown_node(const ImpactBasis& basis, NodeId id);
-/// Returns the prediction as a sentence, built from the other fields of `impact`.
-[[nodiscard]] std::string sentence_of(const Impact& impact);
 
 }  // namespace faultline::questions

@@ -246,8 +246,9 @@ void weigh_goal(Survival& found, SurvivalLevel level) {
                  place;
 }
 
-}  // namespace
-
+/// Returns which losses each database survives, on top of the loss of the nodes that are not in
+/// `up`. The list is sorted by name, and omits the probe's database. No database survives a loss
+/// that takes the meta or the liveness range. Needs descriptors. Pure.
 std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis, const std::set<NodeId>& up) {
   const auto& groups = basis.placement->groups;
   const observe::Seating seating{groups, basis.stores};
@@ -266,6 +267,8 @@ std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis, const std::s
   }
   return databases;
 }
+
+}  // namespace
 
 AdviceAnswer all_survive(const std::vector<DatabaseSurvival>& databases, SurvivalLevel level) {
   const auto any = [&](AdviceAnswer answer) {

@@ -4,7 +4,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -17,11 +16,6 @@ namespace faultline::questions {
 inline constexpr std::array kSurvivalLevels{SurvivalLevel::node, SurvivalLevel::zone,
                                             SurvivalLevel::region};
 
-/// Returns which losses each database survives, on top of the loss of the nodes that are not in
-/// `up`. The list is sorted by name, and omits the probe's database. No database survives a loss
-/// that takes the meta or the liveness range. Needs descriptors. Pure.
-[[nodiscard]] std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis,
-                                                        const std::set<NodeId>& up);
 /// Returns whether all databases survive a loss at `level`; `unknown` if there are no databases.
 [[nodiscard]] AdviceAnswer all_survive(const std::vector<DatabaseSurvival>& databases,
                                        SurvivalLevel level);
@@ -31,7 +25,7 @@ inline constexpr std::array kSurvivalLevels{SurvivalLevel::node, SurvivalLevel::
 [[nodiscard]] Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& question,
                                         const api::SurvivalRequest& goal, WallTime now);
 
-/// Caches `survival_of` for scrapes, which seldom find anything changed. Any thread may call.
+/// Caches what each database survives for scrapes, which seldom find a change. Any thread may call.
 class SurvivalGauges {
  public:
   /// Returns the survival of each database, or an empty list if unknown. `basis` may be null.
