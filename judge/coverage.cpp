@@ -120,8 +120,7 @@ void Coverage::end_doubt(WallTime to) {
 }
 
 void Coverage::add(WallTime from, WallTime to, UnseenPart what, const std::string& why) {
-  const auto same = std::count_if(unseen_.begin(), unseen_.end(),
-                                  [&](const UnseenPeriod& one) { return one.what == what; });
+  const auto same = std::ranges::count(unseen_, what, &UnseenPeriod::what);
   if (static_cast<std::size_t>(same) >= kUnseenMax) return;
   constexpr std::array kSubjects{"nothing was seen", "quorum was not seen",
                                  "clients were not measured", "writes were not read back"};

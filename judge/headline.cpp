@@ -514,8 +514,7 @@ std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
   for (const auto& fault : snapshot.faults) {
     if (is_open(fault.state)) open.push_back(&fault);
   }
-  std::stable_sort(open.begin(), open.end(),
-                   [](const auto* a, const auto* b) { return a->expires_at < b->expires_at; });
+  std::ranges::stable_sort(open, {}, &FaultView::expires_at);
   auto lost = snapshot.ranges_unavailable.value_or(0);
   for (const auto& group : groups_of(open)) {
     const auto& last = *group.back();
@@ -542,8 +541,7 @@ std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
     lines.push_back(
         {*healing.done_at, LineCode::replicas_back, Tone::none, "All replicas expected"});
   }
-  std::stable_sort(lines.begin(), lines.end(),
-                   [](const StoryLine& a, const StoryLine& b) { return a.at < b.at; });
+  std::ranges::stable_sort(lines, {}, &StoryLine::at);
   return lines;
 }
 

@@ -53,9 +53,8 @@ std::string Incident::id() const {
 }
 
 bool Incident::has(std::string_view id) const {
-  return std::any_of(runs.begin(), runs.end(), [&](const auto& run) { return id_of(run) == id; }) ||
-         std::any_of(faults.begin(), faults.end(),
-                     [&](const FaultView& fault) { return fault.id.value == id; });
+  return std::ranges::count(runs, id, id_of) > 0 ||
+         std::ranges::count(faults, FaultId{std::string{id}}, &FaultView::id) > 0;
 }
 
 std::optional<WallTime> Incident::ended_at() const {
@@ -88,8 +87,7 @@ std::vector<WallTime> Incident::changes() const {
 
 void Incident::update(const ClusterSnapshot& snapshot, JudgeTime now) {
   for (auto& kept : faults) {
-    const auto listed = std::find_if(snapshot.faults.begin(), snapshot.faults.end(),
-                                     [&](const FaultView& fault) { return fault.id == kept.id; });
+    const auto listed = std::ranges::find(snapshot.faults, kept.id, &FaultView::id);
     if (listed == snapshot.faults.end()) {
       if (!kept.ended_at) kept.ended_at = std::max(now.at, kept.expires_at);
       continue;

@@ -417,8 +417,7 @@ report::Report IncidentTracker::report(const ExperimentView* run) const {
   all.clients.nodes = node_meter_.nodes(baseline_);
   all.series = charts_.series();
   all.events = events_;
-  std::stable_sort(all.events.begin(), all.events.end(),
-                   [](const auto& a, const auto& b) { return a.at < b.at; });
+  std::ranges::stable_sort(all.events, {}, &report::Event::at);
   all.notes = notes();
   if (const auto cut = report::cut_short(all); !cut.empty()) all.notes.push_back(sentence(cut));
   return all;

@@ -167,8 +167,7 @@ std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, Jud
   chaosd_heard_ = chaosd_heard_ || std::ranges::none_of(snapshot.sources, [](const auto& source) {
                     return source.name == "containers" && !source.read_at;
                   });
-  std::stable_sort(news.begin(), news.end(),
-                   [](const auto& a, const auto& b) { return a.started_at < b.started_at; });
+  std::ranges::stable_sort(news, {}, &Incident::started_at);
   return news;
 }
 

@@ -17,10 +17,7 @@ bool has_fault(const NodeView& node, const ClusterSnapshot& snapshot, Share shar
 
 /// Returns whether the node is isolated by a fault, or cannot connect to most other nodes.
 bool is_cut_off(const NodeView& node, const ClusterSnapshot& snapshot) {
-  const auto& peers = node.connectivity.peers;
-  const auto lost = std::count_if(peers.begin(), peers.end(), [](const PeerLink& link) {
-    return link.state == LinkState::cut;
-  });
+  const auto lost = std::ranges::count(node.connectivity.peers, LinkState::cut, &PeerLink::state);
   return (lost > 0 && lost * 2 >= snapshot.cluster.nodes_expected) ||
          has_fault(node, snapshot, Share::isolation, true);
 }

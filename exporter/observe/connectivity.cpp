@@ -135,8 +135,6 @@ std::string words_of_cuts(const std::vector<Cut>& cuts, const std::vector<NodeVi
   return words_for(lasting);
 }
 
-LinkPair pair_of(NodeId a, NodeId b) { return a < b ? LinkPair{a, b} : LinkPair{b, a}; }
-
 /// A node that has lost all others, or none.
 auto settled(const std::map<NodeId, std::int64_t>& lost) {
   const auto others = static_cast<std::int64_t>(lost.size()) - 1;
@@ -213,7 +211,7 @@ std::optional<std::vector<LinkPair>> only_explanation(std::map<NodeId, std::int6
     if (count == 0) continue;
     for (auto& [other, left] : lost) {
       --left;
-      pairs.push_back(pair_of(id, other));
+      pairs.emplace_back(std::minmax(id, other));
     }
   }
   std::sort(pairs.begin(), pairs.end());
@@ -234,7 +232,7 @@ std::optional<std::vector<LinkPair>> between(const std::set<NodeId>& left,
   if (!fits) return std::nullopt;
   std::vector<LinkPair> pairs;
   for (const auto a : left) {
-    for (const auto b : right) pairs.push_back(pair_of(a, b));
+    for (const auto b : right) pairs.emplace_back(std::minmax(a, b));
   }
   std::sort(pairs.begin(), pairs.end());
   return pairs;
@@ -250,9 +248,8 @@ std::string words_for(const std::vector<LinkPair>& pairs) {
   if (pairs.size() == 1)
     return node_names({pairs[0].first, pairs[0].second}) + " cannot see each other";
   // Nodes that miss the same nodes are one side.
-  const auto most = std::max_element(
-      unseen.begin(), unseen.end(),
-      [](const auto& a, const auto& b) { return a.second.size() < b.second.size(); });
+  const auto most =
+      std::ranges::max_element(unseen, {}, [](const auto& one) { return one.second.size(); });
   const auto& missed = most->second;
   std::set<NodeId> side;
   for (const auto& [id, misses] : unseen) {

@@ -206,8 +206,7 @@ std::string fault_name(const FaultView& fault) {
 
 void add_faults(EventList& list, const ClusterSnapshot& before, const ClusterSnapshot& after) {
   for (const auto& fault : after.faults) {
-    const auto old = std::find_if(before.faults.begin(), before.faults.end(),
-                                  [&](const FaultView& item) { return item.id == fault.id; });
+    const auto old = std::ranges::find(before.faults, fault.id, &FaultView::id);
     const bool is_new = old == before.faults.end();
     if (is_new || old->state != fault.state) {
       const bool bad =
@@ -227,9 +226,7 @@ void add_faults(EventList& list, const ClusterSnapshot& before, const ClusterSna
 
 void add_sources(EventList& list, const ClusterSnapshot& before, const ClusterSnapshot& after) {
   for (const auto& source : after.sources) {
-    const auto old =
-        std::find_if(before.sources.begin(), before.sources.end(),
-                     [&](const SourceHealth& item) { return item.name == source.name; });
+    const auto old = std::ranges::find(before.sources, source.name, &SourceHealth::name);
     if (old == before.sources.end() || old->stale == source.stale) continue;
     // Not every failed read: only when the last good one is too old.
     if (source.stale) {

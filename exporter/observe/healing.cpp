@@ -1,12 +1,12 @@
 #include "exporter/observe/healing.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cmath>
-#include <cstdio>
 #include <string_view>
 #include <utility>
+
+#include <spdlog/fmt/fmt.h>
 
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
@@ -131,16 +131,8 @@ const Remedied* copied_now(const HealingPlan& plan, WallTime now) {
 /// "3:10", "1:02:10".
 std::string clock_text(milliseconds left) {
   const auto seconds = std::max<std::int64_t>(0, left.count() / 1000);
-  std::array<char, 40> text{};
-  if (seconds < 3600) {
-    std::snprintf(text.data(), text.size(), "%d:%02d", static_cast<int>(seconds / 60),
-                  static_cast<int>(seconds % 60));
-  } else {
-    std::snprintf(text.data(), text.size(), "%lld:%02d:%02d",
-                  static_cast<long long>(seconds / 3600), static_cast<int>(seconds / 60 % 60),
-                  static_cast<int>(seconds % 60));
-  }
-  return text.data();
+  if (seconds < 3600) return fmt::format("{}:{:02}", seconds / 60, seconds % 60);
+  return fmt::format("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60);
 }
 
 std::set<std::string> tiers_of(const ClusterSnapshot& snapshot, NodeId id) {

@@ -65,8 +65,7 @@ NodeLiveness unknown_because(std::string reason) {
 }  // namespace
 
 const sources::GossipRow* row_of(const sources::GossipView& view, NodeId id) {
-  const auto found = std::find_if(view.rows.begin(), view.rows.end(),
-                                  [&](const sources::GossipRow& row) { return row.id == id; });
+  const auto found = std::ranges::find(view.rows, id, &sources::GossipRow::id);
   return found == view.rows.end() ? nullptr : &*found;
 }
 
@@ -93,8 +92,7 @@ std::vector<Witness> judge_witnesses(const Readings& readings,
 }
 
 bool any_valid(const std::vector<Witness>& witnesses) {
-  return std::any_of(witnesses.begin(), witnesses.end(),
-                     [](const Witness& witness) { return witness.valid; });
+  return std::ranges::any_of(witnesses, &Witness::valid);
 }
 
 NodeLiveness liveness_of(const sources::GossipRow& row, const Witness& witness,

@@ -127,8 +127,7 @@ std::vector<ClusterEvent> log_events(const sources::ClusterLogPart& log, std::in
       group->ranges.push_back(*entry.range);
     }
   }
-  std::stable_sort(groups.begin(), groups.end(),
-                   [](const Group& a, const Group& b) { return a.at < b.at; });
+  std::ranges::stable_sort(groups, {}, &Group::at);
   std::vector<ClusterEvent> events;
   for (const auto& group : groups) events.push_back(event_of(group, snapshot));
   return events;

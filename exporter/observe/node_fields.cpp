@@ -204,8 +204,7 @@ std::optional<std::vector<StoreView>> stores_of(NodeId id, const Readings& readi
                       store.available_bytes, store.used_bytes});
   }
   if (stores.empty()) return std::nullopt;
-  std::sort(stores.begin(), stores.end(),
-            [](const StoreView& a, const StoreView& b) { return a.id < b.id; });
+  std::ranges::sort(stores, {}, &StoreView::id);
   return stores;
 }
 

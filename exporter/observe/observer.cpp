@@ -58,9 +58,7 @@ SteadyTime Observer::step() {
   auto events = diff(previous.get(), snapshot, last_known_);
   const auto ranges = range_events(range_counts_, snapshot);
   // The headline comes last: it follows from them.
-  const auto headline = std::find_if(events.begin(), events.end(), [](const ClusterEvent& event) {
-    return event.kind == EventKind::verdict;
-  });
+  const auto headline = std::ranges::find(events, EventKind::verdict, &ClusterEvent::kind);
   events.insert(headline, ranges.begin(), ranges.end());
   if (!events.empty()) last_event_at_ = snapshot.at;
   // After that: old entries of the cluster's log are no reason to look faster.

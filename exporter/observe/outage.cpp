@@ -71,8 +71,7 @@ std::vector<Outlook> outlook_of(const ClusterSnapshot& snapshot, const ImpactBas
     if (is_open(fault.state) && judge::ends_as_planned(fault, snapshot)) open.push_back(fault);
   }
   if (open.empty() || !basis.placement || !snapshot.verdict.computed.valid) return {};
-  std::stable_sort(open.begin(), open.end(),
-                   [](const auto& a, const auto& b) { return a.expires_at < b.expires_at; });
+  std::ranges::stable_sort(open, {}, &FaultView::expires_at);
   std::vector<Outlook> steps;
   for (const auto& fault : open) {
     if (steps.empty() || fault.expires_at - steps.back().at >= kEndTogether) steps.emplace_back();

@@ -6,17 +6,6 @@
 
 namespace faultline::observe {
 
-namespace {
-
-/// The first event after `id`.
-auto after(const std::deque<ClusterEvent>& events, std::int64_t id) {
-  return std::upper_bound(
-      events.begin(), events.end(), id,
-      [](std::int64_t value, const ClusterEvent& event) { return value < event.id; });
-}
-
-}  // namespace
-
 void SnapshotBoard::subscribe(Subscriber subscriber) {
   subscribers_.push_back(std::move(subscriber));
 }
@@ -57,7 +46,7 @@ TimelinePage SnapshotBoard::timeline(std::int64_t since, std::size_t limit) cons
   if (events_.empty()) return page;
   page.oldest = events_.front().id;
   page.gap = foreign || since + 1 < events_.front().id;
-  const auto first = after(events_, since);
+  const auto first = std::ranges::upper_bound(events_, since, {}, &ClusterEvent::id);
   const auto count =
       std::min<std::size_t>(limit, static_cast<std::size_t>(std::distance(first, events_.end())));
   page.events.assign(first, first + static_cast<std::ptrdiff_t>(count));
@@ -68,7 +57,7 @@ TimelinePage SnapshotBoard::timeline(std::int64_t since, std::size_t limit) cons
 std::vector<ClusterEvent> SnapshotBoard::latest_events(std::size_t count,
                                                        std::int64_t last_id) const {
   const std::lock_guard lock(mutex_);
-  const auto end = after(events_, last_id);
+  const auto end = std::ranges::upper_bound(events_, last_id, {}, &ClusterEvent::id);
   const auto have = static_cast<std::size_t>(std::distance(events_.begin(), end));
   return {end - static_cast<std::ptrdiff_t>(std::min(count, have)), end};
 }

@@ -124,8 +124,7 @@ std::optional<bool> judge_up(const NodeView& node, const Contact& contact, WallT
 }
 
 const NodeView* find_node(const std::vector<NodeView>& nodes, NodeId id) {
-  const auto found =
-      std::find_if(nodes.begin(), nodes.end(), [&](const NodeView& node) { return node.id == id; });
+  const auto found = std::ranges::find(nodes, id, &NodeView::id);
   return found == nodes.end() ? nullptr : &*found;
 }
 

@@ -16,11 +16,9 @@ namespace {
 
 using NodeSet = std::set<NodeId>;
 
-NodeSet minus(const NodeSet& nodes, const NodeSet& without) {
-  NodeSet left;
-  std::set_difference(nodes.begin(), nodes.end(), without.begin(), without.end(),
-                      std::inserter(left, left.end()));
-  return left;
+NodeSet minus(NodeSet nodes, const NodeSet& without) {
+  for (const auto id : without) nodes.erase(id);
+  return nodes;
 }
 
 /// Works out which nodes still serve after the fault, and which of them see each other.
@@ -196,11 +194,8 @@ void tidy(Impact& answer) {
   }
   system.erase("");
   answer.system_ranges.assign(system.begin(), system.end());
-  std::sort(answer.ranges.begin(), answer.ranges.end(), [](const auto& a, const auto& b) {
-    const auto order = [](const RangeImpact& range) {
-      return std::tuple{range.loses, system_part(range).empty(), range.range_id};
-    };
-    return order(a) < order(b);
+  std::ranges::sort(answer.ranges, {}, [](const RangeImpact& range) {
+    return std::tuple{range.loses, system_part(range).empty(), range.range_id};
   });
   if (answer.ranges.size() > kImpactRangesMax) answer.ranges.resize(kImpactRangesMax);
   const auto hit = *answer.quorum_lost + *answer.under_replicated;
@@ -221,11 +216,9 @@ std::optional<std::int64_t> leases_of_lost(const ImpactBasis& basis, const After
 
 Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
   if (auto known = check_nodes(basis, question); !known) return known;
-  const auto named = [](const std::vector<NodeId>& list, NodeId id) {
-    return std::find(list.begin(), list.end(), id) != list.end();
-  };
+  const auto is_asked = [&](NodeId id) { return std::ranges::count(question.nodes, id) > 0; };
   for (const auto id : question.from) {
-    if (named(question.nodes, id)) {
+    if (is_asked(id)) {
       return Error{ErrorCode::invalid,
                    "names " + node_name(id) +
                        ", which is also in nodes; a node cannot be cut off from itself",
@@ -234,10 +227,8 @@ Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
   }
   const bool cut =
       question.fault == ImpactFault::partition || question.fault == ImpactFault::isolate;
-  const bool no_other_node =
-      std::none_of(basis.nodes.begin(), basis.nodes.end(), [&](const observe::Footing& node) {
-        return node.expected && !named(question.nodes, node.id);
-      });
+  const bool no_other_node = std::ranges::none_of(
+      basis.nodes, [&](const auto& node) { return node.expected && !is_asked(node.id); });
   if (cut && no_other_node) {
     return Error{ErrorCode::invalid,
                  "names every node; leave at least one out for the others to be cut off from",
@@ -439,8 +430,7 @@ std::string sentence_of(const Impact& impact) {
     for (const auto& name : impact.system_ranges) text += name + ", ";
     text.replace(text.size() - 2, 2, ")");
   }
-  const auto& system = impact.system_ranges;
-  if (std::find(system.begin(), system.end(), "liveness") != system.end()) {
+  if (std::ranges::count(impact.system_ranges, "liveness") > 0) {
     text += "; without liveness records the whole cluster stops";
   }
   if (impact.lease_lost) text += "; " + none_or_some(*impact.lease_lost, "lease") + " lost";
