@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "common/report/sentences.hpp"
+#include "judge/words.hpp"
 
 namespace faultline::judge {
 
@@ -79,11 +80,8 @@ std::optional<StoryLine> Consistency::add(const Sample* before, const Sample& sa
   }
   reads_.checked = std::max(reads_.checked, reads_.stale);
   if (!is_first) return std::nullopt;
-  return StoryLine{
-      sample.at,  LineCode::stale_reads,
-      Tone::hurt, report::count(stale, "read", "reads") + " of the probe returned old data",
-      {},         {},
-      stale};
+  return line_with_count(sample.at, LineCode::stale_reads, Tone::hurt, stale,
+                         report::count(stale, "read", "reads") + " of the probe returned old data");
 }
 
 void Consistency::add_partition(const Sample& sample) {

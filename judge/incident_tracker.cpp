@@ -230,13 +230,9 @@ void IncidentTracker::close(WallTime at) {
   story_.add_unseen(coverage_.unseen());
   const auto& writes = write_check_.writes();
   if (writes && writes->read_back == true && writes->lost == 0 && writes->acknowledged > 0) {
-    story_.append({window_.to,
-                   LineCode::writes_proven,
-                   Tone::none,
-                   "No acknowledged write of the probe was lost",
-                   {},
-                   {},
-                   writes->acknowledged});
+    story_.append(line_with_count(window_.to, LineCode::writes_proven, Tone::none,
+                                  writes->acknowledged,
+                                  "No acknowledged write of the probe was lost"));
   }
 }
 

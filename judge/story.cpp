@@ -159,13 +159,9 @@ void Story::add_ranges(const Sample& sample, const Effect& effect) {
       (replicas_.severity == 0 || sample.gone.size() > gone_when_counted_)) {
     gone_when_counted_ = sample.gone.size();
     replicas_.severity = missing;
-    news_.push_back({sample.at,
-                     LineCode::replicas_missing,
-                     Tone::risk,
-                     report::count(missing, "range misses", "ranges miss") + " a replica",
-                     {},
-                     {},
-                     missing});
+    const auto text = report::count(missing, "range misses", "ranges miss") + " a replica";
+    news_.push_back(
+        line_with_count(sample.at, LineCode::replicas_missing, Tone::risk, missing, text));
   }
   if (sample.without_quorum > quorum_.severity) {
     quorum_.severity = *sample.without_quorum;
@@ -173,13 +169,8 @@ void Story::add_ranges(const Sample& sample, const Effect& effect) {
     const std::string tables = number == 0 ? ""
                                            : ": " + table_words(sample.outage.tables, number) +
                                                  (number == 1 ? " is" : " are") + " unavailable";
-    news_.push_back({sample.at,
-                     LineCode::quorum_lost,
-                     Tone::hurt,
-                     capital(ranges_have(sample)) + " no quorum" + tables,
-                     {},
-                     {},
-                     quorum_.severity});
+    news_.push_back(line_with_count(sample.at, LineCode::quorum_lost, Tone::hurt, quorum_.severity,
+                                    capital(ranges_have(sample)) + " no quorum" + tables));
   }
   const bool has_quorum = sample.without_quorum == 0;
   if (const auto at = quorum_.has_mended(has_quorum, sample.at)) {
@@ -201,13 +192,9 @@ void Story::add_clients(const Sample& sample, const Effect& effect, const Client
   const std::int64_t percent = std::llround(std::ceil(failed.value_or(0) * 100));
   if (percent > 0 && (clients_.severity == 0 || percent >= clients_.severity + kWorseBy)) {
     clients_.severity = percent;
-    news_.push_back({news_.empty() ? row.from : sample.at,
-                     LineCode::clients_fail,
-                     Tone::hurt,
-                     report::percent(*failed) + " of " + who + " fail",
-                     {},
-                     {},
-                     std::llround(*failed * 100)});
+    news_.push_back(line_with_count(news_.empty() ? row.from : sample.at, LineCode::clients_fail,
+                                    Tone::hurt, std::llround(*failed * 100),
+                                    report::percent(*failed) + " of " + who + " fail"));
   }
   if (percent > 0) clients_failed_at_ = row.at;
   const auto tell_success = [&](WallTime since, std::string through) {
@@ -241,15 +228,9 @@ void Story::add_clients(const Sample& sample, const Effect& effect, const Client
 void Story::add_losses(WallTime at, std::int64_t lost) {
   if (lost <= lost_) return;
   const std::string in_all = std::exchange(lost_, lost) > 0 ? " in all" : "";
-  append({at,
-          LineCode::writes_lost,
-          Tone::hurt,
-          report::count(lost, "acknowledged write of the probe is",
-                        "acknowledged writes of the probe are") +
-              " lost" + in_all,
-          {},
-          {},
-          lost});
+  const auto writes = report::count(lost, "acknowledged write of the probe is",
+                                    "acknowledged writes of the probe are");
+  append(line_with_count(at, LineCode::writes_lost, Tone::hurt, lost, writes + " lost" + in_all));
 }
 
 void Story::add_unseen(const std::vector<UnseenPeriod>& unseen) {

@@ -2,6 +2,7 @@
 
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "judge/sample.hpp"
@@ -47,6 +48,12 @@ using FaultGroup = std::vector<const FaultView*>;
 /// start again" for `fault_ended`.
 [[nodiscard]] StoryLine line_of(const FaultGroup& group, LineCode code, WallTime at,
                                 const std::vector<NodeView>& all);
+
+/// Returns a story line whose sentence has `count` ranges, writes or percent.
+[[nodiscard]] inline StoryLine line_with_count(WallTime at, LineCode code, Tone tone,
+                                               std::int64_t count, std::string text) {
+  return {at, code, tone, std::move(text), {}, {}, count};
+}
 
 /// Names up to two tables ("bank.accounts and bank.cards"), or counts more ("11 tables"). Returns
 /// an empty string if there is no table to name.

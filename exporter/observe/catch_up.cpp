@@ -100,7 +100,7 @@ bool is_gone_or_silent(const NodeView& node, const Nodes& nodes, const Opinions&
 /// Returns how long ago the node restarted while others kept running; empty if not recently.
 std::optional<milliseconds> age_of_restart(NodeId id, const Readings& readings) {
   for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
-    const auto* view = *reading ? (*reading)->part.get() : nullptr;
+    const auto* view = last_good(*reading);
     const auto* row = view == nullptr ? nullptr : row_of(*view, id);
     // Each start but the first raises the epoch.
     if (row == nullptr || !row->started_at || row->epoch <= 1) continue;
@@ -416,7 +416,7 @@ SteadyTime serves_until(const std::optional<poll::Reading<Part>>& reading) {
   constexpr milliseconds kLeast{2'000};
   if (!reading || (reading->reads > 0 && !reading->health.ok)) return SteadyTime::max();
   const auto& health = reading->health;
-  return health.began + kLeast + (5 * milliseconds{std::llround(health.took_ms.value_or(0))});
+  return health.began + kLeast + (5 * time_taken(health));
 }
 
 void date_gauges(DoubtedFollowers& followers, const RaftBacklog& backlog, const Nodes& nodes,

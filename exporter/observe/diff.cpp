@@ -200,8 +200,7 @@ void add_membership(EventList& list, const ClusterSnapshot& before, const Cluste
 }
 
 std::string fault_name(const FaultView& fault) {
-  return std::string{to_string(fault.kind)} + " of " + fault.target +
-         (fault.node_id ? " (" + node_name(*fault.node_id) + ")" : "");
+  return words_of(fault) + (fault.node_id ? " (" + node_name(*fault.node_id) + ")" : "");
 }
 
 void add_faults(EventList& list, const ClusterSnapshot& before, const ClusterSnapshot& after) {

@@ -1,7 +1,6 @@
 #include "exporter/observe/impact_basis.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <set>
 #include <string>
 
@@ -15,10 +14,6 @@
 namespace faultline::observe {
 
 namespace {
-
-milliseconds time_taken(const poll::ReadHealth& health) {
-  return milliseconds{std::llround(health.took_ms.value_or(0))};
-}
 
 /// Returns whether the read will keep failing until the user changes something.
 bool is_final_refusal(const poll::ReadHealth& health) {
@@ -58,7 +53,7 @@ bool lacks_store(NodeId node, const sources::PlacementPart* placement, const Sto
 bool may_have_just_restarted(NodeId node, const Contact& contact, const NodeHistory& history,
                              const Readings& readings) {
   const auto& seen_at = history.restart_suspected_at;
-  const auto* status = readings.kv_status ? readings.kv_status->part.get() : nullptr;
+  const auto* status = last_good(readings.kv_status);
   const auto status_shows_after =
       timings::kStatusWrittenEvery +
       std::max(sources::StatusTables::kReadEvery,
@@ -91,7 +86,7 @@ bool suffers_from_cut(NodeId node, const Nodes& nodes) {
 
 Footing footing_of(const NodeView& node, const NodeHistory& history, const Nodes& nodes,
                    const Opinions& opinions, const Readings& readings) {
-  const auto* placement = readings.placement ? readings.placement->part.get() : nullptr;
+  const auto* placement = last_good(readings.placement);
   const bool up = (opinions.on_hold ? may_be_up : is_up)(node) || opinions.moved.contains(node.id);
   // A store that is known to be lost has no owner any more.
   const auto may_miss = [&](const auto& lost) {
@@ -117,7 +112,7 @@ bool is_being_decommissioned(const NodeView& node, const Readings& readings) {
 }
 
 void add_absences(std::vector<Absence>& all, const NodeView& node, const Readings& readings) {
-  const auto* chaos = readings.containers ? readings.containers->part.get() : nullptr;
+  const auto* chaos = last_good(readings.containers);
   const auto state = node.liveness.state;
   if (state == Liveness::draining) all.push_back({node.id, ReasonCode::draining});
   if (is_being_decommissioned(node, readings))
@@ -143,7 +138,7 @@ ReadingTimes looks_of(const Readings& readings, bool is_whole) {
     looks.hangs = readings.process->health.began + time_taken(readings.process->health);
   }
   if (readings.process) looks.processes = readings.process->health.began;
-  if (const auto* part = readings.process ? readings.process->part.get() : nullptr) {
+  if (const auto* part = last_good(readings.process)) {
     looks.nothing_listens = part->probes.size() == 1 && part->probes.front().refused;
   }
   if (const auto& chaosd = readings.containers; chaosd && chaosd->reads > 0 && !chaosd->health.ok) {

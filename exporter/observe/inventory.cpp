@@ -13,11 +13,6 @@ namespace faultline::observe {
 
 namespace {
 
-template <class Part>
-const Part* last_good(const std::optional<poll::Reading<Part>>& reading) {
-  return reading ? reading->part.get() : nullptr;
-}
-
 WallTime time_of(const std::optional<poll::Reading<sources::GossipView>>& reading) {
   return reading ? reading->health.read_at.value_or(WallTime{}) : WallTime{};
 }

@@ -13,11 +13,6 @@ namespace {
 /// The reason of a process or probe that is unknown because its node is new here.
 constexpr auto kNotProbed = "not probed yet";
 
-template <class Part>
-WallTime read_at(const std::optional<poll::Reading<Part>>& reading) {
-  return *reading->health.read_at;
-}
-
 /// Replicas on the node's stores by the descriptors; empty: those are too old, or no store
 /// of the node is known.
 std::optional<std::int64_t> replicas_placed(NodeId id, const Readings& readings,
@@ -55,7 +50,7 @@ NodeProcess not_probed(NodeId id, const Readings& readings, const Directory& dir
     // While its record holds it runs somewhere else, at an address that we do not know.
     if (has_record(id, readings)) return process;
     process.state = ProcessState::unreachable;
-    process.read_at = read_at(readings.process);
+    process.read_at = readings.process->health.read_at;
   } else if (before != nullptr && before->liveness.state == Liveness::decommissioned &&
              is_silent(before->process)) {
     process = before->process;
@@ -127,7 +122,7 @@ NodeProcess process_of(NodeId id, const Readings& readings, const Directory& dir
     process.state = probe->state;
     process.reason = probe->reason;
     process.ready = probe->ready;
-    process.read_at = read_at(readings.process);
+    process.read_at = readings.process->health.read_at;
   } else {
     process = not_probed(id, readings, directory, before);
   }

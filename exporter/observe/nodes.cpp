@@ -1,7 +1,6 @@
 #include "exporter/observe/nodes.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <set>
 
 #include "common/base/text.hpp"
@@ -35,7 +34,7 @@ std::set<NodeId> heard_all_the_same(const std::vector<NodeView>& nodes, const Re
     const auto* node = view == nullptr ? nullptr : find_node(nodes, view->witness);
     if (node == nullptr || !is_silent(node->process) || !(*reading)->health.ok) continue;
     const auto& health = (*reading)->health;
-    const auto asked_at = *health.read_at - milliseconds{std::llround(health.took_ms.value_or(0))};
+    const auto asked_at = *health.read_at - time_taken(health);
     const bool is_slow =
         node->process.state == ProcessState::unresponsive && asked_at > node->process.since;
     if (is_slow || directory.shared.contains(view->gateway)) heard.insert(node->id);
@@ -271,7 +270,7 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
   auto& kept = nodes.kept;
   kept.witnessed_at = trusted ? std::optional{now} : before.witnessed_at;
   const bool settling = !witnesses.empty() && kept.witnessed_at && now - *kept.witnessed_at < kHold;
-  const auto* chaos = readings.containers ? readings.containers->part.get() : nullptr;
+  const auto* chaos = last_good(readings.containers);
   kept.chaosd = chaos == nullptr ? before.chaosd : chaos->boot;
   auto containers = containers_of(nodes.views, readings, now);
   std::vector<NodeId> mismatched;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cmath>
 #include <optional>
 
 #include "common/cluster/fault.hpp"
@@ -65,6 +66,17 @@ void visit_sources(const Readings& readings, const Visit& source) {
   source("kv_status", readings.kv_status, kKvStatusAgeMax);
   source("cluster_log", readings.cluster_log, kClusterLogAgeMax);
   source("probe", readings.probe, kProbeAgeMax);
+}
+
+/// Returns the last good part, of any age; null if the source is off or was never read.
+template <class Part>
+[[nodiscard]] const Part* last_good(const std::optional<poll::Reading<Part>>& reading) {
+  return reading ? reading->part.get() : nullptr;
+}
+
+/// Returns how long the last read took.
+[[nodiscard]] inline milliseconds time_taken(const poll::ReadHealth& health) {
+  return milliseconds{std::llround(health.took_ms.value_or(0))};
 }
 
 /// The part, if there is one that is young enough.

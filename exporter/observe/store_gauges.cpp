@@ -1,7 +1,6 @@
 #include "exporter/observe/store_gauges.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <utility>
 
 #include "common/cluster/timings.hpp"
@@ -20,8 +19,7 @@ std::optional<StoreGauges> gauges_of(NodeId id, const Readings& readings, WallTi
   if (status == nullptr || !readings.kv_status) return std::nullopt;
   const auto node = std::ranges::find(status->nodes, id, &sources::NodeStatus::node);
   const auto& health = readings.kv_status->health;
-  const auto asked_at =
-      health.read_at.value_or(now) - milliseconds{std::llround(health.took_ms.value_or(0))};
+  const auto asked_at = health.read_at.value_or(now) - time_taken(health);
   if (node == status->nodes.end() || node->gauges.stores.empty() || asked_at > now)
     return std::nullopt;
   return StoreGauges{&node->gauges, asked_at - node->age - timings::kGaugesCountedEvery, true,

@@ -25,7 +25,7 @@ Attempt<Answer> attempt(Cluster& cluster, const AskOptions& options, ImpactQuest
   question.ignores_chaosd = options.ignores_chaosd;
   auto basis = *latest;
   basis.reservations_unknown = cluster.reservations().why_unknown(options.asked);
-  basis = cluster.reservations().applied_to(std::move(basis));
+  basis = cluster.reservations().table().applied_to(std::move(basis));
   basis.absences.insert(basis.absences.end(), options.absences.begin(), options.absences.end());
   for (const auto id : cluster.next_nodes()) {
     basis.absences.push_back({id, ReasonCode::next_in_scenario});

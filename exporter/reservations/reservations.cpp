@@ -168,8 +168,4 @@ std::vector<Reservation> Reservations::list() const {
   return open;
 }
 
-ImpactBasis Reservations::applied_to(ImpactBasis basis) const {
-  return table().applied_to(std::move(basis));
-}
-
 }  // namespace faultline::questions

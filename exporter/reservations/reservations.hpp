@@ -50,8 +50,6 @@ class Reservations {
   [[nodiscard]] ReservationTable table() const;
   /// Returns the reservations that have not ended, oldest first.
   [[nodiscard]] std::vector<Reservation> list() const;
-  /// Returns `basis` with the reserved nodes counted as gone.
-  [[nodiscard]] ImpactBasis applied_to(ImpactBasis basis) const;
 
  private:
   using Edit = std::function<void(ReservationTable&)>;

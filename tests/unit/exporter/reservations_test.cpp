@@ -54,7 +54,8 @@ class Reserving : public testing::Test, public Clock {
   }
   Impact ask(int node) {
     cluster.ask({NodeId{node}});
-    return impact(all->applied_to(cluster.toy.basis), cluster.question, cluster.toy.now).value();
+    return impact(all->table().applied_to(cluster.toy.basis), cluster.question, cluster.toy.now)
+        .value();
   }
 
   api::ReserveRequest of_run{{NodeId{3}}, 10min, "run", "r-1", 5min};
