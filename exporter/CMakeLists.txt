@@ -25,7 +25,7 @@ faultline_library(faultline_exporter_observe
 
 faultline_library(faultline_exporter
   SOURCES
-    collectors.cpp targets.cpp watched_cluster.cpp
+    targets.cpp watched_cluster.cpp
     admission/eviction_gate.cpp admission/gate_history.cpp admission/gate_server.cpp admission/pods.cpp
     admission/replica_notes.cpp admission/review.cpp
     config/cluster_config.cpp config/cluster_url.cpp config/config.cpp config/targets_file.cpp

@@ -1,8 +1,8 @@
 #include "exporter/watched_cluster.hpp"
 
-#include <cstdio>
 #include <random>
 
+#include "exporter/collectors.hpp"
 #include "exporter/metrics/page.hpp"
 #include "exporter/observe/ranges.hpp"
 #include "exporter/reservations/reservation_config_map.hpp"
@@ -11,13 +11,6 @@
 namespace faultline::exporter {
 
 namespace {
-
-std::string make_boot() {
-  std::random_device random;
-  char text[16];
-  std::snprintf(text, sizeof text, "b-%08x", static_cast<unsigned>(random()));
-  return text;
-}
 
 /// How the names of its loggers begin: a line about a target says which.
 std::string logs_of(const std::string& name) {
@@ -41,13 +34,17 @@ std::shared_ptr<questions::Reservations> load_reservations(const std::string& na
   return reservations;
 }
 
-observe::Observer::Wiring completed(observe::Observer::Wiring wiring, const ClusterConfig& config,
-                                    questions::Reservations& reservations) {
-  wiring.follow_reservations = [&reservations](const observe::ImpactBasis& basis) {
-    return reservations.follow(basis);
-  };
-  wiring.catch_up_limit = config.catch_up_limit;
-  return wiring;
+/// Returns what the observer reads and controls the collectors with.
+observe::Observer::Wiring wiring_of(Collectors& collectors, questions::Reservations& reservations) {
+  std::vector<poll::Pace*> all;
+  for (auto* collector : collectors.links.all) all.push_back(&collector->pace());
+  return {[&collectors] { return collectors.readings(); },
+          std::move(all),
+          {&collectors.process.pace(), &collectors.metrics.pace(), &collectors.witness.pace()},
+          {&collectors.placement.pace()},
+          [&collectors](bool calm) { collectors.is_calm = calm; },
+          [&reservations](const observe::ImpactBasis& basis) { return reservations.follow(basis); },
+          collectors.cluster.catch_up_limit};
 }
 
 }  // namespace
@@ -56,16 +53,13 @@ WatchedCluster::WatchedCluster(const std::string& name, ClusterConfig config, co
                                const WatchedCluster* replaced)
     : config_(std::move(config)),
       clock_(shared.clock),
-      boot_(make_boot()),
+      boot_(fmt::format("b-{:08x}", std::random_device{}())),
       roster_(config_.sql, config_.http),
-      collectors_(config_, shared.collect,
-                  {shared.book, roster_, shared.clock, news_, shared.transport}, boot_,
-                  logs_of(name)),
+      collectors_(new Collectors{config_, shared, roster_, news_, boot_, logs_of(name)}),
       reservations_(replaced != nullptr ? replaced->reservations_
                                         : load_reservations(name, shared)),
-      observer_(boot_, {config_.sql, config_.http},
-                completed(collectors_.wiring(), config_, *reservations_), news_, roster_, board_,
-                shared.clock, make_logger(logs_of(name) + ".observer")) {}
+      observer_(boot_, {config_.sql, config_.http}, wiring_of(*collectors_, *reservations_), news_,
+                roster_, board_, shared.clock, make_logger(logs_of(name) + ".observer")) {}
 
 WatchedCluster::~WatchedCluster() { stop(); }
 
@@ -78,25 +72,76 @@ std::string WatchedCluster::render_metrics(const stream::Collect& collect) const
 Result<TableLeases> WatchedCluster::leaseholders(const std::string& table) {
   const auto name = sources::parse_table_name(table);
   if (!name) return name.error();
-  return observe::table_leases(*name, collectors_.leaseholders(*name), board_.basis().get());
+  return observe::table_leases(*name, collectors_->lease_desk.ask(*name), board_.basis().get());
+}
+
+sources::RangeLeasesPtr WatchedCluster::range_leases(bool read) {
+  return collectors_->lease_watch.latest(read);
+}
+
+void WatchedCluster::follow_ranges(const sources::FollowedRanges& ranges) {
+  collectors_->lease_watch.follow(ranges);
+}
+
+observe::Readings WatchedCluster::readings() const { return collectors_->readings(); }
+
+std::vector<NodeId> WatchedCluster::next_nodes() const {
+  return collectors_->containers_source.next_nodes();
+}
+
+bool WatchedCluster::over_tls(const std::string& address) const {
+  return collectors_->nodes.over_tls(address);
 }
 
 void WatchedCluster::read_again(const questions::ImpactQuestion& question) {
-  collectors_.read_again(board_.basis().get(), question.asked);
+  const auto basis = board_.basis();
+  const auto asked = question.asked;
+  const auto now = clock_.steady();
+  if (!collectors_->audience.is_there(now)) collectors_->metrics.pace().hurry();
+  collectors_->audience.watch(now);
+  const auto hurried_at = collectors_->hurried_at.load();
+  if (now < hurried_at + (asked > hurried_at ? kHurryForNew : kHurryForWaiting)) return;
+  collectors_->hurried_at = now;
+  collectors_->process.pace().hurry();
+  collectors_->gossip.pace().hurry();
+  collectors_->witness.pace().hurry();
+  if (!basis) return;
+  if (basis->looks.lacks_ranges(asked, now)) collectors_->placement.pace().hurry();
+  if (now < collectors_->next_gauges.load()) return;
+  const bool pages = basis->followers.pages_until < asked;
+  const bool status = basis->followers.lacks_status(asked, now);
+  if (pages) collectors_->metrics.pace().hurry();
+  if (status) collectors_->kv_status.pace().hurry();
+  if (pages || status) collectors_->next_gauges = now + kMetrics.fast;
+}
+
+void WatchedCluster::look() {
+  const auto now = clock_.steady();
+  const bool was_there = collectors_->audience.is_there(now);
+  collectors_->audience.look(now);
+  if (was_there || !collectors_->audience.is_there(now)) return;
+  collectors_->metrics.pace().hurry();
+  collectors_->process.pace().hurry();
+  collectors_->gossip.pace().hurry();
 }
 
 void WatchedCluster::start() {
   observer_.start();
-  collectors_.start();
+  for (auto* collector : collectors_->links.all) collector->start();
+  if (config_.collect_probe) collectors_->probe.start();
+  collectors_->lease_desk.start();
 }
 
 void WatchedCluster::step(std::string_view source) {
-  collectors_.step(source);
+  for (auto* collector : collectors_->links.all) collector->step_if_named(source);
   observer_.step();
 }
 
 void WatchedCluster::stop() {
-  collectors_.request_stop();
+  for (auto* collector : collectors_->links.all) collector->request_stop();
+  collectors_->stop.ring();
+  collectors_->probe.request_stop();
+  collectors_->lease_desk.request_stop();
   observer_.stop();
 }
 

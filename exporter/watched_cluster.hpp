@@ -7,12 +7,15 @@
 #include <vector>
 
 #include "common/cluster/ranges.hpp"
-#include "exporter/collectors.hpp"
+#include "exporter/config/config.hpp"
 #include "exporter/observe/observer.hpp"
 #include "exporter/questions/clusters.hpp"
 #include "exporter/safety/survival.hpp"
+#include "exporter/sources/transport.hpp"
 
 namespace faultline::exporter {
+
+struct Collectors;
 
 /// What all watched clusters share; outlives them.
 struct Shared {
@@ -48,7 +51,7 @@ class WatchedCluster final : public stream::Cluster {
   [[nodiscard]] const ClusterConfig& config() const { return config_; }
   [[nodiscard]] observe::EventCounts event_counts() const { return observer_.event_counts(); }
   [[nodiscard]] judge::Judge& judge() { return observer_.judge(); }
-  [[nodiscard]] observe::Readings readings() const { return collectors_.readings(); }
+  [[nodiscard]] observe::Readings readings() const;
   /// The gate calls this whenever its list changes. Any thread.
   void show_delayed_stops(std::vector<DelayedStop> stops) {
     observer_.show_delayed_stops(std::move(stops));
@@ -57,23 +60,19 @@ class WatchedCluster final : public stream::Cluster {
   /// Identifies this run: clients start again when it changes.
   [[nodiscard]] const std::string& boot() const override { return boot_; }
   [[nodiscard]] observe::SnapshotBoard& board() override { return board_; }
-  void look() override { collectors_.look(); }
+  void look() override;
   [[nodiscard]] std::string render_metrics(const stream::Collect& collect) const override;
-  [[nodiscard]] bool over_tls(const std::string& address) const override {
-    return collectors_.over_tls(address);
-  }
+  [[nodiscard]] bool over_tls(const std::string& address) const override;
+  /// Has processes, gossip and whatever else the question lacks read at once, a few times a second
+  /// at most. The caller watches from now on.
   void read_again(const questions::ImpactQuestion& question) override;
-  [[nodiscard]] std::vector<NodeId> next_nodes() const override { return collectors_.next_nodes(); }
+  [[nodiscard]] std::vector<NodeId> next_nodes() const override;
   [[nodiscard]] questions::Reservations& reservations() override { return *reservations_; }
   [[nodiscard]] const Clock& clock() const override { return clock_; }
   void publish_soon() override { news_.ring(); }
   [[nodiscard]] Result<TableLeases> leaseholders(const std::string& table) override;
-  [[nodiscard]] sources::RangeLeasesPtr range_leases(bool read) override {
-    return collectors_.range_leases(read);
-  }
-  void follow_ranges(const sources::FollowedRanges& ranges) override {
-    collectors_.follow_ranges(ranges);
-  }
+  [[nodiscard]] sources::RangeLeasesPtr range_leases(bool read) override;
+  void follow_ranges(const sources::FollowedRanges& ranges) override;
 
  private:
   const ClusterConfig config_;
@@ -81,7 +80,7 @@ class WatchedCluster final : public stream::Cluster {
   const std::string boot_;
   sources::Roster roster_;
   poll::Wakeup news_;
-  Collectors collectors_;
+  const std::unique_ptr<Collectors> collectors_;
   observe::SnapshotBoard board_;
   const std::shared_ptr<questions::Reservations> reservations_;
   observe::Observer observer_;

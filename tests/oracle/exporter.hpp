@@ -18,7 +18,7 @@ namespace faultline::oracle {
 inline constexpr milliseconds kAnswerWithin{8'000};  ///< The same as in GET /api/v1/impact.
 
 /// Runs the exporter from its start until it is killed. It uses the real pollers, sources, probe,
-/// observer and judge, wired as in exporter/collectors.cpp, but stepped in turn on one thread.
+/// observer and judge, wired as in exporter/collectors.hpp, but stepped in turn on one thread.
 class Exporter final : public questions::Cluster {
  public:
   /// Holds what the exporter is connected to. Everything it refers to must outlive the exporter.
