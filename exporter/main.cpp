@@ -34,16 +34,8 @@ sigset_t block_termination_signals() {
   return signals;
 }
 
-stream::StreamOptions stream_options(const exporter::Config& config) {
-  stream::StreamOptions options;
-  options.listen_address = config.listen_address;
-  options.telemetry_path = config.telemetry_path;
-  options.allowed_origins = config.allowed_origins;
-  options.allowed_hosts = config.allowed_hosts;
-  options.page_url = config.page_url;
-  options.web_config_file = config.web_config_file;
-  options.tokens = config.tokens;
-  options.enable_lifecycle = config.enable_lifecycle;
+/// Adds to the flags what depends on the program and the machine.
+stream::StreamOptions stream_options(stream::StreamOptions options) {
   options.server = "faultline-exporter " + std::string{config::program_version()};
   // Half of the open files are for connections to the nodes. Without a free one, nodes that answer
   // could not be asked. Some connections are left for Prometheus, however many pages are open.
@@ -154,10 +146,10 @@ int main(int argc, char** argv) {
                                   .read_targets = [&] { return targets.read(); },
                                   .gate = gate_status};
   const auto server =
-      stream::StreamServer::create(stream_options(config), clusters, render,
+      stream::StreamServer::create(stream_options(config.web), clusters, render,
                                    make_logger("exporter.stream"), {recorder->get(), &reports});
   if (!server) return complain(server.error());
-  log->info("listening address={} port={} boot={} targets={}", config.listen_address,
+  log->info("listening address={} port={} boot={} targets={}", config.web.listen_address,
             (*server)->port(), main_cluster.boot(), config.targets.size());
 
   if (config.watch_main) main_cluster.start();

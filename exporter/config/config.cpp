@@ -31,36 +31,35 @@ void add_web_flags(config::Options& options, Config& to, std::vector<std::string
   using namespace config;
   options.add_list("web.listen-address", listen,
                    "Where to listen; :8095 is all addresses, port 0 a free port", listen_complaint);
-  options.add("web.telemetry-path", to.telemetry_path, "Path of the metrics", is_http_path());
-  options.add_list("web.allow-origin", to.allowed_origins,
+  options.add("web.telemetry-path", to.web.telemetry_path, "Path of the metrics", is_http_path());
+  options.add_list("web.allow-origin", to.web.allowed_origins,
                    "Origin of a page that may use the stream, such as https://faultline.example",
                    is_origin());
   options.add_list(
-      "web.allow-host", to.allowed_hosts,
+      "web.allow-host", to.web.allowed_hosts,
       "Host, with or without port, under which /ws and /api may be called; localhost, IP "
       "addresses and the hosts of --web.allow-origin always may",
       is_host("exporter:8095"));
-  options.add("web.page-url", to.page_url,
+  options.add("web.page-url", to.web.page_url,
               "Address of the web UI, to which / links; default: the first --web.allow-origin",
               [](const std::string& url) -> std::string {
                 if (url.starts_with("http://") || url.starts_with("https://")) return "";
                 return "use a URL, such as http://localhost:8088";
               });
-  options.add("web.config.file", to.web_config_file,
+  options.add("web.config.file", to.web.web_config_file,
               "YAML file with tls_server_config, http_server_config and basic_auth_users, as "
               "in exporter-toolkit's format",
               is_readable_file());
   options.add("web.token-file", to.token_file,
               "Lines \"operator TOKEN\"; only those tokens can then reserve and release nodes",
               is_readable_file());
-  options.add_switch("web.enable-lifecycle", to.enable_lifecycle,
+  options.add_switch("web.enable-lifecycle", to.web.enable_lifecycle,
                      "Answer POST /-/reload; SIGHUP reloads always");
 }
 
 void add_collector_flags(config::Options& options, CollectorConfig& to) {
-  for (std::size_t i = 0; i < kCollectorSwitches.size(); ++i) {
-    options.add_switch("collector." + std::string{kCollectorSwitches[i].name}, to.switches[i],
-                       std::string{kCollectorSwitches[i].help});
+  for (auto& [name, help, on] : to.switches) {
+    options.add_switch("collector." + std::string{name}, on, std::string{help});
   }
   options.add_number("probe.rate", to.probe_rate, "Writes of the probe per node and second", 1,
                      100);
@@ -129,7 +128,7 @@ std::string what_the_gate_lacks(const Config& config) {
     return "--gate.own-pod beside --gate.configmap";
   if (!gate.enforces()) return {};
   if (config.reservations_config_map.empty()) return "--reservations.configmap";
-  return config.tokens ? "" : "--web.token-file, so that not every pod can release a node";
+  return config.web.tokens ? "" : "--web.token-file, so that not every pod can release a node";
 }
 
 Status complete_kubernetes(Config& to) {
@@ -163,10 +162,9 @@ double CollectorConfig::probe_writes_per_second() const {
 
 bool CollectorConfig::is_on(std::string source) const {
   std::replace(source.begin(), source.end(), '_', '-');
-  const auto found = std::find_if(kCollectorSwitches.begin(), kCollectorSwitches.end(),
-                                  [&](const CollectorSwitch& one) { return one.name == source; });
-  FAULTLINE_ENSURE(found != kCollectorSwitches.end(), "every collector has a switch");
-  return switches[static_cast<std::size_t>(found - kCollectorSwitches.begin())];
+  const auto found = std::ranges::find(switches, source, &CollectorSwitch::name);
+  FAULTLINE_ENSURE(found != switches.end(), "every collector has a switch");
+  return found->on;
 }
 
 std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
@@ -182,7 +180,7 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
               "Lines \"NAME ADDRESS\" for hosts that DNS does not know, such as containers; read "
               "again when it changes",
               is_readable_file());
-  std::vector<std::string> listen{to.listen_address};
+  std::vector<std::string> listen{to.web.listen_address};
   add_web_flags(options, to, listen);
   add_collector_flags(options, to.collect);
   add_recorder_flags(options, to.recorder);
@@ -200,11 +198,11 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
                                              std::to_string(listen.size()) +
                                              " addresses; use one, or :8095 for all addresses"});
   }
-  to.listen_address = listen.front();
+  to.web.listen_address = listen.front();
   if (!to.token_file.empty()) {
     auto tokens = TokenBook::from_file(to.token_file);
     if (!tokens) return complain(tokens.error());
-    to.tokens = std::move(tokens).value();
+    to.web.tokens = std::move(tokens).value();
   }
   if (to.reservations_dir.empty() && !to.recorder.dir.empty()) {
     to.reservations_dir = to.recorder.dir + "/reservations";

@@ -1,19 +1,17 @@
 #pragma once
 
-#include <algorithm>
 #include <array>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "common/base/clock.hpp"
 #include "common/base/log.hpp"
-#include "common/input/token_book.hpp"
 #include "common/kubernetes/login.hpp"
 #include "exporter/admission/gate_options.hpp"
 #include "exporter/config/cluster_config.hpp"
 #include "exporter/config/targets_file.hpp"
+#include "exporter/http/stream_server.hpp"
 #include "exporter/recorder/recorder.hpp"
 
 namespace faultline::exporter {
@@ -22,7 +20,7 @@ namespace faultline::exporter {
 struct CollectorSwitch {
   std::string_view name;  ///< That of the source, with dashes instead of underscores.
   std::string_view help;
-  bool on = true;  ///< By default.
+  bool on = true;
 };
 inline constexpr std::array kCollectorSwitches{
     CollectorSwitch{"process", "Check whether every process answers"},
@@ -37,12 +35,7 @@ inline constexpr std::array kCollectorSwitches{
                     false}};
 
 struct CollectorConfig {
-  std::array<bool, kCollectorSwitches.size()> switches = [] {
-    std::array<bool, kCollectorSwitches.size()> defaults{};
-    std::transform(kCollectorSwitches.begin(), kCollectorSwitches.end(), defaults.begin(),
-                   [](const CollectorSwitch& one) { return one.on; });
-    return defaults;
-  }();
+  std::array<CollectorSwitch, kCollectorSwitches.size()> switches = kCollectorSwitches;
   std::int64_t probe_rate = 4;
   milliseconds probe_interval{0};  ///< Deprecated; replaces the rate unless it is 0.
   milliseconds probe_timeout{2000};
@@ -63,15 +56,8 @@ struct Config {
   TargetConfigs targets;   ///< From that file; read again on reload.
   std::string names_file;  ///< Empty: only DNS is asked.
   CollectorConfig collect;
-  std::string listen_address = "127.0.0.1:8095";
-  std::string telemetry_path = "/metrics";
-  std::vector<std::string> allowed_origins;
-  std::vector<std::string> allowed_hosts;
-  std::string page_url;         ///< Where / links to; empty: the first of the origins.
-  std::string web_config_file;  ///< TLS and logins; empty: neither.
-  std::string token_file;
-  std::optional<TokenBook> tokens;  ///< Of that file.
-  bool enable_lifecycle = false;
+  stream::StreamOptions web;
+  std::string token_file;  ///< Holds `web.tokens`.
   recorder::RecorderOptions recorder;
   std::string reservations_dir;  ///< Empty: they do not survive a restart.
   std::string reservations_config_map;

@@ -227,7 +227,7 @@ TEST(ExporterFlags, OriginsAreTakenAsBrowsersSendThem) {
                              "--web.allow-origin=http://[::1]:8088"};
   exporter::Config config;
   EXPECT_EQ(exporter::parse_config(3, arguments, config), std::nullopt);
-  EXPECT_THAT(config.allowed_origins,
+  EXPECT_THAT(config.web.allowed_origins,
               ElementsAre("https://a.example", "http://localhost:5173", "http://[::1]:8088"));
 }
 
