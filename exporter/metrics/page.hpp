@@ -23,7 +23,4 @@ namespace faultline::metrics {
 /// The exporter itself.
 [[nodiscard]] std::string render_exporter(const SelfStats& self);
 
-/// docs/METRICS.md, from the catalogue.
-[[nodiscard]] std::string render_documentation();
-
 }  // namespace faultline::metrics

@@ -10,6 +10,7 @@
 #include "common/cluster/ranges.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
+#include "exporter/metrics/catalogue.hpp"
 #include "exporter/metrics/page.hpp"
 #include "exporter/safety/impact.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
@@ -173,8 +174,36 @@ TEST(Fixtures, NothingThatADatabaseSaysBreaksAScrape) {
               metrics::render_cluster(&snapshot, {}, snapshot.at));
 }
 
+std::string label_names(std::string_view labels) {
+  if (labels.empty()) return "";
+  std::string text = "`";
+  for (const char c : labels) text += c == ',' ? std::string{"` `"} : std::string{c};
+  return text + "`";
+}
+
+/// Returns docs/METRICS.md, as the catalogue has it.
+std::string render_documentation() {
+  std::string text =
+      "# Metrics of faultline-exporter\n\n"
+      "Printed from `exporter/metrics/catalogue.hpp`; a test holds this page to it\n"
+      "(`FAULTLINE_REWRITE=1` rewrites it). *info*: a gauge that is always 1 and says something\n"
+      "in its labels. *states*: one gauge for each state, 1 for the one that holds. What is not\n"
+      "known is absent, never 0; Prometheus then marks the series stale.\n\n"
+      "`/metrics` has all of them, for the main cluster; `/probe?target=NAME` those of one cluster "
+      "of\n"
+      "`--targets.file`, without what is about the exporter (`faultline_build_info`,\n"
+      "`faultline_stream_…`, `process_…`). What other exporters call `probe_success` is "
+      "`faultline_up`.\n\n"
+      "| Metric | Kind | Labels | What it says |\n|---|---|---|---|\n";
+  for (const auto& metric : metrics::kCatalogue) {
+    text += "| `" + std::string{metric.name} + "` | " + std::string{to_string(metric.kind)} +
+            " | " + label_names(metric.labels) + " | " + std::string{metric.help} + " |\n";
+  }
+  return text;
+}
+
 TEST(Fixtures, TheDocumentationOfTheMetrics) {
-  expect_file("docs/METRICS.md", metrics::render_documentation());
+  expect_file("docs/METRICS.md", render_documentation());
 }
 
 }  // namespace
