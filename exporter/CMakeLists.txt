@@ -31,7 +31,7 @@ faultline_library(faultline_exporter
     config/cluster_config.cpp config/cluster_url.cpp config/config.cpp config/targets_file.cpp
     http/gate.cpp http/http_connection.cpp http/http_session.cpp http/listener.cpp http/pages.cpp http/query.cpp http/question_pages.cpp
     http/reservation_access.cpp http/routes.cpp http/stream_server.cpp http/tls_pump.cpp http/web.cpp http/web_config.cpp
-    metrics/page.cpp metrics/self_stats.cpp metrics/to_families.cpp
+    metrics/page.cpp metrics/self_stats.cpp
     recorder/recorder.cpp recorder/segment_files.cpp
     reports/reports.cpp reports/shelf.cpp
     reservations/reservation_config_map.cpp reservations/reservation_files.cpp

@@ -1,29 +1,305 @@
 #include "exporter/metrics/page.hpp"
 
 #include <algorithm>
-#include <iterator>
+#include <limits>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
 
+#include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
+#include "common/base/utf8.hpp"
 #include "exporter/metrics/catalogue.hpp"
-#include "exporter/metrics/to_families.hpp"
+#include "exporter/observe/standing.hpp"
+#include "exporter/safety/survival.hpp"
 
 namespace faultline::metrics {
 
 namespace {
 
+using prometheus::ClientMetric;
+using prometheus::MetricFamily;
+using Labels = std::vector<ClientMetric::Label>;
+
+double seconds(WallTime time) { return static_cast<double>(to_ms(time)) / 1000.0; }
+double age(WallTime then, WallTime now) { return std::max(0.0, seconds(now) - seconds(then)); }
+
+/// Families by catalogue position: whatever the order of adding, each name comes once.
+class Page {
+ public:
+  template <class Number>
+  void add(MetricName name, Labels labels, Number value) {
+    ClientMetric sample;
+    sample.label = cleaned(std::move(labels));
+    sample.gauge.value = sample.counter.value = static_cast<double>(value);
+    family_of(name).metric.push_back(std::move(sample));
+  }
+  /// Unknown is absent.
+  template <class Number>
+  void add(MetricName name, Labels labels, const std::optional<Number>& value) {
+    if (value) add(name, std::move(labels), *value);
+  }
+
+  /// `counts` are of each bucket alone, the last one without limit.
+  template <class Limits, class Counts>
+  void add_histogram(MetricName name, Labels labels, const Limits& limits, const Counts& counts,
+                     double sum) {
+    ClientMetric sample;
+    sample.label = cleaned(std::move(labels));
+    std::uint64_t below = 0;
+    for (std::size_t i = 0; i < counts.size(); ++i) {
+      below += static_cast<std::uint64_t>(counts[i]);
+      const auto limit = i < limits.size() ? limits[i] : std::numeric_limits<double>::infinity();
+      sample.histogram.bucket.push_back({below, limit});
+    }
+    sample.histogram.sample_count = below;
+    sample.histogram.sample_sum = sum;
+    family_of(name).metric.push_back(std::move(sample));
+  }
+
+  /// One series for each state of `Enum`, 1 for the one that holds.
+  template <class Enum>
+  void add_states(MetricName name, const Labels& labels, Enum holds) {
+    for (const auto state : kNames<Enum>) {
+      Labels all = labels;
+      all.push_back({"state", std::string{state}});
+      add(name, std::move(all), state == to_string(holds));
+    }
+  }
+
+  [[nodiscard]] std::vector<MetricFamily> take() {
+    std::vector<MetricFamily> list;
+    for (auto& [position, family] : families_) list.push_back(std::move(family));
+    return list;
+  }
+
+ private:
+  /// The serializer escapes, and leaves bytes that no reader takes.
+  static Labels cleaned(Labels labels) {
+    for (auto& label : labels) label.value = valid_utf8(label.value);
+    return labels;
+  }
+
+  static prometheus::MetricType type_of(Kind kind) {
+    if (kind == Kind::counter) return prometheus::MetricType::Counter;
+    if (kind == Kind::histogram) return prometheus::MetricType::Histogram;
+    return prometheus::MetricType::Gauge;
+  }
+
+  MetricFamily& family_of(MetricName name) {
+    auto& family = families_[name.position];
+    const auto& metric = kCatalogue[name.position];
+    if (family.metric.empty()) {
+      family.name = std::string{metric.name};
+      family.help = std::string{metric.help};
+      family.type = type_of(metric.kind);
+    }
+    return family;
+  }
+
+  std::map<std::size_t, MetricFamily> families_;
+};
+
+Labels node_label(NodeId id) { return {{"node_id", std::to_string(id.value)}}; }
+
+void add_sources(Page& page, const ClusterSnapshot& snapshot, WallTime now) {
+  for (const auto& source : snapshot.sources) {
+    const Labels labels{{"collector", source.name}};
+    const bool off = !source.off.empty();
+    page.add("faultline_source_off", labels, off);
+    if (!off) page.add("faultline_scrape_collector_success", labels, source.ok);
+    if (!off && source.took_ms)
+      page.add("faultline_scrape_collector_duration_seconds", labels, *source.took_ms / 1000.0);
+    if (source.read_at) page.add("faultline_source_age_seconds", labels, age(*source.read_at, now));
+  }
+}
+
+void add_opinion(Page& page, const std::string& name, const Opinion& opinion) {
+  const Labels labels{{"opinion", name}};
+  page.add("faultline_ranges_unavailable_valid", labels, opinion.valid);
+  if (opinion.valid) page.add("faultline_ranges_unavailable", labels, opinion.ranges_unavailable);
+}
+
+void add_cluster(Page& page, const ClusterSnapshot& snapshot) {
+  const auto& cluster = snapshot.cluster;
+  if (cluster.cluster_id || cluster.version) {
+    page.add("faultline_cluster_info",
+             {{"cluster_id", cluster.cluster_id.value_or("")},
+              {"version", cluster.version.value_or("")},
+              {"simulated", cluster.simulated ? "true" : "false"}},
+             1);
+  }
+  if (cluster.nodes_known) {
+    page.add("faultline_cluster_nodes_expected", {}, cluster.nodes_expected);
+    page.add("faultline_cluster_nodes_up", {}, cluster.nodes_up);
+  }
+  page.add_states("faultline_verdict", {}, snapshot.verdict.state);
+  page.add("faultline_verdict_can_lose_nodes", {}, snapshot.verdict.can_lose_nodes);
+  page.add("faultline_ranges_may_stall", {}, snapshot.verdict.ranges_may_stall);
+  for (const auto& node : snapshot.nodes) {
+    const bool is_stuck = std::ranges::count(snapshot.verdict.stuck_nodes, node.id) > 0;
+    if (is_stuck || (node.replication.valid && snapshot.verdict.ranges_may_stall))
+      page.add("faultline_node_writes_stuck", node_label(node.id), is_stuck);
+  }
+  page.add("faultline_ranges", {}, snapshot.ranges_total);
+  add_opinion(page, "native", snapshot.verdict.native);
+  add_opinion(page, "computed", snapshot.verdict.computed);
+  add_opinion(page, "probe", snapshot.verdict.probe);
+  page.add("faultline_ranges_without_quorum", {}, snapshot.ranges_unavailable);
+  page.add("faultline_ranges_underreplicated", {}, snapshot.ranges_underreplicated);
+  page.add_states("faultline_healing", {}, snapshot.healing.state);
+  if (const auto done_at = snapshot.healing.done_at) {
+    page.add("faultline_healing_done_timestamp_seconds", {}, seconds(*done_at));
+  }
+}
+
+void add_survival(Page& page, const std::vector<DatabaseSurvival>& databases) {
+  constexpr std::size_t kDatabasesMax = 200;
+  const auto gauge = [](AdviceAnswer answer) {
+    return answer == AdviceAnswer::unknown ? std::nullopt
+                                           : std::optional{answer == AdviceAnswer::yes};
+  };
+  for (const auto level : questions::kSurvivalLevels) {
+    const ClientMetric::Label label{"level", std::string{to_string(level)}};
+    page.add("faultline_survives", {label}, gauge(questions::all_survive(databases, level)));
+    for (std::size_t i = 0; i < std::min(databases.size(), kDatabasesMax); ++i) {
+      page.add("faultline_database_survives", {{"database", databases[i].name}, label},
+               gauge(databases[i].at(level).survives));
+    }
+  }
+}
+
+void add_node(Page& page, const NodeView& node, WallTime now) {
+  const auto labels = node_label(node.id);
+  Labels info = labels;
+  info.push_back({"address", node.address});
+  info.push_back({"sql_address", node.sql_address});
+  info.push_back({"locality", node.locality});
+  info.push_back({"version", node.version});
+  page.add("faultline_node_info", std::move(info), 1);
+  page.add_states("faultline_node_liveness", labels, node.liveness.state);
+  page.add_states("faultline_node_process", labels, node.process.state);
+  page.add_states("faultline_node_container", labels, node.container.state);
+  page.add("faultline_node_ready", labels, node.process.ready);
+  page.add("faultline_node_replicas", labels, node.ranges);
+  page.add("faultline_node_leaseholders", labels, node.leader_ranges);
+  page.add("faultline_node_stores_missing", labels, node.stores_missing);
+  page.add("faultline_node_metrics_valid", labels, node.replication.valid);
+  if (node.replication.read_at) {
+    page.add("faultline_node_metrics_age_seconds", labels, age(*node.replication.read_at, now));
+  }
+  page.add("faultline_node_peers_lost", labels, node.connectivity.peers_lost);
+}
+
+void add_probe(Page& page, const NodeView& node) {
+  if (!node.probe.read_at) return;
+  for (const auto operation :
+       {ProbeOperation::select, ProbeOperation::write, ProbeOperation::read}) {
+    const auto& stats = node.probe.of(operation);
+    Labels labels = node_label(node.id);
+    labels.push_back({"operation", std::string{to_string(operation)}});
+    if (node.probe.valid) page.add("faultline_probe_success", labels, stats.ok);
+    page.add_histogram("faultline_probe_duration_seconds", labels, kProbeBuckets, stats.buckets,
+                       stats.seconds_sum);
+    page.add("faultline_probe_failures_total", labels, stats.failed);
+  }
+  page.add("faultline_probe_reads_checked_total", node_label(node.id), node.probe.reads_checked);
+  page.add("faultline_probe_reads_stale_total", node_label(node.id), node.probe.stale_reads);
+}
+
+void add_ledger(Page& page, const LedgerCounts& counts) {
+  const auto add = [&](MetricName name, const char* result, std::int64_t count) {
+    page.add(name, {{"result", result}}, count);
+  };
+  add("faultline_probe_writes_total", "acknowledged", counts.acknowledged);
+  add("faultline_probe_writes_total", "refused", counts.refused);
+  add("faultline_probe_writes_total", "ambiguous", counts.ambiguous);
+  add("faultline_probe_writes_resolved_total", "landed", counts.landed);
+  add("faultline_probe_writes_resolved_total", "absent", counts.absent);
+  page.add("faultline_probe_writes_unresolved", {}, counts.unresolved);
+  page.add("faultline_probe_writes_lost_total", {}, counts.lost);
+  page.add("faultline_probe_writes_phantom_total", {}, counts.phantom);
+}
+
+void add_faults(Page& page, const ClusterSnapshot& snapshot) {
+  std::map<std::string_view, std::int64_t> by_state;
+  // Two faults of one kind on one target, as one that ended and the next, are one series.
+  std::map<std::pair<FaultKind, std::string>, const FaultView*> active;
+  std::map<std::pair<FaultKind, std::string>, const FaultView*> overdue;
+  for (const auto& fault : snapshot.faults) {
+    ++by_state[to_string(fault.state)];
+    if (fault.state == FaultState::active && !fault.overdue)
+      active[{fault.kind, fault.target}] = &fault;
+    if (fault.overdue) overdue[{fault.kind, fault.target}] = &fault;
+  }
+  for (const auto& [key, fault] : active) {
+    page.add("faultline_fault_active",
+             {{"kind", std::string{to_string(key.first)}},
+              {"target", key.second},
+              {"node_id", fault->node_id ? std::to_string(fault->node_id->value) : ""}},
+             1);
+  }
+  for (const auto& [key, fault] : overdue) {
+    page.add("faultline_fault_overdue",
+             {{"kind", std::string{to_string(key.first)}}, {"target", key.second}}, 1);
+  }
+  for (const auto state : kNames<FaultState>) {
+    page.add("faultline_faults", {{"state", std::string{state}}}, by_state[state]);
+  }
+}
+
+void add_reservations(Page& page, const ClusterSnapshot& snapshot) {
+  std::set<std::pair<NodeId, std::string>> held;
+  for (const auto& one : snapshot.reservations) {
+    for (const auto node : one.nodes) held.emplace(node, one.holder);
+  }
+  for (const auto& [node, holder] : held) {
+    page.add("faultline_node_reserved",
+             {{"node_id", std::to_string(node.value)}, {"holder", holder}}, 1);
+  }
+}
+
+/// Returns every family that has a value, in the catalogue's order, each once.
+std::vector<MetricFamily> cluster_families(const ClusterSnapshot* snapshot,
+                                           const observe::EventCounts& events, WallTime now,
+                                           const std::vector<DatabaseSurvival>& survival) {
+  Page page;
+  page.add("faultline_up", {}, snapshot != nullptr && observe::any_answers(*snapshot));
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    page.add("faultline_events_total", {{"kind", std::string{kNames<EventKind>[i]}}}, events[i]);
+  }
+  if (snapshot == nullptr) return page.take();
+  page.add("faultline_snapshot_timestamp_seconds", {}, seconds(snapshot->at));
+  add_sources(page, *snapshot, now);
+  add_cluster(page, *snapshot);
+  add_survival(page, survival);
+  for (const auto& node : snapshot->nodes) {
+    add_node(page, node, now);
+    add_probe(page, node);
+  }
+  if (snapshot->ledger) add_ledger(page, *snapshot->ledger);
+  page.add("faultline_connectivity_valid", {}, snapshot->connectivity.valid);
+  if (snapshot->connectivity.valid) {
+    page.add("faultline_connectivity_cut_pairs", {}, snapshot->connectivity.cuts.size());
+  }
+  add_faults(page, *snapshot);
+  add_reservations(page, *snapshot);
+  return page.take();
+}
+
 /// Without what comes from other collectors than those; none given: everything.
-std::vector<prometheus::MetricFamily> only_of(std::vector<prometheus::MetricFamily> families,
-                                              const std::vector<std::string>& collect) {
+std::vector<MetricFamily> only_of(std::vector<MetricFamily> families,
+                                  const std::vector<std::string>& collect) {
   if (collect.empty()) return families;
   const auto unwanted = [&](std::string_view collector) {
     return std::find(collect.begin(), collect.end(), collector) == collect.end();
   };
   for (auto& family : families) {
-    const auto metric = std::find_if(std::begin(kCatalogue), std::end(kCatalogue),
-                                     [&](const Metric& item) { return item.name == family.name; });
+    const auto metric = std::ranges::find(kCatalogue, family.name, &Metric::name);
     if (!metric->collector.empty() && unwanted(metric->collector)) family.metric.clear();
-    std::erase_if(family.metric, [&](const prometheus::ClientMetric& series) {
+    std::erase_if(family.metric, [&](const ClientMetric& series) {
       return std::any_of(series.label.begin(), series.label.end(), [&](const auto& label) {
         return label.name == "collector" && unwanted(label.value);
       });
@@ -43,7 +319,36 @@ std::string render_cluster(const ClusterSnapshot* snapshot, const observe::Event
 }
 
 std::string render_exporter(const SelfStats& self) {
-  return prometheus::TextSerializer{}.Serialize(exporter_families(self));
+  Page page;
+  page.add("faultline_build_info", {{"version", self.version}, {"compiler", self.compiler}}, 1);
+  page.add("faultline_stream_clients", {}, self.stream_clients);
+  page.add("faultline_stream_clients_dropped_total", {}, self.stream_dropped_total);
+  page.add("faultline_stream_messages_sent_total", {}, self.stream_messages_total);
+  page.add("faultline_stream_bytes_sent_total", {}, self.stream_bytes_total);
+  page.add("faultline_recorder_memory_bytes", {}, self.recorder_memory_bytes);
+  if (self.recorder_disk_bytes) {
+    page.add("faultline_recorder_disk_bytes", {}, *self.recorder_disk_bytes);
+    page.add("faultline_recorder_disk_errors_total", {}, self.recorder_disk_errors_total);
+    page.add("faultline_recorder_damaged_segments_total", {}, self.recorder_damaged_segments_total);
+  }
+  for (const auto& [kind, count] : self.gate.reviews) {
+    page.add("faultline_gate_reviews_total",
+             {{"operation", std::string{kind.first}}, {"result", std::string{kind.second}}}, count);
+  }
+  for (const auto& [pod, seconds] : self.gate.waiting_seconds)
+    page.add("faultline_gate_waiting_seconds", {{"waiting_pod", pod}}, seconds);
+  for (const auto kind : kNames<api::GateProblemKind>) {
+    if (self.gate.reviews.empty()) break;  // The gate is off.
+    page.add("faultline_gate_problems", {{"kind", std::string{kind}}},
+             std::ranges::count(self.gate.problems, kind, &api::GateProblem::kind));
+  }
+  page.add("process_cpu_seconds_total", {}, self.process.cpu_seconds);
+  page.add("process_resident_memory_bytes", {}, self.process.resident_bytes);
+  page.add("process_virtual_memory_bytes", {}, self.process.virtual_bytes);
+  page.add("process_open_fds", {}, self.process.open_fds);
+  page.add("process_max_fds", {}, self.process.max_fds);
+  page.add("process_start_time_seconds", {}, self.process.start_time_seconds);
+  return prometheus::TextSerializer{}.Serialize(page.take());
 }
 
 }  // namespace faultline::metrics

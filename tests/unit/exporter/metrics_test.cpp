@@ -4,8 +4,8 @@
 
 #include <gmock/gmock.h>
 
+#include "common/base/text.hpp"
 #include "exporter/metrics/catalogue.hpp"
-#include "exporter/metrics/to_families.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::metrics {
@@ -160,13 +160,12 @@ TEST(Metrics, OneSeriesPerFaultEvenWhenItsTargetHadTwo) {
   fault.target = "crdb-1";
   fault.overdue = true;
   snapshot.faults = {fault, fault};
-  std::set<std::string> series;
-  for (const auto& family : cluster_families(&snapshot, {}, cluster.now, {})) {
-    for (const auto& metric : family.metric) {
-      std::string name = family.name;
-      for (const auto& label : metric.label) name += "," + label.name + "=" + label.value;
-      EXPECT_TRUE(series.insert(name).second) << name;
-    }
+  const auto page = render_cluster(&snapshot, {}, cluster.now);
+  EXPECT_THAT(page, HasSubstr("faultline_fault_overdue{"));
+  std::set<std::string_view> series;
+  for (const auto line : split(page, '\n')) {
+    if (line.starts_with('#')) continue;
+    EXPECT_TRUE(series.insert(line.substr(0, line.rfind(' '))).second) << line;
   }
 }
 
