@@ -73,4 +73,11 @@ class GossipSource final : public poll::Source<GossipView> {
   std::int64_t identity_generation_ = -1;
 };
 
+inline constexpr milliseconds kKvCheckBudget{2'000};
+
+/// Checks that a read through the key-value layer is worth sending to the session's node: that node
+/// knows of a liveness record that holds, which takes a working layer. It answers from its memory,
+/// so a cluster without quorum pays nothing for our waiting. A user who may not read gossip passes.
+[[nodiscard]] Status check_kv_layer(GatewaySession& session, Deadline deadline);
+
 }  // namespace faultline::sources

@@ -6,16 +6,9 @@
 #include <utility>
 
 #include "common/poll/poller.hpp"
-#include "exporter/sources/gateway_session.hpp"
+#include "exporter/sources/gossip.hpp"
 
 namespace faultline::sources {
-
-inline constexpr milliseconds kKvCheckBudget{2'000};
-
-/// Checks that a read through the key-value layer is worth sending to the session's node: that node
-/// knows of a liveness record that holds, which takes a working layer. It answers from its memory,
-/// so a cluster without quorum pays nothing for our waiting. A user who may not read gossip passes.
-[[nodiscard]] Status check_kv_layer(GatewaySession& session, Deadline deadline);
 
 /// Leaves a tier alone that failed several times in a row: a statement that hangs costs
 /// the cluster as long as it hangs. Tries again slowly, and slower each time. Not for

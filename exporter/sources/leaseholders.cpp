@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "exporter/sources/gossip.hpp"
 #include "exporter/sql/cells.hpp"
 #include "exporter/sql/dialect.hpp"
 

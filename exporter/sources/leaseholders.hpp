@@ -7,7 +7,6 @@
 #include <variant>
 
 #include "exporter/sources/gateway_session.hpp"
-#include "exporter/sources/kv_tier.hpp"
 
 namespace faultline::sources {
 

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "common/poll/poller.hpp"
-#include "exporter/sources/cluster_settings.hpp"
 #include "exporter/sources/gateway_session.hpp"
 #include "exporter/sources/kv_status.hpp"
 #include "exporter/sources/table_names.hpp"
