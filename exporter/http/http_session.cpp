@@ -85,9 +85,8 @@ class HttpSession final : public HttpConnection {
   }
 
   void turn_away() {
-    Reply reply = problem(401, "unauthorized", "basic authentication is required");
-    reply.headers.emplace_back("WWW-Authenticate", "Basic realm=\"faultline-exporter\"");
-    refuse(reply);
+    refuse(problem(401, "unauthorized", "basic authentication is required",
+                   {{"WWW-Authenticate", "Basic realm=\"faultline-exporter\""}}));
   }
 
   void serve() {
@@ -216,9 +215,8 @@ class HttpSession final : public HttpConnection {
       return refuse(reply);
     }
     if (context_.hub.stats().clients >= context_.options.clients_max) {
-      Reply reply = problem(503, "too_many_clients", "too many clients are connected");
-      reply.headers.emplace_back("Retry-After", "10");
-      return refuse(reply);
+      return refuse(problem(503, "too_many_clients", "too many clients are connected",
+                            {{"Retry-After", "10"}}));
     }
     head_ = switching_protocols(to_view(request[http::field::sec_websocket_key]), *protocol);
     stream_.expires_after(kWriteMax);

@@ -36,17 +36,15 @@ Reply json_page(const json& body) {
   return {.content_type = "application/json", .body = wire::dump(body)};
 }
 
-Reply problem(int status, std::string_view code, std::string_view detail) {
+Reply problem(int status, std::string_view code, std::string_view detail, ReplyHeaders headers) {
   namespace http = boost::beast::http;
   const auto title = http::obsolete_reason(http::int_to_status(static_cast<unsigned>(status)));
-  Reply reply = json_page({{"type", "about:blank"},
-                           {"title", std::string_view{title.data(), title.size()}},
-                           {"status", status},
-                           {"code", code},
-                           {"detail", detail}});
-  reply.status = status;
-  reply.content_type = "application/problem+json";
-  return reply;
+  const json body{{"type", "about:blank"},
+                  {"title", std::string_view{title}},
+                  {"status", status},
+                  {"code", code},
+                  {"detail", detail}};
+  return {status, "application/problem+json", wire::dump(body), std::move(headers)};
 }
 
 Reply problem(const Error& error) {
@@ -57,9 +55,7 @@ Reply problem(const Error& error) {
 }
 
 Reply not_yet(std::string_view what) {
-  Reply reply = problem(503, "no_snapshot_yet", what);
-  reply.headers.emplace_back("Retry-After", "1");
-  return reply;
+  return problem(503, "no_snapshot_yet", what, {{"Retry-After", "1"}});
 }
 
 bool accepts_gzip(std::string_view accept_encoding) {

@@ -30,17 +30,20 @@ inline constexpr std::string_view kNodesPath = "/sd";
 inline constexpr std::string_view kTargetsPath = "/sd/targets";
 inline constexpr std::string_view kProbePath = "/probe";
 
+using ReplyHeaders = std::vector<std::pair<std::string, std::string>>;
+
 struct Reply {
   int status = 200;
   std::string content_type = {};
   std::string body = {};
-  std::vector<std::pair<std::string, std::string>> headers = {};
+  ReplyHeaders headers = {};
   bool is_pending = false;  ///< This is no reply yet: ask again in a moment.
 };
 
 [[nodiscard]] Reply json_page(const nlohmann::json& body);
 /// RFC 9457. `detail` is a sentence that says what to do.
-[[nodiscard]] Reply problem(int status, std::string_view code, std::string_view detail);
+[[nodiscard]] Reply problem(int status, std::string_view code, std::string_view detail,
+                            ReplyHeaders headers = {});
 /// With the status that suits the error.
 [[nodiscard]] Reply problem(const Error& error);
 /// While nothing is known that an answer could be made of.

@@ -85,11 +85,10 @@ std::optional<Reply> refusal_of(const Caller& caller) {
   if (caller.token) {
     return problem(403, "forbidden", "this token can only read; use one with the role operator");
   }
-  Reply reply = problem(401, "unauthorized",
-                        caller.shows_token ? "the token is not valid"
-                                           : "a token is needed to reserve or release nodes");
-  reply.headers.emplace_back("WWW-Authenticate", "Bearer realm=\"faultline-exporter\"");
-  return reply;
+  return problem(401, "unauthorized",
+                 caller.shows_token ? "the token is not valid"
+                                    : "a token is needed to reserve or release nodes",
+                 {{"WWW-Authenticate", "Bearer realm=\"faultline-exporter\""}});
 }
 
 std::string reservation_log_line(const Caller& caller, std::string_view method,

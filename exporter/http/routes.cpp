@@ -60,9 +60,8 @@ Status check_collectors(const Collect& collect, Cluster& cluster) {
 
 Reply use_methods(const std::string& first, const std::string& second = "") {
   const bool two = !second.empty();
-  Reply reply = problem(405, "method_not_allowed", "use " + first + (two ? " or " : "") + second);
-  reply.headers.emplace_back("Allow", first + (two ? ", " : "") + second);
-  return reply;
+  return problem(405, "method_not_allowed", "use " + first + (two ? " or " : "") + second,
+                 {{"Allow", first + (two ? ", " : "") + second}});
 }
 
 /// Relative, so that it also works below a path of a proxy.
@@ -157,9 +156,8 @@ Reply Routes::page(const Request& request) {
                    "--cockroach.sql");
   }
   if (path == kStreamPath) {
-    Reply reply = problem(426, "upgrade_required", "this path serves a WebSocket");
-    reply.headers.emplace_back("Upgrade", "websocket");
-    return reply;
+    return problem(426, "upgrade_required", "this path serves a WebSocket",
+                   {{"Upgrade", "websocket"}});
   }
   Query query{request.query};
   if (path == options_.telemetry_path) return metrics(query);
