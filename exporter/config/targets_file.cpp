@@ -33,13 +33,6 @@ std::string known_keys() {
   return text;
 }
 
-const ClusterFlag* flag_named(const std::string& key) {
-  const auto& flags = cluster_flags();
-  const auto found = std::find_if(flags.begin(), flags.end(),
-                                  [&](const ClusterFlag& flag) { return flag.name == key; });
-  return found == flags.end() ? nullptr : &*found;
-}
-
 /// Of any other flag only the last value would count.
 bool takes_list(const std::string& key) {
   return key == "cockroach.sql" || key == "cockroach.http" || key == "cockroach.setting";
@@ -51,8 +44,8 @@ Result<std::vector<std::string>> to_flags(const input::Yaml& map,
   std::vector<std::string> flags;
   for (const auto& item : map.entries()) {
     const auto& key = item.first.text();
-    const auto* flag = flag_named(key);
-    if (flag == nullptr)
+    const auto flag = std::ranges::find(cluster_flags(), key, &ClusterFlag::name);
+    if (flag == cluster_flags().end())
       return refuse(item.first, input::shown_key(key) + " is unknown; use " + known_keys());
     const auto values = item.second.is_list() ? item.second.items() : std::vector{item.second};
     if (!std::ranges::all_of(values, &input::Yaml::is_text)) {

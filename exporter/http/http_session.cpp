@@ -45,8 +45,6 @@ Reply too_many_waiting() {
   return problem(503, "busy", "too many requests are waiting; try again later");
 }
 
-std::string_view to_view(beast::string_view text) { return {text.data(), text.size()}; }
-
 class HttpSession final : public HttpConnection {
  public:
   HttpSession(asio::ip::tcp::socket socket, asio::ip::address peer, ConnectionSlot slot,
@@ -61,9 +59,9 @@ class HttpSession final : public HttpConnection {
     const auto& request = parser_->get();
     const bool is_ours = request[http::field::user_agent] == "faultline";
     waiting_ = {std::chrono::steady_clock::now(), is_ours ? kEvidenceMostOfOurs : kEvidenceMost};
-    const auto authorization = to_view(request[http::field::authorization]);
+    const std::string_view authorization = request[http::field::authorization];
     const auto gate = context_.web.current()->gate;
-    const auto target = to_view(request.target());
+    const std::string_view target = request.target();
     if (Routes::is_reservation(target.substr(0, target.find('?'))) && !only_reads()) {
       caller_ = identify(*gate, authorization);
     }
@@ -78,10 +76,9 @@ class HttpSession final : public HttpConnection {
   [[nodiscard]] Caller identify(const Gate& gate, std::string_view authorization) const {
     const auto& request = parser_->get();
     const auto& tokens = context_.options.tokens;
-    const auto token = presented_token(authorization, to_view(request[http::field::cookie]));
-    return {peer_.to_string(), std::string{to_view(request["X-Forwarded-For"])},
-            gate.user_in(authorization), !token.empty(),
-            tokens ? tokens->find(token) : std::nullopt};
+    const auto token = presented_token(authorization, request[http::field::cookie]);
+    return {peer_.to_string(), std::string{request["X-Forwarded-For"]}, gate.user_in(authorization),
+            !token.empty(), tokens ? tokens->find(token) : std::nullopt};
   }
 
   void turn_away() {
@@ -91,14 +88,14 @@ class HttpSession final : public HttpConnection {
 
   void serve() {
     const auto& request = parser_->get();
-    const std::string_view target = to_view(request.target());
+    const std::string_view target = request.target();
     const std::string_view path = target.substr(0, target.find('?'));
-    const Request page{.method = to_view(request.method_string()),
+    const Request page{.method = request.method_string(),
                        .path = path,
-                       .accept_encoding = to_view(request[http::field::accept_encoding]),
-                       .if_none_match = to_view(request[http::field::if_none_match]),
+                       .accept_encoding = request[http::field::accept_encoding],
+                       .if_none_match = request[http::field::if_none_match],
                        .query = target.substr(std::min(target.size(), path.size() + 1)),
-                       .host = to_view(request[http::field::host]),
+                       .host = request[http::field::host],
                        .waiting = waiting_};
     if (!context_.routes.is_host_allowed(path, page.host)) {
       return refuse(problem(403, "forbidden",
@@ -175,7 +172,8 @@ class HttpSession final : public HttpConnection {
 
   [[nodiscard]] std::optional<std::string_view> origin() const {
     const auto found = parser_->get().find(http::field::origin);
-    return found == parser_->get().end() ? std::nullopt : std::optional{to_view(found->value())};
+    if (found == parser_->get().end()) return std::nullopt;
+    return found->value();
   }
 
   /// Minutes of frames take longer to put together than a new frame may wait.
@@ -199,15 +197,14 @@ class HttpSession final : public HttpConnection {
     const auto range = request.equal_range(http::field::sec_websocket_protocol);
     for (auto field = range.first; field != range.second; ++field) {
       if (!subprotocols.empty()) subprotocols += ',';
-      subprotocols += to_view(field->value());
+      subprotocols += field->value();
     }
-    const auto protocol =
-        judge_upgrade({.host = to_view(request[http::field::host]),
-                       .origin = origin(),
-                       .key = to_view(request[http::field::sec_websocket_key]),
-                       .version = to_view(request[http::field::sec_websocket_version]),
-                       .subprotocols = subprotocols},
-                      context_.options.allowed_origins);
+    const auto protocol = judge_upgrade({.host = request[http::field::host],
+                                         .origin = origin(),
+                                         .key = request[http::field::sec_websocket_key],
+                                         .version = request[http::field::sec_websocket_version],
+                                         .subprotocols = subprotocols},
+                                        context_.options.allowed_origins);
     if (!protocol) {
       const auto& error = protocol.error();
       Reply reply = problem({error.code, error.field + ": " + error.message});
@@ -218,7 +215,7 @@ class HttpSession final : public HttpConnection {
       return refuse(problem(503, "too_many_clients", "too many clients are connected",
                             {{"Retry-After", "10"}}));
     }
-    head_ = switching_protocols(to_view(request[http::field::sec_websocket_key]), *protocol);
+    head_ = switching_protocols(request[http::field::sec_websocket_key], *protocol);
     stream_.expires_after(kWriteMax);
     asio::async_write(
         stream_, asio::buffer(head_),
@@ -235,8 +232,8 @@ class HttpSession final : public HttpConnection {
   void send(Reply reply, bool keep_alive) override {
     if (const auto caller = std::exchange(caller_, std::nullopt)) {
       const auto& request = parser_->get();
-      const auto line = reservation_log_line(*caller, to_view(request.method_string()),
-                                             to_view(request.target()), reply);
+      const auto line =
+          reservation_log_line(*caller, request.method_string(), request.target(), reply);
       if (!line.empty()) context_.log->info("{}", line);
     }
     const auto web = context_.web.current();

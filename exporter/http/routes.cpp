@@ -48,9 +48,7 @@ Status check_collectors(const Collect& collect, Cluster& cluster) {
   std::string names;
   for (const auto& source : latest->sources) names += (names.empty() ? "" : ", ") + source.name;
   for (const auto& name : collect) {
-    const bool known = std::any_of(latest->sources.begin(), latest->sources.end(),
-                                   [&](const SourceHealth& source) { return source.name == name; });
-    if (known) continue;
+    if (std::ranges::count(latest->sources, name, &SourceHealth::name) > 0) continue;
     return Error{ErrorCode::invalid,
                  "has \"" + name + "\", which is not an active collector; use " + names,
                  "collect[]"};

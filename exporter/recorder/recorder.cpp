@@ -49,7 +49,7 @@ void Recorder::add(WallTime at, std::string_view frame, const std::vector<std::s
                    bool begins) {
   const std::lock_guard lock(mutex_);
   if (!segments_.empty() && at > segments_.back().last) {
-    elapsed_ += std::chrono::duration_cast<milliseconds>(at - segments_.back().last);
+    elapsed_ += at - segments_.back().last;
   }
   if (begins) begin_segment(at);
   std::string bytes = writer_->add(frame);
@@ -68,8 +68,8 @@ void Recorder::begin_segment(WallTime at) {
   if (writer_) store(writer_->finish());
   const bool jumped = at < (segments_.empty() ? newest_.first : segments_.back().last);
   // Files are named by the millisecond, and two segments must not share one.
-  const bool same_name = from_ms(to_ms(at)) == newest_.first;
-  newest_ = {newest_.jumps + (jumped || same_name ? 1 : 0), from_ms(to_ms(at))};
+  const bool same_name = at == newest_.first;
+  newest_ = {newest_.jumps + (jumped || same_name ? 1 : 0), at};
   forget_old();
   writer_.emplace();
   segments_.push_back({newest_, at});

@@ -97,9 +97,7 @@ std::vector<report::Entry> Reports::entries() {
   const auto others = unshelved();
   auto all = shelf_.entries();
   for (const auto& other : others) {
-    const bool shelved = std::any_of(all.begin(), all.end(),
-                                     [&](const auto& entry) { return entry.id == other.id; });
-    if (!shelved) all.push_back(other);
+    if (std::ranges::find(all, other.id, &report::Entry::id) == all.end()) all.push_back(other);
   }
   std::stable_sort(all.begin(), all.end(),
                    [](const auto& a, const auto& b) { return a.started_at > b.started_at; });

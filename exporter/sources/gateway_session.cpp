@@ -196,8 +196,7 @@ std::optional<sql::ServerVersion> GatewaySession::server_version() const {
 std::vector<Member> GatewaySession::order() {
   auto members = roster_.gateways(exclusive_ ? std::optional{owner_} : std::nullopt);
   std::erase_if(troubles_, [&](const auto& item) {
-    return std::none_of(members.begin(), members.end(),
-                        [&](const Member& member) { return member.sql == item.first; });
+    return std::ranges::find(members, item.first, &Member::sql) == members.end();
   });
   const auto current = std::find_if(members.begin(), members.end(), [&](const Member& member) {
     return !address_.empty() && member.sql == address_;

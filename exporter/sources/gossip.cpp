@@ -24,11 +24,9 @@ constexpr std::size_t kNowColumn = 5;
 
 Membership membership(CellReader& cells, std::size_t column) {
   const auto text = cells.text(column, "membership");
-  if (text == "active") return Membership::active;
-  if (text == "decommissioning") return Membership::decommissioning;
-  if (text == "decommissioned") return Membership::decommissioned;
-  cells.fail("membership", "\"" + text + "\"", "active, decommissioning or decommissioned");
-  return Membership::active;
+  const auto found = parse_enum<Membership>(text);
+  if (!found) cells.fail("membership", "\"" + text + "\"", names_in_words<Membership>());
+  return found.value_or(Membership::active);
 }
 
 /// An address or a text that says something.

@@ -4,12 +4,13 @@
 #include <string>
 #include <vector>
 
+#include "common/cluster/names.hpp"
 #include "common/poll/poller.hpp"
 #include "exporter/sources/gateway_session.hpp"
 
 namespace faultline::sources {
 
-enum class Membership : std::uint8_t { active, decommissioning, decommissioned };
+FAULTLINE_ENUM(Membership, active, decommissioning, decommissioned);
 
 /// One node as one gateway's gossip has it.
 struct GossipRow {

@@ -198,8 +198,7 @@ Result<KvStatusPart> KvStatusSource::read(Deadline deadline) {
   part.read_every = tables_.read_every();
   for (auto& node : part.nodes) node.age += std::max(kept_for, milliseconds{0});
   std::erase_if(part.stores, [&](const StoreStatus& store) {
-    return std::none_of(part.nodes.begin(), part.nodes.end(),
-                        [&](const NodeStatus& node) { return node.node == store.node; });
+    return std::ranges::find(part.nodes, store.node, &NodeStatus::node) == part.nodes.end();
   });
   return part;
 }

@@ -1,5 +1,6 @@
 #include "exporter/sources/leaseholder_desk.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <variant>
 
@@ -19,12 +20,17 @@ std::optional<LeaseholderDesk::Answer> LeaseholderDesk::ask(const LeaseSubject& 
   const auto now = clock_.steady();
   auto found = entries_.find(name);
   if (found == entries_.end()) {
-    if (entries_.size() >= kTablesMax) forget_one();
     if (entries_.size() >= kTablesMax) {
-      return Answer{
-          Error{ErrorCode::unavailable, "as many as " + std::to_string(kTablesMax) +
-                                            " tables are being read; try again in a second"},
-          clock_.wall()};
+      // An answer that is not asked for now makes room.
+      const auto idle =
+          std::ranges::find_if(entries_, [](const auto& one) { return !one.second.asked_at; });
+      if (idle == entries_.end()) {
+        return Answer{
+            Error{ErrorCode::unavailable, "as many as " + std::to_string(kTablesMax) +
+                                              " tables are being read; try again in a second"},
+            clock_.wall()};
+      }
+      entries_.erase(idle);
     }
     found = entries_.emplace(name, Entry{subject, {}, {}, {}}).first;
   }
@@ -41,15 +47,6 @@ std::optional<LeaseholderDesk::Answer> LeaseholderDesk::ask(const LeaseSubject& 
     asked_.notify_one();
   }
   return std::nullopt;
-}
-
-/// An answer that is not asked for now.
-void LeaseholderDesk::forget_one() {
-  for (auto entry = entries_.begin(); entry != entries_.end(); ++entry) {
-    if (entry->second.asked_at) continue;
-    entries_.erase(entry);
-    return;
-  }
 }
 
 LeaseholderDesk::Entry* LeaseholderDesk::next() {

@@ -50,7 +50,6 @@ class LeaseholderDesk {
     std::optional<Answer> answer;
   };
   [[nodiscard]] Entry* next();
-  void forget_one();
   void run(const std::stop_token& stop);
 
   const Read read_;

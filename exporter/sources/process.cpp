@@ -1,5 +1,7 @@
 #include "exporter/sources/process.hpp"
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 
 #include "common/base/text.hpp"
@@ -26,14 +28,8 @@ bool is_silent(const HttpAnswer& answer) {
 
 /// We could not even try: that is about this machine, not about the node.
 bool is_our_trouble(int connect_error) {
-  switch (connect_error) {
-    case EMFILE:
-    case ENFILE:
-    case ENOBUFS:
-    case ENOMEM:
-    case EADDRNOTAVAIL: return true;
-    default: return false;
-  }
+  constexpr std::array kOurs{EMFILE, ENFILE, ENOBUFS, ENOMEM, EADDRNOTAVAIL};
+  return std::ranges::count(kOurs, connect_error) > 0;
 }
 
 std::string not_ready_reason(int status) {

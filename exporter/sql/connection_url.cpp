@@ -275,15 +275,11 @@ Result<std::string> url_of_keywords(std::string_view text) {
   while (!text.empty()) {
     const auto keyword = take_keyword(text);
     if (keyword.empty()) {
-      return Error{
-          ErrorCode::invalid,
-          "one of its words is not keyword=value; put a value with spaces in single quotes"};
+      return bad_url(
+          "one of its words is not keyword=value; put a value with spaces in single quotes");
     }
     const auto value = take_value(text);
-    if (!value) {
-      return Error{ErrorCode::invalid,
-                   "one of its quotes is not closed; write ' in a value as \\'"};
-    }
+    if (!value) return bad_url("one of its quotes is not closed; write ' in a value as \\'");
     url.append(keyword).append("=").append(percent_encoded(*value)).append(text.empty() ? "" : "&");
   }
   return url;

@@ -1,24 +1,19 @@
 #include "exporter/sql/session_options.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <string_view>
 
 namespace faultline::sql {
 
 std::string check_session_setting(const std::string& text) {
-  constexpr auto kWhatWillDo =
-      "use name=value of letters, digits and _.-:/ as statement_timeout=5s";
-  const auto equals = text.find('=');
-  const auto plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           std::string_view{"_.-:/"}.find(c) != std::string_view::npos;
+  const auto plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 ||
+           std::string_view{"_.-:/="}.find(static_cast<char>(c)) != std::string_view::npos;
   };
-  if (equals == 0 || equals == std::string::npos || equals + 1 == text.size()) return kWhatWillDo;
-  const auto name = text.substr(0, equals);
-  const auto value = text.substr(equals + 1);
-  const bool good = std::all_of(name.begin(), name.end(), plain) &&
-                    std::all_of(value.begin(), value.end(), plain);
-  return good ? "" : kWhatWillDo;
+  const bool good = std::ranges::count(text, '=') == 1 && text.front() != '=' &&
+                    text.back() != '=' && std::ranges::all_of(text, plain);
+  return good ? "" : "use name=value of letters, digits and _.-:/ as statement_timeout=5s";
 }
 
 Parameters session_parameters(const SessionOptions& options, const net::Endpoint& to,

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
-#include <openssl/evp.h>
 #include <openssl/sha.h>
 
+#include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
 #include "common/net/allowed_host.hpp"
 
@@ -20,9 +20,7 @@ std::string accept_key(std::string_view key) {
   const std::string salted = std::string{key} + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
   std::array<unsigned char, SHA_DIGEST_LENGTH> digest{};
   SHA1(reinterpret_cast<const unsigned char*>(salted.data()), salted.size(), digest.data());
-  std::array<unsigned char, 4 * ((SHA_DIGEST_LENGTH + 2) / 3) + 1> text{};
-  const int size = EVP_EncodeBlock(text.data(), digest.data(), SHA_DIGEST_LENGTH);
-  return {reinterpret_cast<const char*>(text.data()), static_cast<std::size_t>(size)};
+  return base64({reinterpret_cast<const char*>(digest.data()), digest.size()});
 }
 
 }  // namespace
