@@ -39,7 +39,7 @@ class StreamServer::Impl {
   Impl(const Impl&) = delete;
   Impl& operator=(const Impl&) = delete;
 
-  Status listen() {
+  Status start() {
     auto web = watch_web(options_.web_config_file);
     if (!web) return web.error();
     web_ = std::move(web).value();
@@ -47,16 +47,13 @@ class StreamServer::Impl {
     if (auto open = listener_.open("--web.listen-address", options_.listen_address); !open)
       return open;
     routes_.set_listens_beyond_loopback(!listener_.is_on_loopback());
-    return kDone;
-  }
-
-  void start() {
     clusters_.main.board().subscribe(
         [this](const SnapshotPtr& snapshot, const std::vector<ClusterEvent>& events) {
           hub_.publish(snapshot, events);
         });
     listener_.accept(std::bind_front(&Impl::serve, this));
     thread_ = std::jthread{[this] { listener_.run(); }};
+    return kDone;
   }
 
   Status reload() {
@@ -110,9 +107,7 @@ Result<std::unique_ptr<StreamServer>> StreamServer::create(StreamOptions options
   if (!path) return path.error();
   auto impl = std::make_unique<Impl>(std::move(options), std::move(clusters),
                                      std::move(render_metrics), std::move(log), history);
-  const auto listening = impl->listen();
-  if (!listening) return listening.error();
-  impl->start();
+  if (const auto started = impl->start(); !started) return started.error();
   return std::unique_ptr<StreamServer>{new StreamServer{std::move(impl)}};
 }
 

@@ -221,9 +221,7 @@ void Probe::give_up(Lane& lane, const Due& due) {
   if (lane.worked_at >= due.since) return;
   note(lane, due.operation,
        {Error{ErrorCode::timeout,
-              std::to_string(kOpenMax) + " statements are waiting for an answer"},
-        false,
-        {}});
+              std::to_string(kOpenMax) + " statements are waiting for an answer"}});
   if (due.operation != ProbeOperation::write) return;
   ++lane.writes.tried;
   ++lane.writes.failed;

@@ -17,10 +17,8 @@ std::optional<NodeId> node_of(std::optional<std::int64_t> id) {
 
 std::string limit() { return " ORDER BY timestamp LIMIT " + std::to_string(LogCursor::kRowsMax); }
 
-}  // namespace
-
 // Only the needed parts of info: it holds whole range descriptors.
-std::string ClusterLogSource::range_statement(const std::string& from) {
+std::string range_log_statement(const std::string& from) {
   return "SELECT timestamp, \"rangeID\", \"eventType\", \"otherRangeID\","
          " info::JSONB->>'Reason' AS reason,"
          " info::JSONB->'AddReplica'->>'node_id' AS added,"
@@ -30,12 +28,14 @@ std::string ClusterLogSource::range_statement(const std::string& from) {
 }
 
 // The node is named in info; the column targetID means different things in different versions.
-std::string ClusterLogSource::node_statement(const std::string& from) {
+std::string node_log_statement(const std::string& from) {
   return "SELECT timestamp, \"eventType\", info::JSONB->>'TargetNodeID' AS target,"
          " info::JSONB->>'NodeID' AS node, \"uniqueID\""
          " FROM system.eventlog WHERE timestamp > '" +
          from + "' AND \"eventType\" LIKE 'node_%'" + limit();
 }
+
+}  // namespace
 
 Result<std::vector<LogRow>> parse_range_log(const sql::Rows& rows) {
   std::vector<LogRow> found;
@@ -97,9 +97,9 @@ ClusterLogSource::ClusterLogSource(GatewaySession& session, const Clock& clock)
     : session_(session), ranges_(clock.wall() - kFirstLook), nodes_(clock.wall() - kFirstLook) {}
 
 Result<ClusterLogPart> ClusterLogSource::read(Deadline deadline) {
-  const auto node_rows = session_.query(node_statement(nodes_.from()), deadline);
+  const auto node_rows = session_.query(node_log_statement(nodes_.from()), deadline);
   if (!node_rows) return node_rows.error();
-  const auto range_rows = session_.query(range_statement(ranges_.from()), deadline);
+  const auto range_rows = session_.query(range_log_statement(ranges_.from()), deadline);
   if (!range_rows) return range_rows.error();
   const auto nodes = parse_node_log(*node_rows);
   if (!nodes) return nodes.error();
@@ -110,16 +110,12 @@ Result<ClusterLogPart> ClusterLogSource::read(Deadline deadline) {
   entries.insert(entries.end(), more.begin(), more.end());
   std::stable_sort(entries.begin(), entries.end(),
                    [](const LogEntry& a, const LogEntry& b) { return a.at < b.at; });
-  add(std::move(entries));
-  return part_;
-}
-
-void ClusterLogSource::add(std::vector<LogEntry> entries) {
   for (auto& entry : entries) {
     entry.serial = ++last_serial_;
     part_.entries.push_back(std::move(entry));
   }
   while (part_.entries.size() > kEntriesMax) part_.entries.pop_front();
+  return part_;
 }
 
 }  // namespace faultline::sources

@@ -75,12 +75,7 @@ class ClusterLogSource final : public poll::Source<ClusterLogPart> {
   [[nodiscard]] Result<ClusterLogPart> read(Deadline deadline) override;
   [[nodiscard]] std::optional<std::string> gateway() const override { return session_.gateway(); }
 
-  [[nodiscard]] static std::string range_statement(const std::string& from);
-  [[nodiscard]] static std::string node_statement(const std::string& from);
-
  private:
-  void add(std::vector<LogEntry> entries);
-
   GatewaySession& session_;
   LogCursor ranges_;
   LogCursor nodes_;

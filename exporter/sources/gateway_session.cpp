@@ -33,13 +33,12 @@ GatewaySession::GatewaySession(std::string owner, Roster& roster, sql::SessionFa
       attempt_(attempt),
       exclusive_(exclusive) {}
 
-GatewaySession::~GatewaySession() = default;
-
 Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline deadline,
                                         Deadline with_login) {
   // While the other session asks the only node there is, what that node said is still the news.
-  Error last = failed_.value_or(Error{
-      .code = ErrorCode::unavailable, .message = kNoOtherNode, .cause = ErrorCause::no_other_node});
+  Error last = failed_.value_or(Error{.code = ErrorCode::unavailable,
+                                      .message = "there is no other node to ask",
+                                      .cause = ErrorCause::no_other_node});
   const auto members = order();
   renew(deadline);
   const auto may_answer = [&](const Member& member) {
@@ -120,18 +119,19 @@ Result<sql::Rows> GatewaySession::ask(const std::string& statement, milliseconds
   return rows;
 }
 
+GatewaySession::Trouble GatewaySession::trouble_with(const Member& member) const {
+  const auto found = troubles_.find(member.sql);
+  return found == troubles_.end() ? Trouble{} : found->second;
+}
+
 bool GatewaySession::is_slow(const Member& member) const {
-  const auto trouble = troubles_.find(member.sql);
-  return trouble != troubles_.end() && trouble->second.login_took > kSlowLogin;
+  return trouble_with(member).login_took > kSlowLogin;
 }
 
 milliseconds GatewaySession::limit(const Member& member) const {
-  const auto trouble = troubles_.find(member.sql);
   const bool connected = session_->generation() > 0;
-  if (connected || trouble == troubles_.end() || member.answering == Answering::silent) {
-    return attempt_;
-  }
-  return attempt_ * (1 << trouble->second.late_openings);
+  if (connected || member.answering == Answering::silent) return attempt_;
+  return attempt_ * (1 << trouble_with(member).late_openings);
 }
 
 Result<sql::Rows> GatewaySession::query_slow(const std::string& statement, Deadline deadline,
@@ -211,11 +211,10 @@ std::vector<Member> GatewaySession::order() {
   // Who failed more often is tried after the others, so that each has its turn, also where one
   // attempt may take the whole read.
   const auto rank = [&](const Member& member) {
-    const auto trouble = troubles_.find(member.sql);
+    const auto trouble = trouble_with(member);
     return std::tuple{address_.empty() || member.sql != address_,
-                      member.answering == Answering::silent && !is_slow(member),
-                      trouble == troubles_.end() ? 0 : trouble->second.failures,
-                      trouble == troubles_.end() ? milliseconds{0} : trouble->second.slow_read};
+                      member.answering == Answering::silent && !is_slow(member), trouble.failures,
+                      trouble.slow_read};
   };
   std::stable_sort(members.begin(), members.end(),
                    [&](const Member& a, const Member& b) { return rank(a) < rank(b); });

@@ -12,9 +12,6 @@
 
 namespace faultline::sources {
 
-/// The error while another exclusive session holds the only node there is.
-inline constexpr auto kNoOtherNode = "there is no other node to ask";
-
 /// One statement through whichever node answers: stays with a gateway for as long as
 /// it does, and tries the next when it is silent. One thread.
 ///
@@ -30,7 +27,6 @@ class GatewaySession {
   /// `roster` and `dial` outlive this.
   GatewaySession(std::string owner, Roster& roster, sql::SessionFactory dial, milliseconds attempt,
                  bool exclusive);
-  ~GatewaySession();
 
   [[nodiscard]] Result<sql::Rows> query(const std::string& statement, Deadline deadline) {
     return query(statement, deadline, deadline);
@@ -83,6 +79,7 @@ class GatewaySession {
                                       Deadline deadline);
   /// How long the attempt that comes may take.
   [[nodiscard]] milliseconds limit(const Member& member) const;
+  [[nodiscard]] Trouble trouble_with(const Member& member) const;
   [[nodiscard]] bool is_slow(const Member& member) const;
   /// Whom to ask, in order: the one we are with unless a better one is to be had.
   [[nodiscard]] std::vector<Member> order();

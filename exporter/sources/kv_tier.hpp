@@ -55,7 +55,10 @@ class KvTier final : public poll::Source<Part> {
 
   [[nodiscard]] Result<Part> read(Deadline deadline) override {
     off_.clear();
-    if (!breaker_.closed(clock_.steady())) return stay_off(breaker_.why());
+    if (!breaker_.closed(clock_.steady())) {
+      off_ = breaker_.why();
+      return Error{ErrorCode::unavailable, off_};
+    }
     if (const auto passed = was_answered_ ? Status{kDone} : check_kv_layer(session_, deadline);
         !passed) {
       if (passed.error().code != ErrorCode::unauthorized) off_ = passed.error().message;
@@ -76,11 +79,6 @@ class KvTier final : public poll::Source<Part> {
   [[nodiscard]] milliseconds pause_least() const override { return source_.pause_least(); }
 
  private:
-  Error stay_off(std::string why) {
-    off_ = std::move(why);
-    return {ErrorCode::unavailable, off_};
-  }
-
   poll::Source<Part>& source_;
   GatewaySession& session_;
   const Clock& clock_;

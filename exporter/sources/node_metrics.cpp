@@ -93,7 +93,7 @@ Result<MetricsPart> MetricsSource::read(Deadline deadline) {
   identify(members, deadline);
   read_pages(members, deadline);
   over_sql_.clear();
-  read_over_sql(members, late, deadline, over_sql_);
+  read_over_sql(members, late, deadline);
   return collected();
 }
 
@@ -255,8 +255,7 @@ bool MetricsSource::is_good(const std::optional<std::string>& http) const {
 }
 
 void MetricsSource::read_over_sql(const std::vector<Member>& members,
-                                  const std::set<std::string>& late, Deadline deadline,
-                                  std::vector<NodeMetrics>& pages) {
+                                  const std::set<std::string>& late, Deadline deadline) {
   std::set<std::string> asked;
   // Behind a load balancer the nodes count as silent, so their pages are neither awaited nor given
   // up.
@@ -302,7 +301,7 @@ void MetricsSource::read_over_sql(const std::vector<Member>& members,
           pages_.why_closed(known.identity ? known.identity->http.value_or("") : "");
       if (closed != nullptr) page.error += "; its metrics: " + *closed;
     }
-    pages.push_back(std::move(page));
+    over_sql_.push_back(std::move(page));
   }
 }
 

@@ -91,7 +91,7 @@ class MetricsSource final : public poll::Source<MetricsPart> {
   void read_pages(const std::vector<Member>& members, Deadline deadline);
   /// `late`: those that get all the time that is left, once.
   void read_over_sql(const std::vector<Member>& members, const std::set<std::string>& late,
-                     Deadline deadline, std::vector<NodeMetrics>& pages);
+                     Deadline deadline);
   [[nodiscard]] Result<NodeVars> over_sql(const std::string& sql, Deadline deadline);
   /// What is known by now.
   [[nodiscard]] Result<MetricsPart> collected();

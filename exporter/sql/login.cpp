@@ -249,10 +249,6 @@ bool is_turned_away(ErrorCause cause) {
          cause == ErrorCause::no_such_cluster;
 }
 
-bool may_another_node_accept(const Error& error) {
-  return error.cause == ErrorCause::draining || error.cause == ErrorCause::closed_by_server;
-}
-
 bool is_login_refused(const Error& error) { return error.cause == ErrorCause::login_refused; }
 
 }  // namespace faultline::sql

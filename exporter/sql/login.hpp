@@ -64,9 +64,6 @@ struct Credentials {
 
 /// Returns whether the server refused for its own reasons, such as a drain or too many clients.
 [[nodiscard]] bool is_turned_away(ErrorCause cause);
-/// Returns whether a login that failed with `error` may work on a load balancer's next node.
-[[nodiscard]] bool may_another_node_accept(const Error& error);
-
 /// Returns whether the server refused the user or the password, as opposed to a certificate.
 [[nodiscard]] bool is_login_refused(const Error& error);
 

@@ -198,7 +198,9 @@ bool PqxxSession::deserves_new_login(const Error& error) const {
   constexpr std::chrono::seconds kAtOnce{1};
   if (!connection_ || ::PQstatus(connection_->pg()) != CONNECTION_BAD) return false;
   if (phase_ == Phase::connecting) {
-    return logins_ < kLoginsMax && may_another_node_accept(error) &&
+    const bool another_may_accept =
+        error.cause == ErrorCause::draining || error.cause == ErrorCause::closed_by_server;
+    return logins_ < kLoginsMax && another_may_accept &&
            (options_.connections == nullptr || options_.connections->may_be_balancer(address_));
   }
   const bool is_harmless = !sent_ || options_.read_only || statement_.starts_with("SELECT ");

@@ -15,9 +15,7 @@ void SessionPool::send(const std::string& statement, milliseconds timeout, Done 
   const auto at = static_cast<std::size_t>(idle - slots_.begin());
   if (at == limit_) {
     return done({Error{ErrorCode::timeout,
-                       std::to_string(limit_) + " statements are waiting for an answer"},
-                 false,
-                 {}});
+                       std::to_string(limit_) + " statements are waiting for an answer"}});
   }
   if (idle == slots_.end()) slots_.push_back({dial_(address_), {}, {}, {}});
   auto& slot = slots_[at];

@@ -72,17 +72,11 @@ class SystemCluster::Following final : public Session {
     return opened ? opened : said_in_system_cluster(opened.error(), false);
   }
 
-  [[nodiscard]] bool was_heard() const override {
-    return (as_given_ ? as_given_ : system_)->was_heard();
-  }
+  [[nodiscard]] bool was_heard() const override { return current().was_heard(); }
 
-  [[nodiscard]] bool was_closed() const override {
-    return (as_given_ ? as_given_ : system_)->was_closed();
-  }
+  [[nodiscard]] bool was_closed() const override { return current().was_closed(); }
 
-  [[nodiscard]] bool is_expired() const override {
-    return (as_given_ ? as_given_ : system_)->is_expired();
-  }
+  [[nodiscard]] bool is_expired() const override { return current().is_expired(); }
 
   [[nodiscard]] std::int64_t generation() const override {
     constexpr std::int64_t kAfterAllGiven = 1LL << 31U;
@@ -90,11 +84,11 @@ class SystemCluster::Following final : public Session {
     return system_->generation() == 0 ? 0 : kAfterAllGiven + system_->generation();
   }
 
-  [[nodiscard]] std::string server_version() const override {
-    return (as_given_ ? as_given_ : system_)->server_version();
-  }
+  [[nodiscard]] std::string server_version() const override { return current().server_version(); }
 
  private:
+  [[nodiscard]] const Session& current() const { return as_given_ ? *as_given_ : *system_; }
+
   std::atomic<bool>& needed_;
   std::unique_ptr<Session> as_given_;  ///< Null once the session has moved to the system cluster.
   std::unique_ptr<Session> system_;    ///< Dials when it is first used.

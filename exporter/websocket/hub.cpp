@@ -159,11 +159,7 @@ void Hub::begin_round(bool news, bool ranges) {
   remove_gone();
   // Not every client is sent the ranges.
   if (news || !ranges) quiet_since_ = std::chrono::steady_clock::now();
-  round_ = Round{};
-  round_.active = true;
-  round_.news = news;
-  round_.ranges = ranges;
-  round_.count = clients_.size();
+  round_ = {.active = true, .news = news, .ranges = ranges, .count = clients_.size()};
   if (!news && !ranges) {
     round_.heartbeat = heartbeat();
     round_.ping = encode(Opcode::ping, {});

@@ -63,8 +63,8 @@ class Hub {
     bool ranges = false;    ///< A change of ranges_ goes round.
     std::size_t next = 0;   ///< Into clients_.
     std::size_t count = 0;  ///< Who joined later has it already.
-    Frame heartbeat;
-    Frame ping;
+    Frame heartbeat = {};
+    Frame ping = {};
   };
   void broadcast();
   [[nodiscard]] bool update_ranges();

@@ -11,16 +11,13 @@ namespace faultline::stream {
 
 using nlohmann::json;
 
-bool RangesNews::is_same(const Basis& basis, const std::string& doubt) const {
-  return basis_.cluster && basis_.leases == basis.leases && doubt_ == doubt &&
-         observe::same_ranges(*basis_.cluster, *basis.cluster);
-}
-
 bool RangesNews::update(Basis basis, wire::FrameHead head, WallTime at, SteadyTime now) {
   moved_ = false;
   if (!basis.cluster || (updated_at_ && now - *updated_at_ < every_)) return false;
   auto doubt = observe::doubt(*basis.cluster, true, at);
-  if (is_same(basis, doubt)) return false;
+  const bool is_same = basis_.cluster && basis_.leases == basis.leases && doubt_ == doubt &&
+                       observe::same_ranges(*basis_.cluster, *basis.cluster);
+  if (is_same) return false;
   auto listed = observe::list_ranges(basis.cluster.get(), basis.leases.get(), at);
   may_read_leases_ = listed.total && *listed.total <= sources::LeaseholdersSource::kRangesMax;
   json ranges = wire::to_json(listed);

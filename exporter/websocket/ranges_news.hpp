@@ -44,8 +44,6 @@ class RangesNews {
   [[nodiscard]] const Frame& change() const { return change_; }
 
  private:
-  [[nodiscard]] bool is_same(const Basis& basis, const std::string& doubt) const;
-
   const milliseconds every_;
   Basis basis_;
   wire::FrameHead head_;
