@@ -1,13 +1,15 @@
 // The tables of a node of a fleet. Those in KV hang when the system ranges are lost.
 #include <algorithm>
 #include <functional>
-#include <thread>
+
+#include <poll.h>
 
 #include <nlohmann/json.hpp>
 
 #include "simulator/cluster/engine.hpp"
 #include "simulator/cluster/gauges.hpp"
 #include "simulator/fleet/fleet.hpp"
+#include "simulator/sql/failure.hpp"
 #include "simulator/tables/range_rows.hpp"
 #include "simulator/tables/schemas.hpp"
 #include "simulator/tables/settings.hpp"
@@ -19,10 +21,9 @@ namespace {
 using nlohmann::json;
 using sql::Context;
 using sql::Row;
-using sql::SqlError;
 using sql::Value;
 using tables::micros;
-using Rows = sql::SqlResult<std::vector<Row>>;
+using tables::Rows;
 
 /// The input of a reader.
 struct View {
@@ -34,7 +35,7 @@ struct View {
 
 using Reader = std::vector<Row> (*)(const View&);
 
-SqlError read_only() { return {"0A000", "unimplemented: a fleet is read-only"}; }
+sql::Failure read_only() { return sql::failure("0A000", "unimplemented: a fleet is read-only"); }
 
 std::string text(const char* plain) { return plain; }
 
@@ -237,9 +238,7 @@ Rows ranges(const View& view, const Context& context, bool with_leases) {
   std::vector<Row> rows;
   rows.reserve(static_cast<std::size_t>(view.plan.options().ranges));
   for (cluster::RangeNumber range = 1; range <= view.plan.options().ranges; ++range) {
-    if (context.cancelled != nullptr && context.cancelled->load()) {
-      return tables::wait_error(cluster::WaitEnd::cancelled);
-    }
+    if (context.cancelled != nullptr && context.cancelled->load()) throw sql::query_canceled();
     Row row = range_row(view, range, !profile.ranges_without_names());
     if (with_leases) {
       const std::int64_t holder = view.plan.leaseholder(view.plan.placement(range));
@@ -256,18 +255,10 @@ Rows ranges(const View& view, const Context& context, bool with_leases) {
 }
 
 // Waits until the statement's deadline, or for ever without one.
-SqlError wait_in_vain(const Context& context) {
-  std::mutex idle;
-  std::condition_variable never;
-  std::unique_lock lock(idle);
+[[noreturn]] void wait_in_vain(const Context& context) {
   while (true) {
-    if (context.cancelled != nullptr && context.cancelled->load()) {
-      return tables::wait_error(cluster::WaitEnd::cancelled);
-    }
-    if (context.deadline && std::chrono::steady_clock::now() >= *context.deadline) {
-      return tables::wait_error(cluster::WaitEnd::timed_out);
-    }
-    never.wait_for(lock, std::chrono::milliseconds(20));
+    sql::check_patience(context);
+    (void)::poll(nullptr, 0, 20);
   }
 }
 
@@ -302,7 +293,7 @@ FleetCatalog::FleetCatalog(const FleetPlan& plan, std::int64_t node, cluster::Ti
   };
   for (const Kind& kind : kKinds) {
     add(kind.name, [&plan, node, started, kind](const Context& context) -> Rows {
-      if (kind.from_kv && plan.lost()) return wait_in_vain(context);
+      if (kind.from_kv && plan.lost()) wait_in_vain(context);
       return kind.read({plan, node, started, cluster::wall_now()});
     });
   }
@@ -311,7 +302,7 @@ FleetCatalog::FleetCatalog(const FleetPlan& plan, std::int64_t node, cluster::Ti
         [&plan, node, started, with_leases](const Context& context) -> Rows {
           const bool per_range = plan.options().profile->ranges_with_errors();
           if (plan.lost() || (with_leases && !per_range && plan.options().dead > 0)) {
-            return wait_in_vain(context);
+            wait_in_vain(context);
           }
           return ranges({plan, node, started, cluster::wall_now()}, context, with_leases);
         });
@@ -345,21 +336,16 @@ bool FleetCatalog::has_database(std::string_view database) const {
          database == "fleet";
 }
 
-sql::SqlResult<std::monostate> FleetCatalog::create_database(const Context&, const std::string&,
-                                                             bool) {
-  return read_only();
-}
-sql::SqlResult<std::monostate> FleetCatalog::create_table(const Context&, const std::string&,
-                                                          sql::TableSchema, bool) {
-  return read_only();
+void FleetCatalog::create_database(const Context&, const std::string&, bool) { throw read_only(); }
+void FleetCatalog::create_table(const Context&, const std::string&, sql::TableSchema, bool) {
+  throw read_only();
 }
 std::optional<std::string> FleetCatalog::cluster_setting(const std::string& name) const {
   const tables::Setting* setting = tables::find_setting(*plan_.options().profile, name);
   return setting == nullptr ? std::nullopt : std::optional<std::string>(setting->initial);
 }
-sql::SqlResult<std::monostate> FleetCatalog::set_cluster_setting(const Context&, const std::string&,
-                                                                 const std::string&) {
-  return read_only();
+void FleetCatalog::set_cluster_setting(const Context&, const std::string&, const std::string&) {
+  throw read_only();
 }
 
 }  // namespace faultline::sim::fleet

@@ -33,16 +33,13 @@ class FleetCatalog final : public sql::Catalog {
                          std::string_view name) override;
   std::vector<std::string> list_tables(std::string_view database) const override;
   bool has_database(std::string_view database) const override;
-  sql::SqlResult<std::monostate> create_database(const sql::Context& context,
-                                                 const std::string& name,
-                                                 bool if_not_exists) override;
-  sql::SqlResult<std::monostate> create_table(const sql::Context& context,
-                                              const std::string& database, sql::TableSchema schema,
-                                              bool if_not_exists) override;
+  void create_database(const sql::Context& context, const std::string& name,
+                       bool if_not_exists) override;
+  void create_table(const sql::Context& context, const std::string& database,
+                    sql::TableSchema schema, bool if_not_exists) override;
   std::optional<std::string> cluster_setting(const std::string& name) const override;
-  sql::SqlResult<std::monostate> set_cluster_setting(const sql::Context& context,
-                                                     const std::string& name,
-                                                     const std::string& value) override;
+  void set_cluster_setting(const sql::Context& context, const std::string& name,
+                           const std::string& value) override;
 
  private:
   const FleetPlan& plan_;

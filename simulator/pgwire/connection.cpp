@@ -10,32 +10,19 @@ namespace {
 
 constexpr std::uint64_t kHeader = 5;
 
-sql::SqlError server_error(std::string sqlstate, std::string message, std::string file, int line,
-                           std::string routine) {
-  sql::SqlError error;
-  error.sqlstate = std::move(sqlstate);
-  error.message = std::move(message);
-  error.file = std::move(file);
-  error.line = line;
-  error.routine = std::move(routine);
-  return error;
-}
-
-sql::SqlError no_tls_in_tls() {
-  return server_error("08P01", "unexpected SSLRequest inside TLS", "", 0, "");
-}
+sql::SqlError no_tls_in_tls() { return {"08P01", "unexpected SSLRequest inside TLS"}; }
 
 sql::SqlError login_timed_out(std::chrono::steady_clock::duration waited) {
   std::string took = std::to_string(std::chrono::duration<double>(waited).count());
   took.resize(took.find('.') + 4);
-  return server_error(
+  return {
       "28000",
       "internal error while retrieving user account memberships: operation \"get-user-timeout\" "
       "timed out after 10s (took " +
           took +
           "s): internal error while retrieving user account: aborted during range descriptor "
           "lookup: context deadline exceeded",
-      "", 0, "GetUserSessionInitInfo");
+      "", 0, "GetUserSessionInitInfo"};
 }
 
 constexpr std::uint32_t kSasl = 10, kSaslContinue = 11, kSaslFinal = 12;
@@ -80,8 +67,7 @@ bool Connection::first_message() {
       wants_tls_ = options_.secure;
       return true;
     case FirstMessage::gss:
-      refuse(server_error("08P01", "GSS encryption is not yet supported", "server.go", 656,
-                          "ServeConn"));
+      refuse({"08P01", "GSS encryption is not yet supported", "server.go", 656, "ServeConn"});
       return true;
     case FirstMessage::cancel: {
       PayloadReader reader(message);
@@ -96,13 +82,13 @@ bool Connection::first_message() {
   }
   auto parsed = parse_startup(message);
   if (!parsed) {
-    refuse(server_error("08P01", "malformed startup message", "", 0, ""));
+    refuse({"08P01", "malformed startup message"});
     return true;
   }
   startup_ = std::move(*parsed);
   if (options_.secure && !options_.tls) {
-    refuse(server_error("08P01", "node is running secure mode, SSL connection required",
-                        "server.go", 1122, "maybeUpgradeToSecureConn"));
+    refuse({"08P01", "node is running secure mode, SSL connection required", "server.go", 1122,
+            "maybeUpgradeToSecureConn"});
     return true;
   }
   phase_ = Phase::waiting;
@@ -116,8 +102,7 @@ void Connection::refuse(const sql::SqlError& error) {
 
 void Connection::log_in() {
   if (options_.draining && options_.draining()) {
-    return refuse(
-        server_error("57P01", "server is not accepting clients, try another node", "", 0, ""));
+    return refuse({"57P01", "server is not accepting clients, try another node"});
   }
   if (options_.accepts_logins && !options_.accepts_logins()) return;
   if (!choose_cluster()) return;
@@ -137,14 +122,14 @@ bool Connection::choose_cluster() {
     if (name == "cluster") cluster_ = value;
   }
   if (cluster_ == *usual || cluster_ == "system") return true;
-  refuse(server_error("08000", "service unavailable for target tenant (" + cluster_ + ")", "", 0,
-                      "SendRoutingError"));
+  refuse({"08000", "service unavailable for target tenant (" + cluster_ + ")", "", 0,
+          "SendRoutingError"});
   return false;
 }
 
 sql::SqlError Connection::password_failed() const {
-  return server_error("28000", "password authentication failed for user " + startup_.user,
-                      "auth.go", 196, "NewErrPasswordUserAuthFailed");
+  return {"28000", "password authentication failed for user " + startup_.user, "auth.go", 196,
+          "NewErrPasswordUserAuthFailed"};
 }
 
 // root is found without the cluster. Looking up other users may wait ten seconds for it.
@@ -153,15 +138,15 @@ bool Connection::find_account(std::optional<sql::Account>& account) {
   context.cancelled = &flags_.cancelled;
   const auto started = std::chrono::steady_clock::now();
   context.deadline = started + options_.login_timeout;
-  auto found = catalog_.find_account(context, startup_.user);
-  if (const auto* error = std::get_if<sql::SqlError>(&found)) {
+  try {
+    account = catalog_.find_account(context, startup_.user);
+  } catch (const sql::Failure& thrown) {
     const auto waited = std::chrono::steady_clock::now() - started;
-    refuse(error->sqlstate == "57014" ? login_timed_out(waited) : *error);
+    refuse(thrown.error.sqlstate == "57014" ? login_timed_out(waited) : thrown.error);
     return false;
   }
-  account = std::move(std::get<std::optional<sql::Account>>(found));
   if (!account || account->may_login) return true;
-  refuse(server_error("28000", startup_.user + " does not have login privilege", "", 0, ""));
+  refuse({"28000", startup_.user + " does not have login privilege"});
   return false;
 }
 
@@ -204,10 +189,10 @@ bool Connection::next_message() {
   const char type = input_[0];
   const std::size_t length = read_integer(std::string_view(input_).substr(1, 4));
   if (length < 4 || length > kMessageMax) {
-    refuse(server_error("08P01",
-                        "message size " + std::to_string(length) + " is out of bounds, at most " +
-                            std::to_string(kMessageMax),
-                        "encoding.go", 283, "NewProtocolViolationErrorf"));
+    refuse({"08P01",
+            "message size " + std::to_string(length) + " is out of bounds, at most " +
+                std::to_string(kMessageMax),
+            "encoding.go", 283, "NewProtocolViolationErrorf"});
     return true;
   }
   if (input_.size() < length + 1) return false;
@@ -234,17 +219,16 @@ void Connection::dispatch(char type, std::string_view payload) {
       // One error for all messages up to Sync.
       if (skips_to_sync_) return;
       skips_to_sync_ = true;
-      return out_.error(server_error("0A000",
-                                     "unimplemented: prepared statements (this simulated node "
-                                     "supports simple queries only)",
-                                     "", 0, ""));
+      return out_.error({"0A000",
+                         "unimplemented: prepared statements (this simulated node "
+                         "supports simple queries only)"});
     case 'H':  // Flush: everything is sent at once anyway.
     case 'c':  // Copy messages are ignored, as after a failed COPY.
     case 'd':
     case 'f': return;
     default:
-      return refuse(server_error("08P01", std::string("unrecognized client message type ") + type,
-                                 "encoding.go", 283, "NewProtocolViolationErrorf"));
+      return refuse({"08P01", std::string("unrecognized client message type ") + type,
+                     "encoding.go", 283, "NewProtocolViolationErrorf"});
   }
 }
 
@@ -295,8 +279,7 @@ sql::SqlResult<sql::Outcome> Connection::execute(const sql::Statement& statement
 
 void Connection::shut_down() {
   if (phase_ == Phase::ready) {
-    out_.error(
-        server_error("57P01", "server is shutting down", "server.go", 1252, "newAdminShutdownErr"));
+    out_.error({"57P01", "server is shutting down", "server.go", 1252, "newAdminShutdownErr"});
   }
   phase_ = Phase::closed;
 }
@@ -306,14 +289,10 @@ void Connection::authenticate(const std::optional<sql::Account>& account) {
   const std::string& shown = options_.tls->certificate_user;
   if (!shown.empty()) {
     if (shown != startup_.user) {
-      sql::SqlError error;
-      error.sqlstate = "28000";
-      error.message =
-          "requested user is " + startup_.user + ", but certificate is for [" + shown + "]";
-      error.file = "auth.go";
-      error.line = 145;
-      error.routine = "func1";
-      return refuse(error);
+      return refuse(
+          {"28000",
+           "requested user is " + startup_.user + ", but certificate is for [" + shown + "]",
+           "auth.go", 145, "func1"});
     }
     return account ? start_session(*account) : refuse(password_failed());
   }

@@ -237,11 +237,8 @@ class Server::Impl {
     (void)::setsockopt(made.get(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
     (void)::setsockopt(made.get(), SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
     if (connections_count() >= connections_max_) {
-      sql::SqlError error;
-      error.sqlstate = "53300";
-      error.message = "sorry, too many clients already";
       MessageWriter writer;
-      writer.error(error);
+      writer.error({"53300", "sorry, too many clients already"});
       (void)Channel(made.get()).send_all(writer.take());
       return;
     }

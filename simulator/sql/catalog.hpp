@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -14,7 +15,8 @@ namespace faultline::sim::sql {
 
 // Between the two halves of a simulated node: simulator/sql parses and evaluates
 // statements over a Catalog; simulator/tables implements the Catalog over the
-// simulated cluster. Neither knows the other's insides.
+// simulated cluster. Neither knows the other's insides. Tables and catalogs throw their errors
+// as Failure.
 
 /// SQL types by what they look like on the wire (facts: RowDescription OIDs).
 enum class Type : std::uint8_t {
@@ -68,19 +70,28 @@ struct TableSchema {
 struct SqlError {
   std::string sqlstate;
   std::string message;
-  std::string detail = {};
-  std::string hint = {};
   std::string file = {};
   int line = 0;
   std::string routine = {};
+  std::string detail = {};
+  std::string hint = {};
   std::string constraint = {};  ///< n, of a violated constraint.
 };
 
-template <class T>
-using SqlResult = std::variant<T, SqlError>;
+/// A statement that fails throws this, and nothing else. Session turns it into the SqlError that
+/// callers see.
+struct Failure {
+  SqlError error;
+};
+
+[[nodiscard]] inline Failure failure(std::string sqlstate, std::string message,
+                                     std::string file = {}, int line = 0,
+                                     std::string routine = {}) {
+  return {{std::move(sqlstate), std::move(message), std::move(file), line, std::move(routine)}};
+}
 
 /// What a read or write must respect while it waits for the cluster. A statement
-/// that hangs without quorum returns 57014 at its deadline ("query execution
+/// that hangs without quorum fails with 57014 at its deadline ("query execution
 /// canceled due to statement timeout"), or "query execution canceled" once
 /// `cancelled` is set, and otherwise hangs for ever, as the real one does.
 struct Context {
@@ -105,26 +116,34 @@ struct RowChange {
 };
 
 /// The simulator has no transactions across ranges.
-[[nodiscard]] inline SqlError partly_committed() {
-  return {"40003", "result is ambiguous: the simulated server committed a part of the transaction"};
+[[nodiscard]] inline Failure partly_committed() {
+  return failure("40003",
+                 "result is ambiguous: the simulated server committed a part of the transaction");
 }
 
 class Table {
  public:
   virtual ~Table() = default;
   [[nodiscard]] virtual const TableSchema& schema() const = 0;
-  [[nodiscard]] virtual SqlResult<std::vector<Row>> read(const Context& context) = 0;
+  [[nodiscard]] virtual std::vector<Row> read(const Context& context) = 0;
   // Virtual tables refuse both with the real server's error.
-  [[nodiscard]] virtual SqlResult<std::int64_t> upsert(const Context& context,
-                                                       const std::vector<Row>& rows,
-                                                       bool must_be_new) = 0;
-  [[nodiscard]] virtual SqlResult<std::int64_t> erase(const Context& context,
-                                                      const std::vector<Row>& rows) = 0;
+  virtual std::int64_t upsert(const Context& /*context*/, const std::vector<Row>& /*rows*/,
+                              bool /*must_be_new*/) {
+    throw read_only();
+  }
+  virtual std::int64_t erase(const Context& /*context*/, const std::vector<Row>& /*rows*/) {
+    throw read_only();
+  }
   [[nodiscard]] virtual bool is_writable() const { return false; }
   /// Makes all changes, or, with false, none: a row is no longer as it was before.
-  [[nodiscard]] virtual SqlResult<bool> change(const Context& /*context*/,
-                                               const std::vector<RowChange>& /*changes*/) {
-    return SqlError{"0A000", "unimplemented: this table cannot be written"};
+  [[nodiscard]] virtual bool change(const Context& /*context*/,
+                                    const std::vector<RowChange>& /*changes*/) {
+    throw failure("0A000", "unimplemented: this table cannot be written");
+  }
+
+ private:
+  [[nodiscard]] Failure read_only() const {
+    return failure("42809", "\"" + schema().name + "\" is a virtual object and cannot be modified");
   }
 };
 
@@ -179,48 +198,35 @@ class Catalog {
   /// Names of the tables in a database's schema public.
   [[nodiscard]] virtual std::vector<std::string> list_tables(std::string_view database) const = 0;
   [[nodiscard]] virtual bool has_database(std::string_view database) const = 0;
-  [[nodiscard]] virtual SqlResult<std::monostate> create_database(const Context& context,
-                                                                  const std::string& name,
-                                                                  bool if_not_exists) = 0;
-  [[nodiscard]] virtual SqlResult<std::monostate> create_table(const Context& context,
-                                                               const std::string& database,
-                                                               TableSchema schema,
-                                                               bool if_not_exists) = 0;
+  virtual void create_database(const Context& context, const std::string& name,
+                               bool if_not_exists) = 0;
+  virtual void create_table(const Context& context, const std::string& database, TableSchema schema,
+                            bool if_not_exists) = 0;
   [[nodiscard]] virtual std::optional<std::string> cluster_setting(
       const std::string& name) const = 0;
-  [[nodiscard]] virtual SqlResult<std::monostate> set_cluster_setting(const Context& context,
-                                                                      const std::string& name,
-                                                                      const std::string& value) = 0;
-  /// Why `context.user` may not see that setting; nothing: it may.
-  [[nodiscard]] virtual std::optional<SqlError> refuse_setting(const Context& /*context*/,
-                                                               const std::string& /*name*/) {
-    return std::nullopt;
-  }
+  virtual void set_cluster_setting(const Context& context, const std::string& name,
+                                   const std::string& value) = 0;
+  /// Throws if `context.user` may not see that setting.
+  virtual void check_setting(const Context& /*context*/, const std::string& /*name*/) {}
   /// Absent: there is no such user. May wait for the cluster; root never does.
-  [[nodiscard]] virtual SqlResult<std::optional<Account>> find_account(const Context& /*context*/,
-                                                                       const std::string& user) {
+  [[nodiscard]] virtual std::optional<Account> find_account(const Context& /*context*/,
+                                                            const std::string& user) {
     return user == "root" ? std::optional<Account>(Account{}) : std::nullopt;
   }
-  [[nodiscard]] virtual SqlResult<std::monostate> configure_zone(const Context& /*context*/,
-                                                                 const ZoneChange& /*change*/) {
-    return SqlError{"0A000", "the simulated server has no zones here"};
+  virtual void configure_zone(const Context& /*context*/, const ZoneChange& /*change*/) {
+    throw failure("0A000", "the simulated server has no zones here");
   }
   /// `keys` are values of the first columns of the primary key.
-  [[nodiscard]] virtual SqlResult<std::monostate> split_table(const Context& /*context*/,
-                                                              const std::string& /*database*/,
-                                                              const std::string& /*table*/,
-                                                              const std::vector<Row>& /*keys*/) {
-    return SqlError{"0A000", "the simulated server has no ranges here"};
+  virtual void split_table(const Context& /*context*/, const std::string& /*database*/,
+                           const std::string& /*table*/, const std::vector<Row>& /*keys*/) {
+    throw failure("0A000", "the simulated server has no ranges here");
   }
-  [[nodiscard]] virtual SqlResult<std::monostate> scatter_table(const Context& /*context*/,
-                                                                const std::string& /*database*/,
-                                                                const std::string& /*table*/,
-                                                                const std::vector<Row>& /*span*/) {
-    return SqlError{"0A000", "the simulated server has no ranges here"};
+  virtual void scatter_table(const Context& /*context*/, const std::string& /*database*/,
+                             const std::string& /*table*/, const std::vector<Row>& /*span*/) {
+    throw failure("0A000", "the simulated server has no ranges here");
   }
-  [[nodiscard]] virtual SqlResult<std::monostate> change_roles(const Context& /*context*/,
-                                                               const RoleChange& /*change*/) {
-    return SqlError{"0A000", "unimplemented: this catalog keeps no roles"};
+  virtual void change_roles(const Context& /*context*/, const RoleChange& /*change*/) {
+    throw failure("0A000", "unimplemented: this catalog keeps no roles");
   }
 };
 

@@ -8,17 +8,6 @@
 namespace faultline::sim::sql {
 namespace {
 
-Failure located(std::string sqlstate, std::string message, std::string file, int line,
-                std::string routine) {
-  SqlError error;
-  error.sqlstate = std::move(sqlstate);
-  error.message = std::move(message);
-  error.file = std::move(file);
-  error.line = line;
-  error.routine = std::move(routine);
-  return Failure{std::move(error)};
-}
-
 std::string in_quotes(std::string_view text) { return '"' + std::string(text) + '"'; }
 
 bool is_word(char c) {
@@ -43,13 +32,9 @@ std::string token_at(std::string_view sql, std::size_t position) {
 
 }  // namespace
 
-Failure failure(std::string sqlstate, std::string message) {
-  return located(std::move(sqlstate), std::move(message), {}, 0, {});
-}
-
 Failure syntax_error(std::string_view sql, std::size_t position) {
   const std::string near = position >= sql.size() ? "EOF" : token_at(sql, position);
-  Failure made = located("42601", "at or near " + in_quotes(near) + ": syntax error", "lexer.go",
+  Failure made = failure("42601", "at or near " + in_quotes(near) + ": syntax error", "lexer.go",
                          246, "Error");
   // The detail repeats the text up to the end of the offending line, and a caret under it.
   const std::size_t from = std::min(position, sql.size());
@@ -68,17 +53,17 @@ Failure with_subset_hint(Failure unknown) {
 }
 
 Failure undefined_column(std::string_view name) {
-  return located("42703", "column " + in_quotes(name) + " does not exist", "column_resolver.go",
+  return failure("42703", "column " + in_quotes(name) + " does not exist", "column_resolver.go",
                  196, "NewUndefinedColumnError");
 }
 
 Failure undefined_table(std::string_view name) {
-  return located("42P01", "relation " + in_quotes(name) + " does not exist", "errors.go", 161,
+  return failure("42P01", "relation " + in_quotes(name) + " does not exist", "errors.go", 161,
                  "NewUndefinedRelationError");
 }
 
 Failure undefined_database(std::string_view name) {
-  return located("3D000", "database " + in_quotes(name) + " does not exist", "errors.go", 129,
+  return failure("3D000", "database " + in_quotes(name) + " does not exist", "errors.go", 129,
                  "NewUndefinedDatabaseError");
 }
 
@@ -90,7 +75,7 @@ Failure undefined_function(std::string_view signature) {
 }
 
 Failure unparsable(std::string_view text, std::string_view type, std::string_view reason) {
-  return located("22P02",
+  return failure("22P02",
                  "could not parse " + in_quotes(text) + " as type " + std::string(type) +
                      (reason.empty() ? "" : ": " + std::string(reason)),
                  "datum.go", 274, "MakeParseError");
@@ -103,13 +88,19 @@ Failure unsupported(std::string_view what) {
 
 Failure unsupported_catalog_query() { return unsupported("this query of pg_catalog"); }
 
+Failure query_canceled() {
+  return failure("57014", "query execution canceled", "cancel_checker.go", 67, "init");
+}
+
+Failure query_timed_out() {
+  return failure("57014", "query execution canceled due to statement timeout", "errors.go", 254,
+                 "init");
+}
+
 void check_patience(const Context& context) {
-  if (context.cancelled != nullptr && context.cancelled->load()) {
-    throw located("57014", "query execution canceled", "cancel_checker.go", 67, "init");
-  }
+  if (context.cancelled != nullptr && context.cancelled->load()) throw query_canceled();
   if (context.deadline && std::chrono::steady_clock::now() >= *context.deadline) {
-    throw located("57014", "query execution canceled due to statement timeout", "errors.go", 254,
-                  "init");
+    throw query_timed_out();
   }
 }
 

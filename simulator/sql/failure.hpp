@@ -7,14 +7,6 @@
 
 namespace faultline::sim::sql {
 
-// Inside this folder a statement that fails throws Failure, and nothing else. Session turns
-// it into the SqlError that callers see.
-struct Failure {
-  SqlError error;
-};
-
-[[nodiscard]] Failure failure(std::string sqlstate, std::string message);
-
 /// At the token that starts at `position`.
 [[nodiscard]] Failure syntax_error(std::string_view sql, std::size_t position);
 /// For a name that is either mistyped or missing from the simulator.
@@ -28,15 +20,10 @@ struct Failure {
                                  std::string_view reason);
 [[nodiscard]] Failure unsupported(std::string_view what);
 [[nodiscard]] Failure unsupported_catalog_query();
+[[nodiscard]] Failure query_canceled();
+[[nodiscard]] Failure query_timed_out();
 
 /// Throws when the statement's deadline has passed or it was cancelled.
 void check_patience(const Context& context);
-
-/// The value of an answer of the catalog. Throws its error.
-template <class T>
-T take(SqlResult<T> result) {
-  if (auto* error = std::get_if<SqlError>(&result)) throw Failure{std::move(*error)};
-  return std::move(*std::get_if<T>(&result));
-}
 
 }  // namespace faultline::sim::sql

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "simulator/sql/failure.hpp"
-
 namespace faultline::sim::sql {
 
 Row PendingTable::key_of(const Row& row) const {
@@ -17,11 +15,11 @@ std::map<Row, RowChange>& PendingTable::rows(Context context) {
   if (rows_) return *rows_;
   context.first_key.reset();
   std::map<Row, RowChange> all;
-  for (const Row& row : take(stored_.read(context))) all[key_of(row)] = {row, row};
+  for (const Row& row : stored_.read(context)) all[key_of(row)] = {row, row};
   return rows_.emplace(std::move(all));
 }
 
-SqlResult<std::vector<Row>> PendingTable::read(const Context& context) {
+std::vector<Row> PendingTable::read(const Context& context) {
   std::vector<Row> all;
   for (const auto& [key, row] : rows(context)) {
     if (row.after) all.push_back(*row.after);
@@ -29,20 +27,20 @@ SqlResult<std::vector<Row>> PendingTable::read(const Context& context) {
   return all;
 }
 
-SqlResult<std::int64_t> PendingTable::upsert(const Context& context, const std::vector<Row>& rows,
-                                             bool must_be_new) {
+std::int64_t PendingTable::upsert(const Context& context, const std::vector<Row>& rows,
+                                  bool must_be_new) {
   for (const Row& row : rows) {
     auto& after = this->rows(context)[key_of(row)].after;
     if (after && must_be_new) {
-      return SqlError{
-          "23505", "duplicate key value violates unique constraint \"" + schema().name + "_pkey\""};
+      throw failure(
+          "23505", "duplicate key value violates unique constraint \"" + schema().name + "_pkey\"");
     }
     after = row;
   }
   return static_cast<std::int64_t>(rows.size());
 }
 
-SqlResult<std::int64_t> PendingTable::erase(const Context& context, const std::vector<Row>& rows) {
+std::int64_t PendingTable::erase(const Context& context, const std::vector<Row>& rows) {
   for (const Row& row : rows) this->rows(context)[key_of(row)].after.reset();
   return static_cast<std::int64_t>(rows.size());
 }
@@ -73,9 +71,9 @@ bool Pending::commit(const Context& context) {
                                [](const RowChange& row) { return row.before.has_value(); });
   });
   for (const auto& [stored, changes] : writes) {
-    if (take(stored->change(context, changes))) continue;
+    if (stored->change(context, changes)) continue;
     if (stored == writes.front().first) return false;
-    throw Failure{partly_committed()};
+    throw partly_committed();
   }
   return true;
 }

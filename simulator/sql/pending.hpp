@@ -16,10 +16,10 @@ class PendingTable final : public Table {
   explicit PendingTable(Table& stored) : stored_(stored) {}
 
   const TableSchema& schema() const override { return stored_.schema(); }
-  SqlResult<std::vector<Row>> read(const Context& context) override;
-  SqlResult<std::int64_t> upsert(const Context& context, const std::vector<Row>& rows,
-                                 bool must_be_new) override;
-  SqlResult<std::int64_t> erase(const Context& context, const std::vector<Row>& rows) override;
+  std::vector<Row> read(const Context& context) override;
+  std::int64_t upsert(const Context& context, const std::vector<Row>& rows,
+                      bool must_be_new) override;
+  std::int64_t erase(const Context& context, const std::vector<Row>& rows) override;
 
   [[nodiscard]] std::vector<RowChange> changes() const;
 

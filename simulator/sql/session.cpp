@@ -17,12 +17,9 @@ Micros wall_clock() {
 }
 
 Failure transaction_aborted() {
-  Failure made = failure(
-      "25P02", "current transaction is aborted, commands ignored until end of transaction block");
-  made.error.file = "errors.go";
-  made.error.line = 39;
-  made.error.routine = "NewTransactionAbortedError";
-  return made;
+  return failure("25P02",
+                 "current transaction is aborted, commands ignored until end of transaction block",
+                 "errors.go", 39, "NewTransactionAbortedError");
 }
 
 template <class Kind>

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "simulator/sql/execute.hpp"
@@ -11,6 +12,9 @@
 #include "simulator/sql/settings.hpp"
 
 namespace faultline::sim::sql {
+
+template <class T>
+using SqlResult = std::variant<T, SqlError>;
 
 enum class TransactionStatus : char { idle = 'I', open = 'T', failed = 'E' };
 

@@ -37,13 +37,6 @@ constexpr std::array<std::string_view, 7> kReadOnly{
     "crdb_version",   "integer_datetimes",     "is_superuser",        "server_encoding",
     "server_version", "session_authorization", "virtual_cluster_name"};
 
-Failure located(Failure made, const char* file, int line, const char* routine) {
-  made.error.file = file;
-  made.error.line = line;
-  made.error.routine = routine;
-  return made;
-}
-
 // "2s", "1500ms" and "1500" are kept in milliseconds, as SHOW prints them.
 std::string milliseconds(const std::string& name, const std::string& value) {
   std::int64_t count = 0;
@@ -54,11 +47,12 @@ std::string milliseconds(const std::string& name, const std::string& value) {
     if (rest.empty() || rest == "ms") return std::to_string(count);
     if (rest == "s" && count < 1'000'000'000) return std::to_string(count * 1000);
   }
-  throw located(failure("22007", "invalid value for parameter \"" + name + "\": \"" + value +
-                                     "\": could not parse \"" + value +
-                                     "\" as type interval: interval: missing number at position "
-                                     "0: \"" +
-                                     value + "\""),
+  throw failure("22007",
+                "invalid value for parameter \"" + name + "\": \"" + value +
+                    "\": could not parse \"" + value +
+                    "\" as type interval: interval: missing number at position "
+                    "0: \"" +
+                    value + "\"",
                 "interval.go", 79, "consumeNum");
 }
 
@@ -96,9 +90,8 @@ std::optional<std::string> Settings::get(std::string_view name) const {
 void Settings::set(const std::string& name, const std::string& value) {
   if (!values_.contains(name)) {
     if (real_server_has(NameKind::variable, name)) throw unsupported("SET " + name);
-    throw located(
-        with_subset_hint(failure("42704", "unrecognized configuration parameter \"" + name + "\"")),
-        "vars.go", 2166, "getSessionVar");
+    throw with_subset_hint(failure("42704", "unrecognized configuration parameter \"" + name + "\"",
+                                   "vars.go", 2166, "getSessionVar"));
   }
   if (std::ranges::count(kReadOnly, name) > 0) {
     throw failure("55P02", "parameter \"" + name + "\" cannot be changed");

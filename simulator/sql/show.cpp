@@ -13,7 +13,7 @@ Relation pseudo_table(Runtime& runtime, const std::string& schema, const std::st
   if (table == nullptr) throw failure("42601", "at or near \"ranges\": syntax error");
   return {fields_of(table->schema(), ""), [table, &runtime] {
             check_patience(runtime.context);
-            return take(table->read(runtime.context));
+            return table->read(runtime.context);
           }};
 }
 
@@ -24,9 +24,7 @@ Relation one_value(const std::string& name, const std::optional<std::string>& va
 }
 
 Relation cluster_setting(Runtime& runtime, const std::string& name) {
-  if (auto refused = runtime.catalog.refuse_setting(runtime.context, name)) {
-    throw Failure{std::move(*refused)};
-  }
+  runtime.catalog.check_setting(runtime.context, name);
   return one_value(name, runtime.catalog.cluster_setting(name),
                    failure("XXUUU", "unknown setting: \"" + name + "\""));
 }

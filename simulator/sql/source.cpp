@@ -112,7 +112,7 @@ Relation table_relation(const Runtime& runtime, const Source& source,
   if (where) found.context.range_ids = range_ids_in(*where);
   return {fields_of(found.table->schema(), source.path.back()), [found] {
             check_patience(found.context);
-            return take(found.table->read(found.context));
+            return found.table->read(found.context);
           }};
 }
 

@@ -71,7 +71,7 @@ Outcome execute(Runtime& runtime, const Insert& insert) {
     check_not_null(schema, row);
     rows.push_back(std::move(row));
   }
-  const std::int64_t count = take(found.table->upsert(runtime.context, rows, !insert.upsert));
+  const std::int64_t count = found.table->upsert(runtime.context, rows, !insert.upsert);
   return done("INSERT 0 " + std::to_string(count));
 }
 
@@ -96,8 +96,8 @@ Outcome execute(Runtime& runtime, const Update& update) {
     }
     check_not_null(schema, after[at]);
   }
-  take(found.table->erase(runtime.context, before));  // The key may have changed.
-  return done("UPDATE " + std::to_string(take(found.table->upsert(runtime.context, after, true))));
+  found.table->erase(runtime.context, before);  // The key may have changed.
+  return done("UPDATE " + std::to_string(found.table->upsert(runtime.context, after, true)));
 }
 
 Outcome execute(Runtime& runtime, const Delete& erase) {
@@ -107,12 +107,12 @@ Outcome execute(Runtime& runtime, const Delete& erase) {
   if (erase.where) matches = bind_condition(runtime, source.fields, *erase.where, "WHERE");
   std::vector<Row> rows = source.read();
   std::erase_if(rows, [&](const Row& row) { return !matches(row); });
-  const std::int64_t count = rows.empty() ? 0 : take(found.table->erase(runtime.context, rows));
+  const std::int64_t count = rows.empty() ? 0 : found.table->erase(runtime.context, rows);
   return done("DELETE " + std::to_string(count));
 }
 
 Outcome execute(Runtime& runtime, const CreateDatabase& create) {
-  take(runtime.catalog.create_database(runtime.context, create.name, create.if_not_exists));
+  runtime.catalog.create_database(runtime.context, create.name, create.if_not_exists);
   return done("CREATE DATABASE");
 }
 
@@ -122,13 +122,12 @@ Outcome execute(Runtime& runtime, const CreateTable& create) {
   TableSchema schema = create.schema;
   schema.schema = "public";
   schema.name = name;
-  take(runtime.catalog.create_table(runtime.context, database, std::move(schema),
-                                    create.if_not_exists));
+  runtime.catalog.create_table(runtime.context, database, std::move(schema), create.if_not_exists);
   return done("CREATE TABLE");
 }
 
 Outcome execute(Runtime& runtime, const SetClusterSetting& set) {
-  take(runtime.catalog.set_cluster_setting(runtime.context, set.name, set.value));
+  runtime.catalog.set_cluster_setting(runtime.context, set.name, set.value);
   return done("SET CLUSTER SETTING");
 }
 
@@ -139,7 +138,7 @@ Outcome execute(Runtime& runtime, const RoleChange& change) {
     const Located found = locate(runtime, object);
     object = {found.database, found.schema, found.name};
   }
-  take(runtime.catalog.change_roles(runtime.context, resolved));
+  runtime.catalog.change_roles(runtime.context, resolved);
   return done(tag_of(change.act));
 }
 
@@ -149,7 +148,7 @@ Outcome execute(Runtime& runtime, const ZoneChange& change) {
     const Located found = locate(runtime, change.table);
     resolved.table = {found.database, found.schema, found.name};
   }
-  take(runtime.catalog.configure_zone(runtime.context, resolved));
+  runtime.catalog.configure_zone(runtime.context, resolved);
   return done("CONFIGURE ZONE 1");
 }
 
@@ -178,14 +177,14 @@ std::vector<Row> key_values(Runtime& runtime, const TableSchema& schema,
 Outcome execute(Runtime& runtime, const SplitTable& split) {
   const Located found = locate(runtime, split.path);
   const auto keys = key_values(runtime, found.table->schema(), split.keys);
-  take(runtime.catalog.split_table(found.context, found.database, found.name, keys));
+  runtime.catalog.split_table(found.context, found.database, found.name, keys);
   return done("SPLIT");
 }
 
 Outcome execute(Runtime& runtime, const ScatterTable& scatter) {
   const Located found = locate(runtime, scatter.path);
-  take(runtime.catalog.scatter_table(found.context, found.database, found.name,
-                                     key_values(runtime, found.table->schema(), scatter.span)));
+  runtime.catalog.scatter_table(found.context, found.database, found.name,
+                                key_values(runtime, found.table->schema(), scatter.span));
   return done("SCATTER");
 }
 

@@ -6,12 +6,12 @@ namespace faultline::sim::tables {
 namespace {
 
 using sql::Context;
-using sql::SqlError;
+using sql::Failure;
 
-SqlError refused(std::string message) { return {"42501", std::move(message)}; }
+Failure refused(std::string message) { return sql::failure("42501", std::move(message)); }
 
 // 22.1's messages are recorded. Later releases use the same form for every system privilege.
-SqlError no_metadata(const cluster::Profile& profile, const Role& role, const std::string& name) {
+Failure no_metadata(const cluster::Profile& profile, const Role& role, const std::string& name) {
   if (profile.metadata_by_privilege()) {
     return refused("user " + role.name + " does not have VIEWCLUSTERMETADATA system privilege");
   }
@@ -34,7 +34,7 @@ bool may_see_ranges(const cluster::Profile& profile, const Role& role) {
 }
 
 // For the view, the message names the underlying table, as recorded.
-SqlError no_ranges(const cluster::Profile& profile) {
+Failure no_ranges(const cluster::Profile& profile) {
   return refused(profile.ranges_by_activity()
                      ? "only users with the VIEWACTIVITY or VIEWACTIVITYREDACTED or ZONECONFIG "
                        "privilege or the admin role can read crdb_internal.ranges_no_leases"
@@ -63,71 +63,63 @@ std::string table_object(const std::string& database, const std::string& schema,
 
 std::string database_object(const std::string& database) { return "database/" + database; }
 
-std::optional<SqlError> refuse_read(Roles& roles, const cluster::Profile& profile,
-                                    const Context& context, Guard guard, const std::string& name) {
-  if (guard == Guard::everyone || context.user == "root") return std::nullopt;
-  auto asking = roles.of(context);
-  if (auto* error = std::get_if<SqlError>(&asking)) return *error;
-  const Role& role = std::get<Role>(asking);
+void check_read(Roles& roles, const cluster::Profile& profile, const Context& context, Guard guard,
+                const std::string& name) {
+  if (guard == Guard::everyone || context.user == "root") return;
+  const Role role = roles.of(context);
   switch (guard) {
     case Guard::everyone: break;
     case Guard::metadata: {
       const bool may =
           role.admin || (profile.metadata_by_privilege() && role.has("VIEWCLUSTERMETADATA"));
-      if (!may) return no_metadata(profile, role, name);
+      if (!may) throw no_metadata(profile, role, name);
       break;
     }
     case Guard::ranges:
-      if (!may_see_ranges(profile, role)) return no_ranges(profile);
+      if (!may_see_ranges(profile, role)) throw no_ranges(profile);
       break;
     case Guard::activity:
       if (role.admin || role.has("VIEWACTIVITY") || role.has("VIEWACTIVITYREDACTED")) break;
-      return refused("user " + role.name +
-                     " does not have VIEWACTIVITY or VIEWACTIVITYREDACTED privilege");
+      throw refused("user " + role.name +
+                    " does not have VIEWACTIVITY or VIEWACTIVITYREDACTED privilege");
     case Guard::settings:
       if (!may_see_settings(profile, role)) {
-        return refused(settings_wanted(profile) + "read crdb_internal.cluster_settings");
+        throw refused(settings_wanted(profile) + "read crdb_internal.cluster_settings");
       }
       break;
     case Guard::select:
       if (profile.system_tables_by_privilege() && role.has("VIEWSYSTEMTABLE")) break;
       if (!role.may("SELECT", table_object("system", "public", name))) {
-        return refused("user " + role.name + " does not have SELECT privilege on relation " + name);
+        throw refused("user " + role.name + " does not have SELECT privilege on relation " + name);
       }
       break;
   }
-  return std::nullopt;
 }
 
-std::optional<SqlError> refuse_table(Roles& roles, const Context& context,
-                                     const std::string& privilege, const std::string& database,
-                                     const std::string& table) {
-  if (context.user == "root") return std::nullopt;
-  auto asking = roles.of(context);
-  if (auto* error = std::get_if<SqlError>(&asking)) return *error;
-  const Role& role = std::get<Role>(asking);
-  if (role.may(privilege, table_object(database, "public", table))) return std::nullopt;
-  return refused("user " + role.name + " does not have " + privilege + " privilege on relation " +
-                 table);
+void check_table(Roles& roles, const Context& context, const std::string& privilege,
+                 const std::string& database, const std::string& table) {
+  if (context.user == "root") return;
+  const Role role = roles.of(context);
+  if (role.may(privilege, table_object(database, "public", table))) return;
+  throw refused("user " + role.name + " does not have " + privilege + " privilege on relation " +
+                table);
 }
 
-std::optional<SqlError> refuse_setting(Roles& roles, const cluster::Profile& profile,
-                                       const Context& context, const std::string& name, bool sets) {
-  if (context.user == "root") return std::nullopt;
-  auto asking = roles.of(context);
-  if (auto* error = std::get_if<SqlError>(&asking)) return *error;
-  const Role& role = std::get<Role>(asking);
+void check_setting(Roles& roles, const cluster::Profile& profile, const Context& context,
+                   const std::string& name, bool sets) {
+  if (context.user == "root") return;
+  const Role role = roles.of(context);
   const std::string verb = std::string(sets ? "set" : "show") + " cluster setting '" + name + "'";
   if (!profile.has_system_privileges()) {
-    if (role.admin) return std::nullopt;
-    return refused("only users with the admin role are allowed to " + verb);
+    if (role.admin) return;
+    throw refused("only users with the admin role are allowed to " + verb);
   }
   if (sets) {
-    if (role.has("MODIFYCLUSTERSETTING")) return std::nullopt;
-    return refused("only users with the MODIFYCLUSTERSETTING privilege are allowed to " + verb);
+    if (role.has("MODIFYCLUSTERSETTING")) return;
+    throw refused("only users with the MODIFYCLUSTERSETTING privilege are allowed to " + verb);
   }
-  if (may_see_settings(profile, role)) return std::nullopt;
-  return refused(settings_wanted(profile) + verb);
+  if (may_see_settings(profile, role)) return;
+  throw refused(settings_wanted(profile) + verb);
 }
 
 }  // namespace faultline::sim::tables

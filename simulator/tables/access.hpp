@@ -1,6 +1,5 @@
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "simulator/tables/roles.hpp"
@@ -21,21 +20,15 @@ enum class Guard : std::uint8_t {
                                        const std::string& table);
 [[nodiscard]] std::string database_object(const std::string& database);
 
-/// The release's error if `context.user` may not read the system table `name`. Looks up the role
-/// first, which may hang.
-[[nodiscard]] std::optional<sql::SqlError> refuse_read(Roles& roles,
-                                                       const cluster::Profile& profile,
-                                                       const sql::Context& context, Guard guard,
-                                                       const std::string& name);
+/// Throws the release's error if `context.user` may not read the system table `name`. Looks up the
+/// role first, which may hang.
+void check_read(Roles& roles, const cluster::Profile& profile, const sql::Context& context,
+                Guard guard, const std::string& name);
 /// The same for a user table.
-[[nodiscard]] std::optional<sql::SqlError> refuse_table(Roles& roles, const sql::Context& context,
-                                                        const std::string& privilege,
-                                                        const std::string& database,
-                                                        const std::string& table);
-/// For SHOW CLUSTER SETTING and, with `sets`, SET CLUSTER SETTING.
-[[nodiscard]] std::optional<sql::SqlError> refuse_setting(Roles& roles,
-                                                          const cluster::Profile& profile,
-                                                          const sql::Context& context,
-                                                          const std::string& name, bool sets);
+void check_table(Roles& roles, const sql::Context& context, const std::string& privilege,
+                 const std::string& database, const std::string& table);
+/// The same for SHOW CLUSTER SETTING and, with `sets`, SET CLUSTER SETTING.
+void check_setting(Roles& roles, const cluster::Profile& profile, const sql::Context& context,
+                   const std::string& name, bool sets);
 
 }  // namespace faultline::sim::tables

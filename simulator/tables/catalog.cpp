@@ -6,6 +6,7 @@
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/report.hpp"
 #include "simulator/cluster/zone.hpp"
+#include "simulator/sql/failure.hpp"
 #include "simulator/tables/access.hpp"
 #include "simulator/tables/settings.hpp"
 
@@ -16,10 +17,8 @@ using cluster::Engine;
 using cluster::Node;
 
 Rows show_databases(Engine& engine, const Context& context) {
-  auto found = read_range(engine, context, cluster::kNamespaceRange, "database/");
-  if (auto* error = std::get_if<SqlError>(&found)) return *error;
   std::vector<Row> rows;
-  for (const auto& [key, id] : std::get<std::vector<std::pair<std::string, std::string>>>(found)) {
+  for (const auto& [key, id] : read_range(engine, context, cluster::kNamespaceRange, "database/")) {
     const std::string name = key.substr(key.find('/') + 1);
     rows.push_back({name, std::string(name == "system" ? "node" : "root"), sql::Null{},
                     sql::TextArray{}, sql::Null{}});
@@ -27,20 +26,10 @@ Rows show_databases(Engine& engine, const Context& context) {
   return rows;
 }
 
-SqlError no_database(const std::string& name) {
-  return {"3D000",
-          "database \"" + name + "\" does not exist",
-          "",
-          "",
-          "errors.go",
-          129,
-          "NewUndefinedDatabaseError"};
-}
-
 using cluster::RangeNumber;
 
-SqlError unsupported(const std::string& what) {
-  return {"0A000", "the simulated server splits a table only " + what};
+sql::Failure unsupported(const std::string& what) {
+  return failure("0A000", "the simulated server splits a table only " + what);
 }
 
 /// /Table/106/1/"a"/2, as the server shows it.
@@ -226,103 +215,60 @@ bool ClusterCatalog::has_database(std::string_view database) const {
   });
 }
 
-std::optional<SqlError> ClusterCatalog::write(const Context& context, cluster::RangeNumber range,
-                                              const std::vector<cluster::ConditionalPut>& puts,
-                                              bool& conflict) {
-  cluster::KvRequest request;
-  request.range = range;
-  request.op = cluster::KvOp::write;
-  request.puts = puts;
-  const auto answer = ask_range(engine_, context, request);
-  if (const auto* error = std::get_if<SqlError>(&answer)) return *error;
-  conflict = std::get<cluster::KvReply>(answer).status == cluster::KvStatus::conflict;
-  return std::nullopt;
-}
-
-SqlResult<std::int64_t> ClusterCatalog::next_number(const Context& context,
-                                                    const std::string& generator,
-                                                    std::int64_t amount) {
+std::int64_t ClusterCatalog::next_number(const Context& context, const std::string& generator,
+                                         std::int64_t amount) {
   cluster::KvRequest request;
   request.range = cluster::kStatusRange;
   request.op = cluster::KvOp::increment;
   request.keys = {"generator/" + generator};
   request.amount = amount;
-  const auto answer = ask_range(engine_, context, request);
-  if (const auto* error = std::get_if<SqlError>(&answer)) return *error;
-  return std::get<cluster::KvReply>(answer).number;
+  return ask_range(engine_, context, request).number;
 }
 
-SqlResult<std::monostate> ClusterCatalog::create_database(const Context& context,
-                                                          const std::string& name,
-                                                          bool if_not_exists) {
-  const SqlError exists{"42P04",
-                        "database \"" + name + "\" already exists",
-                        "",
-                        "",
-                        "errors.go",
-                        200,
-                        "NewDatabaseAlreadyExistsError"};
-  if (auto error = refuse_create(context, "")) return *error;
+void ClusterCatalog::create_database(const Context& context, const std::string& name,
+                                     bool if_not_exists) {
+  const sql::Failure exists = failure("42P04", "database \"" + name + "\" already exists",
+                                      "errors.go", 200, "NewDatabaseAlreadyExistsError");
+  check_create(context, "");
   if (has_database(name)) {
-    if (if_not_exists) return std::monostate{};
-    return exists;
+    if (if_not_exists) return;
+    throw exists;
   }
   // A database needs two ids: its own and its public schema's.
-  std::int64_t id = 0;
-  for (int taken = 0; taken < 2; ++taken) {
-    auto number = next_number(context, "descriptor");
-    if (auto* error = std::get_if<SqlError>(&number)) return *error;
-    id = id == 0 ? std::get<std::int64_t>(number) : id;
-  }
-  bool conflict = false;
-  if (auto error = write(context, cluster::kNamespaceRange,
-                         {{"database/" + name, std::to_string(id), ""}}, conflict)) {
-    return *error;
-  }
-  if (conflict && !if_not_exists) return exists;
+  const std::int64_t id = next_number(context, "descriptor");
+  (void)next_number(context, "descriptor");
+  const bool is_new = write_range(engine_, context, cluster::kNamespaceRange,
+                                  {{"database/" + name, std::to_string(id), ""}});
+  if (!is_new && !if_not_exists) throw exists;
   engine_.with([&](Node& node) { node.hear("database/" + name, std::to_string(id)); });
-  return own(context, name, "");
+  own(context, name, "");
 }
 
-SqlResult<std::monostate> ClusterCatalog::create_table(const Context& context,
-                                                       const std::string& database,
-                                                       TableSchema schema, bool if_not_exists) {
-  if (!has_database(database)) return no_database(database);
-  if (auto error = refuse_create(context, database)) return *error;
+void ClusterCatalog::create_table(const Context& context, const std::string& database,
+                                  TableSchema schema, bool if_not_exists) {
+  if (!has_database(database)) throw sql::undefined_database(database);
+  check_create(context, database);
   if (schema.schema.empty()) schema.schema = "public";
   if (user_table(database, schema.name) != nullptr) {
-    if (if_not_exists) return std::monostate{};
-    return SqlError{
+    if (if_not_exists) return;
+    throw failure(
         "42P07",
         "relation \"" + database + "." + schema.schema + "." + schema.name + "\" already exists",
-        "",
-        "",
-        "errors.go",
-        206,
-        "NewRelationAlreadyExistsError"};
+        "errors.go", 206, "NewRelationAlreadyExistsError");
   }
   if (schema.primary_key.empty()) {
-    return SqlError{"0A000", "the simulated server requires a PRIMARY KEY for every table"};
+    throw failure("0A000", "the simulated server requires a PRIMARY KEY for every table");
   }
   TableRecord record;
-  for (const auto& [generator, number] :
-       {std::pair("descriptor", &record.id), std::pair("range", &record.range)}) {
-    auto next = next_number(context, generator);
-    if (auto* error = std::get_if<SqlError>(&next)) return *error;
-    *number = std::get<std::int64_t>(next);
-  }
+  record.id = next_number(context, "descriptor");
+  record.range = next_number(context, "range");
   record.database = database;
   record.schema = std::move(schema);
   record.schema.oid = static_cast<std::uint32_t>(record.id);
-  if (auto error = add_range(context, record)) return *error;
+  add_range(context, record);
   const std::string key = cluster::row_key("table", record.id);
-  bool conflict = false;
-  if (auto error = write(context, cluster::kSystemConfigRange, {{key, encode_table(record), ""}},
-                         conflict)) {
-    return *error;
-  }
-  engine_.with([&](Node& node) { node.hear(key, encode_table(record)); });
-  return own(context, database, record.schema.name);
+  write_gossiped(engine_, context, cluster::kSystemConfigRange, {{key, encode_table(record), ""}});
+  own(context, database, record.schema.name);
 }
 
 std::optional<std::string> ClusterCatalog::cluster_setting(const std::string& name) const {
@@ -331,36 +277,31 @@ std::optional<std::string> ClusterCatalog::cluster_setting(const std::string& na
   return engine_.with([&](Node& node) { return node.setting(name, setting->initial); });
 }
 
-SqlResult<std::monostate> ClusterCatalog::set_cluster_setting(const Context& context,
-                                                              const std::string& name,
-                                                              const std::string& value) {
-  if (auto error = tables::refuse_setting(roles_, profile_, context, name, true)) return *error;
+void ClusterCatalog::set_cluster_setting(const Context& context, const std::string& name,
+                                         const std::string& value) {
+  tables::check_setting(roles_, profile_, context, name, true);
   const Setting* setting = find_setting(profile_, name);
   if (setting == nullptr) {
-    return SqlError{"42704", "unknown cluster setting '" + name + "'", "",
-                    "The simulated server has only some of CockroachDB's settings."};
+    throw sql::Failure{{.sqlstate = "42704",
+                        .message = "unknown cluster setting '" + name + "'",
+                        .hint = "The simulated server has only some of CockroachDB's settings."}};
   }
   std::string stored = value;
   std::vector<cluster::ConditionalPut> puts;
   if (setting->type == 'd') {
     const auto seconds = duration_seconds(value);
     if (!seconds) {
-      return SqlError{"22023", "could not parse \"" + value + "\" as type interval"};
+      throw failure("22023", "could not parse \"" + value + "\" as type interval");
     }
     stored = duration_text(*seconds);
     if (name == "server.time_until_store_dead" && *seconds < profile_.store_dead_s_min) {
-      return SqlError{"XXUUU", "cannot set server.time_until_store_dead to less than " +
-                                   duration_text(profile_.store_dead_s_min) + ": " + stored};
+      throw failure("XXUUU", "cannot set server.time_until_store_dead to less than " +
+                                 duration_text(profile_.store_dead_s_min) + ": " + stored);
     }
     puts.push_back({"setting/" + name + ".seconds", std::to_string(*seconds), "*"});
   }
   puts.push_back({"setting/" + name, stored, "*"});
-  bool conflict = false;
-  if (auto error = write(context, cluster::kSystemConfigRange, puts, conflict)) return *error;
-  engine_.with([&](Node& node) {
-    for (const auto& put : puts) node.hear(put.key, put.value);
-  });
-  return std::monostate{};
+  write_gossiped(engine_, context, cluster::kSystemConfigRange, puts);
 }
 
 cluster::Descriptor ClusterCatalog::create_range(const TableRecord& record, RangeNumber range,
@@ -379,55 +320,42 @@ cluster::Descriptor ClusterCatalog::create_range(const TableRecord& record, Rang
 
 // The statement returns when all replicas exist, so that later writes survive the loss of a
 // minority.
-std::optional<SqlError> ClusterCatalog::add_range(const Context& context, TableRecord& record) {
+void ClusterCatalog::add_range(const Context& context, TableRecord& record) {
   if (shares_ranges()) {
-    const auto all = read_descriptors(engine_, context);
-    if (const auto* error = std::get_if<SqlError>(&all)) return *error;
-    record.range = std::get<std::vector<cluster::Descriptor>>(all).back().range;
+    record.range = read_descriptors(engine_, context).back().range;
     record.shares_range = true;
-    return std::nullopt;
+    return;
   }
   const auto descriptor = create_range(record, record.range, {});
-  bool conflict = false;
-  if (auto error = write(
-          context, cluster::kMetaRange,
-          {{cluster::row_key("meta2", record.range), cluster::encode_descriptor(descriptor), ""}},
-          conflict)) {
-    return error;
-  }
-  const auto end = engine_.wait_until(patience_of(context), [&](Node& node) {
+  write_range(
+      engine_, context, cluster::kMetaRange,
+      {{cluster::row_key("meta2", record.range), cluster::encode_descriptor(descriptor), ""}});
+  wait_until(engine_, context, [&](Node& node) {
     const auto known = node.local_descriptor(record.range);
     const auto live = cluster::nodes_of(node.stores(),
                                         [](const cluster::StoreLoad& store) { return store.live; });
     return !known || static_cast<std::int64_t>(known->replicas.size()) >=
                          cluster::needed_voters(known->factor, live);
   });
-  if (end != cluster::WaitEnd::answered) return wait_error(end);
-  return std::nullopt;
 }
 
 // Once and while it is empty, so no row has to move. On a real server the new ranges have the
 // replicas of the old one until they are scattered; here they are scattered at once.
-SqlResult<std::monostate> ClusterCatalog::split_table(const Context& context,
-                                                      const std::string& database,
-                                                      const std::string& name,
-                                                      const std::vector<Row>& keys) {
-  if (auto error = refuse_table(roles_, context, "INSERT", database, name)) return *error;
+void ClusterCatalog::split_table(const Context& context, const std::string& database,
+                                 const std::string& name, const std::vector<Row>& keys) {
+  check_table(roles_, context, "INSERT", database, name);
   UserTable* const table = user_table(database, name);
-  if (table == nullptr) return unsupported("of a user");
+  if (table == nullptr) throw unsupported("of a user");
   TableRecord record = table->record();
   std::map<std::string, Row> wanted;
   for (const Row& key : keys) wanted.emplace(key_prefix(key), key);
   for (const auto& split : record.splits) wanted.erase(split.from);
-  if (wanted.empty()) return std::monostate{};
-  if (record.shares_range || shares_ranges()) return unsupported("while ranges are not shared");
-  if (!record.splits.empty()) return unsupported("once");
-  const auto rows = table->read(context);
-  if (const auto* error = std::get_if<SqlError>(&rows)) return *error;
-  if (!std::get<std::vector<Row>>(rows).empty()) return unsupported("while it is empty");
+  if (wanted.empty()) return;
+  if (record.shares_range || shares_ranges()) throw unsupported("while ranges are not shared");
+  if (!record.splits.empty()) throw unsupported("once");
+  if (!table->read(context).empty()) throw unsupported("while it is empty");
   const auto last = next_number(context, "range", std::ssize(wanted));
-  if (const auto* error = std::get_if<SqlError>(&last)) return *error;
-  const RangeNumber first = std::get<std::int64_t>(last) - std::ssize(wanted) + 1;
+  const RangeNumber first = last - std::ssize(wanted) + 1;
   std::vector<RangeNumber> ranges;
   std::vector<cluster::ConditionalPut> places;
   for (const auto& [from, key] : wanted) {
@@ -437,33 +365,21 @@ SqlResult<std::monostate> ClusterCatalog::split_table(const Context& context,
     places.push_back({cluster::row_key("meta2", range),
                       cluster::encode_descriptor(create_range(record, range, key)), ""});
   }
-  bool conflict = false;
   const std::string text = encode_table(record);
   const std::string place = cluster::row_key("table", record.id);
   const std::string count = std::to_string(record.splits.size());
-  if (auto error = write(context, cluster::kMetaRange, places, conflict)) return *error;
-  if (auto error = write(context, cluster::kSystemConfigRange, {{place, text, "*"}}, conflict)) {
-    return *error;
-  }
-  engine_.with([&](Node& node) { node.hear(place, text); });
-  if (auto error = write(context, record.range, {{kSplitsKey, count, "*"}}, conflict)) {
-    return *error;
-  }
-  const auto end =
-      engine_.wait_until(patience_of(context), [&](Node& node) { return spread(node, ranges); });
-  if (end != cluster::WaitEnd::answered) return wait_error(end);
-  return std::monostate{};
+  write_range(engine_, context, cluster::kMetaRange, places);
+  write_gossiped(engine_, context, cluster::kSystemConfigRange, {{place, text, "*"}});
+  write_range(engine_, context, record.range, {{kSplitsKey, count, "*"}});
+  wait_until(engine_, context, [&](Node& node) { return spread(node, ranges); });
 }
 
 // It returns when every leaseholder has begun. A real server waits until they have finished.
-SqlResult<std::monostate> ClusterCatalog::scatter_table(const Context& context,
-                                                        const std::string& database,
-                                                        const std::string& name,
-                                                        const std::vector<Row>& span) {
-  if (auto error = refuse_table(roles_, context, "INSERT", database, name)) return *error;
+void ClusterCatalog::scatter_table(const Context& context, const std::string& database,
+                                   const std::string& name, const std::vector<Row>& span) {
+  check_table(roles_, context, "INSERT", database, name);
   const UserTable* const table = user_table(database, name);
-  if (table == nullptr)
-    return SqlError{"0A000", "the simulated server scatters only users' tables"};
+  if (table == nullptr) throw failure("0A000", "the simulated server scatters only users' tables");
   const TableRecord record = table->record();
   const auto from = key_prefix(span.empty() ? Row{} : span.front());
   std::vector<RangeNumber> ranges{record.range_of(from)};
@@ -475,18 +391,16 @@ SqlResult<std::monostate> ClusterCatalog::scatter_table(const Context& context,
     cluster::KvRequest request;
     request.range = range;
     request.op = cluster::KvOp::scatter;
-    const auto answer = ask_range(engine_, context, request);
-    if (const auto* error = std::get_if<SqlError>(&answer)) return *error;
+    ask_range(engine_, context, request);
   }
-  return std::monostate{};
 }
 
 // The part of the catalog for users and privileges.
 
 // The creator of a database (`table` empty) or a table has all privileges on it.
-SqlResult<std::monostate> ClusterCatalog::own(const Context& context, const std::string& database,
-                                              const std::string& table) {
-  if (context.user == "root") return std::monostate{};
+void ClusterCatalog::own(const Context& context, const std::string& database,
+                         const std::string& table) {
+  if (context.user == "root") return;
   sql::RoleChange grant;
   grant.act = sql::RoleChange::Act::grant;
   grant.on = table.empty() ? sql::RoleChange::On::database : sql::RoleChange::On::table;
@@ -496,35 +410,29 @@ SqlResult<std::monostate> ClusterCatalog::own(const Context& context, const std:
   grant.roles = {context.user};
   Context as_root = context;
   as_root.user = "root";
-  return roles_.change(as_root, grant);
+  roles_.change(as_root, grant);
 }
 
 // For a database (`database` empty): admin or CREATEDB. For a table: CREATE on its database.
-std::optional<SqlError> ClusterCatalog::refuse_create(const Context& context,
-                                                      const std::string& database) {
-  if (context.user == "root") return std::nullopt;
-  auto asking = roles_.of(context);
-  if (auto* error = std::get_if<SqlError>(&asking)) return *error;
-  const Role& role = std::get<Role>(asking);
+void ClusterCatalog::check_create(const Context& context, const std::string& database) {
+  if (context.user == "root") return;
+  const Role role = roles_.of(context);
   if (database.empty()) {
-    if (role.has("CREATEDB")) return std::nullopt;
-    return SqlError{"42501", "permission denied to create database"};
+    if (role.has("CREATEDB")) return;
+    throw failure("42501", "permission denied to create database");
   }
-  if (role.may("CREATE", database_object(database))) return std::nullopt;
-  return SqlError{"42501",
-                  "user " + role.name + " does not have CREATE privilege on database " + database};
+  if (role.may("CREATE", database_object(database))) return;
+  throw failure("42501",
+                "user " + role.name + " does not have CREATE privilege on database " + database);
 }
 
-std::optional<SqlError> ClusterCatalog::refuse_setting(const Context& context,
-                                                       const std::string& name) {
-  return tables::refuse_setting(roles_, profile_, context, name, false);
+void ClusterCatalog::check_setting(const Context& context, const std::string& name) {
+  tables::check_setting(roles_, profile_, context, name, false);
 }
 
-SqlResult<std::optional<sql::Account>> ClusterCatalog::find_account(const Context& context,
-                                                                    const std::string& user) {
-  auto found = roles_.find(context, user);
-  if (auto* error = std::get_if<SqlError>(&found)) return *error;
-  const auto& role = std::get<std::optional<Role>>(found);
+std::optional<sql::Account> ClusterCatalog::find_account(const Context& context,
+                                                         const std::string& user) {
+  const auto role = roles_.find(context, user);
   if (!role) return std::nullopt;
   sql::Account account;
   account.verifier = role->verifier;
@@ -533,43 +441,32 @@ SqlResult<std::optional<sql::Account>> ClusterCatalog::find_account(const Contex
   return std::optional(account);
 }
 
-SqlResult<std::monostate> ClusterCatalog::change_roles(const Context& context,
-                                                       const sql::RoleChange& change) {
-  return roles_.change(context, change);
-}
-
-std::optional<SqlError> ClusterCatalog::refuse_alter_system_ranges(const Context& context) {
-  if (context.user == "root") return std::nullopt;
-  auto asking = roles_.of(context);
-  if (auto* error = std::get_if<SqlError>(&asking)) return *error;
-  if (std::get<Role>(asking).admin) return std::nullopt;
-  return SqlError{"42501", "only users with the admin role are allowed to alter system ranges"};
+void ClusterCatalog::change_roles(const Context& context, const sql::RoleChange& change) {
+  roles_.change(context, change);
 }
 
 // Stored and gossiped like settings. Each leaseholder then moves the replicas.
-SqlResult<std::monostate> ClusterCatalog::configure_zone(const Context& context,
-                                                         const sql::ZoneChange& change) {
+void ClusterCatalog::configure_zone(const Context& context, const sql::ZoneChange& change) {
   std::vector<cluster::RangeNumber> ranges;
   if (!change.range.empty()) {
-    if (auto error = refuse_alter_system_ranges(context)) return *error;
+    if (!roles_.of(context).admin) {
+      throw failure("42501", "only users with the admin role are allowed to alter system ranges");
+    }
     const auto range = named_range(change.range);
     if (!range) {
-      return SqlError{"0A000",
-                      "the simulated server supports the zones default, meta, liveness and "
-                      "timeseries, not \"" +
-                          change.range + "\""};
+      throw failure("0A000",
+                    "the simulated server supports the zones default, meta, liveness and "
+                    "timeseries, not \"" +
+                        change.range + "\"");
     }
     ranges = {*range};
   } else {
-    if (auto error =
-            refuse_table(roles_, context, "ZONECONFIG", change.table[0], change.table[2])) {
-      return *error;
-    }
+    check_table(roles_, context, "ZONECONFIG", change.table[0], change.table[2]);
     const UserTable* table = user_table(change.table[0], change.table[2]);
     if (table == nullptr)
-      return SqlError{"42P01", "relation \"" + change.table[2] + "\" does not exist"};
+      throw failure("42P01", "relation \"" + change.table[2] + "\" does not exist");
     if (table->record().shares_range) {
-      return SqlError{"0A000", "the simulated server gives no zone to a table in a shared range"};
+      throw failure("0A000", "the simulated server gives no zone to a table in a shared range");
     }
     ranges = table->record().ranges();
   }
@@ -580,12 +477,7 @@ SqlResult<std::monostate> ClusterCatalog::configure_zone(const Context& context,
   for (const cluster::RangeNumber range : ranges) {
     puts.push_back({cluster::row_key("zone", range), cluster::encode_zone(zone), "*"});
   }
-  bool conflict = false;
-  if (auto error = write(context, cluster::kSystemConfigRange, puts, conflict)) return *error;
-  engine_.with([&](cluster::Node& node) {
-    for (const auto& put : puts) node.hear(put.key, put.value);
-  });
-  return std::monostate{};
+  write_gossiped(engine_, context, cluster::kSystemConfigRange, puts);
 }
 
 }  // namespace faultline::sim::tables

@@ -22,46 +22,35 @@ class ClusterCatalog final : public sql::Catalog {
                          std::string_view name) override;
   std::vector<std::string> list_tables(std::string_view database) const override;
   bool has_database(std::string_view database) const override;
-  SqlResult<std::monostate> create_database(const Context& context, const std::string& name,
-                                            bool if_not_exists) override;
-  SqlResult<std::monostate> create_table(const Context& context, const std::string& database,
-                                         TableSchema schema, bool if_not_exists) override;
+  void create_database(const Context& context, const std::string& name,
+                       bool if_not_exists) override;
+  void create_table(const Context& context, const std::string& database, TableSchema schema,
+                    bool if_not_exists) override;
   std::optional<std::string> cluster_setting(const std::string& name) const override;
-  SqlResult<std::monostate> set_cluster_setting(const Context& context, const std::string& name,
-                                                const std::string& value) override;
-  std::optional<SqlError> refuse_setting(const Context& context, const std::string& name) override;
-  SqlResult<std::optional<sql::Account>> find_account(const Context& context,
-                                                      const std::string& user) override;
-  SqlResult<std::monostate> configure_zone(const Context& context,
-                                           const sql::ZoneChange& change) override;
-  SqlResult<std::monostate> split_table(const Context& context, const std::string& database,
-                                        const std::string& table,
-                                        const std::vector<Row>& keys) override;
-  SqlResult<std::monostate> scatter_table(const Context& context, const std::string& database,
-                                          const std::string& table,
-                                          const std::vector<Row>& span) override;
-  SqlResult<std::monostate> change_roles(const Context& context,
-                                         const sql::RoleChange& change) override;
+  void set_cluster_setting(const Context& context, const std::string& name,
+                           const std::string& value) override;
+  void check_setting(const Context& context, const std::string& name) override;
+  std::optional<sql::Account> find_account(const Context& context,
+                                           const std::string& user) override;
+  void configure_zone(const Context& context, const sql::ZoneChange& change) override;
+  void split_table(const Context& context, const std::string& database, const std::string& table,
+                   const std::vector<Row>& keys) override;
+  void scatter_table(const Context& context, const std::string& database, const std::string& table,
+                     const std::vector<Row>& span) override;
+  void change_roles(const Context& context, const sql::RoleChange& change) override;
 
  private:
   [[nodiscard]] sql::Table* show_ranges(std::string_view name);
-  [[nodiscard]] SqlResult<std::monostate> own(const Context& context, const std::string& database,
-                                              const std::string& table);
-  [[nodiscard]] std::optional<SqlError> refuse_create(const Context& context,
-                                                      const std::string& database);
-  [[nodiscard]] std::optional<SqlError> refuse_alter_system_ranges(const Context& context);
+  void own(const Context& context, const std::string& database, const std::string& table);
+  void check_create(const Context& context, const std::string& database);
   [[nodiscard]] UserTable* user_table(std::string_view database, std::string_view name) const;
-  [[nodiscard]] std::optional<SqlError> write(const Context& context, cluster::RangeNumber range,
-                                              const std::vector<cluster::ConditionalPut>& puts,
-                                              bool& conflict);
-  [[nodiscard]] SqlResult<std::int64_t> next_number(const Context& context,
-                                                    const std::string& generator,
-                                                    std::int64_t amount = 1);
+  [[nodiscard]] std::int64_t next_number(const Context& context, const std::string& generator,
+                                         std::int64_t amount = 1);
   /// A range of the table on this node, from those values of its key on.
   cluster::Descriptor create_range(const TableRecord& record, cluster::RangeNumber range,
                                    const std::vector<Value>& from);
   /// The table's first range, with all its replicas; or the last range there is, which it shares.
-  [[nodiscard]] std::optional<SqlError> add_range(const Context& context, TableRecord& record);
+  void add_range(const Context& context, TableRecord& record);
   [[nodiscard]] bool shares_ranges() const {
     return cluster_setting("crdbsim.shared_ranges.enabled") == "true";
   }

@@ -101,37 +101,30 @@ void add(const TableMaker& maker, Guard guard, TableSchema schema, cluster::Rang
          const char* prefix, Convert convert) {
   maker.add(guard, std::move(schema),
             [&engine = maker.engine, range, prefix, convert](const Context& context) -> Rows {
-              if (auto error = need_database(engine, context)) return *error;
-              auto found = read_range(engine, context, range, prefix);
-              if (auto* error = std::get_if<SqlError>(&found)) return *error;
+              need_database(engine, context);
               std::vector<Row> rows;
-              for (const auto& [key, value] :
-                   std::get<std::vector<std::pair<std::string, std::string>>>(found)) {
+              for (const auto& [key, value] : read_range(engine, context, range, prefix)) {
                 for (Row& row : convert(key, value)) rows.push_back(std::move(row));
               }
               return rows;
             });
 }
 
-using Stored = std::vector<std::pair<std::string, std::string>>;
-
 /// Databases, their schema "public" with the next id, and tables of users.
 Rows read_namespace(cluster::Engine& engine, const Context& context) {
-  if (auto error = need_database(engine, context)) return *error;
-  auto databases = read_range(engine, context, cluster::kNamespaceRange, "database/");
-  if (auto* error = std::get_if<SqlError>(&databases)) return *error;
-  auto tables = read_range(engine, context, cluster::kSystemConfigRange, "table/");
-  if (auto* error = std::get_if<SqlError>(&tables)) return *error;
+  need_database(engine, context);
+  const auto databases = read_range(engine, context, cluster::kNamespaceRange, "database/");
+  const auto tables = read_range(engine, context, cluster::kSystemConfigRange, "table/");
   const std::int64_t none = 0;
   std::map<std::string, std::int64_t> ids;
   std::vector<Row> rows;
-  for (const auto& [key, value] : std::get<Stored>(databases)) {
+  for (const auto& [key, value] : databases) {
     const std::string name = key.substr(key.find('/') + 1);
     const std::int64_t id = ids[name] = std::strtoll(value.c_str(), nullptr, 10);
     rows.push_back({none, none, name, id});
     rows.push_back({id, none, std::string("public"), id + 1});
   }
-  for (const auto& each : std::get<Stored>(tables)) {
+  for (const auto& each : tables) {
     const auto record = decode_table(each.second);
     if (!record) continue;
     const std::int64_t database = ids[record->database];
@@ -146,11 +139,9 @@ void add_pg_table(const TableMaker& maker, const char* name, const char* columns
                   Row (*convert)(const Row& entry, std::int64_t database)) {
   maker.add(Guard::everyone, make_schema("pg_catalog", name, 0, columns),
             [&engine = maker.engine, convert](const Context& context) -> Rows {
-              const auto found = read_namespace(engine, context);
-              if (const auto* error = std::get_if<SqlError>(&found)) return *error;
               std::int64_t database = -1;
               std::vector<Row> rows;
-              for (const Row& entry : std::get<std::vector<Row>>(found)) {
+              for (const Row& entry : read_namespace(engine, context)) {
                 if (std::get<std::int64_t>(entry[0]) == 0 &&
                     std::get<std::string>(entry[2]) == context.database) {
                   database = std::get<std::int64_t>(entry[3]);

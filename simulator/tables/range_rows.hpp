@@ -25,7 +25,7 @@ struct LeaseAnswer {
 
 /// The lease of each range, in their order. A range without a valid lease gets one. Before 25.1,
 /// one unavailable range makes the whole call fail or hang. Later, that range has an error.
-[[nodiscard]] SqlResult<std::vector<LeaseAnswer>> ask_each_lease(
+[[nodiscard]] std::vector<LeaseAnswer> ask_each_lease(
     cluster::Engine& engine, const cluster::Profile& profile, const Context& context,
     const std::vector<cluster::Descriptor>& descriptors);
 

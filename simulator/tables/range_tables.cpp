@@ -40,13 +40,10 @@ Row range_row(Node& node, const Descriptor& each, bool names) {
 // The view asks every leaseholder. It hangs while a node is paused, even if that node has no
 // leases any more, as recorded from 22.1. SHOW RANGES FROM TABLE, which filters the same view,
 // answered meanwhile.
-std::optional<SqlError> wait_for_silent_peers(Engine& engine, const cluster::Profile& profile,
-                                              const Context& context) {
-  if (profile.ranges_with_errors() || !context.range_ids.empty()) return std::nullopt;
-  const auto end =
-      engine.wait_until(patience_of(context), [](Node& node) { return !node.has_silent_peer(); });
-  if (end != cluster::WaitEnd::answered) return wait_error(end);
-  return std::nullopt;
+void wait_for_silent_peers(Engine& engine, const cluster::Profile& profile,
+                           const Context& context) {
+  if (profile.ranges_with_errors() || !context.range_ids.empty()) return;
+  wait_until(engine, context, [](Node& node) { return !node.has_silent_peer(); });
 }
 
 void add_lease(Row& row, const LeaseAnswer& lease, bool with_errors) {
@@ -62,33 +59,27 @@ void add_lease(Row& row, const LeaseAnswer& lease, bool with_errors) {
 }
 
 // A real gateway fetches 128 descriptors a round trip, which takes long from another region.
-std::optional<SqlError> delay_scan(Engine& engine, const Context& context) {
+void delay_scan(Engine& engine, const Context& context) {
   const auto began = std::chrono::steady_clock::now();
-  const auto end = engine.wait_until(patience_of(context), [&](Node& node) {
+  wait_until(engine, context, [&](Node& node) {
     const std::chrono::duration<double> delay{
         std::stod(node.setting("crdbsim.range_scan.delay.seconds", "0"))};
     return std::chrono::steady_clock::now() - began >= delay;
   });
-  if (end != cluster::WaitEnd::answered) return wait_error(end);
-  return std::nullopt;
 }
 
 Rows read_ranges(const TableMaker& maker, const Context& context, bool with_leases, bool names) {
   Engine& engine = maker.engine;
-  if (auto error = need_database(engine, context)) return *error;
-  auto found = read_descriptors(engine, context);
-  if (auto* error = std::get_if<SqlError>(&found)) return *error;
-  if (auto error = delay_scan(engine, context)) return *error;
-  auto& descriptors = std::get<std::vector<Descriptor>>(found);
+  need_database(engine, context);
+  auto descriptors = read_descriptors(engine, context);
+  delay_scan(engine, context);
   std::erase_if(descriptors, [&ids = context.range_ids](const Descriptor& each) {
     return !ids.empty() && std::ranges::count(ids, std::to_string(each.range)) == 0;
   });
   std::vector<LeaseAnswer> leases;
   if (with_leases) {
-    if (auto error = wait_for_silent_peers(engine, maker.profile, context)) return *error;
-    auto asked = ask_each_lease(engine, maker.profile, context, descriptors);
-    if (auto* error = std::get_if<SqlError>(&asked)) return *error;
-    leases = std::move(std::get<std::vector<LeaseAnswer>>(asked));
+    wait_for_silent_peers(engine, maker.profile, context);
+    leases = ask_each_lease(engine, maker.profile, context, descriptors);
   }
   const bool with_errors = maker.profile.ranges_with_errors();
   return engine.with([&](Node& node) {
@@ -111,13 +102,6 @@ class EitherTable final : public sql::Table {
 
   const TableSchema& schema() const override { return now().schema(); }
   Rows read(const Context& context) override { return now().read(context); }
-  SqlResult<std::int64_t> upsert(const Context& context, const std::vector<Row>& rows,
-                                 bool must_be_new) override {
-    return now().upsert(context, rows, must_be_new);
-  }
-  SqlResult<std::int64_t> erase(const Context& context, const std::vector<Row>& rows) override {
-    return now().erase(context, rows);
-  }
 
  private:
   [[nodiscard]] sql::Table& now() const {
@@ -164,9 +148,9 @@ std::string locality_of(Node& node, const Descriptor& range, std::int64_t store)
   return "";
 }
 
-SqlResult<std::vector<LeaseAnswer>> ask_each_lease(Engine& engine, const cluster::Profile& profile,
-                                                   const Context& context,
-                                                   const std::vector<Descriptor>& descriptors) {
+std::vector<LeaseAnswer> ask_each_lease(Engine& engine, const cluster::Profile& profile,
+                                        const Context& context,
+                                        const std::vector<Descriptor>& descriptors) {
   std::vector<KvRequest> requests;
   for (const Descriptor& each : descriptors) {
     KvRequest request;
@@ -176,8 +160,7 @@ SqlResult<std::vector<LeaseAnswer>> ask_each_lease(Engine& engine, const cluster
   }
   std::vector<KvReply> replies;
   const double wait = profile.ranges_with_errors() ? kLeaseWaitSeconds : 0;
-  const auto end = engine.ask_all(requests, patience_of(context), replies, wait);
-  if (end != cluster::WaitEnd::answered) return wait_error(end);
+  need_answer(engine.ask_all(requests, patience_of(context), replies, wait));
   std::vector<LeaseAnswer> answers;
   for (const KvReply& reply : replies) {
     if (reply.status != cluster::KvStatus::unavailable) {
@@ -185,7 +168,7 @@ SqlResult<std::vector<LeaseAnswer>> ask_each_lease(Engine& engine, const cluster
     } else if (profile.ranges_with_errors()) {
       answers.push_back({0, 0, reply.actual});
     } else {
-      return unavailable_error(engine, reply);
+      throw unavailable_error(engine, reply);
     }
   }
   return answers;
@@ -196,12 +179,9 @@ bool has_old_ranges(Engine& engine, const cluster::Profile& profile) {
   return engine.with([](Node& node) { return node.setting(kDeprecatedSetting, "true"); }) == "true";
 }
 
-SqlResult<std::vector<Descriptor>> read_descriptors(Engine& engine, const Context& context) {
-  auto found = read_range(engine, context, cluster::kMetaRange, "meta2/");
-  if (auto* error = std::get_if<SqlError>(&found)) return *error;
+std::vector<Descriptor> read_descriptors(Engine& engine, const Context& context) {
   std::vector<Descriptor> all;
-  for (const auto& [key, value] :
-       std::get<std::vector<std::pair<std::string, std::string>>>(found)) {
+  for (const auto& [key, value] : read_range(engine, context, cluster::kMetaRange, "meta2/")) {
     if (auto descriptor = cluster::decode_descriptor(value)) all.push_back(std::move(*descriptor));
   }
   std::ranges::sort(all, {}, &Descriptor::start_key);

@@ -121,7 +121,7 @@ std::optional<Role> decode_role(const std::string& text) {
   }
 }
 
-SqlResult<std::optional<Role>> Roles::find(const Context& context, const std::string& name) {
+std::optional<Role> Roles::find(const Context& context, const std::string& name) {
   if (name == "root") return std::optional(root());
   const std::string key = "user/" + name;
   const bool known = engine_.with([](Node& node) { return node.users_known(); });
@@ -129,9 +129,7 @@ SqlResult<std::optional<Role>> Roles::find(const Context& context, const std::st
     cluster::KvRequest request;
     request.range = cluster::kSystemConfigRange;
     request.keys = {key};
-    auto answer = ask_range(engine_, context, request);
-    if (auto* error = std::get_if<SqlError>(&answer)) return *error;
-    const auto& rows = std::get<cluster::KvReply>(answer).rows;
+    const auto rows = ask_range(engine_, context, request).rows;
     engine_.with([](Node& node) { node.know_users(); });
     return rows.empty() ? std::nullopt : decode_role(rows.front().second);
   }
@@ -140,71 +138,60 @@ SqlResult<std::optional<Role>> Roles::find(const Context& context, const std::st
   return text ? decode_role(*text) : std::nullopt;
 }
 
-SqlResult<Role> Roles::of(const Context& context) {
-  auto found = find(context, context.user);
-  if (auto* error = std::get_if<SqlError>(&found)) return *error;
-  auto& role = std::get<std::optional<Role>>(found);
+Role Roles::of(const Context& context) {
+  auto role = find(context, context.user);
   if (role) return std::move(*role);
   Role unknown;
   unknown.name = context.user;
   return unknown;
 }
 
-std::optional<SqlError> Roles::check_change(const Context& context, const RoleChange& change) {
-  auto asking = of(context);
-  if (auto* error = std::get_if<SqlError>(&asking)) return *error;
-  const Role& role = std::get<Role>(asking);
+void Roles::check_change(const Context& context, const RoleChange& change) {
+  const Role role = of(context);
   const bool grants = change.act == RoleChange::Act::grant || change.act == RoleChange::Act::revoke;
   if (!grants && !role.has("CREATEROLE")) {
-    return SqlError{"42501", "user " + role.name + " does not have CREATEROLE privilege"};
+    throw failure("42501", "user " + role.name + " does not have CREATEROLE privilege");
   }
   if (grants && !role.admin) {
-    return SqlError{"42501", "only users with the admin role are allowed to grant and revoke here"};
+    throw failure("42501", "only users with the admin role are allowed to grant and revoke here");
   }
   if (grants && is_of_system(change)) {
     const std::string verb = change.act == RoleChange::Act::grant ? "GRANT" : "REVOKE";
-    return SqlError{"42501", "cannot " + verb + " on system object"};
+    throw failure("42501", "cannot " + verb + " on system object");
   }
   if (change.password && !engine_.with([](Node& node) { return node.config().secure; })) {
-    return SqlError{"28P01", "setting or updating a password is not supported in insecure mode"};
+    throw failure("28P01", "setting or updating a password is not supported in insecure mode");
   }
   const bool system = change.on == RoleChange::On::system;
   if (system && !engine_.with([](Node& node) { return node.profile().has_system_privileges(); })) {
-    return SqlError{"42601", "at or near \"to\": syntax error"};
+    throw failure("42601", "at or near \"to\": syntax error");
   }
   if (grants && change.on == RoleChange::On::role) {
     for (const std::string& each : change.privileges) {
       if (each != "admin") {
-        return SqlError{"0A000", "unimplemented: the simulated node supports only the role admin"};
+        throw failure("0A000", "unimplemented: the simulated node supports only the role admin");
       }
     }
   }
-  return std::nullopt;
 }
 
-SqlResult<std::monostate> Roles::change(const Context& context, const RoleChange& change) {
-  if (auto error = check_change(context, change)) return *error;
-  for (const std::string& name : change.roles) {
-    if (auto error = change_one(context, change, name)) return *error;
-  }
-  return std::monostate{};
+void Roles::change(const Context& context, const RoleChange& change) {
+  check_change(context, change);
+  for (const std::string& name : change.roles) change_one(context, change, name);
 }
 
-std::optional<SqlError> Roles::change_one(const Context& context, const RoleChange& change,
-                                          const std::string& name) {
-  auto found = find(context, name);
-  if (auto* error = std::get_if<SqlError>(&found)) return *error;
-  auto& role = std::get<std::optional<Role>>(found);
+void Roles::change_one(const Context& context, const RoleChange& change, const std::string& name) {
+  auto role = find(context, name);
   const bool creates = change.act == RoleChange::Act::create;
-  if (creates && role && change.if_not_exists) return std::nullopt;
+  if (creates && role && change.if_not_exists) return;
   if (creates && role) {
-    return SqlError{"42710", "a role/user named " + name + " already exists"};
+    throw failure("42710", "a role/user named " + name + " already exists");
   }
   if (!creates && !role) {
-    return SqlError{"42704", "role/user \"" + name + "\" does not exist"};
+    throw failure("42704", "role/user \"" + name + "\" does not exist");
   }
   if (name == "root" && change.act != RoleChange::Act::grant) {
-    return SqlError{"42501", "role/user \"root\" cannot be changed here"};
+    throw failure("42501", "role/user \"root\" cannot be changed here");
   }
   Role next = role ? std::move(*role) : Role{};
   next.name = name;
@@ -214,19 +201,8 @@ std::optional<SqlError> Roles::change_one(const Context& context, const RoleChan
   } else {
     apply_options(next, change);
   }
-  return save(context, name, encode_role(next));
-}
-
-std::optional<SqlError> Roles::save(const Context& context, const std::string& name,
-                                    const std::string& text) {
-  cluster::KvRequest request;
-  request.range = cluster::kSystemConfigRange;
-  request.op = cluster::KvOp::write;
-  request.puts = {{"user/" + name, text, "*"}};
-  auto answer = ask_range(engine_, context, request);
-  if (auto* error = std::get_if<SqlError>(&answer)) return *error;
-  engine_.with([&](Node& node) { node.hear("user/" + name, text); });
-  return std::nullopt;
+  write_gossiped(engine_, context, cluster::kSystemConfigRange,
+                 {{"user/" + name, encode_role(next), "*"}});
 }
 
 }  // namespace faultline::sim::tables

@@ -39,21 +39,15 @@ class Roles {
   /// `engine` outlives this.
   explicit Roles(cluster::Engine& engine) : engine_(engine) {}
 
-  [[nodiscard]] sql::SqlResult<std::optional<Role>> find(const sql::Context& context,
-                                                         const std::string& name);
+  [[nodiscard]] std::optional<Role> find(const sql::Context& context, const std::string& name);
   /// The role of `context.user`. An unknown user has no privileges.
-  [[nodiscard]] sql::SqlResult<Role> of(const sql::Context& context);
-  [[nodiscard]] sql::SqlResult<std::monostate> change(const sql::Context& context,
-                                                      const sql::RoleChange& change);
+  [[nodiscard]] Role of(const sql::Context& context);
+  void change(const sql::Context& context, const sql::RoleChange& change);
 
  private:
-  [[nodiscard]] std::optional<sql::SqlError> check_change(const sql::Context& context,
-                                                          const sql::RoleChange& change);
-  [[nodiscard]] std::optional<sql::SqlError> change_one(const sql::Context& context,
-                                                        const sql::RoleChange& change,
-                                                        const std::string& name);
-  [[nodiscard]] std::optional<sql::SqlError> save(const sql::Context& context,
-                                                  const std::string& name, const std::string& text);
+  void check_change(const sql::Context& context, const sql::RoleChange& change);
+  void change_one(const sql::Context& context, const sql::RoleChange& change,
+                  const std::string& name);
 
   cluster::Engine& engine_;
 };

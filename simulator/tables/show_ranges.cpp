@@ -14,12 +14,10 @@ using cluster::Node;
 
 constexpr double kMegabyte = 1e6;
 
-SqlResult<std::vector<Descriptor>> ranges_of(Engine& engine, const Context& context,
-                                             const ShowRanges& asked) {
+std::vector<Descriptor> ranges_of(Engine& engine, const Context& context, const ShowRanges& asked) {
   auto found = read_descriptors(engine, context);
-  auto* descriptors = std::get_if<std::vector<Descriptor>>(&found);
-  if (descriptors != nullptr && asked.table_id) {
-    std::erase_if(*descriptors, [&](const Descriptor& each) {
+  if (asked.table_id) {
+    std::erase_if(found, [&](const Descriptor& each) {
       return each.table_id != *asked.table_id && each.range != asked.first_range;
     });
   }
@@ -28,12 +26,8 @@ SqlResult<std::vector<Descriptor>> ranges_of(Engine& engine, const Context& cont
 
 /// Up to 22.2, and 23.1 with the old behaviour: always includes leases.
 Rows read_old(const TableMaker& maker, const Context& context, const ShowRanges& asked) {
-  auto found = ranges_of(maker.engine, context, asked);
-  if (auto* error = std::get_if<SqlError>(&found)) return *error;
-  const auto& descriptors = std::get<std::vector<Descriptor>>(found);
-  const auto leases = ask_each_lease(maker.engine, maker.profile, context, descriptors);
-  if (const auto* error = std::get_if<SqlError>(&leases)) return *error;
-  const auto& answers = std::get<std::vector<LeaseAnswer>>(leases);
+  const auto descriptors = ranges_of(maker.engine, context, asked);
+  const auto answers = ask_each_lease(maker.engine, maker.profile, context, descriptors);
   return maker.engine.with([&](Node& node) {
     std::vector<Row> rows;
     for (std::size_t i = 0; i < descriptors.size(); ++i) {
@@ -93,14 +87,10 @@ Row new_row(Node& node, const ShowRanges& asked, const Descriptor& each, const L
 }
 
 Rows read_new(const TableMaker& maker, const Context& context, const ShowRanges& asked) {
-  auto found = ranges_of(maker.engine, context, asked);
-  if (auto* error = std::get_if<SqlError>(&found)) return *error;
-  const auto& descriptors = std::get<std::vector<Descriptor>>(found);
+  const auto descriptors = ranges_of(maker.engine, context, asked);
   std::vector<LeaseAnswer> answers;
   if (asked.details) {
-    auto leases = ask_each_lease(maker.engine, maker.profile, context, descriptors);
-    if (auto* error = std::get_if<SqlError>(&leases)) return *error;
-    answers = std::move(std::get<std::vector<LeaseAnswer>>(leases));
+    answers = ask_each_lease(maker.engine, maker.profile, context, descriptors);
   }
   return maker.engine.with([&](Node& node) {
     std::vector<Row> rows;
@@ -134,15 +124,14 @@ std::string new_columns(const ShowRanges& asked) {
 
 // For one table: SELECT until 22.2, ZONECONFIG from 23.1 on. For the whole cluster: as for
 // crdb_internal.ranges_no_leases.
-std::optional<SqlError> refused(const TableMaker& maker, const Context& context,
-                                const ShowRanges& asked) {
+void check_show_ranges(const TableMaker& maker, const Context& context, const ShowRanges& asked) {
   if (!asked.table_id) {
-    return refuse_read(maker.roles, maker.profile, context, Guard::ranges, "ranges_no_leases");
+    return check_read(maker.roles, maker.profile, context, Guard::ranges, "ranges_no_leases");
   }
   const auto dot = asked.table.find('.');
   const bool select = !maker.profile.since(cluster::Release::v23_1);
-  return refuse_table(maker.roles, context, select ? "SELECT" : "ZONECONFIG",
-                      asked.table.substr(0, dot), asked.table.substr(dot + 1));
+  check_table(maker.roles, context, select ? "SELECT" : "ZONECONFIG", asked.table.substr(0, dot),
+              asked.table.substr(dot + 1));
 }
 
 }  // namespace
@@ -160,7 +149,7 @@ std::unique_ptr<sql::Table> make_show_ranges(const TableMaker& maker, const Show
           : new_columns(asked);
   return std::make_unique<VirtualTable>(make_schema("", "show_ranges", 0, columns),
                                         [maker, asked, old](const Context& context) -> Rows {
-                                          if (auto no = refused(maker, context, asked)) return *no;
+                                          check_show_ranges(maker, context, asked);
                                           return old ? read_old(maker, context, asked)
                                                      : read_new(maker, context, asked);
                                         });

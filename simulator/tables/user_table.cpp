@@ -202,15 +202,11 @@ std::string UserTable::key_of(const Row& row) const {
   return key;
 }
 
-SqlError UserTable::duplicate(const std::vector<Row>& rows, const std::string& key) const {
-  SqlError error{
+sql::Failure UserTable::duplicate(const std::vector<Row>& rows, const std::string& key) const {
+  sql::SqlError error{
       "23505",
       "duplicate key value violates unique constraint \"" + record_.schema.name + "_pkey\"",
-      "",
-      "",
-      "errors.go",
-      134,
-      "NewUniquenessConstraintViolationError"};
+      "errors.go", 134, "NewUniquenessConstraintViolationError"};
   error.constraint = record_.schema.name + "_pkey";
   for (const Row& row : rows) {
     if (key_of(row) != key) continue;
@@ -223,7 +219,7 @@ SqlError UserTable::duplicate(const std::vector<Row>& rows, const std::string& k
     error.detail = "Key (" + names + ")=(" + values + ") already exists.";
     break;
   }
-  return error;
+  return {error};
 }
 
 TableRecord UserTable::record() const {
@@ -234,20 +230,17 @@ TableRecord UserTable::record() const {
   return heard ? *heard : record_;
 }
 
-std::optional<SqlError> UserTable::await_split(const Context& context,
-                                               const TableRecord& record) const {
+void UserTable::await_split(const Context& context, const TableRecord& record) const {
   const std::string known = encode_table(record);
-  const auto end = engine_.wait_until(patience_of(context), [&](cluster::Node& node) {
+  wait_until(engine_, context, [&](cluster::Node& node) {
     const auto text =
         node.gossip().value(cluster::row_key("table", record.id), cluster::wall_now());
     return text && *text != known;
   });
-  if (end != cluster::WaitEnd::answered) return wait_error(end);
-  return std::nullopt;
 }
 
 Rows UserTable::read(const Context& context) {
-  if (auto error = refused(context, "SELECT")) return *error;
+  check(context, "SELECT");
   const TableRecord record = this->record();
   const std::string prefix = context.first_key ? key_prefix({*context.first_key}) : "row";
   const std::string rows_key = record.rows_key();
@@ -259,11 +252,10 @@ Rows UserTable::read(const Context& context) {
   }
   for (const cluster::RangeNumber range : record.ranges(prefix)) {
     request.range = range;
-    auto found = ask_range(engine_, context, request);
-    if (auto* error = std::get_if<SqlError>(&found)) return *error;
-    for (const auto& [key, text] : std::get<cluster::KvReply>(found).rows) {
+    const auto reply = ask_range(engine_, context, request);
+    for (const auto& [key, text] : reply.rows) {
       if (key == kSplitsKey && text != "0" && record.splits.empty() && !record.shares_range) {
-        if (auto error = await_split(context, record)) return *error;
+        await_split(context, record);
         return read(context);
       }
       auto row = key.starts_with(rows_key) ? stored_row(text) : std::nullopt;
@@ -276,10 +268,8 @@ Rows UserTable::read(const Context& context) {
   return rows;
 }
 
-SqlResult<std::optional<std::int64_t>> UserTable::write(const Context& context,
-                                                        const TableRecord& record,
-                                                        Requests requests,
-                                                        std::string& conflict_key) {
+std::optional<std::int64_t> UserTable::write(const Context& context, const TableRecord& record,
+                                             Requests requests, std::string& conflict_key) {
   std::int64_t erased = 0;
   for (auto& [range, request] : requests) {
     request.range = range;
@@ -289,29 +279,26 @@ SqlResult<std::optional<std::int64_t>> UserTable::write(const Context& context,
       const char* expect = record.splits.empty() ? "" : "*";
       request.puts.push_back({kSplitsKey, std::to_string(record.splits.size()), expect});
     }
-    auto answer = ask_range(engine_, context, request);
-    if (auto* error = std::get_if<SqlError>(&answer)) return *error;
-    const auto& reply = std::get<cluster::KvReply>(answer);
+    const auto reply = ask_range(engine_, context, request);
     erased += reply.number;
     if (reply.status != cluster::KvStatus::conflict) continue;
     if (reply.conflict_key != kSplitsKey) {
       conflict_key = reply.conflict_key;
-      return std::optional<std::int64_t>(0);
+      return 0;
     }
-    if (auto error = await_split(context, record)) return *error;
-    return std::optional<std::int64_t>();
+    await_split(context, record);
+    return std::nullopt;
   }
-  return std::optional<std::int64_t>(erased);
+  return erased;
 }
 
-SqlResult<std::int64_t> UserTable::upsert(const Context& context, const std::vector<Row>& rows,
-                                          bool must_be_new) {
+std::int64_t UserTable::upsert(const Context& context, const std::vector<Row>& rows,
+                               bool must_be_new) {
   // An UPSERT also reads. The server checks SELECT first, as recorded.
-  for (const char* privilege : {"SELECT", "INSERT"}) {
-    if (auto error = refused(context, privilege)) return *error;
-  }
+  check(context, "SELECT");
+  check(context, "INSERT");
   if (rows.size() > kRowsPerStatementMax) {
-    return SqlError{"54000", "the simulated server supports at most 10000 rows per statement"};
+    throw failure("54000", "the simulated server supports at most 10000 rows per statement");
   }
   const TableRecord record = this->record();
   Requests requests;
@@ -320,20 +307,19 @@ SqlResult<std::int64_t> UserTable::upsert(const Context& context, const std::vec
     const std::string key = key_of(row);
     auto& request = requests[record.range_of(key)];
     for (const auto& earlier : request.puts) {
-      if (must_be_new && earlier.key == key) return duplicate(rows, key);
+      if (must_be_new && earlier.key == key) throw duplicate(rows, key);
     }
     request.puts.push_back({key, stored_text(row, mark), must_be_new ? "" : "*"});
   }
   std::string conflict_key;
   const auto done = write(context, record, std::move(requests), conflict_key);
-  if (const auto* error = std::get_if<SqlError>(&done)) return *error;
-  if (!conflict_key.empty()) return duplicate(rows, conflict_key);
-  if (!std::get<std::optional<std::int64_t>>(done)) return upsert(context, rows, must_be_new);
+  if (!conflict_key.empty()) throw duplicate(rows, conflict_key);
+  if (!done) return upsert(context, rows, must_be_new);
   return static_cast<std::int64_t>(rows.size());
 }
 
-SqlResult<std::int64_t> UserTable::erase(const Context& context, const std::vector<Row>& rows) {
-  if (auto error = refused(context, "DELETE")) return *error;
+std::int64_t UserTable::erase(const Context& context, const std::vector<Row>& rows) {
+  check(context, "DELETE");
   const TableRecord record = this->record();
   Requests requests;
   for (const Row& row : rows) {
@@ -341,27 +327,23 @@ SqlResult<std::int64_t> UserTable::erase(const Context& context, const std::vect
     requests[record.range_of(key)].erases.push_back(key);
   }
   std::string none;
-  const auto done = write(context, record, std::move(requests), none);
-  if (const auto* error = std::get_if<SqlError>(&done)) return *error;
-  const auto& erased = std::get<std::optional<std::int64_t>>(done);
-  return erased ? SqlResult<std::int64_t>(*erased) : erase(context, rows);
+  const auto erased = write(context, record, std::move(requests), none);
+  return erased ? *erased : erase(context, rows);
 }
 
-SqlResult<bool> UserTable::change(const Context& context,
-                                  const std::vector<sql::RowChange>& changes) {
+bool UserTable::change(const Context& context, const std::vector<sql::RowChange>& changes) {
   const TableRecord record = this->record();
   const std::string mark = unique_text();
   std::map<cluster::RangeNumber, std::map<std::string, std::string>> stored;
   Requests requests;
   for (const auto& [before, after] : changes) {
     const char* privilege = !before ? "INSERT" : after ? "UPDATE" : "DELETE";
-    if (auto error = refused(context, privilege)) return *error;
+    check(context, privilege);
     const std::string key = key_of(before ? *before : after.value());
     const auto range = record.range_of(key);
     if (!stored.contains(range)) {
       const auto found = read_range(engine_, context, range, "");
-      if (const auto* error = std::get_if<SqlError>(&found)) return *error;
-      stored[range] = {std::get<0>(found).begin(), std::get<0>(found).end()};
+      stored[range] = {found.begin(), found.end()};
     }
     const std::string& text = stored[range][key];
     if (stored_row(text) != before) return false;
@@ -371,10 +353,9 @@ SqlResult<bool> UserTable::change(const Context& context,
   }
   std::string conflict_key;
   const auto done = write(context, record, std::move(requests), conflict_key);
-  if (const auto* error = std::get_if<SqlError>(&done)) return *error;
-  if (conflict_key.empty()) return std::get<std::optional<std::int64_t>>(done).has_value();
+  if (conflict_key.empty()) return done.has_value();
   if (record.range_of(conflict_key) == stored.begin()->first) return false;
-  return sql::partly_committed();
+  throw sql::partly_committed();
 }
 
 }  // namespace faultline::sim::tables

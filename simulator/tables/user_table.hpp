@@ -53,12 +53,11 @@ class UserTable final : public sql::Table {
   /// With the splits that this node has heard of.
   TableRecord record() const;
   Rows read(const Context& context) override;
-  SqlResult<std::int64_t> upsert(const Context& context, const std::vector<Row>& rows,
-                                 bool must_be_new) override;
-  SqlResult<std::int64_t> erase(const Context& context, const std::vector<Row>& rows) override;
+  std::int64_t upsert(const Context& context, const std::vector<Row>& rows,
+                      bool must_be_new) override;
+  std::int64_t erase(const Context& context, const std::vector<Row>& rows) override;
   bool is_writable() const override { return true; }
-  SqlResult<bool> change(const Context& context,
-                         const std::vector<sql::RowChange>& changes) override;
+  bool change(const Context& context, const std::vector<sql::RowChange>& changes) override;
   [[nodiscard]] bool is_named(std::string_view database, std::string_view name) const {
     return record_.database == database && record_.schema.name == name;
   }
@@ -67,19 +66,15 @@ class UserTable final : public sql::Table {
   using Requests = std::map<cluster::RangeNumber, cluster::KvRequest>;
   /// Sends each to its range, and returns the rows erased. Nothing: the table was split meanwhile,
   /// and the caller must make its requests again.
-  [[nodiscard]] SqlResult<std::optional<std::int64_t>> write(const Context& context,
-                                                             const TableRecord& record,
-                                                             Requests requests,
-                                                             std::string& conflict_key);
+  [[nodiscard]] std::optional<std::int64_t> write(const Context& context, const TableRecord& record,
+                                                  Requests requests, std::string& conflict_key);
   /// Until this node hears of a split.
-  [[nodiscard]] std::optional<SqlError> await_split(const Context& context,
-                                                    const TableRecord& record) const;
+  void await_split(const Context& context, const TableRecord& record) const;
   [[nodiscard]] std::string key_of(const Row& row) const;
-  [[nodiscard]] SqlError duplicate(const std::vector<Row>& rows, const std::string& key) const;
+  [[nodiscard]] sql::Failure duplicate(const std::vector<Row>& rows, const std::string& key) const;
 
-  [[nodiscard]] std::optional<SqlError> refused(const Context& context,
-                                                const std::string& privilege) {
-    return refuse_table(roles_, context, privilege, record_.database, record_.schema.name);
+  void check(const Context& context, const std::string& privilege) {
+    check_table(roles_, context, privilege, record_.database, record_.schema.name);
   }
 
   cluster::Engine& engine_;

@@ -1,37 +1,22 @@
 #include "simulator/tables/virtual_table.hpp"
 
 #include "simulator/cluster/layout.hpp"
+#include "simulator/sql/failure.hpp"
 
 namespace faultline::sim::tables {
-namespace {
 
-SqlError read_only(const TableSchema& schema) {
-  return {"42809", "\"" + schema.name + "\" is a virtual object and cannot be modified"};
-}
-
-}  // namespace
-
-SqlResult<std::int64_t> VirtualTable::upsert(const Context& /*context*/,
-                                             const std::vector<Row>& /*rows*/,
-                                             bool /*must_be_new*/) {
-  return read_only(schema_);
-}
-
-SqlResult<std::int64_t> VirtualTable::erase(const Context& /*context*/,
-                                            const std::vector<Row>& /*rows*/) {
-  return read_only(schema_);
-}
-
-SqlError wait_error(cluster::WaitEnd end) {
-  if (end == cluster::WaitEnd::cancelled) {
-    return {"57014", "query execution canceled", "", "", "cancel_checker.go", 67, "init"};
-  }
-  return {"57014", "query execution canceled due to statement timeout", "", "", "errors.go", 254,
-          "init"};
+void need_answer(cluster::WaitEnd end) {
+  if (end == cluster::WaitEnd::cancelled) throw sql::query_canceled();
+  if (end == cluster::WaitEnd::timed_out) throw sql::query_timed_out();
 }
 
 cluster::Patience patience_of(const Context& context) {
   return {context.deadline, context.cancelled};
+}
+
+void wait_until(cluster::Engine& engine, const Context& context,
+                const std::function<bool(cluster::Node&)>& ready) {
+  need_answer(engine.wait_until(patience_of(context), ready));
 }
 
 void TableMaker::add(Guard guard, TableSchema schema, VirtualTable::Reader reader) const {
@@ -39,9 +24,7 @@ void TableMaker::add(Guard guard, TableSchema schema, VirtualTable::Reader reade
   list.push_back(std::make_unique<VirtualTable>(
       std::move(schema),
       [maker = *this, guard, name, reader = std::move(reader)](const Context& context) -> Rows {
-        if (auto refused = refuse_read(maker.roles, maker.profile, context, guard, name)) {
-          return *refused;
-        }
+        check_read(maker.roles, maker.profile, context, guard, name);
         return reader(context);
       }));
 }
@@ -49,54 +32,66 @@ void TableMaker::add(Guard guard, TableSchema schema, VirtualTable::Reader reade
 void TableMaker::add_from_memory(Guard guard, TableSchema schema,
                                  std::vector<Row> (*rows)(cluster::Node&)) const {
   add(guard, std::move(schema), [&engine = engine, rows](const Context& context) -> Rows {
-    if (auto error = need_database(engine, context)) return *error;
+    need_database(engine, context);
     return engine.with(rows);
   });
 }
 
-SqlError unavailable_error(cluster::Engine& engine, const cluster::KvReply& reply) {
+sql::Failure unavailable_error(cluster::Engine& engine, const cluster::KvReply& reply) {
   const bool breakers =
       engine.with([](cluster::Node& node) { return node.profile().circuit_breakers(); });
-  if (!breakers) return {"XXUUU", reply.actual};
+  if (!breakers) return failure("XXUUU", reply.actual);
   const bool ambiguous = reply.number != 0;
-  return {ambiguous ? "40003" : "58C00", reply.actual};
+  return failure(ambiguous ? "40003" : "58C00", reply.actual);
 }
 
-SqlResult<cluster::KvReply> ask_range(cluster::Engine& engine, const Context& context,
-                                      const cluster::KvRequest& request) {
+cluster::KvReply ask_range(cluster::Engine& engine, const Context& context,
+                           const cluster::KvRequest& request) {
   cluster::KvReply reply;
-  const auto end = engine.ask(request, patience_of(context), reply);
-  if (end != cluster::WaitEnd::answered) return wait_error(end);
-  if (reply.status == cluster::KvStatus::unavailable) return unavailable_error(engine, reply);
+  need_answer(engine.ask(request, patience_of(context), reply));
+  if (reply.status == cluster::KvStatus::unavailable) throw unavailable_error(engine, reply);
   return reply;
 }
 
-std::optional<SqlError> need_database(cluster::Engine& engine, const Context& context) {
+void need_database(cluster::Engine& engine, const Context& context) {
   if (context.database == "system" || context.database.empty() || context.database_qualified) {
-    return std::nullopt;
+    return;
   }
   const bool cached =
       engine.with([&](cluster::Node& node) { return node.database_cached(context.database); });
-  if (cached) return std::nullopt;
+  if (cached) return;
   cluster::KvRequest request;
   request.range = cluster::kNamespaceRange;
   request.keys = {"database/" + context.database};
-  auto answer = ask_range(engine, context, request);
-  if (auto* error = std::get_if<SqlError>(&answer)) return *error;
+  ask_range(engine, context, request);
   engine.with([&](cluster::Node& node) { node.cache_database(context.database); });
-  return std::nullopt;
 }
 
-SqlResult<std::vector<std::pair<std::string, std::string>>> read_range(cluster::Engine& engine,
-                                                                       const Context& context,
-                                                                       cluster::RangeNumber range,
-                                                                       const std::string& prefix) {
+std::vector<std::pair<std::string, std::string>> read_range(cluster::Engine& engine,
+                                                            const Context& context,
+                                                            cluster::RangeNumber range,
+                                                            const std::string& prefix) {
   cluster::KvRequest request;
   request.range = range;
   request.prefix = prefix;
-  auto answer = ask_range(engine, context, request);
-  if (auto* error = std::get_if<SqlError>(&answer)) return *error;
-  return std::move(std::get<cluster::KvReply>(answer).rows);
+  return ask_range(engine, context, request).rows;
+}
+
+bool write_range(cluster::Engine& engine, const Context& context, cluster::RangeNumber range,
+                 const std::vector<cluster::ConditionalPut>& puts) {
+  cluster::KvRequest request;
+  request.range = range;
+  request.op = cluster::KvOp::write;
+  request.puts = puts;
+  return ask_range(engine, context, request).status != cluster::KvStatus::conflict;
+}
+
+void write_gossiped(cluster::Engine& engine, const Context& context, cluster::RangeNumber range,
+                    const std::vector<cluster::ConditionalPut>& puts) {
+  write_range(engine, context, range, puts);
+  engine.with([&](cluster::Node& node) {
+    for (const auto& put : puts) node.hear(put.key, put.value);
+  });
 }
 
 }  // namespace faultline::sim::tables

@@ -14,13 +14,12 @@
 namespace faultline::sim::tables {
 
 using sql::Context;
+using sql::failure;
 using sql::Row;
-using sql::SqlError;
-using sql::SqlResult;
 using sql::TableSchema;
 using sql::Value;
 
-using Rows = SqlResult<std::vector<Row>>;
+using Rows = std::vector<Row>;
 
 /// A read-only table whose rows are computed when it is read. Any thread.
 class VirtualTable final : public sql::Table {
@@ -31,9 +30,6 @@ class VirtualTable final : public sql::Table {
 
   const TableSchema& schema() const override { return schema_; }
   Rows read(const Context& context) override { return reader_(context); }
-  SqlResult<std::int64_t> upsert(const Context& context, const std::vector<Row>& rows,
-                                 bool must_be_new) override;
-  SqlResult<std::int64_t> erase(const Context& context, const std::vector<Row>& rows) override;
 
  private:
   TableSchema schema_;
@@ -56,26 +52,35 @@ struct TableMaker {
                        std::vector<Row> (*rows)(cluster::Node&)) const;
 };
 
-/// The error of a statement that ended without an answer.
-[[nodiscard]] SqlError wait_error(cluster::WaitEnd end);
+/// Throws 57014 if the wait ended without an answer.
+void need_answer(cluster::WaitEnd end);
 [[nodiscard]] cluster::Patience patience_of(const Context& context);
+/// Waits until `ready` returns true, or throws 57014.
+void wait_until(cluster::Engine& engine, const Context& context,
+                const std::function<bool(cluster::Node&)>& ready);
 
 /// Looks up the session's database. Without quorum this hangs, except for database system and
 /// databases that this node has looked up before.
-[[nodiscard]] std::optional<SqlError> need_database(cluster::Engine& engine,
-                                                    const Context& context);
+void need_database(cluster::Engine& engine, const Context& context);
 
 /// Sends one request to its range and waits. Errors: the wait ended (57014), or a circuit
 /// breaker answered (58C00; 40003 for a write that may have happened; XXUUU in 22.1).
-[[nodiscard]] SqlResult<cluster::KvReply> ask_range(cluster::Engine& engine, const Context& context,
-                                                    const cluster::KvRequest& request);
+cluster::KvReply ask_range(cluster::Engine& engine, const Context& context,
+                           const cluster::KvRequest& request);
 /// The error for a reply of status `unavailable`.
-[[nodiscard]] SqlError unavailable_error(cluster::Engine& engine, const cluster::KvReply& reply);
+[[nodiscard]] sql::Failure unavailable_error(cluster::Engine& engine,
+                                             const cluster::KvReply& reply);
 
-/// Rows of a range whose keys begin with `prefix`, or why there are none.
-[[nodiscard]] SqlResult<std::vector<std::pair<std::string, std::string>>> read_range(
+/// Rows of a range whose keys begin with `prefix`.
+[[nodiscard]] std::vector<std::pair<std::string, std::string>> read_range(
     cluster::Engine& engine, const Context& context, cluster::RangeNumber range,
     const std::string& prefix);
+/// Writes rows of a range. Returns false if the condition of one of them does not hold.
+bool write_range(cluster::Engine& engine, const Context& context, cluster::RangeNumber range,
+                 const std::vector<cluster::ConditionalPut>& puts);
+/// Writes rows that are gossiped, and lets this node know them at once.
+void write_gossiped(cluster::Engine& engine, const Context& context, cluster::RangeNumber range,
+                    const std::vector<cluster::ConditionalPut>& puts);
 
 [[nodiscard]] inline Value micros(cluster::Time time) { return sql::Micros{time / 1000}; }
 
@@ -97,7 +102,7 @@ struct ShowRanges {
 /// Whether SHOW RANGES and ranges_no_leases still have their old columns.
 [[nodiscard]] bool has_old_ranges(cluster::Engine& engine, const cluster::Profile& profile);
 /// Every range's descriptor in key order with its true end, from meta2.
-[[nodiscard]] SqlResult<std::vector<cluster::Descriptor>> read_descriptors(cluster::Engine& engine,
-                                                                           const Context& context);
+[[nodiscard]] std::vector<cluster::Descriptor> read_descriptors(cluster::Engine& engine,
+                                                                const Context& context);
 
 }  // namespace faultline::sim::tables

@@ -20,14 +20,11 @@ class Access {
   /// What reading the table says to user usr with that role; "" when it may.
   std::string refusal(const std::string& name, Guard guard) {
     node_.hear("user/usr", encode_role(role_));
-    const auto error = refuse_read(roles_, node_.profile(), context(), guard, name);
-    EXPECT_EQ(error ? error->sqlstate : "42501", "42501");
-    return error ? error->message : "";
+    return message_of([&] { check_read(roles_, node_.profile(), context(), guard, name); });
   }
   std::string setting_refusal(bool sets) {
     node_.hear("user/usr", encode_role(role_));
-    const auto error = refuse_setting(roles_, node_.profile(), context(), "version", sets);
-    return error ? error->message : "";
+    return message_of([&] { check_setting(roles_, node_.profile(), context(), "version", sets); });
   }
   static sql::Context context() {
     sql::Context context;
@@ -36,6 +33,15 @@ class Access {
   }
 
  private:
+  static std::string message_of(const std::function<void()>& check) {
+    try {
+      check();
+      return "";
+    } catch (const sql::Failure& thrown) {
+      EXPECT_EQ(thrown.error.sqlstate, "42501");
+      return thrown.error.message;
+    }
+  }
   static cluster::NodeConfig config_of(Release release) {
     cluster::NodeConfig config;
     config.profile = &cluster::profile(release);

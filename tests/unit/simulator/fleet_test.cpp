@@ -110,15 +110,12 @@ TEST(FleetPlan, LiveNodesRenewTheirRecordsAndDeadOnesDoNot) {
   }
 }
 
-sql::SqlResult<std::vector<sql::Row>> read(FleetCatalog& catalog, const char* name,
-                                           const sql::Context& context = {}) {
+std::vector<sql::Row> read(FleetCatalog& catalog, const char* name,
+                           const sql::Context& context = {}) {
   sql::Table* table = catalog.find_table("system", "crdb_internal", name);
-  if (table == nullptr) return sql::SqlError{"42P01", name};
+  if (table == nullptr) throw sql::failure("42P01", name);
   auto rows = table->read(context);
-  if (const auto* found = std::get_if<std::vector<sql::Row>>(&rows)) {
-    for (const sql::Row& row : *found)
-      EXPECT_EQ(row.size(), table->schema().columns.size()) << name;
-  }
+  for (const sql::Row& row : rows) EXPECT_EQ(row.size(), table->schema().columns.size()) << name;
   return rows;
 }
 
@@ -135,13 +132,11 @@ TEST(FleetCatalog, EveryTableHasRowsAsWideAsItsColumnsInEveryRelease) {
         {"node_build_info", 6},  {"node_runtime_info", 12}};
     for (const auto& [name, count] : expected) {
       const auto rows = read(catalog, name.c_str());
-      ASSERT_TRUE(std::holds_alternative<std::vector<sql::Row>>(rows)) << name;
-      EXPECT_EQ(std::get<std::vector<sql::Row>>(rows).size(), count) << name;
+      EXPECT_EQ(rows.size(), count) << name;
     }
     for (const char* name : {"gossip_alerts", "node_metrics", "cluster_settings"}) {
       const auto rows = read(catalog, name);
-      ASSERT_TRUE(std::holds_alternative<std::vector<sql::Row>>(rows)) << name;
-      EXPECT_FALSE(std::get<std::vector<sql::Row>>(rows).empty()) << name;
+      EXPECT_FALSE(rows.empty()) << name;
     }
   }
 }
@@ -151,12 +146,13 @@ TEST(FleetCatalog, KvTablesEndAtTheDeadlineOnceTheSystemIsLost) {
   FleetCatalog catalog(plan, 1, cluster::wall_now());
   sql::Context context;
   context.deadline = std::chrono::steady_clock::now();
-  const auto rows = read(catalog, "kv_node_status", context);
-  const auto* error = std::get_if<sql::SqlError>(&rows);
-  ASSERT_NE(error, nullptr);
-  EXPECT_EQ(error->sqlstate, "57014");
-  EXPECT_TRUE(
-      std::holds_alternative<std::vector<sql::Row>>(read(catalog, "gossip_nodes", context)));
+  try {
+    read(catalog, "kv_node_status", context);
+    ADD_FAILURE() << "the read ends with an error";
+  } catch (const sql::Failure& thrown) {
+    EXPECT_EQ(thrown.error.sqlstate, "57014");
+  }
+  EXPECT_NO_THROW(read(catalog, "gossip_nodes", context));
 }
 
 TEST(FleetOptions, NameTheFlagThatIsWrong) {

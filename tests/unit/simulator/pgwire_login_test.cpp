@@ -24,9 +24,9 @@ std::string password_message(const std::string& payload) {
 /// usr has the password "usrpw", nopw none; away cannot be looked up without quorum.
 class Accounts final : public sql::FakeCatalog {
  public:
-  sql::SqlResult<std::optional<sql::Account>> find_account(const sql::Context& /*context*/,
-                                                           const std::string& user) override {
-    if (user == "away") return sql::SqlError{"57014", "query execution canceled"};
+  std::optional<sql::Account> find_account(const sql::Context& /*context*/,
+                                           const std::string& user) override {
+    if (user == "away") throw sql::failure("57014", "query execution canceled");
     if (user == "locked") return std::optional(sql::Account{"", false, {}});
     if (user == "root" || user == "nopw") return std::optional(sql::Account{});
     if (user != "usr") return std::optional<sql::Account>();

@@ -25,29 +25,28 @@ class FakeTable : public Table {
 
   const TableSchema& schema() const override { return schema_; }
 
-  SqlResult<std::vector<Row>> read(const Context& context) override {
+  std::vector<Row> read(const Context& context) override {
     const std::lock_guard lock(mutex_);
     contexts.push_back(context);
     was_read = true;
     while (hangs) {
       if (context.cancelled != nullptr && context.cancelled->load()) {
-        return SqlError{"57014", "query execution canceled"};
+        throw failure("57014", "query execution canceled");
       }
       if (context.deadline && std::chrono::steady_clock::now() >= *context.deadline) {
-        return SqlError{"57014", "query execution canceled due to statement timeout"};
+        throw failure("57014", "query execution canceled due to statement timeout");
       }
       (void)::poll(nullptr, 0, 1);
     }
     return rows_;
   }
 
-  SqlResult<std::int64_t> upsert(const Context&, const std::vector<Row>& rows,
-                                 bool must_be_new) override {
+  std::int64_t upsert(const Context&, const std::vector<Row>& rows, bool must_be_new) override {
     const std::lock_guard lock(mutex_);
     for (const Row& row : rows) {
       std::erase_if(rows_, [&](const Row& old) { return !must_be_new && old[0] == row[0]; });
       for (const Row& old : rows_) {
-        if (old[0] == row[0]) return SqlError{"23505", "duplicate key value"};
+        if (old[0] == row[0]) throw failure("23505", "duplicate key value");
       }
       rows_.push_back(row);
     }
@@ -55,8 +54,8 @@ class FakeTable : public Table {
   }
 
   bool is_writable() const override { return schema().schema == "public"; }
-  SqlResult<bool> change(const Context& context, const std::vector<RowChange>& changes) override {
-    const auto now = std::get<std::vector<Row>>(read(context));
+  bool change(const Context& context, const std::vector<RowChange>& changes) override {
+    const auto now = read(context);
     for (const auto& one : changes) {
       if (one.before && std::find(now.begin(), now.end(), *one.before) == now.end()) return false;
     }
@@ -66,7 +65,7 @@ class FakeTable : public Table {
     }
     return true;
   }
-  SqlResult<std::int64_t> erase(const Context&, const std::vector<Row>& rows) override {
+  std::int64_t erase(const Context&, const std::vector<Row>& rows) override {
     const std::lock_guard lock(mutex_);
     return static_cast<std::int64_t>(std::erase_if(rows_, [&](const Row& old) {
       return std::find(rows.begin(), rows.end(), old) != rows.end();
@@ -110,31 +109,27 @@ class FakeCatalog : public Catalog {
   bool has_database(std::string_view database) const override {
     return databases_.contains(std::string(database));
   }
-  SqlResult<std::monostate> create_database(const Context&, const std::string& name,
-                                            bool if_not_exists) override {
+  void create_database(const Context&, const std::string& name, bool if_not_exists) override {
     if (!databases_.insert(name).second && !if_not_exists) {
-      return SqlError{"42P04", "database \"" + name + "\" already exists"};
+      throw failure("42P04", "database \"" + name + "\" already exists");
     }
-    return std::monostate{};
   }
-  SqlResult<std::monostate> create_table(const Context&, const std::string& database,
-                                         TableSchema schema, bool if_not_exists) override {
+  void create_table(const Context&, const std::string& database, TableSchema schema,
+                    bool if_not_exists) override {
     if (find_table(database, "public", schema.name) != nullptr) {
-      if (if_not_exists) return std::monostate{};
-      return SqlError{"42P07",
-                      "relation \"" + database + ".public." + schema.name + "\" already exists"};
+      if (if_not_exists) return;
+      throw failure("42P07",
+                    "relation \"" + database + ".public." + schema.name + "\" already exists");
     }
     add(database, std::move(schema), {});
-    return std::monostate{};
   }
   std::optional<std::string> cluster_setting(const std::string& name) const override {
     const auto found = settings_.find(name);
     return found == settings_.end() ? std::nullopt : std::optional(found->second);
   }
-  SqlResult<std::monostate> set_cluster_setting(const Context&, const std::string& name,
-                                                const std::string& value) override {
+  void set_cluster_setting(const Context&, const std::string& name,
+                           const std::string& value) override {
     settings_[name] = value;
-    return std::monostate{};
   }
 
   FakeTable& add(const std::string& database, TableSchema schema, std::vector<Row> rows) {

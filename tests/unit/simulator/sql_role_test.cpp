@@ -18,10 +18,7 @@ class RoleCatalog final : public FakeCatalog {
     made.unsafe_internals = unsafe;
     return made;
   }
-  SqlResult<std::monostate> change_roles(const Context&, const RoleChange& change) override {
-    last = change;
-    return std::monostate{};
-  }
+  void change_roles(const Context&, const RoleChange& change) override { last = change; }
   std::optional<bool> unsafe;
   RoleChange last;
 };

@@ -9,23 +9,16 @@ namespace {
 /// Keeps the last change.
 class ZoneCatalog final : public FakeCatalog {
  public:
-  SqlResult<std::monostate> configure_zone(const Context&, const ZoneChange& change) override {
-    last = change;
-    return std::monostate{};
-  }
-  SqlResult<std::monostate> split_table(const Context&, const std::string& database,
-                                        const std::string& table,
-                                        const std::vector<Row>& keys) override {
+  void configure_zone(const Context&, const ZoneChange& change) override { last = change; }
+  void split_table(const Context&, const std::string& database, const std::string& table,
+                   const std::vector<Row>& keys) override {
     split = database + "." + table;
     split_keys = keys;
-    return std::monostate{};
   }
-  SqlResult<std::monostate> scatter_table(const Context&, const std::string& database,
-                                          const std::string& table,
-                                          const std::vector<Row>& span) override {
+  void scatter_table(const Context&, const std::string& database, const std::string& table,
+                     const std::vector<Row>& span) override {
     split_keys = span;
     scattered = database + "." + table;
-    return std::monostate{};
   }
   ZoneChange last;
   std::string scattered;
