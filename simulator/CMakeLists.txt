@@ -12,7 +12,7 @@ faultline_library(faultline_sim_sql
     sql/real_server.cpp sql/scram.cpp sql/select.cpp sql/session.cpp sql/settings.cpp sql/show.cpp sql/source.cpp sql/types.cpp
     sql/unsafe_internals.cpp sql/write.cpp
     tables/access.cpp tables/catalog.cpp tables/gossip_tables.cpp tables/kv_tables.cpp tables/local_tables.cpp tables/range_tables.cpp
-    tables/roles.cpp tables/schemas.cpp tables/settings.cpp tables/show_ranges.cpp tables/user_table.cpp tables/virtual_table.cpp
+    tables/roles.cpp tables/schemas.cpp tables/settings.cpp tables/user_table.cpp tables/virtual_table.cpp
   LINKS faultline_sim_cluster)
 
 faultline_library(faultline_sim

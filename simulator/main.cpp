@@ -240,10 +240,9 @@ Result<FleetNode> start_fleet_node(asio::io_context& io, const fleet::FleetPlan&
   made.catalog = std::make_unique<fleet::FleetCatalog>(plan, node, started);
   auto sql = pgwire::Server::create({options.host, port(options.sql_port)}, *made.catalog, {});
   if (!sql) return sql.error();
-  auto http = http::Server::create(io, options.host, port(options.http_port),
-                                   [&plan, node, started](std::string_view target) {
-                                     return fleet::page(plan, node, started, target);
-                                   });
+  auto http = http::Server::create(
+      io, options.host, port(options.http_port),
+      [&plan, node](std::string_view target) { return fleet::page(plan, node, target); });
   if (!http) return http.error();
   made.sql = std::move(*sql);
   made.http = std::move(*http);

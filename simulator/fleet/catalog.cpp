@@ -1,5 +1,4 @@
 // The tables of a node of a fleet. Those in KV hang when the system ranges are lost.
-#include <algorithm>
 #include <functional>
 
 #include <poll.h>
@@ -10,7 +9,6 @@
 #include "simulator/cluster/gauges.hpp"
 #include "simulator/fleet/fleet.hpp"
 #include "simulator/sql/failure.hpp"
-#include "simulator/tables/range_rows.hpp"
 #include "simulator/tables/schemas.hpp"
 #include "simulator/tables/settings.hpp"
 #include "simulator/tables/virtual_table.hpp"
@@ -37,13 +35,6 @@ using Reader = std::vector<Row> (*)(const View&);
 
 sql::Failure read_only() { return sql::failure("0A000", "unimplemented: a fleet is read-only"); }
 
-std::string text(const char* plain) { return plain; }
-
-std::string expiration_text(cluster::Time expiration) {
-  const std::string nanos = std::to_string(cluster::kSecond + expiration % cluster::kSecond);
-  return std::to_string(expiration / cluster::kSecond) + "." + nanos.substr(1) + ",0";
-}
-
 // The totals of all stores of a node.
 StoreTotals node_totals(const FleetPlan& plan, std::int64_t node) {
   StoreTotals sum;
@@ -65,10 +56,15 @@ std::vector<Row> gossip_nodes(const View& view) {
                              ? expiration(view.plan, node, view.started, view.now) > view.now
                              : !view.plan.dead(node);
     const StoreTotals totals = view.plan.dead(node) ? StoreTotals{} : node_totals(view.plan, node);
-    rows.push_back({node, text("tcp"), sql, sql, text("tcp"), sql, sql, text("[]"),
-                    view.plan.locality(node), text(""), text(options.profile->server_version),
-                    options.profile->tag_text(), micros(view.started), is_live, totals.replicas,
-                    totals.leaseholders});
+    const cluster::NodeDescriptor each{node,
+                                       sql,
+                                       sql,
+                                       "",
+                                       view.plan.locality(node),
+                                       view.started,
+                                       options.profile->tag_text(),
+                                       options.profile->server_version};
+    rows.push_back(tables::gossip_node_row(each, is_live, totals.replicas, totals.leaseholders));
   }
   return rows;
 }
@@ -77,7 +73,7 @@ std::vector<Row> gossip_liveness(const View& view) {
   std::vector<Row> rows;
   for (std::int64_t node = 1; node <= view.plan.options().nodes; ++node) {
     const cluster::Time until = expiration(view.plan, node, view.started, view.now);
-    rows.push_back({node, std::int64_t{1}, expiration_text(until), false, false, text("active"),
+    rows.push_back({node, std::int64_t{1}, tables::expiration_text(until), false, false, "active",
                     micros(view.now)});
   }
   return rows;
@@ -98,8 +94,8 @@ std::vector<Row> gossip_alerts(const View& view) {
     for (const auto& [name, count] : {std::pair("ranges.unavailable", totals.unavailable),
                                       {"ranges.underreplicated", totals.underreplicated}}) {
       if (count == 0) continue;
-      rows.push_back({view.plan.node_of(store), store, text("metrics"), text(name),
-                      static_cast<double>(count)});
+      rows.push_back(
+          {view.plan.node_of(store), store, "metrics", name, static_cast<double>(count)});
     }
   }
   return rows;
@@ -124,17 +120,7 @@ std::vector<Row> node_metrics(const View& view) {
 }
 
 std::vector<Row> node_build_info(const View& view) {
-  const cluster::Profile& profile = *view.plan.options().profile;
-  std::vector<Row> rows;
-  for (const auto& [field, value] : {std::pair("Name", text("CockroachDB")),
-                                     {"ClusterID", text("fleet-of-the-simulator")},
-                                     {"Organization", text("")},
-                                     {"Build", profile.version_text()},
-                                     {"Version", profile.tag_text()},
-                                     {"Channel", text("unknown")}}) {
-    rows.push_back({view.node, text(field), value});
-  }
-  return rows;
+  return tables::build_info_rows(*view.plan.options().profile, view.node, "fleet-of-the-simulator");
 }
 
 std::vector<Row> node_runtime_info(const View& view) {
@@ -149,7 +135,7 @@ std::vector<Row> node_runtime_info(const View& view) {
                                        {"Host", options.host},
                                        {"Port", std::to_string(port + view.node - 1)},
                                        {"URI", std::string("/")}}) {
-      rows.push_back({view.node, text(component), text(field), value});
+      rows.push_back({view.node, component, field, value});
     }
   }
   return rows;
@@ -171,26 +157,26 @@ std::vector<Row> kv_node_status(const View& view) {
     // The last row of a dead node stays.
     const cluster::Time updated = view.plan.dead(node) ? view.started : view.now;
     rows.push_back({node,
-                    text("tcp"),
+                    "tcp",
                     address_of(options, options.sql_port, node),
-                    text("[]"),
+                    "[]",
                     view.plan.locality(node),
-                    text(options.profile->server_version),
-                    text(options.profile->go_version),
+                    options.profile->server_version,
+                    options.profile->go_version,
                     options.profile->tag_text(),
-                    text(""),
-                    text("crdbsim"),
-                    text("gcc 12.2.0"),
-                    text("linux amd64"),
-                    text("CCL"),
-                    text("development"),
-                    text(""),
+                    "",
+                    "crdbsim",
+                    "gcc 12.2.0",
+                    "linux amd64",
+                    "CCL",
+                    "development",
+                    "",
                     micros(view.started),
                     micros(updated),
-                    text("{}"),
-                    text("[]"),
-                    text("[]"),
-                    text("{}")});
+                    "{}",
+                    "[]",
+                    "[]",
+                    "{}"});
   }
   return rows;
 }
@@ -205,41 +191,25 @@ std::vector<Row> kv_store_status(const View& view) {
                           {"ranges.underreplicated", totals.underreplicated},
                           {"replicas", totals.replicas},
                           {"replicas.leaseholders", totals.leaseholders}};
-    rows.push_back({view.plan.node_of(store), store, text("[]"), std::int64_t{1'000'000'000'000},
+    rows.push_back({view.plan.node_of(store), store, "[]", std::int64_t{1'000'000'000'000},
                     std::int64_t{500'000'000'000}, std::int64_t{500'000'000'000}, std::int64_t{0},
                     totals.replicas, totals.leaseholders, 0.0, quantiles, quantiles, metrics.dump(),
-                    text(R"({"encrypted": false, "simulated": true})")});
+                    R"({"encrypted": false, "simulated": true})"});
   }
   return rows;
 }
 
-Row range_row(const View& view, cluster::RangeNumber range, bool names) {
-  const cluster::Descriptor each = view.plan.descriptor(range);
-  sql::IntArray sorted = each.stores;
-  std::ranges::sort(sorted);
-  sql::TextArray localities;
-  for (const std::int64_t store : sorted) {
-    localities.emplace_back(view.plan.locality(view.plan.node_of(store)));
-  }
-  Row row;
-  row.reserve(19);
-  row.insert(row.end(), {each.range, tables::bytes_of(each.start_key), each.start_pretty,
-                         tables::bytes_of(each.end_key), each.end_pretty});
-  if (names) {
-    row.insert(row.end(), {each.table_id, each.database, each.schema, each.table, std::string()});
-  }
-  row.insert(row.end(), {sorted, std::move(localities), each.stores, sql::IntArray{},
-                         sql::IntArray{}, sql::Null{}});
-  return row;
-}
-
 Rows ranges(const View& view, const Context& context, bool with_leases) {
   const cluster::Profile& profile = *view.plan.options().profile;
+  const auto locality = [&](std::int64_t store) {
+    return view.plan.locality(view.plan.node_of(store));
+  };
   std::vector<Row> rows;
   rows.reserve(static_cast<std::size_t>(view.plan.options().ranges));
   for (cluster::RangeNumber range = 1; range <= view.plan.options().ranges; ++range) {
     if (context.cancelled != nullptr && context.cancelled->load()) throw sql::query_canceled();
-    Row row = range_row(view, range, !profile.ranges_without_names());
+    Row row =
+        tables::range_row(view.plan.descriptor(range), !profile.ranges_without_names(), locality);
     if (with_leases) {
       const std::int64_t holder = view.plan.leaseholder(view.plan.placement(range));
       row.push_back(holder == 0 ? Value(sql::Null{}) : Value(holder));
@@ -310,10 +280,7 @@ FleetCatalog::FleetCatalog(const FleetPlan& plan, std::int64_t node, cluster::Ti
 }
 
 sql::NodeIdentity FleetCatalog::identity() const {
-  const cluster::Profile& profile = *plan_.options().profile;
-  sql::NodeIdentity made{node_, profile.version_text()};
-  if (profile.has_unsafe_internals()) made.unsafe_internals = !profile.unsafe_internals_off();
-  return made;
+  return tables::identity_of(*plan_.options().profile, node_);
 }
 
 sql::Table* FleetCatalog::find_table(std::string_view database, std::string_view schema,

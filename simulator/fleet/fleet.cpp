@@ -49,12 +49,6 @@ double store_value(const FleetPlan& plan, std::int64_t store, const std::string&
   return 0;
 }
 
-http::Page unavailable(const std::string& message) {
-  return {503, "application/json",
-          "{\n  \"error\": \"" + message + "\",\n  \"code\": 14,\n  \"message\": \"" + message +
-              "\",\n  \"details\": [\n  ]\n}"};
-}
-
 }  // namespace
 
 double metric_value(const FleetPlan& plan, std::int64_t node, std::int64_t store,
@@ -75,18 +69,17 @@ cluster::Time expiration(const FleetPlan& plan, std::int64_t node, cluster::Time
   return now - (now + phase) % interval + timing.liveness_ttl();
 }
 
-http::Page page(const FleetPlan& plan, std::int64_t node, cluster::Time /*started*/,
-                std::string_view target) {
+http::Page page(const FleetPlan& plan, std::int64_t node, std::string_view target) {
   const std::string_view path = target.substr(0, target.find('?'));
   if (path == "/health" || path == "/_admin/v1/health") {
     const bool ready = target.find("ready=") != std::string_view::npos;
-    if (ready && plan.lost()) return unavailable("node is not healthy");
-    return {200, "application/json", "{\n\n}"};
+    if (ready && plan.lost()) return http::unavailable("node is not healthy");
+    return http::healthy();
   }
   if (path == "/_status/vars") {
     return {200, http::kVarsType, live_vars(plan, node, cluster::wall_now()), plan.fixed_vars()};
   }
-  return {404, "text/plain; charset=utf-8", "404 page not found\n"};
+  return http::not_found();
 }
 
 }  // namespace faultline::sim::fleet

@@ -19,8 +19,7 @@ namespace faultline::sim::fleet {
                                        cluster::Time started, cluster::Time now);
 
 /// The response of node `node` to GET `target`.
-[[nodiscard]] http::Page page(const FleetPlan& plan, std::int64_t node, cluster::Time started,
-                              std::string_view target);
+[[nodiscard]] http::Page page(const FleetPlan& plan, std::int64_t node, std::string_view target);
 
 /// The system tables of one node of the fleet, read-only. Any thread.
 class FleetCatalog final : public sql::Catalog {

@@ -11,16 +11,8 @@ using cluster::MetricKind;
 using cluster::Node;
 using cluster::Phase;
 
-// Exactly as recorded, because monitoring tools match these texts.
-Page unavailable(const std::string& message) {
-  return {503, "application/json",
-          "{\n  \"error\": \"" + message + "\",\n  \"code\": 14,\n  \"message\": \"" + message +
-              "\",\n  \"details\": [\n  ]\n}"};
-}
-
 Page health(const Node& node, bool ready) {
-  const Page fine{200, "application/json", "{\n\n}"};
-  if (!ready) return fine;
+  if (!ready) return healthy();
   switch (node.phase()) {
     case Phase::uninitialised: return unavailable("node is waiting for cluster initialization");
     case Phase::starting: return unavailable("liveness record not found");
@@ -29,7 +21,7 @@ Page health(const Node& node, bool ready) {
   }
   const auto own = node.liveness(node.self());
   if (own && own->membership != "active") return unavailable("node is shutting down");
-  return node.live_now() ? fine : unavailable("node is not healthy");
+  return node.live_now() ? healthy() : unavailable("node is not healthy");
 }
 
 /// With virtual clusters the page is that of the default one, unless the query names the system's.
@@ -53,6 +45,13 @@ VarsValues values_of(const Node& node) {
 
 }  // namespace
 
+// Exactly as recorded, because monitoring tools match these texts.
+Page unavailable(const std::string& message) {
+  return {503, "application/json",
+          "{\n  \"error\": \"" + message + "\",\n  \"code\": 14,\n  \"message\": \"" + message +
+              "\",\n  \"details\": [\n  ]\n}"};
+}
+
 Page Pages::operator()(std::string_view target) {
   const auto question = target.find('?');
   const std::string_view path = target.substr(0, question);
@@ -70,7 +69,7 @@ Page Pages::operator()(std::string_view target) {
       owner = {&node.profile(), node.self(), node.store_ids(), tenant_of(node, query)};
       return {200, kVarsType, live_families(owner, values_of(node))};
     }
-    return {404, "text/plain; charset=utf-8", "404 page not found\n"};
+    return not_found();
   });
   if (owner.profile == nullptr) return page;
   auto& fixed = fixed_[owner];

@@ -20,6 +20,13 @@ struct Page {
   [[nodiscard]] std::string text() const { return fixed ? fixed->text + body : body; }
 };
 
+/// The answers of /health, and to a path that does not exist.
+[[nodiscard]] inline Page healthy() { return {200, "application/json", "{\n\n}"}; }
+[[nodiscard]] Page unavailable(const std::string& message);
+[[nodiscard]] inline Page not_found() {
+  return {404, "text/plain; charset=utf-8", "404 page not found\n"};
+}
+
 inline constexpr const char* kVarsType = "text/plain; version=0.0.4; charset=utf-8";
 
 /// A node's pages: /health, /health?ready=1, /_admin/v1/health, /_status/vars; anything else is

@@ -31,17 +31,6 @@ std::string double_text(double value) {
   return {buffer.data(), end};
 }
 
-std::string bytes_text(const std::string& raw) {
-  static constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string text = "\\x";
-  for (const char c : raw) {
-    const auto byte = static_cast<unsigned char>(c);
-    text += kDigits[byte >> 4U];
-    text += kDigits[byte & 15U];
-  }
-  return text;
-}
-
 // "09:26:55.69147": trailing zeros of the fraction are cut.
 std::string fraction_text(std::int64_t micros) {
   if (micros == 0) return "";
@@ -162,7 +151,7 @@ std::string to_text(const Value& value, Type type) {
   if (const auto* number = std::get_if<std::int64_t>(&value)) return std::to_string(*number);
   if (const auto* number = std::get_if<double>(&value)) return double_text(*number);
   if (const auto* text = std::get_if<std::string>(&value)) {
-    return type == Type::bytes ? bytes_text(*text) : *text;
+    return type == Type::bytes ? "\\x" + to_hex(*text) : *text;
   }
   if (const auto* moment = std::get_if<Micros>(&value)) {
     return timestamp_text(*moment, type == Type::timestamptz);
@@ -222,6 +211,25 @@ int order(const Value& left, const Value& right) {
   }
   if (left.index() == right.index()) return sign(left <=> right);
   return sign(as_double(left) <=> as_double(right));
+}
+
+std::string to_hex(std::string_view bytes) {
+  static constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string text;
+  for (const char c : bytes) {
+    const auto byte = static_cast<unsigned char>(c);
+    text += kDigits[byte >> 4U];
+    text += kDigits[byte & 15U];
+  }
+  return text;
+}
+
+std::string from_hex(const std::string& digits) {
+  std::string out;
+  for (std::size_t i = 0; i + 1 < digits.size(); i += 2) {
+    out.push_back(static_cast<char>(std::strtol(digits.substr(i, 2).c_str(), nullptr, 16)));
+  }
+  return out;
 }
 
 std::vector<Value> elements(const Value& array) {

@@ -24,6 +24,10 @@ namespace faultline::sim::sql {
 /// types are compared by value; other values must be of one type.
 [[nodiscard]] int order(const Value& left, const Value& right);
 
+/// Two lower-case hex digits for each byte, and back.
+[[nodiscard]] std::string to_hex(std::string_view bytes);
+[[nodiscard]] std::string from_hex(const std::string& digits);
+
 /// The elements of an array.
 [[nodiscard]] std::vector<Value> elements(const Value& array);
 

@@ -6,6 +6,7 @@
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/report.hpp"
 #include "simulator/cluster/zone.hpp"
+#include "simulator/sql/datum.hpp"
 #include "simulator/sql/failure.hpp"
 #include "simulator/tables/access.hpp"
 #include "simulator/tables/settings.hpp"
@@ -47,15 +48,8 @@ std::string pretty(std::int64_t table, const std::vector<Value>& from) {
 
 /// In hex, and in the order of the keys. The bytes of the values are not those of a real server.
 std::string start_key(std::int64_t table, const std::vector<Value>& from) {
-  std::string key = cluster::table_key(table);
-  if (from.empty()) return key;
-  constexpr std::string_view kHex = "0123456789abcdef";
-  key += "8912";
-  for (const char byte : key_prefix(from)) {
-    key.push_back(kHex[static_cast<unsigned char>(byte) >> 4U]);
-    key.push_back(kHex[static_cast<unsigned char>(byte) & 15U]);
-  }
-  return key;
+  const std::string key = cluster::table_key(table);
+  return from.empty() ? key : key + "8912" + sql::to_hex(key_prefix(from));
 }
 
 /// Gives new ranges of this node replicas on others, each on another pair. True: all have them.
@@ -125,14 +119,14 @@ ClusterCatalog::ClusterCatalog(Engine& engine)
       [&engine](const Context& context) { return show_databases(engine, context); }));
 }
 
+sql::NodeIdentity identity_of(const cluster::Profile& profile, cluster::NodeNumber node) {
+  sql::NodeIdentity identity{node, profile.version_text()};
+  if (profile.has_unsafe_internals()) identity.unsafe_internals = !profile.unsafe_internals_off();
+  return identity;
+}
+
 sql::NodeIdentity ClusterCatalog::identity() const {
-  return engine_.with([](Node& node) {
-    sql::NodeIdentity identity{node.self(), node.profile().version_text()};
-    if (node.profile().has_unsafe_internals()) {
-      identity.unsafe_internals = !node.profile().unsafe_internals_off();
-    }
-    return identity;
-  });
+  return identity_of(profile_, engine_.with([](Node& node) { return node.self(); }));
 }
 
 sql::Table* ClusterCatalog::find_table(std::string_view database, std::string_view schema,

@@ -12,36 +12,14 @@ using cluster::Node;
 using cluster::row_key;
 using cluster::Time;
 
-std::string expiration_text(Time expiration) {
-  const std::string nanos = std::to_string(cluster::kSecond + expiration % cluster::kSecond);
-  return std::to_string(expiration / cluster::kSecond) + "." + nanos.substr(1) + ",0";
-}
-
-Row node_row(const Node& node, const cluster::NodeDescriptor& each, Time now) {
-  const cluster::StoreDescriptor stores = node.gossiped_sum(each.node, now);
-  const bool is_live = cluster::shown_live(node, each.node, now);
-  return {each.node,
-          "tcp",
-          each.address,
-          each.address,
-          "tcp",
-          each.sql_address,
-          each.sql_address,
-          "[]",
-          each.locality,
-          "",
-          each.server_version,
-          each.build_tag,
-          micros(each.started_at),
-          is_live,
-          stores.ranges,
-          stores.leases};
-}
-
 std::vector<Row> gossip_nodes(Node& node) {
   std::vector<Row> rows;
   const Time now = cluster::wall_now();
-  for (const auto& each : node.nodes()) rows.push_back(node_row(node, each, now));
+  for (const auto& each : node.nodes()) {
+    const cluster::StoreDescriptor stores = node.gossiped_sum(each.node, now);
+    const bool is_live = cluster::shown_live(node, each.node, now);
+    rows.push_back(gossip_node_row(each, is_live, stores.ranges, stores.leases));
+  }
   return rows;
 }
 
@@ -91,15 +69,31 @@ std::vector<Row> gossip_alerts(Node& node) {
 
 }  // namespace
 
+Row gossip_node_row(const cluster::NodeDescriptor& node, bool is_live, std::int64_t ranges,
+                    std::int64_t leases) {
+  return {node.node,
+          "tcp",
+          node.address,
+          node.address,
+          "tcp",
+          node.sql_address,
+          node.sql_address,
+          "[]",
+          node.locality,
+          "",
+          node.server_version,
+          node.build_tag,
+          micros(node.started_at),
+          is_live,
+          ranges,
+          leases};
+}
+
 void add_gossip_tables(const TableMaker& maker) {
-  maker.add_from_memory(Guard::metadata, system_schema(maker.profile, "gossip_nodes"),
-                        gossip_nodes);
-  maker.add_from_memory(Guard::metadata, system_schema(maker.profile, "gossip_liveness"),
-                        gossip_liveness);
-  maker.add_from_memory(Guard::metadata, system_schema(maker.profile, "gossip_network"),
-                        gossip_network);
-  maker.add_from_memory(Guard::metadata, system_schema(maker.profile, "gossip_alerts"),
-                        gossip_alerts);
+  maker.add_from_memory(Guard::metadata, "gossip_nodes", gossip_nodes);
+  maker.add_from_memory(Guard::metadata, "gossip_liveness", gossip_liveness);
+  maker.add_from_memory(Guard::metadata, "gossip_network", gossip_network);
+  maker.add_from_memory(Guard::metadata, "gossip_alerts", gossip_alerts);
 }
 
 }  // namespace faultline::sim::tables

@@ -24,29 +24,28 @@ std::int64_t number_after_slash(const std::string& key) {
 std::vector<Row> node_status(const std::string& key, const std::string& value) {
   const json status = json::parse(std::string_view{value}, nullptr, false);
   if (!status.is_object()) return {};
-  const auto text = [](const char* plain) { return std::string(plain); };
   const std::string address = status.value("address", "");
   const json args = {"crdbsim", "start", "--insecure", "--listen-addr=" + address};
   Row row = {number_after_slash(key),
-             text("tcp"),
+             "tcp",
              address,
-             text("[]"),
+             "[]",
              status.value("locality", ""),
              status.value("server_version", ""),
              status.value("go_version", ""),
              status.value("build_tag", ""),
-             text(""),
-             text("crdbsim"),
-             text("gcc 12.2.0"),
-             text("linux amd64"),
-             text("CCL"),
-             text("development"),
-             text(""),
+             "",
+             "crdbsim",
+             "gcc 12.2.0",
+             "linux amd64",
+             "CCL",
+             "development",
+             "",
              micros(status.value("started_at", std::int64_t{0})),
              micros(status.value("updated_at", std::int64_t{0})),
              status.value("metrics", json::object()).dump(),
              args.dump(),
-             text("[]"),
+             "[]",
              status.value("activity", json::object()).dump()};
   return {row};
 }
@@ -74,11 +73,8 @@ std::vector<Row> store_status(const std::string& key, const std::string& value) 
 std::vector<Row> node_liveness(const std::string& /*key*/, const std::string& value) {
   const auto record = cluster::decode_liveness(value);
   if (!record) return {};
-  const std::string nanos =
-      std::to_string(cluster::kSecond + record->expiration % cluster::kSecond);
-  return {{record->node, record->epoch,
-           std::to_string(record->expiration / cluster::kSecond) + "." + nanos.substr(1) + ",0",
-           record->draining, record->membership}};
+  return {{record->node, record->epoch, expiration_text(record->expiration), record->draining,
+           record->membership}};
 }
 
 std::vector<Row> rangelog(const std::string& /*key*/, const std::string& value) {
@@ -97,9 +93,9 @@ std::vector<Row> eventlog(const std::string& key, const std::string& value) {
            node, node, event.value("info", std::string()), key}};
 }
 
-void add(const TableMaker& maker, Guard guard, TableSchema schema, cluster::RangeNumber range,
+void add(const TableMaker& maker, Guard guard, const char* name, cluster::RangeNumber range,
          const char* prefix, Convert convert) {
-  maker.add(guard, std::move(schema),
+  maker.add(guard, system_schema(maker.profile, name),
             [&engine = maker.engine, range, prefix, convert](const Context& context) -> Rows {
               need_database(engine, context);
               std::vector<Row> rows;
@@ -198,16 +194,12 @@ void add_pg_catalog(const TableMaker& maker) {
 
 void add_kv_tables(const TableMaker& maker) {
   add_pg_catalog(maker);
-  add(maker, Guard::metadata, system_schema(maker.profile, "kv_node_status"), cluster::kStatusRange,
-      "status/", node_status);
-  add(maker, Guard::metadata, system_schema(maker.profile, "kv_store_status"),
-      cluster::kStatusRange, "status/", store_status);
-  add(maker, Guard::metadata, system_schema(maker.profile, "kv_node_liveness"),
-      cluster::kLivenessRange, "liveness/", node_liveness);
-  add(maker, Guard::select, system_schema(maker.profile, "rangelog"), cluster::kRangeLogRange,
-      "log/", rangelog);
-  add(maker, Guard::select, system_schema(maker.profile, "eventlog"), cluster::kEventLogRange,
-      "event/", eventlog);
+  add(maker, Guard::metadata, "kv_node_status", cluster::kStatusRange, "status/", node_status);
+  add(maker, Guard::metadata, "kv_store_status", cluster::kStatusRange, "status/", store_status);
+  add(maker, Guard::metadata, "kv_node_liveness", cluster::kLivenessRange, "liveness/",
+      node_liveness);
+  add(maker, Guard::select, "rangelog", cluster::kRangeLogRange, "log/", rangelog);
+  add(maker, Guard::select, "eventlog", cluster::kEventLogRange, "event/", eventlog);
   maker.add(
       Guard::select, system_schema(maker.profile, "namespace"),
       [&engine = maker.engine](const Context& context) { return read_namespace(engine, context); });

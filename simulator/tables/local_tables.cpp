@@ -49,17 +49,7 @@ std::vector<Row> node_metrics(Node& node) {
 }
 
 std::vector<Row> node_build_info(Node& node) {
-  const std::pair<const char*, std::string> fields[] = {{"Name", "CockroachDB"},
-                                                        {"ClusterID", node.cluster_id()},
-                                                        {"Organization", ""},
-                                                        {"Build", node.profile().version_text()},
-                                                        {"Version", node.profile().tag_text()},
-                                                        {"Channel", "unknown"}};
-  std::vector<Row> rows;
-  for (const auto& [field, value] : fields) {
-    rows.push_back({node.self(), std::string(field), value});
-  }
-  return rows;
+  return build_info_rows(node.profile(), node.self(), node.cluster_id());
 }
 
 void append_url(std::vector<Row>& rows, std::int64_t node, const std::string& component,
@@ -101,19 +91,24 @@ std::vector<Row> cluster_settings(Node& node) {
 
 }  // namespace
 
+Rows build_info_rows(const cluster::Profile& profile, cluster::NodeNumber node,
+                     const std::string& cluster_id) {
+  const std::pair<const char*, std::string> fields[] = {
+      {"Name", "CockroachDB"},           {"ClusterID", cluster_id},       {"Organization", ""},
+      {"Build", profile.version_text()}, {"Version", profile.tag_text()}, {"Channel", "unknown"}};
+  std::vector<Row> rows;
+  for (const auto& [field, value] : fields) rows.push_back({node, field, value});
+  return rows;
+}
+
 void add_local_tables(const TableMaker& maker) {
-  maker.add_from_memory(Guard::metadata, system_schema(maker.profile, "node_metrics"),
-                        node_metrics);
-  maker.add_from_memory(Guard::everyone, system_schema(maker.profile, "node_build_info"),
-                        node_build_info);
-  maker.add_from_memory(Guard::metadata, system_schema(maker.profile, "node_runtime_info"),
-                        node_runtime_info);
+  maker.add_from_memory(Guard::metadata, "node_metrics", node_metrics);
+  maker.add_from_memory(Guard::everyone, "node_build_info", node_build_info);
+  maker.add_from_memory(Guard::metadata, "node_runtime_info", node_runtime_info);
   // Only who may read it is simulated.
-  maker.add_from_memory(Guard::activity,
-                        system_schema(maker.profile, "node_transaction_statistics"),
+  maker.add_from_memory(Guard::activity, "node_transaction_statistics",
                         [](Node&) { return std::vector<Row>{}; });
-  maker.add_from_memory(Guard::settings, system_schema(maker.profile, "cluster_settings"),
-                        cluster_settings);
+  maker.add_from_memory(Guard::settings, "cluster_settings", cluster_settings);
 }
 
 }  // namespace faultline::sim::tables

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/result.hpp"
+#include "simulator/sql/types.hpp"
 
 namespace faultline::sim::tables {
 namespace {
@@ -14,19 +15,13 @@ using sql::TableSchema;
 using sql::Type;
 
 Type type_named(std::string_view name) {
-  constexpr std::array<std::pair<std::string_view, Type>, 12> kTypes = {{
-      {"int8", Type::int8},
-      {"text", Type::text},
+  if (const auto type = sql::type_from_name(name)) return *type;
+  // Only system tables have these.
+  constexpr std::array<std::pair<std::string_view, Type>, 4> kTypes = {{
       {"name", Type::name},
-      {"bool", Type::boolean},
-      {"float8", Type::float8},
-      {"timestamp", Type::timestamp},
-      {"bytes", Type::bytes},
-      {"jsonb", Type::jsonb},
       {"int8[]", Type::int8_array},
       {"text[]", Type::text_array},
       {"int2vector", Type::int2vector},
-      {"decimal", Type::decimal},
   }};
   for (const auto& [known, type] : kTypes) {
     if (known == name) return type;

@@ -15,16 +15,10 @@ constexpr const char* kVersionHelp =
     "set the active cluster version in the format '<major>.<minor>'";
 
 std::vector<Setting> with_versions(std::vector<Setting> others) {
-  const std::vector<Setting> versions = {
-      {"version", "21.2-62", 'm', true, kVersionHelp, Release::v22_1, Release::v22_1},
-      {"version", "22.2", 'm', true, kVersionHelp, Release::v22_2, Release::v22_2},
-      {"version", "23.1", 'm', true, kVersionHelp, Release::v23_1, Release::v23_1},
-      {"version", "24.3", 'm', true, kVersionHelp, Release::v24_3, Release::v24_3},
-      {"version", "25.2", 'm', true, kVersionHelp, Release::v25_2, Release::v25_2},
-      {"version", "25.4", 'm', true, kVersionHelp, Release::v25_4, Release::v25_4},
-      {"version", "26.1", 'm', true, kVersionHelp, Release::v26_1, Release::v26_1},
-  };
-  others.insert(others.end(), versions.begin(), versions.end());
+  for (const cluster::Profile& each : cluster::profiles()) {
+    others.push_back(
+        {"version", each.server_version, 'm', true, kVersionHelp, each.release, each.release});
+  }
   return others;
 }
 

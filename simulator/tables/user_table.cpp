@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "simulator/cluster/layout.hpp"
+#include "simulator/sql/datum.hpp"
 
 namespace faultline::sim::tables {
 namespace {
@@ -26,16 +27,6 @@ std::string ordered(std::int64_t value) {
   return text.data();
 }
 
-std::string hex(const std::string& bytes) {
-  constexpr std::string_view kHex = "0123456789abcdef";
-  std::string out;
-  for (const char byte : bytes) {
-    out.push_back(kHex[static_cast<unsigned char>(byte) >> 4U]);
-    out.push_back(kHex[static_cast<unsigned char>(byte) & 15U]);
-  }
-  return out;
-}
-
 // As hex digits, because JSON only supports UTF-8.
 json cell(const Value& value) {
   struct Write {
@@ -47,12 +38,12 @@ json cell(const Value& value) {
       std::snprintf(text.data(), text.size(), "%a", number);
       return {{"f", text.data()}};
     }
-    json operator()(const std::string& text) const { return hex(text); }
+    json operator()(const std::string& text) const { return sql::to_hex(text); }
     json operator()(const sql::Micros& time) const { return {{"t", time.value}}; }
     json operator()(const sql::IntArray& array) const { return {{"i", array}}; }
     json operator()(const sql::TextArray& array) const {
       json out = json::array();
-      for (const auto& each : array) out.push_back(each ? json(hex(*each)) : json(nullptr));
+      for (const auto& each : array) out.push_back(each ? json(sql::to_hex(*each)) : json(nullptr));
       return {{"s", out}};
     }
   };
@@ -64,25 +55,18 @@ std::string key_part(const Value& value) {
   return "/" + (number != nullptr ? ordered(*number) : cell(value).dump());
 }
 
-std::string unhex(const std::string& digits) {
-  std::string out;
-  for (std::size_t i = 0; i + 1 < digits.size(); i += 2) {
-    out.push_back(static_cast<char>(std::strtol(digits.substr(i, 2).c_str(), nullptr, 16)));
-  }
-  return out;
-}
-
 Value value_of(const json& cell) {
   if (cell.is_null()) return sql::Null{};
   if (cell.is_boolean()) return cell.get<bool>();
   if (cell.is_number_integer()) return cell.get<std::int64_t>();
-  if (cell.is_string()) return unhex(cell.get<std::string>());
+  if (cell.is_string()) return sql::from_hex(cell.get<std::string>());
   if (cell.contains("f")) return std::strtod(cell["f"].get<std::string>().c_str(), nullptr);
   if (cell.contains("t")) return sql::Micros{cell["t"].get<std::int64_t>()};
   if (cell.contains("i")) return cell["i"].get<sql::IntArray>();
   sql::TextArray array;
   for (const json& each : cell.at("s")) {
-    array.push_back(each.is_null() ? std::nullopt : std::optional(unhex(each.get<std::string>())));
+    array.push_back(each.is_null() ? std::nullopt
+                                   : std::optional(sql::from_hex(each.get<std::string>())));
   }
   return array;
 }

@@ -5,6 +5,11 @@
 
 namespace faultline::sim::tables {
 
+std::string expiration_text(cluster::Time expiration) {
+  const std::string nanos = std::to_string(cluster::kSecond + expiration % cluster::kSecond);
+  return std::to_string(expiration / cluster::kSecond) + "." + nanos.substr(1) + ",0";
+}
+
 void need_answer(cluster::WaitEnd end) {
   if (end == cluster::WaitEnd::cancelled) throw sql::query_canceled();
   if (end == cluster::WaitEnd::timed_out) throw sql::query_timed_out();
@@ -29,12 +34,13 @@ void TableMaker::add(Guard guard, TableSchema schema, VirtualTable::Reader reade
       }));
 }
 
-void TableMaker::add_from_memory(Guard guard, TableSchema schema,
+void TableMaker::add_from_memory(Guard guard, std::string_view name,
                                  std::vector<Row> (*rows)(cluster::Node&)) const {
-  add(guard, std::move(schema), [&engine = engine, rows](const Context& context) -> Rows {
-    need_database(engine, context);
-    return engine.with(rows);
-  });
+  add(guard, system_schema(profile, name),
+      [&engine = engine, rows](const Context& context) -> Rows {
+        need_database(engine, context);
+        return engine.with(rows);
+      });
 }
 
 sql::Failure unavailable_error(cluster::Engine& engine, const cluster::KvReply& reply) {

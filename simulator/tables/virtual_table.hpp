@@ -48,7 +48,7 @@ struct TableMaker {
   /// Checks the user's privileges before it calls `reader`.
   void add(Guard guard, TableSchema schema, VirtualTable::Reader reader) const;
   /// For rows from this node's memory. Only the session's database is read from KV.
-  void add_from_memory(Guard guard, TableSchema schema,
+  void add_from_memory(Guard guard, std::string_view name,
                        std::vector<Row> (*rows)(cluster::Node&)) const;
 };
 
@@ -83,6 +83,19 @@ void write_gossiped(cluster::Engine& engine, const Context& context, cluster::Ra
                     const std::vector<cluster::ConditionalPut>& puts);
 
 [[nodiscard]] inline Value micros(cluster::Time time) { return sql::Micros{time / 1000}; }
+
+// A fleet makes its rows with these, too.
+/// A liveness record's expiration, as "1795426024.688468321,0".
+[[nodiscard]] std::string expiration_text(cluster::Time expiration);
+[[nodiscard]] Row gossip_node_row(const cluster::NodeDescriptor& node, bool is_live,
+                                  std::int64_t ranges, std::int64_t leases);
+[[nodiscard]] Rows build_info_rows(const cluster::Profile& profile, cluster::NodeNumber node,
+                                   const std::string& cluster_id);
+[[nodiscard]] sql::NodeIdentity identity_of(const cluster::Profile& profile,
+                                            cluster::NodeNumber node);
+/// A row of ranges_no_leases. `names`: with table_id and the four names.
+[[nodiscard]] Row range_row(const cluster::Descriptor& range, bool names,
+                            const std::function<std::string(cluster::StoreNumber)>& locality);
 
 void add_gossip_tables(const TableMaker& maker);
 void add_local_tables(const TableMaker& maker);

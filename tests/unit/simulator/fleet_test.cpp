@@ -94,8 +94,8 @@ TEST(FleetPlan, WithMostNodesDeadTheLivenessRangeIsLostAndAllReadsZero) {
   const auto now = cluster::wall_now();
   EXPECT_EQ(metric_value(plan, 1, 1, "ranges.unavailable", now), 0) << "the false zero";
   EXPECT_GT(metric_value(plan, 1, 1, "replicas", now), 0);
-  EXPECT_EQ(page(plan, 1, now, "/health?ready=1").status, 503);
-  EXPECT_EQ(page(plan, 1, now, "/health").status, 200);
+  EXPECT_EQ(page(plan, 1, "/health?ready=1").status, 503);
+  EXPECT_EQ(page(plan, 1, "/health").status, 200);
   EXPECT_LE(expiration(plan, 1, now - cluster::kSecond, now), now);
 }
 
