@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "simulator/cluster/layout.hpp"
+#include "simulator/cluster/node.hpp"
 
 namespace faultline::sim::cluster {
 namespace {
@@ -37,6 +38,8 @@ const StoreLoad* Allocator::store(StoreNumber id) const {
   const auto it = stores_.find(id);
   return it == stores_.end() ? nullptr : &it->second;
 }
+
+void Allocator::stir() { busy_at_ = host_.now(); }
 
 // Gossip is delayed. Until a store's numbers change, this node uses its own estimates, or ten
 // actions in a row would choose the same store.
@@ -261,10 +264,8 @@ void Allocator::log_row(const Choice& choice, StoreNumber here, const std::strin
   const nlohmann::json row = {
       {"ts", host_.now() / 1000}, {"range", choice.next.range}, {"store", here},
       {"event", event},           {"info", info.dump()},        {"unique", unique}};
-  KvRequest request;
-  request.range = kRangeLogRange;
-  request.op = KvOp::write;
-  request.puts = {{"log/" + std::to_string(unique), row.dump(), "*"}};
+  const auto request =
+      write_request(kRangeLogRange, {{"log/" + std::to_string(unique), row.dump(), "*"}});
   host_.call(request, {}, host_.now() + host_.timing().of(30));
 }
 
@@ -311,9 +312,7 @@ std::map<StoreNumber, StoreCount> Allocator::count() {
   for (const auto& [range, replica] : host_.replicas()) {
     StoreCount& found = all[replica->descriptor().store_on(host_.self())];
     ++found.replicas;
-    for (const auto& [key, value] : replica->copy().state.rows) {
-      found.bytes += static_cast<std::int64_t>(key.size() + value.size());
-    }
+    found.bytes += replica->bytes();
     if (replica->leads()) ++found.leaders;
     const bool holds = replica->serves();
     if (holds) {

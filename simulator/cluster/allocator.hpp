@@ -1,7 +1,6 @@
 #pragma once
 
 #include <map>
-#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -9,7 +8,6 @@
 
 #include "simulator/cluster/gauges.hpp"
 #include "simulator/cluster/replica.hpp"
-#include "simulator/cluster/router.hpp"
 #include "simulator/cluster/zone.hpp"
 
 namespace faultline::sim::cluster {
@@ -32,23 +30,7 @@ struct StoreLoad {
 [[nodiscard]] std::int64_t nodes_of(const std::vector<StoreLoad>& stores,
                                     bool (*counts)(const StoreLoad&));
 
-class AllocatorHost {
- public:
-  virtual ~AllocatorHost() = default;
-  [[nodiscard]] virtual Time now() const = 0;
-  [[nodiscard]] virtual const Timing& timing() const = 0;
-  [[nodiscard]] virtual NodeNumber self() const = 0;
-  [[nodiscard]] virtual bool live(NodeNumber node) const = 0;
-  [[nodiscard]] virtual double random() = 0;
-  [[nodiscard]] virtual std::map<RangeNumber, std::unique_ptr<Replica>>& replicas() = 0;
-  [[nodiscard]] virtual std::vector<StoreLoad> stores() const = 0;
-  [[nodiscard]] virtual double dead_after_seconds() const = 0;
-  /// The range's zone configuration.
-  [[nodiscard]] virtual Zone zone(RangeNumber range) const = 0;
-  /// The zone allows a replica on that node.
-  [[nodiscard]] virtual bool in_zone(NodeNumber node, const Zone& zone) const = 0;
-  virtual std::uint64_t call(KvRequest request, Router::Done done, Time give_up_at) = 0;
-};
+class Node;
 
 /// The number of voters for a range with that replication factor: at most the number of nodes, and
 /// always odd.
@@ -58,14 +40,14 @@ class AllocatorHost {
 /// node leads, one action at a time, at the recorded speed.
 class Allocator {
  public:
-  Allocator(AllocatorHost& host, Gauges& gauges) : host_(host), gauges_(gauges) {}
+  Allocator(Node& host, Gauges& gauges) : host_(host), gauges_(gauges) {}
 
   /// `is_hurried`: much faster than a real cluster, so that a demo is ready soon.
   void step(bool draining, bool is_hurried = false);
   /// ALTER TABLE ... SCATTER, for a range that this node leads; done by the next steps.
   void scatter(RangeNumber range) { scattering_.emplace(range, false); }
   /// Something has changed that may give it work.
-  void stir() { busy_at_ = host_.now(); }
+  void stir();
   /// The range metrics of each of this node's stores that has a replica.
   [[nodiscard]] std::map<StoreNumber, StoreCount> count();
   [[nodiscard]] std::int64_t purgatory(StoreNumber store) const {
@@ -132,7 +114,7 @@ class Allocator {
     return store(range.store_on(node));
   }
 
-  AllocatorHost& host_;
+  Node& host_;
   Gauges& gauges_;
   std::map<StoreNumber, StoreLoad> stores_;
   std::map<StoreNumber, StoreLoad>

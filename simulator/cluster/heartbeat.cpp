@@ -1,6 +1,7 @@
 #include "simulator/cluster/heartbeat.hpp"
 
 #include "simulator/cluster/layout.hpp"
+#include "simulator/cluster/node.hpp"
 
 namespace faultline::sim::cluster {
 
@@ -33,10 +34,8 @@ void Heartbeat::beat() {
   next.expiration = host_.now() + host_.timing().liveness_ttl();
   next.draining = draining_;
   const std::string text = encode_liveness(next);
-  KvRequest request;
-  request.range = kLivenessRange;
-  request.op = KvOp::write;
-  request.puts = {{row_key("liveness", host_.self()), text, text_}};
+  const auto request =
+      write_request(kLivenessRange, {{row_key("liveness", host_.self()), text, text_}});
   host_.call(
       request, [this, next, text](const KvReply* reply) { settled(reply, next, text); },
       host_.now() + host_.timing().heartbeat_timeout());

@@ -2,26 +2,18 @@
 
 #include <string>
 
-#include "simulator/cluster/router.hpp"
+#include "simulator/cluster/types.hpp"
 
 namespace faultline::sim::cluster {
 
-class HeartbeatHost {
- public:
-  virtual ~HeartbeatHost() = default;
-  [[nodiscard]] virtual Time now() const = 0;
-  [[nodiscard]] virtual const Timing& timing() const = 0;
-  [[nodiscard]] virtual NodeNumber self() const = 0;
-  virtual std::uint64_t call(KvRequest request, Router::Done done, Time give_up_at) = 0;
-  virtual void publish_liveness(NodeNumber node, const std::string& text) = 0;
-};
+class Node;
 
 /// Renews this node's liveness record: every 4.5 s it writes a new expiration, 9 s ahead, to the
 /// liveness range. The write times out after 4.5 s. If the liveness range has no quorum, the record
 /// expires and the node is not live.
 class Heartbeat {
  public:
-  explicit Heartbeat(HeartbeatHost& host) : host_(host) {}
+  explicit Heartbeat(Node& host) : host_(host) {}
 
   /// Starts from the record in the liveness range (empty: none).
   void start(const std::string& record_text);
@@ -37,7 +29,7 @@ class Heartbeat {
   void beat();
   void settled(const KvReply* reply, const Liveness& sent, const std::string& text);
 
-  HeartbeatHost& host_;
+  Node& host_;
   Liveness record_;
   std::string text_;  ///< The last known row. The next write fails if it has changed.
   bool begun_ = false, started_ = false, in_flight_ = false, draining_ = false;

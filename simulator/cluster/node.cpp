@@ -4,6 +4,7 @@
 #include <cmath>
 #include <cstdlib>
 #include <limits>
+#include <utility>
 
 #include <nlohmann/json.hpp>
 
@@ -99,10 +100,8 @@ void Node::change_membership(NodeNumber node, const std::string& membership) {
   Liveness next = *record;
   next.membership = membership;
   const std::string text = encode_liveness(next);
-  KvRequest request;
-  request.range = kLivenessRange;
-  request.op = KvOp::write;
-  request.puts = {{row_key("liveness", node), text, info->value}};
+  const auto request =
+      write_request(kLivenessRange, {{row_key("liveness", node), text, info->value}});
   router_.call(
       request,
       [this, node, text, membership](const KvReply* reply) {
@@ -168,11 +167,7 @@ void Node::step(Time now) {
   deliver_to_self();
 }
 
-std::vector<Outgoing> Node::take_outbox() {
-  std::vector<Outgoing> out;
-  out.swap(outbox_);
-  return out;
-}
+std::vector<Outgoing> Node::take_outbox() { return std::exchange(outbox_, {}); }
 
 // Messages to the node itself are queued, too, so that handlers are never re-entered.
 void Node::deliver_to_self() {
@@ -194,8 +189,6 @@ void Node::send(NodeNumber to, Message message) {
   const std::string* address = address_of(to);
   if (address != nullptr) outbox_.push_back({*address, std::move(message)});
 }
-
-void Node::send_request(NodeNumber to, const KvRequest& request) { send(to, request); }
 
 std::uint64_t Node::call(KvRequest request, Router::Done done, Time give_up_at) {
   return router_.call(std::move(request), std::move(done), give_up_at);
@@ -497,10 +490,7 @@ void Node::on(const std::string& from, const JoinRequest& message) {
 }
 
 void Node::admit(const std::string& address, const std::string& key, const std::string& ids) {
-  KvRequest claim;
-  claim.range = kStatusRange;
-  claim.op = KvOp::write;
-  claim.puts = {{key, ids, ""}};
+  const auto claim = write_request(kStatusRange, {{key, ids, ""}});
   router_.call(
       claim,
       [this, address, ids](const KvReply* reply) {
@@ -537,10 +527,8 @@ void Node::bump_epoch(NodeNumber node, std::int64_t epoch) {
   Liveness next = *record;
   ++next.epoch;
   const std::string text = encode_liveness(next);
-  KvRequest request;
-  request.range = kLivenessRange;
-  request.op = KvOp::write;
-  request.puts = {{row_key("liveness", node), text, info->value}};
+  const auto request =
+      write_request(kLivenessRange, {{row_key("liveness", node), text, info->value}});
   router_.call(
       request,
       [this, node, text](const KvReply* reply) {
@@ -578,10 +566,8 @@ void Node::committed(const Copy& copy, const Change* change) {
     gossip_.add("first-range", encode_descriptor(copy.state.descriptor), now_);
   if (change == nullptr || !change->sets_descriptor) return;
   router_.learn(copy.state.descriptor);
-  KvRequest request;
-  request.range = kMetaRange;
-  request.op = KvOp::write;
-  request.puts = {{row_key("meta2", range), encode_descriptor(copy.state.descriptor), "*"}};
+  const auto request = write_request(
+      kMetaRange, {{row_key("meta2", range), encode_descriptor(copy.state.descriptor), "*"}});
   router_.call(request, {});
 }
 
@@ -743,13 +729,9 @@ void Node::publish_stores(bool at_once) {
   }
 }
 
-std::vector<StoreDescriptor> Node::gossiped_stores(Time now) const {
-  return gossip_.list("store/", now, decode_store);
-}
-
 StoreDescriptor Node::gossiped_sum(NodeNumber node, Time now) const {
   StoreDescriptor sum{0, node, 0, 0};
-  for (const StoreDescriptor& each : gossiped_stores(now)) {
+  for (const StoreDescriptor& each : gossip_.list("store/", now, decode_store)) {
     if (each.node != node) continue;
     sum.ranges += each.ranges;
     sum.leases += each.leases;
@@ -875,10 +857,9 @@ void Node::become_serving(const std::string& event, Time last_up) {
                                {"LastUp", last_up}};
   const nlohmann::json row = {
       {"ts", now_ / 1000}, {"type", event}, {"node", self_}, {"info", info.dump()}};
-  KvRequest request;
-  request.range = kEventLogRange;
-  request.op = KvOp::write;
-  request.puts = {{"event/" + std::to_string(now_) + "/" + std::to_string(self_), row.dump(), "*"}};
+  const auto request = write_request(
+      kEventLogRange,
+      {{"event/" + std::to_string(now_) + "/" + std::to_string(self_), row.dump(), "*"}});
   router_.call(request, {});
   garbage_at_ = now_ + timing_.of(3);
 }
@@ -1036,10 +1017,7 @@ void Node::write_status() {
                               {"activity", activity},
                               {"metrics", of_node},
                               {"stores", stores}};
-  KvRequest request;
-  request.range = kStatusRange;
-  request.op = KvOp::write;
-  request.puts = {{row_key("status", self_), row.dump(), "*"}};
+  const auto request = write_request(kStatusRange, {{row_key("status", self_), row.dump(), "*"}});
   router_.call(request, {}, now_ + timing_.metrics_interval());
 }
 

@@ -80,10 +80,7 @@ enum class LinkState : std::uint8_t {
 
 /// A simulated node without sockets, threads or a clock: time and events are passed to the
 /// functions below. Not thread-safe; see Engine.
-class Node final : public ReplicaHost,
-                   public RouterHost,
-                   public HeartbeatHost,
-                   public AllocatorHost {
+class Node {
  public:
   Node(NodeConfig config, std::vector<Disk> disks, Time now);
 
@@ -129,7 +126,6 @@ class Node final : public ReplicaHost,
   [[nodiscard]] std::vector<StoreNumber> store_ids() const;
   /// The store of this node's replica; 0: no replica.
   [[nodiscard]] StoreNumber store_of(RangeNumber range) const;
-  [[nodiscard]] std::vector<StoreDescriptor> gossiped_stores(Time now) const;
   /// The sum over a node's stores, as gossiped.
   [[nodiscard]] StoreDescriptor gossiped_sum(NodeNumber node, Time now) const;
   [[nodiscard]] bool live_now() const { return live(self()); }
@@ -157,35 +153,39 @@ class Node final : public ReplicaHost,
   [[nodiscard]] std::string setting(const std::string& name, const std::string& fallback) const;
   [[nodiscard]] const Replica* replica(RangeNumber range) const;
 
-  // ReplicaHost, RouterHost, HeartbeatHost, AllocatorHost.
-  [[nodiscard]] Time now() const override { return now_; }
-  [[nodiscard]] const Timing& timing() const override { return timing_; }
-  [[nodiscard]] NodeNumber self() const override { return self_; }
-  [[nodiscard]] bool reachable(NodeNumber node) const override;
-  [[nodiscard]] bool supports(NodeNumber node, StoreNumber store) const override;
-  [[nodiscard]] bool supported_by(NodeNumber node, StoreNumber store) const override;
-  [[nodiscard]] std::optional<Liveness> liveness(NodeNumber node) const override;
-  [[nodiscard]] bool live(NodeNumber node) const override;
-  [[nodiscard]] double random() override;
-  void send(NodeNumber to, Message message) override;
-  void bump_epoch(NodeNumber node, std::int64_t epoch) override;
-  void persist(const Copy& copy, const Change* change) override;
-  void committed(const Copy& copy, const Change* change) override;
-  void lease_result(RangeNumber range, bool success) override;
-  [[nodiscard]] Time breaker_threshold() const override;
-  [[nodiscard]] SnapshotQueue& snapshots() override { return snapshots_; }
-  [[nodiscard]] std::optional<Descriptor> local_descriptor(RangeNumber range) const override;
-  [[nodiscard]] std::optional<Descriptor> first_range() const override;
-  void send_request(NodeNumber to, const KvRequest& request) override;
-  std::uint64_t call(KvRequest request, Router::Done done, Time give_up_at) override;
-  void publish_liveness(NodeNumber node, const std::string& text) override;
-  [[nodiscard]] std::map<RangeNumber, std::unique_ptr<Replica>>& replicas() override {
-    return replicas_;
-  }
-  [[nodiscard]] std::vector<StoreLoad> stores() const override;
-  [[nodiscard]] double dead_after_seconds() const override;
-  [[nodiscard]] Zone zone(RangeNumber range) const override;
-  [[nodiscard]] bool in_zone(NodeNumber node, const Zone& zone) const override;
+  // For the replicas, the router, the heartbeat and the allocator, too.
+  [[nodiscard]] Time now() const { return now_; }
+  [[nodiscard]] const Timing& timing() const { return timing_; }
+  [[nodiscard]] NodeNumber self() const { return self_; }
+  [[nodiscard]] bool reachable(NodeNumber node) const;
+  /// Store liveness: whether this node supports that store, and whether that store supports this
+  /// node.
+  [[nodiscard]] bool supports(NodeNumber node, StoreNumber store) const;
+  [[nodiscard]] bool supported_by(NodeNumber node, StoreNumber store) const;
+  [[nodiscard]] std::optional<Liveness> liveness(NodeNumber node) const;
+  [[nodiscard]] bool live(NodeNumber node) const;
+  [[nodiscard]] double random();  ///< In [0, 1).
+  void send(NodeNumber to, Message message);
+  /// Increments `node`'s epoch in the liveness range. Repeated calls are cheap.
+  void bump_epoch(NodeNumber node, std::int64_t epoch);
+  /// Writes to disk, before any message is sent. `change` null: the whole copy.
+  void persist(const Copy& copy, const Change* change);
+  /// The change is committed. `change` null: the first state of a new leaseholder.
+  void committed(const Copy& copy, const Change* change);
+  void lease_result(RangeNumber range, bool success);
+  /// How long a request waits before the circuit breaker trips; 0: no breaker.
+  [[nodiscard]] Time breaker_threshold() const;
+  [[nodiscard]] SnapshotQueue& snapshots() { return snapshots_; }
+  [[nodiscard]] std::optional<Descriptor> local_descriptor(RangeNumber range) const;
+  [[nodiscard]] std::optional<Descriptor> first_range() const;
+  std::uint64_t call(KvRequest request, Router::Done done, Time give_up_at);
+  void publish_liveness(NodeNumber node, const std::string& text);
+  [[nodiscard]] std::map<RangeNumber, std::unique_ptr<Replica>>& replicas() { return replicas_; }
+  [[nodiscard]] std::vector<StoreLoad> stores() const;
+  [[nodiscard]] double dead_after_seconds() const;
+  [[nodiscard]] Zone zone(RangeNumber range) const;
+  /// The zone allows a replica on that node.
+  [[nodiscard]] bool in_zone(NodeNumber node, const Zone& zone) const;
 
  private:
   struct Peer {

@@ -5,6 +5,8 @@
 #include <cstdio>
 #include <utility>
 
+#include "simulator/cluster/node.hpp"
+
 namespace faultline::sim::cluster {
 namespace {
 
@@ -25,14 +27,6 @@ bool is_older_place(const ConditionalPut& put, const std::string& actual) {
   const auto next = decode_descriptor(put.value);
   const auto known = decode_descriptor(actual);
   return next && known && next->generation < known->generation;
-}
-
-std::int64_t bytes_of(const RangeState& state) {
-  std::int64_t bytes = 0;
-  for (const auto& [key, value] : state.rows) {
-    bytes += static_cast<std::int64_t>(key.size() + value.size());
-  }
-  return bytes;
 }
 
 std::string seconds_text(double nanos) {
@@ -62,6 +56,14 @@ std::string span_text(const Descriptor& descriptor) {
 }
 
 }  // namespace
+
+std::int64_t Replica::bytes() const {
+  std::int64_t sum = 0;
+  for (const auto& [key, value] : copy_.state.rows) {
+    sum += static_cast<std::int64_t>(key.size() + value.size());
+  }
+  return sum;
+}
 
 void Replica::request(const KvRequest& request) {
   if (tripped()) return fail_fast(request, false);
@@ -123,7 +125,7 @@ void Replica::serve(const KvRequest& request) {
     case KvOp::increment:
     case KvOp::transfer: {
       if (inflight_ || !queue_.empty()) {
-        if (queue_.size() < kQueueMax) queue_.push_back({{}, {}, {}, {}, 0, request});
+        if (queue_.size() < kQueueMax) queue_.push_back(request);
         return;
       }
       if (request.op == KvOp::write) return serve_write(request);
@@ -139,7 +141,7 @@ void Replica::serve_read(const KvRequest& request) {
   answer.hint = host_.self();
   const Rows& rows = copy_.state.rows;
   if (request.op != KvOp::read) {
-    answer.number = bytes_of(copy_.state);
+    answer.number = bytes();
     answer.store = descriptor().store_on(host_.self());
   } else if (!request.keys.empty()) {
     for (const std::string& key : request.keys) {
@@ -176,7 +178,6 @@ void Replica::serve_write(const KvRequest& request) {
   }
   answer.number = static_cast<std::int64_t>(proposal.change.erases.size());
   proposal.reply = answer;
-  proposal.reply_to = request.from;
   proposal.origin = request;
   propose(std::move(proposal));
 }
@@ -199,7 +200,6 @@ void Replica::serve_increment(const KvRequest& request) {
   }
   proposal.reply->id = request.id;
   proposal.reply->hint = host_.self();
-  proposal.reply_to = request.from;
   proposal.origin = request;
   propose(std::move(proposal));
 }
@@ -247,10 +247,7 @@ void Replica::propose(Proposal proposal) {
 
 void Replica::apply(const Change& change) {
   unsettled_descriptor_ = change.sets_descriptor;
-  if (change.sets_lease) copy_.state.lease = change.lease;
-  if (change.sets_descriptor) copy_.state.descriptor = change.descriptor;
-  for (const auto& [key, value] : change.puts) copy_.state.rows[key] = value;
-  for (const std::string& key : change.erases) copy_.state.rows.erase(key);
+  apply_change(copy_.state, change);
 }
 
 // Sends the change to replicas that have the previous state or are getting it, and the whole copy
@@ -345,10 +342,6 @@ void Replica::check_commit() {
       !majority(inflight_->acks, descriptor().replicas)) {
     return;
   }
-  commit();
-}
-
-void Replica::commit() {
   const Proposal proposal = std::move(*inflight_);
   inflight_.reset();
   reset_breaker();
@@ -363,23 +356,23 @@ void Replica::commit() {
       }
     }
   }
-  if (proposal.reply) reply(proposal.reply_to, *proposal.reply);
+  if (proposal.reply) reply(proposal.origin->from, *proposal.reply);
   serve_parked();  // First, or reads would wait for as long as writes follow each other.
   propose_next();
 }
 
 void Replica::propose_next() {
   while (!inflight_ && !queue_.empty()) {
-    const KvRequest next = std::move(*queue_.front().origin);
+    const KvRequest next = std::move(queue_.front());
     queue_.pop_front();
-    std::deque<Proposal> rest;
+    std::deque<KvRequest> rest;
     rest.swap(queue_);  // serve() adds to the queue if it is not empty.
     if (serves()) {
       serve(next);
     } else {
       park(next);
     }
-    for (Proposal& proposal : queue_) rest.push_back(std::move(proposal));
+    for (KvRequest& queued : queue_) rest.push_back(std::move(queued));
     queue_ = std::move(rest);
   }
 }
@@ -439,9 +432,7 @@ void Replica::step_breaker() {
   std::vector<Parked> waiting;
   waiting.swap(parked_);
   for (const Parked& parked : waiting) fail_fast(parked.request, false);
-  for (const Proposal& proposal : queue_) {
-    if (proposal.origin) fail_fast(*proposal.origin, false);
-  }
+  for (const KvRequest& queued : queue_) fail_fast(queued, false);
   queue_.clear();
   // A proposed write may still be committed later.
   if (inflight_ && inflight_->origin && inflight_->reply) {
@@ -679,7 +670,7 @@ void Replica::win() {
   copy_.index = best_.index + 1;
   host_.persist(copy_, nullptr);
   progress_.clear();
-  inflight_ = Proposal{{}, descriptor().replicas, {host_.self()}, {}, 0, {}};
+  inflight_ = Proposal{{}, descriptor().replicas, {host_.self()}, {}, {}};
   inflight_->change.sets_lease = true;
   proposed_at_ = host_.now();
   spread();
@@ -710,9 +701,7 @@ void Replica::step_down() {
   role_ = Role::follower;
   if (inflight_ && inflight_->origin) park(*inflight_->origin);
   inflight_.reset();
-  for (const Proposal& proposal : queue_) {
-    if (proposal.origin) park(*proposal.origin);
-  }
+  for (const KvRequest& queued : queue_) park(queued);
   queue_.clear();
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
-#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -58,32 +57,7 @@ class SnapshotQueue {
   Time busy_until_ = 0;
 };
 
-/// The functions of the node that a replica uses.
-class ReplicaHost {
- public:
-  virtual ~ReplicaHost() = default;
-  [[nodiscard]] virtual Time now() const = 0;
-  [[nodiscard]] virtual const Timing& timing() const = 0;
-  [[nodiscard]] virtual NodeNumber self() const = 0;
-  [[nodiscard]] virtual bool reachable(NodeNumber node) const = 0;
-  /// Store liveness: whether this node supports that store, and whether that store supports this
-  /// node.
-  [[nodiscard]] virtual bool supports(NodeNumber node, StoreNumber store) const = 0;
-  [[nodiscard]] virtual bool supported_by(NodeNumber node, StoreNumber store) const = 0;
-  [[nodiscard]] virtual std::optional<Liveness> liveness(NodeNumber node) const = 0;
-  [[nodiscard]] virtual double random() = 0;  ///< In [0, 1).
-  virtual void send(NodeNumber to, Message message) = 0;
-  /// Increments `node`'s epoch in the liveness range. Repeated calls are cheap.
-  virtual void bump_epoch(NodeNumber node, std::int64_t epoch) = 0;
-  /// Writes to disk, before any message is sent. `change` null: the whole copy.
-  virtual void persist(const Copy& copy, const Change* change) = 0;
-  /// The change is committed. `change` null: the first state of a new leaseholder.
-  virtual void committed(const Copy& copy, const Change* change) = 0;
-  virtual void lease_result(RangeNumber range, bool success) = 0;
-  /// How long a request waits before the circuit breaker trips; 0: no breaker.
-  [[nodiscard]] virtual Time breaker_threshold() const = 0;
-  [[nodiscard]] virtual SnapshotQueue& snapshots() = 0;
-};
+class Node;
 
 /// One node's replica of a range, which is a register with majority writes.
 ///
@@ -95,9 +69,7 @@ class ReplicaHost {
 /// calls it under its lock.
 class Replica {
  public:
-  using Answer = std::function<void(const KvReply&)>;
-
-  Replica(ReplicaHost& host, Copy copy) : host_(host), copy_(std::move(copy)) {}
+  Replica(Node& host, Copy copy) : host_(host), copy_(std::move(copy)) {}
 
   void receive(NodeNumber from, const Prepare& message);
   void receive(NodeNumber from, const Promise& message);
@@ -126,6 +98,7 @@ class Replica {
   [[nodiscard]] const Copy& copy() const { return copy_; }
   [[nodiscard]] const Descriptor& descriptor() const { return copy_.state.descriptor; }
   [[nodiscard]] const Lease& lease() const { return copy_.state.lease; }
+  [[nodiscard]] std::int64_t bytes() const;
   /// Whether the lease is valid, as far as this node knows.
   [[nodiscard]] bool lease_valid(const Lease& lease) const;
   [[nodiscard]] bool leads() const { return role_ == Role::leader; }
@@ -142,8 +115,7 @@ class Replica {
     Change change;
     std::vector<NodeNumber> before;  ///< The replicas before the change: both sets need a majority.
     std::set<NodeNumber> acks;
-    std::optional<KvReply> reply;
-    NodeNumber reply_to = 0;
+    std::optional<KvReply> reply;  ///< For the sender of `origin`.
     std::optional<KvRequest> origin;
   };
   struct Parked {
@@ -178,7 +150,6 @@ class Replica {
   void spread();
   [[nodiscard]] bool must_await_snapshot(const Accept& message);
   void check_commit();
-  void commit();
   void extend_expiration();
   void apply(const Change& change);
   [[nodiscard]] bool majority(const std::set<NodeNumber>& votes,
@@ -186,7 +157,7 @@ class Replica {
   [[nodiscard]] Lease new_lease() const;
   [[nodiscard]] bool leader_lease_valid(const Lease& lease) const;
 
-  ReplicaHost& host_;
+  Node& host_;
   Copy copy_;
   Role role_ = Role::follower;
 
@@ -219,7 +190,7 @@ class Replica {
     bool awaits_snapshot = false;
   };
   std::map<NodeNumber, Progress> progress_;
-  std::deque<Proposal> queue_;
+  std::deque<KvRequest> queue_;
   std::vector<Parked> parked_;
   bool wants_lease_ = false;
   Time waiting_since_ = 0;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "simulator/cluster/node.hpp"
+
 namespace faultline::sim::cluster {
 
 std::uint64_t Router::call(KvRequest request, Done done, Time give_up_at, bool fails_fast) {
@@ -29,12 +31,6 @@ std::optional<Descriptor> Router::route(RangeNumber range) const {
   const auto it = routes_.find(range);
   if (it == routes_.end()) return std::nullopt;
   return it->second.descriptor;
-}
-
-std::vector<Descriptor> Router::routes() const {
-  std::vector<Descriptor> all;
-  for (const auto& [range, route] : routes_) all.push_back(route.descriptor);
-  return all;
 }
 
 // Local replicas and the gossiped first range do not need meta2.
@@ -77,7 +73,7 @@ void Router::attempt(Call& call) {
     return;
   }
   call.sent_at = now;
-  host_.send_request(call.target, call.request);
+  host_.send(call.target, call.request);
 }
 
 void Router::receive(NodeNumber from, const KvReply& reply) {

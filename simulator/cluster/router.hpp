@@ -10,18 +10,7 @@
 
 namespace faultline::sim::cluster {
 
-/// The functions of the node that the router uses.
-class RouterHost {
- public:
-  virtual ~RouterHost() = default;
-  [[nodiscard]] virtual Time now() const = 0;
-  [[nodiscard]] virtual const Timing& timing() const = 0;
-  [[nodiscard]] virtual NodeNumber self() const = 0;
-  [[nodiscard]] virtual bool reachable(NodeNumber node) const = 0;
-  [[nodiscard]] virtual std::optional<Descriptor> local_descriptor(RangeNumber range) const = 0;
-  [[nodiscard]] virtual std::optional<Descriptor> first_range() const = 0;
-  virtual void send_request(NodeNumber to, const KvRequest& request) = 0;
-};
+class Node;
 
 /// Sends a gateway's requests to the leaseholder, and to other replicas if it does not answer,
 /// until there is an answer or the request is cancelled. So a request to a range without quorum
@@ -31,7 +20,7 @@ class Router {
   /// Null: timed out.
   using Done = std::function<void(const KvReply*)>;
 
-  explicit Router(RouterHost& host) : host_(host) {}
+  explicit Router(Node& host) : host_(host) {}
 
   /// `give_up_at` 0: never. The request's id and sender are filled in.
   /// `fails_fast`: an error of a circuit breaker ends the call. Otherwise it continues.
@@ -41,10 +30,8 @@ class Router {
   void step();
 
   void learn(const Descriptor& descriptor);
-  void forget(RangeNumber range) { routes_.erase(range); }
   /// The known descriptors, filled by refresh().
   [[nodiscard]] std::optional<Descriptor> route(RangeNumber range) const;
-  [[nodiscard]] std::vector<Descriptor> routes() const;
   /// Reads meta2 and then calls `done` (which may be empty).
   void refresh(std::function<void()> done);
   /// How many ranges list `node` in meta2. Each call reads it again; the answer is empty unless a
@@ -69,7 +56,7 @@ class Router {
   [[nodiscard]] NodeNumber choose(const Call& call, const Route& route) const;
   void load(RangeNumber range);
 
-  RouterHost& host_;
+  Node& host_;
   std::map<RangeNumber, Route> routes_;
   std::map<std::uint64_t, Call> calls_;
   std::uint64_t last_id_ = 0;

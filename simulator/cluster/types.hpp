@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "simulator/cluster/profile.hpp"
@@ -81,6 +82,13 @@ struct Change {
   std::vector<std::string> erases;
 };
 
+inline void apply_change(RangeState& state, const Change& change) {
+  if (change.sets_lease) state.lease = change.lease;
+  if (change.sets_descriptor) state.descriptor = change.descriptor;
+  for (const auto& [key, value] : change.puts) state.rows[key] = value;
+  for (const std::string& key : change.erases) state.rows.erase(key);
+}
+
 /// One node's copy of a range, with its promised and accepted ballots.
 struct Copy {
   Ballot promised;
@@ -109,13 +117,17 @@ struct KvRequest {
   NodeNumber from = 0;
   RangeNumber range = 0;
   KvOp op = KvOp::read;
-  std::string prefix;
-  std::vector<std::string> keys;
-  std::vector<ConditionalPut> puts;
-  std::vector<std::string> erases;
+  std::string prefix = {};
+  std::vector<std::string> keys = {};
+  std::vector<ConditionalPut> puts = {};
+  std::vector<std::string> erases = {};
   std::int64_t amount = 0;
   NodeNumber target = 0;
 };
+
+[[nodiscard]] inline KvRequest write_request(RangeNumber range, std::vector<ConditionalPut> puts) {
+  return {.range = range, .op = KvOp::write, .puts = std::move(puts)};
+}
 
 enum class KvStatus : std::uint8_t {
   done,

@@ -49,13 +49,6 @@ std::string change_line(const Copy& copy, const Change& change) {
                      to_text(change.puts), to_text(change.erases));
 }
 
-void apply(cluster::RangeState& state, const Change& change) {
-  if (change.sets_lease) state.lease = change.lease;
-  if (change.sets_descriptor) state.descriptor = change.descriptor;
-  for (const auto& [key, value] : change.puts) state.rows[key] = value;
-  for (const std::string& key : change.erases) state.rows.erase(key);
-}
-
 void write_all(int file, std::string_view text) {
   while (!text.empty()) {
     const ssize_t written = ::write(file, text.data(), text.size());
@@ -125,7 +118,7 @@ void FileStore::apply_line(const std::string& line) {
     copy.promised = value.at("promised").get<cluster::Ballot>();
     copy.accepted = value.at("accepted").get<cluster::Ballot>();
     copy.index = value.at("index").get<std::uint64_t>();
-    apply(copy.state, value.at("change").get<Change>());
+    apply_change(copy.state, value.at("change").get<Change>());
   }
 }
 
@@ -180,7 +173,7 @@ void FileStore::save_change(const Copy& copy, const Change& change) {
   kept.index = copy.index;
   // The change may replace the descriptor that identifies the line.
   kept.state.descriptor = copy.state.descriptor;
-  apply(kept.state, change);
+  apply_change(kept.state, change);
   append(change_line(copy, change));
 }
 

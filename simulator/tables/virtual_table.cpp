@@ -85,10 +85,7 @@ std::vector<std::pair<std::string, std::string>> read_range(cluster::Engine& eng
 
 bool write_range(cluster::Engine& engine, const Context& context, cluster::RangeNumber range,
                  const std::vector<cluster::ConditionalPut>& puts) {
-  cluster::KvRequest request;
-  request.range = range;
-  request.op = cluster::KvOp::write;
-  request.puts = puts;
+  const auto request = cluster::write_request(range, puts);
   return ask_range(engine, context, request).status != cluster::KvStatus::conflict;
 }
 
