@@ -11,7 +11,8 @@
 #include <openssl/ssl.h>
 #include <poll.h>
 #include <sys/socket.h>
-#include <unistd.h>
+
+#include "common/base/descriptor.hpp"
 
 namespace faultline::sim::client {
 namespace {
@@ -58,7 +59,6 @@ class Link {
   ~Link() {
     ::SSL_free(ssl_);
     ::SSL_CTX_free(context_);
-    close();
   }
   Link(const Link&) = delete;
   Link& operator=(const Link&) = delete;
@@ -98,7 +98,7 @@ class Link {
     if (::X509_VERIFY_PARAM_set1_ip_asc(::SSL_get0_param(ssl_), options.host.c_str()) != 1) {
       ::SSL_set1_host(ssl_, options.host.c_str());
     }
-    ::SSL_set_fd(ssl_, socket_);
+    ::SSL_set_fd(ssl_, socket_.get());
     return tls([this] { return ::SSL_connect(ssl_); }) > 0;
   }
 
@@ -109,7 +109,7 @@ class Link {
     }
     while (!bytes.empty()) {
       if (!wait(POLLOUT)) return false;
-      const auto sent = ::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+      const auto sent = ::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
       if (sent < 0 && errno != EAGAIN && errno != EINTR) return fail(errno);
       if (sent > 0) bytes.remove_prefix(static_cast<std::size_t>(sent));
     }
@@ -154,20 +154,16 @@ class Link {
       if (!wait(why == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT)) return -1;
     }
   }
-  void close() {
-    if (socket_ >= 0) ::close(socket_);
-    socket_ = -1;
-  }
   bool connect(const addrinfo& to) {
-    close();
-    socket_ = ::socket(to.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (socket_ < 0) return fail(errno);
-    if (::connect(socket_, to.ai_addr, to.ai_addrlen) == 0) return true;
+    socket_.reset();
+    socket_ = Descriptor(::socket(to.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    if (!socket_) return fail(errno);
+    if (::connect(socket_.get(), to.ai_addr, to.ai_addrlen) == 0) return true;
     if (errno != EINPROGRESS) return fail(errno);
     if (!wait(POLLOUT)) return false;
     int code = 0;
     socklen_t size = sizeof code;
-    ::getsockopt(socket_, SOL_SOCKET, SO_ERROR, &code, &size);
+    ::getsockopt(socket_.get(), SOL_SOCKET, SO_ERROR, &code, &size);
     return code == 0 || fail(code);
   }
   bool wait(short events) {
@@ -175,7 +171,7 @@ class Link {
       const auto left =
           std::chrono::duration_cast<std::chrono::milliseconds>(deadline_ - Clock::now()).count();
       if (left <= 0) return fail(ETIMEDOUT);
-      pollfd watched{socket_, events, 0};
+      pollfd watched{socket_.get(), events, 0};
       const int ready = ::poll(&watched, 1, static_cast<int>(left));
       if (ready > 0) return true;
       if (ready < 0 && errno != EINTR) return fail(errno);
@@ -191,11 +187,8 @@ class Link {
         continue;
       }
       if (!wait(POLLIN)) return false;
-      const auto got = ::recv(socket_, piece, sizeof piece, 0);
-      if (got == 0) {
-        problem_ = "the server closed the connection";
-        return false;
-      }
+      const auto got = ::recv(socket_.get(), piece, sizeof piece, 0);
+      if (got == 0) return fail("the server closed the connection");
       if (got < 0 && errno != EAGAIN && errno != EINTR) return fail(errno);
       if (got > 0) in_.append(piece, static_cast<std::size_t>(got));
     }
@@ -203,7 +196,7 @@ class Link {
   }
 
   Clock::time_point deadline_;
-  int socket_ = -1;
+  Descriptor socket_;
   SSL_CTX* context_ = nullptr;
   SSL* ssl_ = nullptr;  ///< Null: the connection is in clear.
   std::string in_, problem_;
@@ -250,8 +243,12 @@ std::string refusal(std::string_view payload) {
   return "ERROR: " + message + (code.empty() ? "" : "\nSQLSTATE: " + code);
 }
 
-// Reads until the server is ready for the next statement. False: the connection ended.
-bool take_answers(Link& link, SqlOutcome& outcome) {
+// Sends a message and reads until the server is ready for the next. False: the connection ended.
+bool converse(Link& link, std::string_view request, SqlOutcome& outcome) {
+  if (!link.send(request)) {
+    outcome.error = "ERROR: " + link.problem();
+    return false;
+  }
   bool rows = false;
   while (const auto message = link.receive()) {
     const auto& [kind, payload] = *message;
@@ -327,17 +324,9 @@ SqlOutcome run_sql(const SqlOptions& options) {
     hello += each + '\0';
   }
   hello += '\0';
-  if (!link.send(number(hello.size() + 4) + hello)) {
-    outcome.error = "ERROR: " + link.problem();
-    return outcome;
-  }
-  if (!take_answers(link, outcome)) return outcome;
+  if (!converse(link, number(hello.size() + 4) + hello, outcome)) return outcome;
   for (const std::string& each : options.statements) {
-    if (!link.send("Q" + number(each.size() + 5) + each + '\0')) {
-      outcome.error = "ERROR: " + link.problem();
-      return outcome;
-    }
-    if (!take_answers(link, outcome)) return outcome;
+    if (!converse(link, "Q" + number(each.size() + 5) + each + '\0', outcome)) return outcome;
   }
   link.send("X" + number(4));
   return outcome;

@@ -1,6 +1,6 @@
-#include <charconv>
 #include <cstdlib>
 
+#include "common/base/text.hpp"
 #include "simulator/fleet/plan.hpp"
 
 namespace faultline::sim::fleet {
@@ -17,14 +17,12 @@ Error wrong(const std::string& flag, const std::string& what) {
 }
 
 Status read_number(const Number& number, const std::string& text) {
-  std::int64_t value = 0;
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (failed != std::errc() || end != text.data() + text.size() || value < number.min ||
-      value > number.max) {
+  const auto value = parse_integer(text);
+  if (!value || *value < number.min || *value > number.max) {
     return wrong(number.flag, "must be a number from " + std::to_string(number.min) + " to " +
                                   std::to_string(number.max));
   }
-  *number.target = value;
+  *number.target = *value;
   return kDone;
 }
 

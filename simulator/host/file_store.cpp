@@ -2,13 +2,13 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
-#include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
 
+#include "common/base/files.hpp"
 #include "common/base/log.hpp"
 #include "simulator/cluster/codec.hpp"
 
@@ -49,14 +49,9 @@ std::string change_line(const Copy& copy, const Change& change) {
                      to_text(change.puts), to_text(change.erases));
 }
 
-void write_all(int file, std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t written = ::write(file, text.data(), text.size());
-    if (written < 0 && errno == EINTR) continue;
-    // Raft would lose acknowledged writes if the node went on.
-    FAULTLINE_ENSURE(written > 0, "the store's disk is writable");
-    text.remove_prefix(static_cast<std::size_t>(written));
-  }
+void write_or_abort(const Descriptor& file, std::string_view text) {
+  // Raft would lose acknowledged writes if the node went on.
+  FAULTLINE_ENSURE(write_all(file, text), "the store's disk is writable");
 }
 
 }  // namespace
@@ -69,21 +64,15 @@ Result<std::unique_ptr<FileStore>> FileStore::open(const std::string& directory)
                  "--store"};
   }
   const std::string lock_path = directory + "/LOCK";
-  const int lock = ::open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-  if (lock < 0 || ::flock(lock, LOCK_EX | LOCK_NB) != 0) {
-    if (lock >= 0) ::close(lock);
+  Descriptor lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  if (!lock || ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
     return Error{ErrorCode::conflict, directory + " is in use by another process or not writable",
                  "--store"};
   }
-  std::unique_ptr<FileStore> store(new FileStore(directory + "/crdbsim.ndjson", lock));
+  std::unique_ptr<FileStore> store(new FileStore(directory + "/crdbsim.ndjson", std::move(lock)));
   store->read();
   if (const Status done = store->rewrite(); !done) return done.error();
   return store;
-}
-
-FileStore::~FileStore() {
-  if (file_ >= 0) ::close(file_);
-  ::close(lock_);
 }
 
 void FileStore::read() {
@@ -128,24 +117,23 @@ Status FileStore::rewrite() {
   text += dump({{"t", "addresses"}, {"all", mirror_.addresses}});
   for (const auto& [range, copy] : mirror_.copies) text += dump({{"t", "copy"}, {"copy", copy}});
   const std::string fresh = path_ + ".new";
-  const int file = ::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0600);
-  if (file < 0) {
+  Descriptor file(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0600));
+  if (!file) {
     return Error{ErrorCode::invalid, "cannot write " + fresh + ": " + std::strerror(errno),
                  "--store"};
   }
-  write_all(file, text);
+  write_or_abort(file, text);
   std::error_code failed;
   std::filesystem::rename(fresh, path_, failed);
   FAULTLINE_ENSURE(!failed, "a file beside the old one can replace it");
-  if (file_ >= 0) ::close(file_);
-  file_ = file;
+  file_ = std::move(file);
   bytes_ = bytes_after_rewrite_ = text.size();
   return kDone;
 }
 
 void FileStore::append(const std::string& line) {
   appended_ += line.size();
-  write_all(file_, line);
+  write_or_abort(file_, line);
   bytes_ += line.size();
   if (bytes_ - bytes_after_rewrite_ < kGrowthBeforeRewrite) return;
   const Status done = rewrite();

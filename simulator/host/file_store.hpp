@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "common/base/descriptor.hpp"
 #include "common/base/result.hpp"
 #include "simulator/cluster/node.hpp"
 
@@ -17,9 +18,6 @@ namespace faultline::sim::host {
 class FileStore final : public cluster::NodeStore {
  public:
   static Result<std::unique_ptr<FileStore>> open(const std::string& directory);
-  ~FileStore() override;
-  FileStore(const FileStore&) = delete;
-  FileStore& operator=(const FileStore&) = delete;
 
   /// The content at open(). Can be called once.
   [[nodiscard]] cluster::SavedStore take_saved() { return std::move(saved_); }
@@ -34,15 +32,15 @@ class FileStore final : public cluster::NodeStore {
   void save_addresses(const std::vector<std::string>& addresses) override;
 
  private:
-  FileStore(std::string path, int lock) : path_(std::move(path)), lock_(lock) {}
+  FileStore(std::string path, Descriptor lock) : path_(std::move(path)), lock_(std::move(lock)) {}
   void read();
   Status rewrite();
   void apply_line(const std::string& line);
   void append(const std::string& line);
 
   std::string path_;
-  int lock_ = -1;  ///< Held while the node runs, so that no other node uses the store.
-  int file_ = -1;
+  Descriptor lock_;  ///< Held while the node runs, so that no other node uses the store.
+  Descriptor file_;
   std::size_t bytes_ = 0, bytes_after_rewrite_ = 0;
   std::uint64_t appended_ = 0;
   cluster::SavedStore saved_;

@@ -1,7 +1,6 @@
 #include "simulator/host/options.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdlib>
 #include <optional>
@@ -9,6 +8,7 @@
 
 #include <unistd.h>
 
+#include "common/base/text.hpp"
 #include "simulator/cluster/profile.hpp"
 
 namespace faultline::sim::host {
@@ -39,12 +39,10 @@ Result<Address> parse_address(const std::string& flag, const std::string& text,
   address.host = text.substr(0, colon);
   const std::string digits = text.substr(colon + 1);
   if (digits.empty()) return address;
-  unsigned port = 0;
-  const auto [end, failed] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-  if (failed != std::errc() || end != digits.data() + digits.size() || port == 0 || port > 65535) {
+  address.port = parse_integer<std::uint16_t>(digits).value_or(0);
+  if (address.port == 0) {
     return wrong(flag, "\"" + text + "\" must be HOST:PORT with a port from 1 to 65535");
   }
-  address.port = static_cast<std::uint16_t>(port);
   return address;
 }
 
@@ -63,25 +61,14 @@ std::string advertised(const std::string& asked, const Address& listen) {
          (colon == std::string::npos ? std::to_string(listen.port) : asked.substr(colon + 1));
 }
 
-std::vector<std::string> split_join(const std::string& text) {
-  std::vector<std::string> out;
-  std::string rest = text;
-  while (!rest.empty()) {
-    const auto comma = rest.find(',');
-    std::string each = rest.substr(0, comma);
-    rest = comma == std::string::npos ? "" : rest.substr(comma + 1);
-    if (each.empty()) continue;
-    if (each.find(':') == std::string::npos) each += ":26257";
-    out.push_back(std::move(each));
-  }
-  return out;
+std::string with_port(std::string_view address) {
+  return std::string(address) + (contains(address, ":") ? "" : ":26257");
 }
 
 /// The flags of `start` before they are combined.
 struct Draft {
   std::string listen = ":26257", sql, http;
   std::string advertise, advertise_sql, advertise_http;
-  std::set<std::string> seen;
 };
 
 std::optional<Error> take_store(const std::string& text, std::vector<StoreSpec>& stores) {
@@ -91,6 +78,16 @@ std::optional<Error> take_store(const std::string& text, std::vector<StoreSpec>&
                      std::ranges::find(stores, spec->path, &StoreSpec::path) != stores.end();
   if (twice) return wrong("--store", spec->path + " is given twice; each store needs its own");
   stores.push_back(std::move(*spec));
+  return std::nullopt;
+}
+
+std::optional<Error> take_profile(const std::string& source, const std::string& name,
+                                  StartOptions& start) {
+  const auto* found = cluster::find_profile(name);
+  if (found == nullptr) {
+    return wrong(source, "\"" + name + "\" is unknown; use one of " + cluster::profile_names());
+  }
+  start.profile = found->name;
   return std::nullopt;
 }
 
@@ -112,7 +109,9 @@ std::optional<Error> take_start_flag(const Flag& flag, Draft& draft, StartOption
     }
   }
   if (flag.name == "--join" || flag.name == "-j") {
-    for (std::string& each : split_join(flag.value)) start.join.push_back(std::move(each));
+    for (const std::string_view each : split(flag.value, ',')) {
+      if (!each.empty()) start.join.push_back(with_port(each));
+    }
     return std::nullopt;
   }
   if (flag.name == "--wal-failover") {
@@ -122,15 +121,7 @@ std::optional<Error> take_start_flag(const Flag& flag, Draft& draft, StartOption
   if (flag.name == "--store" || flag.name == "-s") {
     return take_store(flag.value, start.stores);
   }
-  if (flag.name == "--profile") {
-    const auto* found = cluster::find_profile(flag.value);
-    if (found == nullptr) {
-      return wrong("--profile",
-                   "\"" + flag.value + "\" is unknown; use one of " + cluster::profile_names());
-    }
-    start.profile = found->name;
-    return std::nullopt;
-  }
+  if (flag.name == "--profile") return take_profile(flag.name, flag.value, start);
   if (flag.name == "--time-scale") {
     char* end = nullptr;
     start.time_scale = std::strtod(flag.value.c_str(), &end);
@@ -148,13 +139,7 @@ std::optional<Error> profile_from_environment(StartOptions& start) {
   const char* named = std::getenv("CRDBSIM_PROFILE");
   if (!start.profile.empty()) return std::nullopt;
   const std::string name = named == nullptr || *named == '\0' ? "22.1" : named;
-  const auto* found = cluster::find_profile(name);
-  if (found == nullptr) {
-    return wrong("CRDBSIM_PROFILE",
-                 "\"" + name + "\" is unknown; use one of " + cluster::profile_names());
-  }
-  start.profile = found->name;
-  return std::nullopt;
+  return take_profile("CRDBSIM_PROFILE", name, start);
 }
 
 std::optional<Error> finish_start(const Draft& draft, StartOptions& start) {
@@ -194,9 +179,8 @@ Result<std::vector<Flag>> flags_of(const std::vector<std::string>& arguments, st
   std::vector<Flag> flags;
   for (std::size_t i = from; i < arguments.size(); ++i) {
     const std::string& each = arguments[i];
-    std::int64_t node = 0;
-    const auto [end, failed] = std::from_chars(each.data(), each.data() + each.size(), node);
-    if (nodes != nullptr && failed == std::errc() && end == each.data() + each.size() && node > 0) {
+    const std::int64_t node = parse_integer(each).value_or(0);
+    if (nodes != nullptr && node > 0) {
       nodes->push_back(node);
       continue;
     }
@@ -294,7 +278,7 @@ Result<Options> parse(const std::vector<std::string>& given) {
       continue;
     }
     if (flag.name != "--host") return wrong(flag.name, "unknown flag; see crdbsim help");
-    options.host = flag.value.find(':') == std::string::npos ? flag.value + ":26257" : flag.value;
+    options.host = with_port(flag.value);
   }
   if (insecure == !options.start.certs_dir.empty()) {
     return wrong("--insecure", "give either --insecure or --certs-dir=DIR");

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "simulator/cluster/node.hpp"
 
 namespace faultline::sim::host {
@@ -26,17 +27,6 @@ constexpr std::array<std::pair<const char*, double>, 14> kUnits = {{{"", 1},
                                                                     {"K", 1e3}}};
 
 Error wrong(const std::string& what) { return {ErrorCode::invalid, what, "--store"}; }
-
-std::vector<std::string> split(const std::string& text, char at) {
-  std::vector<std::string> parts;
-  std::size_t begin = 0;
-  while (begin <= text.size()) {
-    const std::size_t end = std::min(text.find(at, begin), text.size());
-    parts.push_back(text.substr(begin, end - begin));
-    begin = end + 1;
-  }
-  return parts;
-}
 
 // "20GiB", "25%", or a fraction of the disk such as 0.25.
 std::optional<std::int64_t> bytes_of_size(const std::string& text) {
@@ -60,7 +50,8 @@ std::optional<std::int64_t> bytes_of_size(const std::string& text) {
 Result<StoreSpec> parse_store(const std::string& text) {
   StoreSpec made;
   bool memory = false;
-  for (const std::string& field : split(text, ',')) {
+  for (const std::string_view part : split(text, ',')) {
+    const std::string field{part};
     const auto equals = field.find('=');
     const bool bare = equals == std::string::npos && made.path.empty() && !memory;
     const std::string name = bare ? "path" : field.substr(0, equals);
@@ -73,7 +64,8 @@ Result<StoreSpec> parse_store(const std::string& text) {
     if (name == "path") {
       made.path = value;
     } else if (name == "attrs") {
-      made.attributes = split(value, ':');
+      const auto attributes = split(value, ':');
+      made.attributes.assign(attributes.begin(), attributes.end());
     } else if (name == "size") {
       made.size = bytes_of_size(value);
       if (!made.size) return wrong("size=" + value + " is not a size; use 20GiB, 25% or 0.25");

@@ -5,6 +5,8 @@
 #include <utility>
 #include <variant>
 
+#include "common/base/encodings.hpp"
+
 namespace faultline::sim::pgwire {
 namespace {
 
@@ -317,7 +319,7 @@ void Connection::password_message(char type, std::string_view payload) {
   const bool fits = reader.ok() && mechanism == kMechanism && length <= reader.left();
   const auto verifier = sql::parse_verifier(account_.verifier);
   if (!fits || !verifier) return refuse(password_failed());
-  scram_ = std::make_unique<ScramServer>(*verifier, sql::base64(sql::random_bytes(18)));
+  scram_ = std::make_unique<ScramServer>(*verifier, base64(sql::random_bytes(18)));
   const auto first = scram_->first(reader.bytes(length));
   if (!first) return refuse(password_failed());
   out_.authentication(kSaslContinue, *first);

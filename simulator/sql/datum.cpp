@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "common/base/text.hpp"
 #include "simulator/sql/failure.hpp"
 #include "simulator/sql/types.hpp"
 
@@ -72,7 +73,7 @@ std::optional<Micros> parse_timestamp(const std::string& text) {
 }
 
 std::string quoted_element(const std::string& text) {
-  const bool plain = !text.empty() && lowered(text) != "null" &&
+  const bool plain = !text.empty() && lower(text) != "null" &&
                      text.find_first_of("{},=\"\\ \t\r\n") == std::string::npos;
   if (plain) return text;
   std::string made = "\"";
@@ -95,7 +96,7 @@ std::string array_text(const Value& array) {
   return text.empty() ? "{}" : text + "}";
 }
 
-std::int64_t parse_integer(std::string_view text) {
+std::int64_t parse_int8(std::string_view text) {
   std::int64_t value = 0;
   const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (problem == std::errc{} && end == text.data() + text.size()) return value;
@@ -116,7 +117,7 @@ double parse_double(std::string_view text) {
 }
 
 bool parse_boolean(std::string_view text) {
-  const std::string word = lowered(text);
+  const std::string word = lower(text);
   if (word == "true" || word == "t") return true;
   if (word == "false" || word == "f") return false;
   throw unparsable(text, "bool", "invalid bool value");
@@ -161,7 +162,7 @@ std::string to_text(const Value& value, Type type) {
 
 Value from_text(std::string_view text, Type type) {
   switch (type) {
-    case Type::int8: return parse_integer(text);
+    case Type::int8: return parse_int8(text);
     case Type::boolean: return parse_boolean(text);
     case Type::float8: return parse_double(text);
     case Type::decimal: (void)parse_double(text); break;

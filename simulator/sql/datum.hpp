@@ -34,14 +34,7 @@ namespace faultline::sim::sql {
 /// A member of a JSON object; `as_text` is the operator ->>. NULL when there is none.
 [[nodiscard]] Value json_member(const std::string& document, const std::string& key, bool as_text);
 
-/// ASCII letters in lower case; other bytes stay as they are.
-[[nodiscard]] inline std::string lowered(std::string_view text) {
-  std::string made(text);
-  for (char& c : made) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return made;
-}
-
-/// The same in upper case.
+/// ASCII letters in upper case; other bytes stay as they are.
 [[nodiscard]] inline std::string raised(std::string_view text) {
   std::string made(text);
   for (char& c : made) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));

@@ -1,9 +1,9 @@
 #include "simulator/sql/failure.hpp"
 
-#include "simulator/sql/datum.hpp"
-
 #include <algorithm>
 #include <cctype>
+
+#include "common/base/text.hpp"
 
 namespace faultline::sim::sql {
 namespace {
@@ -27,7 +27,7 @@ std::string token_at(std::string_view sql, std::size_t position) {
   } else {
     ++end;
   }
-  return lowered(sql.substr(position, end - position));
+  return lower(sql.substr(position, end - position));
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <cctype>
 #include <chrono>
 
+#include "common/base/text.hpp"
 #include "simulator/sql/datum.hpp"
 #include "simulator/sql/failure.hpp"
 #include "simulator/sql/real_server.hpp"
@@ -65,7 +66,7 @@ Value encoding_name(const Runtime&, const Arguments& values) {
 
 /// root may do everything, and everybody may connect.
 Value is_privileged(const Runtime& runtime, const Arguments& values) {
-  if (runtime.context.user == "root" || lowered(std::get<std::string>(values[1])) == "connect")
+  if (runtime.context.user == "root" || lower(std::get<std::string>(values[1])) == "connect")
     return true;
   throw unsupported("asking for this privilege");
 }

@@ -4,7 +4,7 @@
 #include <array>
 #include <cctype>
 
-#include "simulator/sql/datum.hpp"
+#include "common/base/text.hpp"
 #include "simulator/sql/failure.hpp"
 
 namespace faultline::sim::sql {
@@ -79,7 +79,7 @@ class Lexer {
     if (c == '$') return after_dollar();
     if (is_word_start(c)) {
       return {TokenKind::word,
-              lowered(take_while([](char each) { return is_word_part(each) || each == '$'; })), 0};
+              lower(take_while([](char each) { return is_word_part(each) || each == '$'; })), 0};
     }
     if (is_digit(c)) {
       const auto text = take_while([](char each) { return is_word_part(each) || each == '.'; });

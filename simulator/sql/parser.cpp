@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <span>
 
+#include "common/base/text.hpp"
 #include "simulator/sql/datum.hpp"
 #include "simulator/sql/failure.hpp"
 #include "simulator/sql/grammar.hpp"
@@ -372,11 +372,8 @@ Select Grammar::select() {
     } while (take_symbol(","));
   }
   if (take_word("limit")) {
-    const std::string& text = peek().text;
-    std::size_t count = 0;
-    const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), count);
-    if (problem != std::errc{} || end != text.data() + text.size()) fail();
-    made.limit = count;
+    made.limit = parse_integer<std::size_t>(peek().text);
+    if (!made.limit) fail();
     ++at_;
   }
   return made;
@@ -686,13 +683,10 @@ void Grammar::zone_setting(ZoneChange& made) {
   if (sees_word("copy")) fail();
   const std::string value = setting_value();
   if (name == "num_replicas") {
-    std::int64_t count = 0;
-    const char* end = value.data() + value.size();
-    const auto [stop, problem] = std::from_chars(value.data(), end, count);
-    if (problem != std::errc{} || stop != end || count < 1) {
+    made.replicas = parse_integer(value);
+    if (made.replicas.value_or(0) < 1) {
       throw failure("22023", "num_replicas must be a number of 1 or more");
     }
-    made.replicas = count;
   } else if (name == "constraints") {
     made.constraints = required_tiers(value);
   } else {

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "common/base/encodings.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::sim::sql {
@@ -52,14 +53,6 @@ std::string xor_bytes(std::string_view left, std::string_view right) {
   for (std::size_t at = 0; at < out.size(); ++at) {
     out[at] = static_cast<char>(left[at] ^ right[at]);
   }
-  return out;
-}
-
-std::string base64(std::string_view bytes) {
-  std::string out((bytes.size() + 2) / 3 * 4 + 1, '\0');
-  const int size =
-      ::EVP_EncodeBlock(bytes_of(out), bytes_of(bytes), static_cast<int>(bytes.size()));
-  out.resize(static_cast<std::size_t>(size));
   return out;
 }
 

@@ -23,7 +23,6 @@ struct ScramVerifier {
 [[nodiscard]] std::string salted_password(std::string_view password, std::string_view salt,
                                           int iterations);
 [[nodiscard]] std::string xor_bytes(std::string_view left, std::string_view right);
-[[nodiscard]] std::string base64(std::string_view bytes);
 /// Nothing when it is not base64.
 [[nodiscard]] std::optional<std::string> from_base64(std::string_view text);
 /// From the operating system's generator.

@@ -4,7 +4,7 @@
 #include <array>
 #include <charconv>
 
-#include "simulator/sql/datum.hpp"
+#include "common/base/text.hpp"
 #include "simulator/sql/failure.hpp"
 #include "simulator/sql/real_server.hpp"
 
@@ -59,7 +59,7 @@ std::string milliseconds(const std::string& name, const std::string& value) {
 std::string normalized(const std::string& name, const std::string& value) {
   if (name == "statement_timeout") return milliseconds(name, value);
   if (name == "allow_unsafe_internals" || name == "default_transaction_read_only") {
-    const std::string word = lowered(value);
+    const std::string word = lower(value);
     return word == "true" || word == "on" || word == "yes" || word == "1" ? "on" : "off";
   }
   return value;
@@ -101,7 +101,7 @@ void Settings::set(const std::string& name, const std::string& value) {
 
 void Settings::set_at_startup(const std::string& name, const std::string& value) {
   try {
-    set(lowered(name), value);
+    set(lower(name), value);
   } catch (const Failure&) {  // The login goes on.
   }
 }

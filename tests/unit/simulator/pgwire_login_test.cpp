@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "common/base/encodings.hpp"
 #include "simulator/pgwire/connection.hpp"
 #include "tests/unit/simulator/pgwire_number.hpp"
 #include "tests/unit/simulator/sql_fake_catalog.hpp"
@@ -68,8 +69,8 @@ class SecureLogin : public testing::Test {
     const std::string without_proof = "c=biws,r=" + nonce;
     const std::string signature =
         sql::hmac_sha256(sql::sha256(client_key), bare + "," + server_first + "," + without_proof);
-    return say(password_message(without_proof +
-                                ",p=" + sql::base64(sql::xor_bytes(client_key, signature))));
+    return say(
+        password_message(without_proof + ",p=" + base64(sql::xor_bytes(client_key, signature))));
   }
   static void expect_error(const std::string& answer, const std::string& state,
                            const std::string& text) {
