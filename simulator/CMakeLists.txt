@@ -10,7 +10,7 @@ faultline_library(faultline_sim_sql
     pgwire/connection.cpp pgwire/message.cpp pgwire/scram_server.cpp pgwire/server.cpp pgwire/startup.cpp pgwire/tls.cpp
     sql/arithmetic.cpp sql/datum.cpp sql/expression.cpp sql/failure.cpp sql/functions.cpp sql/lexer.cpp sql/parser.cpp sql/pending.cpp
     sql/real_server.cpp sql/scram.cpp sql/select.cpp sql/session.cpp sql/settings.cpp sql/show.cpp sql/source.cpp sql/types.cpp
-    sql/unsafe_internals.cpp sql/write.cpp
+    sql/write.cpp
     tables/access.cpp tables/catalog.cpp tables/gossip_tables.cpp tables/kv_tables.cpp tables/local_tables.cpp tables/range_tables.cpp
     tables/roles.cpp tables/schemas.cpp tables/settings.cpp tables/user_table.cpp tables/virtual_table.cpp
   LINKS faultline_sim_cluster)

@@ -117,10 +117,7 @@ Status ask_drain(const std::string& host, std::int64_t node) {
 
 Result<std::vector<StatusRow>> ask_status(const std::string& host) {
   const auto answer = exchange(host, {{"verb", "status"}});
-  if (!answer) return answer.error();
-  if (!answer->value("ok", false)) {
-    return Error{ErrorCode::conflict, answer->value("error", "refused")};
-  }
+  if (const Status granted = asked(answer); !granted) return granted.error();
   std::vector<StatusRow> rows;
   const cluster::Time now = cluster::wall_now();
   for (const json& row : answer->value("rows", json::array())) {

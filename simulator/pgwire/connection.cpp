@@ -27,7 +27,7 @@ sql::SqlError login_timed_out(std::chrono::steady_clock::duration waited) {
       "", 0, "GetUserSessionInitInfo"};
 }
 
-constexpr std::uint32_t kSasl = 10, kSaslContinue = 11, kSaslFinal = 12;
+constexpr std::uint32_t kAuthenticated = 0, kSasl = 10, kSaslContinue = 11, kSaslFinal = 12;
 constexpr std::string_view kMechanism = "SCRAM-SHA-256";
 
 }  // namespace
@@ -161,8 +161,8 @@ void Connection::start_session(const sql::Account& account) {
   for (const auto& settings : {account.variables, startup_.settings}) {
     for (const auto& [name, value] : settings) session_->settings().set_at_startup(name, value);
   }
-  if (!cluster_.empty()) session_->settings().add_virtual_cluster(cluster_);
-  out_.authentication_ok();
+  if (!cluster_.empty()) session_->settings().add("virtual_cluster_name", cluster_);
+  out_.authentication(kAuthenticated, "");
   const auto current = [&](const char* name) {
     return session_->settings().get(name).value_or("");
   };

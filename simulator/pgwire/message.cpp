@@ -59,12 +59,6 @@ void MessageWriter::empty_query() {
   end();
 }
 
-void MessageWriter::authentication_ok() {
-  begin('R');
-  append_integer(out_, 0, 4);
-  end();
-}
-
 void MessageWriter::authentication(std::uint32_t code, std::string_view body) {
   begin('R');
   append_integer(out_, code, 4);

@@ -38,8 +38,8 @@ class PayloadReader {
 /// Appends messages to a buffer.
 class MessageWriter {
  public:
-  void authentication_ok();
-  /// AuthenticationSASL (10), ...Continue (11) or ...Final (12) with its data.
+  /// AuthenticationOk (0), or AuthenticationSASL (10), ...Continue (11) or ...Final (12) with its
+  /// data.
   void authentication(std::uint32_t code, std::string_view body);
   void parameter_status(std::string_view name, std::string_view value);
   void backend_key(std::uint32_t pid, std::uint32_t secret);

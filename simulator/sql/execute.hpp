@@ -99,8 +99,5 @@ struct Located {
 [[nodiscard]] Located locate(const Runtime& runtime, const std::vector<std::string>& path);
 /// The path as the server writes it in messages.
 [[nodiscard]] std::string written(const std::vector<std::string>& path);
-/// Throws 42501 when allow_unsafe_internals is off and the table is in crdb_internal or
-/// system. SHOW does not check this.
-void check_unsafe(const Runtime& runtime, const Located& table);
 
 }  // namespace faultline::sim::sql

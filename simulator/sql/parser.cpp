@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <initializer_list>
 #include <span>
+#include <string>
 
 #include "common/base/text.hpp"
 #include "simulator/sql/datum.hpp"
 #include "simulator/sql/failure.hpp"
-#include "simulator/sql/grammar.hpp"
+#include "simulator/sql/lexer.hpp"
 #include "simulator/sql/real_server.hpp"
 #include "simulator/sql/types.hpp"
 
@@ -67,6 +69,98 @@ std::vector<std::string> required_tiers(const std::string& text) {
 }
 
 }  // namespace
+
+/// The recursive descent behind parse().
+class Grammar {
+ public:
+  explicit Grammar(std::string_view sql);
+
+  [[nodiscard]] bool at_end() const { return peek().kind == TokenKind::end; }
+  bool take_symbol(std::string_view symbol);
+  Statement statement();
+  /// Throws 42601 or 0A000 at the next token.
+  [[noreturn]] void fail() const;
+
+ private:
+  // Limits the recursion, so that deep nesting cannot exhaust the stack.
+  class Deeper {
+   public:
+    explicit Deeper(Grammar& grammar);
+    ~Deeper() { --grammar_.depth_; }
+    Deeper(const Deeper&) = delete;
+    Deeper& operator=(const Deeper&) = delete;
+
+   private:
+    Grammar& grammar_;
+  };
+
+  // Tokens.
+  [[nodiscard]] const Token& peek(std::size_t ahead = 0) const;
+  [[nodiscard]] bool sees_word(std::string_view word, std::size_t ahead = 0) const;
+  [[nodiscard]] bool sees_symbol(std::string_view symbol, std::size_t ahead = 0) const;
+  [[nodiscard]] bool sees_identifier() const;
+  bool take_word(std::string_view word);
+  /// All of them in order, or none.
+  bool take_words(std::initializer_list<std::string_view> words);
+  void need_word(std::string_view word);
+  void need_symbol(std::string_view symbol);
+  std::string identifier();
+  std::vector<std::string> dotted_name();
+  std::string setting_name();              ///< Dotted, as one text.
+  std::string setting_value();             ///< One word, number or string.
+  std::vector<std::string> name_list();    ///< a, b
+  std::vector<std::string> identifiers();  ///< (a, b)
+
+  // Expressions, loosest operator first.
+  Expr expression();
+  Expr conjunction();
+  Expr negation();
+  Expr comparison();
+  Expr sum();
+  Expr product();
+  Expr member();
+  Expr choice();
+  Expr primary();
+  /// Operands with either of two symbols between them, grouped from the left.
+  Expr chain(std::string_view one, std::string_view other, Expr (Grammar::*operand)());
+  std::vector<Expr> expressions();
+  /// A longer chain of operators is a deeper tree, so it is limited, too.
+  Expr operation(std::string text, Expr left, Expr right);
+  Type type_name();
+
+  // Queries.
+  Select select();
+  Select::Item select_item();
+  Source source();
+  void joined_sources(std::vector<Source>& from);
+  Show show();
+  std::vector<std::string> range_options();
+
+  // Statements; the first word is consumed.
+  Statement set();
+  Insert insert(bool upsert);
+  std::vector<std::vector<Expr>> value_rows();
+  Update update();
+  Delete erase();
+  Statement create();
+  CreateTable create_table();
+  void column_definition(TableSchema& table);
+  void primary_key(TableSchema& table);
+  Statement alter();
+  void zone_setting(ZoneChange& made);
+
+  // Roles; the first words are consumed.
+  RoleChange create_role();
+  RoleChange alter_role();
+  RoleChange grant(RoleChange::Act act);
+  void role_options(RoleChange& made);
+
+  std::string_view sql_;
+  std::vector<Token> tokens_;
+  std::size_t at_ = 0;
+  int depth_ = 0;
+  int operators_count_ = 0;
+};
 
 Grammar::Grammar(std::string_view sql) : sql_(sql), tokens_(tokenize(sql)) {}
 
@@ -165,10 +259,15 @@ std::string Grammar::setting_value() {
   return tokens_[at_++].text;
 }
 
-std::vector<std::string> Grammar::identifiers() {
-  need_symbol("(");
+std::vector<std::string> Grammar::name_list() {
   std::vector<std::string> names{identifier()};
   while (take_symbol(",")) names.push_back(identifier());
+  return names;
+}
+
+std::vector<std::string> Grammar::identifiers() {
+  need_symbol("(");
+  std::vector<std::string> names = name_list();
   need_symbol(")");
   return names;
 }
@@ -252,23 +351,9 @@ Expr Grammar::comparison() {
   return made;
 }
 
-Expr Grammar::sum() {
-  Expr left = product();
-  while (sees_symbol("+") || sees_symbol("-")) {
-    std::string text = tokens_[at_++].text;
-    left = operation(std::move(text), std::move(left), product());
-  }
-  return left;
-}
+Expr Grammar::sum() { return chain("+", "-", &Grammar::product); }
 
-Expr Grammar::product() {
-  Expr left = member();
-  while (sees_symbol("*") || sees_symbol("%")) {
-    std::string text = tokens_[at_++].text;
-    left = operation(std::move(text), std::move(left), member());
-  }
-  return left;
-}
+Expr Grammar::product() { return chain("*", "%", &Grammar::member); }
 
 Expr Grammar::choice() {
   // Only a column: it is copied for each WHEN.
@@ -289,11 +374,13 @@ Expr Grammar::choice() {
   return made;
 }
 
-Expr Grammar::member() {
-  Expr left = primary();
-  while (sees_symbol("->") || sees_symbol("->>")) {
+Expr Grammar::member() { return chain("->", "->>", &Grammar::primary); }
+
+Expr Grammar::chain(std::string_view one, std::string_view other, Expr (Grammar::*operand)()) {
+  Expr left = (this->*operand)();
+  while (sees_symbol(one) || sees_symbol(other)) {
     std::string text = tokens_[at_++].text;
-    left = operation(std::move(text), std::move(left), primary());
+    left = operation(std::move(text), std::move(left), (this->*operand)());
   }
   return left;
 }
@@ -457,25 +544,13 @@ std::vector<std::string> Grammar::range_options() {
   std::vector<std::string> options;
   if (!take_word("with")) return options;
   do {
-    bool known = false;
-    for (const std::string_view option : {"details", "keys", "tables"}) {
-      known = known || sees_word(option);
-    }
-    if (!known) fail();
+    if (!sees_word("details") && !sees_word("keys") && !sees_word("tables")) fail();
     options.push_back(tokens_[at_++].text);
   } while (take_symbol(","));
   return options;
 }
 
 // CREATE USER, ALTER USER, GRANT and REVOKE.
-
-std::vector<std::string> Grammar::role_names() {
-  std::vector<std::string> names;
-  do {
-    names.push_back(identifier());
-  } while (take_symbol(","));
-  return names;
-}
 
 void Grammar::role_options(RoleChange& made) {
   while (!at_end() && !sees_symbol(";")) {
@@ -534,7 +609,7 @@ RoleChange Grammar::grant(RoleChange::Act act) {
     for (std::string& each : made.privileges) each = raised(each);
   }
   need_word(act == RoleChange::Act::grant ? "to" : "from");
-  made.roles = role_names();
+  made.roles = name_list();
   return made;
 }
 

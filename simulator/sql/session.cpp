@@ -35,7 +35,7 @@ Session::Session(Catalog& catalog, const SessionOptions& options)
       settings_(options.user, options.database, catalog.identity().version),
       cancelled_(options.cancelled) {
   const auto unsafe = catalog.identity().unsafe_internals;
-  if (unsafe) settings_.add_unsafe_internals(*unsafe);
+  if (unsafe) settings_.add("allow_unsafe_internals", *unsafe ? "on" : "off");
 }
 
 // Whatever is thrown inside becomes an SqlError here, and fails an open transaction.

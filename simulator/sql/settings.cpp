@@ -74,14 +74,6 @@ Settings::Settings(std::string user, std::string database, std::string version)
   values_["crdb_version"] = std::move(version);
 }
 
-void Settings::add_unsafe_internals(bool allowed) {
-  values_["allow_unsafe_internals"] = allowed ? "on" : "off";
-}
-
-void Settings::add_virtual_cluster(std::string name) {
-  values_["virtual_cluster_name"] = std::move(name);
-}
-
 std::optional<std::string> Settings::get(std::string_view name) const {
   const auto found = values_.find(name);
   return found == values_.end() ? std::nullopt : std::optional(found->second);

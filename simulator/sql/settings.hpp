@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace faultline::sim::sql {
 
@@ -13,10 +14,8 @@ class Settings {
  public:
   /// `version` is the value of crdb_version.
   Settings(std::string user, std::string database, std::string version);
-  /// Adds allow_unsafe_internals, which only some releases have.
-  void add_unsafe_internals(bool allowed);
-  /// Adds virtual_cluster_name, likewise.
-  void add_virtual_cluster(std::string name);
+  /// Adds a variable that only some releases have.
+  void add(const std::string& name, std::string value) { values_[name] = std::move(value); }
 
   /// Nothing: there is no such variable.
   [[nodiscard]] std::optional<std::string> get(std::string_view name) const;
