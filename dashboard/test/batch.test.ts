@@ -6,10 +6,13 @@ test('a burst of frames is passed on at once, in its order', () => {
   vi.useFakeTimers();
   const first = healthySnapshot();
   const { desk } = deskWith(first);
+  const status = vi.spyOn(desk.listener, 'status');
+  const snapshot = vi.spyOn(desk.listener, 'snapshot');
   const listener = batched(desk.listener);
-  listener.problem('the frame is not JSON');
+  listener.status({ phase: 'live' });
   listener.snapshot(later(first));
   expect(desk.cluster.snapshot).toBe(first);
   vi.advanceTimersByTime(3);
-  expect([desk.cluster.snapshot?.seq, desk.cluster.problem]).toEqual([first.seq + 1, null]);
+  expect(desk.cluster.snapshot?.seq).toBe(first.seq + 1);
+  expect(status).toHaveBeenCalledBefore(snapshot);
 });

@@ -5,76 +5,52 @@ import type { RangesFrame, TableRanges } from '../src/stream/types';
 import { fixtureFrames, fixtureSnapshot, frameOf, node } from './fixtures';
 import { rangesOn } from './scenes';
 
-const refusal = (frame: unknown) => {
-  const decoded = decodeFrame(typeof frame === 'string' ? frame : JSON.stringify(frame));
-  return decoded.kind === 'refused' ? decoded.reason : `accepted as ${decoded.kind}`;
-};
+const decoded = (frame: unknown) => decodeFrame(JSON.stringify(frame));
 
 describe('decodeFrame', () => {
   test('accepts every frame of the shared fixture', () => {
     const frames = fixtureFrames();
     expect(frames.length).toBeGreaterThan(4);
-    for (const frame of frames)
-      expect(decodeFrame(JSON.stringify(frame))).toEqual({ kind: 'frame', frame });
+    for (const frame of frames) expect(decoded(frame)).toEqual(frame);
   });
 
   test('refuses data that is not a JSON frame', () => {
-    expect(decodeFrame(new ArrayBuffer(4))).toEqual({
-      kind: 'refused',
-      reason: 'the frame is not text',
-    });
-    expect(refusal('{"v":1')).toBe('the frame is not JSON');
-    expect(refusal('[]')).toBe('the frame has no type');
-    expect(refusal('null')).toBe('the frame has no type');
+    for (const data of [new ArrayBuffer(4), '{"v":1', '[]', 'null'])
+      expect(decodeFrame(data)).toBe('refused');
   });
 
   test('refuses another protocol version', () => {
-    expect(refusal({ ...frameOf('heartbeat'), v: 2 })).toBe(
-      'unsupported protocol version 2, expected 1',
-    );
+    expect(decoded({ ...frameOf('heartbeat'), v: 2 })).toBe('refused');
+    expect(decoded({ v: 2, type: 'timeline' })).toBe('refused');
   });
 
-  test('names a missing or invalid member', () => {
-    const snapshot = frameOf('snapshot');
-    const broken = (change: (frame: Record<string, any>) => void) => {
-      const copy = structuredClone(snapshot) as unknown as Record<string, any>;
-      change(copy);
-      return refusal(copy);
+  test('refuses a missing or invalid member', () => {
+    const changed = (change: (snapshot: any) => void) => {
+      const frame = structuredClone(frameOf('snapshot'));
+      change(frame.snapshot);
+      return decoded(frame);
     };
-    expect(broken((frame) => delete frame['snapshot'].nodes[1].liveness)).toBe(
-      'SnapshotFrame/snapshot/nodes/1/liveness is missing',
-    );
-    expect(broken((frame) => (frame['snapshot'].ranges_total = '65'))).toBe(
-      'SnapshotFrame/snapshot/ranges_total must be integer or null',
-    );
-    expect(broken((frame) => (frame['snapshot'].ranges_total = -1))).toBe(
-      'SnapshotFrame/snapshot/ranges_total must be at least 0',
-    );
-    expect(broken((frame) => (frame['snapshot'].verdict.state = 'fine'))).toContain(
-      'verdict/state must be one of available',
-    );
-    expect(broken((frame) => (frame['snapshot'].verdict.sentence = ''))).toContain(
-      'verdict/sentence must not be empty',
-    );
-    expect(broken((frame) => (frame['snapshot'].nodes[0].ranges = 1.5))).toContain(
-      'ranges must be integer or null',
-    );
+    expect(changed((it) => (it.ranges_total = 0))).toHaveProperty('type', 'snapshot');
+    expect(changed((it) => delete it.nodes[1].liveness)).toBe('refused');
+    expect(changed((it) => (it.ranges_total = '65'))).toBe('refused');
+    expect(changed((it) => (it.ranges_total = -1))).toBe('refused');
+    expect(changed((it) => (it.verdict.state = 'fine'))).toBe('refused');
+    expect(changed((it) => (it.verdict.sentence = ''))).toBe('refused');
+    expect(changed((it) => (it.nodes[0].ranges = 1.5))).toBe('refused');
   });
 
   test('accepts members and frame types of newer exporters', () => {
-    expect(decodeFrame(JSON.stringify({ ...frameOf('heartbeat'), novelty: { a: 1 } })).kind).toBe(
-      'frame',
-    );
-    expect(decodeFrame('{"v":1,"type":"timeline"}')).toEqual({ kind: 'unknown', type: 'timeline' });
+    const newer = { ...frameOf('heartbeat'), novelty: { a: 1 } };
+    expect(decoded(newer)).toEqual(newer);
+    expect(decoded({ v: 1, type: 'timeline' })).toBe('unknown');
   });
 });
 
 describe('applyDelta', () => {
   test('patches the top level and one node, and keeps other nodes', () => {
     const base = fixtureSnapshot();
-    const merged = applyDelta(base, frameOf('delta'));
-    if (!('snapshot' in merged)) throw new Error(merged.refused);
-    const { snapshot } = merged;
+    const snapshot = applyDelta(base, frameOf('delta'));
+    if (!snapshot) throw new Error('the delta was refused');
     expect(snapshot.seq).toBe(4712);
     expect(snapshot.timestamp).toBe(1795423340200);
     expect(node(snapshot, 2).container).toEqual({
@@ -97,9 +73,7 @@ describe('applyDelta', () => {
       nodes: { '9': newcomer },
       removed_nodes: [2],
     });
-    expect('snapshot' in merged && merged.snapshot.nodes.map((one) => one.node_id)).toEqual([
-      1, 3, 9,
-    ]);
+    expect(merged?.nodes.map((one) => one.node_id)).toEqual([1, 3, 9]);
   });
 
   test('null in a patch sets a value to unknown', () => {
@@ -115,13 +89,9 @@ describe('applyDelta', () => {
     const delta = frameOf('delta');
     expect(
       applyDelta(base, { ...delta, nodes: { '2': { process: { state: 'gone' } } } }),
-    ).toHaveProperty('refused');
-    expect(applyDelta(base, { ...delta, nodes: { '7': { ranges: 3 } } })).toEqual({
-      refused: 'Node/node_id is missing',
-    });
-    expect(applyDelta(base, { ...delta, set: { cluster: { nodes_up: null } } })).toHaveProperty(
-      'refused',
-    );
+    ).toBeNull();
+    expect(applyDelta(base, { ...delta, nodes: { '7': { ranges: 3 } } })).toBeNull();
+    expect(applyDelta(base, { ...delta, set: { cluster: { nodes_up: null } } })).toBeNull();
   });
 });
 

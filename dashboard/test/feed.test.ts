@@ -9,7 +9,6 @@ function start(random = () => 1) {
     statuses: [] as FeedStatus[],
     snapshots: [] as Snapshot[],
     times: [] as number[],
-    problems: [] as string[],
     ranges: [] as Ranges[],
   };
   const feed = new ClusterFeed({
@@ -23,7 +22,6 @@ function start(random = () => 1) {
       snapshot: (snapshot) => heard.snapshots.push(snapshot),
       serverTime: (atMs) => heard.times.push(atMs),
       ranges: (ranges) => heard.ranges.push(ranges),
-      problem: (sentence) => heard.problems.push(sentence),
     },
     random,
   });
@@ -141,11 +139,9 @@ describe('ClusterFeed', () => {
     const { heard, last, phase } = start();
     last().deliver(frameOf('hello'));
     last().deliver('{"v":1,');
-    expect(heard.problems).toEqual(['the frame is not JSON']);
     expect(asked(last())).toEqual([resync]);
     const socket = last();
     socket.deliver({ ...frameOf('snapshot'), snapshot: {} });
-    expect(heard.problems).toHaveLength(2);
     expect(socket.closed).toBe(true);
     expect(phase()).toBe('reconnecting');
     expect(heard.snapshots).toEqual([]);

@@ -102,7 +102,6 @@ export const killFault = (): Fault => {
 
 /** Records what was sent; tests play the server. */
 export class FakeSocket implements SocketLike {
-  onopen: ((event: never) => unknown) | null = null;
   onmessage: ((event: never) => unknown) | null = null;
   onclose: ((event: never) => unknown) | null = null;
   sent: string[] = [];

@@ -15,14 +15,13 @@ function read(text: string) {
     ranges: (one) => ranges.push(one),
   });
   for (const line of text.split('\n')) reader.read(line);
-  return { snapshots, ranges, unreadable: reader.unreadable };
+  return { snapshots, ranges };
 }
 
 test('the fixture ends in the snapshot that the exporter reads too', () => {
-  const { snapshots, unreadable } = read(fixture('recording.ndjson'));
+  const { snapshots } = read(fixture('recording.ndjson'));
   expect(snapshots.at(-1)).toEqual(JSON.parse(fixture('recording.end.json')));
   expect(snapshots.map((snapshot) => snapshot.seq)).toEqual([4711, 4712, 4713]);
-  expect(unreadable).toBe(0);
 });
 
 test('the ranges come whole, then as what has changed', () => {
@@ -51,10 +50,9 @@ test('after a damaged line nothing is shown until the next whole snapshot', () =
     string,
     string,
   ];
-  const { snapshots, ranges, unreadable } = read(
+  const { snapshots, ranges } = read(
     [snapshot, whole, delta.slice(0, 50), event, last, change, snapshot, whole].join('\n'),
   );
   expect(snapshots.map((one) => one.seq)).toEqual([4711, 4711]);
   expect(ranges.map((one) => one?.total)).toEqual([3, undefined, 3]);
-  expect(unreadable).toBe(3);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { Preferences } from '../src/state/preferences.svelte';
-import { deskWith, fixtureSnapshot, healthySnapshot, later } from './fixtures';
+import { deskWith, fixtureSnapshot, healthySnapshot } from './fixtures';
 import { at, outage } from './scenes';
 
 describe('ClusterState', () => {
@@ -49,14 +49,6 @@ describe('ClusterState', () => {
     clock.now += 15_001;
     desk.listener.serverTime(fixtureSnapshot().timestamp + 15_001);
     expect([desk.cluster.live, desk.cluster.stale]).toEqual([true, true]);
-  });
-
-  test('shows a problem until the next valid snapshot', () => {
-    const { desk } = deskWith(fixtureSnapshot());
-    desk.listener.problem('the frame is not JSON');
-    expect(desk.cluster.problem).toBe('the frame is not JSON');
-    desk.listener.snapshot(later(fixtureSnapshot()));
-    expect(desk.cluster.problem).toBeNull();
   });
 });
 

@@ -17,7 +17,6 @@ export class ClusterState {
   #snapshot = $state.raw<Snapshot | null>(null);
   #ranges = $state.raw<Ranges | null>(null);
   #status = $state.raw<FeedStatus>({ phase: 'connecting' });
-  #problem = $state.raw<string | null>(null);
   #lostAt = $state.raw<number | null>(null);
   #now = $state.raw(0);
   #serverOffsetMs = $state.raw(0);
@@ -49,12 +48,6 @@ export class ClusterState {
   get status(): FeedStatus {
     return this.#status;
   }
-  get problem(): string | null {
-    return this.#problem;
-  }
-  get now(): number {
-    return this.#now;
-  }
   /** The page has been connected to the exporter before. */
   get everConnected(): boolean {
     return this.#everConnected;
@@ -68,7 +61,6 @@ export class ClusterState {
   apply(next: Snapshot): boolean {
     if (!this.#isNewer(next)) return false;
     this.#snapshot = next;
-    this.#problem = null;
     return true;
   }
 
@@ -96,10 +88,6 @@ export class ClusterState {
     if (!this.#clockKnown || step || offset > this.#serverOffsetMs) this.#serverOffsetMs = offset;
     this.#clockKnown = true;
     this.#now = now;
-  }
-
-  report(problem: string): void {
-    this.#problem = problem;
   }
 
   tick(now: number): void {

@@ -143,7 +143,6 @@ export class Desk {
       this.#onRanges();
     },
     serverTime: (atMs) => this.cluster.setServerTime(atMs, this.#now()),
-    problem: (sentence) => this.cluster.report(sentence),
   };
 
   /** When the history and the ranges have arrived; they follow the first snapshot. */

@@ -17,6 +17,5 @@ export function batched(listener: FeedListener): FeedListener {
     snapshot: later(listener.snapshot),
     ranges: later(listener.ranges),
     serverTime: later(listener.serverTime),
-    problem: later(listener.problem),
   };
 }

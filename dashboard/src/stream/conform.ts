@@ -10,14 +10,13 @@ export interface Schema {
   items?: Schema;
   minimum?: number;
   minLength?: number;
-  oneOf?: Schema[];
   $defs?: Record<string, Schema>;
 }
 
-/** Why a value is not valid, beginning with the path below it; null when it is valid. */
-type Check = (value: unknown) => string | null;
+/** Says whether a value is valid. */
+type Check = (value: unknown) => boolean;
 
-const kValid: Check = () => null;
+const kValid: Check = () => true;
 
 /**
  * Checks values against definitions of the schema. Each definition becomes a function once, because
@@ -32,15 +31,18 @@ export class Conformance {
     this.#definitions = root.$defs ?? {};
   }
 
-  /** Why `value` is not a valid `name`; null when it is. */
-  complaint(name: string, value: unknown): string | null {
-    return under(name, this.#checkOf(this.#definition(name))(value));
+  /** Says whether `value` is a valid `name`. */
+  accepts(name: string, value: unknown): boolean {
+    return this.#checkOf(this.#definition(name))(value);
   }
 
-  /** The same for one member of a `name`, such as a patched top-level field. */
-  memberComplaint(name: string, member: string, value: unknown): string | null {
-    const schema = this.#definition(name).properties?.[member];
-    return schema ? under(`${name}/${member}`, this.#checkOf(schema)(value)) : null;
+  /** The same for only some members of `value`, such as those that were patched. */
+  acceptsMembers(name: string, value: Record<string, unknown>, members: string[]): boolean {
+    const { properties = {} } = this.#definition(name);
+    return members.every((member) => {
+      const schema = properties[member];
+      return !schema || this.#checkOf(schema)(value[member]);
+    });
   }
 
   #definition(name: string): Schema {
@@ -57,43 +59,20 @@ export class Conformance {
   }
 
   #compile(schema: Schema): Check {
-    const { type, minimum, minLength } = schema;
+    const { type, enum: all, minimum, minLength, items } = schema;
     const checks: Check[] = [];
-    const must = (holds: (value: unknown) => boolean, what: string) =>
-      checks.push((value) => (holds(value) ? null : ` must ${what}`));
-    if ('const' in schema)
-      must((value) => value === schema.const, `be ${JSON.stringify(schema.const)}`);
-    const { enum: all } = schema;
-    if (all) must((value) => all.includes(value), `be one of ${all.join(', ')}`);
-    if (type) must(typeTest(type), `be ${[type].flat().join(' or ')}`);
+    if ('const' in schema) checks.push((value) => value === schema.const);
+    if (all) checks.push((value) => all.includes(value));
+    if (type) checks.push(typeTest(type));
     if (minimum !== undefined)
-      must((value) => typeof value !== 'number' || value >= minimum, `be at least ${minimum}`);
+      checks.push((value) => typeof value !== 'number' || value >= minimum);
     if (minLength !== undefined)
-      must((value) => typeof value !== 'string' || value.length >= minLength, 'not be empty');
-    if (schema.items) checks.push(this.#items(schema.items));
+      checks.push((value) => typeof value !== 'string' || value.length >= minLength);
+    if (items) checks.push((value) => !Array.isArray(value) || value.every(this.#checkOf(items)));
     if (schema.required || schema.properties || asSchema(schema.additionalProperties))
       checks.push(this.#members(schema));
     const [only = kValid] = checks;
-    if (checks.length < 2) return only;
-    return (value) => {
-      for (const check of checks) {
-        const complaint = check(value);
-        if (complaint) return complaint;
-      }
-      return null;
-    };
-  }
-
-  #items(schema: Schema): Check {
-    return (values) => {
-      if (!Array.isArray(values)) return null;
-      const check = this.#checkOf(schema);
-      for (let index = 0; index < values.length; index += 1) {
-        const complaint = check(values[index]);
-        if (complaint) return `/${index}${complaint}`;
-      }
-      return null;
-    };
+    return checks.length < 2 ? only : (value) => checks.every((check) => check(value));
   }
 
   /** Members are compiled when they first occur: a definition may contain itself. */
@@ -108,19 +87,15 @@ export class Conformance {
       return check;
     };
     return (value) => {
-      if (!isObject(value)) return null;
-      for (const name of required) if (!Object.hasOwn(value, name)) return `/${name} is missing`;
+      if (!isObject(value)) return true;
+      for (const name of required) if (!Object.hasOwn(value, name)) return false;
       for (const name in value) {
-        const complaint = (checks.get(name) ?? compiled(name))(value[name]);
-        if (complaint) return `/${name}${complaint}`;
+        const check = checks.get(name) ?? compiled(name);
+        if (!check(value[name])) return false;
       }
-      return null;
+      return true;
     };
   }
-}
-
-function under(path: string, complaint: string | null): string | null {
-  return complaint && path + complaint;
 }
 
 export function isObject(value: unknown): value is Record<string, unknown> {
@@ -131,7 +106,7 @@ function asSchema(value: Schema | boolean | undefined): Schema | undefined {
   return typeof value === 'object' ? value : undefined;
 }
 
-function typeTest(type: string | string[]): (value: unknown) => boolean {
+function typeTest(type: string | string[]): Check {
   if (Array.isArray(type)) {
     const tests = type.map(typeTest);
     return (value) => tests.some((holds) => holds(value));

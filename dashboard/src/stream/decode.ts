@@ -13,31 +13,20 @@ const kDefinitions: Record<string, string> = {
   heartbeat: 'HeartbeatFrame',
 };
 
-export type Decoded =
-  | { kind: 'frame'; frame: Frame }
-  /** A frame type that only newer versions of this page support. */
-  | { kind: 'unknown'; type: string }
-  | { kind: 'refused'; reason: string };
-
-/** All frames pass through here, so that their shape is always that of types.ts. */
-export function decodeFrame(data: unknown): Decoded {
-  if (typeof data !== 'string') return { kind: 'refused', reason: 'the frame is not text' };
+/**
+ * All frames pass through here, so that their shape is always that of types.ts. `unknown` is a
+ * frame type that only newer versions of this page support.
+ */
+export function decodeFrame(data: unknown): Frame | 'unknown' | 'refused' {
+  if (typeof data !== 'string') return 'refused';
   let value: unknown;
   try {
     value = JSON.parse(data);
   } catch {
-    return { kind: 'refused', reason: 'the frame is not JSON' };
+    return 'refused';
   }
-  if (!isObject(value) || typeof value['type'] !== 'string') {
-    return { kind: 'refused', reason: 'the frame has no type' };
-  }
-  if (value['v'] !== 1)
-    return {
-      kind: 'refused',
-      reason: `unsupported protocol version ${String(value['v'])}, expected 1`,
-    };
+  if (!isObject(value) || typeof value['type'] !== 'string' || value['v'] !== 1) return 'refused';
   const definition = kDefinitions[value['type']];
-  if (!definition) return { kind: 'unknown', type: value['type'] };
-  const reason = conformance.complaint(definition, value);
-  return reason ? { kind: 'refused', reason } : { kind: 'frame', frame: value as unknown as Frame };
+  if (!definition) return 'unknown';
+  return conformance.accepts(definition, value) ? (value as unknown as Frame) : 'refused';
 }

@@ -4,7 +4,6 @@ import type { DeltaFrame, Frame, Ranges, Snapshot } from './types';
 
 /** The part of WebSocket that the feed uses. */
 export interface SocketLike {
-  onopen: ((event: never) => unknown) | null;
   onmessage: ((event: never) => unknown) | null;
   onclose: ((event: never) => unknown) | null;
   send(data: string): void;
@@ -25,8 +24,6 @@ export interface FeedListener {
   ranges(ranges: Ranges): void;
   /** The exporter's clock, as of the frame that just arrived. */
   serverTime(atMs: number): void;
-  /** A frame was invalid. */
-  problem(sentence: string): void;
 }
 
 export interface FeedOptions {
@@ -116,10 +113,9 @@ export class ClusterFeed {
 
   #receive(data: unknown): void {
     this.#expectFrame();
-    const decoded = decodeFrame(data);
-    if (decoded.kind === 'unknown') return;
-    if (decoded.kind === 'refused') return this.#refuse(decoded.reason);
-    this.#take(decoded.frame);
+    const frame = decodeFrame(data);
+    if (frame === 'refused') this.#refuse();
+    else if (frame !== 'unknown') this.#take(frame);
   }
 
   #take(frame: Frame): void {
@@ -152,13 +148,11 @@ export class ClusterFeed {
   }
 
   #patch(delta: DeltaFrame): void {
-    const base = this.#snapshot;
     // During a resync, deltas are based on a snapshot that has not arrived yet.
     if (this.#resyncTimer !== undefined) return;
-    if (!base || delta.boot !== base.boot || delta.base_seq !== base.seq) return this.#resync();
-    const merged = applyDelta(base, delta);
-    if ('refused' in merged) return this.#refuse(merged.refused);
-    this.#publish(merged.snapshot);
+    const snapshot = applyDelta(this.#snapshot, delta);
+    if (snapshot) this.#publish(snapshot);
+    else this.#resync();
   }
 
   #publish(snapshot: Snapshot): void {
@@ -171,8 +165,7 @@ export class ClusterFeed {
   }
 
   /** Asks for a whole snapshot. If that is invalid, too, reconnects. */
-  #refuse(reason: string): void {
-    this.#listener.problem(reason);
+  #refuse(): void {
     if (this.#resyncTimer === undefined) this.#resync();
     else this.#lost('reconnecting');
   }

@@ -2,8 +2,6 @@ import { isObject } from './conform';
 import { conformance } from './decode';
 import type { DeltaFrame, Node, Ranges, RangesFrame, Snapshot, TableRanges } from './types';
 
-export type Merged = { snapshot: Snapshot } | { refused: string };
-
 /**
  * RFC 7396, except that null sets a member to null (unknown) instead of removing it.
  */
@@ -15,38 +13,28 @@ export function mergePatch(target: unknown, patch: unknown): unknown {
 }
 
 /**
- * The snapshot after `delta`. Unchanged nodes stay the same objects, so that only changed cards are
- * rendered. The result is checked again, because a valid patch can make an invalid snapshot.
+ * The snapshot after `delta`; null if it does not continue `base`, or if the result is invalid, as
+ * it can be after a valid patch. Only what was patched is checked again. Unchanged nodes stay the
+ * same objects, so that only changed cards are rendered.
  */
-export function applyDelta(base: Snapshot, delta: DeltaFrame): Merged {
-  const top = mergePatch(base, delta.set) as Snapshot;
-  for (const member in delta.set) {
-    const refused = conformance.memberComplaint('Snapshot', member, top[member as keyof Snapshot]);
-    if (refused) return { refused };
-  }
+export function applyDelta(base: Snapshot | null, delta: DeltaFrame): Snapshot | null {
+  if (!base || delta.boot !== base.boot || delta.base_seq !== base.seq) return null;
+  const top = mergePatch(base, delta.set) as Snapshot & Record<string, unknown>;
+  if (!conformance.acceptsMembers('Snapshot', top, Object.keys(delta.set))) return null;
   const byId = new Map<number, Node>(base.nodes.map((node) => [node.node_id, node]));
   for (const [key, patch] of Object.entries(delta.nodes)) {
     const id = Number(key);
     const before = byId.get(id);
     const node = mergePatch(before, patch) as Record<string, unknown>;
-    const refused = before
-      ? complaintAbout(node, Object.keys(patch))
-      : conformance.complaint('Node', node);
-    if (refused) return { refused };
+    const isValid = before
+      ? conformance.acceptsMembers('Node', node, Object.keys(patch))
+      : conformance.accepts('Node', node);
+    if (!isValid) return null;
     byId.set(id, node as unknown as Node);
   }
   for (const id of delta.removed_nodes) byId.delete(id);
   const nodes = [...byId.values()].sort((a, b) => a.node_id - b.node_id);
-  return { snapshot: Object.assign(top, { seq: delta.seq, boot: delta.boot, nodes }) };
-}
-
-/** Only what was patched: the rest has been checked. */
-function complaintAbout(node: Record<string, unknown>, members: string[]): string | null {
-  for (const member of members) {
-    const refused = conformance.memberComplaint('Node', member, node[member]);
-    if (refused) return refused;
-  }
-  return null;
+  return Object.assign(top, { seq: delta.seq, boot: delta.boot, nodes });
 }
 
 /** The ranges after `frame`; null if it does not continue `base`. Unchanged ranges stay the same objects. */
