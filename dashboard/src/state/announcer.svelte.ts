@@ -9,27 +9,20 @@ const kSentencesMax = 3;
  * that says that clients suffer interrupts.
  */
 export class Announcer {
-  #polite = $state.raw('');
-  #alert = $state.raw('');
+  polite = $state.raw('');
+  alert = $state.raw('');
   #waiting: string[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
   #title: string | null = null;
   #wasLive = false;
   #everLive = false;
 
-  get polite(): string {
-    return this.#polite;
-  }
-  get alert(): string {
-    return this.#alert;
-  }
-
   observe({ judgement }: Snapshot): void {
     const before = this.#title;
     if (!judgement || judgement.headline.title === before) return;
     const { title, tone } = judgement.headline;
     this.#title = title;
-    this.#alert = tone === 'hurt' ? title : '';
+    this.alert = tone === 'hurt' ? title : '';
     // The first snapshot is the page itself, which screen readers read anyway.
     if (tone !== 'hurt' && before !== null) this.say(title);
   }
@@ -53,7 +46,7 @@ export class Announcer {
     if (this.#waiting.length === 0) return;
     const more = this.#waiting.length - kSentencesMax;
     const said = this.#waiting.slice(-kSentencesMax).join('. ');
-    this.#polite = more > 0 ? `${said}. And ${more} more changes` : said;
+    this.polite = more > 0 ? `${said}. And ${more} more changes` : said;
     this.#waiting = [];
     this.#timer = setTimeout(() => this.#flush(), kQuietMs);
   }

@@ -14,13 +14,15 @@ const kClockStepMs = 2_000;
  */
 export class ClusterState {
   // Raw: a snapshot is replaced as a whole, never edited.
-  #snapshot = $state.raw<Snapshot | null>(null);
-  #ranges = $state.raw<Ranges | null>(null);
-  #status = $state.raw<FeedStatus>({ phase: 'connecting' });
+  snapshot = $state.raw<Snapshot | null>(null);
+  /** null: not known yet. */
+  ranges = $state.raw<Ranges | null>(null);
+  status = $state.raw<FeedStatus>({ phase: 'connecting' });
   #lostAt = $state.raw<number | null>(null);
   #now = $state.raw(0);
   #serverOffsetMs = $state.raw(0);
-  #everConnected = $state.raw(false);
+  /** The page has been connected to the exporter before. */
+  everConnected = $state.raw(false);
   #clockKnown = false;
 
   constructor(now: number = Date.now()) {
@@ -30,52 +32,38 @@ export class ClusterState {
   /** Now by the exporter's clock, because the browser's may be wrong. */
   readonly serverNow: number = $derived(this.#now + this.#serverOffsetMs);
   readonly dataAgeMs: number | null = $derived(
-    this.#snapshot ? Math.max(0, this.serverNow - this.#snapshot.timestamp) : null,
+    this.snapshot ? Math.max(0, this.serverNow - this.snapshot.timestamp) : null,
   );
-  readonly live: boolean = $derived(this.#status.phase === 'live');
+  readonly live: boolean = $derived(this.status.phase === 'live');
   /** The data may be out of date. */
   readonly stale: boolean = $derived.by(() => {
     if ((this.dataAgeMs ?? 0) > kDataAgeMsMax) return true;
     return this.#lostAt !== null && this.#now - this.#lostAt > kStaleAfterMs;
   });
-  get snapshot(): Snapshot | null {
-    return this.#snapshot;
-  }
-  /** null: not known yet. */
-  get ranges(): Ranges | null {
-    return this.#ranges;
-  }
-  get status(): FeedStatus {
-    return this.#status;
-  }
-  /** The page has been connected to the exporter before. */
-  get everConnected(): boolean {
-    return this.#everConnected;
-  }
   /** Until the next attempt to connect; null: none is planned. */
   get retryInMs(): number | null {
-    return 'retryAt' in this.#status ? Math.max(0, this.#status.retryAt - this.#now) : null;
+    return 'retryAt' in this.status ? Math.max(0, this.status.retryAt - this.#now) : null;
   }
 
   /** False for a snapshot that is older than the current one. */
   apply(next: Snapshot): boolean {
     if (!this.#isNewer(next)) return false;
-    this.#snapshot = next;
+    this.snapshot = next;
     return true;
   }
 
   applyRanges(next: Ranges): void {
-    this.#ranges = next;
+    this.ranges = next;
   }
 
   setStatus(next: FeedStatus, now: number): void {
     this.#now = now;
-    this.#status = next;
+    this.status = next;
     if (next.phase === 'live') {
       this.#lostAt = null;
-      this.#everConnected = true;
+      this.everConnected = true;
       this.#clockKnown = false;
-    } else if (next.phase !== 'connecting' && this.#everConnected) {
+    } else if (next.phase !== 'connecting' && this.everConnected) {
       // A silent connection was lost long before that was noticed.
       this.#lostAt ??= next.phase === 'stale' ? 0 : now;
     }
@@ -96,7 +84,7 @@ export class ClusterState {
 
   /** `seq` counts within one run of the exporter (`boot`); a restart starts again. */
   #isNewer(next: Snapshot): boolean {
-    const current = this.#snapshot;
+    const current = this.snapshot;
     return !current || next.boot !== current.boot || next.seq > current.seq;
   }
 }

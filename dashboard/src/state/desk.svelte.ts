@@ -43,9 +43,10 @@ export class Desk {
   #chartsAt = $state.raw(0);
   readonly #hasSnapshot = $derived.by(() => this.cluster.snapshot !== null);
   #onRanges = () => {};
-  #view = $state.raw<View>(kStartView);
-  readonly #follow: string | null = $derived(this.#view.follow);
-  #marked = $state.raw<Marks>(kNoMarks);
+  view = $state.raw<View>(kStartView);
+  readonly #follow: string | null = $derived(this.view.follow);
+  /** The ranges that would lose their quorum if what is being planned happened. */
+  marked = $state.raw<Marks>(kNoMarks);
 
   constructor(
     chaos: ChaosApi,
@@ -111,18 +112,10 @@ export class Desk {
     const nodes = snapshot ? membersOf(snapshot).length : 0;
     return nodes > 0 && nodes <= kMapNodesMax;
   });
-  readonly showsMap: boolean = $derived(this.fitsMap && !this.#view.grid);
+  readonly showsMap: boolean = $derived(this.fitsMap && !this.view.grid);
   readonly hasLesson: boolean = $derived.by(
-    () => this.fitsMap && !this.offline && !this.watchOnly && !this.isPast && !this.#view.wall,
+    () => this.fitsMap && !this.offline && !this.watchOnly && !this.isPast && !this.view.wall,
   );
-
-  get view(): View {
-    return this.#view;
-  }
-  /** The ranges that would lose their quorum if what is being planned happened. */
-  get marked(): Marks {
-    return this.#marked;
-  }
 
   /** Receives what the feed reads. */
   readonly listener: FeedListener = {
@@ -160,7 +153,7 @@ export class Desk {
   }
 
   show(view: Partial<View>): void {
-    this.#view = { ...this.#view, ...view };
+    this.view = { ...this.view, ...view };
   }
 
   open(panel: Panel, nodes: number[] = []): void {
@@ -169,7 +162,7 @@ export class Desk {
 
   /** The same again closes it. */
   toggle(panel: Panel): void {
-    this.open(this.#view.panel === panel ? 'story' : panel);
+    this.open(this.view.panel === panel ? 'story' : panel);
   }
 
   openLesson(): void {
@@ -187,7 +180,7 @@ export class Desk {
   }
 
   mark(marks: Marks): void {
-    if (!isSame(marks, this.#marked)) this.#marked = marks;
+    if (!isSame(marks, this.marked)) this.marked = marks;
   }
 
   /** Replays the moment `at` of the exporter's recording. `until`: the end of what is of interest. */

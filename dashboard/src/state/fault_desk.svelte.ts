@@ -37,17 +37,19 @@ const kFirstDraft: Draft = {
 
 /** What the page asks of chaosd. The stream shows what becomes of it. */
 export class FaultDesk {
-  readonly #api: ChaosApi;
+  readonly api: ChaosApi;
   readonly #say: (sentence: string) => void;
-  #capabilities = $state.raw<Capabilities | null>(null);
-  #draft = $state.raw<Draft>(kFirstDraft);
-  #planned = $state.raw<Planned>({ state: 'none' });
-  #question = $state.raw<Question | null>(null);
-  #busy = $state.raw(false);
-  #healing = $state.raw(false);
-  #error = $state.raw<string | null>(null);
+  capabilities = $state.raw<Capabilities | null>(null);
+  draft = $state.raw<Draft>(kFirstDraft);
+  planned = $state.raw<Planned>({ state: 'none' });
+  question = $state.raw<Question | null>(null);
+  /** An order is on its way. */
+  busy = $state.raw(false);
+  healing = $state.raw(false);
+  error = $state.raw<string | null>(null);
   #running = $state.raw<string | null>(null);
-  #definition = $state.raw<ExperimentOrder | null>(null);
+  /** Of the experiment that runs; null until chaosd has sent it. */
+  definition = $state.raw<ExperimentOrder | null>(null);
   #allNodes: number[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
   #request = 0;
@@ -58,42 +60,13 @@ export class FaultDesk {
 
   /** `say` announces errors to screen readers. */
   constructor(api: ChaosApi, say: (sentence: string) => void) {
-    this.#api = api;
+    this.api = api;
     this.#say = say;
   }
 
-  get api(): ChaosApi {
-    return this.#api;
-  }
-  get capabilities(): Capabilities | null {
-    return this.#capabilities;
-  }
-  get draft(): Draft {
-    return this.#draft;
-  }
-  get planned(): Planned {
-    return this.#planned;
-  }
-  get question(): Question | null {
-    return this.#question;
-  }
-  /** An order is on its way. */
-  get busy(): boolean {
-    return this.#busy;
-  }
-  get healing(): boolean {
-    return this.#healing;
-  }
-  get error(): string | null {
-    return this.#error;
-  }
   /** An experiment runs. */
   get isRunning(): boolean {
     return this.#running !== null;
-  }
-  /** Of the experiment that runs; null until chaosd has sent it. */
-  get definition(): ExperimentOrder | null {
-    return this.#definition;
   }
 
   observe(snapshot: Snapshot): void {
@@ -102,23 +75,23 @@ export class FaultDesk {
       .map((node) => node.node_id);
     const running = snapshot.experiments?.find(isRunning)?.id ?? null;
     if (running !== this.#running) void this.#follow(running);
-    if (this.#healing && !running && !snapshot.faults.some(isOpen)) this.#healing = false;
+    if (this.healing && !running && !snapshot.faults.some(isOpen)) this.healing = false;
     const answers = snapshot.sources.some((source) => source.name === 'containers' && source.ok);
     if (answers && !this.#chaosAnswers) void this.#loadCapabilities();
     this.#chaosAnswers = answers;
     const isWell = answers && snapshot.judgement?.headline.code === 'all_well';
-    if (isWell && (!this.#wasWell || this.#error === this.#healError)) this.#error = null;
+    if (isWell && (!this.#wasWell || this.error === this.#healError)) this.error = null;
     this.#wasWell = isWell;
   }
 
   supports(kind: FaultKind): boolean {
-    const known = this.#capabilities?.faults ?? [];
+    const known = this.capabilities?.faults ?? [];
     return known.some((one) => one.kind === kind && one.support !== 'unsupported');
   }
 
   change(change: Partial<Draft>): void {
-    this.#draft = { ...this.#draft, ...change };
-    this.#error = null;
+    this.draft = { ...this.draft, ...change };
+    this.error = null;
     this.#planSoon(kPlanAfterMs);
   }
 
@@ -131,17 +104,16 @@ export class FaultDesk {
   leave(): void {
     clearTimeout(this.#timer);
     this.#request += 1;
-    this.#planned = { state: 'none' };
-    this.#error = null;
+    this.planned = { state: 'none' };
+    this.error = null;
   }
 
   /** Asks first if the plan says so. `done`: chaosd has accepted the fault. */
   async inject(title: string, done: () => void): Promise<void> {
-    const order = orderOf(this.#draft, this.#allNodes);
-    if (!order || this.#planned.state !== 'ready') return;
-    const { plan } = this.#planned;
-    const send = (hash?: string) =>
-      this.#api.inject(hash ? { ...order, accept_plan: hash } : order);
+    const order = orderOf(this.draft, this.#allNodes);
+    if (!order || this.planned.state !== 'ready') return;
+    const { plan } = this.planned;
+    const send = (hash?: string) => this.api.inject(hash ? { ...order, accept_plan: hash } : order);
     // While it is checking, chaosd ends the check first, and asks only if that finds a risk.
     if (plan.guard.verdict === 'needs_acceptance' && !plan.checking)
       this.#ask(title, plan.guard.reasons, plan.plan_hash, send, done);
@@ -155,16 +127,16 @@ export class FaultDesk {
     { asks, isWanted }: { asks: boolean; isWanted: () => boolean },
     done: () => void,
   ): Promise<void> {
-    this.#busy = true;
-    const outcome = await this.#api.plan(order, !asks);
-    this.#busy = false;
+    this.busy = true;
+    const outcome = await this.api.plan(order, !asks);
+    this.busy = false;
     if (!isWanted()) return;
     if (!outcome.ok) return this.#fail(`${title} failed: ${outcome.sentence}`);
     const { plan_hash: hash, guard, forecast, checking } = outcome.value;
     // A plan that is still checking has the risk of an unknown impact, which nobody means to accept.
     const shown = checking ? undefined : hash;
     const send = (accepted = shown) =>
-      this.#api.inject(accepted ? { ...order, accept_plan: accepted } : order);
+      this.api.inject(accepted ? { ...order, accept_plan: accepted } : order);
     const reverted = `reverted after ${duration(order.duration_s * 1_000)}`;
     const risks = checking ? [kChecking] : guard.reasons;
     const plan = [forecast?.sentence ?? 'its effect is not known', ...risks, reverted];
@@ -179,10 +151,10 @@ export class FaultDesk {
     done: () => void = () => {},
     acceptedHash?: string,
   ): Promise<boolean> {
-    this.#busy = true;
-    this.#error = null;
+    this.busy = true;
+    this.error = null;
     const outcome = await send(acceptedHash);
-    this.#busy = false;
+    this.busy = false;
     if (outcome.ok) {
       done();
       return true;
@@ -197,28 +169,28 @@ export class FaultDesk {
   async run(experiment: ExperimentOrder, done: () => void): Promise<void> {
     const { accept_plan: accepted, schedule, ...fresh } = experiment;
     void [accepted, schedule];
-    const send = (hash?: string) => this.#api.run(hash ? { ...fresh, accept_plan: hash } : fresh);
+    const send = (hash?: string) => this.api.run(hash ? { ...fresh, accept_plan: hash } : fresh);
     await this.order(`Run “${experiment.name}”`, send, done);
   }
 
   dismiss(): void {
-    this.#question = null;
+    this.question = null;
   }
 
   async undo(fault: Pick<Fault, 'id'>): Promise<boolean> {
-    return this.order('Ending the fault', () => this.#api.undo(fault.id));
+    return this.order('Ending the fault', () => this.api.undo(fault.id));
   }
 
   async start(target: string): Promise<void> {
-    await this.order(`Starting ${target}`, () => this.#api.startTarget(target));
+    await this.order(`Starting ${target}`, () => this.api.startTarget(target));
   }
 
   async healAll(): Promise<void> {
-    if (this.#healing) return;
-    this.#healing = true;
-    if (await this.order('Healing', () => this.#api.healAll())) return;
-    this.#healing = false;
-    this.#healError = this.#error;
+    if (this.healing) return;
+    this.healing = true;
+    if (await this.order('Healing', () => this.api.healAll())) return;
+    this.healing = false;
+    this.#healError = this.error;
   }
 
   #ask(
@@ -229,28 +201,28 @@ export class FaultDesk {
     done: () => void,
   ): void {
     const accept = async () => {
-      this.#question = null;
+      this.question = null;
       await this.order(title, send, done, hash);
     };
-    this.#question = { title, reasons, accept };
+    this.question = { title, reasons, accept };
   }
 
   /** `hasAnswer`: the plan that is shown is of this draft, and its check has ended. */
   #planSoon(afterMs: number, hasAnswer = false): void {
     clearTimeout(this.#timer);
     const request = (this.#request += 1);
-    const order = orderOf(this.#draft, this.#allNodes);
-    const problem = this.#whyUnsupported() ?? fieldProblem(this.#draft);
+    const order = orderOf(this.draft, this.#allNodes);
+    const problem = this.#whyUnsupported() ?? fieldProblem(this.draft);
     if (!order || problem) {
-      this.#planned = problem ? { state: 'refused', sentence: problem } : { state: 'none' };
+      this.planned = problem ? { state: 'refused', sentence: problem } : { state: 'none' };
       return;
     }
     this.#timer = setTimeout(async () => {
-      const outcome = await this.#api.plan(order, false);
+      const outcome = await this.api.plan(order, false);
       if (request !== this.#request) return;
       const checking = outcome.ok && outcome.value.checking === true;
       if (!checking || !hasAnswer)
-        this.#planned = outcome.ok
+        this.planned = outcome.ok
           ? { state: 'ready', plan: outcome.value }
           : { state: 'refused', sentence: stop(outcome.sentence) };
       this.#planSoon(checking ? kWhileCheckingMs : kPlanAgainMs, hasAnswer || !checking);
@@ -258,27 +230,27 @@ export class FaultDesk {
   }
 
   #whyUnsupported(): string | null {
-    const found = this.#capabilities?.faults.find((one) => one.kind === this.#draft.kind);
+    const found = this.capabilities?.faults.find((one) => one.kind === this.draft.kind);
     return found?.support === 'unsupported' ? `${found.reason}.` : null;
   }
 
   async #follow(id: string | null): Promise<void> {
     this.#running = id;
-    this.#definition = null;
+    this.definition = null;
     if (id === null) return;
-    const outcome = await this.#api.experiment(id);
+    const outcome = await this.api.experiment(id);
     if (!outcome.ok || id !== this.#running) return;
     const { definition, steps } = outcome.value;
-    this.#definition = definition && { ...definition, steps: steps ?? definition.steps };
+    this.definition = definition && { ...definition, steps: steps ?? definition.steps };
   }
 
   async #loadCapabilities(): Promise<void> {
-    const outcome = await this.#api.capabilities();
-    if (outcome.ok) this.#capabilities = outcome.value;
+    const outcome = await this.api.capabilities();
+    if (outcome.ok) this.capabilities = outcome.value;
   }
 
   #fail(sentence: string): void {
-    this.#error = stop(sentence);
-    this.#say(this.#error);
+    this.error = stop(sentence);
+    this.#say(this.error);
   }
 }

@@ -8,8 +8,10 @@ const kAgainMs = 2_000;
  * while the component starts.
  */
 export class ImpactWatch {
-  #outcome = $state.raw<Outcome<Impact> | null>(null);
-  #checking = $state.raw(false);
+  /** null until this question has an answer: that of the last one would be wrong. */
+  outcome = $state.raw<Outcome<Impact> | null>(null);
+  /** There is only the forecast yet, and the answer may still become yes. */
+  checking = $state.raw(false);
 
   constructor(api: ExporterApi, question: () => ImpactQuestion | null) {
     // As text, so that an equal question is not a new one.
@@ -23,29 +25,21 @@ export class ImpactWatch {
       const ask = async (isFirst = false) => {
         const outcome = await api.impact(asked, !isFirst && !asked.forecast);
         if (!isCurrent) return;
-        this.#outcome = outcome;
+        this.outcome = outcome;
         const { pending, answer } = outcome.ok ? outcome.value : {};
-        this.#checking = isFirst && pending === true && answer === 'cannot_tell';
-        timer = setTimeout(ask, this.#checking ? 0 : kAgainMs);
+        this.checking = isFirst && pending === true && answer === 'cannot_tell';
+        timer = setTimeout(ask, this.checking ? 0 : kAgainMs);
       };
       void ask(true);
       return () => {
         isCurrent = false;
         clearTimeout(timer);
-        this.#outcome = null;
+        this.outcome = null;
       };
     });
   }
 
-  /** null until this question has an answer: that of the last one would be wrong. */
-  get outcome(): Outcome<Impact> | null {
-    return this.#outcome;
-  }
-  /** There is only the forecast yet, and the answer may still become yes. */
-  get checking(): boolean {
-    return this.#checking;
-  }
   get impact(): Impact | null {
-    return this.#outcome?.ok ? this.#outcome.value : null;
+    return this.outcome?.ok ? this.outcome.value : null;
   }
 }

@@ -27,11 +27,11 @@ interface Parts {
  */
 export class Lesson {
   readonly #parts: Parts;
-  #step = $state.raw(0);
+  step = $state.raw(0);
   #hit = $state.raw<number[]>([]);
   #subject = $state.raw<string | null>(null);
   #busy = $state.raw<string | null>(null);
-  #problem = $state.raw<string | null>(null);
+  problem = $state.raw<string | null>(null);
   /** Counts how often the lesson was left, so that work from an earlier visit knows to stop. */
   #visit = 0;
 
@@ -57,32 +57,25 @@ export class Lesson {
       return { text: this.#busy, watch: 'the map.', button: 'Wait a moment…', action: null };
     const facts = {
       hit: this.#hit,
-      subject: this.#step > 0 ? this.#subject : null,
+      subject: this.step > 0 ? this.#subject : null,
       isOver: this.#own.length < this.#hit.length,
       isWhole: this.#isWhole,
       canCut: faults.supports('net.partition'),
     };
-    return pageOf(this.#step, snapshot && table && { snapshot, table, tables, writes, ...facts });
+    return pageOf(this.step, snapshot && table && { snapshot, table, tables, writes, ...facts });
   });
-
-  get step(): number {
-    return this.#step;
-  }
-  get problem(): string | null {
-    return this.#problem;
-  }
 
   async act(action: Action): Promise<void> {
     const { followed, follow } = this.#parts;
-    this.#problem = null;
+    this.problem = null;
     if (action.does === 'finish' || action.does === 'restart') return this.leave();
     if (action.does === 'return') return follow(this.#subject);
     this.#follow(followed.table?.name ?? null);
     if (action.does === 'kill') {
       const place = { name: `n${action.node}`, nodes: [action.node] };
-      return this.#order(`Kill ${place.name}`, place, { kind: 'kill' }, this.#step + 1);
+      return this.#order(`Kill ${place.name}`, place, { kind: 'kill' }, this.step + 1);
     }
-    this.#step = action.does === 'heal' ? 4 : 3;
+    this.step = action.does === 'heal' ? 4 : 3;
     this.#undo();
     if (action.does === 'cut') await this.#cut();
   }
@@ -92,8 +85,8 @@ export class Lesson {
     this.#undo();
     this.#follow(null);
     this.#visit += 1;
-    this.#step = 0;
-    this.#busy = this.#problem = null;
+    this.step = 0;
+    this.#busy = this.problem = null;
   }
 
   #follow(table: string | null): void {
@@ -123,7 +116,7 @@ export class Lesson {
     if (visit !== this.#visit) return;
     if (!place) {
       this.#busy = null;
-      this.#problem = 'No part of this cluster can be cut off while a table goes on in the rest.';
+      this.problem = 'No part of this cluster can be cut off while a table goes on in the rest.';
       return;
     }
     const peers = this.#parts.followed.order.filter((id) => !place.nodes.includes(id));
@@ -177,7 +170,7 @@ export class Lesson {
     const planning = (this.#busy ??= `${title}: first its effect is worked out.`);
     await faults.planAndInject(title, order, { asks, isWanted }, () => {
       if (!isWanted()) return;
-      this.#step = step;
+      this.step = step;
       this.#hit = [...this.#hit, ...nodes];
       void this.#until(`${title}…`, () => this.#own.length >= this.#hit.length);
     });
@@ -194,7 +187,7 @@ export class Lesson {
     }
     this.#busy = null;
     if (!isDone())
-      this.#problem = 'The cluster did not get there within two minutes. Try “Heal everything”.';
+      this.problem = 'The cluster did not get there within two minutes. Try “Heal everything”.';
     return isDone();
   }
 }

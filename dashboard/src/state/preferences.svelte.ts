@@ -6,13 +6,14 @@ const kThemes: Theme[] = ['auto', 'light', 'dark'];
 
 /** Settings that are kept in the browser's local storage, if it has any. */
 export class Preferences {
-  #theme = $state.raw<Theme>('auto');
-  #lesson = $state.raw(read('lesson') !== 'closed');
+  theme = $state.raw<Theme>('auto');
+  /** It is shown until it has been closed once. */
+  lesson = $state.raw(read('lesson') !== 'closed');
   #systemChanges = $state.raw(0);
 
   constructor() {
     const theme = read('theme');
-    if (theme === 'light' || theme === 'dark') this.#theme = theme;
+    if (theme === 'light' || theme === 'dark') this.theme = theme;
     for (const query of ['(prefers-color-scheme: dark)', '(forced-colors: active)'])
       matchMedia(query).addEventListener('change', () => (this.#systemChanges += 1));
   }
@@ -24,27 +25,20 @@ export class Preferences {
     return readPalette();
   });
 
-  get theme(): Theme {
-    return this.#theme;
-  }
   nextTheme(): void {
-    this.#theme = kThemes[(kThemes.indexOf(this.#theme) + 1) % kThemes.length] ?? 'auto';
-    write('theme', this.#theme);
+    this.theme = kThemes[(kThemes.indexOf(this.theme) + 1) % kThemes.length] ?? 'auto';
+    write('theme', this.theme);
   }
 
-  /** It is shown until it has been closed once. */
-  get lesson(): boolean {
-    return this.#lesson;
-  }
   showLesson(isShown: boolean): void {
-    this.#lesson = isShown;
+    this.lesson = isShown;
     write('lesson', isShown ? 'open' : 'closed');
   }
 
   #applyTheme(): void {
     const { dataset } = document.documentElement;
-    if (this.#theme === 'auto') delete dataset['theme'];
-    else dataset['theme'] = this.#theme;
+    if (this.theme === 'auto') delete dataset['theme'];
+    else dataset['theme'] = this.theme;
   }
 }
 

@@ -18,18 +18,19 @@ export const kSpeeds = [0.5, 1, 4, 16] as const;
 /** A recording that is looked at instead of the live cluster. */
 export class Replay {
   readonly #api: ExporterApi;
-  #tape = $state.raw<Tape | null>(null);
+  tape = $state.raw<Tape | null>(null);
   /** The page's own history, if the tape is only a part of it. */
   #around = $state.raw<History | null>(null);
   #part = { from: 0, to: 0, nodes: 0 };
   /** The moment whose part is being read. */
   #wanted: number | null = null;
-  #at = $state.raw(0);
-  #playing = $state.raw(false);
-  #speed = $state.raw(1);
-  #loading = $state.raw(false);
-  #error = $state.raw<string | null>(null);
-  #source = $state.raw('');
+  at = $state.raw(0);
+  playing = $state.raw(false);
+  speed = $state.raw(1);
+  loading = $state.raw(false);
+  error = $state.raw<string | null>(null);
+  /** The name of the file; empty for the exporter's recorder. */
+  source = $state.raw('');
   #tickedAt = 0;
   #request = 0;
 
@@ -37,33 +38,11 @@ export class Replay {
     this.#api = api;
   }
 
-  readonly moment: Moment | null = $derived(this.#tape?.at(this.#at) ?? null);
+  readonly moment: Moment | null = $derived(this.tape?.at(this.at) ?? null);
 
-  get tape(): Tape | null {
-    return this.#tape;
-  }
   /** All that can be replayed. */
   get history(): History | null {
-    return this.#tape && (this.#around ?? this.#tape.history);
-  }
-  get at(): number {
-    return this.#at;
-  }
-  get playing(): boolean {
-    return this.#playing;
-  }
-  get speed(): number {
-    return this.#speed;
-  }
-  get loading(): boolean {
-    return this.#loading;
-  }
-  get error(): string | null {
-    return this.#error;
-  }
-  /** The name of the file; empty for the exporter's recorder. */
-  get source(): string {
-    return this.#source;
+    return this.tape && (this.#around ?? this.tape.history);
   }
 
   /** Shows the moment `at`, from the exporter's recording of `from` to `to`. */
@@ -81,7 +60,7 @@ export class Replay {
     const tape = await this.#read(request, Math.min(from, to), to, nodes);
     if (!tape) return;
     this.#part = { from, to, nodes };
-    this.#at = Math.min(at, to);
+    this.at = Math.min(at, to);
     this.#show(tape, history, this.#wanted ?? at, '');
   }
 
@@ -105,14 +84,14 @@ export class Replay {
     this.#show(tape, null, first ? first.started_at_ms - kBeforeMs : tape.to, file.name);
     if (judged && !tape.isJudged) {
       const why = judged.ok ? 'its answer cannot be read' : judged.sentence;
-      this.#error = `No timeline: an earlier release recorded this, and the exporter did not judge it: ${why}.`;
+      this.error = `No timeline: an earlier release recorded this, and the exporter did not judge it: ${why}.`;
     }
   }
 
   /** Unless the reader wants no motion. */
   play(): void {
     const still = matchMedia('(prefers-reduced-motion: reduce)').matches;
-    this.#playing = this.#tape !== null && !still;
+    this.playing = this.tape !== null && !still;
   }
 
   /** From shortly before `at`. */
@@ -123,49 +102,49 @@ export class Replay {
 
   close(): void {
     this.#request += 1;
-    this.#tape = null;
+    this.tape = null;
     this.#wanted = null;
-    this.#playing = false;
-    this.#loading = false;
-    this.#error = null;
+    this.playing = false;
+    this.loading = false;
+    this.error = null;
   }
 
   seek(at: number): void {
     const { from = null, to = null } = this.history ?? {};
     if (from === null || to === null) return;
-    const moment = Math.min(this.#around ? to : (this.#tape?.to ?? to), Math.max(from, at));
+    const moment = Math.min(this.#around ? to : (this.tape?.to ?? to), Math.max(from, at));
     if (this.#wanted !== null) this.#wanted = moment;
     else if (this.#around && (moment < this.#part.from || moment > this.#part.to))
       void this.openIn(this.#around, moment, this.#part.nodes);
-    else this.#at = moment;
+    else this.at = moment;
   }
 
   step(by: 1 | -1): void {
-    this.#playing = false;
-    const next = this.#tape?.step(this.#at, by) ?? this.#at;
+    this.playing = false;
+    const next = this.tape?.step(this.at, by) ?? this.at;
     // At the edge of a part, the next snapshot is not known yet.
-    this.seek((next - this.#at) * by > 0 ? next : this.#at + by * 1_000);
+    this.seek((next - this.at) * by > 0 ? next : this.at + by * 1_000);
   }
 
   toggle(): void {
-    if (!this.#playing && this.#isAtEnd()) this.seek(-Infinity);
-    this.#playing = !this.#playing && this.#tape !== null;
+    if (!this.playing && this.#isAtEnd()) this.seek(-Infinity);
+    this.playing = !this.playing && this.tape !== null;
   }
 
   setSpeed(speed: number): void {
-    this.#speed = speed;
+    this.speed = speed;
   }
 
   tick(now: number): void {
     const passed = now - this.#tickedAt;
     this.#tickedAt = now;
-    if (!this.#playing || this.#wanted !== null) return;
-    if (this.#isAtEnd()) this.#playing = false;
-    else this.seek(this.#at + Math.min(passed, 1_000) * this.#speed);
+    if (!this.playing || this.#wanted !== null) return;
+    if (this.#isAtEnd()) this.playing = false;
+    else this.seek(this.at + Math.min(passed, 1_000) * this.speed);
   }
 
   #isAtEnd(): boolean {
-    return this.#at >= ((this.#around ?? this.#tape)?.to ?? 0);
+    return this.at >= ((this.#around ?? this.tape)?.to ?? 0);
   }
 
   /** null: it has failed, or something else was asked for meanwhile. */
@@ -179,25 +158,25 @@ export class Replay {
   }
 
   #begin(): number {
-    this.#loading = true;
+    this.loading = true;
     this.#wanted = null;
-    this.#error = null;
+    this.error = null;
     return (this.#request += 1);
   }
 
   #fail(request: number, sentence: string): void {
     if (request !== this.#request) return;
-    this.#loading = this.#playing = false;
+    this.loading = this.playing = false;
     this.#wanted = null;
-    this.#error = sentence;
+    this.error = sentence;
   }
 
   #show(tape: Tape, around: History | null, at: number, source: string): void {
-    this.#loading = false;
+    this.loading = false;
     this.#wanted = null;
     this.#around = around;
-    this.#source = source;
-    this.#tape = tape;
+    this.source = source;
+    this.tape = tape;
     this.seek(at);
   }
 }
