@@ -1,3 +1,5 @@
+import { isObject } from '../stream/conform';
+
 /** What both daemons' APIs have in common. No call throws: errors are returned as text. */
 export interface Failure {
   ok: false;
@@ -75,30 +77,13 @@ function failure(sentence: string, status: number | null, body: unknown = null):
 
 /** The text of an RFC 9457 problem+json, with its field errors. */
 export function problemSentence(program: string, status: number, body: unknown): string {
-  const problem = (typeof body === 'object' && body !== null ? body : {}) as Record<
-    string,
-    unknown
-  >;
+  const { detail, title, errors } = isObject(body) ? body : {};
   const text = (value: unknown) => (typeof value === 'string' && value !== '' ? value : null);
-  const fields = (Array.isArray(problem['errors']) ? problem['errors'] : []) as Record<
-    string,
-    unknown
-  >[];
-  const details = fields.map((one) => text(one?.['detail']));
-  const said = [text(problem['detail']) ?? text(problem['title']), ...details].filter(
-    (one) => one !== null,
-  );
+  const details = Array.isArray(errors) ? errors.map((one) => text(one?.detail)) : [];
+  const said = [text(detail) ?? text(title), ...details].filter((one) => one !== null);
   if (said.length > 0) return [...new Set(said)].join('; ');
-  switch (status) {
-    case 401:
-      return `${program} requires a token that the web server did not send (401)`;
-    case 403:
-      return 'the web UI is not allowed to do that (403)';
-    case 502:
-    case 503:
-    case 504:
-      return `${program} does not respond (${status})`;
-    default:
-      return `${program} returned status ${status}`;
-  }
+  if (status === 401) return `${program} requires a token that the web server did not send (401)`;
+  if (status === 403) return 'the web UI is not allowed to do that (403)';
+  if ([502, 503, 504].includes(status)) return `${program} does not respond (${status})`;
+  return `${program} returned status ${status}`;
 }

@@ -15,7 +15,6 @@ import type {
 } from './chaos_types';
 
 export type { Capabilities, ExperimentOrder, ExperimentRecord, FaultKind, Plan, Selector };
-export type FaultSupport = Capabilities['faults'][number];
 export type FaultOrder = FaultRequest & Acceptance;
 /** As it was written, or as it runs. */
 export type StepOrder = ExperimentStep;
@@ -32,7 +31,6 @@ export function requiredPlan(body: unknown): { hash: string; reasons: string[] }
 /** A plan waits for evidence, as after the return of a node. */
 const kPlanMs = 35_000;
 const kRoot = '/api/chaos/v1';
-const kEmptyBody = {};
 
 /**
  * The calls to chaosd. Success means that chaosd accepted the call; the stream shows its effect.
@@ -45,7 +43,7 @@ export class ChaosApi {
   }
 
   capabilities(): Promise<Outcome<Capabilities>> {
-    return this.#call({ url: `${kRoot}/capabilities` }, json<Capabilities>(hasList('faults')));
+    return this.#call({ url: `${kRoot}/capabilities` }, json(hasList('faults')));
   }
 
   /** Unless it `waits`, the plan comes at once and may still be `checking`. */
@@ -53,7 +51,7 @@ export class ChaosApi {
     const url = `${kRoot}/plans${waits ? '' : '?wait=false'}`;
     return this.#call(
       { method: 'POST', url, body: order, deadlineMs: kPlanMs },
-      json<Plan>(hasList('targets')),
+      json(hasList('targets')),
     );
   }
 
@@ -81,17 +79,11 @@ export class ChaosApi {
   }
 
   experiment(id: string): Promise<Outcome<ExperimentRecord>> {
-    return this.#call(
-      { url: `${kRoot}/experiments/${encodeURIComponent(id)}` },
-      json<ExperimentRecord>(),
-    );
+    return this.#call({ url: `${kRoot}/experiments/${encodeURIComponent(id)}` }, json());
   }
 
   experiments(): Promise<Outcome<ExperimentList>> {
-    return this.#call(
-      { url: `${kRoot}/experiments?state=all` },
-      json<ExperimentList>(hasList('experiments')),
-    );
+    return this.#call({ url: `${kRoot}/experiments?state=all` }, json(hasList('experiments')));
   }
 
   run(order: ExperimentOrder): Promise<Outcome<unknown>> {
@@ -112,7 +104,7 @@ export class ChaosApi {
 
   #call<T = unknown>(
     request: Omit<Request, 'program'>,
-    read: (answer: Response) => Promise<T | null> = async () => kEmptyBody as T,
+    read: (answer: Response) => Promise<T | null> = async () => ({}) as T,
   ): Promise<Outcome<T>> {
     return call(this.#fetch, { ...request, program: 'chaosd' }, read);
   }

@@ -5,8 +5,9 @@ import type { FeedListener } from '../stream/feed';
 import { contactHeadline, kOpening, withoutNodes } from '../view/contact';
 import { headlineOf, type Headline } from '../view/headline';
 import { kStartView, type Panel, type View } from '../view/address';
-import { kMapNodesMax, membersOf } from '../view/map';
+import { kMapNodesMax } from '../view/map';
 import { isSame, kNoMarks, type Marks } from '../view/marks';
+import { membersOf } from '../view/node_state';
 import { pageTitle, type PageTone } from '../view/page_title';
 import { isActive, isWatchOnly, sceneOf, whyNoFaults, type Scene } from '../view/scene';
 import { Announcer } from './announcer.svelte';
@@ -82,13 +83,7 @@ export class Desk {
     const { scene, cluster } = this;
     if (scene?.past) return headlineOf(scene);
     if (this.offline) return kOpening;
-    if (!scene || cluster.stale)
-      return contactHeadline({
-        phase: cluster.status.phase,
-        everConnected: cluster.everConnected,
-        dataAgeMs: cluster.dataAgeMs,
-        retryInMs: cluster.retryInMs,
-      });
+    if (!scene || cluster.stale) return contactHeadline(cluster);
     return scene.snapshot.nodes.length === 0 ? withoutNodes(scene.snapshot) : headlineOf(scene);
   });
   readonly tone: PageTone = $derived.by(() =>
@@ -108,8 +103,7 @@ export class Desk {
   /** What is shown as live may be out of date. */
   readonly isOld: boolean = $derived.by(() => !this.isPast && this.cluster.stale);
   readonly fitsMap: boolean = $derived.by(() => {
-    const { snapshot } = this.followed;
-    const nodes = snapshot ? membersOf(snapshot).length : 0;
+    const nodes = membersOf(this.followed.snapshot?.nodes ?? []).length;
     return nodes > 0 && nodes <= kMapNodesMax;
   });
   readonly showsMap: boolean = $derived(this.fitsMap && !this.view.grid);

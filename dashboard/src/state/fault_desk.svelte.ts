@@ -10,6 +10,7 @@ import type { Outcome } from '../api/call';
 import type { Fault, Snapshot } from '../stream/types';
 import { fieldProblem, orderOf, type Draft } from '../view/catalogue';
 import { duration } from '../view/format';
+import { membersOf } from '../view/node_state';
 import { kChecking, type Planned } from '../view/plan';
 import { isRunning } from '../view/run';
 import { isOpen, stop } from '../view/words';
@@ -25,6 +26,9 @@ export interface Question {
   reasons: string[];
   accept: () => Promise<void>;
 }
+
+/** Sends an order, with the hash of its plan if that was accepted. */
+type Send = (acceptedHash?: string) => Promise<Outcome<unknown>>;
 
 const kFirstDraft: Draft = {
   kind: 'kill',
@@ -70,9 +74,7 @@ export class FaultDesk {
   }
 
   observe(snapshot: Snapshot): void {
-    this.#allNodes = snapshot.nodes
-      .filter((node) => node.liveness.state !== 'decommissioned')
-      .map((node) => node.node_id);
+    this.#allNodes = membersOf(snapshot.nodes).map((node) => node.node_id);
     const running = snapshot.experiments?.find(isRunning)?.id ?? null;
     if (running !== this.#running) void this.#follow(running);
     if (this.healing && !running && !snapshot.faults.some(isOpen)) this.healing = false;
@@ -147,7 +149,7 @@ export class FaultDesk {
   /** Sends an order; if chaosd wants its plan to be accepted, asks and sends it again. */
   async order(
     title: string,
-    send: (acceptedHash?: string) => Promise<Outcome<unknown>>,
+    send: Send,
     done: () => void = () => {},
     acceptedHash?: string,
   ): Promise<boolean> {
@@ -197,7 +199,7 @@ export class FaultDesk {
     title: string,
     reasons: string[],
     hash: string | undefined,
-    send: (acceptedHash?: string) => Promise<Outcome<unknown>>,
+    send: Send,
     done: () => void,
   ): void {
     const accept = async () => {

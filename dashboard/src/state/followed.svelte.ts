@@ -1,5 +1,6 @@
 import type { Range } from '../stream/types';
-import { membersOf, regionsOf, type Region } from '../view/map';
+import { regionsOf, type Region } from '../view/map';
+import { membersOf } from '../view/node_state';
 import type { Scene } from '../view/scene';
 import { looksOf, tellingTable, worstRange, type TableLook } from '../view/tables';
 import { writesOf, type Write } from '../view/write';
@@ -16,7 +17,7 @@ export class Followed {
 
   readonly snapshot = $derived.by(() => this.#scene()?.snapshot ?? null);
   readonly ranges = $derived.by(() => this.#scene()?.ranges ?? null);
-  readonly regions: Region[] = $derived(this.snapshot ? regionsOf(membersOf(this.snapshot)) : []);
+  readonly regions: Region[] = $derived(regionsOf(membersOf(this.snapshot?.nodes ?? [])));
   /** The ids of the nodes as the map shows them, from left to right. */
   readonly order: number[] = $derived(this.regions.flatMap((region) => region.nodes));
   readonly tables: TableLook[] = $derived(this.snapshot ? looksOf(this.snapshot, this.ranges) : []);

@@ -15,6 +15,18 @@ export function nodeColumn(nodeId: number, column: Column): string {
   return `${nodeId}.${column}`;
 }
 
+/** Returns the index of the last item at or before `at`, or -1. The items are sorted by time. */
+export function lastIndexAt<T>(items: T[], at: number, timeOf: (item: T) => number): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (timeOf(items[middle] as T) <= at) low = middle + 1;
+    else high = middle;
+  }
+  return low - 1;
+}
+
 /**
  * The numbers of all snapshots in a time, as columns for the charts, with the faults and the
  * incidents of that time. Independent of Svelte.
@@ -77,14 +89,7 @@ export class History {
 
   /** The last row at or before `at`; -1 if there is none. */
   rowAt(at: number): number {
-    let low = 0;
-    let high = this.#at.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#at[middle] as number) <= at) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return lastIndexAt(this.#at, at, (time) => time);
   }
 
   add(snapshot: Snapshot): void {

@@ -1,4 +1,4 @@
-import { History, kGapMs } from './history';
+import { History, kGapMs, lastIndexAt } from './history';
 import { RecordingReader } from './recording';
 import type { Ranges, Snapshot } from './types';
 
@@ -71,14 +71,7 @@ export class Tape {
   }
 
   #indexAt(at: number): number {
-    let low = 0;
-    let high = this.#moments.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#moments[middle] as Moment).snapshot.timestamp <= at) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return lastIndexAt(this.#moments, at, ({ snapshot }) => snapshot.timestamp);
   }
 
   #keep(snapshot: Snapshot): void {

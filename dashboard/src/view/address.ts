@@ -1,5 +1,7 @@
+const kPanels = ['story', 'break', 'ask', 'node', 'scenarios', 'reports', 'help'] as const;
+
 /** What the right column shows. */
-export type Panel = 'story' | 'break' | 'ask' | 'node' | 'scenarios' | 'reports' | 'help';
+export type Panel = (typeof kPanels)[number];
 
 /** The part of the page's state that its address keeps. */
 export interface View {
@@ -17,25 +19,7 @@ export interface View {
   follow: string | null;
 }
 
-const kPanels: readonly string[] = [
-  'story',
-  'break',
-  'ask',
-  'node',
-  'scenarios',
-  'reports',
-  'help',
-];
-
-export const kStartView: View = {
-  panel: 'story',
-  nodes: [],
-  at: null,
-  span: null,
-  wall: false,
-  grid: false,
-  follow: null,
-};
+export const kStartView: View = readAddress('');
 
 export function readAddress(search: string): View {
   const query = new URLSearchParams(search);
@@ -47,11 +31,11 @@ export function readAddress(search: string): View {
     .split(',')
     .map(Number)
     .filter((id) => Number.isInteger(id) && id > 0);
-  const panel = query.get('panel') ?? '';
+  const panel = kPanels.find((one) => one === query.get('panel'));
   const [from, to] = [time('from'), time('to')];
   const needsNodes = panel === 'node' && nodes.length === 0;
   return {
-    panel: kPanels.includes(panel) && !needsNodes ? (panel as Panel) : 'story',
+    panel: panel && !needsNodes ? panel : 'story',
     nodes,
     at: time('at'),
     span: from !== null && to !== null && from < to ? { from, to } : null,

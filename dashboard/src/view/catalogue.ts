@@ -171,7 +171,7 @@ export const kFaults = (Object.keys(kWords) as FaultKind[]).map((kind): FaultEnt
   };
 });
 
-export const kDurationsS = [15, 30, 60, 300] as const;
+const kDurationsS = [15, 30, 60, 300];
 
 export function entryOf(kind: FaultKind): FaultEntry {
   return kFaults.find((one) => one.kind === kind) ?? (kFaults[0] as FaultEntry);
@@ -180,7 +180,7 @@ export function entryOf(kind: FaultKind): FaultEntry {
 /** The durations that chaosd allows. */
 export function durationChoices(maxS: number): number[] {
   const left = kDurationsS.filter((one) => one <= maxS);
-  return left.length > 0 ? [...left] : [Math.max(1, Math.floor(maxS))];
+  return left.length > 0 ? left : [Math.max(1, Math.floor(maxS))];
 }
 
 /** A node that chaosd finds by what it does. */

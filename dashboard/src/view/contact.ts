@@ -4,7 +4,7 @@ import { countdown, duration } from './format';
 import type { Headline } from './headline';
 
 export interface Contact {
-  phase: FeedStatus['phase'];
+  status: FeedStatus;
   everConnected: boolean;
   /** How old the last snapshot is; null: there is none. */
   dataAgeMs: number | null;
@@ -12,37 +12,39 @@ export interface Contact {
   retryInMs: number | null;
 }
 
+const kUnsure = { tone: 'none', sign: '?', unsure: true } as const;
+
 /** Without a server, until the recording has been read. */
 export const kOpening: Headline = {
-  tone: 'none',
-  sign: '?',
-  unsure: true,
+  ...kUnsure,
   title: 'Opening the recording',
   text: 'It replays in a moment.',
 };
 
 /** Instead of the sentence about the cluster, while the page has no current data. */
-export function contactHeadline(contact: Contact): Headline {
-  const { phase, everConnected, dataAgeMs } = contact;
-  const retry =
-    contact.retryInMs === null ? '' : ` Next attempt in ${countdown(contact.retryInMs)}.`;
-  const base = { tone: 'none', sign: '?', unsure: true } as const;
+export function contactHeadline({
+  status,
+  everConnected,
+  dataAgeMs,
+  retryInMs,
+}: Contact): Headline {
+  const retry = retryInMs === null ? '' : ` Next attempt in ${countdown(retryInMs)}.`;
   if (dataAgeMs !== null)
     return {
-      ...base,
+      ...kUnsure,
       title: `No contact with the exporter for ${duration(dataAgeMs)}`,
       text: `The cluster itself may be fine. Everything below is as of then.${retry}`,
     };
-  if (phase === 'live')
+  if (status.phase === 'live')
     return {
-      ...base,
+      ...kUnsure,
       title: 'Waiting for data',
       text: 'The exporter has not read the cluster yet.',
     };
-  if (phase === 'connecting' && !everConnected)
-    return { ...base, title: 'Connecting', text: 'Connecting to the exporter.' };
+  if (status.phase === 'connecting' && !everConnected)
+    return { ...kUnsure, title: 'Connecting', text: 'Connecting to the exporter.' };
   return {
-    ...base,
+    ...kUnsure,
     title: 'Cannot connect to the exporter',
     text: `Check that faultline-exporter is running and that the web server forwards /ws to it.${retry}`,
   };

@@ -80,8 +80,8 @@ export function dayAndTime(atMs: number): string {
   return `${at.getDate()} ${kMonths.split(' ')[at.getMonth()]}, ${timeOfDay(atMs)}`;
 }
 
-export function plural(amount: number, one: string, many = `${one}s`): string {
-  return `${count(amount)} ${amount === 1 ? one : many}`;
+export function plural(amount: number, one: string): string {
+  return `${count(amount)} ${amount === 1 ? one : `${one}s`}`;
 }
 
 /** "n1", "n1 and n2", "n1, n2 and n3"; with more than `max`, "n1, n2 and 5 more". */

@@ -1,7 +1,7 @@
 import type { Node, Ranges, Snapshot, TableRanges } from '../stream/types';
 import { count } from './format';
 import { countByTable, type Marks } from './marks';
-import { goneNodes, stateOf } from './node_state';
+import { goneNodes, membersOf, stateOf } from './node_state';
 import { withSharedRange } from './shared_range';
 
 /** A row of the grid: a node, or in large clusters a zone or a region. */
@@ -28,8 +28,7 @@ export function tiersOf(locality: string): string[] {
 }
 
 export function rowsOf(nodes: Node[]): Row[] {
-  const known = nodes.filter((node) => node.liveness.state !== 'decommissioned');
-  const sorted = known
+  const sorted = membersOf(nodes)
     .map((node) => ({ id: node.node_id, tiers: tiersOf(node.locality) }))
     .sort((a, b) => compare(a.tiers[0], b.tiers[0]) || a.id - b.id);
   if (sorted.length <= kRowsMax)

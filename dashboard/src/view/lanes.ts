@@ -15,13 +15,10 @@ export interface Lane {
   format: (value: number | null) => string;
 }
 
-interface Plan {
+/** A lane before its values are known. Its top is never below `least`. */
+interface Plan extends Omit<Lane, 'max'> {
   column: Column;
-  name: string;
-  term: Term;
-  tone: Tone;
   least: number;
-  format: (value: number | null) => string;
 }
 
 const whole = (value: number | null) => count(value === null ? null : Math.round(value));
@@ -45,55 +42,24 @@ export function lanesOf(scene: Scene, span: Span, nodeId: number | null, isAll =
   const p99 = { column: 'p99', name: 'p99, ms', term: 'p99', tone: 'none' } as const;
   const plans: Plan[] = [clients, { ...p99, least: 5, format: whole }];
   if (nodeId === null) plans.push(...kRangeLanes.slice(0, isAll ? undefined : 1));
-  else plans.push({ ...kLeases });
-  return plans.map((plan) => {
+  else plans.push(kLeases);
+  return plans.map(({ least, ...plan }) => {
     const key = column(plan.column);
-    return {
-      column: key,
-      name: plan.name,
-      term: plan.term,
-      tone: plan.tone,
-      max: roundUp(Math.max(plan.least, highest(key))),
-      format: plan.format,
-    };
+    return { ...plan, column: key, max: roundUp(Math.max(least, highest(key))) };
   });
 }
 
-const kRangeLanes: Plan[] = [
-  {
-    column: 'unavailable',
-    name: 'Without quorum',
-    term: 'quorum',
-    tone: 'hurt',
-    least: 4,
-    format: whole,
-  },
-  {
-    column: 'unled',
-    name: 'No leaseholder',
-    term: 'unled',
-    tone: 'risk',
-    least: 4,
-    format: whole,
-  },
-  {
-    column: 'underreplicated',
-    name: 'Under-replicated',
-    term: 'underreplicated',
-    tone: 'risk',
-    least: 4,
-    format: whole,
-  },
-];
+/** A lane that counts ranges. */
+function countLane(column: Column, name: string, term: Term, tone: Tone): Plan {
+  return { column, name, term, tone, least: 4, format: whole };
+}
 
-const kLeases: Plan = {
-  column: 'leases',
-  name: 'Leaseholders',
-  term: 'leaseholder',
-  tone: 'none',
-  least: 4,
-  format: whole,
-};
+const kRangeLanes = [
+  countLane('unavailable', 'Without quorum', 'quorum', 'hurt'),
+  countLane('unled', 'No leaseholder', 'unled', 'risk'),
+  countLane('underreplicated', 'Under-replicated', 'underreplicated', 'risk'),
+];
+const kLeases = countLane('leases', 'Leaseholders', 'leaseholder', 'none');
 
 /**
  * The rows that the axis draws: one before the span, so that lines begin at its edge, and live, the

@@ -1,6 +1,7 @@
 import type { Snapshot } from '../stream/types';
 import { count, nodeNames, plural } from './format';
-import { clientsAt, membersOf } from './map';
+import { clientsAt } from './map';
+import { membersOf } from './node_state';
 import { tallyOf, type TableLook } from './tables';
 import { isOpen } from './words';
 import type { Write } from './write';
@@ -131,7 +132,7 @@ function healed({ table, snapshot }: Seen, { outcome, leaseholder }: Write): Pag
   if (snapshot.faults.some(isOpen)) return waiting('The faults must end first.', 'the map.');
   const isHurt = snapshot.nodes.some((node) => clientsAt(node, snapshot).state === 'hurt');
   const commits = outcome === 'commits' && leaseholder !== null && table.state === 'available';
-  const isAway = membersOf(snapshot).some((node) => node.status?.gone);
+  const isAway = membersOf(snapshot.nodes).some((node) => node.status?.gone);
   if (isAway || !commits || isHurt)
     return waiting('The nodes find each other again.', 'the count, and the clients of each node.');
   const { lost = null, read_back: checked = null } = snapshot.ledger ?? {};

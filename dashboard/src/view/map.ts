@@ -18,11 +18,6 @@ export interface Region extends Zone {
   zones: Zone[];
 }
 
-/** Returns the nodes that are not decommissioned. */
-export function membersOf({ nodes }: Snapshot): Node[] {
-  return nodes.filter((node) => node.liveness.state !== 'decommissioned');
-}
-
 function zoneName([region = '', zone = '']: string[]): string {
   return zone === '' || zone.startsWith(region) ? zone : `${region}-${zone}`;
 }

@@ -43,6 +43,11 @@ export function stateOf({
   return { ...status, sign, word, meaning };
 }
 
+/** Returns the nodes that are not decommissioned. */
+export function membersOf(nodes: Node[]): Node[] {
+  return nodes.filter((node) => node.liveness.state !== 'decommissioned');
+}
+
 /** The nodes whose replicas do not count. */
 export function goneNodes({ nodes }: Snapshot): Set<number> {
   return new Set(nodes.filter((node) => node.status?.gone).map((node) => node.node_id));

@@ -2,6 +2,7 @@ import type { Fault, Node } from '../stream/types';
 import { entryOf } from './catalogue';
 import { list, nodeNames } from './format';
 import { tiersOf } from './grid';
+import { membersOf } from './node_state';
 import { faultName } from './words';
 
 /** More nodes are shown by zone and region. */
@@ -20,7 +21,7 @@ export interface Places {
 }
 
 export function placesOf(nodes: Node[]): Places {
-  const known = nodes.filter((node) => node.liveness.state !== 'decommissioned');
+  const known = membersOf(nodes);
   const by = (tiers: number) => {
     const places = new Map<string, number[]>();
     for (const node of known) {
