@@ -57,10 +57,4 @@
     color: var(--ink);
     font-size: calc(var(--text) * 1.15);
   }
-  .pick {
-    display: grid;
-    grid-template-columns: max-content minmax(0, 1fr);
-    gap: 0.4em 0.7em;
-    align-items: baseline;
-  }
 </style>

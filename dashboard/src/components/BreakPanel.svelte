@@ -63,9 +63,8 @@
 
   const words = $derived(planWords(faults.planned, draft, watch.impact?.tables ?? []));
   const name = $derived(`${entry.word} ${placeNames(nodes, targets) || 'a node'}`);
-  const limited = $derived(
-    support.get(draft.kind)?.support === 'degraded' ? support.get(draft.kind)?.reason : '',
-  );
+  const chosen = $derived(support.get(draft.kind));
+  const limited = $derived(chosen?.support === 'degraded' ? chosen.reason : '');
   const change = (part: Partial<Draft>) => faults.change(part);
 
   function choose(kind: Draft['kind']): void {
@@ -135,7 +134,7 @@
   <p class="does">
     <b>{entry.name}:</b>
     {entry.does}{limited ? ` Here, ${limited}.` : ''}
-    {support.get(draft.kind)?.simulated ? 'Simulated: the nodes act as if it were so.' : ''}
+    {chosen?.simulated ? 'Simulated: the nodes act as if it were so.' : ''}
   </p>
   {#if !unsupported.includes(entry)}<FaultParameters {draft} {nodes} {change} />{/if}
 </div>
@@ -164,10 +163,6 @@
 
 <style>
   .pick {
-    display: grid;
-    grid-template-columns: max-content minmax(0, 1fr);
-    gap: 0.4em 0.7em;
-    align-items: baseline;
     font-size: var(--small);
   }
   .does {

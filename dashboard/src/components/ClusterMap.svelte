@@ -246,8 +246,10 @@
     display: flex;
     gap: 0.3em;
   }
+  /* The margin leaves room for the path of the write. */
   .regions {
     gap: 3em;
+    margin-bottom: 5.2em;
     outline: 0;
   }
   /* The line about the maintenance needs this space. */
@@ -287,10 +289,6 @@
     gap: 1em;
     min-height: 3.25em;
     margin-top: auto;
-  }
-  /* Leaves room for the path of the write. */
-  .regions {
-    margin-bottom: 5.2em;
   }
   .counts > div {
     flex-basis: 0;

@@ -101,9 +101,6 @@
     moving: 'a replica is moving',
   };
 
-  function open({ nodes }: Row): void {
-    desk.open('node', nodes);
-  }
   const isOpen = (row: Row) =>
     desk.view.panel === 'node' && desk.view.nodes.join() === row.nodes.join();
   const tables = $derived(scene ? countsOf(scene.snapshot, scene.ranges) : []);
@@ -162,7 +159,7 @@
           class={['row', { split: index > 0 && row.region !== rows[index - 1]?.region }]}
           aria-pressed={isOpen(row)}
           data-testid="row-{row.key}"
-          onclick={() => (isOpen(row) ? desk.open('story') : open(row))}
+          onclick={() => (isOpen(row) ? desk.open('story') : desk.open('node', row.nodes))}
         >
           <b class={{ did: label?.ours }}>{row.name}</b>
           {#if row.nodes.length > 1 && row.nodes.length <= kDotsMax}
@@ -321,7 +318,6 @@
     overflow: hidden;
     color: var(--quiet);
     text-overflow: ellipsis;
-    white-space: nowrap;
   }
   .old canvas {
     opacity: 0.5;
@@ -368,7 +364,8 @@
     }
     .place,
     .dots,
-    .more {
+    .more,
+    .key > :nth-child(n + 5) {
       display: none;
     }
     .state [data-testid] {
@@ -377,9 +374,6 @@
       height: 1px;
       overflow: hidden;
       clip-path: inset(50%);
-    }
-    .key > :nth-child(n + 5) {
-      display: none;
     }
   }
 </style>

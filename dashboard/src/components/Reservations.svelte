@@ -25,10 +25,8 @@
 
 <style>
   ul {
-    margin: 0;
     padding: 0 0 0 0.6em;
     border-left: 2px dashed;
-    list-style: none;
     overflow-wrap: anywhere;
   }
   small {

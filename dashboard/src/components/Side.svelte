@@ -13,10 +13,7 @@
   import ScenariosPanel from './ScenariosPanel.svelte';
   import Story from './Story.svelte';
 
-  interface Props {
-    retry: () => void;
-  }
-  const { retry }: Props = $props();
+  const { retry }: { retry: () => void } = $props();
   const desk = useDesk();
   const { cluster, faults, replay, offline } = desk;
 

@@ -25,13 +25,7 @@
   const cuts = $derived(scene?.snapshot.nodes.some(hasCut));
 
   const hasSides = $derived(desk.showsMap && Boolean(scene?.snapshot.judgement?.partition));
-  const simulated = $derived(
-    new Set(
-      [...(scene?.history.faults.values() ?? [])]
-        .filter((one) => one.simulated)
-        .map((one) => one.id),
-    ),
-  );
+  const isSimulated = (id: string) => scene?.history.faults.get(id)?.simulated;
   let heading = $state.raw<HTMLElement>();
 
   function end({ open }: Line): void {
@@ -62,7 +56,7 @@
         <time datetime={new Date(line.at_ms).toISOString()}>{offset(line.at_ms - zero)}</time>
         <span class={line.tone}>
           {#if line.code === 'fault_began'}<b class="chip">{line.sentence}</b
-            >{#if line.faults.some((id) => simulated.has(id))}<small class="quiet">
+            >{#if line.faults.some(isSimulated)}<small class="quiet">
                 simulated</small
               >{/if}{:else}{line.sentence}{/if}
           {#if line.open.length > 0}

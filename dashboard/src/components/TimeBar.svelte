@@ -24,11 +24,6 @@
       (mark) => mark.to > from,
     );
   });
-  const place = $derived.by(() => {
-    if (!scene) return '';
-    if (!scene.past) return '';
-    return `${momentOf(scene)} · ${countdown(to - from)} recorded`;
-  });
 
   function scrub(event: Event & { currentTarget: HTMLInputElement }): void {
     const at = Number(event.currentTarget.value);
@@ -90,8 +85,8 @@
   </div>
   {#if replay.error}
     <span class="hurt" role="alert">{replay.error}</span>
-  {:else if place}
-    <span class="quiet">{place}</span>
+  {:else if scene?.past}
+    <span class="quiet">{momentOf(scene)} · {countdown(to - from)} recorded</span>
   {/if}
   {#if !desk.offline}
     <button
