@@ -1,5 +1,6 @@
 """A relay in front of one address of a node, which counts what goes through: PostgreSQL statements or HTTP requests."""
 
+import contextlib
 import socket
 import threading
 
@@ -55,7 +56,7 @@ class Relay:
         host, port = address.rsplit(":", 1)
         self._to, self._counter = (host, int(port)), counter
         self._lock, self._counters = threading.Lock(), []
-        self._connections = self._sent = self._received = 0
+        self._sent = self._received = 0
         self._listener = listen_before_the_nodes()
         self.address = f"127.0.0.1:{self._listener.getsockname()[1]}"
         threading.Thread(target=self._accept, daemon=True).start()
@@ -63,7 +64,7 @@ class Relay:
     def totals(self):
         with self._lock:
             return {"asked": sum(one.count for one in self._counters), "sent": self._sent,
-                    "received": self._received, "connections": self._connections,
+                    "received": self._received,
                     "liveness_scans": sum(one.liveness_scans for one in self._counters)}
 
     def close(self):
@@ -83,13 +84,12 @@ class Relay:
             node.settimeout(None)
             counter = self._counter()
             with self._lock:
-                self._connections += 1
                 self._counters.append(counter)
             threading.Thread(target=self._pump, args=(client, node, counter), daemon=True).start()
             threading.Thread(target=self._pump, args=(node, client, None), daemon=True).start()
 
     def _pump(self, source, sink, counter):
-        try:
+        with contextlib.suppress(OSError):
             while chunk := source.recv(65536):
                 with self._lock:
                     if counter:
@@ -98,10 +98,6 @@ class Relay:
                     else:
                         self._received += len(chunk)
                 sink.sendall(chunk)
-        except OSError:
-            pass
         for one in (source, sink):
-            try:
+            with contextlib.suppress(OSError):
                 one.shutdown(socket.SHUT_RDWR)
-            except OSError:
-                pass
