@@ -15,10 +15,10 @@ faultline_library(faultline_exporter_observe
     questions/ask.cpp
     reservations/reservation_store.cpp reservations/reservation_table.cpp reservations/reservations.cpp
     safety/decommission.cpp safety/evidence.cpp safety/impact.cpp safety/restart_plan.cpp safety/survival.cpp
-    sources/cluster_log.cpp sources/containers.cpp sources/drains.cpp sources/gateway_session.cpp
-    sources/gossip.cpp sources/kv_status.cpp sources/lease_watch.cpp sources/leaseholder_desk.cpp
-    sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp sources/node_pages.cpp sources/placement.cpp sources/process.cpp
-    sources/roster.cpp sources/statement_counts.cpp sources/table_names.cpp sources/vars_text.cpp sources/voter_groups.cpp
+    sources/cluster_log.cpp sources/containers.cpp sources/drains.cpp sources/gateway_session.cpp sources/gossip.cpp sources/kv_status.cpp
+    sources/lease_watch.cpp sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp
+    sources/node_pages.cpp sources/placement.cpp sources/process.cpp sources/roster.cpp sources/statement_counts.cpp sources/table_names.cpp
+    sources/vars_text.cpp sources/voter_groups.cpp
     sql/access.cpp sql/cells.cpp sql/connection_url.cpp sql/dialect.cpp sql/keys.cpp sql/login.cpp sql/open_connections.cpp
     sql/pqxx_connection.cpp sql/pqxx_session.cpp sql/session_options.cpp sql/session_pool.cpp sql/system_cluster.cpp
   LINKS faultline_judge faultline_http PkgConfig::PQXX)
@@ -26,8 +26,8 @@ faultline_library(faultline_exporter_observe
 faultline_library(faultline_exporter
   SOURCES
     targets.cpp watched_cluster.cpp
-    admission/eviction_gate.cpp admission/gate_history.cpp admission/gate_server.cpp admission/pods.cpp
-    admission/replica_notes.cpp admission/review.cpp
+    admission/eviction_gate.cpp admission/gate_history.cpp admission/gate_server.cpp admission/pods.cpp admission/replica_notes.cpp
+    admission/review.cpp
     config/cluster_config.cpp config/config.cpp config/targets_file.cpp
     http/gate.cpp http/http_connection.cpp http/http_session.cpp http/listener.cpp http/pages.cpp http/query.cpp http/question_pages.cpp
     http/reservation_access.cpp http/routes.cpp http/stream_server.cpp http/tls_pump.cpp http/web.cpp http/web_config.cpp

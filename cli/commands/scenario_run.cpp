@@ -325,7 +325,8 @@ RunEnd ScenarioRunner::run_faults(const Scenario& scenario, workload::WorkloadRu
   return conclude(result, experiment, std::chrono::ceil<milliseconds>(from_now(0s) - began), trial);
 }
 
-RunEnd ScenarioRunner::revert(RunEnd result, api::ExperimentRecord& experiment, ChaosWatch& watch) {
+RunEnd ScenarioRunner::revert(const RunEnd& result, api::ExperimentRecord& experiment,
+                              ChaosWatch& watch) {
   interrupt_.reset();
   session_.say("Interrupted: reverting every fault");
   if (const auto asked = session_.chaosd().stop_experiment(experiment.id); !asked) {

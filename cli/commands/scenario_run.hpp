@@ -70,7 +70,8 @@ class ScenarioRunner {
       const Scenario& scenario, const workload::WorkloadRunner& trial);
   [[nodiscard]] Status agree(const Scenario& scenario, const std::vector<api::Plan>& plans) const;
   /// After Ctrl-C.
-  [[nodiscard]] RunEnd revert(RunEnd result, api::ExperimentRecord& experiment, ChaosWatch& watch);
+  [[nodiscard]] RunEnd revert(const RunEnd& result, api::ExperimentRecord& experiment,
+                              ChaosWatch& watch);
   [[nodiscard]] RunEnd conclude(RunEnd result, const api::Experiment& experiment, milliseconds took,
                                 workload::WorkloadRunner& trial);
   /// After Ctrl-C: adds the open report, if the exporter has one in time.
