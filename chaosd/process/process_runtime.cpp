@@ -34,7 +34,8 @@ SteadyTime now() { return std::chrono::steady_clock::now(); }
 
 /// Whether something on this machine accepts connections at "127.0.0.1:26257" or "localhost:26257".
 bool answers(const std::string& address) {
-  const auto colon = std::min(address.rfind(':'), address.size());
+  const auto colon = address.rfind(':');
+  if (colon == std::string::npos) return false;
   const std::string host = address.substr(0, colon);
   sockaddr_in to{};
   to.sin_family = AF_INET;
