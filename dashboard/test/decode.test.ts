@@ -43,6 +43,7 @@ describe('decodeFrame', () => {
     const newer = { ...frameOf('heartbeat'), novelty: { a: 1 } };
     expect(decoded(newer)).toEqual(newer);
     expect(decoded({ v: 1, type: 'timeline' })).toBe('unknown');
+    expect(decoded({ v: 1, type: 'constructor' })).toBe('unknown');
   });
 });
 

@@ -27,6 +27,6 @@ export function decodeFrame(data: unknown): Frame | 'unknown' | 'refused' {
   }
   if (!isObject(value) || typeof value['type'] !== 'string' || value['v'] !== 1) return 'refused';
   const definition = kDefinitions[value['type']];
-  if (!definition) return 'unknown';
+  if (typeof definition !== 'string') return 'unknown';
   return conformance.accepts(definition, value) ? (value as unknown as Frame) : 'refused';
 }
