@@ -48,8 +48,8 @@ std::vector<NodeId> asked_nodes(Query& query, const ClusterSnapshot* snapshot) {
 }
 
 template <class Enum>
-std::optional<Enum> choice_in(Query& query, const std::string& name) {
-  const auto text = query.one(name);
+std::optional<Enum> choice_in(Query& query, const std::string& name,
+                              const std::optional<std::string>& text) {
   const auto choice = text ? parse_enum<Enum>(*text) : std::nullopt;
   if (text && !choice) query.fail(name, "is \"" + *text + "\"; use " + names_in_words<Enum>());
   return choice;
@@ -96,7 +96,7 @@ Reply restart_plan_page(const Subject& subject, Query& query) {
 }
 
 Reply survival_page(const Subject& subject, Query& query) {
-  const auto require = choice_in<SurvivalLevel>(query, "require");
+  const auto require = choice_in<SurvivalLevel>(query, "require", query.one("require"));
   return reply_to(api::SurvivalRequest{require, query.all("database")}, subject, query);
 }
 
@@ -183,7 +183,8 @@ Result<api::ImpactRequest> read_impact_question(Query& query, const ClusterSnaps
                               nodes_in(query, "from", snapshot)};
   question.renewed_within = renewed_within(query);
   if (!question.from.empty()) question.fault = ImpactFault::partition;
-  question.fault = choice_in<ImpactFault>(query, "fault").value_or(question.fault);
+  question.fault =
+      choice_in<ImpactFault>(query, "fault", query.one("fault")).value_or(question.fault);
   if (!question.from.empty() && question.fault != ImpactFault::partition) {
     query.fail("from", "can only be used with fault=partition");
   }
