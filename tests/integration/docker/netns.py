@@ -52,9 +52,10 @@ def run_in(name, *command):
 
 
 class Echo:
-    """Answers every byte with itself, inside a container."""
+    """Answers every byte with itself, or whatever arrives with `answer`, inside a container."""
 
-    def __init__(self, name, port):
+    def __init__(self, name, port, answer=None):
+        self.answer = answer
         self.listener = socket_in(name)
         self.listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         self.listener.bind(("0.0.0.0", port))
@@ -67,11 +68,10 @@ class Echo:
                 peer, _ = self.listener.accept()
                 threading.Thread(target=self._answer, args=(peer,), daemon=True).start()
 
-    @staticmethod
-    def _answer(peer):
+    def _answer(self, peer):
         with contextlib.suppress(OSError), peer:
             while data := peer.recv(65536):
-                peer.sendall(data)
+                peer.sendall(self.answer or data)
 
 
 def connect(origin, address, port, seconds=2.0):

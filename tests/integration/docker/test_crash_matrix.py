@@ -25,6 +25,7 @@ PARAMETERS = {
     "net.latency": {"path": "sql", "latency_ms": 50},
     "cpu.throttle": {"percent": 20}, "memory.pressure": {"headroom_mb": 64},
     "disk.fill": {"leave_mb": 4}, "disk.slow": {"write_kb_s": 256}, "disk.stall": {},
+    "client.reset": {}, "client.silence": {}, "client.ambiguous": {"percent": 50},
 }
 POINTS = [f"{side}:{state}" for state in ("queued", "injecting", "active", "reverting", "reverted") for side in ("before", "after")]
 HOLD_POINTS = ["hold:created", "hold:started"]  # Of what a helper holds.
@@ -33,7 +34,7 @@ MARK_POINTS = ["before:mark", "after:mark", "before:unmark", "after:unmark"]  # 
 
 def cells():
     every = [cell for cell in itertools.product(PARAMETERS, [*POINTS, *HOLD_POINTS, *MARK_POINTS], ("alive", "restarted", "removed"))
-             if cell[1] not in (MARK_POINTS if cell[0] == "disk.fill" else [] if cell[0].startswith(("net.", "disk.")) else HOLD_POINTS)]
+             if cell[1] not in (MARK_POINTS if cell[0] == "disk.fill" else [] if cell[0].startswith(("net.", "disk.", "client.")) else HOLD_POINTS)]
     chosen, how = every, ""
     if os.environ.get("FAULTLINE_MATRIX") != "all":
         seed = os.environ.get("FAULTLINE_MATRIX_SEED", "1")
@@ -59,11 +60,13 @@ def world(bench, names):
 @pytest.mark.parametrize("kind, point, meanwhile", cells())
 def test_the_world_is_as_it_was(bench, request, kind, point, meanwhile):
     disk = request.getfixturevalue("small_disk") if kind.startswith("disk.") else None
-    start = bench.node if kind.startswith("net.") else bench.container
+    start = bench.node if kind.startswith(("net.", "client.")) else bench.container
     target, peer = start("target", *(["-v", f"{disk.path}:/data"] if disk else [])), start("peer")
 
     if kind == "net.latency":
         netns.Echo(target, 26257)  # What proves it is an answer that comes late.
+    if kind.startswith("client."):
+        netns.Echo(target, 26257, answer=b"N")  # This is how a SQL port declines TLS.
 
     standing = [target, peer]
 
