@@ -31,7 +31,7 @@ struct CollectorLinks {
   const Shared& shared;
   poll::Wakeup& news;                         ///< Rung after each read.
   std::string logs;                           ///< Begins the names of the loggers.
-  std::function<bool()> is_unwatched;         ///< Nothing happens, and nobody watches.
+  std::function<bool()> is_unwatched;         ///< Whether the cluster is calm and unobserved.
   std::vector<class AnyCollector*> all = {};  ///< Each adds itself.
 };
 
@@ -110,7 +110,8 @@ struct Collectors {
             .connections = &connections};
   }
 
-  /// `is_for_outages`: the session must still be there when nobody can log in.
+  /// Returns a factory of read-only sessions for `source`. Set `is_for_outages` for a session that
+  /// must stay open during an outage, when no new one can log in.
   sql::SessionFactory dial(const std::string& source, milliseconds statement_timeout,
                            sql::AnswerLimits limits, bool is_for_outages = false) {
     auto options = options_with(statement_timeout);
