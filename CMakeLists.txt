@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.22)
-project(faultline VERSION 0.3.0 LANGUAGES CXX)
+project(faultline VERSION 0.4.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
