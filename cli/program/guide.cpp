@@ -1,6 +1,7 @@
 #include "cli/program/guide.hpp"
 
 #include "cli/view/words.hpp"
+#include "common/config/man_page.hpp"
 #include "common/config/options.hpp"
 
 namespace faultline::cli {

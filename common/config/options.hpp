@@ -9,8 +9,6 @@
 #include <string_view>
 #include <vector>
 
-#include <CLI/CLI.hpp>
-
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
 
@@ -113,17 +111,5 @@ class Options {
 
 /// Of CMakeLists.txt, such as "0.1.0": what --version prints after the program's name.
 [[nodiscard]] std::string_view program_version();
-
-// Man pages as troff, from the definitions that the parser uses. Pure.
-
-/// Text without a meaning of its own in troff.
-[[nodiscard]] std::string troff(std::string_view text);
-
-/// The options of one command, each with its description, default and environment variable.
-[[nodiscard]] std::string troff_options(const CLI::App& command);
-
-/// The page's title and its section NAME.
-[[nodiscard]] std::string troff_head(const std::string& program, const std::string& purpose,
-                                     std::string_view version);
 
 }  // namespace faultline::config
