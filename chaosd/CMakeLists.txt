@@ -51,7 +51,8 @@ faultline_library(faultline_chaosd
     kubernetes/chaos_objects.cpp kubernetes/kubernetes_runtime.cpp kubernetes/node_container.cpp kubernetes/opt_in.cpp
     kubernetes/pod_json.cpp
     metrics/page.cpp
-    process/launch.cpp process/pidfd.cpp process/process_file.cpp process/process_runtime.cpp process/simulator_holds.cpp
+    process/launch.cpp process/pid_file.cpp process/pidfd.cpp process/proc_entry.cpp process/process_file.cpp process/process_runtime.cpp
+    process/simulator_holds.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
   LINKS chaosd_core PkgConfig::PISTACHE prometheus-cpp::core faultline_kubernetes)
 

@@ -2,8 +2,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <string>
-#include <vector>
 
 #include "chaosd/process/process_file.hpp"
 #include "common/base/clock.hpp"
@@ -43,24 +41,5 @@ class Pidfd {
   pid_t pid_;
   ProcStat stat_;
 };
-
-// These fail with `not_found` only when there is no such process, or no such file. Any other
-// error means that it could not be checked: the process may well be running.
-[[nodiscard]] Result<std::vector<std::string>> read_command(pid_t pid);
-/// `not_found` also when there is no process id in the file.
-[[nodiscard]] Result<pid_t> read_pid_file(const std::string& path);
-
-/// Whether a command line is that of `argv`. A pid is used again sooner or later, and
-/// another node's command differs in its arguments only, so all of them must agree.
-/// In front there may be an interpreter, and the program may be written another way.
-[[nodiscard]] bool is_command_of(const std::vector<std::string>& command,
-                                 const std::vector<std::string>& argv);
-
-/// How the command line differs from `argv`, for people: "it has --store=a, and not --store=b".
-[[nodiscard]] std::string difference(const std::vector<std::string>& command,
-                                     const std::vector<std::string>& argv);
-
-/// Start ticks as wall time.
-[[nodiscard]] WallTime started_at(std::uint64_t start_ticks);
 
 }  // namespace faultline::chaos

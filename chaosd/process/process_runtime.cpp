@@ -13,6 +13,8 @@
 
 #include "chaosd/faults/fault.hpp"
 #include "chaosd/process/launch.hpp"
+#include "chaosd/process/pid_file.hpp"
+#include "chaosd/process/proc_entry.hpp"
 #include "chaosd/runtime/node_command.hpp"
 #include "chaosd/runtime/text.hpp"
 #include "common/base/descriptor.hpp"

@@ -11,6 +11,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <nlohmann/json.hpp>
 
+#include "chaosd/process/pid_file.hpp"
 #include "chaosd/process/pidfd.hpp"
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/json_write.hpp"

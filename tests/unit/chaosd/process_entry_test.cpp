@@ -7,6 +7,8 @@
 
 #include <unistd.h>
 
+#include "chaosd/process/pid_file.hpp"
+#include "chaosd/process/proc_entry.hpp"
 #include "tests/unit/chaosd/few_descriptors.hpp"
 #include "tests/unit/chaosd/temporary_folder.hpp"
 

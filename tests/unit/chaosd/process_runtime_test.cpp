@@ -14,6 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "chaosd/process/pid_file.hpp"
 #include "tests/unit/chaosd/process_runtime_under_test.hpp"
 
 namespace faultline::chaos {
