@@ -8,13 +8,13 @@ faultline_library(faultline_cli
     capture/capture.cpp capture/redactor.cpp
     client/direct_source.cpp client/exporter_source.cpp client/interrupt.cpp client/node_choice.cpp client/watches.cpp
     commands/advice.cpp commands/can_i.cpp commands/consent.cpp commands/demo.cpp commands/direct_flags.cpp commands/doctor.cpp
-    commands/documentation.cpp commands/fault.cpp commands/flags.cpp commands/launch_flags.cpp commands/release.cpp commands/reports.cpp
-    commands/rolling_restart.cpp commands/run.cpp commands/run_files.cpp commands/scenario_run.cpp commands/scenarios.cpp
-    commands/status.cpp commands/up.cpp
+    commands/documentation.cpp commands/fault.cpp commands/flags.cpp commands/heal.cpp commands/launch_flags.cpp commands/plan.cpp
+    commands/release.cpp commands/reports.cpp commands/rolling_restart.cpp commands/run.cpp commands/run_files.cpp
+    commands/scenario_run.cpp commands/scenarios.cpp commands/status.cpp commands/up.cpp
     containers/container.cpp containers/discovery.cpp containers/engine.cpp containers/helper_image.cpp containers/name_keeper.cpp
     containers/wiring.cpp
     doctor/assumptions.cpp doctor/checks.cpp doctor/from_here.cpp
-    faults/fault_order.cpp faults/node_ids.cpp
+    faults/fault_order.cpp faults/manifests.cpp faults/node_ids.cpp
     launch/child.cpp launch/cluster_access.cpp launch/demo_cluster.cpp launch/folders.cpp launch/left_faults.cpp launch/ports.cpp
     launch/readiness.cpp launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp launch/wiring.cpp
     maintenance/steady_yes.cpp maintenance/stop_answer.cpp

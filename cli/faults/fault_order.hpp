@@ -6,7 +6,6 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "common/api/chaos_status.hpp"
-#include "common/api/plan.hpp"
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
 
@@ -36,9 +35,5 @@ struct FaultWish {
 
 /// chaosd's complaint about a field of that order, in terms of the flags.
 [[nodiscard]] Error in_terms_of_flags(Error error);
-
-/// Returns the Chaos Mesh objects of a plan as YAML for `kubectl apply -f -`, or an empty string if
-/// the plan has none. The function is pure.
-[[nodiscard]] std::string manifests_text(const api::Plan& plan);
 
 }  // namespace faultline::cli

@@ -1,4 +1,4 @@
-#include "cli/faults/fault_order.hpp"
+#include "cli/faults/manifests.hpp"
 #include "common/api/codec.hpp"
 
 #include <gtest/gtest.h>

@@ -1,0 +1,96 @@
+#include "cli/commands/heal.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+
+#include "cli/commands/commands.hpp"
+#include "cli/program/program.hpp"
+#include "cli/view/plan_text.hpp"
+
+namespace faultline::cli {
+
+namespace {
+
+int heal(Session& session) {
+  const Interrupt interrupt;
+  const auto faults = session.chaosd().heal();
+  if (!faults) return fail(faults.error());
+  if (faults->empty()) session.say("No fault is active.");
+  return await_reverted(session, interrupt, *faults);
+}
+
+/// With the ids that would do.
+int no_such_fault(Session& session, const std::string& id) {
+  const auto open = session.chaosd().open_faults();
+  if (!open) return fail(open.error());
+  std::string known;
+  for (const auto& fault : *open) {
+    known += (known.empty() ? "active faults: " : ", ") + fault.id.value + " (" +
+             fault.kind.spelling + " of " + fault.target + ")";
+  }
+  return fail(kUsage, "no fault has the id \"" + id + "\"; " +
+                          (known.empty() ? "no fault is active" : known));
+}
+
+int heal_one(Session& session, const std::string& id) {
+  const Interrupt interrupt;
+  const bool may_be_id = id.starts_with("f-") &&
+                         id.find_first_not_of("0123456789abcdefghijklmnopqrstuvwxyz-") == id.npos;
+  if (!may_be_id) return no_such_fault(session, id);
+  const auto fault = session.chaosd().revert(FaultId{id});
+  if (!fault && fault.error().code == ErrorCode::not_found) return no_such_fault(session, id);
+  if (!fault) return fail(fault.error());
+  if (fault->experiment && !has_ended(*fault)) {
+    session.say("It is part of scenario " + fault->experiment->id +
+                ", whose run is aborted, with its other faults.");
+  }
+  return await_reverted(session, interrupt, {*fault});
+}
+
+}  // namespace
+
+nlohmann::json faults_json(const ReceivedFaults& faults) {
+  auto list = nlohmann::json::array();
+  for (const auto& fault : faults) list.push_back(fault.document);
+  return {{"faults", list}};
+}
+
+int await_reverted(Session& session, const Interrupt& interrupt, ReceivedFaults faults) {
+  constexpr std::chrono::seconds kPatience{60};  // A drain cannot be called back, and takes 30 s.
+  ChaosWatch watch{session.chaosd(), interrupt};
+  const auto outcome = watch.until(faults, has_ended, std::chrono::steady_clock::now() + kPatience);
+  std::string text;
+  for (const auto& fault : faults) text += fault_sentence(fault, SystemClock{}.wall()) + "\n";
+  session.print(text, faults_json(faults));
+  switch (outcome.end) {
+    case ChaosWatch::End::done:
+      if (std::ranges::none_of(faults, &api::Fault::has_lost_node)) return kOk;
+      return fail(kNotReverted, "a node has not come back; its fault stays open until it does");
+    case ChaosWatch::End::interrupted:
+      return fail(kInterrupted, "interrupted; chaosd goes on reverting, see `faultline status`");
+    case ChaosWatch::End::late: break;
+  }
+  return fail(kNotReverted, "not everything was reverted within 60 s" +
+                                (outcome.trouble.empty() ? "" : " (" + outcome.trouble + ")") +
+                                "; chaosd keeps trying, see `faultline status`");
+}
+
+void add_heal(Program& program) {
+  // An ID that is given and empty, as from an unset variable, must not mean "all".
+  const auto id = std::make_shared<std::optional<std::string>>();
+  auto& command =
+      program.add("heal", "Revert every fault now, or one, and wait until it is done",
+                  [id](Session& session) { return *id ? heal_one(session, **id) : heal(session); });
+  command.add_option_function<std::string>(
+      "ID", [id](const std::string& given) { *id = given; },
+      "Only this fault; `faultline status` shows the ids");
+  command.footer(
+      "Without an ID, this also stops running scenarios and their schedules. If the fault that\n"
+      "you name belongs to a scenario, that run is aborted.\n"
+      "It exits with 0 once the faults are reverted, with 2 if there is no such fault, and with\n"
+      "4 if a fault may still be active, or its node did not come back.\n"
+      "--output json: {faults: [FaultRecord]} as in schema/chaos-api.yaml.");
+}
+
+}  // namespace faultline::cli
