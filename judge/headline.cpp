@@ -508,41 +508,4 @@ Headline Headlines::next(const ClusterSnapshot& snapshot, const Sample& sample,
   return with_loss(as_held(shown_, found, facts), sample);
 }
 
-std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
-  std::vector<StoryLine> lines;
-  FaultGroup open;
-  for (const auto& fault : snapshot.faults) {
-    if (is_open(fault.state)) open.push_back(&fault);
-  }
-  std::ranges::stable_sort(open, {}, &FaultView::expires_at);
-  auto lost = snapshot.ranges_unavailable.value_or(0);
-  for (const auto& group : groups_of(open)) {
-    const auto& last = *group.back();
-    auto line = line_of(group, LineCode::fault_ended, last.expires_at, snapshot.nodes);
-    if (!ends_as_planned(last, snapshot)) {
-      line.code = LineCode::fault_overdue;
-      line.tone = Tone::risk;
-      line.sentence = "Cannot tell when the " + report::describe(last) +
-                      " ends: " + (last.reason.empty() ? "chaosd does not answer" : last.reason);
-    }
-    for (const auto& step : snapshot.outlook) {
-      const bool is_its = std::count(step.faults.begin(), step.faults.end(), last.id) > 0;
-      if (!is_its || step.ranges_unavailable >= lost) continue;
-      lost = step.ranges_unavailable;
-      line.count = lost;
-      line.sentence +=
-          lost == 0 ? ", quorum expected"
-                    : ", " + report::count(lost, "range", "ranges") + " still without quorum";
-    }
-    lines.push_back(std::move(line));
-  }
-  const auto& healing = snapshot.healing;
-  if (healing.state != HealingState::healed && healing.done_at > snapshot.at) {
-    lines.push_back(
-        {*healing.done_at, LineCode::replicas_back, Tone::none, "All replicas expected"});
-  }
-  std::ranges::stable_sort(lines, {}, &StoryLine::at);
-  return lines;
-}
-
 }  // namespace faultline::judge

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <deque>
-#include <vector>
 
 #include "common/cluster/snapshot.hpp"
 #include "judge/reconnection.hpp"
@@ -28,8 +27,5 @@ class Headlines {
   bool knows_ = false;         ///< Some headline was other than `not_known`.
   bool awaits_nodes_ = false;  ///< Nodes were catching up in the previous snapshot.
 };
-
-/// Returns the planned ends of faults and the expected recovery, sorted by time. Pure.
-[[nodiscard]] std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot);
 
 }  // namespace faultline::judge

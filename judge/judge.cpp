@@ -8,6 +8,7 @@
 
 #include "common/cluster/node_history.hpp"
 #include "judge/all_clients.hpp"
+#include "judge/expected_next.hpp"
 #include "judge/headline.hpp"
 #include "judge/incident_tracker.hpp"
 #include "judge/maintenance.hpp"
