@@ -12,7 +12,6 @@ SUFFIXES = {".cpp", ".hpp", ".py", ".ts", ".svelte", ".mjs", ".css", ".sh", ""}
 # path -> why it may be longer
 EXCEPTIONS = {
     "tests/unit/simulator/sql_fake_catalog.cpp": "one table of rows",
-    "simulator/cluster/node.cpp": "one class",
     "dashboard/src/api/chaos_types.ts": "generated",
     "dashboard/src/stream/types.ts": "generated",
 }
