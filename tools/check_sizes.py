@@ -11,7 +11,7 @@ FILE_MAX, FUNCTION_MAX = 800, 70
 SUFFIXES = {".cpp", ".hpp", ".py", ".ts", ".svelte", ".mjs", ".css", ".sh", ""}
 # path -> why it may be longer
 EXCEPTIONS = {
-    "tests/unit/simulator/sql_fake_catalog.cpp": "one table of rows",
+    "tests/unit/simulator/sql/sql_fake_catalog.cpp": "one table of rows",
     "dashboard/src/api/chaos_types.ts": "generated",
     "dashboard/src/stream/types.ts": "generated",
 }

@@ -7,7 +7,7 @@
 
 #include "exporter/observe/assemble.hpp"
 #include "tests/unit/exporter/good_reading.hpp"
-#include "tests/unit/simulator/small_cluster.hpp"
+#include "tests/unit/simulator/cluster/small_cluster.hpp"
 
 using namespace faultline;
 using sim::cluster::SmallCluster;

@@ -13,8 +13,8 @@
 #include "common/base/result.hpp"
 #include "exporter/http/stream_server.hpp"
 #include "exporter/websocket/publication.hpp"
-#include "tests/unit/exporter/fake_cluster.hpp"
-#include "tests/unit/exporter/stream_samples.hpp"
+#include "tests/unit/exporter/http/fake_cluster.hpp"
+#include "tests/unit/exporter/websocket/stream_samples.hpp"
 
 namespace faultline::bench {
 

@@ -19,7 +19,7 @@ from local.processes import Process, port_is_free, wait_until
 from test_recording import replay
 
 # A node is killed for 20 s. No frame has a judgement.
-FILE = ROOT / "tests/unit/common/data/killed-node.ndjson.gz"
+FILE = ROOT / "tests/unit/judge/data/killed-node.ndjson.gz"
 LINES = gzip.decompress(FILE.read_bytes())
 SNAPSHOTS = replay(LINES.decode())[0]
 # The recorder deletes old segments, so the one on disk is moved to an hour ago.

@@ -1,6 +1,6 @@
 """`faultline rolling-restart` with real commands on three nodes, without an exporter.
 
-tests/unit/cli/rolling_restart_test.cpp has each way to fail, in virtual time."""
+tests/unit/cli/restart/rolling_restart_test.cpp has each way to fail, in virtual time."""
 
 import json
 import re

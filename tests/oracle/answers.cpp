@@ -19,7 +19,7 @@
 #include "exporter/sources/placement.hpp"
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/report.hpp"
-#include "tests/unit/exporter/sql_error.hpp"
+#include "tests/unit/exporter/sql/sql_error.hpp"
 
 namespace faultline::oracle {
 

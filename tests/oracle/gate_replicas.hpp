@@ -12,7 +12,7 @@
 #include "exporter/admission/eviction_gate.hpp"
 #include "tests/oracle/exporter.hpp"
 #include "tests/oracle/gate_scenario.hpp"
-#include "tests/unit/exporter/shared_store.hpp"
+#include "tests/unit/exporter/reservations/shared_store.hpp"
 
 namespace faultline::oracle {
 

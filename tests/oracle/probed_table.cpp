@@ -8,7 +8,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/unit/exporter/sql_error.hpp"
+#include "tests/unit/exporter/sql/sql_error.hpp"
 
 namespace faultline::oracle {
 

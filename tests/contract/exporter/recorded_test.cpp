@@ -11,7 +11,7 @@
 
 // The parsers on what a real server said: data/ was recorded from one.
 
-#include "tests/unit/exporter/placed.hpp"
+#include "tests/unit/exporter/sources/placed.hpp"
 
 namespace faultline::sources {
 namespace {

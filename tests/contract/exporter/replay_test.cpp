@@ -19,7 +19,7 @@
 // samples of gossip_liveness. "... seeds <nodes>" are the addresses of an exporter that has just
 // started, and "... ready <status>" is the answer of a node that reports nothing else.
 
-#include "tests/unit/exporter/placed.hpp"
+#include "tests/unit/exporter/sources/placed.hpp"
 
 namespace faultline::observe {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "exporter/http/stream_server.hpp"
-#include "tests/unit/exporter/fake_cluster.hpp"
-#include "tests/unit/exporter/stream_samples.hpp"
+#include "tests/unit/exporter/http/fake_cluster.hpp"
+#include "tests/unit/exporter/websocket/stream_samples.hpp"
 
 int main() {
   using namespace faultline;

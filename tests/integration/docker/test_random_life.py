@@ -1,6 +1,6 @@
 """Random faults, undos, heals, deaths of chaosd and other hands on the targets, on a real Engine, for half a minute or for
 FAULTLINE_DOCKER_SOAK_SECONDS (`make soak`: 600). After every few steps all is undone, and the world must be as it was. A seed
-(FAULTLINE_DOCKER_SOAK_SEED, printed) repeats the order of events. tests/unit/chaosd/random_life_test.cpp does the same over a fake one."""
+(FAULTLINE_DOCKER_SOAK_SEED, printed) repeats the order of events. tests/unit/chaosd/lifecycle/random_life_test.cpp does the same over a fake one."""
 
 import collections
 import os

@@ -1,16 +1,12 @@
 faultline_test(unit_cli LABEL unit
   SOURCES
-    application_test.cpp launch_test.cpp node_ids_test.cpp steady_yes_test.cpp
-    checks_test.cpp direct_source_test.cpp
-    fault_order_test.cpp from_here_test.cpp guide_test.cpp live_text_test.cpp manifests_test.cpp plan_text_test.cpp
-    discovery_test.cpp helper_image_test.cpp scenario_library_test.cpp
-    report_text_test.cpp scenario_file_test.cpp
-    settings_test.cpp status_text_test.cpp stored_scenario_test.cpp stop_answer_test.cpp words_test.cpp
-    sql_check_test.cpp
-    own_documents_test.cpp
-    finalization_test.cpp
-    placeholders_test.cpp restart_commands_test.cpp rolling_restart_test.cpp joining_nodes_test.cpp
-    demo_advice_test.cpp
+    client/direct_source_test.cpp containers/discovery_test.cpp containers/helper_image_test.cpp doctor/checks_test.cpp
+    doctor/from_here_test.cpp faults/fault_order_test.cpp faults/manifests_test.cpp faults/node_ids_test.cpp launch/demo_advice_test.cpp
+    launch/launch_test.cpp maintenance/joining_nodes_test.cpp maintenance/steady_yes_test.cpp maintenance/stop_answer_test.cpp
+    own_documents_test.cpp program/guide_test.cpp program/settings_test.cpp restart/finalization_test.cpp restart/placeholders_test.cpp
+    restart/restart_commands_test.cpp restart/rolling_restart_test.cpp scenario/scenario_file_test.cpp scenario/scenario_library_test.cpp
+    scenario/stored_scenario_test.cpp view/live_text_test.cpp view/plan_text_test.cpp view/report_text_test.cpp view/status_text_test.cpp
+    view/words_test.cpp workload/application_test.cpp workload/sql_check_test.cpp
   LINKS faultline_cli)
 
 add_test(NAME scenario_schema COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tools/scenario_schema --check)

@@ -1,8 +1,8 @@
 faultline_test(unit_exporter_stream LABEL unit
   SOURCES
-    recorder_test.cpp reports_test.cpp stream_frame_test.cpp stream_http_test.cpp stream_outbox_test.cpp stream_peer.cpp stream_ranges_test.cpp
-    stream_server_test.cpp stream_targets_test.cpp stream_wire_test.cpp web_config_test.cpp
-    shelf_test.cpp
+    http/stream_http_test.cpp http/stream_server_test.cpp http/stream_targets_test.cpp http/web_config_test.cpp recorder/recorder_test.cpp
+    reports/reports_test.cpp reports/shelf_test.cpp websocket/stream_frame_test.cpp websocket/stream_outbox_test.cpp
+    websocket/stream_peer.cpp websocket/stream_ranges_test.cpp websocket/stream_wire_test.cpp
   LINKS faultline_exporter)
 
 # A scripted cluster that writes what the sources would; the scenarios use it too.
@@ -11,20 +11,24 @@ faultline_library(faultline_toy_cluster SOURCES toy_cluster.cpp LINKS faultline_
 faultline_test(unit_exporter LABEL unit ONE_THREAD
   COMPUTES "CatchingUp.*:TrippedBreaker.*:*/CatchUpAfter.*:OldDescriptors.*:TwoLeave.*:Assemble.*:Impact.*:Doubt.*:OneAddress.*"
   SOURCES
-    access_test.cpp assemble_test.cpp cells_test.cpp client_load_test.cpp cluster_log_test.cpp connectivity_test.cpp diff_test.cpp
-    connection_url_test.cpp replica_counts_test.cpp
-    doubt_test.cpp impact_answer_test.cpp impact_test.cpp kv_status_test.cpp kv_tier_test.cpp leaseholders_test.cpp liveness_test.cpp
-    departures_test.cpp directory_test.cpp healing_test.cpp lost_stores_test.cpp metrics_test.cpp observer_test.cpp old_descriptors_test.cpp
-    options_test.cpp probe_ledger_test.cpp quorum_test.cpp range_events_test.cpp ranges_test.cpp standing_test.cpp timeline_test.cpp verdict_test.cpp witness_test.cpp
-    vars_text_test.cpp decommission_test.cpp restart_plan_test.cpp survival_test.cpp
-    keys_test.cpp shared_ranges_test.cpp placement_cost_test.cpp
-    catch_up_test.cpp stuck_writes_test.cpp node_gauges_test.cpp balancers_test.cpp cut_off_answer_test.cpp followed_range_test.cpp
+    config/options_test.cpp metrics/metrics_test.cpp observe/assemble_test.cpp observe/catch_up_test.cpp observe/client_load_test.cpp
+    observe/connectivity_test.cpp observe/departures_test.cpp observe/diff_test.cpp observe/directory_test.cpp observe/doubt_test.cpp
+    observe/healing_test.cpp observe/liveness_test.cpp observe/lost_stores_test.cpp observe/node_gauges_test.cpp observe/observer_test.cpp
+    observe/old_descriptors_test.cpp observe/quorum_test.cpp observe/range_events_test.cpp observe/ranges_test.cpp
+    observe/replica_counts_test.cpp observe/standing_test.cpp observe/stuck_writes_test.cpp observe/timeline_test.cpp
+    observe/verdict_test.cpp observe/witness_test.cpp probe/probe_ledger_test.cpp safety/cut_off_answer_test.cpp
+    safety/decommission_test.cpp safety/impact_answer_test.cpp safety/impact_test.cpp safety/restart_plan_test.cpp
+    safety/shared_ranges_test.cpp safety/survival_test.cpp sources/balancers_test.cpp sources/cluster_log_test.cpp
+    sources/followed_range_test.cpp sources/kv_status_test.cpp sources/kv_tier_test.cpp sources/leaseholders_test.cpp
+    sources/placement_cost_test.cpp sources/vars_text_test.cpp sql/access_test.cpp sql/cells_test.cpp sql/connection_url_test.cpp
+    sql/keys_test.cpp
   LINKS faultline_toy_cluster faultline_exporter)
 
 # What waits for peers, with threads and deadlines.
 faultline_test(unit_exporter_sources LABEL unit
   SOURCES
-    gateway_session_test.cpp log_test.cpp many_nodes_test.cpp node_pages_test.cpp poller_test.cpp probe_proof_test.cpp probe_stale_test.cpp probe_test.cpp process_test.cpp
-    source_reads_test.cpp sql_test.cpp targets_test.cpp drains_test.cpp new_login_test.cpp
-    dialling_test.cpp sql_answers_test.cpp reservations_test.cpp eviction_gate_test.cpp
+    admission/eviction_gate_test.cpp probe/probe_proof_test.cpp probe/probe_stale_test.cpp probe/probe_test.cpp
+    reservations/reservations_test.cpp sources/dialling_test.cpp sources/drains_test.cpp sources/gateway_session_test.cpp
+    sources/many_nodes_test.cpp sources/node_pages_test.cpp sources/process_test.cpp sources/source_reads_test.cpp sql/new_login_test.cpp
+    sql/sql_answers_test.cpp sql/sql_test.cpp targets_test.cpp
   LINKS faultline_toy_cluster faultline_exporter)

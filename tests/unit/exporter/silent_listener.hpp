@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string>
 
-#include "tests/unit/common/loopback_socket.hpp"
+#include "tests/unit/common/net/loopback_socket.hpp"
 
 namespace faultline::test {
 

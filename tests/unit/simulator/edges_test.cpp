@@ -16,7 +16,7 @@
 #include "simulator/host/options.hpp"
 #include "simulator/http/pages.hpp"
 #include "simulator/tables/settings.hpp"
-#include "tests/unit/simulator/no_store.hpp"
+#include "tests/unit/simulator/cluster/no_store.hpp"
 
 namespace faultline::sim {
 namespace {

@@ -1,0 +1,378 @@
+#include <gmock/gmock.h>
+
+#include "tests/unit/exporter/admission/gated_cluster.hpp"
+
+namespace faultline::test::gating {
+namespace {
+
+using enum exporter::GateResult;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+TEST_F(GatedCluster, OfThreeEvictionsAtOnceOnePassesEvenIfTheExporterRestarts) {
+  EXPECT_THAT(evict_all({"db-1", "db-2", "db-3"}), ElementsAre(allowed, denied, denied));
+  EXPECT_THAT(sentence, HasSubstr("n1 is reserved by Kubernetes (evictions by ops)"));
+  EXPECT_THAT(sentence, HasSubstr("`kubectl -n crdb label pod db-3 io.faultline.gate=off`"));
+  EXPECT_EQ(shown.size(), 2U);
+  restart_exporter();
+  EXPECT_EQ(evict("db-2"), denied);
+}
+
+TEST_F(GatedCluster, RetriesShareOneReservationWhichEndsIfThePodStays) {
+  for (int retry = 0; retry < 3; ++retry) {
+    EXPECT_EQ(evict("db-1"), allowed);
+    watch(55s);
+    EXPECT_EQ(store.records.size(), 1U);
+  }
+  watch(7s);
+  EXPECT_TRUE(store.records.empty());
+}
+
+TEST_F(GatedCluster, AYesThatIsNotUsedMakesWayButOnlyOnceItCanNoLongerAct) {
+  ASSERT_EQ(evict("db-1"), allowed);
+  watch(10s);
+  ASSERT_EQ(evict("db-1"), allowed) << "no other pod waits";
+  const auto last_yes = steady();
+  while (evict("db-2") == denied) {
+    ASSERT_LT(steady(), last_yes + 75s);
+    EXPECT_THAT(sentence,
+                HasSubstr("pod db-1 has not used its yes, probably because a disruption budget"));
+    watch(4s);
+    ASSERT_EQ(evict("db-1"), denied);
+    EXPECT_THAT(sentence, HasSubstr("so pod db-2 goes first"));
+  }
+  EXPECT_GE(steady(), last_yes + 60s);
+  EXPECT_EQ(evict("db-1"), denied);
+}
+
+TEST_F(GatedCluster, TwoPodsThatNeverUseTheirYesDoNotStarveAThirdThatAsksSeldom) {
+  ASSERT_EQ(evict("db-1"), allowed);
+  int denials = 0;
+  for (; denials < 8 && evict("db-3") == denied; ++denials) {
+    for (const auto until = steady() + 40s; steady() < until; watch(5s))
+      evict_all({"db-1", "db-2"});
+  }
+  EXPECT_LT(denials, 5);
+}
+
+TEST_F(GatedCluster, APodThatHasStoppedAskingHoldsUpNobody) {
+  ASSERT_THAT(evict_all({"db-1", "db-2"}), ElementsAre(allowed, denied));
+  watch(62s);
+  EXPECT_EQ(evict("db-1"), allowed);
+}
+
+TEST_F(GatedCluster, AReservationStaysIfItsPodTerminatesOrIsGoneOrCannotBeRead) {
+  ASSERT_EQ(evict("db-1"), allowed);
+  are_pods_readable = false;
+  watch(62s);
+  are_pods_readable = running["db-1"].is_terminating = true;
+  watch(62s);
+  add_pod("db-1").uid = "another";
+  watch(62s);
+  EXPECT_EQ(store.records.size(), 1U);
+}
+
+TEST_F(GatedCluster, APodCanGoAfterSomebodyHasReleasedItsReservation) {
+  ASSERT_EQ(evict("db-1"), allowed);
+  ASSERT_TRUE(reservations().release(reservations().list().at(0).id));
+  EXPECT_EQ(evict("db-1"), allowed);
+}
+
+TEST_F(GatedCluster, ARunMayEvictItsOwnNodeAndKeepsItsReservation) {
+  ASSERT_TRUE(reservations().renew(nodes.toy.basis, {{NodeId{1}}, 10min, "run", "r-1", 10min}));
+  EXPECT_THAT(evict_all({"db-2", "db-1"}), ElementsAre(denied, allowed));
+  watch(62s);
+  EXPECT_THAT(store.records, ElementsAre(testing::Key("r-1")));
+}
+
+TEST_F(GatedCluster, APodThatWasDeletedPastTheGateCountsAsGoneWhileItServes) {
+  running["db-1"].is_terminating = true;
+  EXPECT_THAT(evict_all({"db-1", "db-2"}), ElementsAre(passed, denied));
+}
+
+TEST_F(GatedCluster, SoDoesOneWithoutTheLabelsThatIsDeletedWhileTheAnswerWaits) {
+  running["db-1"].labels.clear();
+  meanwhile = [&, at = steady() + 1s] { running["db-1"].is_terminating = steady() >= at; };
+  EXPECT_EQ(evict("db-2"), denied);
+  EXPECT_THAT(sentence, HasSubstr("n1 is draining"));
+}
+
+TEST_F(GatedCluster, AReviewThatIsNotDecidedInTimeIsCountedAndShown) {
+  does_store_hang = true;
+  EXPECT_EQ(evict("db-1"), denied);
+  EXPECT_EQ(history.stats().reviews.at({"eviction", "denied"}), 1U);
+  EXPECT_THAT(shown.at(0).reason, HasSubstr("could not decide in time"));
+}
+
+TEST_F(GatedCluster, ADenialNamesAPodThatIsDownAndSaysWhetherWaitingCanHelp) {
+  ASSERT_THAT(evict_all({"db-3", "db-2"}), ElementsAre(allowed, denied));
+  EXPECT_THAT(sentence, HasSubstr("; waiting can help; "));
+  nodes.toy.set(3, ToyCluster::State::killed);
+  add_pod("db-3").uid = "pending";
+  running["db-3"].is_running = false;
+  watch(15s);
+  EXPECT_EQ(evict("db-2"), denied);
+  EXPECT_THAT(sentence, HasSubstr("n3 is down in pod db-3; waiting helps if that pod recovers"));
+}
+
+TEST_F(GatedCluster, ADryRunChangesNothing) {
+  is_dry_run = true;
+  const auto counted = history.stats().reviews;
+  EXPECT_EQ(evict("db-1"), allowed);
+  running["db-1"].is_terminating = true;
+  EXPECT_EQ(evict("db-2"), denied);
+  EXPECT_EQ(store.version, 0);
+  EXPECT_TRUE(shown.empty());
+  EXPECT_EQ(history.stats().reviews, counted);
+}
+
+TEST_F(GatedCluster, WarningShowsWhatWouldHaveWaitedAndReservesNothing) {
+  options.mode = "warn";
+  restart_exporter();
+  EXPECT_EQ(evict("db-1"), allowed);
+  running["db-1"].is_terminating = true;
+  EXPECT_THAT(evict_all({"exporter", "db-2"}), ElementsAre(passed, would_deny));
+  EXPECT_THAT(sentence, HasSubstr("would delay pod db-2"));
+  EXPECT_FALSE(shown.at(0).enforced);
+  EXPECT_TRUE(history.stats().waiting_seconds.empty());
+  EXPECT_EQ(store.version, 0);
+}
+
+TEST_F(GatedCluster, APodThatWasRefusedOnlyOnceWaitsInTheMetricUntilItIsReplacedOrForAnHour) {
+  running["db-1"].is_terminating = true;
+  const auto waiting_after = [&](milliseconds time) {
+    nodes.pass(time);
+    watch(500ms);
+    return history.stats().waiting_seconds;
+  };
+  EXPECT_THAT(evict_all({"db-2", "db-3", "db-3"}), ElementsAre(denied, denied, denied));
+  EXPECT_THAT(waiting_after(10min), ElementsAre(testing::Pair("crdb/db-2", testing::Ge(600))));
+  EXPECT_TRUE(shown.empty());
+  running["db-2"].uid = "its-successor";
+  EXPECT_TRUE(waiting_after(1min).empty());
+
+  EXPECT_EQ(evict("db-2"), denied);
+  EXPECT_EQ(waiting_after(59min).size(), 1U);
+  EXPECT_TRUE(waiting_after(1min).empty());
+}
+
+TEST_F(GatedCluster, InAnOutageOnlyThePodsWhoseNodeMayRunWait) {
+  for (const int id : {1, 2}) nodes.toy.set(id, ToyCluster::State::killed);
+  watch(15s);
+  running["db-1"].is_running = false;
+  running["db-2"].is_ready = running["db-3"].is_ready = false;
+  add_pod("init").owner_kind = "Job";
+  add_pod("web").labels.clear();
+  for (const auto* name : {"db-1", "init", "web", "missing"})
+    EXPECT_EQ(evict(name), passed) << name;
+  EXPECT_EQ(evict("db-2"), denied) << "its container runs, and no live node says that it is down";
+  EXPECT_EQ(evict("db-3"), denied);
+  running["db-3"].labels.insert("io.faultline.gate=off");
+  EXPECT_EQ(evict("db-3"), overridden);
+  EXPECT_THAT(shown, ElementsAre(testing::Field(&DelayedStop::pod, "db-2")));
+}
+
+TEST_F(GatedCluster, AnUnreadyPodWaitsWhileTheExporterIsCutOff) {
+  nodes.toy.reachable.emplace();
+  watch(1min);
+  running["db-1"].is_ready = add_pod("joined-since").is_ready = false;
+  EXPECT_THAT(evict_all({"db-1", "joined-since"}), ElementsAre(denied, denied));
+}
+
+TEST_F(GatedCluster, AnUnreadyPodWaitsIfItsNodeOnlyRefusesOurConnections) {
+  nodes.toy.set(2, ToyCluster::State::killed);
+  watch(15s);
+  running["db-1"].is_ready = false;
+  nodes.toy.others_refuse = true;
+  for (const auto& reachable : {std::set{NodeId{3}}, std::set<NodeId>{}}) {
+    nodes.toy.reachable = reachable;
+    watch(1s);
+    EXPECT_EQ(evict("db-1"), denied) << reachable.size() << " nodes can be reached";
+  }
+}
+
+TEST_F(GatedCluster, AnUnreadyPodWaitsIfOnlyAnIsolatedNodeTakesItForDown) {
+  nodes.toy.set(3, ToyCluster::State::isolated);
+  nodes.toy.reachable = std::set{NodeId{3}};
+  watch(1min);
+  running["db-1"].is_ready = false;
+  EXPECT_EQ(evict("db-1"), denied);
+}
+
+TEST_F(GatedCluster, TheUnreadyPodOfAFrozenNodePassesOnceTheOthersMissIt) {
+  nodes.toy.set(1, ToyCluster::State::paused);
+  watch(15s);
+  running["db-1"].is_ready = false;
+  EXPECT_EQ(evict("db-1"), passed);
+}
+
+TEST_F(GatedCluster, APodHasNoNodeOnlyIfEveryNodeIsKnownToRunElsewhere) {
+  add_pod("db-4").is_ready = false;
+  add_pod("client");
+  EXPECT_THAT(evict_all({"db-4", "client"}), ElementsAre(passed, passed));
+  running.erase("db-4");
+  running.erase("client");
+
+  advertised[3] = "own-service.crdb.svc.cluster.local";
+  running["db-3"].is_ready = false;
+  running["db-1"].is_terminating = true;
+  watch(1s);
+  EXPECT_EQ(evict("db-3"), denied);
+  EXPECT_THAT(sentence, HasSubstr("it may run n3"));
+  running["db-1"].is_terminating = false;
+  running["db-3"].is_ready = true;
+  EXPECT_THAT(evict_all({"db-3", "db-2"}), ElementsAre(allowed, denied));
+  EXPECT_EQ(problems(), "");
+}
+
+TEST_F(GatedCluster, IfNoNodeNamesItsPodNoPodGoesAndTheGateSaysWhy) {
+  for (const int id : {1, 2, 3}) advertised[id] = "node" + std::to_string(id) + ".example.org";
+  running["db-3"].is_ready = false;
+  watch(1s);
+  EXPECT_EQ(evict("db-3"), denied);
+  EXPECT_THAT(sentence, HasSubstr("waiting does not help"));
+  EXPECT_THAT(problems(), HasSubstr("finds no pod for n1, n2 and n3 in the namespace crdb"));
+}
+
+TEST_F(GatedCluster, ThePodOfADecommissionedNodePasses) {
+  nodes.toy.decommission(3, sources::Membership::decommissioned);
+  nodes.toy.set(3, ToyCluster::State::isolated);  // The others refuse it.
+  watch(15s);
+  EXPECT_EQ(evict("db-3"), passed);
+}
+
+TEST_F(GatedCluster, ANodesPodIsRecognisedWithoutTheLabels) {
+  running["db-1"].labels.clear();
+  EXPECT_EQ(evict("db-1"), allowed);
+  EXPECT_THAT(problems(), HasSubstr("unseen_pods: the gate does not see rollouts of n1"));
+  watch(62s);
+  EXPECT_TRUE(store.records.empty()) << "its yes ends too if it is not used";
+}
+
+TEST_F(GatedCluster, ANodeOfADaemonSetIsReportedBecauseItsRolloutIsNotSeen) {
+  running["db-2"].owner_kind = "DaemonSet";
+  watch(1s);
+  EXPECT_THAT(problems(),
+              HasSubstr("does not see rollouts of n2, whose pods belong to a DaemonSet"));
+}
+
+TEST_F(GatedCluster, AnOverrideThatWasLeftBehindIsReported) {
+  running["db-2"].labels.insert("io.faultline.gate=off");
+  watch(1s);
+  EXPECT_THAT(problems(), HasSubstr("does not check n2, because their pods have the label"));
+  is_namespace_overridden = true;
+  watch(1s);
+  EXPECT_THAT(problems(), HasSubstr("n1, n2 and n3, because the namespace crdb has the label"));
+}
+
+TEST_F(GatedCluster, WhatIsNotKnownOrNotStoredIsADenial) {
+  const auto expect_denial = [&](const char* pod, const char* why) {
+    EXPECT_EQ(evict(pod), denied);
+    EXPECT_THAT(sentence, HasSubstr(why));
+  };
+  store.refuses_writes = true;
+  expect_denial("db-1", "no writing");
+  store.refuses_reads = true;
+  expect_denial("db-1", "no reading");
+}
+
+TEST_F(GatedCluster, WithoutTheApiServerOtherPodsPassAndADenialNamesAnOverrideThatWorks) {
+  are_pods_readable = false;
+  watch(1s);
+  EXPECT_THAT(evict_all({"exporter", "web-5f7c", "db-client", "db-4", "db-1"}),
+              ElementsAre(passed, passed, passed, denied, denied));
+  EXPECT_THAT(sentence, HasSubstr("`kubectl label namespace crdb io.faultline.gate=off`"));
+  operation = exporter::GateOperation::deletion;
+  EXPECT_EQ(evict("db-1"), denied);
+  EXPECT_THAT(sentence, HasSubstr("label pod db-1")) << "the webhook's selector reads that label";
+  EXPECT_EQ(problems(),
+            "cannot_decide: the gate cannot decide, because the pods cannot be read (no answer)\n");
+}
+
+/// The same cluster, seen by one of two replicas.
+struct GateReplica : GatedCluster {
+  GateReplica() {
+    options.config_map = "gate";
+    other_note = {"second", {}, true};
+  }
+};
+
+TEST_F(GateReplica, ItIsReadyOnceItCanDecideAndStepsBackOnlyWhileTheOtherCan) {
+  are_pods_readable = false;
+  restart_exporter();
+  watch(1min);
+  EXPECT_FALSE(is_ready());
+  are_pods_readable = true;
+  watch(1s);
+  EXPECT_TRUE(is_ready());
+  EXPECT_EQ(problems(), "");
+
+  nodes.toy.reachable.emplace();
+  other_note->cannot_decide = "it is blind too";
+  watch(2min);
+  EXPECT_TRUE(is_ready());
+  EXPECT_THAT(problems(), HasSubstr("replica second cannot decide, because it is blind too"));
+  other_note->cannot_decide.clear();
+  watch(1s);
+  EXPECT_FALSE(is_ready());
+  other_note.reset();
+  watch(1s);
+  EXPECT_TRUE(is_ready());
+  EXPECT_THAT(problems(), HasSubstr("one_replica"));
+}
+
+TEST_F(GateReplica, APodThatTheOtherDelaysIsShownWithItsWholeWait) {
+  const auto since = wall() - 11min;
+  other_note->waiting = {
+      {{NodeId{2}, "db-2", "ops", since, "its reason"}, "uid-db-2", wall(), wall() + 1min}};
+  watch(1s);
+  EXPECT_EQ(shown, std::vector{other_note->waiting.front().stop});
+  EXPECT_EQ(history.stats().waiting_seconds.at("crdb/db-2"), 660);
+
+  running["db-1"].is_terminating = true;
+  EXPECT_EQ(evict("db-2"), denied);
+  other_note.reset();
+  watch(1s);
+  EXPECT_EQ(shown.at(0).since, since);
+  EXPECT_EQ(own_note.waiting.at(0).stop.since, since);
+  running["db-2"].is_terminating = true;
+  watch(1s);
+  EXPECT_TRUE(shown.empty());
+}
+
+TEST(NodeInPod, ItIsFoundByNameNamespaceDomainOrAddress) {
+  ClusterSnapshot snapshot;
+  for (const auto* host : {"db-0.db.eu.svc.a.local", "db-0.db.us.svc.a.local",
+                           "db-0.db.us.svc.b.local", "10.0.0.7", "10.0.0.7"}) {
+    auto& node = snapshot.nodes.emplace_back();
+    node.id = NodeId{std::ssize(snapshot.nodes)};
+    node.address = std::string{host} + ":26257";
+    node.started_at = WallTime{std::chrono::hours{node.id.value}};
+    node.up = node.id.value != 4;
+  }
+  using exporter::node_in_pod;
+  EXPECT_EQ(node_in_pod({"eu", "db-0"}, snapshot, "")->id.value, 1);
+  EXPECT_EQ(node_in_pod({"us", "db-0"}, snapshot, "").error().code, ErrorCode::conflict);
+  EXPECT_EQ(node_in_pod({"us", "db-0"}, snapshot, "b.local")->id.value, 3);
+  EXPECT_EQ(node_in_pod({"us", "db-1", "", {}, {"10.0.0.7"}}, snapshot, "")->id.value, 5);
+  EXPECT_EQ(node_in_pod({"ap", "db-0"}, snapshot, "").error().code, ErrorCode::not_found);
+}
+
+TEST(Review, OnlyOneThatNamesAPodIsRead) {
+  const auto read = [](const std::string& fields) {
+    return exporter::read_review(
+        R"({"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"u",)"
+        R"("operation":"CREATE","resource":{"resource":"pods"},"subResource":"eviction",)"
+        R"("namespace":"crdb",)" +
+        fields + "}}");
+  };
+  EXPECT_FALSE(read(R"("name":"a")")->is_dry_run);
+  EXPECT_TRUE(read(R"("name":"a","dryRun":true)")->is_dry_run);
+  EXPECT_TRUE(read(R"("name":"a","object":{"deleteOptions":{"dryRun":["All"]}})")->is_dry_run);
+  for (const auto* name : {"7", R"("")", R"("..")", R"("a/log")", "["})
+    EXPECT_FALSE(read(std::string{R"("name":)"} + name)) << name;
+  for (const auto* body : {"", "[]", "{}", "null"}) EXPECT_FALSE(exporter::read_review(body));
+}
+
+}  // namespace
+}  // namespace faultline::test::gating

@@ -1,0 +1,348 @@
+// A node that is live again, and lacks the writes that it missed.
+#include <set>
+#include <string>
+
+#include <gmock/gmock.h>
+
+#include "exporter/safety/restart_plan.hpp"
+#include "tests/unit/exporter/observe/loaded_cluster.hpp"
+
+namespace faultline::observe {
+namespace {
+
+using namespace questions;
+using namespace std::chrono_literals;
+using test::LoadedCluster;
+using test::ToyCluster;
+using test::Vars;
+using ::testing::HasSubstr;
+
+class CatchUpAfter : public ::testing::TestWithParam<ToyCluster::State> {};
+INSTANTIATE_TEST_SUITE_P(Each, CatchUpAfter,
+                         ::testing::Values(ToyCluster::State::killed, ToyCluster::State::paused,
+                                           ToyCluster::State::isolated));
+
+TEST_P(CatchUpAfter, NoYesNoPlanAndNotHealedUntilTheLastSnapshotHasArrived) {
+  LoadedCluster cluster;
+  cluster.n2_returns_from(GetParam());
+  cluster.leader_shows(9, 740'000);
+  cluster.watch(90s);
+  const auto answer = cluster.stop(3);
+  EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(answer.reasons.front().code, ReasonCode::catching_up);
+  EXPECT_THAT(answer.answer_sentence,
+              HasSubstr("n2 is still catching up: 9 replicas wait for a snapshot and 740,000"));
+  EXPECT_EQ(cluster.snapshot().healing.state, HealingState::waiting);
+  EXPECT_EQ(cluster.snapshot().verdict.can_lose_nodes, 0);
+  EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes) << "no range relies on it";
+  const auto plan = restart_plan(cluster.toy.basis, {}, 1, cluster.toy.now);
+  EXPECT_TRUE(plan.batches.empty());
+  EXPECT_EQ(plan.wait_for,
+            "Ask again when n2 has caught up. If that never happens, see --catch-up.limit");
+
+  cluster.leader_shows(1, 0);  // A new leader does not know how far behind a follower is.
+  cluster.watch(15s);
+  EXPECT_THAT(cluster.stop(3).answer_sentence,
+              HasSubstr("1 replica waits for a snapshot (down from 9)"));
+  cluster.leader_shows(0, 90);
+  cluster.watch(1s);
+  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.snapshot().healing.state, HealingState::healed);
+}
+
+TEST_P(CatchUpAfter, ABacklogCountsAlsoForWhoDidNotSeeTheReturn) {
+  LoadedCluster cluster;
+  cluster.n2_returns_from(GetParam());
+  cluster.leader_shows(std::nullopt, 740'000);
+  cluster.pass(20s);
+  cluster.toy.memory = {};
+  cluster.read();
+  EXPECT_EQ(cluster.stop(3).reasons.front().code, ReasonCode::catching_up);
+}
+
+TEST_P(CatchUpAfter, GaugesThatMayBeOlderThanTheReturnProveNothing) {
+  LoadedCluster cluster;
+  cluster.n2_returns_from(GetParam());
+  cluster.watch(9s);
+  EXPECT_EQ(cluster.snapshot().healing.catch_up.state, CatchUpState::checking);
+  cluster.watch(2s);
+  EXPECT_EQ(cluster.snapshot().healing.catch_up.state, CatchUpState::caught_up);
+}
+
+TEST(CatchingUp, LoadAndRebalancingGetAYes) {
+  LoadedCluster cluster;
+  cluster.leader_shows(2, 8'000);
+  cluster.read();
+  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::available);
+  EXPECT_THAT(cluster.stop(3).note, HasSubstr("2 pending snapshots for rebalancing"));
+}
+
+TEST(CatchingUp, WithoutGaugesAYesWaitsAMinuteAndSaysWhatItRestsOn) {
+  LoadedCluster cluster;
+  cluster.leader_shows(std::nullopt, std::nullopt);
+  cluster.n2_returns_from(ToyCluster::State::killed);
+  cluster.watch(45s);
+  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("waits for a minute"));
+  cluster.watch(10s);
+  const auto answer = cluster.stop(3);
+  EXPECT_EQ(answer.answer, ImpactAnswer::yes);
+  EXPECT_THAT(answer.note, HasSubstr("the Raft metrics of n1 could not be read"));
+}
+
+TEST(CatchingUp, WhatADeadNodeMissesIsNotHeldAgainstTheOthers) {
+  LoadedCluster cluster{5};
+  cluster.read();
+  cluster.toy.set(5, ToyCluster::State::killed);
+  cluster.watch(15s);
+  cluster.leader_shows(0, 740'000);
+  const auto answer = cluster.stop(3);
+  EXPECT_EQ(answer.answer, ImpactAnswer::yes) << answer.answer_sentence;
+  EXPECT_THAT(answer.note, HasSubstr("also count replicas that are down"));
+}
+
+TEST(CatchingUp, FiveVotersCanSpareOneBesideTheNodeThatIsBehind) {
+  LoadedCluster cluster{5};
+  cluster.n2_returns_from(ToyCluster::State::killed);
+  cluster.leader_shows(9, 740'000);
+  cluster.watch(15s);
+  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.ask({NodeId{3}, NodeId{4}}).answer, ImpactAnswer::cannot_tell);
+}
+
+TEST(CatchingUp, ABacklogThatCameWithTheReturnIsNotUsualForAQuarterOfAnHour) {
+  LoadedCluster cluster;
+  cluster.restart_n2();
+  cluster.show([](auto node, Vars& vars) { vars.entries_behind = node == 2 ? 0 : 9'900; });
+  EXPECT_EQ(cluster.wait(15min), 15min);
+  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("19,800 Raft log entries"));
+  cluster.wait(1min);
+  EXPECT_THAT(cluster.stop(3).note, HasSubstr("a backlog of 19,800"));
+}
+
+TEST(CatchingUp, ASteadyBacklogGetsAYesThatNamesItAndDelaysNoRestart) {
+  for (const std::int64_t noise : {0, 1'500}) {
+    LoadedCluster cluster;
+    cluster.show([&](auto node, Vars& vars) {
+      if (node == 3)
+        vars.entries_behind = 20'000 + (noise * ((cluster.second() / 10 * 7 % 11) - 5));
+    });
+    const auto waited = cluster.wait(5min);
+    EXPECT_GE(waited, 1min);
+    EXPECT_LE(waited, 2min);
+    EXPECT_THAT(cluster.stop(2).note, HasSubstr("usual load (raftlog_behind is highest on n3)"));
+    cluster.restart_n2();
+    EXPECT_LE(cluster.wait(1min), noise == 0 ? 12s : 22s);
+  }
+}
+
+TEST(CatchingUp, ABacklogThatGrowsOrShrinksSlowlyIsNotLevel) {
+  for (const std::int64_t per_second : {10, -10}) {
+    LoadedCluster cluster;
+    cluster.show(
+        [&](auto, Vars& vars) { vars.entries_behind = 500'000 + (per_second * cluster.second()); });
+    EXPECT_EQ(cluster.wait(4min), 4min);
+  }
+}
+
+TEST(CatchingUp, ASeriesOfRestartsDoesNotRaiseWhatIsUsual) {
+  LoadedCluster cluster;
+  cluster.leader_shows(0, 1'000);
+  cluster.restart_n2();
+  cluster.leader_shows(0, 1'400);
+  EXPECT_LE(cluster.wait(1min), 12s);
+  cluster.watch(80s);
+  cluster.restart_n2();
+  cluster.leader_shows(0, 1'900);
+  EXPECT_EQ(cluster.wait(2min), 2min);
+}
+
+TEST(CatchingUp, EntriesInFlightGrowWithTheLoad) {
+  LoadedCluster cluster;
+  cluster.restart_n2();
+  cluster.show([&](auto, Vars& vars) {
+    vars.entries_behind = 20'000;
+    vars.commands_applied = 100'000 * cluster.second();
+  });
+  EXPECT_LE(cluster.wait(1min), 12s);
+}
+
+TEST(CatchingUp, TimeExcusesNoFollowerThatDoesNotReplicate) {
+  struct Sign {
+    std::int64_t node;
+    const char* gauge;
+    const char* value;
+    const char* words;
+  };
+  for (const auto& sign :
+       {Sign{1, "raft.flows.state_snapshot", "1", "1 replica waits for a snapshot"},
+        Sign{2, "range.snapshots.recv-in-progress", "1", "1 replica waits for a snapshot"},
+        Sign{2, "range.snapshots.recv-queue", "1", "1 replica waits for a snapshot"},
+        Sign{1, "raft.flows.state_probe", "5", "5 replicas take no writes"},
+        Sign{1, "admission.raft.paused_replicas", "1", "1 replica takes no writes"},
+        Sign{1, "kvflowcontrol.send_queue.bytes", "2e+07", "flow control holds writes back"},
+        Sign{2, "admission.io.overload", "1.2", "the storage of n2 is overloaded"}}) {
+    LoadedCluster cluster;
+    cluster.restart_n2();
+    cluster.show([&](auto node, Vars& vars) {
+      if (node == sign.node) add_gauge(vars, sign.gauge, {}, sign.value);
+    });
+    EXPECT_EQ(cluster.wait(17min), 17min) << sign.gauge;
+    EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr(sign.words));
+  }
+}
+
+TEST(CatchingUp, ThePageHasTheSameGaugesAsSqlAndScoresDoNotAddUp) {
+  const auto vars =
+      sources::parse_vars(
+          "node_id 1\nrange_snapshots_recv_queue 1\nrange_snapshots_rcvd_bytes 1\n"
+          "range_snapshots_recovery_rcvd_bytes 1\nraft_commandsapplied 1\nrequests_slow_raft 1\n"
+          "kvflowcontrol_send_queue_bytes 1\nkv_replica_circuit_breaker_num_tripped_replicas 1\n"
+          "admission_io_overload{store=\"1\"} 0.9\nadmission_io_overload{store=\"2\"} 2.5\n")
+          .value();
+  for (const auto& value :
+       {vars.snapshots_waiting, vars.snapshot_bytes, vars.recovery_bytes, vars.commands_applied,
+        vars.writes_stuck, vars.bytes_held_back, vars.breakers_tripped, vars.stores_overloaded}) {
+    EXPECT_EQ(value, 1);
+  }
+}
+
+TEST(CatchingUp, OnlyItsBytesShowThatASnapshotMovesAReplica) {
+  for (const bool is_move : {true, false}) {
+    LoadedCluster cluster;
+    cluster.restart_n2();
+    cluster.show([&](auto node, Vars& vars) {
+      if (node == 1) vars.followers_in_snapshot = 1;
+      if (node != 2) return;
+      vars.snapshots_arriving = 1;
+      vars.snapshot_bytes = cluster.second();
+      vars.recovery_bytes = is_move ? 7 : cluster.second();
+    });
+    cluster.wait(2min);
+    EXPECT_EQ(cluster.stop(3).answer, is_move ? ImpactAnswer::yes : ImpactAnswer::cannot_tell);
+  }
+}
+
+TEST(CatchingUp, TheOperatorsLimitEndsEachWaitAndTheYesNamesIt) {
+  LoadedCluster cluster;
+  cluster.toy.catch_up_limit = 2min;
+  cluster.leader_shows(1, 0);
+  for (int restarts = 0; restarts < 2; ++restarts) {
+    cluster.restart_n2();
+    EXPECT_EQ(cluster.wait(3min), 122s);
+    const auto answer = cluster.stop(3);
+    EXPECT_EQ(answer.answer, ImpactAnswer::yes);
+    EXPECT_THAT(answer.note, HasSubstr("rests on --catch-up.limit"));
+    EXPECT_THAT(answer.note, HasSubstr("1 replica waits for a snapshot"));
+    EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::degraded);
+  }
+}
+
+TEST(CatchingUp, WritesThatGetStuckAfterTheOperatorsLimitAreWaitedForAnew) {
+  LoadedCluster cluster;
+  cluster.toy.catch_up_limit = 2min;
+  cluster.leader_shows(1, 0);
+  cluster.restart_n2();
+  cluster.wait(3min);
+  cluster.show([](auto node, Vars& vars) {
+    if (node == 1) vars.followers_in_snapshot = vars.writes_stuck = 1;
+  });
+  cluster.wait(1min);
+  EXPECT_NE(cluster.stop(3).answer, ImpactAnswer::yes);
+  cluster.wait(2min);
+  EXPECT_THAT(cluster.stop(3).note, HasSubstr("rests on --catch-up.limit"));
+}
+
+TEST(CatchingUp, WritesMayStallWhenANodeIsLostWhileAnotherIsBehind) {
+  for (const std::int64_t snapshots : {0, 7}) {
+    LoadedCluster cluster;
+    cluster.restart_n2();
+    cluster.leader_shows(snapshots, 9'900);
+    cluster.wait(30s);
+    EXPECT_EQ(cluster.snapshot().verdict.ranges_may_stall, 0);
+    cluster.toy.set(3, ToyCluster::State::killed);
+    cluster.wait(2min);
+    EXPECT_EQ(cluster.snapshot().verdict.ranges_may_stall, 30);
+    cluster.leader_shows(0, snapshots == 0 ? 0 : 9'900);
+    cluster.wait(2s);
+    EXPECT_EQ(cluster.snapshot().verdict.ranges_may_stall, 0);
+  }
+}
+
+TEST(CatchingUp, GaugesThatGoMissingDoNotEndADoubt) {
+  LoadedCluster cluster;
+  cluster.restart_n2();
+  cluster.leader_shows(9, 0);
+  cluster.wait(2min);
+  cluster.leader_shows(std::nullopt, std::nullopt);
+  EXPECT_EQ(cluster.wait(2min), 1min);
+}
+
+TEST(CatchingUp, AHealthyReturnHasOneSentenceAlthoughItsFirstPageIsLate) {
+  LoadedCluster cluster;
+  cluster.restart_n2();
+  const auto back = cluster.second();
+  cluster.show([&](auto node, Vars& vars) {
+    if (node == 2 && cluster.second() < back + 4)
+      vars.entries_behind = vars.followers_in_snapshot = std::nullopt;
+    if (node == 1 && cluster.second() < back + 8) vars.entries_behind = 740'000;
+  });
+  std::set<std::string> said;
+  while (cluster.second() < back + 12) {
+    cluster.watch(200ms);
+    said.insert(cluster.snapshot().healing.catch_up.sentence);
+  }
+  EXPECT_THAT(said, ::testing::ElementsAre("", HasSubstr("take 10 s")));
+}
+
+TEST(CatchingUp, AnyGaugeThatTheReleaseHasAndANodeLacksDelaysAYesAndIsNamed) {
+  for (const auto& gauge : sources::kCatchUpGauges) {
+    LoadedCluster cluster;
+    cluster.run_current_release(gauge.name);
+    cluster.restart_n2();
+    EXPECT_GE(cluster.wait(2min), 1min) << gauge.name;
+    const auto answer = cluster.stop(3);
+    EXPECT_EQ(answer.answer, ImpactAnswer::yes) << gauge.name;
+    EXPECT_THAT(answer.note, HasSubstr("of n1 could not be read (" + std::string{gauge.name}));
+  }
+}
+
+TEST(CatchingUp, AReleaseIsNotAskedForGaugesThatCameLater) {
+  for (const bool is_current : {false, true}) {
+    LoadedCluster cluster;
+    if (is_current) cluster.run_current_release("");
+    cluster.restart_n2();
+    EXPECT_LE(cluster.wait(1min), 12s);
+    EXPECT_EQ(cluster.stop(3).note, "Stop no other node until n3 is back");
+  }
+}
+
+TEST(CatchingUp, TheGaugesThatANodeShowsCountAlthoughItLacksOthers) {
+  LoadedCluster cluster;
+  cluster.show([](auto node, Vars& vars) {
+    vars.entries_behind = vars.followers_in_snapshot = std::nullopt;
+    if (node == 3) vars.writes_stuck = 1;
+  });
+  EXPECT_EQ(cluster.wait(5min), 5min);
+  cluster.show([](auto, Vars& vars) { vars.writes_stuck.reset(); });
+  EXPECT_EQ(cluster.wait(5min), 1min) << "a gauge that goes missing is no good news";
+  EXPECT_THAT(cluster.stop(2).note, HasSubstr("requests.slow.raft"));
+}
+
+TEST(KeyCoverage, AListOfRangesMustReachFromMinToMax) {
+  const auto range = [](const char* from, const char* to) {
+    return sql::Row{"1", "1,2,3", from, "", "", to};
+  };
+  const auto first = range("/Min", "/Table/9");
+  const auto middle = range("/Table/9", "/Table/10");
+  const auto last = range("/Table/10", "/Max");
+  EXPECT_TRUE(sources::parse_placement({first, middle, last}));
+  EXPECT_TRUE(sources::parse_placement({middle, first, last}));
+  EXPECT_TRUE(sources::parse_placement({first, middle, range("/Table/9", "/Max")})) << "a merge";
+  EXPECT_FALSE(sources::parse_placement({first, middle}));
+  EXPECT_FALSE(sources::parse_placement({first, last}));
+  EXPECT_FALSE(sources::parse_placement({middle, last}));
+}
+
+}  // namespace
+}  // namespace faultline::observe

@@ -1,0 +1,314 @@
+#include "exporter/reservations/reservations.hpp"
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <thread>
+
+#include <gtest/gtest.h>
+
+#include "common/base/text.hpp"
+#include "exporter/reservations/reservation_files.hpp"
+#include "tests/unit/exporter/reservations/shared_store.hpp"
+#include "tests/unit/exporter/safety/asked_cluster.hpp"
+
+namespace faultline::test {
+namespace {
+
+/// A calm cluster of three in virtual time, with its reservations in a real folder.
+class Reserving : public testing::Test, public Clock {
+ public:
+  [[nodiscard]] WallTime wall() const override { return cluster.toy.now + clock_step; }
+  [[nodiscard]] SteadyTime steady() const override { return cluster.steady; }
+
+ protected:
+  void SetUp() override {
+    ASSERT_NE(::mkdtemp(folder.data()), nullptr);
+    restart_exporter();
+    watch(2s);
+  }
+  void TearDown() override { std::filesystem::remove_all(folder); }
+
+  void restart_exporter() {
+    all.emplace(std::make_shared<exporter::ReservationFiles>(folder + "/kept"), *this, silent);
+  }
+  void watch(milliseconds time) {
+    for (; time > 0ms; time -= 200ms) {
+      cluster.watch(200ms);
+      all->follow(cluster.toy.basis);
+    }
+  }
+  /// From the evidence of the last question.
+  Result<api::Reserved> decide(int node, const std::string& holder = "ops@a", bool is_due = true) {
+    auto question = cluster.question;
+    question.nodes = {NodeId{node}};
+    return all->reserve(cluster.toy.basis, question, {question.nodes, 2min, holder}, is_due);
+  }
+  api::Reserved reserve(int node, const std::string& holder = "ops@a") {
+    cluster.ask({NodeId{node}});
+    return decide(node, holder).value();
+  }
+  Result<api::Reserved> send(const api::ReserveRequest& request) {
+    cluster.ask(request.nodes);
+    return all->reserve(cluster.toy.basis, cluster.question, request, true);
+  }
+  Impact ask(int node) {
+    cluster.ask({NodeId{node}});
+    return impact(all->table().applied_to(cluster.toy.basis), cluster.question, cluster.toy.now)
+        .value();
+  }
+
+  api::ReserveRequest of_run{{NodeId{3}}, 10min, "run", "r-1", 5min};
+  AskedCluster cluster;
+  milliseconds clock_step{0};
+  std::string folder = testing::TempDir() + "reservations-XXXXXX";
+  Logger silent = std::make_shared<spdlog::logger>("silent");
+  std::optional<questions::Reservations> all;
+};
+
+TEST_F(Reserving, AReservedNodeCountsAsGoneForOtherNodesOnly) {
+  ASSERT_TRUE(reserve(3).kept);
+  EXPECT_TRUE(reserve(3, "ops@b").reservation);
+  for (const bool is_guard : {false, true}) {
+    cluster.question.ignores_chaosd = is_guard;
+    EXPECT_EQ(ask(3).answer, ImpactAnswer::yes);
+    const auto other = ask(1);
+    EXPECT_EQ(other.answer, ImpactAnswer::no);
+    EXPECT_EQ(other.reasons.back().sentence,
+              "n3 is reserved by ops@a and ops@b and counts as gone");
+    EXPECT_EQ(other.wait_for, "Ask again when the reservation of n3 has ended");
+  }
+}
+
+TEST_F(Reserving, OfSimultaneousRequestsThoseForOneNodeWin) {
+  ask(1);
+  std::vector<std::jthread> operators(21);
+  for (int turn = 0; auto& each : operators) {
+    each = std::jthread{[this, node = (turn++ % 3) + 1] { EXPECT_TRUE(decide(node)); }};
+  }
+  operators.clear();
+  const auto made = all->list();
+  ASSERT_EQ(made.size(), 7U);
+  for (const auto& one : made) EXPECT_EQ(one.nodes, made.front().nodes);
+}
+
+TEST_F(Reserving, AYesThatStillWaitsForEvidenceReservesNothing) {
+  ask(3);
+  cluster.toy.basis.looks.pages_missing = true;
+  cluster.question.waited = 600ms;  // The records were renewed right after the question.
+  const auto early = decide(3, "ops@a", false).value();
+  EXPECT_EQ(early.impact.answer, ImpactAnswer::yes);
+  EXPECT_FALSE(early.reservation);
+  EXPECT_TRUE(all->list().empty());
+}
+
+TEST_F(Reserving, ItEndsWhenTheNodeHasRestartedAndCaughtUp) {
+  reserve(3);
+  auto back = cluster.toy.basis;
+  *back.nodes[2].started_at += 1min;
+  auto behind = back;
+  behind.followers.doubted = {NodeId{3}};
+  auto down_again = back;
+  down_again.nodes[2].up = false;
+  EXPECT_EQ(all->follow(behind).size(), 1U);
+  EXPECT_EQ(all->follow(down_again).size(), 1U);
+  EXPECT_TRUE(all->follow(back).empty());
+  restart_exporter();
+  EXPECT_TRUE(all->list().empty());
+}
+
+TEST_F(Reserving, APauseIsNoRestart) {
+  reserve(3);
+  cluster.toy.set(3, ToyCluster::State::paused);
+  watch(12s);
+  cluster.toy.set(3, ToyCluster::State::up);
+  watch(70s);
+  ASSERT_EQ(cluster.ask({NodeId{1}}).answer, ImpactAnswer::yes);
+  EXPECT_EQ(ask(1).answer, ImpactAnswer::no);
+}
+
+TEST_F(Reserving, NoStepOfTheClockChangesHowLongItLasts) {
+  reserve(3);
+  clock_step = 1h;
+  cluster.pass(119s);
+  EXPECT_EQ(all->list().size(), 1U);
+  clock_step = -1h;
+  cluster.pass(1s);
+  EXPECT_TRUE(all->list().empty());
+}
+
+TEST_F(Reserving, AfterARestartItLastsForTheRestOfItsTime) {
+  const auto made = reserve(3).reservation.value();
+  cluster.pass(119s);
+  restart_exporter();
+  EXPECT_EQ(all->list(), std::vector{made});
+  cluster.pass(1s);
+  EXPECT_TRUE(all->follow(cluster.toy.basis).empty());
+  EXPECT_TRUE(std::filesystem::is_empty(folder + "/kept"));
+}
+
+TEST_F(Reserving, AReleaseLeavesOtherReservationsOfTheNode) {
+  const auto first = reserve(3).reservation.value();
+  const auto second = reserve(3).reservation.value();
+  EXPECT_EQ(all->release(first.id).value(), first);
+  EXPECT_FALSE(all->release(first.id));
+  restart_exporter();
+  EXPECT_EQ(all->list(), std::vector{second});
+}
+
+TEST_F(Reserving, OneThatCannotBeWrittenSaysSoAndHoldsInMemory) {
+  std::ofstream{folder + "/kept"} << "not a folder";
+  const auto answer = reserve(3);
+  EXPECT_FALSE(answer.kept);
+  EXPECT_TRUE(contains(answer.note, "cannot be kept if the exporter restarts: cannot write"))
+      << answer.note;
+  EXPECT_EQ(ask(1).answer, ImpactAnswer::no);
+}
+
+TEST_F(Reserving, ADamagedFilePreventsEveryYesUntilItIsReleased) {
+  for (const auto* text : {"", R"({"reservation":{"id")", "[]"}) {
+    const auto id = reserve(3).reservation.value().id;
+    std::ofstream{folder + "/kept/" + id + ".json"} << text;
+    clock_step = SystemClock{}.wall() - cluster.toy.now;  // The file's time is the real one.
+    restart_exporter();
+    clock_step = 0ms;
+    const auto answer = ask(1);
+    EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell);
+    EXPECT_TRUE(contains(answer.answer_sentence, "faultline release " + id));
+    EXPECT_TRUE(all->release(id));
+    EXPECT_EQ(ask(1).answer, ImpactAnswer::yes);
+  }
+}
+
+TEST_F(Reserving, TheirNumberIsLimited) {
+  all.emplace(nullptr, *this, silent);
+  ask(3);
+  for (std::size_t i = 0; i < questions::ReservationTable::kCountMax; ++i) ASSERT_TRUE(decide(3));
+  EXPECT_EQ(decide(3).error().code, ErrorCode::conflict);
+}
+
+TEST_F(Reserving, AHolderIsOneLineOfText) {
+  EXPECT_EQ(reserve(3, "a\n\x1b[2J").reservation->holder, "a\\n\\u001b[2J");
+}
+
+TEST_F(Reserving, ARepeatedRequestGetsTheSameReservation) {
+  ASSERT_TRUE(send(of_run)->reservation);
+  EXPECT_EQ(send(of_run)->reservation.value().id, "r-1");
+  EXPECT_EQ(all->list().size(), 1U);
+  of_run.holder = "another";
+  EXPECT_EQ(send(of_run).error().code, ErrorCode::conflict);
+}
+
+TEST_F(Reserving, ARunSharesItsNodeWithNobody) {
+  const auto plain = reserve(3).reservation.value();
+  EXPECT_EQ(send(of_run)->impact.answer, ImpactAnswer::no);
+  ASSERT_TRUE(all->release(plain.id));
+  ASSERT_TRUE(send(of_run)->reservation);
+  restart_exporter();
+  EXPECT_EQ(reserve(3).impact.answer, ImpactAnswer::no);
+  of_run.id = "r-2";
+  EXPECT_EQ(send(of_run)->impact.answer, ImpactAnswer::no);
+}
+
+TEST_F(Reserving, NoRestartEndsItWhileItIsHeld) {
+  ASSERT_TRUE(send(of_run)->reservation);
+  auto back = cluster.toy.basis;
+  *back.nodes[2].started_at += 1min;
+  restart_exporter();
+  EXPECT_EQ(all->follow(back).size(), 1U);
+  of_run.hold = 0s;
+  ASSERT_TRUE(all->renew(back, of_run));
+  EXPECT_TRUE(all->follow(back).empty());
+}
+
+TEST_F(Reserving, ARenewalRestoresWhatWasLostButNotWhatWasTakenOver) {
+  ASSERT_TRUE(all->renew({}, of_run));
+  EXPECT_EQ(ask(1).answer, ImpactAnswer::no);
+  ASSERT_TRUE(send({of_run.nodes, 10min, "resumed", "r-2", 5min, "r-1"})->reservation);
+  EXPECT_FALSE(send({of_run.nodes, 10min, "resumed too", "r-3", 5min, "r-1"})->reservation);
+  EXPECT_EQ(all->renew({}, of_run).error().code, ErrorCode::conflict);
+  EXPECT_EQ(all->list().size(), 1U);
+}
+
+TEST_F(Reserving, ItEndsWhenTheNodeIsDecommissioned) {
+  reserve(3);
+  cluster.toy.basis.nodes[2].expected = false;
+  EXPECT_TRUE(all->follow(cluster.toy.basis).empty());
+}
+
+TEST_F(Reserving, ThoseThatAReleaseStoredOpen) {
+  std::filesystem::copy(FAULTLINE_SOURCE_DIR "/tests/promises/fixtures/3620b1e/reservations",
+                        folder + "/kept");
+  const auto since = from_ms(1798478455577);
+  clock_step = since + 1h - cluster.toy.now;
+  restart_exporter();
+  const Reservation stored{"r-d7a64e16a3b0", {NodeId{3}}, "ops@bastion", since, since + 24h};
+  EXPECT_EQ(all->list(), std::vector{stored});
+  EXPECT_EQ(ask(1).answer, ImpactAnswer::no);
+}
+
+class TwoExporters : public Reserving {
+ protected:
+  void SetUp() override {
+    Reserving::SetUp();
+    all.emplace(std::make_shared<SharedStore>(store), *this, silent);
+    all->synchronize();
+  }
+
+  SharedStore::Shared store;
+  questions::Reservations other{std::make_shared<SharedStore>(store), *this, silent};
+};
+
+TEST_F(TwoExporters, TheSlowerOneDecidesAgain) {
+  ASSERT_TRUE(other.renew(cluster.toy.basis, of_run));
+  EXPECT_EQ(reserve(1).impact.answer, ImpactAnswer::no);
+  EXPECT_EQ(store.records.size(), 1U);
+}
+
+TEST_F(TwoExporters, WhatIsNotStoredIsNoYesAndNoRelease) {
+  const auto id = reserve(3).reservation.value().id;
+  store.refuses_writes = true;
+  EXPECT_EQ(decide(3).error().code, ErrorCode::unavailable);
+  EXPECT_EQ(all->release(id).error().code, ErrorCode::unavailable);
+  EXPECT_EQ(all->list().size(), 1U);
+}
+
+TEST_F(TwoExporters, AWriteWithoutAReplyIsFoundByTheNext) {
+  store.loses_replies = true;
+  EXPECT_FALSE(send(of_run));
+  store.loses_replies = false;
+  EXPECT_EQ(reserve(1).impact.answer, ImpactAnswer::no);
+  EXPECT_TRUE(send(of_run)->reservation);
+}
+
+TEST_F(TwoExporters, AReleaseAtOneIsNotRestoredAtTheOther) {
+  ASSERT_TRUE(send(of_run)->reservation);
+  ASSERT_TRUE(other.release(of_run.id));
+  EXPECT_EQ(all->renew({}, of_run).error().code, ErrorCode::conflict);
+}
+
+TEST_F(TwoExporters, OneDoesNotEndWhatTheOtherHasRenewed) {
+  ASSERT_TRUE(send(of_run)->reservation);
+  cluster.pass(9min);
+  ASSERT_TRUE(other.renew({}, of_run));
+  for (const auto standing : {1U, 0U}) {
+    cluster.pass(6min);
+    all->follow(cluster.toy.basis);
+    all->synchronize();
+    EXPECT_EQ(store.records.size(), standing);
+    EXPECT_EQ(all->list().size(), standing);
+  }
+}
+
+TEST_F(TwoExporters, AQuestionNeedsAReadingThatIsNewerThanItIs) {
+  cluster.pass(1s);
+  store.refuses_reads = true;
+  all->synchronize();
+  EXPECT_EQ(all->why_unknown(steady()), "the reservations could not be read (no reading)");
+  store.refuses_reads = false;
+  all->synchronize();
+  EXPECT_EQ(all->why_unknown(steady()), "");
+}
+
+}  // namespace
+}  // namespace faultline::test

@@ -1,0 +1,112 @@
+#include "exporter/safety/decommission.hpp"
+
+#include <gmock/gmock.h>
+
+#include "tests/unit/exporter/safety/laid_out.hpp"
+
+namespace faultline::observe {
+namespace {
+
+using namespace questions;
+using test::LaidOut;
+using ::testing::HasSubstr;
+using ::testing::StartsWith;
+
+Decommission removal_of(LaidOut& cluster, const std::vector<int>& nodes) {
+  ImpactQuestion question;
+  question.nodes = test::node_ids(nodes);
+  return decommission(cluster.basis(), question, LaidOut::kNow).value();
+}
+
+std::string said_of(LaidOut& cluster, const std::vector<int>& nodes) {
+  const auto found = removal_of(cluster, nodes);
+  return std::string{to_string(found.answer)} + ": " + found.reason;
+}
+
+LaidOut with_one_table(int nodes) {
+  auto cluster = LaidOut::in_zones(nodes, nodes);
+  cluster.add("/Table/106", {1, 2, 3});
+  return cluster;
+}
+
+TEST(Decommission, EachReplicaNeedsANodeWithoutOneOfItsRange) {
+  auto three = with_one_table(3);
+  EXPECT_EQ(said_of(three, {3}),
+            "no: only 2 nodes would be left to take replicas, too few for 1 range with up to 3 "
+            "replicas");
+  auto four = with_one_table(4);
+  EXPECT_THAT(said_of(four, {3}),
+              StartsWith("yes: the other 3 nodes can hold the 1 replica (10 GiB)"));
+  EXPECT_THAT(removal_of(four, {3}).cannot_know.at(0), HasSubstr("left in region=r,zone=z2"));
+  EXPECT_THAT(said_of(four, {2, 3}), StartsWith("no"));
+  EXPECT_EQ(said_of(four, {4}), "yes: no replica is on n4");
+  four.add("/Table/107", {1, 2, 3}, {4});
+  EXPECT_THAT(removal_of(four, {4}).note, HasSubstr("only 3")) << "the non-voter is dropped";
+  auto five = with_one_table(5);
+  five.add("/Table/107", {1, 2, 3}, {4});
+  five.node(5).up = false;
+  EXPECT_THAT(said_of(five, {4}), StartsWith("no")) << "a non-voter needs a place, too";
+}
+
+TEST(Decommission, NodesThatAreDownOrLeavingTakeNothingAndADeadOneCanGo) {
+  auto cluster = with_one_table(4);
+  cluster.node(4).up = false;
+  EXPECT_THAT(said_of(cluster, {3}), StartsWith("no"));
+  cluster.node(4).up = true;
+  cluster.node(3).up = false;
+  EXPECT_THAT(said_of(cluster, {3}), StartsWith("yes"));
+  cluster.node(3).up = true;
+  cluster.known.absences = {{NodeId{2}, ReasonCode::decommissioning}};
+  EXPECT_THAT(said_of(cluster, {3}), StartsWith("no"));
+  auto lost = with_one_table(6);
+  lost.node(2).up = lost.node(3).up = false;
+  EXPECT_THAT(said_of(lost, {3}), StartsWith("no: there is no quorum"));
+  lost.known.verdict.state = VerdictState::unavailable;
+  EXPECT_THAT(said_of(lost, {6}), StartsWith("unknown")) << "its replicas may not be known";
+}
+
+TEST(Decommission, RangesWithMoreReplicasThanNodesGoOnWithFewer) {
+  auto cluster = with_one_table(5);
+  cluster.add("/Min", {1, 2, 3, 4, 5});
+  const auto found = removal_of(cluster, {5});
+  EXPECT_EQ(found.answer, AdviceAnswer::yes);
+  EXPECT_THAT(found.note, HasSubstr("1 system range would go on with fewer replicas"));
+  EXPECT_THAT(said_of(cluster, {3, 4, 5}), StartsWith("no"));
+  cluster.add("/Table/107", {1, 2, 3, 4, 5});
+  EXPECT_THAT(said_of(cluster, {5}), StartsWith("yes"));
+  EXPECT_THAT(removal_of(cluster, {5}).note,
+              HasSubstr("1 range of your tables would go on with fewer replicas: only 3"));
+}
+
+TEST(Decommission, TheDataMustFitWhereItCanGo) {
+  auto cluster = with_one_table(4);
+  cluster.use(3, 50);
+  cluster.use(4, 44);
+  EXPECT_THAT(said_of(cluster, {3}), StartsWith("yes"));
+  cluster.use(4, 46);
+  EXPECT_THAT(said_of(cluster, {3}), HasSubstr("can only go to n4")) << "n1 and n2 have it already";
+  for (const int node : {1, 2, 4}) cluster.use(node, 90);
+  EXPECT_THAT(said_of(cluster, {3}), StartsWith("no: the 1 replica (50 GiB) of n3 do not fit"));
+  auto five = with_one_table(5);
+  five.use(4, 99);
+  EXPECT_THAT(said_of(five, {3}), StartsWith("yes"));
+  five.use(5, 99);
+  EXPECT_THAT(said_of(five, {3}), HasSubstr("only go to full nodes"));
+}
+
+TEST(Decommission, WhatIsNotKnownIsNoYes) {
+  auto cluster = with_one_table(4);
+  cluster.part.space.erase(StoreId{4});
+  EXPECT_THAT(said_of(cluster, {3}), StartsWith("unknown"));
+  EXPECT_EQ(removal_of(cluster, {3}).bytes_free, std::nullopt);
+  auto young = LaidOut::in_zones(3, 3);
+  young.add("/Table/106", {1});
+  EXPECT_THAT(said_of(young, {1}), HasSubstr("only if num_replicas is below 3"));
+  auto moving = with_one_table(5);
+  moving.node(5).up = false;
+  moving.add("/Table/107", {1, 2, 3, 4});
+  EXPECT_THAT(said_of(moving, {4}), StartsWith("unknown"));
+}
+
+}  // namespace
+}  // namespace faultline::observe

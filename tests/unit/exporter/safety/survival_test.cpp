@@ -1,0 +1,168 @@
+#include "exporter/safety/survival.hpp"
+
+#include <gmock/gmock.h>
+
+#include "exporter/metrics/page.hpp"
+#include "tests/unit/exporter/safety/laid_out.hpp"
+
+namespace faultline::observe {
+namespace {
+
+using namespace questions;
+using test::LaidOut;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+Survival survival_in(LaidOut& cluster, const api::SurvivalRequest& goal = {}) {
+  return survival(cluster.basis(), {}, goal, LaidOut::kNow).value();
+}
+
+/// "bank: yes yes no", for each database.
+std::vector<std::string> levels_in(LaidOut& cluster) {
+  std::vector<std::string> lines;
+  for (const auto& database : survival_in(cluster).databases) {
+    auto& line = lines.emplace_back(database.name + ":");
+    for (const auto level : kSurvivalLevels)
+      line.append(" ").append(to_string(database.at(level).survives));
+  }
+  return lines;
+}
+
+/// Zone a exists in each region.
+LaidOut three_regions() {
+  LaidOut cluster{{"region=eu,zone=a", "region=eu,zone=a", "region=eu,zone=b", "region=eu,zone=c",
+                   "region=us,zone=a", "region=ap,zone=a"}};
+  test::name_tables(cluster.part, {{106, "bank.accounts"},
+                                   {107, "logs.lines"},
+                                   {108, "shop.orders"},
+                                   {109, "faultline_probe.ledger"}});
+  cluster.add("/Min", {1, 5, 6});
+  cluster.add("/System/NodeLiveness", {3, 5, 6});
+  cluster.add("/Table/106", {1, 5, 6}, {2, 3});
+  cluster.add("/Table/107", {1, 3, 4});
+  cluster.add("/Table/108", {1, 3, 4});
+  cluster.add("/Table/108/1/7", {1, 2, 3});
+  cluster.add("/Table/109", {1});
+  return cluster;
+}
+
+TEST(Survival, EachDatabaseHasItsOwnAndNamesTheRangesThatFail) {
+  auto cluster = three_regions();
+  EXPECT_THAT(levels_in(cluster), ElementsAre("bank: yes yes yes", "logs: yes yes no",
+                                              "shop: yes no no", "system: yes yes yes"));
+  const auto found = survival_in(cluster, {SurvivalLevel::zone, {}});
+  EXPECT_EQ(found.answer, AdviceAnswer::no);
+  EXPECT_EQ(found.reason, "shop would not survive the loss of some zone");
+  const auto& zone = found.databases.at(2).zone;
+  EXPECT_EQ(zone.ranges_at_risk, 1);
+  EXPECT_THAT(zone.lost_with, ElementsAre("region=eu,zone=a"));
+  ASSERT_EQ(zone.ranges.size(), 1U);
+  EXPECT_EQ(zone.ranges[0].range_id, 6);
+  EXPECT_EQ(zone.ranges[0].table, "shop.orders");
+  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::zone, {"bank", "logs"}}).answer,
+            AdviceAnswer::yes);
+  EXPECT_THAT(survival(cluster.basis(), {}, {{}, {"bnak"}}, LaidOut::kNow).error().message,
+              HasSubstr("bank, logs, shop and system"));
+}
+
+TEST(Survival, DuringAnOutageAGoalIsMissedOrNotKnownButNeverMet) {
+  auto cluster = LaidOut::in_zones(5, 5);
+  test::name_tables(cluster.part, {{106, "bank.accounts"}, {107, "logs.lines"}});
+  cluster.add("/Min", {1, 2, 3});
+  cluster.add("/Table/106", {1, 2, 3});
+  cluster.add("/Table/107", {3, 4, 5});
+  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"bank"}}).answer, AdviceAnswer::yes);
+  cluster.node(4).up = cluster.node(5).up = false;
+  cluster.known.verdict.state = VerdictState::unavailable;
+  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"bank"}}).answer, AdviceAnswer::unknown);
+  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"logs"}}).answer, AdviceAnswer::no);
+}
+
+TEST(Survival, NoDatabaseOutlivesTheLivenessRange) {
+  auto cluster = three_regions();
+  cluster.node(3).up = false;
+  const auto bank = survival_in(cluster).databases.at(0);
+  EXPECT_EQ(bank.node.survives, AdviceAnswer::no);
+  EXPECT_THAT(bank.node.lost_with, ElementsAre("n5", "n6"));
+  EXPECT_EQ(bank.node.ranges.at(0).name, "/System/NodeLiveness");
+}
+
+TEST(Survival, ATierThatIsMissingIsUnknownUnlessAnotherLevelTells) {
+  const auto levels_with = [](const std::vector<std::string>& localities) {
+    LaidOut cluster{localities};
+    cluster.add("/Min", {1, 2, 3});
+    return levels_in(cluster).at(0);
+  };
+  EXPECT_EQ(levels_with({"", "", ""}), "system: yes unknown unknown");
+  EXPECT_EQ(levels_with({"zone=a", "zone=b", ""}), "system: yes unknown unknown");
+  EXPECT_EQ(levels_with({"az=a", "az=b", "az=c"}), "system: yes yes unknown");
+  EXPECT_EQ(levels_with({"zone=a", "zone=a", ""}), "system: yes no no");
+  EXPECT_EQ(levels_with({"region=a", "region=b", "region=c"}), "system: yes yes yes");
+  EXPECT_EQ(levels_with({"region=a", "region=a", "region=c"}), "system: yes unknown no");
+  EXPECT_EQ(levels_with({"region=a,zone=1,rack=1", "region=a,zone=1,rack=2", "region=b,zone=1"}),
+            "system: yes no no");
+}
+
+TEST(Survival, ADatabaseWithoutARangeOfItsOwnLiesInTheOneBefore) {
+  auto cluster = LaidOut::in_zones(4, 3);
+  test::name_tables(cluster.part, {{106, "bank.accounts"}, {110, "tiny.t"}});
+  cluster.add("/Min", {1, 2, 3});
+  cluster.add("/Table/106", {1, 2, 4});
+  cluster.add("/Table/120", {1, 2, 3});
+  EXPECT_THAT(levels_in(cluster), ElementsAre(": yes yes no", "bank: yes no no",
+                                              "system: yes yes no", "tiny: yes no no"));
+}
+
+TEST(Survival, AgreesWithLosingEachNodeAndZoneOfRandomClusters) {
+  for (std::uint32_t seed = 1; seed <= 200; ++seed) {
+    std::mt19937 dice{seed};
+    const int nodes = 3 + static_cast<int>(dice() % 8);
+    const int zones = 3 + static_cast<int>(dice() % 6);
+    auto cluster = LaidOut::in_zones(nodes, zones);
+    for (auto ranges = 1 + (dice() % 4); ranges > 0; --ranges) cluster.add_random("", dice);
+    cluster.node(1).up = dice() % 4 != 0;
+    std::map<int, std::vector<NodeId>> of_zone;
+    bool needs_node = false;
+    for (int node = 1; node <= nodes; ++node) {
+      of_zone[node % zones].push_back(NodeId{node});
+      needs_node = needs_node || cluster.lost_without({NodeId{node}}) > 0;
+    }
+    const bool needs_zone = std::ranges::any_of(
+        of_zone, [&](const auto& zone) { return cluster.lost_without(zone.second) > 0; });
+    const auto found = survival_in(cluster).databases.at(0);
+    EXPECT_EQ(found.node.survives, needs_node ? AdviceAnswer::no : AdviceAnswer::yes) << seed;
+    EXPECT_EQ(found.zone.survives, needs_zone ? AdviceAnswer::no : AdviceAnswer::yes) << seed;
+  }
+}
+
+TEST(Survival, ARangeFarBehindThoseThatAreKeptByNameIsFoundAndNamed) {
+  auto cluster = LaidOut::in_zones(4, 3);
+  for (int i = 0; i <= sources::VoterGroups::kNamedMax; ++i) cluster.add("/Table/106", {1, 2, 3});
+  cluster.add("/Table/106/1/9", {1, 2, 4});
+  const auto zone = survival_in(cluster).databases.at(0).zone;
+  EXPECT_EQ(cluster.part.groups.size(), 2U);
+  EXPECT_EQ(zone.ranges_at_risk, 1);
+  EXPECT_EQ(zone.ranges.at(0).range_id, cluster.part.groups.ranges());
+}
+
+TEST(Survival, TheGaugesFollowTheNodesAndAreAbsentWhenUnknown) {
+  auto cluster = three_regions();
+  SurvivalGauges gauges;
+  cluster.basis();
+  const auto page = [&] {
+    const ClusterSnapshot snapshot;
+    return metrics::render_cluster(&snapshot, {}, LaidOut::kNow, {},
+                                   gauges.now(&cluster.known, LaidOut::kNow));
+  };
+  EXPECT_THAT(page(), HasSubstr("faultline_survives{level=\"node\"} 1"));
+  EXPECT_THAT(page(), HasSubstr("faultline_survives{level=\"zone\"} 0"));
+  EXPECT_THAT(page(), HasSubstr("faultline_database_survives{database=\"bank\",level=\"zone\"} 1"));
+  cluster.node(5).up = false;
+  EXPECT_THAT(page(), HasSubstr("faultline_survives{level=\"node\"} 0"));
+  cluster.known.liveness_known = false;
+  EXPECT_THAT(page(), Not(HasSubstr("survives")));
+}
+
+}  // namespace
+}  // namespace faultline::observe
