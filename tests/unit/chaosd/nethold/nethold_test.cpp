@@ -48,7 +48,7 @@ TEST(NetholdMarks, AnIdThatCouldBeACommandIsRefused) {
   EXPECT_FALSE(marks_of(std::string(49, 'a')));
 }
 
-// What the kernel makes of the rules is in tests/integration/test_nethold.py.
+// What the kernel makes of the rules is in tests/integration/chaosd/test_nethold.py.
 TEST(NetholdRuleset, MatchesBothDirectionsOfAConnectionInBothChains) {
   std::vector<Rule> expected{{.loopback_only = true}};
   for (const auto& [family, peer] :

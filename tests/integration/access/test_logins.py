@@ -21,7 +21,7 @@ from json_server import JsonServer
 from local.processes import Process, port_is_free
 from test_web_config import bcrypt, login
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 PASSWORD = "hunter2 @/:%,"
 IN_URL = "alice:" + urllib.parse.quote(PASSWORD, safe="")
 NEW_TOKEN = "a-new-token-0123456789"

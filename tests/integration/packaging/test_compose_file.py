@@ -5,7 +5,7 @@ import re
 
 import yaml
 
-COMPOSE = pathlib.Path(__file__).resolve().parents[2] / "compose"
+COMPOSE = pathlib.Path(__file__).resolve().parents[3] / "compose"
 FILE = yaml.safe_load((COMPOSE / "docker-compose.yml").read_text())
 SERVICES = FILE["services"]
 NODES = {name: one for name, one in SERVICES.items() if one.get("command", [""])[0] == "start"}

@@ -8,7 +8,7 @@ import pytest
 from faultline_cli import faultline
 from json_server import JsonServer
 
-FIXTURES = pathlib.Path(__file__).resolve().parents[2] / "schema/fixtures"
+FIXTURES = pathlib.Path(__file__).resolve().parents[3] / "schema/fixtures"
 
 
 class Exporter(JsonServer):

@@ -13,7 +13,7 @@ from cluster import OPERATOR, Sleeper, chaosd, free_ports, until
 from local.processes import Process, http_status, port_is_free
 from test_chaos_faults import BROKEN
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 FLOOD = 1_100
 
 

@@ -16,14 +16,14 @@ from manual_pages import commands
 
 README, TUTORIAL = ROOT / "README.md", ROOT / "docs/TUTORIAL.md"
 CONTAINERS = "tests/integration/docker/test_up_containers.py"
-APPLICATION = "tests/integration/test_application.py"
+APPLICATION = "tests/integration/scenarios/test_application.py"
 OTHER_TESTS = {
     "faultline run examples/payments/blind.yaml --allow-commands": APPLICATION,
     "faultline run examples/payments/careful.yaml --allow-commands": APPLICATION,
     "docker compose -f compose/tutorial.yml up -d": CONTAINERS,
     "docker compose -f compose/tutorial.yml down -v": CONTAINERS,
     "faultline up --containers 'roach*'": CONTAINERS,
-    "tar -xzf faultline-*-linux-amd64.tar.gz": "tests/integration/test_archive.py",
+    "tar -xzf faultline-*-linux-amd64.tar.gz": "tests/integration/packaging/test_archive.py",
 }
 # The exit code and the words that the page promises, where that is more than exit code 0.
 PROMISED = {
