@@ -33,6 +33,7 @@ find_package(CURL 7.88 REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(prometheus-cpp REQUIRED COMPONENTS core)  # Its package has no version file.
 find_package(PkgConfig REQUIRED)
+include(cmake/hardening.cmake)
 include(cmake/targets.cmake)
 
 enable_testing()

@@ -1,0 +1,40 @@
+"""The programs in the Debian packages are hardened. The archive and the images have the same."""
+
+import re
+import subprocess
+
+from test_linked_licences import SHIPPED
+
+from cluster import BUILD, ROOT
+
+# Each protection, and how readelf shows it.
+PROTECTIONS = {
+    "position independence": r"FLAGS_1.*\bPIE\b",
+    "stack protector": r"\b__stack_chk_fail\b",
+    "_FORTIFY_SOURCE": r"\b__\w+_chk@",
+    "RELRO": r"GNU_RELRO",
+    "immediate binding": r"BIND_NOW",
+    "a stack that is not executable": r"GNU_STACK.* RW +0",
+}
+
+
+def lacking(program):
+    command = ["readelf", "--wide", "--program-headers", "--dynamic", "--dyn-syms", program]
+    shown = subprocess.check_output(command, text=True)
+    return [name for name, sign in PROTECTIONS.items() if not re.search(sign, shown)]
+
+
+def test_every_program_in_the_packages_has_every_protection(tmp_path):
+    subprocess.run([ROOT / "tools/packages", BUILD, tmp_path], check=True)
+    for package in tmp_path.glob("*.deb"):
+        subprocess.run(["dpkg-deb", "--extract", package, tmp_path / "root"], check=True)
+    files = [path for path in (tmp_path / "root").rglob("*") if path.is_file()]
+    programs = [path for path in files if path.read_bytes().startswith(b"\x7fELF")]
+    assert {path.name: lacking(path) for path in programs} == {name: [] for name in SHIPPED}
+
+
+def test_a_program_without_them_is_noticed(tmp_path):
+    flags = ["-no-pie", "-fno-stack-protector", "-Wl,-z,norelro,-z,lazy,-z,execstack"]
+    command = ["c++", *flags, "-xc++", "-", "-o", tmp_path / "plain"]
+    subprocess.run(command, input=b"int main() {}", check=True)
+    assert lacking(tmp_path / "plain") == list(PROTECTIONS)
