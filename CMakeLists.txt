@@ -1,4 +1,5 @@
 cmake_minimum_required(VERSION 3.22)
+include(cmake/defaults.cmake)
 project(faultline VERSION 0.4.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_EXTENSIONS OFF)
@@ -20,25 +21,12 @@ if(CCACHE)
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})
 endif()
 
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 NEW)  # Boost's own package file instead of CMake's deprecated module.
-endif()
-find_package(Threads REQUIRED)
-find_package(OpenSSL REQUIRED)
-find_package(Boost 1.81 REQUIRED)
-find_package(spdlog REQUIRED)
-find_package(nlohmann_json 3.11 REQUIRED)
-find_package(ZLIB REQUIRED)
-find_package(CURL 7.88 REQUIRED)
-find_package(CLI11 REQUIRED)
-find_package(prometheus-cpp REQUIRED COMPONENTS core)  # Its package has no version file.
-find_package(PkgConfig REQUIRED)
+include(cmake/libraries.cmake)
 include(cmake/hardening.cmake)
 include(cmake/targets.cmake)
 
 enable_testing()
 if(FAULTLINE_TESTS)
-  find_package(GTest REQUIRED)
   add_test(NAME include_rules
     COMMAND ${CMAKE_COMMAND} -E env python3 ${PROJECT_SOURCE_DIR}/tools/check_includes.py)
   set_tests_properties(include_rules PROPERTIES LABELS unit)

@@ -1,4 +1,3 @@
-pkg_check_modules(PISTACHE REQUIRED IMPORTED_TARGET libpistache)
 include(${PROJECT_SOURCE_DIR}/cmake/pistache.cmake)
 
 # The API document is part of the program: what it serves is what it was built from.

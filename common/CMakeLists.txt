@@ -31,7 +31,6 @@ faultline_library(faultline_http
   LINKS faultline_common CURL::libcurl)
 
 # Apart, so that only the programs that read YAML need libyaml.
-pkg_check_modules(LIBYAML REQUIRED IMPORTED_TARGET GLOBAL yaml-0.1)
 faultline_library(faultline_yaml
   SOURCES input/yaml.cpp input/yaml_mistake.cpp input/yaml_source.cpp
   LINKS faultline_common PkgConfig::LIBYAML)

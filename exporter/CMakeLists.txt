@@ -1,8 +1,6 @@
 # The exporter runs all the time, beside the database; for everything else -O1 is fast enough, and compiles in four fifths of the time.
 add_compile_options($<$<CONFIG:Release>:-O2>)
 
-pkg_check_modules(PQXX REQUIRED IMPORTED_TARGET libpqxx libpq)  # It has no CMake package.
-
 # What reads and judges a cluster.
 faultline_library(faultline_exporter_observe
   SOURCES

@@ -1,5 +1,3 @@
-pkg_check_modules(NL_ROUTE REQUIRED IMPORTED_TARGET libnl-route-3.0)
-
 faultline_library(chaosd_nethold
   SOURCES
     clients_held.cpp disk_held.cpp holder.cpp io_cgroup.cpp io_trial.cpp net_held.cpp netlink.cpp nft_table.cpp relay.cpp relay_held.cpp
