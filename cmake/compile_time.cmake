@@ -5,9 +5,20 @@ option(FAULTLINE_SHARED_CODE "Compile cmake/shared_code.hpp once for all targets
 option(FAULTLINE_SHARED_CACHE "With shared code: share objects between checkouts (ccache)" $ENV{FAULTLINE_SHARED_CACHE})
 set(FAULTLINE_SOURCE_DIR ${PROJECT_SOURCE_DIR})
 
+# An upgraded package gives its headers the time of its own build, so Ninja misses the change, and Clang then refuses the
+# precompiled header. This file changes with the versions of those packages.
+set(header_versions ${PROJECT_BINARY_DIR}/header_versions.txt)
+execute_process(COMMAND dpkg-query --show libc6-dev linux-libc-dev libstdc++-*-dev libspdlog-dev libfmt-dev nlohmann-json3-dev
+  COMMAND grep "\t." OUTPUT_VARIABLE versions ERROR_QUIET)
+file(CONFIGURE OUTPUT ${header_versions} CONTENT "Versions:\n${versions}")
+if(EXISTS /var/lib/dpkg/status)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS /var/lib/dpkg/status)
+endif()
+
 function(_faultline_precompile name header)
   add_library(${name} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/precompiled.cpp)
   _faultline_rules(${name})
+  set_source_files_properties(${PROJECT_BINARY_DIR}/CMakeFiles/${name}.dir/cmake_pch.hxx.cxx PROPERTIES OBJECT_DEPENDS ${header_versions})
   target_compile_options(${name} PRIVATE -Xclang -fno-pch-timestamp ${ARGN})
   if(FAULTLINE_SHARED_CODE AND FAULTLINE_SHARED_CACHE)  # The key has only the source of the topmost header.
     target_precompile_headers(${name} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/shared_code.hpp)
@@ -39,6 +50,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     _faultline_precompile(faultline_precompiled precompiled.hpp "SHELL:-Xclang -include-pch -Xclang \"${shared_header}\"")
     set_source_files_properties(${PROJECT_BINARY_DIR}/CMakeFiles/faultline_precompiled.dir/cmake_pch.hxx.cxx
       PROPERTIES OBJECT_DEPENDS ${shared_header})
+    add_dependencies(faultline_precompiled faultline_shared_code)  # Make has no dependencies between the files of two targets.
   elseif(FAULTLINE_TESTS)
     _faultline_precompile(faultline_precompiled precompiled.hpp)
     _faultline_precompile(faultline_precompiled_O1 precompiled.hpp -O1)
