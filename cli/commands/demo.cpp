@@ -26,6 +26,7 @@ struct DemoFlags {
   launch::PortRequest http_port{8081, "HTTP of the nodes", ""};
   int nodes_count = 5;
   std::string action = "start";
+  std::string enter_with;  ///< The command that runs others in the demo's container, if it has one.
 
   [[nodiscard]] launch::RunRecord run() const {
     const int port = shared.page_port.first;
@@ -67,7 +68,7 @@ Status start_demo(launch::Supervisor& supervisor, const launch::DemoCluster& clu
 }
 
 std::string demo_tour(const launch::DemoCluster& cluster, const launch::Wiring& wiring,
-                      const std::string& command) {
+                      const std::string& command, const std::string& enter) {
   const bool has_five = cluster.nodes_count == 5;
   return "  " + std::to_string(cluster.nodes_count) +
          " SIMULATED CockroachDB nodes; n1 is crdb-1, and so on. The database bank has " +
@@ -75,9 +76,11 @@ std::string demo_tour(const launch::DemoCluster& cluster, const launch::Wiring& 
          " tables\n"
          "  with three replicas each.\n  Try:      " +
          command + (has_five ? " run lose-one-node --report report.html" : " scenarios") +
-         "\n  psql:     psql postgresql://root@" + launch::on_loopback(cluster.sql_port) +
-         "/bank\n  Metrics:  http://" + launch::on_loopback(wiring.exporter_port) +
-         "/metrics\n  Logs:     " + wiring.folder + "/*.log\n";
+         "\n  psql:     " + enter + "psql postgresql://root@" +
+         launch::on_loopback(cluster.sql_port) +
+         "/bank\n  Metrics:  " + (enter.empty() ? "" : enter + "curl -s ") + "http://" +
+         launch::on_loopback(wiring.exporter_port) + "/metrics\n  Logs:     " + wiring.folder +
+         "/*.log\n";
 }
 
 Status run_demo(DemoFlags& flags) {
@@ -108,11 +111,16 @@ Status run_demo(DemoFlags& flags) {
   if (!status) return supervisor.interrupt().seen() ? kDone : status;
 
   supervisor.announce();
-  const auto command = launch::command_for(run, installation);
+  const auto enter = flags.enter_with.empty() ? "" : flags.enter_with + " ";
+  const auto command = enter + launch::command_for(run, installation);
+  const auto warning =
+      enter.empty()
+          ? flags.shared.warning()
+          : "The web UI has no login, and other containers on its network can reach it.\n";
   print_out(
       fmt::format("\nFaultline is up after {:.1f} s:   {}\n\n{}\n{}Ctrl-C stops everything.\n",
                   launch::seconds_since(began), run.page_url(),
-                  demo_tour(cluster, *wiring, command), flags.shared.warning()));
+                  demo_tour(cluster, *wiring, command, enter), warning));
   launch::say_when_well(supervisor, wiring->exporter_port, began, [&](const Ranges& ranges) {
     return launch::demo_advice(ranges, cluster.nodes_count, command);
   });
@@ -169,6 +177,11 @@ void add_demo(Program& program) {
   flags->shared.add_to(command, "Keep state and logs there, and not in a temporary folder");
   add_port_flag(command, "sql-port", flags->sql_port);
   add_port_flag(command, "http-port", flags->http_port);
+  command
+      .add_option("--enter-with", flags->enter_with,
+                  "In a container: what to put before the commands that the demo suggests")
+      ->envname("FAULTLINE_DEMO_ENTER_WITH")
+      ->type_name("COMMAND");
   command.footer(
       "This starts simulated CockroachDB nodes, the exporter, chaosd and the web UI on this\n"
       "machine, where other commands find them without flags. It needs neither root nor Docker.\n"

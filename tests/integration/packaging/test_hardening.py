@@ -3,9 +3,8 @@
 import re
 import subprocess
 
-from test_linked_licences import SHIPPED
-
 from cluster import BUILD, ROOT
+from test_linked_licences import SHIPPED
 
 # Each protection, and how readelf shows it.
 PROTECTIONS = {

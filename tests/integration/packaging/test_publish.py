@@ -58,7 +58,8 @@ def run(tmp_path):
         folder.mkdir()
         for name in release_files.IMAGES:
             write_image(folder / f"{name}-{VERSION}-image{ending}.tar.gz", architecture, {"a": b""})
-        for name in (f"faultline-{VERSION}-sources-{architecture}.tar", "RELEASE_NOTES.md"):
+        tars = [f"faultline-{VERSION}-{of}-{architecture}.tar" for of in ("sources", "debian-13")]
+        for name in (*tars, "RELEASE_NOTES.md"):
             (folder / name).write_text(architecture)
         release_files.write_sums(folder)
     env = {"HOME": str(tmp_path), "PATH": f"{api_server.TOOLS}:{os.environ['PATH']}"}
@@ -124,6 +125,7 @@ def test_the_published_chart_names_images_that_exist_for_both_architectures(
     ("damage", "said"),
     [
         ("rm arm64/*-sources-*", "run tools/sources"),
+        ("rm arm64/*-debian-13-*", "tools/debian_13 packages"),
         ("rm arm64/faultline-page-*", f"arm64 must have one file faultline-page-{VERSION}-image"),
         ("truncate -s 9 arm64/faultline-page-*", "did NOT match"),
         ("rm -r arm64; cp -r amd64 arm64", "for the same architecture"),

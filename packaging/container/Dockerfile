@@ -1,0 +1,14 @@
+# The Debian in which tools/container builds and runs a checkout. Each stage has the packages of one make target.
+ARG BASE_IMAGE=debian:bookworm-slim
+FROM $BASE_IMAGE AS demo
+COPY install_deps enter /usr/local/bin/
+ENV LANG=C.UTF-8 PIP_CERT=/etc/ssl/certs/ca-certificates.crt NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt
+ENTRYPOINT ["tini", "-g", "--", "enter"]
+RUN install_deps container demo && apt-get clean
+
+FROM demo AS test
+RUN install_deps basic && apt-get clean
+
+# A release takes its libraries from this image, so it gets Debian's updates.
+FROM demo AS release
+RUN install_deps build run && DEBIAN_FRONTEND=noninteractive apt-get upgrade -y -qq && apt-get clean
