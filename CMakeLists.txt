@@ -10,6 +10,7 @@ set(FAULTLINE_PARTS "exporter;cli;chaosd;simulator;bench" CACHE STRING "Which pa
 option(FAULTLINE_TESTS "Build the tests" ON)
 # Off for users: a newer compiler's new warning must not stop their build.
 option(FAULTLINE_WERROR "Fail on warnings" OFF)
+option(FAULTLINE_WARN_ONLY_IN_TESTS "Compile the programs without warnings, which is quicker" OFF)
 
 # Released programs do not name the folder in which they were built.
 add_compile_options("$<$<CONFIG:Release>:-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=>")

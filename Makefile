@@ -1,35 +1,34 @@
 # The front door. Each line is one command; what it does is in tools/.
 
-demo:        ; @tools/build --install demo page && exec tools/demo
-helper:      ; @tools/build helper && build/demo/bin/faultline helper-image
+demo:        ; @exec tools/container --for demo '$(NEED_PYTHON) && tools/build --install demo page && exec tools/demo'
+helper:      ; @$(NEED_PYTHON) && tools/build helper && build/demo/bin/faultline helper-image
 build:       ; @tools/install_deps build && tools/build programs page
 install:     ; @tools/install
-check:       ; @tools/test --only packages rules unit page
-test:        ; @tools/test
-test-all: test ; @tools/test --rest
+check:       ; @tools/test --only rules unit page
+test:        ; @exec tools/container --for test 'exec tools/test'
+test-all:    ; @tools/install_deps demo build test && FAULTLINE_WERROR=ON tools/test quick submission release
 lint:        ; @tools/install_deps build test && tools/lint
 bench:       ; @tools/bench
 fuzz:        ; @tools/install_deps build test && tools/fuzz
 fuzz-api:    ; @tools/install_deps build test && tools/build programs && tools/fuzz_api
-integration: ; @$(RELEASE) tools/test --only packages programs journeys integration docker
+integration: ; @$(RELEASE) tools/test --only release-build journeys integration docker
 kubernetes:  ; @tools/kubernetes check && tools/install_deps build && tools/build programs page && exec setpriv --pdeathsig TERM tools/kubernetes test
 matrix:      ; @tools/matrix
-e2e:         ; @$(RELEASE) tools/test --only packages programs e2e
+e2e:         ; @$(RELEASE) tools/test --only release-build e2e
 pictures:    ; @tools/install_deps build test && tools/build programs page e2e && tools/with_node node tests/e2e/pictures.mjs
 states:      ; @tools/install_deps build test && tools/build programs && FAULTLINE_STATES=all /usr/bin/python3 -m pytest -q -p no:cacheprovider tests/states
-tsan:        ; @tools/test --only packages tsan
-podman:      ; @tools/test --only packages programs podman
+tsan:        ; @tools/test --only tsan
+podman:      ; @tools/test --only podman
 soak:        ; @tools/soak
-release:     ; @tools/release
-debian-13:   ; @tools/debian_13
+release:     ; @tools/container --for release 'exec tools/release' && exec tools/debian_13 packages
+debian-13:   ; @tools/debian_13 demo
 installations: ; @tools/install_deps build test && tools/build programs page && /usr/bin/python3 -m pytest -q -p no:cacheprovider -m installation tests/integration
-first-start: ; @bench/first_start
-clean:       ; @tools/demo stop; tools/kubernetes down; rm -rf build .demo dashboard/dist
+first-start: ; @$(NEED_PYTHON) && bench/first_start
+clean:       ; @tools/container --stop; [ ! -d build/demo ] || tools/demo stop; [ ! -d build/kubernetes ] || tools/kubernetes down; rm -rf build .demo dashboard/dist
 
 RELEASE = FAULTLINE_BUILD="$${FAULTLINE_BUILD:-$(CURDIR)/build/release}"
 
-# These begin with a program in Python, which a minimal Debian lacks.
-demo helper check test integration e2e tsan podman first-start: | /usr/bin/python3
-/usr/bin/python3: ; @tools/install_deps python
+# Some targets begin with a program in Python, which a minimal Debian lacks.
+NEED_PYTHON = { [ -x /usr/bin/python3 ] || tools/install_deps python; }
 
 .PHONY: demo helper build install check test test-all lint bench fuzz fuzz-api soak podman tsan states integration kubernetes matrix e2e pictures first-start release debian-13 installations clean

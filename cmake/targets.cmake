@@ -5,7 +5,10 @@ function(_faultline_rules target)
   target_compile_options(${target} PRIVATE
     -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
     -Werror=switch)  # So that a new kind of fault fails to compile wherever it is forgotten.
-  if(FAULTLINE_WERROR)
+  file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+  if(FAULTLINE_WARN_ONLY_IN_TESTS AND NOT folder MATCHES "^tests")
+    target_compile_options(${target} PRIVATE -w)
+  elseif(FAULTLINE_WERROR)
     target_compile_options(${target} PRIVATE -Werror)
   endif()
   # GCC 12 reports false overlaps in "text" + std::string with -O2 (GCC bug 105651).
@@ -52,8 +55,10 @@ function(faultline_library name)
   target_link_libraries(${name} PUBLIC ${ARG_LINKS})
 endfunction()
 
-# What ctest runs, without the programs that no test starts.
+# What ctest runs, without the programs that no test starts. `quick_tests` also leaves out the oracle.
+add_custom_target(quick_tests)
 add_custom_target(tests)
+add_dependencies(tests quick_tests)
 
 # faultline_program(target OUTPUT file-name SOURCES ... LINKS ...)
 function(faultline_program name)
@@ -66,41 +71,35 @@ function(faultline_program name)
     RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 endfunction()
 
-# faultline_test(name LABEL unit|scenario|contract [ONE_THREAD] [STEPS_MUCH] SOURCES ... LINKS ...): one GoogleTest binary.
+# faultline_test(name LABEL unit|scenario|contract|oracle [ONE_THREAD] [STEPS_MUCH] SOURCES ... LINKS ...): one GoogleTest binary.
+# Each source NAME_test.cpp becomes one test of CTest, which is named after its path and also has the binary's name as a label.
 # ONE_THREAD: none of its tests starts a thread. The thread sanitizer leaves it out, and contract tests.
-# COMPUTES FILTER: its slow tests that have no deadline. They get the label `computes`, as does a whole binary with ONE_THREAD and
-# STEPS_MUCH. Under sanitizers, tools/test gives those only what tests in real time leave of the processor.
 function(faultline_test name)
-  cmake_parse_arguments(ARG "ONE_THREAD;STEPS_MUCH" "LABEL;COMPUTES" "SOURCES;LINKS" ${ARGN})
+  cmake_parse_arguments(ARG "ONE_THREAD;STEPS_MUCH" "LABEL" "SOURCES;LINKS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
   _faultline_rules(${name})
   _faultline_speed(${name} ${ARG_STEPS_MUCH} TEST)
   target_compile_definitions(${name} PRIVATE FAULTLINE_SOURCE_DIR="${FAULTLINE_SOURCE_DIR}")
-  target_link_libraries(${name} PRIVATE ${ARG_LINKS} GTest::gmock_main)
-  add_test(NAME ${name} COMMAND ${name} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  # Recording whole stacks of each allocation takes a seventh of the time. For more in an error, run the test by hand.
-  set_tests_properties(${name} PROPERTIES LABELS ${ARG_LABEL} TIMEOUT 1200 ENVIRONMENT "ASAN_OPTIONS=malloc_context_size=4")
-  if(ARG_ONE_THREAD)
-    set_tests_properties(${name} PROPERTIES COST 100)  # Long computations start first.
-  endif()
-  set(computes LABELS "${ARG_LABEL}\;computes" TIMEOUT 2400)
-  if(ARG_ONE_THREAD AND ARG_STEPS_MUCH)
-    set_tests_properties(${name} PROPERTIES ${computes})
-  elseif(ARG_COMPUTES AND FAULTLINE_SANITIZE MATCHES "address")
-    add_test(NAME ${name}_computes COMMAND ${name} --gtest_filter=${ARG_COMPUTES} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-    set_tests_properties(${name}_computes PROPERTIES ${computes} ENVIRONMENT "ASAN_OPTIONS=malloc_context_size=4")
-    set_property(TEST ${name} APPEND PROPERTY ENVIRONMENT GTEST_FILTER=-${ARG_COMPUTES})
-  endif()
+  target_link_libraries(${name} PRIVATE ${ARG_LINKS} $<TARGET_NAME_IF_EXISTS:faultline_test_main> GTest::gmock)
   if(FAULTLINE_SANITIZE MATCHES "thread" AND (ARG_ONE_THREAD OR ARG_LABEL STREQUAL "contract"))
-    set_tests_properties(${name} PROPERTIES DISABLED TRUE)
-  else()
+    return()
+  elseif(ARG_LABEL STREQUAL "oracle")
     add_dependencies(tests ${name})
+  else()
+    add_dependencies(quick_tests ${name})
   endif()
+  list(FILTER ARG_SOURCES INCLUDE REGEX "_test\\.cpp$")
+  foreach(source IN LISTS ARG_SOURCES)
+    file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${source})
+    add_test(NAME ${path} COMMAND ${name} ${path} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+    # Recording whole stacks of each allocation takes a seventh of the time. For more in an error, run the test by hand.
+    set_tests_properties(${path} PROPERTIES LABELS "${ARG_LABEL};${name}" TIMEOUT 2400 ENVIRONMENT "ASAN_OPTIONS=malloc_context_size=4")
+  endforeach()
 endfunction()
 
 # A program that a contract test starts.
 function(faultline_program_under_test name)
   if(NOT FAULTLINE_SANITIZE MATCHES "thread")
-    add_dependencies(tests ${name})
+    add_dependencies(quick_tests ${name})
   endif()
 endfunction()

@@ -47,6 +47,11 @@ def pytest_sessionfinish(session):
 
 def pytest_terminal_summary(terminalreporter, config):
     left_out = config.stash.get(LEFT_OUT, {})
-    lines = {f"{item.nodeid.split('[')[0]}: {command}" for item, command in left_out.items()}
-    for line in sorted(lines):
-        terminalreporter.write_line(f"ELSEWHERE {line}")
+    lines = {f"ELSEWHERE {item.nodeid.split('[')[0]}: {how}" for item, how in left_out.items()}
+    for report in terminalreporter.stats.get("skipped", []):
+        lines.add(f"NOT RUN  {report.nodeid}: {report.longrepr[2].removeprefix('Skipped: ')}")
+    # tools/test prints this file at its end, and fails on a skip in CI.
+    with open(os.environ.get("FAULTLINE_SKIP_LOG", os.devnull), "a") as log:
+        for line in sorted(lines):
+            terminalreporter.write_line(line)
+            print(line, file=log)

@@ -27,7 +27,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [check, test-all, tsan]
+        tier: [quick, submission, release, tsan]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     container:
@@ -44,16 +44,16 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/prepare
         with:
-          cache: ${{ matrix.target }}
-      # With it, tools/conda_tools installs Kubernetes, Helm and actionlint. These runners have cgroups v2, so test-all
+          cache: ${{ matrix.tier }}
+      # With it, tools/conda_tools installs Kubernetes, Helm and actionlint. These runners have cgroups v2, so the tier `release`
       # lists tests/pods as not run; the job `kind` starts the chart's pods here.
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-        if: matrix.target != 'tsan'
+        if: matrix.tier != 'tsan'
         with:
           init-shell: none
           generate-run-shell: false
       - name: Get Chaos Mesh's definitions for tests/kubernetes
-        if: matrix.target == 'test-all'
+        if: matrix.tier == 'submission'
         run: |
           git init -q "$RUNNER_TEMP/chaos-mesh" && cd "$RUNNER_TEMP/chaos-mesh"
           git fetch -q --depth 1 https://github.com/chaos-mesh/chaos-mesh 608b61e7c1b16c01a242e8ddc93c768ea77d783a
@@ -65,13 +65,14 @@ jobs:
           git -C "$RUNNER_TEMP/pages" show e89e6bf4:pkg/metrics/testdata/23_2_10_metrics.txt >"$RUNNER_TEMP/page"
           gzip "$RUNNER_TEMP/page"
           echo "FAULTLINE_REAL_PAGE=$RUNNER_TEMP/page.gz" >>"$GITHUB_ENV"
-      - run: tools/install_deps build && make ${{ matrix.target }}
+      - run: tools/install_deps demo build test && tools/test ${{ matrix.tier }}
         env:
           FAULTLINE_SHARED_CACHE: "ON"
+          FAULTLINE_WERROR: "ON"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:
-          name: ${{ matrix.target }}-logs
+          name: ${{ matrix.tier }}-logs
           path: build/test-logs
 
   # The same Docker tests on a current Engine with Compose v2. Debian 12 has Engine 20.10 and docker-compose 1.29.
@@ -83,12 +84,27 @@ jobs:
         with:
           persist-credentials: false
       - run: tools/in_debian sh -c 'docker version && docker compose version'
-      - run: tools/in_debian sh -c 'tools/install_deps python && tools/test --only packages programs docker'
+      - run: tools/in_debian tools/test --only docker
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:
           name: current-docker-logs
           path: build/test-logs
+
+  # The README's second command on a system that is not Debian, as a user who is not root.
+  container:
+    strategy:
+      fail-fast: false
+      matrix:
+        engine: [docker, podman]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      # Like a newcomer, this job lacks the real server's metrics page, so one test is skipped.
+      - run: env -u CI FAULTLINE_CONTAINER=${{ matrix.engine }} make test
 
   debian-13:
     runs-on: ubuntu-24.04
@@ -96,8 +112,10 @@ jobs:
     container:
       image: debian:bookworm
       options: --privileged --init
+    env:
+      DOCKER_HOST: unix:///run/none.sock
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates debootstrap git iproute2 make
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
@@ -173,7 +191,7 @@ jobs:
       - name: Test on arm64, which no other job does
         if: matrix.architecture == 'arm64'
         run: |
-          tools/test --only packages unit
+          tools/test --only unit
           /usr/bin/python3 -m pytest -q tests/integration/docker/test_{archive_image,packages,compose}.py
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
@@ -205,7 +223,7 @@ jobs:
   # The runner has skopeo, Helm and gh.
   release:
     if: github.ref_type == 'tag'
-    needs: [test, debian-13, artefacts]
+    needs: [test, container, debian-13, cockroachdb, artefacts]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:

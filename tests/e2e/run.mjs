@@ -1,6 +1,6 @@
 // Tests the page in a real browser, through Caddy, with the programs of a build:
 //   npm test                     build/release, or the folder in FAULTLINE_BUILD
-//   npm test -- DIR [PATTERN]    another build, and only journeys with matching names
+//   npm test -- DIR [PATTERN]    another build, and only journeys with matching names (or FAULTLINE_E2E_JOURNEYS)
 import { mkdir } from "node:fs/promises";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -14,7 +14,7 @@ const build = resolve(
     process.env["FAULTLINE_BUILD"] ??
     resolve(root, "build/release"),
 );
-const pattern = new RegExp(process.argv[3] ?? ".", "i");
+const pattern = new RegExp(process.argv[3] ?? process.env["FAULTLINE_E2E_JOURNEYS"] ?? ".", "i");
 const pictures = resolve(root, "build/e2e");
 await mkdir(pictures, { recursive: true });
 

@@ -1,15 +1,13 @@
 """The tests' own behaviour with a real COCKROACH_BINARY, checked with a fake one that writes no pid file."""
 
-import importlib.util
 import json
 import os
 import subprocess
 import sys
-from importlib.machinery import SourceFileLoader
 
 import pytest
 
-from cluster import HERE, ROOT, free_ports
+from cluster import HERE, free_ports
 from local import parts
 
 ASK = """import json, server
@@ -54,23 +52,3 @@ def test_a_node_that_has_not_written_its_pid_file_yet_is_killed_all_the_same(sta
         assert child.wait(5), "it has ended"
     finally:
         child.kill()
-
-
-@pytest.mark.parametrize("real", [True, False])
-def test_jobs_run_one_after_another_with_real_nodes(tmp_path, monkeypatch, real):
-    monkeypatch.setenv("COCKROACH_BINARY", "cockroach" if real else "")
-    loader = SourceFileLoader("tools_test", str(ROOT / "tools/test"))
-    tools_test = importlib.util.module_from_spec(importlib.util.spec_from_loader("tools_test", loader))
-    loader.exec_module(tools_test)
-    monkeypatch.setattr(tools_test, "LOGS", tmp_path)
-    at_once = next(step.at_once for step in tools_test.steps() if step.name == "integration")
-    assert (at_once == 1) == real
-    # Each job waits until the other one has begun; one after another, the first waits in vain.
-    jobs = [["sh", "-c", f"touch {tmp_path}/{mine}; for n in 1 2 3 4 5 6 7 8 9 10; do [ -e {tmp_path}/{other} ] && break; sleep {wait}; "
-                         f"done; [ -e {tmp_path}/{other} ] && echo met || echo alone"]
-            for mine, other, wait in (("one", "two", "0.02" if real else "1"), ("two", "one", "1"))]
-    step = tools_test.Step("jobs", "jobs", jobs=jobs, at_once=min(at_once, 2), ports=range(15000, 15002))
-    with open(tmp_path / "out", "w") as output:
-        assert step.run_jobs(output)
-    said = [(tmp_path / f"jobs-{number}.log").read_text().split()[-3] for number in (1, 2)]
-    assert said == (["alone", "met"] if real else ["met", "met"])

@@ -1,4 +1,4 @@
-faultline_test(oracle LABEL scenario ONE_THREAD STEPS_MUCH
+faultline_test(oracle LABEL oracle ONE_THREAD STEPS_MUCH
   SOURCES
     answers.cpp asking.cpp exporter.cpp history.cpp oracle_test.cpp probed_table.cpp recorded.cpp
     run_checks.cpp stage.cpp truth.cpp way.cpp world.cpp operator.cpp

@@ -16,9 +16,9 @@ FILES = {
     "common/CMakeLists.txt": "faultline_library(faultline_common SOURCES place.cpp\n"
     "LINKS spdlog::spdlog)\n",
     "judge/CMakeLists.txt": "",
-    "tests/CMakeLists.txt": "faultline_test(one LABEL unit SOURCES one.cpp LINKS faultline_common)",
+    "tests/CMakeLists.txt": "faultline_test(one LABEL unit SOURCES one_test.cpp LINKS faultline_common)",
     # With Clang it has the constant only from the precompiled header.
-    "tests/one.cpp": """#include <cstdio>
+    "tests/one_test.cpp": """#include <cstdio>
 int main() { return std::fgetc(std::fopen(FAULTLINE_SOURCE_DIR "/answer", "r")) != kAnswer; }
 """,
     "answer": "y",
@@ -50,7 +50,7 @@ def compiled_anew(folder, preset, target="tests"):
 
 
 def passes(folder, preset):
-    command = ["ctest", "--no-tests=error", "-R", "^one$"]
+    command = ["ctest", "--no-tests=error", "-R", "one_test"]
     return subprocess.run(command, cwd=folder / "build" / preset).returncode == 0
 
 
@@ -65,7 +65,7 @@ def test_another_checkout_compiles_nothing_and_each_change_still_counts(tmp_path
     assert not passes(second, preset)
     (second / "common/answer.hpp").write_text("#pragma once\nconstexpr int kAnswer = 'n';\n")
     assert compiled_anew(second, preset) > 0 and passes(second, preset)
-    (second / "tests/one.cpp").write_text("int main() { return 1; }\n")
+    (second / "tests/one_test.cpp").write_text("int main() { return 1; }\n")
     assert compiled_anew(second, preset) == 1 and not passes(second, preset)
 
 

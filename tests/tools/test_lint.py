@@ -64,6 +64,16 @@ def test_a_bad_new_file_is_found(findings, name, word):
     assert any(name in pair and word in pair for pair in pairs), findings
 
 
+def test_a_pass_together_does_not_count_as_a_pass_alone(copy):
+    files = {"judge/first.cpp": "int given();\n", "judge/second.cpp": "int used = given();\n"}
+    for name, text in files.items():
+        (copy / name).write_text(text)
+    assert lint(copy, "--together", *files).returncode == 0
+    assert "undeclared" in lint(copy, *files).stdout
+    (copy / "judge/first.cpp").write_text(COPIED.format(""))
+    assert BY_VALUE in lint(copy, "--together", *files).stdout
+
+
 def test_tests_need_no_types_and_exempt_modules_may_be_called(findings):
     assert "good_" not in findings
 

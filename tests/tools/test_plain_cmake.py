@@ -24,3 +24,10 @@ def test_the_users_compiler_wins_and_files_are_still_compiled_together(tmp_path)
     done = configure(tmp_path, CXX="g++")
     assert done.returncode == 0 and "identification is GNU" in done.stdout, done.stderr
     assert "faultline_common.dir/Unity/" in (tmp_path / "compile_commands.json").read_text()
+
+
+def test_ctest_has_every_file_of_tests(tmp_path):
+    assert configure(tmp_path).returncode == 0
+    listed = subprocess.check_output(["ctest", "--show-only"], cwd=tmp_path, text=True).split()
+    files = {str(path.relative_to(ROOT)) for path in ROOT.glob("tests/**/*_test.cpp")}
+    assert files and files <= set(listed)

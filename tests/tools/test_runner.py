@@ -2,21 +2,41 @@
 
 import os
 import shutil
+import signal
 import subprocess
 
 import pytest
 
 from linting.tree import ROOT
+from local.processes import wait_until
 
 PROJECT = """
 cmake_minimum_required(VERSION 3.22)
 project(small CXX)
 enable_testing()
-add_executable(reads_answer main.cpp)
-target_link_libraries(reads_answer gtest gtest_main)
+set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_UNITY_BUILD OFF)
+add_library(test_main tests/support/test_main.cpp)
+add_executable(reads_answer answer_test.cpp)
+target_link_libraries(reads_answer test_main gmock gtest)
 add_custom_target(tests DEPENDS reads_answer)
-add_test(NAME reads_answer COMMAND reads_answer WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+add_test(NAME reads_answer COMMAND reads_answer answer_test.cpp WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+set_tests_properties(reads_answer PROPERTIES LABELS reads_answer)
 add_test(NAME script COMMAND true)
+"""
+STEPS = """
+step(tools COMMAND ${pytest} tests/tools)
+step(unit COMMAND tools/changed_tests unit)
+step(demo-build IDLE COMMAND nice)
+step(live STARTS demo COMMAND sh -c "echo $(nice) $FAULTLINE_BUILD $FAULTLINE_TEST_PORTS")
+step(release-build IDLE COMMAND false)
+step(unbuilt STARTS release COMMAND touch tested)
+step(kernel IF "! echo this kernel lacks it" COMMAND false)
+step(root IF "! echo it needs root" COMMAND false)
+step(endless IDLE COMMAND flock lock sh -c "touch began && sleep 600")
+foreach(name one two)
+  step(${name} GROUP pair STARTS demo COMMAND printenv FAULTLINE_TEST_PORTS)
+endforeach()
 """
 MAIN = """
 #include <fstream>
@@ -34,29 +54,39 @@ TEST(Answer, IsYes) {
 def project(tmp_path_factory):
     folder = tmp_path_factory.mktemp("project")
     shutil.copytree(ROOT / "tools", folder / "tools")
-    (folder / "tests/tools").mkdir(parents=True)
+    for name in ("tests/tiers", "tests/support"):
+        shutil.copytree(ROOT / name, folder / name)
+    tiers = folder / "tests/tiers/CMakeLists.txt"
+    tiers.write_text("".join(tiers.read_text().partition("include(steps.cmake)")[:2]) + STEPS)
+    (folder / "tests/tools").mkdir()
     for name in ("CMakePresets.json", ".gitignore", "pytest.ini", "tests/conftest.py"):
         shutil.copy(ROOT / name, folder / name)
     (folder / "CMakeLists.txt").write_text(PROJECT)
-    (folder / "main.cpp").write_text(MAIN)
+    (folder / "answer_test.cpp").write_text(MAIN)
     subprocess.run(["git", "init", "--quiet"], cwd=folder, check=True)
     return folder
 
 
-def run_step(project, step, ci):
+def log_of(project, step):
+    log = project / f"build/test-logs/{step}.log"
+    return log.read_text() if log.exists() else ""
+
+
+def run_step(project, step, ci, **variables):
     """Its exit code, what it printed, and its log."""
-    environment = {**os.environ, "CI": str(ci), "COCKROACH_BINARY": "", "COCKROACH_IMAGE": ""}
+    unset = dict.fromkeys(["COCKROACH_BINARY", "COCKROACH_IMAGE", "FAULTLINE_BUILD"], "")
+    environment = {**os.environ, "CI": str(ci), **unset, **variables}
     command = [project / "tools/test", "--only", step]
     done = subprocess.run(command, env=environment, capture_output=True, text=True)
-    return done.returncode, done.stdout, (project / f"build/test-logs/{step}.log").read_text()
+    return done.returncode, done.stdout + done.stderr, log_of(project, step)
 
 
 @pytest.mark.parametrize(
     "mark, ci, code, said",
     [
-        ("skip('no tool')", False, 0, "NOT RUN  [1] tests/tools/test_one.py:2: no tool"),
+        ("skip('no tool')", False, 0, "NOT RUN  tests/tools/test_one.py::test_one: no tool"),
         ("skip('no tool')", True, 1, "nothing may be skipped"),
-        ("skip('this kernel has no netem')", True, 0, "test_one.py:2: this kernel has no netem"),
+        ("skip('this kernel has no netem')", True, 0, "test_one: this kernel has no netem"),
         ("soak", True, 0, "ELSEWHERE tests/tools/test_one.py::test_one: `make soak`"),
         ("podman", True, 0, "test_one: `make podman`"),
         ("real_server", True, 0, "test_one: `make test-all` with COCKROACH_BINARY"),
@@ -69,11 +99,11 @@ def test_a_test_that_does_not_run_is_named_and_a_skip_fails_in_ci(project, mark,
     assert result == code and said in output, output
 
 
-def test_the_summary_ends_with_the_cause_of_a_failure(project):
+def test_a_failure_is_shown_with_its_cause_and_the_command_that_repeats_it(project):
     text = "def test_one():\n    raise OSError('it failed' + chr(10) + 'the volume is in use')\n"
     (project / "tests/tools/test_one.py").write_text(text)
     code, output, _ = run_step(project, "tools", ci=True)
-    assert code == 1 and "the volume is in use" in output.rpartition("=" * 78)[2], output
+    assert code == 1 and "the volume is in use" in output and "--only tools" in output, output
 
 
 def test_a_test_that_is_left_out_runs_when_its_mark_is_asked_for(project):
@@ -82,22 +112,51 @@ def test_a_test_that_is_left_out_runs_when_its_mark_is_asked_for(project):
     assert "1 passed" in subprocess.check_output(command, cwd=project, text=True)
 
 
-def test_the_times_name_each_step_that_ran_and_the_ten_slowest_tests(project):
-    (project / "answer.txt").write_text("maybe")
-    assert " unit: reads_answer\n" in run_step(project, "unit", ci=True)[1]
-    tests = "".join(f"def test_{number}():\n    time.sleep(0.02)\n" for number in range(12))
-    (project / "tests/tools/test_one.py").write_text("import time\n" + tests)
-    run_step(project, "tools", ci=True)
-    said = subprocess.check_output([project / "tools/test", "--times"], text=True)
-    steps, slowest = said.split("The slowest tests:\n")
-    assert " tools\n" in steps and " unit\n" in steps and " docker\n" not in steps
-    assert len(slowest.splitlines()) == 10 and " tools: tests/tools/test_one.py::test_" in slowest
+def test_a_build_comes_first_and_gives_way_to_tests_in_real_time(project):
+    code, _, log = run_step(project, "live", ci=True)
+    assert code == 0 and log == f"{os.nice(0)} {project}/build/demo 15000-17000\n"
+    assert log_of(project, "demo-build") == "19\n"
+
+
+def test_programs_that_did_not_build_are_not_tested(project):
+    assert run_step(project, "unbuilt", ci=False)[0] == 1
+    assert not (project / "tested").exists()
+
+
+@pytest.mark.parametrize("step, code", [("kernel", 0), ("root", 1)])
+def test_in_ci_only_the_kernel_excuses_a_step(project, step, code):
+    result, output, why = run_step(project, step, ci=True)
+    assert result == code and f"NOT RUN  {step}: {why}" in output
+
+
+@pytest.mark.parametrize("server, ranges", [("", 2), ("cockroach", 1)])
+def test_steps_run_side_by_side_on_their_own_ports_unless_nodes_are_real(project, server, ranges):
+    assert run_step(project, "pair", ci=True, COCKROACH_BINARY=server)[0] == 0
+    assert len({log_of(project, "one"), log_of(project, "two")}) == ranges
+
+
+def test_an_unknown_step_is_refused(project):
+    code, output, _ = run_step(project, "dokcer", ci=False)
+    assert code == 2 and "no tier or step dokcer" in output
+
+
+def test_ctrl_c_ends_what_runs_in_a_session_of_its_own(project):
+    command = ["env", "--default-signal", project / "tools/test", "--only", "endless"]
+    with subprocess.Popen(command, start_new_session=True) as run:
+        assert wait_until((project / "began").exists, 300)
+        os.killpg(run.pid, signal.SIGINT)
+    subprocess.run(["flock", "--timeout=120", project / "lock", "true"], check=True)
 
 
 def test_a_skip_of_googletest_fails_in_ci(project):
     (project / "answer.txt").write_text("none")
     code, output, _ = run_step(project, "unit", ci=True)
     assert code == 1 and "there is no answer" in output and "nothing may be skipped" in output
+
+
+def test_a_file_without_tests_does_not_pass(project):
+    run_step(project, "unit", ci=True)
+    assert subprocess.run([project / "build/dev/reads_answer", "other_test.cpp"]).returncode == 2
 
 
 def test_a_compiled_test_runs_again_only_when_its_data_or_its_code_changes(project):
@@ -112,5 +171,5 @@ def test_a_compiled_test_runs_again_only_when_its_data_or_its_code_changes(proje
     assert run_step(project, "unit", ci=False)[0] == 1
 
     (project / "answer.txt").write_text("yes")
-    (project / "main.cpp").write_text("int main() { return 1; }\n")
+    (project / "answer_test.cpp").write_text("int main() { return 1; }\n")
     assert run_step(project, "unit", ci=False)[0] == 1

@@ -73,8 +73,8 @@ def clang_format(files: list[str]) -> str:
     return each_alone(written_in(files, "c++"), check, "clang-format", [".clang-format"])
 
 
-def clang_tidy(files: list[str]) -> str:
-    return tidy.check(new(files, "c++"))
+def clang_tidy(files: list[str], also_alone: bool = True) -> str:
+    return tidy.check(new(files, "c++"), also_alone)
 
 
 def shellcheck(files: list[str]) -> str:

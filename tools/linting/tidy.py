@@ -100,7 +100,7 @@ def findings(name: str, reported: list[str], flags: list[str], *options: str) ->
 
 def suspects(group: list[str], headers: dict[str, str], flags: list[str]) -> list[str]:
     """Checks the group as one file, and returns the files that may have findings."""
-    if len(group) == 1:
+    if len(group) <= 1:
         return group
     with tempfile.NamedTemporaryFile("w", suffix=".cpp") as together:
         together.writelines(f'#include "{name}"  // NOLINT\n' for name in group)
@@ -113,29 +113,34 @@ def suspects(group: list[str], headers: dict[str, str], flags: list[str]) -> lis
     return named if named and ran_to_its_end else group
 
 
-def check(files: list[str]) -> str:
+def check(files: list[str], also_alone: bool) -> str:
     if not files:
         return ""
     if failure := configure():
         return failure
     flags, headers = compiler_flags(), units(files)
     settings = [program_identity(PROGRAM), *flags]
-    receipts = {
-        name: Receipt([*settings, header], [".clang-tidy", __file__, *with_includes(name)])
-        for name, header in headers.items()
-    }
-    waiting = [name for name, receipt in receipts.items() if not receipt.exists()]
+
+    def receipt(name: str, alone: bool) -> Receipt:
+        inputs = [".clang-tidy", __file__, *with_includes(name)]
+        return Receipt([*settings, headers[name], str(alone)], inputs)
+
+    together = {name: receipt(name, False) for name in headers}
+    receipts = {name: receipt(name, True) for name in headers} if also_alone else together
+    waiting = [name for name in headers if not receipts[name].exists()]
 
     def check_one(name: str, cleared: bool) -> str:
         text = "".join((ROOT / file).read_text() for file in (name, headers[name]) if file)
-        cleared = cleared and not FORWARD_DECLARATION.search(text)
-        found = findings(name, [headers[name]], flags, *([CHECKS_ALONE] if cleared else []))
-        if not found:
-            receipts[name].write()
-        return found
+        options = [CHECKS_ALONE] if cleared and not FORWARD_DECLARATION.search(text) else []
+        if also_alone or not cleared:
+            if found := findings(name, [headers[name]], flags, *options):
+                return found
+        together[name].write()
+        receipts[name].write()
+        return ""
 
     def check_group(group: list[str]) -> str:
-        suspected = suspects(group, headers, flags)
+        suspected = suspects([n for n in group if not together[n].exists()], headers, flags)
         return "".join(check_one(name, name not in suspected) for name in group)
 
     with tempfile.TemporaryDirectory() as folder, ThreadPoolExecutor(compilers()) as pool:

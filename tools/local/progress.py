@@ -1,7 +1,6 @@
 """Shows what a long task is doing: one line that updates on a terminal, elsewhere a plain line every few seconds."""
 
 import os
-import re
 import shutil
 import sys
 import threading
@@ -73,21 +72,3 @@ class Progress:
             self.output.write(text + "\n")
         self.output.flush()
         self.spoke = now
-
-
-# How ninja ("[12/80] ..."), pytest ("..... [ 45%]") and tools/build ("45%"), and ctest (" 3/12 Test ...") report how far they are.
-COUNTS = re.compile(r"\[(\d+)/(\d+)\]|(\d+)%|^ *(\d+)/(\d+) Test", re.M)
-
-
-def share_done(log):
-    """How much of its work the program that writes this log has done, between 0 and 1; None when unknown."""
-    try:
-        with open(log, "rb") as file:
-            file.seek(max(0, os.path.getsize(log) - 20_000))
-            found = COUNTS.findall(file.read().decode(errors="replace"))
-    except OSError:
-        return None
-    if not found:
-        return None
-    steps, of_steps, percent, tests, of_tests = found[-1]
-    return int(percent) / 100 if percent else int(steps or tests) / max(1, int(of_steps or of_tests))

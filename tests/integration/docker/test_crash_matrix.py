@@ -1,7 +1,7 @@
 """Every fault x every step at which chaosd may die x what becomes of the target meanwhile, on a real Engine.
 
-A seeded sample of cells, or with FAULTLINE_MATRIX=all every one (`make matrix`). FAULTLINE_MATRIX_SEED chooses another
-sample; it is printed. FAULTLINE_MATRIX_SHARE=1/2 is every second cell of it, for runs side by side. The program is faultline-chaosd-crashing: chaosd linked with fault points (chaosd/runtime/fault_point.hpp)."""
+One seeded cell of each kind, with FAULTLINE_MATRIX=sample 60 cells, or with FAULTLINE_MATRIX=all every one (`make matrix`).
+FAULTLINE_MATRIX_SEED chooses another sample; it is printed. FAULTLINE_MATRIX_SHARE=1/2 is every second cell of it, for runs side by side. The program is faultline-chaosd-crashing: chaosd linked with fault points (chaosd/runtime/fault_point.hpp)."""
 
 import contextlib
 import http.client
@@ -39,6 +39,8 @@ def cells():
     if os.environ.get("FAULTLINE_MATRIX") != "all":
         seed = os.environ.get("FAULTLINE_MATRIX_SEED", "1")
         chosen, how = random.Random(seed).sample(every, SAMPLE), f", FAULTLINE_MATRIX_SEED={seed}"
+        if os.environ.get("FAULTLINE_MATRIX") != "sample":
+            chosen = list({cell[0]: cell for cell in random.Random(seed).sample(every, len(every))}.values())
     part, parts = map(int, os.environ.get("FAULTLINE_MATRIX_SHARE", "1/1").split("/"))
     share = chosen[part - 1::parts]
     print(f"crash matrix: {len(share)} of {len(every)} cells{how}")

@@ -7,7 +7,6 @@ faultline_test(unit_chaosd LABEL unit
 
 # Lives of chaosd stepped by hand, and what is computed.
 faultline_test(unit_chaosd_life LABEL unit ONE_THREAD
-  COMPUTES "RandomLife.*:Cells/*:Orders/*"
   SOURCES
     config_test.cpp experiments/abort_condition_test.cpp experiments/experiment_book_test.cpp experiments/experiment_runner_test.cpp
     experiments/experiment_schedule_test.cpp experiments/experiment_steps_test.cpp experiments/metric_query_test.cpp

@@ -1,5 +1,4 @@
 faultline_test(unit_common LABEL unit
-  COMPUTES "Report.*:Summary.*:Headline.*:Story.*:FiveNodes.*:Run*:QuietRun.*:LoseOneNode.*"
   SOURCES
     base/log_test.cpp base/read_file_test.cpp base/renewed_test.cpp base/result_test.cpp base/url_secrets_test.cpp base/utf8_test.cpp
     cluster/identity_test.cpp cluster/node_names_test.cpp net/address_book_test.cpp net/calls_test.cpp net/http_call_test.cpp

@@ -9,7 +9,6 @@ faultline_test(unit_exporter_stream LABEL unit
 faultline_library(faultline_toy_cluster SOURCES toy_cluster.cpp LINKS faultline_exporter_observe)
 
 faultline_test(unit_exporter LABEL unit ONE_THREAD
-  COMPUTES "CatchingUp.*:TrippedBreaker.*:*/CatchUpAfter.*:OldDescriptors.*:TwoLeave.*:Assemble.*:Impact.*:Doubt.*:OneAddress.*"
   SOURCES
     config/options_test.cpp metrics/metrics_test.cpp observe/assemble_test.cpp observe/catch_up_test.cpp observe/client_load_test.cpp
     observe/connectivity_test.cpp observe/departures_test.cpp observe/diff_test.cpp observe/directory_test.cpp observe/doubt_test.cpp

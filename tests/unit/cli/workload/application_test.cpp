@@ -260,7 +260,7 @@ TEST(Application, WhatACommandLeavesInAnotherSessionIsEnded) {
   ASSERT_TRUE(end) << end.error().message;
   EXPECT_EQ(end->by, CommandEnd::By::itself);
   EXPECT_EQ(WEXITSTATUS(end->status), 7);
-  EXPECT_EQ(kill(std::stoi(end->output), 0), -1);
+  EXPECT_EQ(::kill(std::stoi(end->output), 0), -1);
 }
 
 }  // namespace

@@ -1,0 +1,86 @@
+# The steps of the three tiers, which tools/test hands to CTest. steps.cmake explains the options.
+cmake_minimum_required(VERSION 3.22)
+project(tiers NONE)
+enable_testing()
+file(REAL_PATH ../.. root)
+include(steps.cmake)
+
+set(ctest ctest --output-on-failure --no-tests=error --parallel ${cores} --test-dir)
+set(browser tools/with_node npm --prefix tests/e2e test)
+set(main_in_browser "healthy cluster|node is killed|loss of quorum")
+set(slow_in_ctest "^(tests/oracle/|promises_|captures_live)")
+set(journey GROUP journeys STARTS demo LOAD 3)
+set(integration GROUP integration STARTS release LOAD 2 NEEDS conda-tools)
+# The Docker Engine needs the processor itself, so its tests run beside nothing that could fill every core.
+set(docker GROUP docker STARTS release LOAD 3 ENGINE NEEDS engine AFTER rules-together rules asan-common asan plain-cmake tools)
+
+# These steps run when another one needs them.
+set(tier preparation)
+step(basic-packages COMMAND tools/install_deps demo basic)
+step(packages AFTER basic-packages COMMAND tools/install_deps build test)
+step(npm NEEDS basic-packages AFTER packages COMMAND tools/build page npm e2e)
+step(conda-tools IF "command -v micromamba || ! echo micromamba is not installed" COMMAND tools/conda_tools)
+step(demo-build COMPUTES NEEDS basic-packages AFTER packages COMMAND tools/build demo)
+step(release-build COMPUTES IDLE NEEDS packages npm AFTER demo-build COMMAND tools/build programs)
+step(engine ENGINE NEEDS packages COMMAND tools/base_image)
+step(engine-stop COMMAND tools/dockerd stop build/docker)
+set_tests_properties(engine-stop PROPERTIES FIXTURES_CLEANUP engine)
+
+set(tier quick)
+compile_step(ctest-build demo quick_tests NEEDS demo-build npm)
+step(e2e-main GROUP e2e STARTS demo LOAD 3 COMMAND env "FAULTLINE_E2E_JOURNEYS=${main_in_browser}|browser reported" ${browser})
+pytest_steps(OPTIONS ${journey} FILES
+  integration/cli/test_demo.py integration/cli/test_cli.py integration/outages/test_quorum_loss.py integration/cli/test_up.py)
+step(ctest COMPUTES LOAD 9 NEEDS ctest-build COMMAND ${ctest} build/demo -E ${slow_in_ctest})
+step(alerts IDLE NEEDS basic-packages AFTER demo-build COMMAND tools/check_alerts)
+step(page LOAD 4 NEEDS npm AFTER ctest-build COMMAND tools/changed_tests page)
+
+# This tier is defined before `submission`, which takes every file of tests that is left.
+set(tier release)
+compile_step(asan-build asan tests NEEDS packages npm AFTER release-build)
+step(asan COMPUTES LOAD 9 NEEDS asan-build COMMAND ${ctest} build/asan -LE oracle)
+step(asan-oracle IDLE NEEDS asan-build COMMAND ${ctest} build/asan/tests/oracle --parallel 1)
+compile_step(fresh-oracle-build release oracle NEEDS release-build)
+step(fresh-oracle IDLE NEEDS fresh-oracle-build COMMAND bash -c
+  "FAULTLINE_ORACLE_SEED=\${FAULTLINE_ORACLE_SEED:-$SRANDOM} FAULTLINE_ORACLE_HISTORIES=3000 build/release/tests/oracle/oracle")
+step(rules COMPUTES IDLE NEEDS packages npm AFTER conda-tools release-build COMMAND tools/lint)
+step(plain-cmake COMPUTES LOAD 9 NEEDS basic-packages npm COMMAND sh -c
+  "cmake -B build/plain && cmake --build build/plain && ctest --test-dir build/plain --output-on-failure -L contract")
+pytest_steps(OPTIONS ${integration} FILES integration/outages/test_soak.py integration/packaging/test_publish.py)
+pytest_steps(OPTIONS ${docker} FILES
+  integration/docker/test_ssh_restart.py integration/docker/test_package_unit.py integration/docker/test_archive_image.py
+  integration/docker/test_random_life.py)
+foreach(share 1 2 3 4)
+  step(crash-matrix-${share} ${docker}
+    COMMAND env FAULTLINE_MATRIX=sample FAULTLINE_MATRIX_SHARE=${share}/4 ${pytest} tests/integration/docker/test_crash_matrix.py)
+endforeach()
+pytest_steps(OPTIONS STARTS release COMPUTES LOAD 11 ENGINE NEEDS engine FILES integration/docker/test_container.py)
+# Its cgroup comes before other programs, so only steps without deadlines run meanwhile.
+step(pods STARTS release COMPUTES LOAD 12 ENGINE NEEDS engine conda-tools IF "tools/kubernetes check"
+  COMMAND setpriv --pdeathsig TERM tools/kubernetes test tests/pods)
+
+set(tier submission)
+step(e2e-rest GROUP e2e STARTS demo LOAD 3 AFTER e2e-main COMMAND env "FAULTLINE_E2E_JOURNEYS=^(?!.*(${main_in_browser}))" ${browser})
+pytest_steps(OPTIONS ${journey} FILES
+  contract/simulator integration/scenarios/test_steps.py integration/reports/test_reports.py integration/exporter/test_healthy.py
+  integration/exporter/test_stream.py)
+step(promises LOAD 3 NEEDS ctest-build AFTER ctest COMMAND ${ctest} build/demo/tests -R ${slow_in_ctest} -LE oracle)
+compile_step(oracle-build demo oracle NEEDS ctest-build AFTER release-build)
+step(oracle IDLE NEEDS oracle-build COMMAND ${ctest} build/demo/tests/oracle --parallel 1)
+step(rules-together COMPUTES IDLE NEEDS packages npm conda-tools AFTER release-build COMMAND tools/lint --together)
+compile_step(asan-common-build asan "unit_common unit_input unit_fuzz_corpus" NEEDS packages AFTER release-build)
+step(asan-common COMPUTES LOAD 3 NEEDS asan-common-build COMMAND ${ctest} build/asan --parallel 1 -L "^unit_(common|input|fuzz_corpus)$")
+step(tools COMPUTES IDLE NEEDS packages npm AFTER release-build COMMAND ${pytest} tests/tools)
+# The longest files are named, so that they begin first.
+pytest_steps(OPTIONS ${docker} FILES
+  integration/docker/test_node_containers.py integration/docker/test_disk_throttle.py integration/docker/test_compose.py
+  integration/docker/test_network_faults.py integration/docker/test_several_hosts.py integration/docker/test_*.py)
+pytest_steps(OPTIONS ${integration} FILES
+  kubernetes states caddy integration/manual/test_*.py integration/scenarios/test_*.py integration/outages/test_*.py
+  integration/maintenance/test_*.py integration/*/test_*.py integration/test_*.py)
+
+set(tier on-request)
+step(unit NEEDS packages COMMAND tools/changed_tests unit)
+compile_step(tsan-build tsan tests NEEDS packages)
+step(tsan NEEDS tsan-build COMMAND ${ctest} build/tsan -L "unit|scenario")
+step(podman STARTS release ENGINE NEEDS engine COMMAND ${pytest} -m podman tests/integration/docker)
