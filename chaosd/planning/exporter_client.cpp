@@ -193,11 +193,10 @@ Result<FaultFigures> HttpExporter::figures(const FaultId& fault) {
                "the exporter has no report of it; is its --chaosd.address set?"};
 }
 
-Result<Impact> HttpExporter::ask(const ImpactQuestion& question, SteadyTime first_asked,
+Result<Impact> HttpExporter::ask(const ImpactQuestion& question, milliseconds waited,
                                  milliseconds wait, Deadline deadline) {
   client::ExporterClient exporter{service_, book_};
-  const auto within =
-      question.renewed_within + std::chrono::floor<milliseconds>(clock_.now().steady - first_asked);
+  const auto within = question.renewed_within + waited;
   const api::ImpactRequest request{{question.nodes.begin(), question.nodes.end()},
                                    question.fault,
                                    {question.from.begin(), question.from.end()},
@@ -215,16 +214,17 @@ Result<Impact> HttpExporter::impact(const ImpactQuestion& question, bool patient
   }
   // Briefly at first, so that an exporter that hangs costs little.
   const Deadline deadline = now + kImpactLimit;
-  auto impact = ask(question, now, milliseconds{question.at_once ? 0 : 300}, deadline);
+  auto impact = ask(question, {}, milliseconds{question.at_once ? 0 : 300}, deadline);
   // Also when it could not be connected to in time; a refused connection costs none.
   if (!impact && std::chrono::steady_clock::now() >= deadline) {
     no_impact_before_ = clock_.now().steady + kRestAfterTimeout;
   }
   if (!patient || !impact || !impact->pending) return impact;
-  impact = ask(question, now, kEvidenceLimit, deadline + kEvidenceLimit);
+  const auto waited = [&] { return std::chrono::floor<milliseconds>(clock_.now().steady - now); };
+  impact = ask(question, waited(), kEvidenceLimit, deadline + kEvidenceLimit);
   if (!impact || !awaits_raft_gauges(*impact)) return impact;
   // The gauges that show whether a node has caught up take longer than a sign of life.
-  return ask(question, now, kEvidenceLimit, deadline + 2 * kEvidenceLimit);
+  return ask(question, waited(), kEvidenceLimit, deadline + 2 * kEvidenceLimit);
 }
 
 Result<TableLeases> HttpExporter::leaseholders(const std::string& table) {

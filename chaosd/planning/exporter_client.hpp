@@ -109,7 +109,8 @@ class HttpExporter final : public Exporter {
   static constexpr milliseconds kRestAfterTimeout{3000};
 
  private:
-  [[nodiscard]] Result<Impact> ask(const ImpactQuestion& question, SteadyTime first_asked,
+  /// `waited` is the time since the question was first asked.
+  [[nodiscard]] Result<Impact> ask(const ImpactQuestion& question, milliseconds waited,
                                    milliseconds wait, Deadline deadline);
   /// Why the client's last call has failed, with the flags of chaosd.
   [[nodiscard]] Error failure_of(client::ExporterClient& exporter, std::string_view path) const;
