@@ -177,7 +177,8 @@ def test_the_exporter_serves_the_stored_reports(stored, start_exporter):
 def test_a_recording_gives_its_report(stored):
     """Sentences and what follows from the rules may be corrected; what was measured may not."""
     old = json.loads((stored / "report.json").read_text())
-    new = json.loads(faultline("report", stored / "recording.ndjson", "--format", "json"))
+    printed = faultline("report", stored / "recording.ndjson", "--format", "json")
+    new, _ = json.JSONDecoder().raw_decode(printed)  # A note on standard error may follow.
     assert set(old) <= set(new)
     measured = only(old, "id", "started_at_ms", "cluster", "ranges")
     measured["faults"] = [
