@@ -5,7 +5,7 @@ enable_testing()
 file(REAL_PATH ../.. root)
 include(steps.cmake)
 
-set(ctest ctest --output-on-failure --no-tests=error --parallel ${cores} --test-dir)
+set(ctest ctest --output-on-failure --no-tests=error --no-label-summary --parallel ${cores} --test-dir)
 set(browser tools/with_node npm --prefix tests/e2e test)
 set(main_in_browser "healthy cluster|node is killed|loss of quorum")
 set(slow_in_ctest "^(tests/oracle/|promises_|captures_live)")
