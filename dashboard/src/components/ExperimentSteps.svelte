@@ -57,6 +57,9 @@
 {/if}
 
 <style>
+  .title button {
+    flex: none;
+  }
   .title {
     display: flex;
     align-items: center;
