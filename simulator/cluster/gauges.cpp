@@ -133,6 +133,12 @@ const std::vector<MetricName>& raft_gauges(const Profile& profile) {
   return kAll[static_cast<std::size_t>(profile.release)];
 }
 
+std::vector<const char*> connection_gauges(const Profile& profile) {
+  if (profile.rpc_connection_gauges())
+    return {"rpc.connection.healthy", "rpc.connection.unhealthy"};
+  return {"rpc.heartbeats.nominal", "rpc.heartbeats.initializing"};
+}
+
 const std::vector<MetricName>& metric_names(const Profile& profile) {
   static const std::vector<std::vector<MetricName>> kAll = [] {
     std::vector<std::vector<MetricName>> all;

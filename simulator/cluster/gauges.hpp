@@ -23,6 +23,8 @@ struct MetricName {
 
 /// Those of them that show followers which are behind, or writes that are stuck.
 [[nodiscard]] const std::vector<MetricName>& raft_gauges(const Profile& profile);
+/// The release's gauges of good and of failed RPC connections.
+[[nodiscard]] std::vector<const char*> connection_gauges(const Profile& profile);
 
 /// The metrics of a node (store 0) and of each of its stores. As on a real node, store gauges are
 /// updated every 10 s, counters and liveness at once.

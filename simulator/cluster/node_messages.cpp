@@ -107,6 +107,7 @@ void Node::on(const std::string& /*from*/, const DropReplica& message) {
 }
 
 void Node::on(const std::string& from, const KvRequest& message) {
+  if (message.forward_to != 0) return router_.forward(message);
   const auto it = replicas_.find(message.range);
   if (it != replicas_.end()) {
     if (message.op == KvOp::scatter && it->second->serves()) allocator_.scatter(message.range);

@@ -242,6 +242,8 @@ void Node::write_status() {
   for (const MetricName& each : raft_gauges(profile())) {
     if (!each.per_store) of_node[each.name] = metric_value(*this, each.name, 0);
   }
+  for (const char* name : connection_gauges(profile()))
+    of_node[name] = metric_value(*this, name, 0);
   nlohmann::json activity = nlohmann::json::object();
   for (const auto& [peer, link] : rpc_links()) {
     activity[std::to_string(peer)] = {{"latency", static_cast<std::int64_t>(link->latency())}};

@@ -51,6 +51,9 @@ struct Profile {
   [[nodiscard]] bool ranges_with_errors() const { return since(Release::v25_2); }
   /// rpc.connection.* instead of rpc.heartbeats.*.
   [[nodiscard]] bool rpc_connection_gauges() const { return since(Release::v24_3); }
+  /// Another replica forwards a request to a leaseholder that its sender cannot reach
+  /// (kv.dist_sender.proxy.enabled, from 24.1 on: #117340).
+  [[nodiscard]] bool forwards_requests() const { return since(Release::v24_3); }
   /// Leases depend on store liveness between the replicas, not on the liveness range.
   [[nodiscard]] bool leader_leases() const { return since(Release::v25_2); }
   /// allow_unsafe_internals exists (#151362), and is off by default (#158085).

@@ -1,6 +1,7 @@
 #include "simulator/cluster/router.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "simulator/cluster/node.hpp"
 
@@ -18,6 +19,43 @@ std::uint64_t Router::call(KvRequest request, Done done, Time give_up_at, bool f
   call.fails_fast = fails_fast;
   attempt(call);
   return id;
+}
+
+void Router::forward(const KvRequest& request) {
+  const auto answer = [this, id = request.id, range = request.range,
+                       to = request.from](const KvReply* reply) {
+    KvReply back;
+    back.status = KvStatus::not_forwarded;
+    if (reply != nullptr && reply->status != KvStatus::not_leaseholder &&
+        reply->status != KvStatus::not_here)
+      back = *reply;
+    back.id = id;
+    back.range = range;
+    host_.send(to, std::move(back));
+  };
+  if (!host_.reachable(request.forward_to)) return answer(nullptr);
+  Call& call = calls_[++last_id_];
+  call.request = request;
+  call.request.id = last_id_;
+  call.request.from = host_.self();
+  call.target = std::exchange(call.request.forward_to, 0);
+  call.done = answer;
+  call.started_at = call.sent_at = host_.now();
+  call.is_for_other = true;
+  host_.send(call.target, call.request);
+}
+
+NodeNumber Router::choose_forwarder(Call& call, const Route& route) const {
+  const auto is_cut_off = [&](NodeNumber node) {
+    return node != host_.self() && !host_.reachable(node);
+  };
+  if (!host_.profile().forwards_requests() || route.holder == 0 || !is_cut_off(route.holder))
+    return 0;
+  for (const NodeNumber node : route.descriptor.replicas) {
+    if (node != host_.self() && !is_cut_off(node) && call.asked_to_forward.insert(node).second)
+      return node;
+  }
+  return 0;
 }
 
 void Router::cancel(std::uint64_t id) { calls_.erase(id); }
@@ -65,10 +103,13 @@ void Router::attempt(Call& call) {
     if (call.request.range != 1) refresh({});
     return;
   }
-  call.target = choose(call, it->second);
+  call.target = choose_forwarder(call, it->second);
+  call.request.forward_to = call.target == 0 ? 0 : it->second.holder;
+  if (call.target == 0) call.target = choose(call, it->second);
   if (call.target == 0) {
     // All replicas were tried. Later the list may have changed.
     call.tried.clear();
+    call.asked_to_forward.clear();
     call.next_at = now + host_.timing().of(0.2);
     return;
   }
@@ -80,8 +121,12 @@ void Router::receive(NodeNumber from, const KvReply& reply) {
   const auto it = calls_.find(reply.id);
   if (it == calls_.end()) return;
   Call& call = it->second;
+  if (call.is_for_other) return calls_.extract(it).mapped().done(&reply);
   Route& route = routes_[call.request.range];
   switch (reply.status) {
+    case KvStatus::not_forwarded:
+      if (from == call.target) attempt(call);
+      return;
     case KvStatus::not_leaseholder:
     case KvStatus::not_here:
       call.tried.insert(from);
@@ -106,7 +151,7 @@ void Router::receive(NodeNumber from, const KvReply& reply) {
       [[fallthrough]];
     case KvStatus::done:
     case KvStatus::conflict: {
-      route.holder = from;
+      if (call.request.forward_to == 0) route.holder = from;
       const Done done = std::move(call.done);
       const KvReply answer = reply;
       calls_.erase(it);
@@ -160,7 +205,9 @@ void Router::step() {
     const bool silent =
         call.target != 0 && (now - call.sent_at > host_.timing().of(4) ||
                              (call.target != host_.self() && !host_.reachable(call.target)));
-    if (silent) {
+    if (silent && call.is_for_other) {
+      calls_.extract(it).mapped().done(nullptr);
+    } else if (silent) {
       call.tried.insert(call.target);
       attempt(call);
     } else if (call.target == 0 && now >= call.next_at) {

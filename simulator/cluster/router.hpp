@@ -25,6 +25,8 @@ class Router {
   /// `give_up_at` 0: never. The request's id and sender are filled in.
   /// `fails_fast`: an error of a circuit breaker ends the call. Otherwise it continues.
   std::uint64_t call(KvRequest request, Done done, Time give_up_at = 0, bool fails_fast = false);
+  /// Passes another node's request on to its `forward_to`, and the answer back.
+  void forward(const KvRequest& request);
   void cancel(std::uint64_t id);
   void receive(NodeNumber from, const KvReply& reply);
   void step();
@@ -51,7 +53,10 @@ class Router {
     NodeNumber target = 0;
     bool fails_fast = false;
     std::set<NodeNumber> tried;
+    std::set<NodeNumber> asked_to_forward;
+    bool is_for_other = false;  ///< It was forwarded, so it has one target and one attempt.
   };
+  [[nodiscard]] NodeNumber choose_forwarder(Call& call, const Route& route) const;
   void attempt(Call& call);
   [[nodiscard]] NodeNumber choose(const Call& call, const Route& route) const;
   void load(RangeNumber range);

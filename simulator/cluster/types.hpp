@@ -123,6 +123,7 @@ struct KvRequest {
   std::vector<std::string> erases = {};
   std::int64_t amount = 0;
   NodeNumber target = 0;
+  NodeNumber forward_to = 0;  ///< The leaseholder, if the sender cannot reach it itself.
 };
 
 [[nodiscard]] inline KvRequest write_request(RangeNumber range, std::vector<ConditionalPut> puts) {
@@ -136,6 +137,7 @@ enum class KvStatus : std::uint8_t {
   not_here,         ///< No replica on this node.
   unavailable,      ///< A circuit breaker's error, in `actual`. `number` 1: the write may have
                     ///< happened.
+  not_forwarded,    ///< This node cannot reach `forward_to` either.
 };
 
 struct KvReply {

@@ -156,6 +156,9 @@ std::vector<Row> kv_node_status(const View& view) {
   for (std::int64_t node = 1; node <= options.nodes; ++node) {
     // The last row of a dead node stays.
     const cluster::Time updated = view.plan.dead(node) ? view.started : view.now;
+    json metrics;
+    for (const char* name : cluster::connection_gauges(*options.profile))
+      metrics[name] = metric_value(view.plan, node, 0, name, view.now);
     rows.push_back({node,
                     "tcp",
                     address_of(options, options.sql_port, node),
@@ -173,7 +176,7 @@ std::vector<Row> kv_node_status(const View& view) {
                     "",
                     micros(view.started),
                     micros(updated),
-                    "{}",
+                    metrics.dump(),
                     "[]",
                     "[]",
                     "{}"});

@@ -84,13 +84,16 @@ TEST_P(Partitioned, TheMajorityIsNotLiveEitherUntilItHasTheLeaseOfTheLivenessRan
 }
 
 // Recorded: no lease moves, and each of the two fails for the ranges that the other leads.
+// From v24.1 on, another replica forwards the request.
 TEST_P(Partitioned, ACutBetweenTwoNodesMovesNoLease) {
   const int holder = leaseholder(range);
   const int liveness = leaseholder(kLivenessRange);
   const int far = after(holder) == liveness ? after(holder, 2) : after(holder);
   cluster.cut(holder, far);
-  EXPECT_FALSE(cluster.write(far, range, "key", "around the leaseholder", 15));
-  EXPECT_EQ(value_through(liveness, 2), "before");
+  const bool forwards = GetParam() >= Release::v24_3;
+  EXPECT_EQ(cluster.write(far, range, "key", "around the leaseholder", 15).has_value(), forwards);
+  EXPECT_EQ(value_through(liveness, 2), forwards ? "around the leaseholder" : "before");
+  EXPECT_EQ(leaseholder(range), holder);
 }
 
 TEST_P(Partitioned, AFormerLeaseholderServesNoOldValueWhenItReachesAMajorityAgain) {
@@ -118,6 +121,15 @@ TEST_P(WithLeaderLeases, ANodeWhoseDiskHangsLosesItsLeasesAndKeepsItsConnections
     written = cluster.write(after(stalled), range, "key", "elsewhere", 2).has_value();
   }
   EXPECT_TRUE(written);
+}
+
+TEST_P(Partitioned, ANodeThatLacksOnlyTheLivenessLeaseholderStaysLiveIfRequestsAreForwarded) {
+  const int holder = leaseholder(kLivenessRange);
+  const int node = after(holder);
+  cluster.cut(holder, node);
+  cluster.run(8);
+  const auto has_expired = [&] { return !cluster.node(holder).live(cluster.node(node).self()); };
+  EXPECT_EQ(cluster.run_until(30, has_expired) < 0, GetParam() == Release::v25_4);
 }
 
 }  // namespace
