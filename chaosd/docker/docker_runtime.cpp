@@ -227,13 +227,14 @@ Result<TargetInfo> DockerRuntime::examine(const std::string& id, Deadline deadli
       inspected ? inspect_all({}, "/containers/json", deadline) : inspected.error();
   if (!running) return running.error();
   known = target->undescribed.empty() ? known_node(plain) : KnownNodes::Entry{};
-  if (known.node.pid != 0 && known.places.empty()) {
-    const auto found = holds_.places_of(known.node.pid, plain, deadline);
-    if (!found) target->undescribed = found.error().message;
-    if (found) known.places = *found;
-    keep_node(plain, known);
+  Result<std::vector<std::string>> places = known.places;
+  if (!target->undescribed.empty()) {
+    places = Error{ErrorCode::unavailable, target->undescribed};
+  } else if (known.places.empty()) {
+    places = holds_.places_of(known.node.pid, plain, deadline);
+    if (places) keep_node(plain, {known.instance, known.node, *places});
   }
-  add_surroundings(*target, *inspected, known.node.command, known.places, *running);
+  add_surroundings(*target, *inspected, known.node.command, places, *running);
   return target;
 }
 
@@ -255,7 +256,7 @@ TargetInfo DockerRuntime::described(const nlohmann::json& inspected, Deadline de
   TargetInfo target =
       known.node.pid == 0 ? plain : read_container(inspected, &known.node.command).value();
   target.undescribed = why;
-  target.behind_script = known.node.behind_script;
+  target.script = known.node.script;
   if (why.empty()) target.ports = known.node.command.ports();
   target.host = engine_.host();
   target.id = with_host(target.id, target.host);

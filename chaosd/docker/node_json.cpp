@@ -14,11 +14,10 @@ using nlohmann::json;
 using wire::list_at;
 using wire::text_at;
 
-/// Completes `store` from its mount. Returns the folder on the Engine's machine under which other
-/// mounts may be on the same disk, or nothing if the store is on no volume.
-std::string place_store(Store& store, std::string_view mount, const json& inspected) {
-  const auto fields = split(mount, ' ');
-  if (store.path.empty() || fields.size() != 3) return {};
+/// Completes `store` from its mount's fields. Returns the folder on the Engine's machine under
+/// which other mounts may be on the same disk, or nothing if the store is on no volume.
+std::string place_store(Store& store, const std::vector<std::string_view>& fields,
+                        const json& inspected) {
   const std::string root = path_in_mountinfo(fields[1]);
   std::string source;
   for (const auto& given : list_at(inspected, "Mounts")) {
@@ -33,44 +32,88 @@ std::string place_store(Store& store, std::string_view mount, const json& inspec
   return source.ends_with(root) ? source.substr(0, source.size() - root.size()) + "/" : source;
 }
 
+/// Returns the stores with their mounts, and sets `disk` to what `place_store` says of the first.
+Stores placed_stores(const NodeCommand& command, const Result<std::vector<std::string>>& places,
+                     const json& inspected, std::string& disk) {
+  const auto paths = command.stores();
+  // One store in memory rules out ending the node, wherever the others are.
+  if (!places) return std::ranges::count(paths, "") > 0 ? Stores{{Store{}}} : places.error();
+  if (places->size() != paths.size() + 1)
+    return Error{ErrorCode::upstream, "the list of its processes shows only a part of its command"};
+  if (!wire::at(inspected, "HostConfig/AutoRemove").is_boolean())
+    return Error{ErrorCode::upstream, "the Engine does not say whether it was made with --rm"};
+  std::vector<Store> stores;
+  for (const auto& path : paths) {
+    auto& store = stores.emplace_back(Store{path});
+    if (path.empty()) continue;
+    const auto fields = split(places->at(stores.size()), ' ');
+    if (fields.size() != 3) return Error{ErrorCode::upstream, "no mount was found for " + path};
+    const auto its_disk = place_store(store, fields, inspected);
+    if (stores.size() == 1) disk = its_disk;
+  }
+  return stores;
+}
+
+/// Returns a process's cell under one of these titles, or "". The Engine passes on whatever its
+/// machine's ps prints, and that of BusyBox has other columns than that of procps.
+std::string cell_of(const json& top, const json& process,
+                    std::initializer_list<std::string_view> titles) {
+  const json& all = list_at(top, "Titles");
+  if (!process.is_array() || process.size() != all.size()) return {};
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (std::ranges::count(titles, text_at(all[i], "")) > 0) return text_at(process[i], "");
+  }
+  return {};
+}
+
+StartScript script_of(const NodeCommand& parent) {
+  // An init process, such as docker-init or tini, passes signals on.
+  if (contains(parent.words.front(), "ini")) return StartScript::none;
+  const auto has = [&](const char* word) { return std::ranges::count(parent.words, word) > 0; };
+  return has("/cockroach/cockroach.sh") && has("start-single-node") && !has("-c")
+             ? StartScript::of_image
+             : StartScript::of_user;
+}
+
 }  // namespace
 
 Result<ContainerNode> read_node(const json& top, const json& inspected) {
-  std::map<std::int64_t, std::string> programs;
+  const auto first_pid = wire::number_at(inspected, "State/Pid").value_or(0);
+  std::map<std::int64_t, NodeCommand> others;
   std::vector<std::pair<ContainerNode, std::int64_t>> nodes;  // Each with the pid of its parent.
   for (const auto& process : list_at(top, "Processes")) {
-    constexpr std::size_t kColumnsMin = 4;  // As from `ps -ef`: UID, PID, PPID, …, CMD.
-    if (!process.is_array() || process.size() < kColumnsMin) continue;
-    const auto number = [&](std::size_t column) {
-      return parse_integer(text_at(process[column], "")).value_or(0);
-    };
-    auto command = NodeCommand::of(text_at(process.back(), ""));
-    programs[number(1)] = command.words.empty() ? "" : command.words.front();
-    if (command.is_node()) nodes.push_back({{std::move(command), number(1)}, number(2)});
+    const auto pid = parse_integer(cell_of(top, process, {"PID"}));
+    auto command = NodeCommand::of(cell_of(top, process, {"CMD", "COMMAND"}));
+    auto& words = command.words;
+    // BusyBox puts the name of the process in front, if that is not its program's.
+    if (words.size() > 1 && words.front().starts_with('{')) words.erase(words.begin());
+    if (!pid || words.empty())
+      return Error{ErrorCode::upstream, "the Engine lists its processes without pid or command"};
+    if (command.is_node()) {
+      nodes.push_back({{std::move(command), *pid},
+                       parse_integer(cell_of(top, process, {"PPID"})).value_or(first_pid)});
+    } else {
+      others[*pid] = std::move(command);
+    }
   }
   if (nodes.size() != 1) {
     return Error{ErrorCode::not_found, nodes.empty() ? "no process there runs `cockroach start`"
                                                      : "several nodes run there"};
   }
   auto& [node, parent] = nodes.front();
-  // An init process, such as docker-init or tini, passes signals on.
-  node.behind_script = programs.contains(parent) && !contains(programs[parent], "ini");
+  if (others.contains(parent)) node.script = script_of(others.at(parent));
   // Podman numbers the processes within the container.
-  if (node.pid == 1) node.pid = wire::number_at(inspected, "State/Pid").value_or(0);
+  if (node.pid == 1) node.pid = first_pid;
+  if (node.pid <= 0) return Error{ErrorCode::upstream, "the Engine does not give the node's pid"};
   return node;
 }
 
 void add_surroundings(TargetInfo& target, const json& inspected, const NodeCommand& command,
-                      const std::vector<std::string>& places, const std::vector<json>& running) {
-  const auto paths = command.stores();
-  if (!places.empty()) target.cgroup = places.front();
+                      const Result<std::vector<std::string>>& places,
+                      const std::vector<json>& running) {
+  if (places && !places->empty()) target.cgroup = places->front();
   std::string disk;
-  for (std::size_t i = 0; i < paths.size(); ++i) {
-    if (i + 1 >= places.size() && !paths[i].empty()) continue;
-    auto& store = target.stores.emplace_back(Store{paths[i]});
-    const auto its_disk = place_store(store, i + 1 < places.size() ? places[i + 1] : "", inspected);
-    if (i == 0) disk = its_disk;
-  }
+  target.stores = placed_stores(command, places, inspected, disk);
   const std::string id = text_at(inspected, "Id");
   const auto is_on_disk = [&](const json& mount) {
     return !disk.empty() && wire::is_true_at(mount, "RW") &&

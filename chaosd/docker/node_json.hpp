@@ -17,18 +17,18 @@ namespace faultline::chaos {
 struct ContainerNode {
   NodeCommand command;
   std::int64_t pid = 0;  ///< On the Engine's machine.
-  bool behind_script = false;
+  StartScript script = StartScript::none;
 };
 
 /// Finds the node among the processes of GET /containers/{id}/top. Fails with `not_found` if the
-/// container runs none, or several.
+/// container runs none, or several, and with `upstream` if the list does not show that.
 [[nodiscard]] Result<ContainerNode> read_node(const nlohmann::json& top,
                                               const nlohmann::json& inspected);
 
 /// Adds the stores to `target`, and the containers that depend on it. `places` is the answer of
-/// places_of_process(), or empty if there is none. `running` has all running containers, inspected.
+/// places_of_process(), or why there is none. `running` has all running containers, inspected.
 void add_surroundings(TargetInfo& target, const nlohmann::json& inspected,
-                      const NodeCommand& command, const std::vector<std::string>& places,
+                      const NodeCommand& command, const Result<std::vector<std::string>>& places,
                       const std::vector<nlohmann::json>& running);
 
 }  // namespace faultline::chaos

@@ -9,13 +9,13 @@ Result<HoldOrder> HeldFault::hold_order(Runtime& runtime, const FaultOrder& orde
   if (place_ != HoldPlace::disk && place_ != HoldPlace::limits) return held;
   const auto target = runtime.examine(order.target_id, deadline);
   if (!target) return target.error();
-  if (!target->stores.empty()) held.volume = target->stores.front().volume;
+  if (target->stores) held.volume = target->stores->front().volume;
   if (place_ == HoldPlace::limits) held.cgroup = target->cgroup;
   if (held.volume || target->simulated.has_value()) return held;
   return Error{ErrorCode::unsupported,
-               target->stores.empty()
-                   ? "its store is not known: " + target->undescribed
-                   : "its store " + target->stores.front().path +
+               !target->stores
+                   ? "its store is not known: " + target->stores.error().message
+                   : "its store " + target->stores->front().path +
                          " is on no volume, but on the Engine's own disk; give it a volume"};
 }
 

@@ -54,7 +54,8 @@ Parts kill(const Scene& scene) {
 }
 
 Parts restart(const Scene& scene) {
-  if (scene.pod().store_ends_with_pod) {
+  if (const auto& stores = scene.target.stores;
+      stores && std::ranges::any_of(*stores, &Store::ends_with_pod)) {
     return scene.impossible(
         "it deletes the pod, and with it the volume of its store, so the fault could not be "
         "reverted; use stop, or give the store a persistent volume");
@@ -114,7 +115,7 @@ Parts bandwidth(const Scene& scene) {
 
 Parts disk(const Scene& scene, json spec) {
   const std::string& volume = scene.pod().volume;
-  if (scene.target.stores.empty()) {
+  if (!scene.target.stores) {
     return scene.impossible(
         "its store is not known; write `cockroach start` in the pod's command, with --store and "
         "an absolute path without variables");

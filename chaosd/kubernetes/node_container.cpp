@@ -49,6 +49,18 @@ bool is_wrapper_program(std::string_view word) {
                     "else", "do", "{", "linkerd-await"});
 }
 
+/// Returns the length of the `$(…)` or the backquoted command at the start of `text`, or else 0.
+std::size_t length_of_substitution(std::string_view text) {
+  if (text.starts_with('`')) return std::min(text.find('`', 1), text.size() - 1) + 1;
+  if (!text.starts_with("$(")) return 0;
+  std::size_t length = 2;
+  for (int depth = 1; depth > 0 && length < text.size(); ++length) {
+    if (text[length] == '(') ++depth;
+    if (text[length] == ')') --depth;
+  }
+  return length;
+}
+
 /// Splits a shell script into simple commands, without quotes and comments. Nothing is expanded.
 std::vector<CommandWords> commands_of_script(std::string_view script) {
   std::vector<CommandWords> commands(1);
@@ -58,11 +70,15 @@ std::vector<CommandWords> commands_of_script(std::string_view script) {
     const char c = script[i];
     if (c == '\\' && quote != '\'' && i + 1 < script.size()) {
       if (script[++i] != '\n') word += script[i];
+    } else if (const auto length = quote == '\'' ? 0 : length_of_substitution(script.substr(i))) {
+      word += "$_";  // Its output is as unknown as a variable's value.
+      i += length - 1;
     } else if (quote == 0 ? c == '"' || c == '\'' : c == quote) {
       quote = quote == 0 ? c : '\0';
     } else if (quote == 0 && c == '#' && word.empty()) {
       i = std::min(script.find('\n', i), script.size()) - 1;
-    } else if (quote != 0 || !contains(" \t\r\n;&|()", {&c, 1})) {
+    } else if (quote != 0 || (c == '&' && word.ends_with('>')) ||
+               !contains(" \t\r\n;&|()", {&c, 1})) {
       word += c;
     } else {
       if (!word.empty()) commands.back().push_back(std::exchange(word, {}));
@@ -79,28 +95,36 @@ bool is_start_command(std::span<const std::string> arguments) {
   return command != arguments.end() && is_one_of(*command, {"start", "start-single-node"});
 }
 
-bool starts_node(std::span<const std::string> words, int shells = 0) {
+/// Holds what a container's command does, as far as its words show.
+struct NodeStarts {
+  std::vector<NodeCommand> nodes;  ///< Several if a script has branches.
+  bool changes_folder = false;
+};
+
+void find_starts(std::span<const std::string> words, NodeStarts& found, int shells = 0) {
+  if (std::ranges::any_of(words, [](auto& word) { return word == "cd" || word == "pushd"; }))
+    found.changes_folder = true;
   const auto is_known = [](const auto& w) { return is_node_program(w) || is_shell_program(w); };
   auto program = std::find_if(words.begin(), words.end(),
                               [](const auto& word) { return !contains(word, "="); });
   if (program != words.end() && is_wrapper_program(*program)) {
     program = std::find_if(program, words.end(), is_known);
   }
-  if (program == words.end() || !is_known(*program)) return false;
+  if (program == words.end() || !is_known(*program)) return;
   const std::span<const std::string> arguments{program + 1, words.end()};
-  if (is_node_program(*program) && is_start_command(arguments)) return true;
-  if (arguments.empty() || shells >= kNestedShellsMax) return false;
-  if (is_node_program(*program) && arguments.front() != "shell") return false;
+  if (is_node_program(*program) && is_start_command(arguments))
+    return found.nodes.push_back({{program, words.end()}});
+  if (arguments.empty() || shells >= kNestedShellsMax) return;
+  if (is_node_program(*program) && arguments.front() != "shell") return;
   const auto flag = std::find_if(arguments.begin(), arguments.end(), [](const auto& word) {
     return word.starts_with('-') && !word.starts_with("--") && contains(word, "c");
   });
-  if (flag == arguments.end()) return starts_node(arguments, shells + 1);  // bash cockroach.sh …
+  if (flag == arguments.end())
+    return find_starts(arguments, found, shells + 1);  // bash cockroach.sh …
   const auto script =
       std::find_if(flag, arguments.end(), [](const auto& word) { return !word.starts_with('-'); });
-  if (script == arguments.end()) return false;
-  const auto commands = commands_of_script(*script);
-  return std::any_of(commands.begin(), commands.end(),
-                     [&](const auto& command) { return starts_node(command, shells + 1); });
+  if (script == arguments.end()) return;
+  for (const auto& command : commands_of_script(*script)) find_starts(command, found, shells + 1);
 }
 
 /// Recognises a node by its flags when the entry point is unknown, as in a renamed image.
@@ -112,34 +136,53 @@ bool are_flags_of_a_node(const CommandWords& words) {
   return (has("--join") || has("start-single-node")) && (has("--insecure") || has("--certs-dir"));
 }
 
+NodeStarts starts_of(const ContainerSpec& container) {
+  CommandWords words = container.command;
+  words.insert(words.end(), container.args.begin(), container.args.end());
+  NodeStarts found;
+  find_starts(words, found);
+  if (container.command.empty() && is_start_command(words) &&
+      (is_node_image(container.image) || are_flags_of_a_node(words)))
+    found.nodes.push_back({words});
+  return found;
+}
+
+/// Returns whether `word` is a variable that may hold flags, because it is not the value of
+/// `before`.
+bool may_hide_flags(std::string_view before, std::string_view word) {
+  const bool takes_value = before.starts_with("--") && !contains(before, "=") &&
+                           is_one_of(before.substr(before.rfind('-') + 1),
+                                     {"addr", "attrs", "cache", "dir", "file", "host", "join",
+                                      "locality", "log", "memory", "name", "offset", "port"});
+  return word.starts_with('$') && !takes_value;
+}
+
 }  // namespace
 
 NodeEvidence node_evidence(const ContainerSpec& container) {
-  CommandWords words = container.command;
-  words.insert(words.end(), container.args.begin(), container.args.end());
-  const bool by_image = is_node_image(container.image);
-  if (starts_node(words)) return NodeEvidence::command;
-  if (container.command.empty() && is_start_command(words) &&
-      (by_image || are_flags_of_a_node(words))) {
-    return NodeEvidence::command;
-  }
-  return by_image && (words.empty() || container.has_node_port) ? NodeEvidence::image
-                                                                : NodeEvidence::none;
+  if (!starts_of(container).nodes.empty()) return NodeEvidence::command;
+  const bool is_default = container.command.empty() && container.args.empty();
+  return is_node_image(container.image) && (is_default || container.has_node_port)
+             ? NodeEvidence::image
+             : NodeEvidence::none;
 }
 
-std::vector<std::string> stores_of(const ContainerSpec& container) {
-  std::string text;
-  for (const auto& word : container.command) text += word + " ";
-  for (const auto& word : container.args) text += word + " ";
-  if (!text.empty() && node_evidence(container) != NodeEvidence::command) return {};
-  // The whole script is read, because `$(…)` may stand between the node's flags.
-  NodeCommand node;
-  for (auto& command : commands_of_script(text)) {
-    // The short form of --store may belong to another program, as in `hostname -s`.
-    if (std::ranges::count(command, "start") == 0) std::erase(command, "-s");
-    node.words.insert(node.words.end(), command.begin(), command.end());
+Result<std::vector<std::string>> stores_of(const ContainerSpec& container) {
+  const auto hidden = [](const char* why) { return Error{ErrorCode::unsupported, why}; };
+  const auto starts = starts_of(container);
+  if (starts.nodes.empty()) return hidden("the pod's command does not show `cockroach start`");
+  auto paths = starts.nodes.front().stores();
+  for (const auto& node : starts.nodes) {
+    if (node.stores() != paths) return hidden("its script has several ways to name the stores");
+    if (std::ranges::adjacent_find(node.words, may_hide_flags) != node.words.end())
+      return hidden("a variable in the node's command may name a store");
   }
-  return node.stores();
+  for (const auto& path : paths) {
+    if (contains(path, "$")) return hidden("the path of a store has a variable");
+    if (starts.changes_folder && !path.empty() && !path.starts_with('/'))
+      return hidden("its script changes the folder, and the path of a store is relative");
+  }
+  return paths;
 }
 
 bool runs_faultline(const ContainerSpec& container) {

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "common/base/result.hpp"
+
 namespace faultline::chaos::kubernetes {
 
 /// Describes what one container runs, according to the spec of its pod.
@@ -24,9 +26,9 @@ enum class NodeEvidence : std::uint8_t { none, image, command };
 /// mere mention of the name, as in a connection string or a registry, does not count.
 [[nodiscard]] NodeEvidence node_evidence(const ContainerSpec& container);
 
-/// Returns the paths of the node's stores, as `NodeCommand::stores` does. There are none if the
-/// spec does not show the node's command, as with a start script in a file.
-[[nodiscard]] std::vector<std::string> stores_of(const ContainerSpec& container);
+/// Returns the paths of the node's stores, as `NodeCommand::stores` does. Fails if the spec
+/// does not show them, as with a start script in a file or with flags in a variable.
+[[nodiscard]] Result<std::vector<std::string>> stores_of(const ContainerSpec& container);
 
 /// Returns whether the container runs one of Faultline's own programs.
 [[nodiscard]] bool runs_faultline(const ContainerSpec& container);

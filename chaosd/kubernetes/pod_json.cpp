@@ -139,26 +139,33 @@ bool volume_is(const json& pod, const std::string& name, std::string_view source
 }
 
 /// Returns the stores that the node's command names, and notes in `place` what they are on.
-std::vector<Store> read_stores(const json& pod, const json& container, Pod& place) {
+Stores read_stores(const json& pod, const json& container, Pod& place) {
   const bool has_claim = std::ranges::any_of(list_at(container, "volumeMounts"), [&](auto& mount) {
     return volume_is(pod, text_at(mount, "name"), "persistentVolumeClaim");
   });
   std::filesystem::path folder = text_at(container, "workingDir");
   if (folder.empty()) folder = "/cockroach";  // That of CockroachDB's image.
+  const auto paths = stores_of(spec_of_container(pod, container));
+  if (!paths) return paths.error();
   std::vector<Store> stores;
-  for (const auto& path : stores_of(spec_of_container(pod, container))) {
-    if (contains(path, "$")) return {};
+  for (const auto& path : *paths) {
     const json* mount =
         path.empty() ? nullptr : mount_of(container, (folder / path).lexically_normal());
-    // Another image has another folder, and a variable may hide the flag.
-    if (mount == nullptr && has_claim && !path.empty() && !path.starts_with('/')) return {};
-    stores.push_back({path, mount != nullptr});
+    // Another image has another folder.
+    if (mount == nullptr && has_claim && !path.empty() && !path.starts_with('/'))
+      return Error{ErrorCode::unsupported,
+                   "the pod does not show in which folder " + path + " lies"};
+    auto& store = stores.emplace_back(Store{path, mount != nullptr});
     if (mount == nullptr) continue;
-    const std::string name = text_at(*mount, "name");
-    if (volume_is(pod, name, "emptyDir") || volume_is(pod, name, "ephemeral")) {
-      place.store_ends_with_pod = true;
-    } else if (stores.size() == 1 && volume_is(pod, name, "persistentVolumeClaim")) {
-      place.volume = text_at(*mount, "mountPath");
+    const auto is = [&](const char* source) {
+      return volume_is(pod, text_at(*mount, "name"), source);
+    };
+    store.ends_with_pod = is("emptyDir") || is("ephemeral");
+    if (is("persistentVolumeClaim")) {
+      if (stores.size() == 1) place.volume = text_at(*mount, "mountPath");
+    } else if (!store.ends_with_pod && !is("hostPath")) {
+      return Error{ErrorCode::unsupported,
+                   "the volume of " + path + " is not of a kind that is known to last"};
     }
   }
   return stores;

@@ -45,17 +45,21 @@ void add_reason(FaultView& view, const std::string& reason) {
 /// CockroachDB exits with a code of its own after a drain. A signal's means that it was killed: by
 /// the runtime after the grace period, or by the kernel when a script in front of it had ended.
 void note_how_it_stopped(FaultRecord& record, const TargetInfo& target) {
+  const bool has_script = target.script != StartScript::none;
+  const std::string remedy =
+      target.script == StartScript::of_image
+          ? "the image's script does that only in its first run, so restart the container once"
+          : "start it with exec";
   if (target.exit_code >= 128) {
     record.view.killed = true;
-    record.view.degraded = target.behind_script
-                               ? "it was killed without a drain, as the script that starts it did "
-                                 "not pass SIGTERM on and wait; start it with exec"
-                               : "it was killed, as it had not drained within " +
-                                     std::to_string(record.grace.count()) + " s";
-  } else if (target.behind_script) {
+    record.view.degraded = has_script ? "it was killed without a drain, as the script that starts "
+                                        "it did not pass SIGTERM on and wait; " +
+                                            remedy
+                                      : "it was killed, as it had not drained within " +
+                                            std::to_string(record.grace.count()) + " s";
+  } else if (has_script) {
     record.view.degraded =
-        "cannot tell whether it drained or was killed, as a script gets its SIGTERM; start it with "
-        "exec";
+        "cannot tell whether it drained or was killed, as a script gets its SIGTERM; " + remedy;
   }
 }
 

@@ -85,7 +85,7 @@ Result<std::vector<api::PlannedRisk>> risks_of_ending(const TargetInfo& target, 
                                           "and the fault could not be reverted; " + remedy};
   };
   if (target.removed_when_down) return lost("it was made with --rm", "create it without --rm");
-  for (const auto& store : target.stores) {
+  for (const auto& store : target.stores ? *target.stores : std::vector<Store>{}) {
     if (store.survives_stop) continue;
     const char* const where = target.pod ? " is on no volume" : " is in memory (tmpfs)";
     return lost(store.path.empty() ? "it has a store in memory (type=mem)"
@@ -93,11 +93,11 @@ Result<std::vector<api::PlannedRisk>> risks_of_ending(const TargetInfo& target, 
                 "give the store a disk");
   }
   std::vector<api::PlannedRisk> risks;
-  if (!target.undescribed.empty()) {
+  if (!target.stores) {
     risks.push_back({api::Risk::unknown_impact,
                      {},
                      "cannot tell whether the stores of " + target.name +
-                         " survive its end: " + target.undescribed});
+                         " survive its end: " + target.stores.error().message});
   }
   if (!target.in_namespaces.empty()) {
     risks.push_back({api::Risk::other_containers,

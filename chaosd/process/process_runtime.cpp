@@ -212,8 +212,9 @@ Result<TargetInfo> ProcessRuntime::inspect(const std::string& id, Deadline) {
 Result<TargetInfo> ProcessRuntime::examine(const std::string& id, Deadline deadline) {
   auto target = inspect(id, deadline);
   if (!target) return target;
+  target->stores = std::vector<Store>{};
   for (const auto& path : NodeCommand{(*find(id))->argv}.stores()) {
-    target->stores.push_back({path, !path.empty()});
+    target->stores->push_back({path, !path.empty()});
   }
   return target;
 }

@@ -29,7 +29,6 @@ struct Pod {
   std::string machine = {};       ///< Kubernetes' node; empty: it is not scheduled.
   std::string architecture = {};  ///< Of the machine, as "amd64"; empty: not known.
   std::string waiting = {};       ///< Why the kubelet does not start the container, in its words.
-  bool store_ends_with_pod = false;  ///< A store is on a volume that is deleted with the pod.
 };
 
 /// Objects that another engine makes a fault from, as JSON.

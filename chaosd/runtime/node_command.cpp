@@ -162,7 +162,9 @@ Result<std::vector<std::string>> places_of_process(std::int64_t pid, const std::
   }
   const auto words = split(*arguments, '\0');
   for (const auto& path : NodeCommand{{words.begin(), words.end()}}.stores()) {
-    places.push_back(mount_under(real_path(process + "/root", folder / path), *mountinfo));
+    places.push_back(path.empty()
+                         ? "ramfs / -"
+                         : mount_under(real_path(process + "/root", folder / path), *mountinfo));
   }
   return places;
 }

@@ -24,7 +24,15 @@ struct Store {
   std::string path;            ///< As its command has it; empty for a store of the type mem.
   bool survives_stop = false;  ///< False if it is in memory that ends with the run.
   std::optional<StoreVolume> volume = {};  ///< Empty: it is on no volume.
+  bool ends_with_pod = false;              ///< Its volume is deleted with the pod.
 };
+
+/// The stores of a node, of which there is at least one, or why they are not known.
+using Stores = Result<std::vector<Store>>;
+
+/// Says what gets a container's SIGTERM in place of the node, which sees it only if that passes it
+/// on.
+enum class StartScript : std::uint8_t { none, of_user, of_image };
 
 /// The present state of a target. Only containers and processes that opted in are listed.
 struct TargetInfo {
@@ -51,9 +59,9 @@ struct TargetInfo {
   // Of the node in a container, read from its running process.
   std::string undescribed = {};          ///< Why these are not known; empty: they are.
   std::vector<std::int64_t> ports = {};  ///< Of its traffic with nodes and SQL clients.
-  bool behind_script = false;            ///< SIGTERM reaches it only if a script passes it on.
+  StartScript script = StartScript::none;
   // Only Runtime::examine() finds these.
-  std::vector<Store> stores = {};
+  Stores stores = Error{ErrorCode::unavailable, "they were not looked for"};
   std::string cgroup = {};                      ///< The folder with its I/O limits.
   std::vector<std::string> in_network = {};     ///< Other containers in its network namespace,
   std::vector<std::string> in_namespaces = {};  ///< in any of its namespaces,

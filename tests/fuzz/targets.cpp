@@ -73,7 +73,8 @@ void run_docker(std::string_view input) {
   const auto node = chaos::read_node(*document, *document);
   const auto command = node ? node->command : chaos::configured_command(*document);
   (void)command.ports();
-  chaos::add_surroundings(target, *document, command, {"", wire::text_at(*document, "mount")},
+  chaos::add_surroundings(target, *document, command,
+                          std::vector<std::string>{"", wire::text_at(*document, "mount")},
                           {*document});
   (void)chaos::cgroup_folder(input, "c0ffee");
   (void)chaos::in_networks(*document, {"IPAddress"});

@@ -16,6 +16,7 @@ faultline_test(unit_chaosd_life LABEL unit ONE_THREAD
     kubernetes/pod_fault_test.cpp lifecycle/crash_test.cpp lifecycle/fault_ending_test.cpp lifecycle/guard_test.cpp
     lifecycle/journal_test.cpp lifecycle/lever_test.cpp lifecycle/lost_journal_test.cpp lifecycle/mark_folder_test.cpp
     lifecycle/node_return_test.cpp lifecycle/outcome_test.cpp lifecycle/random_life_test.cpp lifecycle/vigil_test.cpp
+    planning/blinded_plans_test.cpp
     planning/fault_check_test.cpp planning/plan_test.cpp planning/rehearsal_test.cpp runtime/several_hosts_test.cpp store/audit_test.cpp
     targets/selection_test.cpp targets/target_board_test.cpp
   LINKS faultline_chaosd)

@@ -99,7 +99,7 @@ struct FakeWorld {
     targets[id] = {name, id, "run-" + run, ContainerState::running, {}, {name, "10.0.0." + run}};
     targets[id].gateways = {"10.0.0.254"};
     targets[id].ports = {26257};
-    targets[id].stores = {{"/data", true, StoreVolume{"volume", name}}};
+    targets[id].stores = std::vector<Store>{{"/data", true, StoreVolume{"volume", name}}};
     if (kind == RuntimeKind::kubernetes)
       targets[id].pod = Pod{"crdb", "db", "/data", 2000, 4096, 64};
     return targets[id];

@@ -67,7 +67,8 @@ TEST(DockerRuntime, TheNodeIsReadFromItsProcessOnceInEachRun) {
   net::AddressBook book;
   FakeEngine engine{[&](const std::string& request) -> FakeEngine::Answer {
     if (!request.ends_with("/top")) return {200, fixture("running.json")};
-    return {200, R"({"Processes":[["root","9","8",")" + command + R"("]]})"};
+    return {200, R"({"Titles":["UID","PID","PPID","CMD"],"Processes":[["root","9","8",")" +
+                     command + R"("]]})"};
   }};
   const auto runtime = runtime_of(engine, book);
   EXPECT_THAT(runtime->inspect(kId, in(60s))->ports, IsEmpty());

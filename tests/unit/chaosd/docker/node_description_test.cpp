@@ -46,6 +46,7 @@ TEST(NodeCommand, StoresInEverySpelling) {
 
 json top_of(const std::vector<std::string>& commands) {
   json top;
+  top["Titles"] = {"UID", "PID", "PPID", "CMD"};
   int pid = 100;
   for (const auto& command : commands) {  // Each is the parent of the next.
     ++pid;
@@ -57,19 +58,34 @@ json top_of(const std::vector<std::string>& commands) {
 
 TEST(ReadNode, FindsTheOneNodeAndWhetherAScriptIsInFrontOfIt) {
   const std::string node = "cockroach start --insecure";
-  EXPECT_FALSE(read_node(top_of({node}), {})->behind_script);
-  EXPECT_FALSE(read_node(top_of({"/sbin/docker-init -- " + node, node}), {})->behind_script);
+  EXPECT_EQ(read_node(top_of({node}), {})->script, StartScript::none);
+  EXPECT_EQ(read_node(top_of({"/sbin/docker-init -- " + node, node}), {})->script,
+            StartScript::none);
   const auto wrapped = read_node(top_of({"sh -c " + node, node}), {});
-  EXPECT_TRUE(wrapped->behind_script);
+  EXPECT_EQ(wrapped->script, StartScript::of_user);
+  EXPECT_EQ(read_node(top_of({"bash /cockroach/cockroach.sh start-single-node", node}), {})->script,
+            StartScript::of_image);
   EXPECT_EQ(wrapped->pid, 102);
   EXPECT_FALSE(read_node(top_of({"sh -c sleep 9; " + node, "sleep 9"}), {}));
   EXPECT_FALSE(read_node(top_of({node, node}), {}));
   EXPECT_FALSE(read_node(json::parse(R"({"Processes":[1,[],null]})"), {}));
 }
 
+TEST(ReadNode, FindsTheColumnsOfBusyBoxByTheirTitles) {
+  auto top = json::parse(R"({"Titles": ["PID", "USER", "TIME", "COMMAND"], "Processes": [
+      ["70", "root", "0:00", "{run.sh} /bin/sh /run.sh"],
+      ["77", "1000", "0:09", "{main} /cockroach/cockroach start --insecure"]]})");
+  const auto node = read_node(top, json::parse(R"({"State": {"Pid": 70}})"));
+  EXPECT_EQ(node->pid, 77);
+  EXPECT_EQ(node->script, StartScript::of_user);
+  top["Titles"][0] = "ID";
+  EXPECT_FALSE(read_node(top, {}));
+}
+
 json container(const std::string& name, const std::string& type, const std::string& source) {
   auto one = json::parse(fixture("running.json"));
   one["Id"] = one["Name"] = name;
+  one["HostConfig"]["AutoRemove"] = false;
   one["Mounts"] = {{{"Type", type},
                     {"Name", "v"},
                     {"Source", source},
@@ -81,13 +97,14 @@ json container(const std::string& name, const std::string& type, const std::stri
 TargetInfo with_mount(const std::string& type, const std::string& mount,
                       const std::vector<json>& others = {}) {
   TargetInfo target;
-  add_surroundings(target, container("db", type, "/mnt/disk/db"), {}, {"/cgroup", mount}, others);
+  add_surroundings(target, container("db", type, "/mnt/disk/db"), {},
+                   std::vector<std::string>{"/cgroup", mount}, others);
   return target;
 }
 
 TEST(Surroundings, AStoreSurvivesUnlessItsMemoryEndsWithTheRun) {
   const auto survives = [](const char* type, const char* mount) {
-    return with_mount(type, mount).stores.at(0).survives_stop;
+    return with_mount(type, mount).stores->at(0).survives_stop;
   };
   EXPECT_TRUE(survives("volume", "overlay / /"));
   EXPECT_TRUE(survives("bind", R"(tmpfs / /my\040data)"));
@@ -97,11 +114,11 @@ TEST(Surroundings, AStoreSurvivesUnlessItsMemoryEndsWithTheRun) {
 }
 
 TEST(Surroundings, OnlyTheMountThatHasTheStoreIsItsVolume) {
-  EXPECT_EQ(with_mount("bind", R"(ext4 /db /my\040data)").stores.at(0).volume,
+  EXPECT_EQ(with_mount("bind", R"(ext4 /db /my\040data)").stores->at(0).volume,
             (StoreVolume{"bind", "/mnt/disk/db"}));
-  EXPECT_EQ(with_mount("volume", R"(ext4 /db /my\040data)").stores.at(0).volume,
+  EXPECT_EQ(with_mount("volume", R"(ext4 /db /my\040data)").stores->at(0).volume,
             (StoreVolume{"volume", "v"}));
-  EXPECT_EQ(with_mount("volume", "overlay / /").stores.at(0).volume, std::nullopt);
+  EXPECT_EQ(with_mount("volume", "overlay / /").stores->at(0).volume, std::nullopt);
 }
 
 TEST(Surroundings, OtherContainersOnItsDiskAndInItsNamespacesAreNamed) {

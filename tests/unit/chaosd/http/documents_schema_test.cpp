@@ -81,6 +81,8 @@ class DocumentSchema : public ::testing::Test {
       compare<typename T::value_type>(schema, place);
     } else if constexpr (requires { value.emplace_back(); }) {
       compare<typename T::value_type>(shape_of(schema, "array", place).items, place);
+    } else if constexpr (std::is_enum_v<T>) {
+      compare<wire::OpenEnum<T>>(schema, place);
     } else if constexpr (requires { value.spelling; }) {
       const auto& names = kNames<typename T::Known>;
       const auto described = shape_of(schema, "string", place).enumerators;

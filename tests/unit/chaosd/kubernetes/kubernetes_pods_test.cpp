@@ -102,27 +102,32 @@ TEST(NodeContainer, TheVolumeIsTheOneThatHoldsTheStore) {
            {"--store=path=cockroach-data,size=100Gi", "/cockroach/cockroach-data/"},
            {"--cache $(expr $LIMIT / 4)MiB --store \"/data/n1\"", "/data"},
            {"-s /data --store=/logs", "/data"},
+           {"& backup --store=/logs", "/cockroach/cockroach-data/"},
+           {"--locality $(where --store=/logs) 2>&1 --store=/data", "/data"},
            {"--store=/database", ""}}) {
     EXPECT_EQ(node_with("exec cockroach start " + flags).pod->volume, volume) << flags;
   }
 }
 
 TEST(NodeContainer, AStoreThatTheSpecDoesNotShowIsNotGuessed) {
-  for (const char* script : {"/scripts/run.sh", "cockroach start --store=$DATA",
-                             "cd /data; cockroach start --store=n1"}) {
+  for (const char* script :
+       {"/scripts/run.sh", "cockroach start --store=$DATA", "cd /data; cockroach start --store=n1",
+        "cd /tmp; cockroach start", "cockroach start --insecure $FLAGS",
+        "cockroach start `cat /flags`",
+        "if a; then cockroach start -s /data; else cockroach start -s /tmp; fi"}) {
     const auto node = node_with(script);
-    EXPECT_TRUE(node.stores.empty()) << script;
+    EXPECT_FALSE(node.stores) << script;
     EXPECT_EQ(node.pod->volume, "") << script;
   }
 }
 
 TEST(NodeContainer, AStoreEndsWithItsContainerOrPodUnlessItsVolumeLasts) {
-  EXPECT_FALSE(node_with("cockroach start --store=/tmp/n1").stores.at(0).survives_stop);
-  EXPECT_FALSE(node_with("cockroach start --store=type=mem,size=1GiB").stores.at(0).survives_stop);
-  EXPECT_FALSE(node_with("cockroach start").pod->store_ends_with_pod);
+  EXPECT_FALSE(node_with("cockroach start --store=/tmp/n1").stores->at(0).survives_stop);
+  EXPECT_FALSE(node_with("cockroach start --store=type=mem,size=1GiB").stores->at(0).survives_stop);
+  EXPECT_FALSE(node_with("cockroach start").stores->at(0).ends_with_pod);
   const auto scratch = node_with("cockroach start", "emptyDir");
-  EXPECT_TRUE(scratch.stores.at(0).survives_stop);
-  EXPECT_TRUE(scratch.pod->store_ends_with_pod);
+  EXPECT_TRUE(scratch.stores->at(0).survives_stop);
+  EXPECT_TRUE(scratch.stores->at(0).ends_with_pod);
   EXPECT_EQ(scratch.pod->volume, "");
 }
 

@@ -59,7 +59,7 @@ TEST_F(Rehearsals, AContainerThatIsRemovedWhenDownIsNeverStopped) {
 }
 
 TEST_F(Rehearsals, ANodeWithAnyStoreInMemoryIsNeverStopped) {
-  world.at("n1").stores.push_back({"/second", false});
+  world.at("n1").stores->push_back({"/second", false});
   expect_refused_where(may_end, ErrorCode::conflict, "its store /second is in memory");
 }
 
@@ -80,10 +80,9 @@ TEST_F(Rehearsals, NoPortIsGuessed) {
 }
 
 TEST_F(Rehearsals, NoVolumeIsGuessed) {
-  world.at("n1").stores.front().volume.reset();
+  world.at("n1").stores->front().volume.reset();
   expect_refused_where(of_disk, ErrorCode::unsupported, "its store /data is on no volume");
-  world.at("n1").stores.clear();
-  world.at("n1").undescribed = "no helper";
+  world.at("n1").stores = Error{ErrorCode::unsupported, "no helper"};
   expect_refused_where(of_disk, ErrorCode::unsupported, "its store is not known: no helper");
   EXPECT_THAT(risks_of(FaultKind::kill, Risk::unknown_impact),
               HasSubstr("cannot tell whether the stores of n1 survive"));
