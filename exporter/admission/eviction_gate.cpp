@@ -74,6 +74,12 @@ std::vector<api::GateProblem> unseen_pods(const PodList& list, const ClusterSnap
   const auto add = [&](const std::string& sentence) {
     problems.push_back(problem_of(api::GateProblemKind::unseen_pods, sentence));
   };
+  const bool is_overridden = list.is_overridden && *list.is_overridden;
+  if (!list.is_overridden) {
+    add("the gate cannot tell whether the label " + std::string{kOverrideLabel} +
+        " turns it off, because the namespace " + options.space + " cannot be read (" +
+        list.is_overridden.error().message + ")");
+  }
   const auto database = find_database(list, snapshot, options);
   std::vector<NodeId> unlabelled;
   std::vector<NodeId> unchecked;
@@ -85,7 +91,7 @@ std::vector<api::GateProblem> unseen_pods(const PodList& list, const ClusterSnap
     if (!has_labels) unlabelled.push_back(node->id);
     if (pod.owner_kind == "DaemonSet" || pod.owner_kind == "ReplicaSet")
       replaced_unasked.push_back(node->id);
-    if (list.is_overridden || pod.labels.contains(kOverrideLabel)) unchecked.push_back(node->id);
+    if (is_overridden || pod.labels.contains(kOverrideLabel)) unchecked.push_back(node->id);
   }
   auto unplaced = database.unplaced;
   std::erase_if(unplaced, [&](NodeId id) {
@@ -103,7 +109,7 @@ std::vector<api::GateProblem> unseen_pods(const PodList& list, const ClusterSnap
   }
   if (!unchecked.empty()) {
     add("the gate does not check " + node_names(unchecked) + ", because " +
-        (list.is_overridden ? "the namespace " + options.space + " has" : "their pods have") +
+        (is_overridden ? "the namespace " + options.space + " has" : "their pods have") +
         " the label " + kOverrideLabel);
   }
   if (std::ssize(unplaced) > guessed) {

@@ -54,8 +54,9 @@ void GateHistory::add(const Review& review, GateResult result, WaitingPod pod) {
     const bool goes_on = known != all.end() && now < known->second.forget_at;
     pod.stop.since = goes_on ? known->second.stop.since : now;
     pod.stop.enforced = result == GateResult::denied;
+    const bool is_repeated = has_waited || (goes_on && !known->second.is_only_eviction);
     pod.is_only_eviction =
-        !has_waited && pod.stop.enforced && review.operation == GateOperation::eviction;
+        !is_repeated && pod.stop.enforced && review.operation == GateOperation::eviction;
     pod.last = now;
     pod.forget_at = now + retries_within(review.operation, now - pod.stop.since);
     // Two pods that never use their yes must not take turns in front of a third.

@@ -99,7 +99,7 @@ Result<PodList> PodSource::read(Deadline deadline) {
     namespace_due_ = now + kNamespaceIsReadEvery;
     const auto text = server_.get("/api/v1/namespaces/" + server_.space(), deadline);
     const auto object = text ? wire::parse_json(*text) : text.error();
-    if (object) is_overridden_ = labels_in(*object).contains(kOverrideLabel);
+    is_overridden_ = object ? Result{labels_in(*object).contains(kOverrideLabel)} : object.error();
   }
   list.is_overridden = is_overridden_;
   return list;

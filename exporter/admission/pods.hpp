@@ -35,7 +35,8 @@ struct Pod {
 /// Holds all pods in the namespace of the nodes.
 struct PodList {
   std::vector<Pod> pods;
-  bool is_overridden = false;  ///< The namespace has the label that turns the gate off.
+  /// Whether the namespace has the label that turns the gate off, or why that is not known.
+  Result<bool> is_overridden = Error{ErrorCode::unavailable, "it has not been read"};
 
   /// Returns whether the pod with this uid exists and is not terminating.
   [[nodiscard]] bool stays(const std::string& uid) const;
@@ -52,7 +53,7 @@ class PodSource final : public poll::Source<PodList> {
 
  private:
   kube::ApiServer server_;
-  bool is_overridden_ = false;
+  Result<bool> is_overridden_ = PodList{}.is_overridden;
   SteadyTime namespace_due_ = SteadyTime::min();
 };
 

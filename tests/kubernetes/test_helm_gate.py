@@ -86,7 +86,8 @@ def test_each_replica_has_webhooks_of_its_own_and_only_the_exporter_records_or_w
     for hook in chart[WEBHOOKS]["webhooks"]:
         own = {"exporter": ["exporter"], "second": ["gate"]}.get(hook["name"].split(".")[0])
         assert answering(hook) == (own or ["exporter", "gate"])
-        assert hook["clientConfig"]["service"]["path"] == ("/review" if own else "/present")
+        decides = own or hook["failurePolicy"] == "Fail"
+        assert hook["clientConfig"]["service"]["path"] == ("/review" if decides else "/present")
     assert selected(
         chart["PodDisruptionBudget", "faultline-gate"]["spec"]["selector"]["matchLabels"]
     ) == set(pods)

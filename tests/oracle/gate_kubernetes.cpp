@@ -132,7 +132,7 @@ void Kubernetes::refuse(Request& request, const std::string& answer) {
 }
 
 exporter::PodList Kubernetes::list_pods() const {
-  exporter::PodList list;
+  exporter::PodList list{{}, false};
   for (const auto& [host, pod] : pods_) {
     list.pods.push_back({.space = "crdb",
                          .name = pod_name(host),

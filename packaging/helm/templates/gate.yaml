@@ -78,20 +78,22 @@ metadata:
   {{- end }}
 # Kubernetes asks each replica, and a pod goes if neither denies it. If it chose one of them, then
 # for 40 seconds after the loss of a machine, half of the evictions would meet no answer and pass.
-# The two webhooks without a prefix only show that some replica answers.
+# The two webhooks without a prefix go to any replica. The one that fails closed must get a decision,
+# because the others ignore a replica that crashes or hangs during a review.
 webhooks:
   {{- range $prefix, $port := dict "exporter." 443 "second." 444 "" 445 }}
-  {{- $webhook := include "faultline.webhook" (list $ $ca $port (empty $prefix | ternary "/present" "/review")) }}
+  {{- $path := empty $prefix | ternary "/present" "/review" }}
+  {{- $closed := and (eq $mode "enforce") (empty $prefix) }}
   # An eviction does not carry its pod's labels, so failing closed would hold up all other pods too.
   - name: {{ $prefix }}evictions.gate.faultline.io
     failurePolicy: Ignore
-    {{- $webhook | nindent 4 }}
+    {{- include "faultline.webhook" (list $ $ca $port $path) | nindent 4 }}
     rules:
       - {operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods/eviction]}
   # A rollout ignores disruption budgets, so it must wait while no replica answers.
   - name: {{ $prefix }}rollouts.gate.faultline.io
-    failurePolicy: {{ and (eq $mode "enforce") (empty $prefix) | ternary "Fail" "Ignore" }}
-    {{- $webhook | nindent 4 }}
+    failurePolicy: {{ $closed | ternary "Fail" "Ignore" }}
+    {{- include "faultline.webhook" (list $ $ca $port ($closed | ternary "/review" $path)) | nindent 4 }}
     rules:
       - {operations: [DELETE], apiGroups: [""], apiVersions: [v1], resources: [pods]}
     objectSelector:

@@ -374,5 +374,25 @@ TEST(Review, OnlyOneThatNamesAPodIsRead) {
   for (const auto* body : {"", "[]", "{}", "null"}) EXPECT_FALSE(exporter::read_review(body));
 }
 
+TEST_F(GatedCluster, ANamespaceThatCannotBeReadIsNotTakenForUnlabelled) {
+  is_namespace_overridden = Error{ErrorCode::forbidden, "forbidden"};
+  watch(1s);
+  EXPECT_THAT(problems(), HasSubstr("the namespace crdb cannot be read (forbidden)"));
+}
+
+TEST_F(GatedCluster, AReplicaKeepsAnOldWaitThatItInherits) {
+  ASSERT_EQ(evict("db-1"), allowed);
+  auto& old = other_note.emplace().waiting.emplace_back();
+  const auto since = old.stop.since = wall() - 2h;
+  old.stop.pod = "db-2";
+  old.forget_at = wall() + 1min;
+  watch(1s);
+  ASSERT_EQ(evict("db-2"), denied);
+  other_note.reset();
+  watch(2s);
+  ASSERT_EQ(shown.size(), 1U);
+  EXPECT_EQ(shown.front().since, since);
+}
+
 }  // namespace
 }  // namespace faultline::test::gating

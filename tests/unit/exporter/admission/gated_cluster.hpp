@@ -126,7 +126,7 @@ class GatedCluster : public testing::Test,
   exporter::GateOptions options;
   std::map<std::string, exporter::Pod> running;
   bool are_pods_readable = true;
-  bool is_namespace_overridden = false;
+  Result<bool> is_namespace_overridden = false;
   bool does_store_hang = false;
   bool is_dry_run = false;
   exporter::GateOperation operation = exporter::GateOperation::eviction;
