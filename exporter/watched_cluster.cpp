@@ -108,8 +108,8 @@ void WatchedCluster::read_again(const questions::ImpactQuestion& question) {
   if (!basis) return;
   if (basis->looks.lacks_ranges(asked, now)) collectors_->placement.pace().hurry();
   if (now < collectors_->next_gauges.load()) return;
-  const bool pages = basis->followers.pages_until < asked;
-  const bool status = basis->followers.lacks_status(asked, now);
+  const bool pages = basis->lacks_pages(asked);
+  const bool status = basis->lacks_status(asked, now);
   if (pages) collectors_->metrics.pace().hurry();
   if (status) collectors_->kv_status.pace().hurry();
   if (pages || status) collectors_->next_gauges = now + kMetrics.fast;

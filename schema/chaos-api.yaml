@@ -1191,6 +1191,18 @@ components:
         checking:
           type: boolean
           description: Only with `wait=false`. The forecast is there, and the answer may still become yes.
+        conditions:
+          type: array
+          description: The conditions of the exporter's answer, as in impact.schema.json. Empty if it gave none.
+          items:
+            type: object
+            required: [name, claim, state, evidence, age_ms]
+            properties:
+              name: {type: string}
+              claim: {type: string}
+              state: {type: string, enum: [holds, assumed, fails, unknown]}
+              evidence: {type: string}
+              age_ms: {type: [integer, "null"]}
         targets:
           type: array
           items:

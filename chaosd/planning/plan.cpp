@@ -162,6 +162,7 @@ Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
     plan.awaits_raft_gauges = awaits_raft_gauges(*impact);
     add_ranges(plan.risks, *impact);
   }
+  if (!spares_nodes(input) && all_nodes_known && impact) plan.conditions = impact->conditions;
   const std::size_t broken = spares_nodes(input) ? 0 : nodes_of(input).size();
   if (input.nodes_known >= 2 && broken * 2 > input.nodes_known) {
     plan.risks.push_back({Risk::majority_of_nodes, std::nullopt,

@@ -141,6 +141,13 @@ void Capture::conclude(questions::Cluster& cluster) {
   write(std::move(line));
 }
 
+void Capture::note_assumptions(const json& assumptions) {
+  auto line = line_since(clock_.steady());
+  auto& results = line["assumptions"] = json::object();
+  for (const auto& one : assumptions) results[one.at("name").get<std::string>()] = one.at("result");
+  write(std::move(line));
+}
+
 std::string Capture::finish() {
   auto line = line_since(began_);
   line["end"] = is_full_ ? "full" : "whole";

@@ -42,6 +42,8 @@ class Capture final : public sources::Transport {
   void begin(const exporter::ClusterConfig& cluster);
   /// Records Faultline's current conclusions about the cluster.
   void conclude(questions::Cluster& cluster);
+  /// Records the results of `assumptions_json`, without the sentences, which may contain names.
+  void note_assumptions(const nlohmann::json& assumptions);
   /// Writes the last line and returns the file's bytes. Nothing is recorded afterwards.
   [[nodiscard]] std::string finish();
 

@@ -51,6 +51,7 @@ std::string advice_for(ErrorCause obstacle, const observe::ReadingTimes& looks) 
 DirectSource::DirectSource(exporter::ClusterConfig cluster, Patience patience, Purpose purpose,
                            sources::Transport* transport)
     : patience_(std::move(patience)),
+      transport_(transport),
       collect_{.is_examination = purpose == Purpose::examination},
       cluster_("", std::move(cluster),
                {.book = book_, .clock = clock_, .collect = collect_, .transport = transport}) {
@@ -92,7 +93,7 @@ Result<std::vector<std::string>> DirectSource::refusals() {
   const bool was_read = snapshot_ && health_of(*snapshot_, "gossip").read_at;
   const auto deadline = clock_.steady() + (was_read ? patience_.longest : kAfterSilence);
   for (const auto& address : config.sql) {
-    found = sql::refusals(*dial(address), deadline);
+    found = sql::refusals(*dial(address), config.login.user, deadline);
     if (found) break;
   }
   return found;
@@ -127,7 +128,8 @@ bool DirectSource::keep_watching(Deadline deadline) {
 Result<sql::Rows> DirectSource::query(const std::string& statement) {
   constexpr milliseconds kAttempt{2'000};
   sources::Roster roster{cluster_.config().sql, {}};
-  sources::GatewaySession session{"doctor", roster, sessions(), kAttempt, false};
+  const auto dial = transport_ != nullptr ? transport_->sessions("doctor", sessions()) : sessions();
+  sources::GatewaySession session{"doctor", roster, dial, kAttempt, false};
   return session.query(statement, clock_.steady() + (2 * kAttempt));
 }
 
@@ -160,7 +162,9 @@ ClusterSource::Reply<typename Request::Answer> DirectSource::await_answer(const 
     if (const auto read = state(); !read) return read.error();
   }
   for (;; published_.wait({}, clock_.steady() + kLookEvery)) {
-    auto attempt = questions::ask(cluster_, request, {asked_, patience_now()});
+    auto attempt =
+        questions::ask(cluster_, request,
+                       {.asked = asked_, .wait_max = patience_now(), .sees_reservations = false});
     if (!attempt) continue;
     if (!attempt->has_value()) {
       const Error& error = attempt->error();

@@ -66,6 +66,7 @@ class DirectSource final : public ClusterSource {
   [[nodiscard]] sql::SessionFactory sessions();
 
   const Patience patience_;
+  sources::Transport* const transport_;
   const SystemClock clock_;
   net::AddressBook book_;
   const exporter::CollectorConfig collect_;

@@ -12,6 +12,7 @@
 #include "cli/maintenance/steady_yes.hpp"
 #include "cli/maintenance/stop_answer.hpp"
 #include "cli/program/program.hpp"
+#include "cli/view/advice_text.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
@@ -23,6 +24,7 @@ namespace {
 
 struct Question {
   bool is_decommission = false;
+  bool explains = false;
   std::vector<std::string> nodes;
   std::vector<std::string> locality;
   DirectFlags direct;
@@ -114,8 +116,9 @@ Status check_reserving(ClusterSource& cluster, Session& session, const Question&
                "cannot use --reserve: " + open.error().message};
 }
 
-int print_answer(const Session& session, const CanIAnswer& answer) {
-  session.print(answer_text(answer, session.paint()), answer_json(answer));
+int print_answer(const Session& session, const Question& question, const CanIAnswer& answer) {
+  const auto conditions = question.explains ? "\n" + conditions_text(answer, session.paint()) : "";
+  session.print(answer_text(answer, session.paint()) + conditions, answer_json(answer));
   return exit_code_of_answer(answer);
 }
 
@@ -137,7 +140,7 @@ int wait_for_yes(ClusterSource& cluster, const Session& session, const Question&
     if (!answer && !may_pass(answer.error())) return fail(answer.error());
     const auto news =
         wait.hear(answer ? *answer : unknown_answer(answer.error().message), asked, clock.steady());
-    if (wait.is_over()) return print_answer(session, wait.answer());
+    if (wait.is_over()) return print_answer(session, question, wait.answer());
     if (!news.empty() && session.wants_json()) std::fputs((news + "\n").c_str(), stderr);
     if (!news.empty()) session.say(news);
     if (is_output_gone()) return kCouldNotRun;
@@ -155,7 +158,7 @@ int can_i(Session& session, const Question& question) {
       return fail(can.error());
     if (question.waits()) return wait_for_yes(cluster, session, question);
     const auto answer = answer_from(cluster, question, true);
-    return answer ? print_answer(session, *answer) : fail(answer.error());
+    return answer ? print_answer(session, question, *answer) : fail(answer.error());
   });
 }
 
@@ -169,6 +172,8 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
       ->delimiter(',');
   question->direct.add_to(command);
   add_locality(command, question->locality, "All nodes in this locality, such as zone=b");
+  command.add_flag("--explain", question->explains,
+                   "Show each condition of a yes, with its evidence and age");
   auto* wait = add_duration(command, "--wait", question->wait,
                             "Ask until the answer has been yes for --stable, at most this long");
   add_duration(command, "--stable", question->stable, "With --wait: how long yes must hold")
@@ -193,11 +198,10 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
 void add_can_i(Program& program) {
   const std::string of_stop =
       "It exits with 0 for yes, with 1 for no, and with 3 if it cannot tell. Every node that a\n"
-      "yes depends on must renew its liveness record after you ask, which takes up to 5 s.\n"
+      "yes depends on must renew its liveness record after you ask, which takes a few seconds.\n"
       "The answer comes from a running faultline-exporter (--exporter) or, with --url or a\n"
       "--cockroach flag, from the cluster itself, which takes longer with many ranges.\n"
-      "--output json: {answer: yes|no|unknown, reason, wait_for, note, impact}, where impact is as "
-      "in\n"
+      "--output json: {answer: yes|no|unknown, reason, wait_for, note, conditions, impact}, as in\n"
       "schema/impact.schema.json. --reserve needs an exporter, and adds reservation and kept.";
   auto& group = program.add_group("can-i", "Ask before you do something to the cluster");
   add_question(program, group, "stop", "Say whether nodes can be stopped without an outage")

@@ -20,6 +20,7 @@ CanIAnswer answer_of(const client::Received<Impact>& impact) {
   answer.ranges_total = impact.ranges_total;
   answer.placement_age = impact.placement_age;
   answer.pending = impact.pending;
+  answer.conditions = impact.conditions;
   answer.details["impact"] = impact.document;
   return answer;
 }
@@ -48,6 +49,9 @@ nlohmann::json answer_json(const CanIAnswer& answer) {
                    {"reason", answer.reason},
                    {"wait_for", answer.wait_for},
                    {"note", answer.note}});
+  // They are passed on as they came, with any state that only a newer exporter knows.
+  if (document.contains("impact") && document["impact"].contains("conditions"))
+    document["conditions"] = document["impact"]["conditions"];
   return document;
 }
 

@@ -80,6 +80,21 @@ std::string closing_lines(const Advice& answer) {
   return text + "The range descriptors were read " + duration_text(age) + " ago.\n";
 }
 
+std::string conditions_text(const Advice& answer, Paint paint) {
+  if (answer.conditions.empty())
+    return "No conditions came with this answer; an exporter sends them from 0.4.0 on.\n";
+  std::vector<std::vector<Cell>> rows{{{"STATE"}, {"AGE"}, {"CONDITION AND EVIDENCE"}}};
+  for (const auto& one : answer.conditions) {
+    const auto other = one.state == ConditionState::fails ? Tone::bad : Tone::warning;
+    rows.push_back({{std::string{to_string(one.state)},
+                     one.state == ConditionState::holds ? Tone::good : other},
+                    {one.age ? duration_text(*one.age) : "-"},
+                    {printable(one.claim)}});
+    rows.push_back({{""}, {""}, {"  " + printable(one.evidence), Tone::faint}});
+  }
+  return table(rows, paint);
+}
+
 std::string quorum_loss_lines(const Impact& impact) {
   constexpr std::int64_t kRangesMax = 10;
   std::string text;

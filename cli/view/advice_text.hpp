@@ -14,6 +14,8 @@ namespace faultline::cli {
 [[nodiscard]] std::string answer_line(const Advice& answer, Paint paint);
 /// Returns what to do, the note, and the age of the range descriptors if that is a minute or more.
 [[nodiscard]] std::string closing_lines(const Advice& answer);
+/// Lists the conditions of a yes, each with its state, the age of its evidence, and that evidence.
+[[nodiscard]] std::string conditions_text(const Advice& answer, Paint paint);
 /// Lists the tables and the first ranges that would lose quorum.
 [[nodiscard]] std::string quorum_loss_lines(const Impact& impact);
 /// Lists what Faultline cannot know about a decommission.

@@ -84,7 +84,8 @@ struct Plan {
   std::optional<Forecast> forecast;
   wire::OpenEnum<ImpactAnswer> answer;  ///< Is the plan safe? `guard` says whether it is allowed.
   bool checking = false;  ///< The caller did not want to wait, and the answer may still become yes.
-  FAULTLINE_FIELDS(plan_hash, targets, risks, guard, forecast, answer, checking);
+  std::vector<SafetyCondition> conditions = {};  ///< Those of the exporter's answer.
+  FAULTLINE_FIELDS(plan_hash, targets, risks, guard, forecast, answer, checking, conditions);
 
   /// Computes `answer` as chaosd would today if an earlier release of chaosd sent none.
   void fill_missing_fields();

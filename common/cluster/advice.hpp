@@ -7,6 +7,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
+#include "common/cluster/impact.hpp"
 #include "common/cluster/names.hpp"
 
 namespace faultline {
@@ -25,6 +26,7 @@ struct Advice {
   std::optional<std::int64_t> ranges_total;
   std::optional<milliseconds> placement_age;
   bool pending = false;  ///< Evidence is on its way that may change the answer.
+  std::vector<SafetyCondition> conditions = {};
   static constexpr int kVersion = 1;
 };
 
@@ -40,8 +42,8 @@ struct RestartPlan : Advice {
   std::vector<RestartBatch> batches;
   std::vector<NodeId> blocked;   ///< Stopping any one of these would cost a range its quorum.
   std::vector<NodeId> left_out;  ///< These nodes already count as gone.
-  FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, batches,
-                   blocked, left_out);
+  FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
+                   batches, blocked, left_out);
 };
 
 /// The unit of failure that a database may survive. Each level is contained in the next.
@@ -84,8 +86,8 @@ struct DatabaseSurvival {
 struct Survival : Advice {
   std::optional<SurvivalLevel> require;
   std::vector<DatabaseSurvival> databases;
-  FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, require,
-                   databases);
+  FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
+                   require, databases);
 };
 
 /// Says whether the other nodes can take the replicas of `nodes`.
@@ -97,8 +99,8 @@ struct Decommission : Advice {
   std::optional<std::int64_t> bytes_to_move;
   std::optional<std::int64_t> bytes_free;
   std::vector<std::string> cannot_know;
-  FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, nodes,
-                   takers, replicas_to_move, ranges_without_place, bytes_to_move, bytes_free,
+  FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
+                   nodes, takers, replicas_to_move, ranges_without_place, bytes_to_move, bytes_free,
                    cannot_know);
 };
 

@@ -46,6 +46,19 @@ struct ImpactReason {
   FAULTLINE_FIELDS(code, sentence, nodes, count);
 };
 
+/// Says what is known of a condition. Only `holds` and `assumed` allow a yes.
+FAULTLINE_ENUM(ConditionState, unknown, fails, assumed, holds);
+
+/// One of the conditions of a yes, which exporter/safety/conditions.cpp lists.
+struct SafetyCondition {
+  std::string name;
+  std::string claim;  ///< The condition in words, for people.
+  ConditionState state = ConditionState::unknown;
+  std::string evidence = {};             ///< What was seen, or what is assumed and why.
+  std::optional<milliseconds> age = {};  ///< Of the oldest evidence; empty if it has no time.
+  FAULTLINE_FIELDS(name, claim, state, evidence, age);
+};
+
 /// What would become of the ranges: the answer of GET /api/v1/impact, field by field
 /// schema/impact.schema.json, which documents each one. An empty optional is null there
 /// and means unknown, never zero.
@@ -75,11 +88,12 @@ struct Impact {
   std::string wait_for;
   std::string note;
   bool pending = false;  ///< Evidence is on its way that may change the answer.
+  std::vector<SafetyCondition> conditions = {};
   static constexpr int kVersion = 1;
   FAULTLINE_FIELDS(boot, at, valid, reason, placement_age, nodes, fault, from, ranges_total,
                    lease_lost, quorum_lost, quorum_lost_already, under_replicated, system_ranges,
                    ranges, truncated, can_lose_nodes_after, sentence, tables, answer,
-                   answer_sentence, reasons, wait_for, note, pending);
+                   answer_sentence, reasons, wait_for, note, pending, conditions);
 };
 
 }  // namespace faultline

@@ -23,6 +23,9 @@ inline constexpr milliseconds kClockOffsetMax{500};
 inline constexpr milliseconds kGaugesCountedEvery{10'000};
 inline constexpr milliseconds kStatusWrittenEvery = kGaugesCountedEvery;
 
+/// A connection whose packets are lost counts as failed within this time. Recorded: 8 to 12 s.
+inline constexpr milliseconds kCutShowsWithin{12'000};
+
 /// After this time a store's replicas are replaced. Cluster setting `server.time_until_store_dead`.
 inline constexpr milliseconds kStoreDeadAfter{300'000};
 /// A returned store gets no leases for this long. Cluster setting

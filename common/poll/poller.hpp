@@ -62,6 +62,7 @@ struct ReadHealth {
   SteadyTime began = {};                    ///< Of the last good read.
   ErrorCode code = ErrorCode::unavailable;  ///< Of `error`.
   ErrorCause cause = ErrorCause::other;     ///< Of `error`.
+  SqlState sqlstate = {};                   ///< Of `error`.
 };
 
 /// The last good part, with its age, and how the last read went.
@@ -243,6 +244,7 @@ class Poller final : public Pace {
     } else {
       reading_.health.code = result.error().code;
       reading_.health.cause = result.error().cause;
+      reading_.health.sqlstate = result.error().sqlstate;
       reading_.health.error = result.error().message;  // The last good part stays, with its age.
     }
     return news;

@@ -197,7 +197,7 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
       with_load(compose(inventory, nodes, opinions, std::move(verdict), readings, previous, now),
                 load, previous);
 
-  auto basis = basis_of(nodes, caught_up.kept.histories, opinions, readings);
+  auto basis = basis_of(nodes, caught_up.kept.histories, caught_up.kept.links, opinions, readings);
   basis.followers = std::move(caught_up.followers);
   auto contents =
       count_contents(before.contents, snapshot.ranges_total ? basis.placement : nullptr);
@@ -225,6 +225,8 @@ Memory after_clock_step(Memory memory, milliseconds step) {
     shift(contact.silent_since);
     shift(contact.container_ended_at);
   }
+  memory.catch_up.links.cut_since += step;
+  for (auto& [id, evidence] : memory.catch_up.links.of_node) shift(evidence.counted_at);
   auto& opinions = memory.opinions;
   shift(opinions.doubted_since);
   shift(opinions.native_more_since);

@@ -305,6 +305,7 @@ DoubtedFollowers without_waiting(const CatchUp& awaited, milliseconds limit) {
   DoubtedFollowers followers;
   followers.rests_on = "This answer rests on --catch-up.limit, which ends the wait after " +
                        report::duration(limit) + ", although " + awaited.sentence;
+  followers.unstuck_rests_on = followers.rests_on;
   return followers;
 }
 
@@ -320,6 +321,7 @@ SteadyTime serves_until(const std::optional<poll::Reading<Part>>& reading) {
 
 void date_gauges(DoubtedFollowers& followers, const RaftBacklog& backlog, const Nodes& nodes,
                  const Readings& readings, milliseconds watched, WallTime now) {
+  if (backlog.counted_after != WallTime::max()) followers.counted_after = backlog.counted_after;
   followers.pages_until = serves_until(readings.metrics);
   if (backlog.uses_status || !backlog.unread.empty())
     followers.status_until = serves_until(readings.kv_status);
@@ -337,6 +339,9 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
                          const Readings& readings, milliseconds limit, WallTime now) {
   restart_after_gap(memory, !nodes.views.empty() && !nodes.counts.cut_off, now);
   memory.histories = follow_returns(std::move(memory.histories), nodes, opinions, readings, now);
+  memory.links = follow_links(memory.links, nodes, memory.histories, readings, now);
+  for (const auto id : memory.links.mended)
+    memory.histories.at(id).away = TimeAway{.since = now, .until = now, .needs_proof = true};
   auto found = read_raft_gauges(memory, nodes, opinions, readings, now);
   compare_with_usual(found, memory);
   follow_stuck_writes(memory, found, readings, now);
@@ -353,7 +358,7 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
   auto& wait = memory.wait;
   describe_catch_up(followers, found, wait, memory.stuck);
   if (!stuck.empty()) catch_up.state = CatchUpState::behind;
-  followers.doubted.insert(stuck.begin(), stuck.end());
+  followers.stuck = {stuck.begin(), stuck.end()};
   if (catch_up.state == CatchUpState::behind) stalls.sentence = catch_up.sentence;
   wait.snapshots_most = std::max(wait.snapshots_most, catch_up.snapshots.value_or(0));
   wait.entries_most = std::max(wait.entries_most, catch_up.entries_behind.value_or(0));

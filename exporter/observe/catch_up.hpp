@@ -29,6 +29,7 @@ struct CatchUpWait {
 /// Holds what the catch-up rule keeps from one run of the observer to the next.
 struct CatchUpMemory {
   NodeHistories histories;
+  Links links;
   ProgressByFollower progress;
   std::optional<WallTime> looked_at;
   WallTime watched_since;  ///< Since when the cluster has been watched without a gap.

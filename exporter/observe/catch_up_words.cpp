@@ -13,11 +13,6 @@ namespace faultline::observe {
 
 namespace {
 
-std::string few_node_names(const std::vector<NodeId>& nodes) {
-  constexpr std::size_t kNamedMax = 5;
-  return nodes.size() > kNamedMax ? counted(std::ssize(nodes), "node") : node_names(nodes);
-}
-
 std::string backlog_words(const CatchUp& catch_up, const CatchUpFindings& found,
                           const CatchUpWait& wait) {
   const auto& backlog = found.backlog;
@@ -104,20 +99,17 @@ std::string leftovers_sentence(const StuckWrites& stuck) {
          ", because the count has stayed level and nothing else shows stuck writes";
 }
 
-std::string what_a_yes_rests_on(const CatchUpFindings& found, const StuckWrites& stuck,
-                                bool is_awaited) {
+std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
   const auto& backlog = found.backlog;
   std::string text;
   const auto add = [&](const std::string& more) { text += (text.empty() ? "" : ". ") + more; };
-  if (const auto why = why_gauges_cannot_tell(found, found.stays_unread || !is_awaited);
-      !why.empty()) {
+  if (const auto why = why_gauges_cannot_tell(found, true); !why.empty()) {
     add("It is not certain that all replicas have caught up, because " + why +
         "; this answer rests on liveness, and on waiting for a minute after a node has returned");
   } else if (!backlog.has_flow_states) {
     add("That replicas have caught up rests on raftlog_behind and the snapshot queue, because "
         "this release has no raft_flows metrics");
   }
-  if (!stuck.leftovers().empty()) add(leftovers_sentence(stuck));
   if (is_awaited) return text;
   if (backlog.sum.snapshots > 0)
     add("This answer takes " + counted(backlog.sum.snapshots, "pending snapshot") +
@@ -134,6 +126,11 @@ std::string what_a_yes_rests_on(const CatchUpFindings& found, const StuckWrites&
 
 }  // namespace
 
+std::string few_node_names(const std::vector<NodeId>& nodes) {
+  constexpr std::size_t kNamedMax = 5;
+  return nodes.size() > kNamedMax ? counted(std::ssize(nodes), "node") : node_names(nodes);
+}
+
 void describe_catch_up(DoubtedFollowers& followers, const CatchUpFindings& found,
                        const CatchUpWait& wait, const StuckWrites& stuck) {
   auto& catch_up = followers.catch_up;
@@ -147,7 +144,12 @@ void describe_catch_up(DoubtedFollowers& followers, const CatchUpFindings& found
       catch_up.entries_behind = backlog.sum.entries;
   }
   if (catch_up.is_awaited()) catch_up.sentence = waiting_sentence(catch_up, found, wait);
-  followers.rests_on = what_a_yes_rests_on(found, stuck, catch_up.is_awaited());
+  followers.rests_on = what_a_yes_rests_on(found, catch_up.is_awaited());
+  auto& unstuck = followers.unstuck_rests_on;
+  if (!backlog.unread.empty())
+    unstuck = "Stuck writes may not show, because " + why_gauges_cannot_tell(found, true);
+  if (!stuck.leftovers().empty())
+    unstuck += (unstuck.empty() ? "" : ". ") + leftovers_sentence(stuck);
   if (const auto& nodes = stuck.nodes(); !nodes.empty()) {
     catch_up.sentence += (catch_up.sentence.empty() ? "" : "; ") + few_node_names(nodes) +
                          (nodes.size() == 1 ? " reports" : " report") +

@@ -37,15 +37,19 @@ bool has_lost_address(const NodeView& node, const Nodes& nodes) {
   });
 }
 
+bool lists_stores(NodeId node, const sources::PlacementPart* placement) {
+  return placement != nullptr && std::ranges::any_of(placement->stores, [&](const auto& one) {
+           return one.second == node;
+         });
+}
+
 /// Returns whether the node's status, which is read with the descriptors, lacks a store that has
 /// voters. The node's metrics page may be older than its last start, or out of reach.
 bool lacks_store(NodeId node, const sources::PlacementPart* placement, const StoreOwners& owners) {
-  const auto is_its = [&](const auto& listed) { return listed.second == node; };
-  if (placement == nullptr || std::ranges::none_of(placement->stores, is_its)) return false;
-  return std::ranges::any_of(owners, [&](const auto& store) {
-    return is_its(store) && !placement->stores.contains(store.first) &&
-           placement->groups.replicas_on(store.first).voters > 0;
-  });
+  return lists_stores(node, placement) && std::ranges::any_of(owners, [&](const auto& store) {
+           return store.second == node && !placement->stores.contains(store.first) &&
+                  placement->groups.replicas_on(store.first).voters > 0;
+         });
 }
 
 /// Returns whether the node may have just restarted, possibly without one of its stores. Its
@@ -66,24 +70,6 @@ bool may_have_just_restarted(NodeId node, const Contact& contact, const NodeHist
          });
 }
 
-/// Returns whether the node may miss the writes of leaders that it cannot connect to. That is no
-/// concern on the larger side of a complete split: the other side cannot commit to a range whose
-/// majority is on this side. If any node still reaches both sides, the other side can commit.
-bool suffers_from_cut(NodeId node, const Nodes& nodes) {
-  const auto& cuts = nodes.connectivity.cuts;
-  std::set<NodeId> beyond;
-  for (const auto& cut : cuts) {
-    if (cut.a == node || cut.b == node) beyond.insert(cut.a == node ? cut.b : cut.a);
-  }
-  if (beyond.empty()) return false;
-  const auto here = std::ranges::count_if(nodes.views, [&](const NodeView& one) {
-    return is_expected(one) && may_be_up(one) && !beyond.contains(one.id);
-  });
-  const auto across = std::ranges::count_if(
-      cuts, [&](const Cut& cut) { return beyond.contains(cut.a) != beyond.contains(cut.b); });
-  return here <= std::ssize(beyond) || across != here * std::ssize(beyond);
-}
-
 Footing footing_of(const NodeView& node, const NodeHistory& history, const Nodes& nodes,
                    const Opinions& opinions, const Readings& readings) {
   const auto* placement = last_good(readings.placement);
@@ -95,7 +81,7 @@ Footing footing_of(const NodeView& node, const NodeHistory& history, const Nodes
   const bool is_sound =
       is_up(node) && node.process.ready != false && !has_lost_address(node, nodes) &&
       !may_have_just_restarted(node.id, nodes.kept.contacts.at(node.id), history, readings) &&
-      !lacks_store(node.id, placement, opinions.owners) && !suffers_from_cut(node.id, nodes) &&
+      !lacks_store(node.id, placement, opinions.owners) &&
       std::ranges::none_of(opinions.kept.lost_stores, may_miss);
   const bool in_doubt = !is_sound && may_be_up(node) && (up || !is_lost(node.liveness));
   return {node.id,  is_expected(node),
@@ -145,6 +131,8 @@ ReadingTimes looks_of(const Readings& readings, bool is_whole) {
     looks.chaosd_error = chaosd->health.error;
     looks.chaosd_answers = chaosd->health.code == ErrorCode::upstream;
   }
+  looks.has_chaosd = readings.containers.has_value();
+  if (looks.has_chaosd) looks.chaosd_read_at = readings.containers->health.read_at;
   const auto& metrics = readings.metrics;
   looks.pages_missing = metrics && metrics->health.ok && metrics->part->in_turns;
   const auto& placement = readings.placement;
@@ -169,8 +157,8 @@ ReadingTimes looks_of(const Readings& readings, bool is_whole) {
 
 }  // namespace
 
-ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories, const Opinions& opinions,
-                     const Readings& readings) {
+ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories, const Links& links,
+                     const Opinions& opinions, const Readings& readings) {
   ImpactBasis basis;
   basis.anything_read = nodes.counts.anything_read;
   basis.liveness_known = nodes.counts.confirmed;
@@ -199,12 +187,23 @@ ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories, const O
     footing.address = node.address;
     footing.locality = node.locality;
     footing.started_at = history.started_at;
+    footing.is_readiness_read = node.process.ready.has_value();
+    footing.are_stores_read = lists_stores(node.id, basis.placement.get()) ||
+                              (node.replication.valid && node.replication.ranges_counted);
+    if (links.of_node.contains(node.id)) footing.links = links.of_node.at(node.id);
+    // The ends of several cuts catch up together, once the last cut has ended.
+    if (links.cut.contains(node.id)) footing.links.state = LinkEvidence::State::broken;
     add_absences(basis.absences, node, readings);
     const bool answers = node.process.state == ProcessState::reachable;
     const bool is_unread = !node.replication.read_at || (node.http_address && !node.process.ready);
     if (readings.metrics && answers && is_unread) basis.looks.pages_missing = true;
   }
   return basis;
+}
+
+bool ImpactBasis::lacks_links() const {
+  return std::ranges::any_of(
+      nodes, [](const Footing& node) { return node.up && node.links.is_in_doubt(); });
 }
 
 std::string doubt(const ImpactBasis& basis, bool stores_known, WallTime now) {

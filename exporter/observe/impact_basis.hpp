@@ -10,6 +10,7 @@
 #include "common/cluster/impact.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/snapshot.hpp"
+#include "exporter/observe/links.hpp"
 #include "exporter/observe/quorum.hpp"
 #include "exporter/sources/placement.hpp"
 
@@ -34,6 +35,9 @@ struct Footing {
   std::string locality = {};
   std::optional<WallTime> started_at = {};  ///< By the node's own clock.
   bool is_surely_down = false;              ///< It is known to be down, not just unreachable.
+  bool is_readiness_read = false;
+  bool are_stores_read = false;  ///< Its page or its status has listed its stores.
+  LinkEvidence links = {};
 };
 
 /// A node that counts as gone, even if it still serves.
@@ -62,6 +66,8 @@ struct ReadingTimes {
   bool chaosd_answers = false;    ///< chaosd sent that error, so it runs and may begin a fault.
   bool nothing_listens = false;   ///< The only known address refuses connections.
   bool are_replicas_missing = false;
+  bool has_chaosd = false;
+  std::optional<WallTime> chaosd_read_at = {};
 
   /// Returns whether a waiting question needs the descriptors to be read again. A yes takes
   /// seconds, in which missing replicas may be re-created, so they are then read every second.
@@ -74,21 +80,18 @@ struct ReadingTimes {
 /// Says which nodes are up but may be unable to acknowledge writes. catch_up.cpp has the rule.
 struct DoubtedFollowers {
   CatchUp catch_up;
-  std::set<NodeId> doubted;  ///< No answer relies on these nodes.
-  std::string rests_on;      ///< What a yes rests on, if the evidence is weaker than usual.
-  std::string wait_for;      ///< The advice to the user while some nodes are doubted.
+  std::set<NodeId> doubted;               ///< These nodes may lack writes.
+  std::set<NodeId> stuck;                 ///< These nodes report stuck writes.
+  std::optional<WallTime> counted_after;  ///< Of the oldest gauges; empty if none were read.
+  std::string rests_on;          ///< What a yes rests on, if the evidence is weaker than usual.
+  std::string unstuck_rests_on;  ///< The same for the evidence that no writes are stuck.
+  std::string wait_for;          ///< The advice to the user while some nodes are doubted.
   /// The two sources of Raft gauges are good for questions that were asked up to these times.
   SteadyTime pages_until = SteadyTime::max();
   SteadyTime status_until = SteadyTime::max();
   bool first_pages_due = false;
   /// By this time, every node's status will have the gauges that a returned node waits for.
   std::optional<WallTime> status_due = {};
-
-  /// Returns whether a question needs the nodes' status to be read again. A question that waits for
-  /// the next gauges needs that repeatedly, even if the last read has failed.
-  [[nodiscard]] bool lacks_status(SteadyTime asked, SteadyTime now) const {
-    return status_due || status_until < (catch_up.state == CatchUpState::checking ? now : asked);
-  }
 };
 
 /// Holds the observer's latest view of the cluster, from which all safety answers are computed. It
@@ -112,6 +115,19 @@ struct ImpactBasis {
   ReadingTimes looks = {};
   DoubtedFollowers followers = {};
   std::string reservations_unknown = {};  ///< If not empty: why the reservations are unknown.
+
+  /// Returns whether a question needs the nodes' pages to be read again.
+  [[nodiscard]] bool lacks_pages(SteadyTime asked) const {
+    return followers.pages_until < asked || lacks_links();
+  }
+  /// Returns the same for their status. A question that waits for the next gauges needs that
+  /// repeatedly, even if the last read has failed.
+  [[nodiscard]] bool lacks_status(SteadyTime asked, SteadyTime now) const {
+    const bool waits = followers.catch_up.state == CatchUpState::checking || lacks_links();
+    return followers.status_due || followers.status_until < (waits ? now : asked);
+  }
+  /// Returns whether a newer count of some node's connections could allow a yes.
+  [[nodiscard]] bool lacks_links() const;
 };
 
 /// Returns the nodes that count as up in the cluster's verdict.
@@ -120,7 +136,8 @@ struct ImpactBasis {
 /// Builds the basis from one run of the observer. It agrees with the cluster's verdict: while
 /// doubts are on hold, a node that may be up counts as up in both. Pure.
 [[nodiscard]] ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories,
-                                   const Opinions& opinions, const Readings& readings);
+                                   const Links& links, const Opinions& opinions,
+                                   const Readings& readings);
 
 /// Returns why answers computed from `basis` cannot be trusted, or an empty string if they can.
 /// `stores_known` says whether every replica is on a store whose node is known.

@@ -10,20 +10,29 @@
 
 namespace faultline::observe {
 
-std::optional<StoreGauges> gauges_of(NodeId id, const Readings& readings, WallTime now) {
+std::optional<StoreGauges> gauges_on_page(NodeId id, const Readings& readings, WallTime now) {
   const auto* page = page_of(id, readings, now);
   if (page != nullptr && page->vars && page->read_at <= now + kReadMeanwhile) {
     return StoreGauges{&*page->vars, page->read_at - timings::kGaugesCountedEvery};
   }
+  return std::nullopt;
+}
+
+std::optional<StoreGauges> gauges_in_status(NodeId id, const Readings& readings, WallTime now) {
   const auto* status = fresh(readings.kv_status, now, kKvStatusAgeMax);
   if (status == nullptr || !readings.kv_status) return std::nullopt;
   const auto node = std::ranges::find(status->nodes, id, &sources::NodeStatus::node);
   const auto& health = readings.kv_status->health;
   const auto asked_at = health.read_at.value_or(now) - time_taken(health);
-  if (node == status->nodes.end() || node->gauges.stores.empty() || asked_at > now)
-    return std::nullopt;
+  if (node == status->nodes.end() || asked_at > now) return std::nullopt;
   return StoreGauges{&node->gauges, asked_at - node->age - timings::kGaugesCountedEvery, true,
                      node->updated_at};
+}
+
+std::optional<StoreGauges> gauges_of(NodeId id, const Readings& readings, WallTime now) {
+  if (const auto page = gauges_on_page(id, readings, now)) return page;
+  const auto status = gauges_in_status(id, readings, now);
+  return status && !status->values->stores.empty() ? status : std::nullopt;
 }
 
 WantedReplicas follow_wanted_replicas(WantedReplicas wanted, std::int64_t computed,

@@ -27,6 +27,11 @@ struct StoreGauges {
 /// that it last wrote to the cluster. Returns nothing if neither is recent.
 [[nodiscard]] std::optional<StoreGauges> gauges_of(NodeId id, const Readings& readings,
                                                    WallTime now);
+/// These two return one source alone. The status may lack the gauges of the stores.
+[[nodiscard]] std::optional<StoreGauges> gauges_on_page(NodeId id, const Readings& readings,
+                                                        WallTime now);
+[[nodiscard]] std::optional<StoreGauges> gauges_in_status(NodeId id, const Readings& readings,
+                                                          WallTime now);
 
 /// Tracks the ranges that have fewer replicas than their zone configuration wants. Descriptors list
 /// only existing replicas; only the gauge `ranges_underreplicated` knows the wanted ones.

@@ -23,6 +23,7 @@ Attempt<Answer> attempt(Cluster& cluster, const AskOptions& options, ImpactQuest
   question.asked = options.asked;
   question.waited = std::chrono::floor<milliseconds>(clock.steady() - options.asked);
   question.ignores_chaosd = options.ignores_chaosd;
+  question.sees_reservations = options.sees_reservations;
   auto basis = *latest;
   basis.reservations_unknown = cluster.reservations().why_unknown(options.asked);
   basis = cluster.reservations().table().applied_to(std::move(basis));

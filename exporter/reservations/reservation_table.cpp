@@ -6,6 +6,7 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/node_history.hpp"
+#include "exporter/safety/conditions.hpp"
 
 namespace faultline::questions {
 
@@ -33,7 +34,8 @@ bool needs_no_reservation(const ImpactBasis& basis, NodeId id, WallTime started)
   if (!basis.liveness_known || node == basis.nodes.end()) return false;
   return !node->expected ||
          (has_restarted(started, node->started_at) && node->up && !node->in_doubt &&
-          !basis.followers.doubted.contains(id) && absence_of(basis, {}, id) == nullptr);
+          !basis.followers.doubted.contains(id) && !basis.followers.stuck.contains(id) &&
+          !node->links.is_in_doubt() && absence_of(basis, {}, id) == nullptr);
 }
 
 Impact refused_for(const Reservation& other, Impact impact) {
@@ -43,6 +45,10 @@ Impact refused_for(const Reservation& other, Impact impact) {
                            "), and a rolling restart shares no node";
   impact.reasons = {{ReasonCode::reserved, impact.answer_sentence, other.nodes}};
   impact.wait_for = "Ask again when that reservation has ended";
+  for (auto& one : impact.conditions) {
+    if (one.name == kNotReserved)
+      one = {one.name, one.claim, ConditionState::fails, impact.answer_sentence};
+  }
   impact.note.clear();
   impact.pending = false;
   return impact;

@@ -6,7 +6,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
-#include "exporter/safety/evidence.hpp"
+#include "exporter/safety/conditions.hpp"
 
 namespace faultline::questions {
 
@@ -274,13 +274,13 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
   if (auto known = check_nodes(basis, question); !known) return known.error();
   Decommission found;
   found.nodes = question.nodes;
-  const auto nodes = begin_advice(found, basis, question, now);
-  if (!nodes) return found;
+  const auto list = begin_advice(found, basis, question, now);
+  if (!list) return found;
   std::set<NodeId> leaving{question.nodes.begin(), question.nodes.end()};
   for (const auto& absence : basis.absences) {
     if (absence.code == ReasonCode::decommissioning) leaving.insert(absence.node);
   }
-  std::ranges::set_difference(nodes->proven, leaving, std::back_inserter(found.takers));
+  std::ranges::set_difference(list->nodes.proven, leaving, std::back_inserter(found.takers));
   const auto moves = MoveCounter{basis, leaving, found.takers}.count();
   const auto names = node_names({leaving.begin(), leaving.end()});
   auto conclusion = moves.replicas == 0 ? Conclusion{AdviceAnswer::yes, "no replica is on " + names}
@@ -288,7 +288,7 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
   found.answer = conclusion.answer;
   found.reason = std::move(conclusion.reason);
   found.wait_for = std::move(conclusion.wait_for);
-  doubt_yes_in_outage(found, basis, question);
+  if (found.answer == AdviceAnswer::yes) confirm_advice(found, *list);
   if (found.answer == AdviceAnswer::yes && moves.users_reduced > 0) {
     found.note += (found.note.empty() ? "" : "; ") + counted(moves.users_reduced, "range") +
                   " of your tables would go on with fewer replicas: only " +

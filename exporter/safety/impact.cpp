@@ -7,7 +7,7 @@
 
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
-#include "exporter/safety/evidence.hpp"
+#include "exporter/safety/conditions.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::questions {
@@ -24,12 +24,13 @@ NodeSet minus(NodeSet nodes, const NodeSet& without) {
 /// Works out which nodes still serve after the fault, and which of them see each other.
 class Aftermath {
  public:
-  Aftermath(const ImpactBasis& basis, const ImpactQuestion& question, NodeSet up)
+  /// `present` holds the nodes of `up` that do not count as gone.
+  Aftermath(const ImpactBasis& basis, const ImpactQuestion& question, const NodeSet& up,
+            NodeSet present)
       : groups_(basis.placement->groups),
         seating_(groups_, basis.stores),
         before_(seating_.attendance(up)),
-        left_(std::move(up)) {
-    std::erase_if(left_, [&](NodeId id) { return absence_of(basis, question, id) != nullptr; });
+        left_(std::move(present)) {
     const NodeSet rest = minus(left_, {question.nodes.begin(), question.nodes.end()});
     const NodeSet here = minus(left_, rest);
     const NodeSet from{question.from.begin(), question.from.end()};
@@ -116,7 +117,7 @@ class Aftermath {
 /// it. Needs descriptors.
 std::int64_t ranges_lost(const ImpactBasis& basis, const ImpactQuestion& question,
                          const std::set<NodeId>& up) {
-  const Aftermath after{basis, question, up};
+  const Aftermath after{basis, question, up, up};
   std::int64_t lost = 0;
   const auto& groups = basis.placement->groups;
   for (std::size_t i = 0; i < groups.size(); ++i) {
@@ -240,16 +241,6 @@ Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
 /// How long any answer waits for readings that are newer than the question.
 constexpr milliseconds kFirstLook{300};
 
-/// Returns whether nodes hang and at most half would be left. Placement hardly matters then.
-bool are_too_few(const NodesByEvidence& nodes, const ImpactBasis& basis, const Impact& impact) {
-  auto left = nodes.awaited;
-  if (impact.fault != ImpactFault::partition) {
-    for (const auto id : impact.nodes) left.erase(id);
-  }
-  return !nodes.hanging.empty() &&
-         2 * std::ssize(left) <= std::ranges::count(basis.nodes, true, &observe::Footing::expected);
-}
-
 std::string advice_after_no(const NodesByEvidence& nodes, const ImpactBasis& basis,
                             const Impact& impact) {
   std::vector<std::string> events;
@@ -309,78 +300,34 @@ ImpactReason reason_for_no(const Impact& impact) {
   return {ReasonCode::quorum_lost, sentence, impact.nodes, impact.quorum_lost};
 }
 
-/// Returns a reason to wait if some range needs a node that may be behind for its quorum.
-std::optional<ImpactReason> needs_catching_up(const Impact& impact, const ImpactBasis& basis,
-                                              const ImpactQuestion& question, std::set<NodeId> up) {
-  const auto& followers = basis.followers;
-  if (std::erase_if(up, [&](NodeId id) { return followers.doubted.contains(id); }) == 0)
-    return std::nullopt;
-  const auto at_stake = ranges_lost(basis, question, up);
-  if (at_stake == 0) return std::nullopt;
-  return ImpactReason{ReasonCode::catching_up,
-                      followers.catch_up.sentence + "; writes to up to " +
-                          counted(at_stake, "range") + " may stall" + without_asked(impact),
-                      followers.catch_up.nodes, at_stake};
-}
-
-/// Sets the answer and its first reason.
-void weigh_evidence(Impact& impact, const ImpactBasis& basis, const ImpactQuestion& question,
-                    const NodesByEvidence& nodes) {
-  const auto cannot_tell = [&](ImpactReason reason, bool pending) {
-    impact.reasons = {std::move(reason)};
-    impact.pending = pending;
-    impact.wait_for = kAskAgainSoon;
-  };
-  const auto lost_with = [&](const auto& up) { return ranges_lost(basis, question, up); };
-  const auto hang = nodes_with_verb(nodes.hanging, "does", "do") + " not answer, and ";
-  if (!impact.valid) {
-    if (are_too_few(nodes, basis, impact)) {
-      return cannot_tell({ReasonCode::not_heard, hang + impact.reason, nodes.hanging}, false);
-    }
-    return cannot_tell({ReasonCode::not_known, impact.reason}, awaits_descriptors(basis));
-  }
-  if (*impact.quorum_lost + *impact.quorum_lost_already > 0 && lost_with(nodes.possible) > 0) {
-    impact.answer = ImpactAnswer::no;
-    impact.reasons = {reason_for_no(impact)};
-    impact.wait_for = advice_after_no(nodes, basis, impact);
-  } else if (const auto at_stake = lost_with(nodes.proven); at_stake > 0) {
-    const bool may_be_yes = lost_with(nodes.awaited) == 0;
-    const auto& named = may_be_yes ? nodes.unheard : nodes.hanging;
-    const auto why = may_be_yes ? unheard_sentence(named) + ", and " : hang;
-    cannot_tell({ReasonCode::not_heard,
-                 why + counted(at_stake, "range") + " may lose quorum" + without_asked(impact),
-                 named, at_stake},
-                may_be_yes);
-  } else if (auto behind = needs_catching_up(impact, basis, question, nodes.proven)) {
-    // Once more nodes have shown life, the ranges may not need the nodes that are behind.
-    const bool may_be_yes = !needs_catching_up(impact, basis, question, nodes.awaited);
-    cannot_tell(std::move(*behind), may_be_yes || awaits_catch_up(basis, question));
-    impact.wait_for = basis.followers.wait_for;
-  } else if (auto missing = unsettled_or_old(basis, question)) {
-    cannot_tell(std::move(*missing), true);
-  } else if (auto moving = may_get_voters(basis, nodes.possible, question.nodes)) {
-    cannot_tell(std::move(*moving), false);
-    impact.wait_for = kAskWhenMoved;
-  } else {
+/// Adds the answer to whether the fault is safe. It is no if some range has no quorum even with all
+/// nodes in doubt up, and yes if no condition fails or is unknown. Otherwise it is `cannot_tell`,
+/// with `pending` set if waiting could still make it a yes. Pure.
+Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion& question) {
+  const auto lost_with = [&](const NodeSet& up) { return ranges_lost(basis, question, up); };
+  const auto list = check_conditions(
+      basis, question, {lost_with, without_asked(impact), {question.nodes}}, impact.at);
+  const auto& nodes = list.nodes;
+  impact.conditions = list.conditions;
+  impact.pending = list.pending;
+  if (!list.obstacle) {
     impact.answer = ImpactAnswer::yes;
     const auto all = "all " + counted(*impact.ranges_total, "range") + " keep their quorum";
     impact.reasons = {
         {ReasonCode::quorum_kept, all + without_asked(impact), impact.nodes, impact.ranges_total}};
-    impact.pending = awaits_pages(basis, question) || awaits_gauges(basis, question);
-    if (impact.can_lose_nodes_after != 0) return;
-    impact.note =
-        "Stop no other node until " + nodes_with_verb(impact.nodes, "is", "are") + " back";
+    if (impact.can_lose_nodes_after == 0)
+      impact.note =
+          "Stop no other node until " + nodes_with_verb(impact.nodes, "is", "are") + " back";
+    if (!list.note.empty()) impact.note += (impact.note.empty() ? "" : ". ") + list.note;
+  } else if (list.obstacle->code == ReasonCode::quorum_lost &&
+             *impact.quorum_lost + *impact.quorum_lost_already > 0) {
+    impact.answer = ImpactAnswer::no;
+    impact.reasons = {reason_for_no(impact)};
+    impact.wait_for = advice_after_no(nodes, basis, impact);
+  } else {
+    impact.reasons = {*list.obstacle};
+    impact.wait_for = list.wait_for;
   }
-}
-
-/// Adds the answer to whether the fault is safe. It is no if some range has no quorum even with all
-/// nodes in doubt up. It is yes if every range has a quorum on the nodes that have shown life since
-/// the question, and the liveness records and descriptors are newer than the question too.
-/// Otherwise it is `cannot_tell`, with `pending` set if waiting could still make it a yes. Pure.
-Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion& question) {
-  const auto nodes = witness_nodes(basis, question);
-  weigh_evidence(impact, basis, question, nodes);
-  if (impact.answer == ImpactAnswer::yes) note_evidence(impact.note, basis);
   const auto& looks = basis.looks;
   const bool is_old = std::min({looks.processes, looks.gossip, looks.ranges}) < question.asked;
   if (is_old && impact.answer != ImpactAnswer::yes && question.waited < kFirstLook) {
@@ -489,7 +436,9 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
     answer.placement_age = std::max(milliseconds{0}, now - *basis.placement_read_at);
   }
   answer.ranges_total = basis.placement->groups.ranges();
-  const Aftermath after{basis, question, up_nodes(basis)};
+  auto present = up_nodes(basis);
+  std::erase_if(present, [&](NodeId id) { return absence_of(basis, question, id) != nullptr; });
+  const Aftermath after{basis, question, up_nodes(basis), std::move(present)};
   const bool stores_known = after.stores_known();
   const bool leases_stay = count_losses(answer, basis.placement->groups, after);
   name_losses(answer, *basis.placement, after);

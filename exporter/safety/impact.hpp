@@ -19,6 +19,7 @@ struct ImpactQuestion {
   milliseconds waited = {};     ///< The time since `asked`.
   bool ignores_chaosd = false;  ///< chaosd's faults and scenarios make no node count as gone.
   milliseconds renewed_within = {};  ///< A liveness renewal this long before `asked` counts too.
+  bool sees_reservations = true;     ///< False for a command that reads the cluster itself.
 };
 
 /// Checks the question's nodes. Fails with `invalid` for an unknown node, and with `unavailable` if

@@ -12,7 +12,7 @@
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
 #include "common/cluster/node_names.hpp"
-#include "exporter/safety/evidence.hpp"
+#include "exporter/safety/conditions.hpp"
 
 namespace faultline::questions {
 
@@ -184,19 +184,17 @@ void conclude_plan(RestartPlan& plan, std::int64_t without_quorum) {
 RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& question,
                          std::size_t max_parallel, WallTime now) {
   RestartPlan plan;
-  const auto nodes = begin_advice(plan, basis, question, now);
-  if (!nodes) return plan;
-  const auto is_proven = [&](NodeId id) { return nodes->proven.contains(id); };
+  const auto list = begin_advice(plan, basis, question, now);
+  if (!list) return plan;
+  const auto is_proven = [&](NodeId id) { return list->nodes.proven.contains(id); };
   const auto lost = observe::count_quorum(*basis.placement, basis.stores, is_proven).without_quorum;
-  if (const auto& catch_up = basis.followers.catch_up; lost == 0 && catch_up.is_awaited()) {
-    plan.reason = catch_up.sentence;
-    plan.wait_for = basis.followers.wait_for;
-    plan.pending = awaits_catch_up(basis, question);
+  if (lost == 0 && list->obstacle) {
+    confirm_advice(plan, *list);
     return plan;
   }
-  plan.pending = plan.pending || awaits_gauges(basis, question);
   const auto& groups = basis.placement->groups;
-  BatchPacker packer{groups, observe::Seating{groups, basis.stores}, nodes->proven, max_parallel};
+  BatchPacker packer{groups, observe::Seating{groups, basis.stores}, list->nodes.proven,
+                     max_parallel};
   NodesByZone zones;
   for (const auto& node : basis.nodes) {
     if (!node.expected) continue;
@@ -212,18 +210,13 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
   // Some ranges have lost the voter that they could spare. Their other voters may move to any node,
   // even a new one, which must then stay up too.
   if (!plan.blocked.empty() && !plan.left_out.empty()) zones.clear();
-  for (const auto& batch : fewest_batches(packer, zones)) {
-    if (auto moving = may_get_voters(basis, nodes->proven, batch)) {
-      plan.batches.clear();
-      plan.reason = std::move(moving->sentence);
-      plan.wait_for = kAskWhenMoved;
-      return plan;
-    }
-    plan.batches.push_back(described(batch, basis));
-  }
-  conclude_plan(plan, lost);
+  const auto batches = fewest_batches(packer, zones);
   if (!plan.left_out.empty()) plan.note = "Left out: " + plan.note;
-  if (!plan.batches.empty()) note_evidence(plan.note, basis);
+  if (!batches.empty() &&
+      !confirm_advice(plan, check_conditions(basis, question, {.batches = batches}, now)))
+    return plan;
+  for (const auto& batch : batches) plan.batches.push_back(described(batch, basis));
+  conclude_plan(plan, lost);
   return plan;
 }
 

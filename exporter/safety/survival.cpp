@@ -6,7 +6,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
-#include "exporter/safety/evidence.hpp"
+#include "exporter/safety/conditions.hpp"
 
 namespace faultline::questions {
 
@@ -284,9 +284,9 @@ Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& questi
                           const api::SurvivalRequest& goal, WallTime now) {
   Survival found;
   found.require = goal.require;
-  const auto nodes = begin_advice(found, basis, question, now);
-  if (!nodes) return found;
-  found.databases = survival_of(basis, nodes->proven);
+  const auto list = begin_advice(found, basis, question, now);
+  if (!list) return found;
+  found.databases = survival_of(basis, list->nodes.proven);
   if (explain_missing_names(found, *basis.placement, goal.databases)) {
     found.databases.clear();
     return found;
@@ -294,11 +294,16 @@ Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& questi
   if (auto chosen = choose_databases(found, goal.databases); !chosen) return chosen.error();
   if (goal.require) {
     weigh_goal(found, *goal.require);
-    doubt_yes_in_outage(found, basis, question);
+    if (found.answer == AdviceAnswer::yes) confirm_advice(found, *list);
   } else {
     found.answer = AdviceAnswer::yes;
     found.reason = "it is known where all " + counted(found.ranges_total.value_or(0), "range") +
                    " have their replicas";
+    // The list says yes of each database that survives.
+    const auto survives = [](const auto& one) { return one.node.survives == AdviceAnswer::yes; };
+    if (basis.verdict.state != VerdictState::unavailable &&
+        std::ranges::any_of(found.databases, survives) && !confirm_advice(found, *list))
+      found.databases.clear();
   }
   return found;
 }
@@ -312,7 +317,9 @@ std::vector<DatabaseSurvival> SurvivalGauges::now(const ImpactBasis* basis, Wall
   if (!nodes.unheard.empty() || basis->verdict.state == VerdictState::settling) return {};
   std::map<NodeId, std::string> localities;
   for (const auto& node : basis->nodes) {
-    if (nodes.proven.contains(node.id)) localities[node.id] = node.locality;
+    if (!nodes.proven.contains(node.id)) continue;
+    if (node.links.state == observe::LinkEvidence::State::broken) return {};
+    localities[node.id] = node.locality;
   }
   const std::scoped_lock lock{mutex_};
   if (placement_.lock() != basis->placement || stores_ != basis->stores ||

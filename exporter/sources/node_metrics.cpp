@@ -31,8 +31,8 @@ const std::string MetricsSource::kGaugesStatement = [] {
   std::string statement =
       "SELECT store_id, name, value FROM crdb_internal.node_metrics WHERE name IN"
       " ('ranges', 'replicas', 'leases.leader', 'liveness.livenodes',"
-      " 'rpc.heartbeats.nominal', 'rpc.heartbeats.initializing', 'rpc.connection.healthy',"
-      " 'rpc.connection.unhealthy', 'sql.query.started.count', 'sql.failure.count'";
+      " 'sql.query.started.count', 'sql.failure.count'";
+  for (const auto name : kConnectionGauges) statement.append(", '").append(name).append("'");
   for (const auto& gauge : kCatchUpGauges) statement.append(", '").append(gauge.name).append("'");
   return statement + ")";
 }();

@@ -92,6 +92,13 @@ inline constexpr auto kCatchUpGauges = std::to_array<CatchUpGauge>({
     {"distsender.rpc.err.replicaunavailableerrtype", {25, 4}, true},
 });
 
+/// The metrics that count a node's good and failed connections, before and from v23.2.
+inline constexpr std::array<std::string_view, 4> kConnectionGauges{
+    "rpc.heartbeats.nominal", "rpc.heartbeats.initializing", "rpc.connection.healthy",
+    "rpc.connection.unhealthy"};
+/// Every release from this one on has both counts. v23.1 counts only its good connections.
+inline constexpr sql::ServerVersion kCountsConnectionsSince{23, 2};
+
 /// Returns the names of the `kCatchUpGauges` that `release` has and `vars` lacks. A release that is
 /// not known must have them all.
 [[nodiscard]] std::vector<std::string_view> missing_gauges(

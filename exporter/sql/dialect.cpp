@@ -81,10 +81,16 @@ std::string make_user(const std::string& user) {
   return "CREATE USER IF NOT EXISTS " + identifier(user) + ";\n" + grant_all(user);
 }
 
-Result<std::vector<std::string>> refusals(Session& session, Deadline deadline) {
+Result<std::vector<std::string>> refusals(Session& session, const std::string& user,
+                                          Deadline deadline) {
   std::vector<std::string> found;
   for (const auto& each : kPrivileges) {
     const auto rows = session.query(std::string{each.statement}, deadline);
+    // With MODIFYSQLCLUSTERSETTING alone, the server hides our settings without an error.
+    if (rows && rows->empty() && each.name == kSeesSettings.name) {
+      found.push_back("the user " + user + " may not read the cluster settings: run GRANT SYSTEM " +
+                      std::string{each.name} + " TO " + identifier(user));
+    }
     if (rows) continue;
     if (rows.error().code != ErrorCode::forbidden) return rows.error();
     found.push_back(rows.error().message);

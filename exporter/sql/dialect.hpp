@@ -64,7 +64,8 @@ inline constexpr std::array kPrivileges{kSeesNodes, kSeesRanges, kSeesSettings};
 
 /// What the server answers where the session's user lacks a privilege; empty: it has all. Fails if
 /// the server does not answer.
-[[nodiscard]] Result<std::vector<std::string>> refusals(Session& session, Deadline deadline);
+[[nodiscard]] Result<std::vector<std::string>> refusals(Session& session, const std::string& user,
+                                                        Deadline deadline);
 
 /// The database that the probe makes for itself; all else is only read.
 inline constexpr std::string_view kProbeDatabase = "faultline_probe";

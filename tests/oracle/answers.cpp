@@ -140,6 +140,8 @@ std::optional<sql::Rows> status_rows(const std::string& statement, const model::
   std::vector<std::string_view> of_store;
   for (const auto& gauge : sources::kCatchUpGauges)
     (gauge.is_of_node ? of_node : of_store).push_back(gauge.name);
+  of_node.insert(of_node.end(), sources::kConnectionGauges.begin(),
+                 sources::kConnectionGauges.end());
   if (statement == StatusTables::kGaugesStatement) return store_rows(world, status, of_store);
   if (statement != StatusTables::kNodesStatement) return std::nullopt;
   sql::Rows rows;
@@ -172,6 +174,7 @@ class NodeSession final : public sql::Session {
     const auto node = way_.reach_sql(connection_);
     if (node) version_ = (*node)->profile().version_text();
     auto rows = node ? answer(**node, statement) : node.error();
+    if (rows) rows = way_.blinding.rows(statement, std::move(rows).value());
     if (!rows && rows.error().code != ErrorCode::unavailable) time_.hung += patience_;
     return rows;
   }
@@ -238,14 +241,10 @@ class NodeSession final : public sql::Session {
   std::string version_;
 };
 
-sources::NodeVars gauges_of(const World& world, const model::Node& node) {
-  sources::NodeVars vars;
-  vars.node_id = NodeId{node.self()};
-  const auto add = [&](const std::string& name, model::StoreNumber store) {
-    const auto value = static_cast<std::int64_t>(model::metric_value(node, name, store)) +
-                       share_of_learner(world, name, store, world.now());
-    add_gauge(vars, name, store == 0 ? std::nullopt : std::optional{StoreId{store}},
-              std::to_string(value));
+sources::NodeVars gauges_of(const Way& way, const model::Node& node) {
+  std::vector<std::pair<std::string, model::StoreNumber>> lines;
+  const auto add = [&](const char* name, model::StoreNumber store) {
+    lines.emplace_back(name, store);
   };
   for (const auto store : node.store_ids()) {
     for (const char* name : {"ranges", "ranges.unavailable", "ranges.underreplicated", "replicas",
@@ -261,9 +260,17 @@ sources::NodeVars gauges_of(const World& world, const model::Node& node) {
     if (!each.per_store) add(each.name, 0);
   }
   add("liveness.livenodes", 0);
-  const bool is_new = node.profile().rpc_connection_gauges();
-  add(is_new ? "rpc.connection.healthy" : "rpc.heartbeats.nominal", 0);
-  add(is_new ? "rpc.connection.unhealthy" : "rpc.heartbeats.initializing", 0);
+  for (const char* name : model::connection_gauges(node.profile())) add(name, 0);
+  sources::NodeVars vars;
+  vars.node_id = NodeId{node.self()};
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    if (way.blinding.hides_metric(i, lines.size())) continue;
+    const auto& [name, store] = lines[i];
+    const auto value = static_cast<std::int64_t>(model::metric_value(node, name, store)) +
+                       share_of_learner(way.world(), name, store, way.world().now());
+    add_gauge(vars, name, store == 0 ? std::nullopt : std::optional{StoreId{store}},
+              std::to_string(value));
+  }
   return vars;
 }
 
@@ -283,7 +290,9 @@ Result<sources::ProcessPart> HealthChecks::read(Deadline deadline) {
     const auto ask = [&](const std::string& address) -> sources::HttpAnswer {
       if (address.empty()) return std::nullopt;
       Way::Connection connection{address};
-      const auto node = way_.reach(connection);
+      auto node = way_.reach(connection);
+      if (way_.blinding.hides(BlindSource::health, World::host_at(address)))
+        node = Error{ErrorCode::timeout, "no answer"};
       if (node) return net::HttpResponse{is_ready(**node) ? 200 : 503};
       if (node.error().code == ErrorCode::timeout) {
         clock_.waited = budget;
@@ -311,6 +320,8 @@ Result<sources::MetricsPart> GaugeReads::read(Deadline deadline) {
     if (!over_sql) known.connection.host = 0;
     auto node = over_sql ? way_.reach_sql(known.connection) : way_.reach(known.connection);
     if (node && (*node)->phase() < model::Phase::serving) node = Error{ErrorCode::upstream, "404"};
+    if (node && way_.blinding.hides(BlindSource::pages, (*node)->self()))
+      node = Error{ErrorCode::upstream, "500"};
     if (!node) {
       const bool is_awaited = member.answering != sources::Answering::silent;
       if (is_awaited && node.error().code == ErrorCode::timeout) clock_.waited = budget;
@@ -321,7 +332,7 @@ Result<sources::MetricsPart> GaugeReads::read(Deadline deadline) {
     if (const NodeId id{(*node)->self()}; over_sql && known.identity.id != id) {
       known.identity = {address, id, http, true, now};
     }
-    part.pages.push_back({way_.drops(http) ? "" : http, gauges_of(way_.world(), **node), {}, now});
+    part.pages.push_back({way_.drops(http) ? "" : http, gauges_of(way_, **node), {}, now});
   }
   if (std::ranges::none_of(part.pages, [](const auto& page) { return page.vars.has_value(); })) {
     return Error{ErrorCode::unavailable, "no node gives its metrics"};

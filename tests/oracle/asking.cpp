@@ -26,7 +26,7 @@ void Asking::ask() {
   stage_.exporter()->read_again(sent_->asked);
   std::set<model::NodeNumber> nodes;
   for (const auto node : sent_->nodes) nodes.insert(node.value);
-  ever_safe_ = ever_safe_ || !stopping_loses_quorum(stage_.world(), nodes);
+  ever_safe_ = ever_safe_ || !stopping_loses_quorum(stage_.world(), nodes, cut_shows_within());
 }
 
 void Asking::listen(Findings& findings) {
@@ -37,6 +37,7 @@ void Asking::listen(Findings& findings) {
   over_ = true;
   check(impact, findings);
   check_plan(findings);
+  if (history_.blindness) return;
   if (impact) check_tables(*impact, findings);
   check_healed(findings);
 }
@@ -51,8 +52,13 @@ void Asking::check(const Result<Impact>& impact, Findings& findings) const {
   const auto said = "asked at " + time_text(question_.at) + ", answered at " +
                     time_text(stage_.now()) + ": " +
                     (impact ? impact->answer_sentence : impact.error().message);
+  if (!ever_safe_) ++findings.counts[has(Mishap::cut) ? "unsafe beside a cut" : "unsafe"];
   if (answer == "yes" && !ever_safe_) {
-    findings.broken.push_back("false yes: stopping loses a quorum; " + said);
+    if (names_what_it_missed(impact->conditions, findings)) return;
+    auto& finding = findings.broken.emplace_back("false yes: stopping loses a quorum; " + said);
+    for (const auto& one : impact->conditions)
+      finding +=
+          "\n  " + one.name + ": " + one.evidence + (one.age ? " " + time_text(*one.age) : "");
   } else if (calm && answer != (ever_safe_ ? "yes" : "no")) {
     findings.broken.push_back("no clear answer in a calm cluster; " + said);
   }
@@ -98,14 +104,48 @@ void Asking::check_plan(Findings& findings) const {
     std::set<model::NodeNumber> nodes;
     for (const auto node : batch.nodes) nodes.insert(node.value);
     ++findings.counts[nodes.size() == 1 ? "batch of one node" : "batch of several nodes"];
-    if (!stopping_loses_quorum(stage_.world(), nodes)) continue;
+    if (!stopping_loses_quorum(stage_.world(), nodes, cut_shows_within()) ||
+        names_what_it_missed(plan.conditions, findings))
+      continue;
     findings.broken.push_back("false plan at " + time_text(stage_.now()) + ": stopping " +
                               node_names(batch.nodes) + " loses a quorum; " + plan.reason + "; " +
                               plan.note);
   }
 }
 
+bool Asking::has(Mishap what) const {
+  return std::ranges::count(history_.happenings, what, &Happening::what) > 0;
+}
+
+// docs/MAINTENANCE.md states these two windows.
+milliseconds Asking::cut_shows_within() const {
+  const bool has_new_counts =
+      !history_.one_address && !history_.blindness && !has(Mishap::kill) && !has(Mishap::pause);
+  return std::chrono::seconds{has_new_counts ? 14 : 37};
+}
+
+bool Asking::names_what_it_missed(const std::vector<SafetyCondition>& conditions,
+                                  Findings& findings) const {
+  const auto assumes = [&](const char* name, const char* words) {
+    const auto one = std::ranges::find(conditions, name, &SafetyCondition::name);
+    const bool does = one != conditions.end() && one->state == ConditionState::assumed &&
+                      contains(one->evidence, words);
+    if (does)
+      ++findings.counts[std::string{"wrong yes that names as assumed: "} + name + ", " + words];
+    return does;
+  };
+  // Behind one address, a node that cuts keep from being live looks like one that has stopped.
+  if (history_.one_address && has(Mishap::cut) && some_node_runs_without_liveness(stage_.world()) &&
+      assumes("voters_connected", "the nodes that are down explain"))
+    return true;
+  if (!history_.blindness) return false;
+  return (has(Mishap::cut) && assumes("voters_connected", "could not be read")) ||
+         (stage_.moments().back().lagging && assumes("voters_caught_up", "could not be read")) ||
+         (has(Mishap::lose_store) && assumes("voters_live", "the stores of"));
+}
+
 bool Asking::is_calm() const {
+  if (history_.blindness) return false;
   if (history_.asks_until_yes) return false;  // Such a history is judged by its last answer.
   const auto lagged_lately = [&](const Moment& then) {
     return then.lagging && then.at + kCalmAfter > question_.at;

@@ -31,6 +31,12 @@ class Asking {
   /// Checks that no batch of a restart plan, made from the same evidence, would cost a quorum.
   void check_plan(Findings& findings) const;
   [[nodiscard]] bool is_calm() const;
+  [[nodiscard]] bool has(Mishap what) const;
+  /// Returns how young a cut must be to show in no metric that the exporter can have.
+  [[nodiscard]] milliseconds cut_shows_within() const;
+  /// Returns whether a wrong yes says that it assumes the very thing that makes it wrong.
+  [[nodiscard]] bool names_what_it_missed(const std::vector<SafetyCondition>& conditions,
+                                          Findings& findings) const;
 
   const History& history_;
   const Question& question_;

@@ -161,6 +161,7 @@ struct Exporter::Parts {
       around.clock,
       silent_logger()};
   SteadyTime look_due{};
+  SteadyTime pages_due{};
 };
 
 Exporter::Exporter(const std::string& boot, const Surroundings& surroundings)
@@ -196,13 +197,16 @@ void Exporter::step() {
 void Exporter::read_again(SteadyTime asked) {
   auto& parts = *parts_;
   const auto now = parts.around.clock.steady();
-  if (now == asked) parts.metrics.hurry();
   parts.process.hurry();
   parts.gossip.hurry();
   parts.witness.hurry();
   const auto basis = parts.board.basis();
   if (basis && basis->looks.lacks_ranges(asked, now)) parts.placement.hurry();
-  if (basis && basis->followers.lacks_status(asked, now)) parts.kv_status.hurry();
+  if (now == asked || (basis && basis->lacks_links() && now >= parts.pages_due)) {
+    parts.metrics.hurry();
+    parts.pages_due = now + exporter::kMetrics.fast;
+  }
+  if (basis && basis->lacks_status(asked, now)) parts.kv_status.hurry();
 }
 
 Result<api::Reserved> Exporter::reserve(const questions::ImpactQuestion& question, bool is_due) {

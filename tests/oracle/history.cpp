@@ -170,6 +170,37 @@ History make_sly_history(std::uint64_t seed) {
   return history;
 }
 
+History make_cut_history(std::uint64_t seed) {
+  using enum sim::cluster::Release;
+  Dice dice{seed ^ 0xc075U};
+  History history;
+  history.seed = seed;
+  history.release = dice.one_of({v23_1, v24_3, v25_4, v26_1});
+  history.hosts = dice.one_of({3, 4, 5, 5});
+  history.one_address = dice.one_in(2);
+  const milliseconds asked = seconds{history.one_address ? 42 : 20} + dice.seconds(0, 6);
+  const milliseconds end = asked + seconds{12};
+  const int rarity = dice.between(2, 2 * history.hosts);
+  const auto order = dice.order(history.hosts);
+  auto& all = history.happenings;
+  for (std::size_t a = 0; a < order.size(); ++a) {
+    for (auto b = a + 1; b < order.size(); ++b) {
+      if (!all.empty() && !dice.one_in(rarity)) continue;
+      const auto at = dice.seconds(1, dice.one_in(6) ? 19 : 4);
+      all.push_back({cut, at, end - at, order[a], false, order[b], dice.one_in(3)});
+    }
+  }
+  // A node that is down may seem to explain a lost peer.
+  if (history.hosts > 3 && dice.one_in(4)) {
+    const auto at = asked - dice.seconds(0, 19);
+    all.push_back({dice.one_of({kill, pause}), at, end - at, order.back()});
+  }
+  // As with --url, whoever answers has not seen the cuts begin.
+  if (dice.one_in(2)) all.push_back({exporter_killed, seconds{1}, asked - seconds{1}});
+  for (const int host : order) history.questions.push_back({asked + history.step, {host}});
+  return history;
+}
+
 History make_loaded_history(std::uint64_t seed) {
   using sim::cluster::Release;
   Dice dice{seed ^ 0x10adU};
@@ -280,10 +311,16 @@ std::string describe(const History& history) {
   if (history.scan_takes.count() > 0) text += ", with a slow scan";
   if (history.records_to_disk) text += ", recorded to disk";
   text += ", in steps of " + std::to_string(history.step.count()) + " ms\n";
+  if (const auto& blind = history.blindness) {
+    text += "  " + time_text(blind->from) + " " + std::string{to_string(blind->source)} + " " +
+            std::string{to_string(blind->spot)} + ", node " + std::to_string(blind->node) +
+            ", position " + std::to_string(blind->position) + "\n";
+  }
   for (const auto& each : history.happenings) {
     text += "  " + time_text(each.at) + " " + std::string{to_string(each.what)};
     if (each.host != 0) text += " host " + std::to_string(each.host);
     if (each.peer != 0) text += " from host " + std::to_string(each.peer);
+    if (each.one_way) text += " one way";
     if (each.lasts.count() != 0) text += ", " + time_text(each.lasts).substr(1);
     text += each.by_chaosd ? ", by chaosd\n" : "\n";
   }

@@ -25,6 +25,7 @@ struct Happening {
   int host = 0;
   bool by_chaosd = false;  ///< If false, nobody tells the exporter about the mishap.
   int peer = 0;            ///< For a cut between two hosts, this is the other host.
+  bool one_way = false;
 };
 
 [[nodiscard]] milliseconds end_of(const Happening& happening);
@@ -47,6 +48,19 @@ struct Restart {
   milliseconds down{0};
 };
 
+FAULTLINE_ENUM(BlindSource, health, pages, gossip, descriptors, node_status, store_status, metrics);
+/// `dropped` fails each read, so that the last good one ages. The others spoil each answer.
+FAULTLINE_ENUM(BlindSpot, dropped, truncated, without_node, with_old_node, without_column);
+
+/// Takes something away from what the exporter reads. `metrics` means pages and both status tables.
+struct Blindness {
+  BlindSource source = BlindSource::pages;
+  BlindSpot spot = BlindSpot::dropped;
+  milliseconds from{0};
+  int node = 1;
+  std::size_t position = 0;  ///< Chooses the column, the metric, or the end of the answer.
+};
+
 /// Describes a cluster and what happens to it. Everything is derived from the seed.
 struct History {
   std::uint64_t seed = 0;
@@ -65,6 +79,7 @@ struct History {
   bool rebalances = false;                 ///< A learner is always receiving a snapshot.
   bool wants_more = false;     ///< The zone of one range asks for replicas that no node may take.
   milliseconds scan_takes{0};  ///< How long a read of the range descriptors takes.
+  std::optional<Blindness> blindness;
   std::vector<Happening> happenings;
   std::vector<Question> questions;
   std::vector<Restart> restarts;
@@ -79,6 +94,8 @@ struct History {
 /// Returns an experiment run that violates an expectation in a way that is easy to miss: by a cut
 /// between two nodes that both stay live, or while the run still waits for its first fault.
 [[nodiscard]] History make_sly_history(std::uint64_t seed);
+/// Returns a history with any set of cut links, some of them one-way, that chaosd did not make.
+[[nodiscard]] History make_cut_history(std::uint64_t seed);
 /// Returns a history under load: a node returns after a long time, and can-i asks about the others.
 [[nodiscard]] History make_loaded_history(std::uint64_t seed);
 /// Returns a history with a steady load of random size and a random follower lag. Somebody waits

@@ -106,9 +106,9 @@ std::vector<std::string> must_occur() {
                                "harmless run",       "story grew",         "stream compared",
                                "recording compared", "plan yes",           "plan no",
                                "plan unknown",       "batch of one node"};
-  all.insert(all.end(), {"steady and busy", "slow scan", "rebalancing", "tables compared",
-                         "asked while a follower lags", "asked while a zone wants more",
-                         "can-i yes, in a calm under load"});
+  all.insert(all.end(), {"unsafe beside a cut", "steady and busy", "slow scan", "rebalancing",
+                         "tables compared", "asked while a follower lags",
+                         "asked while a zone wants more", "can-i yes, in a calm under load"});
   all.insert(all.end(), {"reserved stop", "reserved stop, after the exporter's restart",
                          "an operator waits for another"});
   all.insert(all.end(), kNames<Mishap>.begin(), kNames<Mishap>.end());
@@ -143,6 +143,7 @@ TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
     check(make_history(seed));
     if (seed % 5 == 0) check(make_loaded_history(seed));
     if (seed % 10 == 0) check(make_sly_history(seed));
+    if (seed % 5 == 3) check(make_cut_history(seed));
     if (seed % 20 == 2) check(make_busy_history(seed));
     if (seed % 10 == 1) check(make_history_of_two_operators(seed));
   }
@@ -185,6 +186,30 @@ TEST(Oracle, ANodeThatIsCutOffMayStopAndNoOtherMay) {
     auto findings = play(history);
     EXPECT_EQ(findings.broken, std::vector<std::string>{}) << host;
     EXPECT_EQ(findings.counts["can-i yes"], 2) << host;
+  }
+}
+
+TEST(Oracle, TheEndsOfCutsThatCannotBeToldApartMustCatchUp) {
+  using namespace std::chrono_literals;
+  for (const bool one_address : {false, true}) {
+    History history;
+    history.hosts = 5;
+    history.one_address = one_address;
+    history.snapshot_takes = 5s;
+    history.happenings = {{Mishap::cut, 5s, 50s, 1, false, 2}, {Mishap::cut, 5s, 50s, 4, false, 5}};
+    for (auto at = 50s; at < 130s; at += 4s) history.questions.push_back({at, {3}});
+    history.asks_until_yes = true;
+    EXPECT_EQ(play(history).broken, std::vector<std::string>{}) << one_address;
+  }
+}
+
+TEST(Oracle, EveryReleaseGivesItsYesBehindOneAddress) {
+  for (const auto& profile : sim::cluster::profiles()) {
+    History history;
+    history.release = profile.release;
+    history.one_address = true;
+    history.questions = {{milliseconds{1000}, {3}}, {milliseconds{65'000}, {1}}};
+    EXPECT_EQ(play(history).counts["can-i yes, in a calm"], 2) << profile.name;
   }
 }
 

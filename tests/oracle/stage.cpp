@@ -26,6 +26,8 @@ Stage::Stage(const History& history)
 void Stage::advance() {
   now_ += history_.step;
   world_.advance(history_.step);
+  if (history_.blindness && now_ >= history_.blindness->from)
+    way_.blinding.blindness = history_.blindness;
   if (history_.run_begins == now_) begin_run();
   for (const auto& each : history_.happenings) {
     if (each.at == now_) begin(each);
@@ -59,7 +61,7 @@ void Stage::begin(const Happening& happening) {
     case Mishap::kill: return world_.kill(host);
     case Mishap::pause: return world_.pause(host, true);
     case Mishap::isolate: return world_.isolate(host, true);
-    case Mishap::cut: return world_.cut(host, happening.peer);
+    case Mishap::cut: return world_.cut(host, happening.peer, happening.one_way);
     case Mishap::drain: return world_.awake(host)->start_draining(world_.now());
     case Mishap::decommission: return world_.set_membership(host, "decommissioning");
     case Mishap::replace:
@@ -86,7 +88,7 @@ void Stage::end(const Happening& happening) {
     case Mishap::kill: return world_.start(host);
     case Mishap::pause: return world_.pause(host, false);
     case Mishap::isolate: return world_.isolate(host, false);
-    case Mishap::cut: return world_.cut(host, 0);
+    case Mishap::cut: return world_.mend(host, happening.peer);
     case Mishap::drain:
     case Mishap::lose_store: world_.kill(host); return world_.start(host);
     case Mishap::decommission: return world_.set_membership(host, "active");

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "simulator/cluster/report.hpp"
+#include "tests/oracle/truth.hpp"
 
 namespace faultline::oracle {
 
@@ -19,6 +20,15 @@ std::set<std::int64_t> from_to(std::int64_t least, std::int64_t most) {
   std::set<std::int64_t> all;
   for (auto value = least; value <= most; ++value) all.insert(all.end(), value);
   return all;
+}
+
+/// Returns whether cuts may have left the exporter without a live node to look through.
+/// docs/LIMITS.md states that it counts no node as up then.
+bool may_see_no_live_node(const World& world) {
+  const auto& history = world.history();
+  return history.one_address &&
+         std::ranges::count(history.happenings, Mishap::cut, &Happening::what) > 1 &&
+         some_node_runs_without_liveness(world);
 }
 
 }  // namespace
@@ -56,7 +66,8 @@ void TrueNumbers::look_at_host(const Stage& stage, int number, const World::Host
     const auto& stores = node->store_ids();
     is_in({stores.begin(), stores.end()});
   }
-  if (node == nullptr || host.isolated || !node->live_now() || stage.moments().back().blind) {
+  if (node == nullptr || host.isolated || !node->live_now() || stage.moments().back().blind ||
+      may_see_no_live_node(stage.world())) {
     is_in({});
   }
   const auto is_old = [&](const auto& state) { return watched_ - state.second > kCountsFor; };

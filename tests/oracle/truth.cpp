@@ -41,14 +41,22 @@ bool is_majority(std::size_t voters, const model::Descriptor& range) {
   return 2 * voters > range.replicas.size();
 }
 
-/// The most of these that one of them reaches, itself included.
-std::size_t most_in_touch(const World& world, const std::vector<const model::Node*>& voters) {
-  const auto votes = [&](int host) { return std::ranges::count(voters, world.awake(host)) > 0; };
-  const bool is_cut = std::ranges::any_of(world.hosts(), [&](const auto& each) {
-    return each.second.cut_from != 0 && votes(each.first) && votes(each.second.cut_from);
-  });
-  // There is one cut at most, so a third reaches all.
-  return is_cut && voters.size() == 2 ? 1 : voters.size();
+/// Returns the most of these voters that one of them could lead, itself included. That takes
+/// packets in both directions. Cuts that are younger than `unseen` are ignored.
+std::size_t most_in_touch(const World& world, const std::vector<const model::Node*>& voters,
+                          milliseconds unseen = {}) {
+  const auto sends = [&](const model::Node* from, const model::Node* to) {
+    const auto& cuts = world.hosts().at(World::host_at(from->config().address)).cut_from;
+    const auto cut = cuts.find(World::host_at(to->config().address));
+    return cut == cuts.end() || world.now() - cut->second < unseen.count() * model::kMillisecond;
+  };
+  std::ptrdiff_t most = 0;
+  for (const auto* leader : voters) {
+    const auto follows = [&](const auto* one) { return sends(leader, one) && sends(one, leader); };
+    most = std::max(most, std::ranges::count_if(voters, follows));
+    if (most == std::ssize(voters)) break;
+  }
+  return static_cast<std::size_t>(most);
 }
 
 /// A node is being decommissioned from the moment in which it knows that.
@@ -58,13 +66,13 @@ bool is_about_to_go(const model::Node* node) {
 }
 
 bool needs(const World& world, const model::Descriptor& range,
-           const std::set<model::NodeNumber>& nodes) {
+           const std::set<model::NodeNumber>& nodes, milliseconds unseen = {}) {
   auto voters = working_voters(world, range);
   if (!is_majority(voters.size(), range)) return false;
   const auto stopped =
       std::erase_if(voters, [&](const model::Node* node) { return nodes.contains(node->self()); });
   std::erase_if(voters, is_about_to_go);
-  return stopped > 0 && !is_majority(voters.size(), range);
+  return stopped > 0 && !is_majority(most_in_touch(world, voters, unseen), range);
 }
 
 }  // namespace
@@ -77,9 +85,17 @@ std::set<model::RangeNumber> truly_without_quorum(const World& world) {
   return lost;
 }
 
-bool stopping_loses_quorum(const World& world, const std::set<model::NodeNumber>& nodes) {
-  return std::ranges::any_of(world.ranges(),
-                             [&](const auto& range) { return needs(world, range.second, nodes); });
+bool some_node_runs_without_liveness(const World& world) {
+  return std::ranges::any_of(world.hosts(), [&](const auto& host) {
+    const auto* node = world.awake(host.first);
+    return node != nullptr && !node->live_now();
+  });
+}
+
+bool stopping_loses_quorum(const World& world, const std::set<model::NodeNumber>& nodes,
+                           milliseconds unseen) {
+  return std::ranges::any_of(
+      world.ranges(), [&](const auto& range) { return needs(world, range.second, nodes, unseen); });
 }
 
 std::vector<std::string> tables_needing(const World& world,

@@ -16,9 +16,11 @@ namespace faultline::oracle {
 [[nodiscard]] std::set<model::RangeNumber> truly_without_quorum(const World& world);
 
 /// Returns whether stopping `nodes` would cost a range its quorum. Nodes that are draining or being
-/// decommissioned count as gone.
+/// decommissioned count as gone. The voters that remain must reach a leader, unless their cut is
+/// younger than `unseen`.
 [[nodiscard]] bool stopping_loses_quorum(const World& world,
-                                         const std::set<model::NodeNumber>& nodes);
+                                         const std::set<model::NodeNumber>& nodes,
+                                         milliseconds unseen = {});
 
 /// Returns the sorted names of the user tables that take writes now, but would not without `nodes`.
 [[nodiscard]] std::vector<std::string> tables_needing(const World& world,
@@ -33,5 +35,8 @@ namespace faultline::oracle {
 /// Returns whether a running node's liveness record has expired. An isolated node counts only if it
 /// is on `gateway`, the host through which the exporter reads.
 [[nodiscard]] bool has_liveness_lapsed(const World& world, int gateway);
+
+/// Returns whether a node runs, and can vote, although it cannot renew its liveness record.
+[[nodiscard]] bool some_node_runs_without_liveness(const World& world);
 
 }  // namespace faultline::oracle

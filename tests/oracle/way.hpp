@@ -5,6 +5,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
+#include "tests/oracle/blinding.hpp"
 #include "tests/oracle/world.hpp"
 
 namespace faultline::oracle {
@@ -54,6 +55,7 @@ class Way {
 
   [[nodiscard]] World& world() const { return world_; }
 
+  Blinding blinding;
   bool cut_off = false;
   bool is_reset = false;  ///< A firewall on our side answers every packet with a TCP reset.
   int gossip_host = 0;    ///< The host that the exporter last read gossip from.

@@ -127,7 +127,7 @@ void World::deliver() {
         const auto to = hosts_.find(host_at(out.address));
         if (to == hosts_.end() || !to->second.node || to->second.isolated || host.isolated)
           continue;
-        if (host.cut_from == to->first || to->second.cut_from == from) continue;
+        if (host.cut_from.contains(to->first)) continue;
         inboxes_[to->first].emplace_back(from, std::move(out.message));
         any = true;
       }
@@ -209,9 +209,15 @@ void World::isolate(int host, bool isolated) {
   if (!isolated) connect(host);
 }
 
-void World::cut(int host, int peer) {
-  hosts_.at(host).cut_from = peer;
-  if (peer == 0) connect(host);
+void World::cut(int host, int peer, bool one_way) {
+  hosts_.at(host).cut_from[peer] = now_;
+  if (!one_way) hosts_.at(peer).cut_from[host] = now_;
+}
+
+void World::mend(int host, int peer) {
+  hosts_.at(host).cut_from.erase(peer);
+  hosts_.at(peer).cut_from.erase(host);
+  connect(host);
 }
 
 void World::set_membership(model::NodeNumber node, const std::string& membership) {

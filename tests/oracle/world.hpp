@@ -46,8 +46,9 @@ class World {
   struct Host {
     std::unique_ptr<model::Node> node;  ///< Null while the process does not run.
     bool paused = false;
-    bool isolated = false;    ///< Cut off from other nodes, but not from the exporter.
-    int cut_from = 0;         ///< The host that this one cannot reach, or 0.
+    bool isolated = false;  ///< Cut off from other nodes, but not from the exporter.
+    std::map<int, model::Time>
+        cut_from;             ///< The hosts that get none of its packets, and since when.
     std::int64_t starts = 0;  ///< Connections end when this changes.
   };
 
@@ -63,8 +64,9 @@ class World {
   void kill(int host);
   void pause(int host, bool paused) { hosts_.at(host).paused = paused; }
   void isolate(int host, bool isolated);
-  /// Cuts the link between `host` and `peer`. A `peer` of 0 restores the link.
-  void cut(int host, int peer);
+  /// Drops the packets from `host` to `peer`, and unless `one_way` those that come back too.
+  void cut(int host, int peer, bool one_way);
+  void mend(int host, int peer);
   /// Does what `cockroach node decommission` or `recommission` does, through any working node.
   void set_membership(model::NodeNumber node, const std::string& membership);
   /// Deletes the stores of a host that is down, so that the host joins again as a new node.

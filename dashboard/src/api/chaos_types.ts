@@ -644,6 +644,16 @@ export interface Plan {
    * Only with `wait=false`. The forecast is there, and the answer may still become yes.
    */
   checking?: boolean;
+  /**
+   * The conditions of the exporter's answer, as in impact.schema.json. Empty if it gave none.
+   */
+  conditions?: {
+    name: string;
+    claim: string;
+    state: 'holds' | 'assumed' | 'fails' | 'unknown';
+    evidence: string;
+    age_ms: number | null;
+  }[];
   targets: {
     kind: FaultKind;
     target: string;

@@ -114,6 +114,7 @@ TEST_F(Discover, ANodeThatAnEarlierRunKilledStaysInTheList) {
 
 TEST_F(Discover, ANodeBehindAScriptIsFoundByItsProcess) {
   add("roach4", "")["Path"] = "/entrypoint.sh";
+  processes["roach4"]["Titles"] = {"UID", "PID", "PPID", "CMD"};
   processes["roach4"]["Processes"].push_back(
       json::array({"root", "9", "8", "/cockroach/cockroach start --insecure --port=99"}));
   EXPECT_EQ(find().value().nodes.at(3).container.sql.number, "99");
@@ -124,6 +125,7 @@ TEST_F(Discover, OnlyContainersThatWillProbablyRunANodeAreAwaited) {
   add("roach-alike", "");
   for (const char* name : {"roach-joined", "roach-proxy"}) add(name, "")["Path"] = "/other.sh";
   for (const char* name : {"roach3", "roach-alike", "roach-joined", "roach-proxy"}) {
+    processes[name]["Titles"] = {"UID", "PID", "PPID", "CMD"};
     processes[name]["Processes"].push_back(json::array({"root", "9", "8", "sleep 5"}));
   }
   EXPECT_THAT(find({.patterns = {"roach*"}, .compose_project = "", .waits = true}).value().awaited,

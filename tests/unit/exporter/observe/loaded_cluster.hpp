@@ -44,6 +44,8 @@ struct LoadedCluster : AskedCluster {
       for (const auto& gauge : sources::kCatchUpGauges) {
         if (node != 1 || gauge.name != left_out) add_gauge(shown, gauge.name, {}, "0");
       }
+      shown.connections_good = vars.connections_good;
+      shown.connections_bad = vars.connections_bad;
       vars = shown;
     });
   }

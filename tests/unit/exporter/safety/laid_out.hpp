@@ -26,12 +26,13 @@ struct LaidOut {
 
   explicit LaidOut(const std::vector<std::string>& localities) {
     known.anything_read = known.liveness_known = known.placement_on = true;
-    known.placement_read_at = kNow;
+    known.placement_read_at = known.followers.counted_after = kNow;
     known.verdict.state = VerdictState::available;
     for (const auto& locality : localities) {
       const NodeId id{std::ssize(known.nodes) + 1};
       auto& node = known.nodes.emplace_back(observe::Footing{id, true, true, 0});
       node.renewed_at = SteadyTime::max();
+      node.links = {observe::LinkEvidence::State::whole, kNow};
       node.address = "db" + std::to_string(id.value) + ":26257";
       node.locality = locality;
       known.stores[StoreId{id.value}] = part.stores[StoreId{id.value}] = id;

@@ -1,0 +1,50 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "common/cluster/node_history.hpp"
+
+namespace faultline::observe {
+
+struct Nodes;
+struct Readings;
+
+/// Says what a node's own count of its connections shows. The count names no peers, so this asks
+/// only whether the node has lost some. connectivity.hpp works out the pairs where that is
+/// possible.
+struct LinkEvidence {
+  enum class State : std::uint8_t {
+    unread,        ///< There is no recent count that can be interpreted.
+    broken,        ///< It has lost more peers than are down.
+    whole,         ///< It reaches every node that could be part of a quorum with it.
+    explained,     ///< It has lost no more peers than are down, so they are taken for those.
+    not_counted,   ///< Its release has no such count.
+    out_of_reach,  ///< Its metrics cannot be reached, and the status tables are not read.
+  };
+  State state = State::unread;
+  std::optional<WallTime> counted_at = {};
+
+  [[nodiscard]] bool is_in_doubt() const {
+    return state == State::unread || state == State::broken;
+  }
+};
+
+/// Holds the evidence about the links of all nodes that may be up, and is kept for the next run.
+struct Links {
+  std::map<NodeId, LinkEvidence> of_node;
+  /// The nodes that have lost peers since `cut_since`, while no node came or went.
+  std::set<NodeId> cut;
+  WallTime cut_since;
+  /// The nodes whose cuts have ended in this run. They may lack writes, like nodes that return.
+  std::set<NodeId> mended;
+};
+
+/// Returns the links after one run of the observer. Pure.
+[[nodiscard]] Links follow_links(const Links& before, const Nodes& nodes,
+                                 const NodeHistories& histories, const Readings& readings,
+                                 WallTime now);
+
+}  // namespace faultline::observe

@@ -1,0 +1,449 @@
+#include "exporter/safety/conditions.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "exporter/observe/catch_up_words.hpp"
+
+namespace faultline::questions {
+
+namespace {
+
+using enum ConditionState;
+using observe::few_node_names;
+using observe::Footing;
+
+/// Holds what one check has found. The fields from `code` on matter only if it prevents a yes.
+struct Checked {
+  ConditionState state = unknown;
+  std::string evidence;
+  std::optional<milliseconds> age = {};
+  ReasonCode code = ReasonCode::not_known;
+  std::vector<NodeId> nodes = {};
+  std::optional<std::int64_t> ranges = {};
+  bool pending = true;
+  std::string wait_for = "Ask again in some seconds; if that does not help, run `faultline doctor`";
+};
+
+/// Holds the inputs of the checks, and the nodes that the checks so far have left to rely on.
+struct Inquiry {
+  const ImpactBasis& basis;
+  const ImpactQuestion& question;
+  const Reliance& reliance;
+  const NodesByEvidence& nodes;
+  const WallTime now;
+  const std::string placement_doubt = doubt_of_all(basis, now);
+  std::set<NodeId> trusted = nodes.possible;
+
+  [[nodiscard]] bool remains(NodeId id) const {
+    return question.fault == ImpactFault::partition || std::ranges::count(question.nodes, id) == 0;
+  }
+  [[nodiscard]] bool counts_ranges() const {
+    return reliance.ranges_lost && placement_doubt.empty();
+  }
+  [[nodiscard]] std::optional<milliseconds> age_of(std::optional<WallTime> at) const {
+    return at ? std::optional{std::max(milliseconds{0}, now - *at)} : std::nullopt;
+  }
+
+  /// Returns the nodes that remain, are still relied on, and match.
+  [[nodiscard]] std::vector<NodeId> those(
+      const std::function<bool(const Footing&)>& matches) const {
+    std::vector<NodeId> found;
+    for (const auto& node : basis.nodes) {
+      if (trusted.contains(node.id) && remains(node.id) && matches(node)) found.push_back(node.id);
+    }
+    return found;
+  }
+
+  /// Stops relying on `doubted`. Returns whether the answer needs them, and then says in `found`
+  /// how many ranges are at stake.
+  bool needs(const std::vector<NodeId>& doubted, Checked& found) {
+    if (std::ranges::none_of(doubted, [&](NodeId id) { return remains(id); })) return false;
+    for (const auto id : doubted) trusted.erase(id);
+    if (!counts_ranges()) return true;
+    found.ranges = reliance.ranges_lost(trusted);
+    const auto ranges = counted(*found.ranges, "range");
+    found.evidence += found.code == ReasonCode::catching_up
+                          ? "; writes to up to " + ranges + " may stall"
+                          : ", and " + ranges + " may lose quorum";
+    found.evidence += reliance.without;
+    return found.ranges > 0;
+  }
+
+  /// Returns the result for the nodes that are still relied on: what was `seen` of them holds,
+  /// unless something has to be `assumed`.
+  [[nodiscard]] Checked of_trusted(const std::string& seen, const std::string& assumption,
+                                   std::optional<milliseconds> age) const {
+    const auto all = those([](const Footing&) { return true; });
+    if (all.empty()) return {holds, "no voter remains"};
+    if (!assumption.empty()) return {assumed, assumption, age};
+    return {holds, seen + few_node_names(all), age};
+  }
+};
+
+void add_sentence(std::string& text, const std::string& more) {
+  if (!contains(text, more)) text += (text.empty() ? "" : ". ") + more;
+}
+
+/// Returns whether a newer reading of the Raft gauges is on its way, and worth waiting for.
+bool awaits_gauges(const Inquiry& in) {
+  constexpr milliseconds kGaugesTake{5000};
+  const auto& followers = in.basis.followers;
+  const bool are_old = std::min(followers.pages_until, followers.status_until) < in.question.asked;
+  return (are_old || followers.first_pages_due) && in.question.waited < kGaugesTake;
+}
+
+std::optional<Checked> placement_is_known(Inquiry& in) {
+  const auto& basis = in.basis;
+  const auto& nodes = in.nodes;
+  Checked found{unknown, in.placement_doubt, in.age_of(basis.placement_read_at)};
+  if (found.evidence.empty())
+    return Checked{holds,
+                   "the descriptors list " + counted(basis.placement->groups.ranges(), "range"),
+                   found.age};
+  const auto state = basis.verdict.state;
+  found.pending = state != VerdictState::unavailable && state != VerdictState::unreachable &&
+                  !basis.looks.ranges_refused;
+  // If nodes hang and at most half would be left, the descriptors are not worth waiting for.
+  const auto left = in.those([&](const Footing& node) { return nodes.awaited.contains(node.id); });
+  if (nodes.hanging.empty() ||
+      2 * std::ssize(left) > std::ranges::count(basis.nodes, true, &Footing::expected))
+    return found;
+  return Checked{
+      unknown,
+      nodes_with_verb(nodes.hanging, "does", "do") + " not answer, and " + found.evidence,
+      found.age,
+      ReasonCode::not_heard,
+      nodes.hanging,
+      {},
+      false};
+}
+
+/// This counts on every node that may be up, so its failure is a no.
+std::optional<Checked> quorum_remains(Inquiry& in) {
+  if (!in.reliance.ranges_lost) return std::nullopt;
+  if (!in.counts_ranges()) return Checked{unknown, in.placement_doubt};
+  const auto lost = in.reliance.ranges_lost(in.nodes.possible);
+  return Checked{lost == 0 ? holds : fails,
+                 (lost == 0 ? "no range" : counted(lost, "range")) + " would lack a quorum" +
+                     in.reliance.without,
+                 in.age_of(in.basis.placement_read_at),
+                 ReasonCode::quorum_lost,
+                 {},
+                 lost,
+                 false};
+}
+
+std::optional<Checked> voters_are_live(Inquiry& in) {
+  const auto& nodes = in.nodes;
+  Checked found{.evidence = {}, .code = ReasonCode::not_heard};
+  if (!nodes.hanging.empty()) {
+    const auto hangs = [&](const Footing& node) { return !nodes.awaited.contains(node.id); };
+    found.pending =
+        in.counts_ranges() ? in.reliance.ranges_lost(nodes.awaited) == 0 : in.those(hangs).empty();
+  }
+  found.nodes = found.pending ? nodes.unheard : nodes.hanging;
+  found.evidence = found.pending ? "it is not certain that " +
+                                       nodes_with_verb(found.nodes, "is", "are") + " alive and well"
+                                 : nodes_with_verb(found.nodes, "does", "do") + " not answer";
+  if (in.needs(nodes.unheard, found)) return found;
+
+  std::string assumption;
+  const bool must_renew = needs_renewal(in.basis, in.question);
+  if (!must_renew) assumption = "During a fault, a node that answers counts as live";
+  if (const auto unread = in.those(std::not_fn(&Footing::is_readiness_read)); !unread.empty())
+    add_sentence(assumption, "A drain may not show yet, because the readiness of " +
+                                 few_node_names(unread) + " could not be read");
+  if (const auto unread = in.those(std::not_fn(&Footing::are_stores_read)); !unread.empty())
+    add_sentence(assumption, "A missing store would not show, because the stores of " +
+                                 few_node_names(unread) + " could not be read");
+  const auto now = in.question.asked + in.question.waited;
+  auto oldest = now;
+  for (const auto& node : in.basis.nodes) {
+    if (in.trusted.contains(node.id) && in.remains(node.id))
+      oldest = std::min(oldest, must_renew ? node.renewed_at : node.alive_at);
+  }
+  return in.of_trusted("a renewed liveness record, readiness and all stores were seen of ",
+                       assumption, std::chrono::ceil<milliseconds>(now - oldest));
+}
+
+/// Checks one of the two findings of the Raft gauges. observe/catch_up.cpp has their rule.
+Checked by_raft_gauges(Inquiry& in, const std::set<NodeId>& doubted, const std::string& seen,
+                       const std::string& assumption) {
+  const auto& followers = in.basis.followers;
+  const auto& catch_up = followers.catch_up;
+  const auto age = in.age_of(followers.counted_after);
+  Checked found{catch_up.state == CatchUpState::behind ? fails : unknown, catch_up.sentence, age,
+                ReasonCode::catching_up, catch_up.nodes};
+  if (in.needs({doubted.begin(), doubted.end()}, found)) {
+    // Once more nodes have shown life, the ranges may not need the nodes that are behind.
+    auto awaited = in.nodes.awaited;
+    std::erase_if(awaited, [&](NodeId id) {
+      return followers.doubted.contains(id) || followers.stuck.contains(id);
+    });
+    found.pending = catch_up.state == CatchUpState::checking || awaits_gauges(in) ||
+                    (in.counts_ranges() && in.reliance.ranges_lost(awaited) == 0);
+    found.wait_for = followers.wait_for;
+    return found;
+  }
+  if (!age && assumption.empty()) return {unknown, "the Raft metrics have not been read"};
+  return in.of_trusted(seen, assumption, age);
+}
+
+std::optional<Checked> voters_have_caught_up(Inquiry& in) {
+  const auto& followers = in.basis.followers;
+  return by_raft_gauges(in, followers.doubted, "the Raft metrics show no missing writes on ",
+                        followers.rests_on);
+}
+
+std::optional<Checked> no_writes_are_stuck(Inquiry& in) {
+  const auto& followers = in.basis.followers;
+  return by_raft_gauges(in, followers.stuck,
+                        "no Raft request is slow and no circuit breaker is tripped on ",
+                        followers.unstuck_rests_on);
+}
+
+/// A renewed liveness record does not show this: it needs only one path to one leaseholder.
+std::optional<Checked> voters_are_connected(Inquiry& in) {
+  using Link = observe::LinkEvidence::State;
+  const auto those = [&](Link state) {
+    return in.those([&](const Footing& node) { return node.links.state == state; });
+  };
+  std::optional<milliseconds> age;
+  for (const auto& node : in.basis.nodes) {
+    if (in.trusted.contains(node.id) && in.remains(node.id))
+      age = std::max(age, in.age_of(node.links.counted_at));
+  }
+  Checked broken{fails, "", age, ReasonCode::not_heard, those(Link::broken)};
+  broken.evidence = few_node_names(broken.nodes) + " cannot connect to every node that is up";
+  broken.wait_for =
+      "Ask again when the nodes reach each other; the DB Console's page Network shows which do not";
+  if (in.needs(broken.nodes, broken)) return broken;
+  Checked unread{unknown, "", age, ReasonCode::not_known, those(Link::unread)};
+  unread.evidence = "no recent count of connections shows that " + few_node_names(unread.nodes) +
+                    " can reach the other nodes";
+  if (in.needs(unread.nodes, unread)) return unread;
+
+  std::string assumption;
+  const auto assume = [&](Link state, const char* why) {
+    if (const auto some = those(state); !some.empty())
+      add_sentence(assumption,
+                   "The links of " + few_node_names(some) + " are assumed to work, because " + why);
+  };
+  assume(Link::explained, "the nodes that are down explain their failed connections");
+  assume(Link::not_counted,
+         "a count of failed connections could not be read, which releases before v23.2 may lack");
+  assume(Link::out_of_reach, "their metrics could not be read and the collector kv_status is off");
+  return in.of_trusted("no connection that a quorum could need has failed on ", assumption, age);
+}
+
+std::optional<Checked> cluster_is_settled(Inquiry& in) {
+  const auto& verdict = in.basis.verdict;
+  if (verdict.state == VerdictState::available || verdict.state == VerdictState::degraded)
+    return Checked{holds, "the cluster is " + std::string{to_string(verdict.state)}};
+  Checked found{unknown,
+                "the cluster's state is not certain (" + verdict.sentence + ")",
+                {},
+                ReasonCode::unsettled};
+  if (verdict.state == VerdictState::unavailable) found.state = fails;
+  return found;
+}
+
+std::optional<Checked> voters_are_not_reserved(Inquiry& in) {
+  if (!in.basis.reservations_unknown.empty())
+    return Checked{unknown, in.basis.reservations_unknown};
+  if (!in.question.sees_reservations)
+    return Checked{assumed, "only an exporter knows reservations, and none was asked"};
+  const auto reserved = in.nodes.gone.find(ReasonCode::reserved);
+  if (reserved == in.nodes.gone.end()) return Checked{holds, "no remaining node has a reservation"};
+  auto with_them = in.nodes.possible;
+  with_them.insert(reserved->second.begin(), reserved->second.end());
+  const bool are_needed = in.counts_ranges() && in.reliance.ranges_lost(with_them) <
+                                                    in.reliance.ranges_lost(in.nodes.possible);
+  return Checked{are_needed ? fails : holds,
+                 gone_sentence(ReasonCode::reserved, reserved->second, in.basis)};
+}
+
+std::optional<Checked> faults_are_known(Inquiry& in) {
+  const auto& looks = in.basis.looks;
+  if (!looks.has_chaosd || in.question.ignores_chaosd) return std::nullopt;
+  const auto age = in.age_of(looks.chaosd_read_at);
+  // A chaosd that answers with an error runs, and may begin a fault.
+  if (!looks.chaosd_error.empty())
+    return Checked{looks.chaosd_answers ? unknown : assumed, chaosd_unknown(looks), age};
+  return age ? Checked{holds, "chaosd has listed them", age}
+             : Checked{unknown, "chaosd has not answered yet"};
+}
+
+std::optional<Checked> readings_are_current(Inquiry& in) {
+  const auto& looks = in.basis.looks;
+  const auto age = in.age_of(in.basis.placement_read_at);
+  if (!age || looks.ranges < in.question.asked ||
+      (looks.ranges_stale && needs_renewal(in.basis, in.question)))
+    return Checked{unknown, "the range descriptors could not be read in time", age};
+  if (looks.gossip < in.question.asked)
+    return Checked{unknown, "the liveness records could not be read in time"};
+  if (looks.ranges == SteadyTime::max())
+    return Checked{assumed,
+                   "the range descriptors could not be read again, or are too many for that", age};
+  return Checked{
+      holds,
+      "the liveness records are newer than the question, and the descriptors too or still cached",
+      age};
+}
+
+/// While a node that may be down is being decommissioned, its ranges may get a replacement voter at
+/// any moment. For a while they have both voters, and need the new one, which may be on a node that
+/// stops.
+std::optional<Checked> no_voter_is_arriving(Inquiry& in) {
+  const auto& basis = in.basis;
+  const auto& up = in.nodes.possible;
+  if (in.reliance.batches.empty()) return std::nullopt;
+  if (!in.placement_doubt.empty()) return Checked{unknown, in.placement_doubt};
+  std::set<NodeId> replaced;
+  for (const auto& absence : basis.absences) {
+    if (absence.code == ReasonCode::decommissioning) replaced.insert(absence.node);
+  }
+  for (const auto& node : basis.nodes) {
+    if (node.up && !node.in_doubt && !node.links.is_in_doubt()) replaced.erase(node.id);
+  }
+  if (replaced.empty()) return Checked{holds, "no node that is down is being decommissioned"};
+  const auto& groups = basis.placement->groups;
+  const observe::Seating seating{groups, basis.stores};
+  const auto leaves = seating.attendance(replaced);
+  for (const auto& batch : in.reliance.batches) {
+    const auto is_stopped = [&](NodeId id) { return std::ranges::count(batch, id) > 0; };
+    const auto stops =
+        seating.attendance([&](auto id) { return up.contains(id) && is_stopped(id); });
+    const auto left =
+        seating.attendance([&](auto id) { return up.contains(id) && !is_stopped(id); });
+    const auto takers = std::ranges::count_if(up, is_stopped);
+    std::int64_t ranges = 0;
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+      const auto group = groups[i];
+      if (observe::voters_up(group, leaves) > 0 && observe::voters_up(group, stops) < takers &&
+          observe::voters_to_spare(group, left) == 0)
+        ranges += group.ranges;
+    }
+    if (ranges == 0) continue;
+    return Checked{unknown,
+                   counted(ranges, "range") + " may get a voter on " + node_names(batch) +
+                       " at any moment, and need it",
+                   {},
+                   ReasonCode::unsettled,
+                   batch,
+                   ranges,
+                   false,
+                   "Ask again when the decommissioning has ended"};
+  }
+  return Checked{holds, "the ranges that replace a voter can spare the new one"};
+}
+
+/// Says which answers of those that rely on all nodes need a condition.
+enum class Needed : std::uint8_t {
+  always,
+  unless_outage,  ///< An outage that the descriptors explain is reason enough for a no.
+  for_yes,        ///< A yes also mentions in its note what such a condition assumes.
+};
+
+struct Requirement {
+  const char* name;
+  const char* claim;
+  std::optional<Checked> (*check)(Inquiry&);  ///< Returns nothing if the question has no such part.
+  Needed needed;
+};
+
+/// The conditions of a yes. The first that fails or is unknown gives the answer its reason.
+constexpr auto kRequirements = std::to_array<Requirement>({
+    {"placement_known", "it is known where the replicas are", placement_is_known, Needed::always},
+    {"quorum_remains", "every range keeps a majority of its voters", quorum_remains,
+     Needed::always},
+    {"voters_live", "the remaining voters are live", voters_are_live, Needed::always},
+    {"voters_caught_up", "they have caught up", voters_have_caught_up, Needed::for_yes},
+    {"no_stuck_writes", "they have no stuck writes", no_writes_are_stuck, Needed::for_yes},
+    {"voters_connected", "they reach each other", voters_are_connected, Needed::for_yes},
+    {kNotReserved, "they are not reserved", voters_are_not_reserved, Needed::unless_outage},
+    {"cluster_settled", "nothing shows an outage", cluster_is_settled, Needed::unless_outage},
+    {"faults_known", "chaosd's faults and scenarios are known", faults_are_known,
+     Needed::unless_outage},
+    {"readings_current", "placement and liveness are current", readings_are_current,
+     Needed::unless_outage},
+    {"no_voter_arriving", "no range is about to need a node that stops", no_voter_is_arriving,
+     Needed::for_yes},
+});
+
+bool is_explained_outage(const Inquiry& in) {
+  const auto is_up = [up = up_nodes(in.basis)](NodeId id) { return up.contains(id); };
+  return in.placement_doubt.empty() && in.basis.verdict.state == VerdictState::unavailable &&
+         observe::count_quorum(*in.basis.placement, in.basis.stores, is_up).without_quorum > 0;
+}
+
+}  // namespace
+
+Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& question,
+                           const Reliance& reliance, WallTime now) {
+  constexpr milliseconds kPagesTake{1000};
+  Checklist list{witness_nodes(basis, question)};
+  Inquiry in{basis, question, reliance, list.nodes, now};
+  const bool is_outage = is_explained_outage(in);
+  // Even a yes waits a moment for pages that are on their way, so that it has to assume less.
+  list.pending = awaits_gauges(in) || (basis.looks.pages_missing && question.waited < kPagesTake);
+  for (const auto& [name, claim, check, needed] : kRequirements) {
+    const auto trusted = in.trusted;
+    const auto found = check(in);
+    if (!found) continue;
+    list.conditions.push_back({name, claim, found->state, found->evidence, found->age});
+    if (found->state == assumed && needed == Needed::for_yes)
+      add_sentence(list.note, found->evidence);
+    if (found->state == holds || found->state == assumed) continue;
+    in.trusted =
+        trusted;  // There is no yes now, and the later conditions speak of these nodes too.
+    if (needed == Needed::always || (needed == Needed::unless_outage && !is_outage))
+      list.allows_no = false;
+    if (list.obstacle) continue;
+    list.obstacle = {found->code, found->evidence, found->nodes, found->ranges};
+    list.pending = found->pending;
+    list.wait_for = found->wait_for;
+  }
+  if (is_outage && list.allows_no) {
+    list.pending = false;
+    list.wait_for = "Ask again when all ranges have quorum";
+  }
+  return list;
+}
+
+std::optional<Checklist> begin_advice(Advice& advice, const ImpactBasis& basis,
+                                      const ImpactQuestion& question, WallTime now) {
+  if (basis.placement != nullptr) {
+    advice.ranges_total = basis.placement->groups.ranges();
+    advice.placement_age = std::max(milliseconds{0}, now - basis.placement_read_at.value_or(now));
+  }
+  auto list = check_conditions(basis, question, {}, now);
+  if (!list.allows_no) {
+    confirm_advice(advice, list);
+    return std::nullopt;
+  }
+  advice.conditions = list.conditions;
+  for (const auto& [code, gone] : list.nodes.gone)
+    advice.note += (advice.note.empty() ? "" : "; ") + gone_sentence(code, gone, basis);
+  if (!basis.looks.chaosd_error.empty())
+    advice.note += (advice.note.empty() ? "" : "; ") + chaosd_unknown(basis.looks);
+  return list;
+}
+
+bool confirm_advice(Advice& advice, const Checklist& list) {
+  advice.conditions = list.conditions;
+  advice.pending = list.pending;
+  if (!list.obstacle) {
+    add_sentence(advice.note, list.note);
+    return true;
+  }
+  advice.answer = AdviceAnswer::unknown;
+  advice.reason = list.obstacle->sentence;
+  advice.wait_for = list.wait_for;
+  return false;
+}
+
+}  // namespace faultline::questions

@@ -1,0 +1,52 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/cluster/advice.hpp"
+#include "exporter/safety/evidence.hpp"
+
+namespace faultline::questions {
+
+// Every yes comes from here: it needs each condition of the list in conditions.cpp to be seen to
+// hold, or to be assumed for a stated reason. All functions are pure.
+
+inline constexpr auto kNotReserved = "not_reserved";
+
+/// Says what an answer relies on. By default that is every node, and none of them stops.
+struct Reliance {
+  /// Counts the ranges that have no quorum afterwards, if only these nodes are relied on.
+  std::function<std::int64_t(const std::set<NodeId>&)> ranges_lost = {};
+  std::string without = {};                       ///< The end of a sentence, such as " without n3".
+  std::vector<std::vector<NodeId>> batches = {};  ///< The nodes that stop together.
+};
+
+/// Holds the result of checking all conditions.
+struct Checklist {
+  NodesByEvidence nodes;
+  std::vector<SafetyCondition> conditions = {};
+  /// Why the first condition that fails or is unknown prevents a yes; empty if there is none.
+  std::optional<ImpactReason> obstacle = {};
+  bool allows_no = true;  ///< Enough is known for a no, whatever prevents a yes.
+  std::string wait_for = {};
+  bool pending = false;   ///< Evidence is on its way that may change the result.
+  std::string note = {};  ///< The assumptions that every yes must mention.
+};
+
+[[nodiscard]] Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& question,
+                                         const Reliance& reliance, WallTime now);
+
+/// Starts an answer that relies on all nodes. Returns nothing if no answer is possible, and
+/// `advice` says why. Otherwise each node is proven, gone or asked about.
+[[nodiscard]] std::optional<Checklist> begin_advice(Advice& advice, const ImpactBasis& basis,
+                                                    const ImpactQuestion& question, WallTime now);
+
+/// Ends an answer that promises something. If a condition prevents that, the answer becomes unknown
+/// and the result is false.
+bool confirm_advice(Advice& advice, const Checklist& list);
+
+}  // namespace faultline::questions

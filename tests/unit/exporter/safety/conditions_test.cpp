@@ -1,0 +1,83 @@
+#include "exporter/safety/conditions.hpp"
+
+#include <gmock/gmock.h>
+
+#include "exporter/safety/decommission.hpp"
+#include "exporter/safety/restart_plan.hpp"
+#include "exporter/safety/survival.hpp"
+#include "tests/unit/exporter/observe/loaded_cluster.hpp"
+#include "tests/unit/exporter/safety/laid_out.hpp"
+
+namespace faultline::test::conditions {
+namespace {
+
+using enum ConditionState;
+using testing::HasSubstr;
+
+SafetyCondition named(const auto& answer, const std::string& name) {
+  const auto found = std::ranges::find(answer.conditions, name, &SafetyCondition::name);
+  EXPECT_NE(found, answer.conditions.end()) << name;
+  return found == answer.conditions.end() ? SafetyCondition{} : *found;
+}
+
+TEST(Conditions, AllHoldInACalmCluster) {
+  LoadedCluster cluster;
+  cluster.watch(2s);
+  const auto answer = cluster.stop(3);
+  EXPECT_EQ(answer.answer, ImpactAnswer::yes);
+  for (const auto& one : answer.conditions) EXPECT_EQ(one.state, holds) << one.evidence;
+  EXPECT_THAT(named(answer, "voters_connected").evidence, HasSubstr("n1 and n2"));
+  EXPECT_THAT(named(answer, "voters_live").age, testing::Optional(testing::Lt(6s)));
+}
+
+TEST(Conditions, WhatWasNeverReadPreventsEveryKindOfYes) {
+  const auto expect_no_yes = [](const char* name, void (*forget)(LaidOut&)) {
+    auto cluster = LaidOut::in_zones(4, 4);
+    cluster.add("/Table/106", {1, 2, 3});
+    const questions::ImpactQuestion stop{{NodeId{1}}, ImpactFault::stop, {}};
+    const auto now = LaidOut::kNow;
+    ASSERT_EQ(impact(cluster.basis(), stop, now)->answer, ImpactAnswer::yes);
+    forget(cluster);
+    const auto& basis = cluster.basis();
+    EXPECT_EQ(impact(basis, stop, now)->answer, ImpactAnswer::cannot_tell) << name;
+    for (const auto& advice : std::vector<Advice>{
+             questions::restart_plan(basis, {}, 1, now), *decommission(basis, stop, now),
+             *questions::survival(basis, {}, {SurvivalLevel::node, {}}, now)}) {
+      EXPECT_EQ(advice.answer, AdviceAnswer::unknown) << name;
+      EXPECT_EQ(named(advice, name).state, unknown) << name;
+    }
+  };
+  expect_no_yes("voters_connected", [](LaidOut& one) { one.node(2).links = {}; });
+  expect_no_yes("voters_caught_up", [](LaidOut& one) { one.known.followers = {}; });
+  expect_no_yes("faults_known", [](LaidOut& one) { one.known.looks.has_chaosd = true; });
+}
+
+TEST(Conditions, CutsWhosePairsAreUnclearPreventAYes) {
+  AskedCluster cluster{5};
+  cluster.toy.cut(1, 2);
+  cluster.toy.cut(4, 5);
+  cluster.watch(2s);
+  ASSERT_TRUE(cluster.toy.memory.previous->connectivity.cuts.empty());
+  const auto answer = cluster.ask({NodeId{3}});
+  EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(named(answer, "voters_connected").state, fails);
+  EXPECT_THAT(answer.answer_sentence, HasSubstr("n1, n2, n4 and n5 cannot connect"));
+}
+
+TEST(Conditions, AnAbsentCountOfConnectionsIsAssumedOnlyIfTheReleaseMayLackIt) {
+  for (const auto& [tag, state] : {std::pair{"v23.1.14", assumed}, {"v25.4.1", unknown}}) {
+    AskedCluster cluster;
+    cluster.toy.bend_gauges = [](sources::NodeVars& vars) { vars.connections_bad.reset(); };
+    cluster.bend_gossip([tag = tag](sources::GossipView& view) {
+      for (auto& row : view.rows) row.build_tag = tag;
+    });
+    cluster.watch(2s);
+    const auto answer = cluster.ask({NodeId{3}});
+    EXPECT_EQ(named(answer, "voters_connected").state, state) << tag;
+    EXPECT_EQ(answer.answer == ImpactAnswer::yes, state == assumed) << tag;
+    EXPECT_EQ(contains(answer.note, "links of n1 and n2 are assumed"), state == assumed) << tag;
+  }
+}
+
+}  // namespace
+}  // namespace faultline::test::conditions
