@@ -56,6 +56,8 @@ std::vector<Check> check_ranges(Session& session, DirectSource* asked,
 /// An earlier exporter does not say.
 std::vector<Check> check_access(client::ExporterClient& exporter) {
   const auto access = exporter.access();
+  if (!access && access.error().code != ErrorCode::not_found)
+    return {{Finding::warning, "cannot tell who may reserve nodes: " + access.error().message, ""}};
   if (!access || access->has_tokens || !access->listens_beyond_loopback) return {};
   return {{Finding::warning,
            "the exporter listens beyond loopback, and whoever can read it can reserve and release "
@@ -66,6 +68,9 @@ std::vector<Check> check_access(client::ExporterClient& exporter) {
 /// An earlier exporter does not say.
 std::vector<Check> check_gate(client::ExporterClient& exporter) {
   const auto gate = exporter.gate();
+  if (!gate && gate.error().code != ErrorCode::not_found)
+    return {
+        {Finding::problem, "cannot tell whether the gate protects: " + gate.error().message, ""}};
   if (!gate || gate->mode == "off") return {};
   std::vector<Check> checks;
   for (const auto& [kind, sentence] : gate->problems) {
@@ -117,11 +122,13 @@ std::vector<Check> check_open_faults(client::ChaosClient& chaosd) {
   return {{Finding::warning, "the active faults are not known: " + open.error().message, ""}};
 }
 
-/// `asked` is null with an exporter. `last` are further lines to show.
-int examine(Session& session, DirectSource* asked, const std::vector<Check>& last = {}) {
+/// `asked` is null with an exporter. `last` are further lines to show. The assumptions are tested
+/// unless they are given.
+int examine(Session& session, DirectSource* asked, const std::vector<Check>& last = {},
+            std::vector<Assumption> assumptions = {}) {
   const auto state = asked != nullptr ? asked->state() : session.cluster().state();
-  const auto assumptions =
-      test_assumptions(asked != nullptr ? *asked : session.cluster(), asked, state);
+  if (assumptions.empty())
+    assumptions = test_assumptions(asked != nullptr ? *asked : session.cluster(), asked, state);
   const auto able = asked == nullptr ? capabilities_of(session.chaosd())
                                      : Error{ErrorCode::unavailable, "chaosd was not asked"};
   const auto advice = setup_advice_for(state, able);
@@ -214,11 +221,11 @@ Result<CaptureOrder> order_of(const std::string& path, const std::optional<std::
 }
 
 /// Watches the cluster through `source`, whose transport is `capture`, until the time is up, the
-/// capture is full or a signal comes. Meanwhile it shows the headline. Then it saves the capture,
-/// and returns a sentence that says so. If no node answers, it fails and leaves the file as it is.
-Result<std::string> watch_and_save(DirectSource& source, capture::Capture& capture,
-                                   const CaptureOrder& order, const Interrupt& interrupt,
-                                   const Session& session) {
+/// capture is full or a signal comes. Meanwhile it shows the headline. Returns how long that took,
+/// or fails if no node answers.
+Result<milliseconds> watch_for_capture(DirectSource& source, capture::Capture& capture,
+                                       const CaptureOrder& order, const Interrupt& interrupt,
+                                       const Session& session) {
   auto& cluster = source.cluster();
   const auto& clock = cluster.clock();
   const auto began = clock.steady();
@@ -242,7 +249,12 @@ Result<std::string> watch_and_save(DirectSource& source, capture::Capture& captu
     if (now >= end || capture.is_full() || interrupt.seen()) break;
     interrupt.wait(std::min(kConcludeEvery, std::chrono::ceil<milliseconds>(end - now)));
   }
-  const auto took = std::chrono::round<std::chrono::seconds>(clock.steady() - began);
+  return milliseconds{std::chrono::round<std::chrono::seconds>(clock.steady() - began)};
+}
+
+/// Saves the capture, and returns a sentence that says so.
+Result<std::string> save_capture(capture::Capture& capture, const CaptureOrder& order,
+                                 milliseconds took) {
   const auto saved =
       replace_file(order.path, capture.finish(),
                    {.is_private = true, .is_flushed = true, .has_other_writers = true});
@@ -271,7 +283,16 @@ int capture_and_examine(Session& session, const DirectFlags& flags, const Captur
   if (!*direct)
     return fail(kUsage, "--capture reads the nodes themselves; name the cluster with --url");
   std::optional<Interrupt> interrupt{std::in_place};
-  const auto saved = watch_and_save(**direct, capture, *order, *interrupt, session);
+  const auto took = watch_for_capture(**direct, capture, *order, *interrupt, session);
+  if (!took) return fail(took.error());
+  std::vector<Assumption> assumptions;
+  if (!interrupt->seen()) {
+    session.say("Testing the assumptions, which the capture also keeps.");
+    (*direct)->begin_question(milliseconds::max());
+    assumptions = test_assumptions(**direct, direct->get(), (*direct)->state(), &*interrupt);
+    if (!interrupt->seen()) capture.note_assumptions(assumptions_json(assumptions));
+  }
+  const auto saved = save_capture(capture, *order, *took);
   if (!saved) return fail(saved.error());
   const std::vector<Check> checks{{Finding::ok, *saved, ""}};
   if (interrupt->seen()) {
@@ -283,7 +304,7 @@ int capture_and_examine(Session& session, const DirectFlags& flags, const Captur
   interrupt.reset();
   session.say("The capture is saved. Checking the cluster.");
   (*direct)->begin_question(milliseconds::max());
-  return examine(session, direct->get(), checks);
+  return examine(session, direct->get(), checks, std::move(assumptions));
 }
 
 int run_doctor(Session& session, const DirectFlags& flags, const CaptureFlags& given) {

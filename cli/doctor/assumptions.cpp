@@ -61,11 +61,13 @@ void note_changes(Answers& answers) {
     answers.placed_at_first = placed_replicas(*answers.now.basis);
   const auto& readings = answers.now.readings;
   for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
-    if (!*reading || !(*reading)->part) continue;
+    if (!*reading || !(*reading)->health.ok) continue;
     const auto& view = *(*reading)->part;
+    // now() is the start of the statement, which may have read gossip only at its end.
+    const auto read_by = view.database_now + observe::time_taken((*reading)->health);
     for (const auto& row : view.rows) {
       auto& seen = answers.renewals.try_emplace(row.id, Renewals{row.expires_at}).first->second;
-      seen.holds_most = std::max(seen.holds_most, row.expires_at - view.database_now);
+      seen.holds_most = std::max(seen.holds_most, row.expires_at - read_by);
       if (row.expires_at <= seen.expires_at) continue;
       const auto apart = row.expires_at - std::exchange(seen.expires_at, row.expires_at);
       seen.apart_least = std::min(seen.apart_least.value_or(apart), apart);
@@ -75,10 +77,14 @@ void note_changes(Answers& answers) {
 
 /// An answer that we cannot use, or a table or column that is gone, shows that the server is not as
 /// we assume. Other failures, such as a timeout or a missing grant, show nothing.
-Tested after_failure(ErrorCode code, const std::string& message) {
-  const bool has_sqlstate = message.find(':') == 5;
-  const bool is_other = code == ErrorCode::upstream && (!has_sqlstate || message.starts_with("42"));
-  return {is_other ? Outcome::does_not_hold : Outcome::cannot_be_tested, message};
+Tested after_failure(const Error& error) {
+  const bool is_other = error.code == ErrorCode::upstream &&
+                        (error.sqlstate.text().empty() || error.sqlstate.error_class() == "42");
+  return {is_other ? Outcome::does_not_hold : Outcome::cannot_be_tested, error.message};
+}
+
+Tested after_failure(const poll::ReadHealth& health) {
+  return after_failure(Error{health.code, health.error, {}, health.sqlstate});
 }
 
 Tested test_key_coverage(const Answers& answers) {
@@ -87,7 +93,7 @@ Tested test_key_coverage(const Answers& answers) {
     return {Outcome::cannot_be_tested, "they were not read in time", true};
   const auto& health = reading->health;
   if (health.ok) return {Outcome::holds, counted(reading->part->groups.ranges(), "range")};
-  return after_failure(health.code, health.error);
+  return after_failure(health);
 }
 
 /// Allows some slack: a node counts its replicas every ten seconds, and drops lost replicas late.
@@ -133,7 +139,11 @@ Tested test_range_counts(const Answers& answers) {
 
 /// Returns the metrics that `vars` lacks in words, such as "n2 has no raftlog.behind", or "".
 std::string lacks(const std::string& who, const sources::NodeVars& vars, const std::string& tag) {
-  const auto missing = sources::missing_gauges(vars, sql::parse_build_tag(tag));
+  const auto release = sql::parse_build_tag(tag);
+  auto missing = sources::missing_gauges(vars, release);
+  if (release >= sources::kCountsConnectionsSince &&
+      !(vars.connections_good && vars.connections_bad))
+    missing.emplace_back("rpc.connection.healthy or .unhealthy");
   return missing.empty() ? "" : who + " has no " + listed({missing.begin(), missing.end()});
 }
 
@@ -159,7 +169,7 @@ Tested test_gauges_on_pages(const Answers& answers) {
 Tested test_gauges_in_sql(const Answers& answers) {
   const auto& [snapshot, basis, readings] = answers.now;
   const auto& rows = answers.node_metrics;
-  if (!rows) return after_failure(rows.error().code, rows.error().message);
+  if (!rows) return after_failure(rows.error());
   const auto own = sources::parse_node_metrics({}, *rows);
   if (!own) return {Outcome::does_not_hold, own.error().message};
   // It is not known which node has answered, so only what the oldest release has is expected.
@@ -169,7 +179,7 @@ Tested test_gauges_in_sql(const Answers& answers) {
   if (auto why = lacks("node_metrics", *own, oldest.version); !why.empty())
     return {Outcome::does_not_hold, std::move(why)};
   const auto& status = readings.kv_status;
-  if (!status->health.ok) return after_failure(status->health.code, status->health.error);
+  if (!status->health.ok) return after_failure(status->health);
   for (const auto& one : status->part->nodes) {
     const auto* node = observe::find_node(snapshot->nodes, one.node);
     const auto who = "the status of " + node_name(one.node);
@@ -234,7 +244,10 @@ Tested test_breakers(const Answers& answers) {
 
 Tested test_finalization_settings(const Answers& answers) {
   const auto& rows = answers.settings;
-  if (!rows) return after_failure(rows.error().code, rows.error().message);
+  if (!rows) return after_failure(rows.error());
+  if (rows->empty())
+    return {Outcome::cannot_be_tested,
+            "the user sees none of them without " + std::string{sql::kSeesSettings.name}};
   const auto read = sources::parse_settings(rows).upgrade;
   const bool has_both = std::ranges::all_of(answers.now.snapshot->nodes, [](const NodeView& node) {
     return !observe::is_up(node) || sql::parse_build_tag(node.version) >= sql::ServerVersion{23, 2};
@@ -293,7 +306,8 @@ std::string sentence_of(const Assumption& one) {
 }  // namespace
 
 std::vector<Assumption> test_assumptions(ClusterSource& cluster, DirectSource* direct,
-                                         const Result<ClusterSnapshot>& state) {
+                                         const Result<ClusterSnapshot>& state,
+                                         const Interrupt* interrupt) {
   constexpr std::chrono::seconds kWatchMost{25};  // Nodes count their replicas twice in this time.
   const auto deadline = std::chrono::steady_clock::now() + kWatchMost;
   std::vector<Assumption> all;
@@ -318,7 +332,8 @@ std::vector<Assumption> test_assumptions(ClusterSource& cluster, DirectSource* d
       auto found = kAssumptionTests.at(i).test(answers);
       one = {one.name, one.claim, found.outcome, std::move(found.detail), found.may_change};
     }
-  } while (std::ranges::any_of(all, &Assumption::may_change) && direct->keep_watching(deadline));
+  } while (std::ranges::any_of(all, &Assumption::may_change) &&
+           (interrupt == nullptr || !interrupt->seen()) && direct->keep_watching(deadline));
   all.push_back(std::move(question));
   return all;
 }

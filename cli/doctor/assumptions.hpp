@@ -7,6 +7,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "cli/client/direct_source.hpp"
+#include "cli/client/interrupt.hpp"
 #include "cli/doctor/checks.hpp"
 
 namespace faultline::cli {
@@ -24,7 +25,8 @@ struct Assumption {
 /// Tests each assumption. It only reads, and takes at most 30 seconds after `state` was read.
 /// `direct` is `cluster` itself, or null with an exporter, whose raw readings are not available.
 [[nodiscard]] std::vector<Assumption> test_assumptions(ClusterSource& cluster, DirectSource* direct,
-                                                       const Result<ClusterSnapshot>& state);
+                                                       const Result<ClusterSnapshot>& state,
+                                                       const Interrupt* interrupt = nullptr);
 
 /// Returns a problem if an assumption does not hold, and a warning if a node's release is newer
 /// than any that Faultline knows.

@@ -108,6 +108,10 @@ def test_no_marker_is_captured_and_the_replay_answers_as_the_cluster_does(cluste
     lines = until(capture_that_can_tell, 180, "the live run can tell")
     assert list(tmp_path.iterdir()) == [path]
     assert "application-1" in str(lines), "the labels were on the page"
+    assert ("doctor", "node_gauges") in [(one.get("source"), one.get("statement")) for one in lines]
+    assert ["gauges_in_sql" in one["assumptions"] for one in lines if "assumptions" in one] == [
+        True
+    ]
     pages = [line["address"] for line in lines if "page" in line]
     assert len(set(pages)) == 3 and min(map(pages.count, pages)) >= 2
 

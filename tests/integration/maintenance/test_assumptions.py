@@ -146,6 +146,20 @@ def test_an_assumption_that_a_relay_breaks_does_not_hold(relayed, name):
     assert any(one["result"] == "problem" and "assumption" in one["sentence"] for one in checks)
 
 
+def test_a_slow_gateway_and_hidden_settings_break_no_assumption(relayed):
+    def change(sent, cells):
+        if "gossip_liveness AS" in sent:  # As if 0.9 s had passed between now() and the read.
+            time.sleep(0.3)
+            return [*cells[:5], f"{float(cells[5]) - 0.9:.6f}", *cells[6:]]
+        return None if "cluster_settings" in sent else cells
+
+    for relay in relayed.sql:
+        relay.change = change
+    results = examine(relayed)[1]
+    assert "holds for" not in results["liveness_pace"][1]
+    assert results["finalization_settings"][0] == "cannot_be_tested"
+
+
 def test_it_exits_with_1_and_names_a_release_that_is_newer_than_any_it_knows(relayed):
     def change(cells):
         return [cell and re.sub(r"^v\d+\.", "v99.", cell) for cell in cells]
