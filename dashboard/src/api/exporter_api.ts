@@ -1,6 +1,6 @@
 import { fetchBesidePage } from './beside_page';
 import { call, hasList, json, type Outcome } from './call';
-import type { FaultKind } from './chaos_api';
+import type { FaultKind, Plan } from './chaos_api';
 import type { Incident } from '../stream/types';
 
 const kJudgeMsMax = 60_000;
@@ -16,6 +16,7 @@ export interface Impact {
   sentence: string;
   /** Evidence that may change the answer is on its way. */
   pending?: boolean;
+  conditions?: Plan['conditions'];
   /** The user's tables that would be unavailable. */
   tables: string[];
   quorum_lost: number | null;

@@ -6,6 +6,7 @@
   import { kChecking } from '../view/plan';
   import { capital, stop } from '../view/words';
   import Answer from './Answer.svelte';
+  import Conditions from './Conditions.svelte';
   import PlacePicker from './PlacePicker.svelte';
 
   /** "Can I stop these nodes?", with the answer of `faultline can-i`. */
@@ -46,6 +47,7 @@
   <p class="quiet small">
     Answered {ago(cluster.serverNow - impact.at_ms)}. Ask again right before you stop it.
   </p>
+  <Conditions conditions={impact.conditions} />
 {:else}
   <Answer title={whyNot ? kTitles.cannot_tell : 'Asking…'} tone={whyNot ? 'risk' : 'none'}>
     {stop(capital(whyNot))}

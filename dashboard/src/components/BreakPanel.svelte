@@ -8,6 +8,7 @@
   import { planWords } from '../view/plan';
   import { capital } from '../view/words';
   import Answer from './Answer.svelte';
+  import Conditions from './Conditions.svelte';
   import FaultParameters from './FaultParameters.svelte';
   import PlacePicker from './PlacePicker.svelte';
 
@@ -148,6 +149,7 @@
     </ul>
   </details>
 {/if}
+<Conditions conditions={plan?.conditions} />
 <div class="foot">
   <Answer title={words.title} tone={words.tone}>
     {words.text}

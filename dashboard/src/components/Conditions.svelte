@@ -1,0 +1,37 @@
+<script lang="ts">
+  import type { Plan } from '../api/chaos_api';
+  import { ago } from '../view/format';
+  import { capital, stop } from '../view/words';
+
+  /** The conditions of a yes, as `faultline can-i --explain` prints them. */
+  const { conditions = [] }: { conditions?: Plan['conditions'] | undefined } = $props();
+  const held = $derived(conditions.filter((one) => one.state === 'holds').length);
+</script>
+
+{#if conditions.length > 0}
+  <details class="small">
+    <summary>{held} of {conditions.length} conditions were seen to hold</summary>
+    <ul>
+      {#each conditions as one (one.name)}
+        <li>
+          <b>{capital(one.state)}:</b>
+          {stop(one.claim)}
+          <span class="quiet">
+            {stop(capital(one.evidence))}
+            {one.age_ms === null ? '' : `Seen ${ago(one.age_ms)}.`}
+          </span>
+        </li>
+      {/each}
+    </ul>
+  </details>
+{/if}
+
+<style>
+  summary {
+    min-height: 24px;
+    cursor: pointer;
+  }
+  li {
+    margin-block: 0.3em;
+  }
+</style>
