@@ -98,6 +98,8 @@ journey(
     const order = await page.plan("Kill", [2, 3, 4]);
     assert.match(await page.text(page.answer), /stop|quorum/);
     await noFindings(page, "plan");
+    await page.tab.getByText(/conditions were seen to hold/).click();
+    await page.tab.getByText("Fails: every range keeps a majority").waitFor();
     await order.click();
     const dialog = page.tab.getByRole("dialog");
     await dialog.waitFor();

@@ -139,6 +139,7 @@
   </p>
   {#if !unsupported.includes(entry)}<FaultParameters {draft} {nodes} {change} />{/if}
 </div>
+<Conditions conditions={plan?.conditions} />
 {#if unsupported.length > 0}
   <details class="small quiet">
     <summary>Not possible here: {plural(unsupported.length, 'kind')} of fault</summary>
@@ -149,7 +150,6 @@
     </ul>
   </details>
 {/if}
-<Conditions conditions={plan?.conditions} />
 <div class="foot">
   <Answer title={words.title} tone={words.tone}>
     {words.text}
@@ -193,6 +193,7 @@
     }
   }
   summary {
+    min-height: 24px;
     cursor: pointer;
   }
   li {

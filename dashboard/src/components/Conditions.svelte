@@ -9,7 +9,13 @@
 </script>
 
 {#if conditions.length > 0}
-  <details class="small">
+  <!-- The list opens below the fold of its panel, where the answer may cover it. -->
+  <details
+    class="small"
+    ontoggle={({ currentTarget: list }) => {
+      if (list.open) list.scrollIntoView();
+    }}
+  >
     <summary>{held} of {conditions.length} conditions were seen to hold</summary>
     <ul>
       {#each conditions as one (one.name)}
