@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/base/text.hpp"
 #include "exporter/safety/decommission.hpp"
 #include "exporter/safety/restart_plan.hpp"
 #include "exporter/safety/survival.hpp"
