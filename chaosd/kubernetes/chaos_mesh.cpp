@@ -115,10 +115,11 @@ Parts bandwidth(const Scene& scene) {
 
 Parts disk(const Scene& scene, json spec) {
   const std::string& volume = scene.pod().volume;
-  if (!scene.target.stores) {
-    return scene.impossible(
-        "its store is not known; write `cockroach start` in the pod's command, with --store and "
-        "an absolute path without variables");
+  if (volume.empty() && !scene.target.stores) {
+    return scene.impossible("its store is not known, because " +
+                            scene.target.stores.error().message +
+                            "; write `cockroach start` in the pod's command, with --store and an "
+                            "absolute path on a persistent volume");
   }
   if (volume.empty()) {
     return scene.impossible("its store is on no persistent volume, which Chaos Mesh would need");

@@ -145,10 +145,13 @@ Stores read_stores(const json& pod, const json& container, Pod& place) {
   });
   std::filesystem::path folder = text_at(container, "workingDir");
   if (folder.empty()) folder = "/cockroach";  // That of CockroachDB's image.
-  const auto paths = stores_of(spec_of_container(pod, container));
-  if (!paths) return paths.error();
+  const auto spec = spec_of_container(pod, container);
+  const auto paths = stores_of(spec);
+  // An image's own command most likely uses the default store. That is reason enough to refuse a
+  // fault, and to choose the volume of a disk fault, but it is no good news.
+  if (!paths && !(spec.command.empty() && spec.args.empty())) return paths.error();
   std::vector<Store> stores;
-  for (const auto& path : *paths) {
+  for (const auto& path : paths ? *paths : NodeCommand{}.stores()) {
     const json* mount =
         path.empty() ? nullptr : mount_of(container, (folder / path).lexically_normal());
     // Another image has another folder.
@@ -168,6 +171,7 @@ Stores read_stores(const json& pod, const json& container, Pod& place) {
                    "the volume of " + path + " is not of a kind that is known to last"};
     }
   }
+  if (!paths && stores.front().survives_stop && !stores.front().ends_with_pod) return paths.error();
   return stores;
 }
 

@@ -51,6 +51,8 @@ def test_a_fault_that_would_lose_a_store_is_refused(scene):
     scene.start()
     assert "it deletes the pod" in refused(scene, {"kind": "restart", "target": "cockroachdb-1"})
     assert "is on no volume" in refused(scene, {"kind": "kill", "target": "cockroachdb-2"})
+    unseen = scene.api.post("plans", {"kind": "restart", "target": "cockroachdb-0", "duration_s": 60})
+    assert "cannot tell whether the stores of cockroachdb-0 survive" in unseen.text
 
 
 def test_only_what_has_opted_in_is_a_target(scene):
