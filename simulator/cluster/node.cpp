@@ -275,7 +275,8 @@ std::map<NodeNumber, const RpcLink*> Node::rpc_links() const {
   for (const auto& [address, peer] : peers_) {
     const NodeNumber node = node_at(address);
     const auto record = liveness(node);
-    if (node == 0 || (record && record->membership == "decommissioned")) continue;
+    // --join may name this node by another address, which does not make it its own peer.
+    if (node == 0 || node == self_ || (record && record->membership == "decommissioned")) continue;
     links[node] = &peer.rpc;
   }
   return links;
