@@ -66,7 +66,9 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
   const bool is_long_lapse = lapses && sample.at - *lapse_since_ >= kLapseMax;
   if (sample.quorum == Quorum::unseen || sample.quorum == Quorum::suspected) {
     suspected_ = (doubt_since_ && suspected_) || sample.quorum == Quorum::suspected;
-    if (!doubt_since_) doubt_since_ = sample.at;
+    const bool began_in_doubt =
+        why.empty() && before->at <= started_ && before->quorum == Quorum::unseen;
+    if (!doubt_since_) doubt_since_ = began_in_doubt ? started_ : sample.at;
   } else if (is_long_lapse) {
     suspected_ = doubt_since_ && suspected_;
     if (!doubt_since_) doubt_since_ = lapse_since_;
