@@ -78,6 +78,7 @@ CatchUpFindings read_raft_gauges(CatchUpMemory& memory, const Nodes& nodes,
   found.stays_unread = now - std::max(memory.all_read_at, memory.returned_at) >= kCountArrives;
   const bool is_only_claimed = opinions.claim == GaugeClaim::too_young && opinions.native.valid;
   if (worst_valid(opinions) > 0 && !is_only_claimed) memory.outage_at = now;
+  found.underreplicated = opinions.underreplicated;
   return found;
 }
 
@@ -254,13 +255,18 @@ void learn_usual(CatchUpMemory& memory, CatchUpFindings& found, bool is_doubted,
   auto& counts = memory.counts;
   const bool got_first_pages = std::exchange(memory.counts_by_status, backlog.uses_status) &&
                                !backlog.uses_status && now - memory.watched_since < kFirstPageTakes;
-  if (got_first_pages) counts = {};
+  // Each follower has entries in flight, so a count from while replicas were missing is too low.
+  const bool got_followers = !is_doubted && found.underreplicated &&
+                             *found.underreplicated < memory.underreplicated_at_first;
+  if (got_first_pages || got_followers) counts = {};
   const auto leaders = backlog.leaders.size();
   if (!counts.add({backlog.counted_after, leaders, backlog.sum.entries, backlog.sum.probed},
                   period))
     return;
   if (!is_doubted) {
-    const bool is_first = !memory.usual || memory.usual->leaders < leaders || got_first_pages;
+    const bool is_first =
+        !memory.usual || memory.usual->leaders < leaders || got_first_pages || got_followers;
+    if (is_first) memory.underreplicated_at_first = found.underreplicated.value_or(0);
     if (is_first || counts.is_level_for(period)) memory.usual = counts.median();
   } else if (found.level_for && counts.is_level_for(period)) {
     const auto probed = memory.usual.value_or(BacklogCount{}).probed;

@@ -40,6 +40,7 @@ struct CatchUpMemory {
   bool counts_in_doubt = false;  ///< `counts` were taken while some node was doubted.
   bool counts_by_status = false;
   std::optional<BacklogCount> usual;
+  std::int64_t underreplicated_at_first = 0;  ///< Such ranges, when `usual` was first learnt.
   CatchUpWait wait;
   StuckWrites stuck;
   QuorumCounts quorums;
@@ -59,6 +60,7 @@ struct CatchUpFindings {
   std::set<NodeId> alarmed = {};  ///< Leaders whose backlog alone is enough for a doubt.
   /// Set if only the entries are too many: they become usual after staying level for this long.
   std::optional<milliseconds> level_for = {};
+  std::optional<std::int64_t> underreplicated = {};
 };
 
 /// Holds the result of `follow_catch_up`, and the memory for its next run.

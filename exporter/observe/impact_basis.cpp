@@ -187,6 +187,7 @@ ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories, const L
     footing.address = node.address;
     footing.locality = node.locality;
     footing.started_at = history.started_at;
+    footing.was_leaving = history.leaving_at.has_value();
     footing.is_readiness_read = node.process.ready.has_value();
     footing.are_stores_read = lists_stores(node.id, basis.placement.get()) ||
                               (node.replication.valid && node.replication.ranges_counted);

@@ -30,6 +30,7 @@ struct Footing {
   SteadyTime alive_at = {};  ///< The node was surely alive at this time or later.
   bool is_mute = false;  ///< It accepts connections, but does not answer and is not known to be up.
   SteadyTime renewed_at = {};    ///< It renewed its liveness record then or later.
+  bool was_leaving = false;      ///< It was being decommissioned in the last minutes.
   bool is_out_of_reach = false;  ///< It is up, and only its liveness record shows that.
   std::string address = {};
   std::string locality = {};

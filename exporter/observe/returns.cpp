@@ -91,6 +91,8 @@ NodeHistories follow_returns(NodeHistories histories, const Nodes& nodes, const 
   for (const auto& node : nodes.views) {
     auto& history = histories[node.id];
     history = follow_gossip(history, node.id, readings, now);
+    if (node.liveness.state == Liveness::decommissioning) history.leaving_at = now;
+    if (history.leaving_at < now - kReturnIsRecentFor) history.leaving_at.reset();
     const bool is_cut_off = cut_off.contains(node.id) && (!reconnects || history.away);
     const bool is_away = is_gone_or_silent(node, nodes, opinions) || is_cut_off ||
                          is_blocked_by_fault(node, readings, now);

@@ -192,6 +192,10 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
     confirm_advice(plan, *list);
     return plan;
   }
+  // A node that was recommissioned is getting its replicas back, so it may soon share a range with
+  // any other.
+  const auto is_refilled = [&](const auto& node) { return node.was_leaving && is_proven(node.id); };
+  if (std::ranges::any_of(basis.nodes, is_refilled)) max_parallel = 1;
   const auto& groups = basis.placement->groups;
   BatchPacker packer{groups, observe::Seating{groups, basis.stores}, list->nodes.proven,
                      max_parallel};
