@@ -146,6 +146,8 @@ bool Asking::names_what_it_missed(const std::vector<SafetyCondition>& conditions
 
 bool Asking::is_calm() const {
   if (history_.blindness) return false;
+  if (some_node_is_about_to_go(stage_.world()))
+    return false;                             // Its recommissioning may have failed.
   if (history_.asks_until_yes) return false;  // Such a history is judged by its last answer.
   const auto lagged_lately = [&](const Moment& then) {
     return then.lagging && then.at + kCalmAfter > question_.at;

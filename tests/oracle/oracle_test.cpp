@@ -106,9 +106,9 @@ std::vector<std::string> must_occur() {
                                "harmless run",       "story grew",         "stream compared",
                                "recording compared", "plan yes",           "plan no",
                                "plan unknown",       "batch of one node"};
-  all.insert(all.end(), {"unsafe beside a cut", "steady and busy", "slow scan", "rebalancing",
-                         "tables compared", "asked while a follower lags",
-                         "asked while a zone wants more", "can-i yes, in a calm under load"});
+  all.insert(all.end(), {"steady and busy", "slow scan", "rebalancing", "tables compared",
+                         "asked while a follower lags", "asked while a zone wants more",
+                         "can-i yes, in a calm under load"});
   all.insert(all.end(), {"reserved stop", "reserved stop, after the exporter's restart",
                          "an operator waits for another"});
   all.insert(all.end(), kNames<Mishap>.begin(), kNames<Mishap>.end());
@@ -123,6 +123,29 @@ std::vector<std::string> must_occur() {
   return all;
 }
 
+void play_and_report(const History& history, std::map<std::string, int>& counts) {
+  const auto findings = play(history);
+  for (const auto& [what, count] : findings.counts) counts[what] += count;
+  if (findings.broken.empty()) return;
+  auto text = describe(history);
+  for (const auto& line : findings.broken) text += line + "\n";
+  ADD_FAILURE() << text << "again: FAULTLINE_ORACLE_SEED=" << history.seed
+                << " FAULTLINE_ORACLE_HISTORIES=1";
+}
+
+TEST(Oracle, NoFalseYesBesideAnySetOfCuts) {
+  constexpr std::uint64_t kUsual = 60;
+  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
+  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
+  std::map<std::string, int> counts;
+  for (auto seed = first; seed < first + histories; ++seed)
+    play_and_report(make_cut_history(seed), counts);
+  for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());
+  if (histories < kUsual) return;
+  for (const auto* what : {"unsafe beside a cut", "can-i yes", "behind one address"})
+    EXPECT_GT(counts[what], 0) << what;
+}
+
 TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
   constexpr std::uint64_t kUsual = 200;
   const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
@@ -130,20 +153,11 @@ TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
   std::printf("FAULTLINE_ORACLE_SEED=%s FAULTLINE_ORACLE_HISTORIES=%s\n",
               std::to_string(first).c_str(), std::to_string(histories).c_str());
   std::map<std::string, int> counts;
-  const auto check = [&](const History& history) {
-    const auto findings = play(history);
-    for (const auto& [what, count] : findings.counts) counts[what] += count;
-    if (findings.broken.empty()) return;
-    auto text = describe(history);
-    for (const auto& line : findings.broken) text += line + "\n";
-    ADD_FAILURE() << text << "again: FAULTLINE_ORACLE_SEED=" << history.seed
-                  << " FAULTLINE_ORACLE_HISTORIES=1";
-  };
+  const auto check = [&](const History& history) { play_and_report(history, counts); };
   for (auto seed = first; seed < first + histories; ++seed) {
     check(make_history(seed));
     if (seed % 5 == 0) check(make_loaded_history(seed));
     if (seed % 10 == 0) check(make_sly_history(seed));
-    if (seed % 5 == 3) check(make_cut_history(seed));
     if (seed % 20 == 2) check(make_busy_history(seed));
     if (seed % 10 == 1) check(make_history_of_two_operators(seed));
   }
@@ -158,6 +172,18 @@ TEST(Oracle, NoYesForANewNodeInTheInstantInWhichItGetsVoters) {
 
 TEST(Oracle, APlanKnowsOfAReplicaThatWasMadeWhileItWaitedForRenewals) {
   EXPECT_EQ(play(make_history(2964)).broken, std::vector<std::string>{});
+}
+
+TEST(Oracle, APlanExpectsReplicasToReturnToARecommissionedNode) {
+  EXPECT_EQ(play(make_history(701'485'103)).broken, std::vector<std::string>{});
+}
+
+TEST(Oracle, TheUsualBacklogIsLearntAgainWhenMissingReplicasHaveCome) {
+  EXPECT_EQ(play(make_busy_history(701'483'642)).broken, std::vector<std::string>{});
+}
+
+TEST(Oracle, ADoubtFromTheStartOfARunCountsInFull) {
+  EXPECT_EQ(play(make_sly_history(701'485'460)).broken, std::vector<std::string>{});
 }
 
 TEST(Oracle, NoYesWhenTheRecordOfANodeWithoutItsStoreArrivesBeforeItsNewStart) {

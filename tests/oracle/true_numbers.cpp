@@ -4,6 +4,8 @@
 #include <array>
 #include <limits>
 
+#include "common/base/text.hpp"
+#include "common/cluster/timings.hpp"
 #include "simulator/cluster/report.hpp"
 #include "tests/oracle/truth.hpp"
 
@@ -22,13 +24,16 @@ std::set<std::int64_t> from_to(std::int64_t least, std::int64_t most) {
   return all;
 }
 
+bool has_cuts_behind_one_address(const World& world) {
+  const auto& history = world.history();
+  return history.one_address &&
+         std::ranges::count(history.happenings, Mishap::cut, &Happening::what) > 0;
+}
+
 /// Returns whether cuts may have left the exporter without a live node to look through.
 /// docs/LIMITS.md states that it counts no node as up then.
 bool may_see_no_live_node(const World& world) {
-  const auto& history = world.history();
-  return history.one_address &&
-         std::ranges::count(history.happenings, Mishap::cut, &Happening::what) > 1 &&
-         some_node_runs_without_liveness(world);
+  return has_cuts_behind_one_address(world) && some_node_runs_without_liveness(world);
 }
 
 }  // namespace
@@ -41,6 +46,10 @@ void TrueNumbers::look(const Stage& stage) {
   if (stage.moments().back().lagging || world.learner() != 0) {
     gauges_max_[Quantity::gauge_snapshots][0] = 1;
   }
+  const bool lacks_names =
+      !stage.published().empty() &&
+      contains(stage.published().back().snapshot->judgement.headline.text, "table 10");
+  if (std::exchange(lacks_names_, lacks_names) != lacks_names) counted_.clear();
   Voters voters;
   std::set<std::int64_t> replicas;
   for (const auto& [id, range] : world.ranges()) {
@@ -70,7 +79,12 @@ void TrueNumbers::look_at_host(const Stage& stage, int number, const World::Host
       may_see_no_live_node(stage.world())) {
     is_in({});
   }
-  const auto is_old = [&](const auto& state) { return watched_ - state.second > kCountsFor; };
+  // Behind one address a node is seen to stop only when its record expires, and beside cuts the
+  // alarm then takes its whole time.
+  const auto counts_for =
+      kCountsFor +
+      (has_cuts_behind_one_address(stage.world()) ? timings::kRecordHolds : milliseconds{0});
+  const auto is_old = [&](const auto& state) { return watched_ - state.second > counts_for; };
   if (std::erase_if(states, is_old) > 0) counted_.clear();
   note(Quantity::node_id, stage.world().node_on(number));
   if (node != nullptr) look_at_gauges(number, *node);
@@ -140,11 +154,14 @@ void TrueNumbers::count(const Voters& ranges, const std::vector<Stores>& up) {
   };
   const auto tables = std::ranges::count_if(kUserTables, note_if_lost);
   // While names are unknown, the probe's table is one like any other.
-  note_if_lost({"ledger", kProbeTable, kFirstProbeRange, kFirstProbeRange + kProbeRanges - 1});
+  const bool has_probe =
+      note_if_lost({"ledger", kProbeTable, kFirstProbeRange, kFirstProbeRange + kProbeRanges - 1});
   counted_[Quantity::nodes_up].insert(std::ssize(up));
   counted_[Quantity::without_quorum].insert(std::ssize(lost));
-  counted_[Quantity::tables_lost].insert(tables);
-  counted_[Quantity::tables_lost_unnamed].insert(tables - kNamedInHeadline);
+  for (const auto count : {tables, tables + (has_probe && lacks_names_ ? 1 : 0)}) {
+    counted_[Quantity::tables_lost].insert(count);
+    counted_[Quantity::tables_lost_unnamed].insert(count - kNamedInHeadline);
+  }
   if (!lost.empty()) return;
   counted_[Quantity::underreplicated].insert(incomplete);
   counted_[Quantity::at_risk].insert(at_risk);
@@ -185,7 +202,8 @@ std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t sa
     case Quantity::suspected: return {most(Quantity::without_quorum) > 0 ? 1 : 0};
     case Quantity::may_stall: return from_to(1, std::ssize(stage.world().ranges()));
     case Quantity::step: return {1};
-    case Quantity::nodes_up_least: return from_to(0, most(Quantity::nodes_up));
+    case Quantity::nodes_up_least:
+      return from_to(0, *values_of(Quantity::nodes_up, said, stage).rbegin());
     case Quantity::nodes_in_doubt: return from_to(1, ids_max);
     case Quantity::nodes_answering: return from_to(answering_least, history.hosts);
     case Quantity::nodes_silent: return from_to(1, ids_max - answering_least);

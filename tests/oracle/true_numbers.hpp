@@ -40,7 +40,8 @@ class TrueNumbers {
   void count(const Voters& ranges, const std::vector<Stores>& up);
   void note(Quantity quantity, std::int64_t value) { seen_[quantity][value] = watched_; }
 
-  milliseconds watched_{0};  ///< Stands still while the exporter is blind.
+  bool lacks_names_ = false;  ///< The headline calls tables by their ids.
+  milliseconds watched_{0};   ///< Stands still while the exporter is blind.
   /// For each host, the sets of its stores that could vote, and when each set was last seen.
   std::map<int, std::map<Stores, milliseconds>> states_;
   std::set<Voters> placements_;  ///< All so far; descriptors are read only once a minute.

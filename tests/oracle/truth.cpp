@@ -92,6 +92,13 @@ bool some_node_runs_without_liveness(const World& world) {
   });
 }
 
+bool some_node_is_about_to_go(const World& world) {
+  return std::ranges::any_of(world.hosts(), [&](const auto& host) {
+    const auto* node = world.awake(host.first);
+    return node != nullptr && is_about_to_go(node);
+  });
+}
+
 bool stopping_loses_quorum(const World& world, const std::set<model::NodeNumber>& nodes,
                            milliseconds unseen) {
   return std::ranges::any_of(

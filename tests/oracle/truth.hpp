@@ -39,4 +39,7 @@ namespace faultline::oracle {
 /// Returns whether a node runs, and can vote, although it cannot renew its liveness record.
 [[nodiscard]] bool some_node_runs_without_liveness(const World& world);
 
+/// Returns whether a node drains or is being decommissioned.
+[[nodiscard]] bool some_node_is_about_to_go(const World& world);
+
 }  // namespace faultline::oracle
