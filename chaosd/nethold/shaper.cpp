@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <linux/pkt_sched.h>
 #include <net/if.h>
 #include <netlink/errno.h>
 #include <netlink/netlink.h>
@@ -9,9 +10,9 @@
 #include <netlink/route/link.h>
 #include <netlink/route/qdisc.h>
 #include <netlink/route/qdisc/htb.h>
-#include <netlink/route/qdisc/netem.h>
-#include <netlink/route/qdisc/tbf.h>
 #include <netlink/route/tc.h>
+
+#include "chaosd/nethold/netlink.hpp"
 
 namespace faultline::nethold {
 
@@ -22,7 +23,7 @@ namespace {
 
 constexpr std::uint32_t kRoot = 0xFFFFFFFFU;               // TC_H_ROOT
 constexpr std::uint64_t kUnlimited = 10'000'000'000U / 8;  // Bytes a second; more than veth does.
-constexpr std::uint64_t kLeastQueue = 64'000;              // Bytes: a segment of the largest.
+constexpr std::uint32_t kLeastQueue = 64'000;              // Bytes: a segment of the largest.
 
 template <class Object, void (*put)(Object*)>
 struct Put {
@@ -45,8 +46,35 @@ void place(rtnl_tc* object, int device, std::uint32_t parent, std::uint32_t own,
   rtnl_tc_set_kind(object, kind);
 }
 
-int in_microseconds(std::chrono::milliseconds time) {
-  return static_cast<int>(time.count() * 1000);
+// The options of both leaves are encoded here, as libnl can set neither netem's rate nor tbf's
+// burst.
+
+/// Returns the options of netem. With a rate it keeps packets in order, however high that rate is.
+/// TCP takes packets that jitter has reordered for lost, and then sends next to nothing.
+std::string netem_options(const NetRules& rules) {
+  using netlink::bytes_of;
+  using std::chrono::nanoseconds;
+  tc_netem_qopt basic{};
+  basic.limit = 100'000;  // The default of 1000 packets drops silently where much is under way.
+  return bytes_of(basic) +
+         netlink::raw(TCA_NETEM_LATENCY64, bytes_of(nanoseconds{rules.delay}.count())) +
+         netlink::raw(TCA_NETEM_JITTER64, bytes_of(nanoseconds{rules.jitter}.count())) +
+         netlink::raw(TCA_NETEM_RATE, bytes_of(tc_netem_rate{kUnlimited, 0, 0, 0}));
+}
+
+/// Returns the options of tbf, which drops every packet that is larger than its burst.
+std::string tbf_options(const NetRules& rules, std::uint32_t mtu) {
+  constexpr std::uint32_t kLinkHeader = 64;
+  tc_tbf_qopt basic{};
+  basic.rate.linklayer = TC_LINKLAYER_ETHERNET;
+  basic.rate.rate = static_cast<std::uint32_t>(rules.rate_kbit * 1000 / 8);
+  const auto burst = std::max(burst_of(basic.rate.rate), mtu + kLinkHeader);
+  // A tenth of a second's worth: a longer queue would be a latency fault in disguise. tbf cuts a
+  // segment that is larger than the burst into packets; with a queue that drops it as a whole,
+  // one connection got a fifth of 1 Mbit/s.
+  basic.limit = std::max({kLeastQueue, basic.rate.rate / 10, 4 * burst});
+  return netlink::raw(TCA_TBF_PARMS, netlink::bytes_of(basic)) +
+         netlink::raw(TCA_TBF_BURST, netlink::bytes_of(burst));
 }
 
 }  // namespace
@@ -128,24 +156,19 @@ Status Shaper::install_on(int device, const NetRules& rules) {
 
 Status Shaper::add_leaf(int device, const NetRules& rules) {
   const bool delays = rules.effect == NetEffect::delay;
-  const Qdisc leaf{rtnl_qdisc_alloc()};
-  place(TC_CAST(leaf.get()), device, handle(major_, 1), 0, delays ? "netem" : "tbf");
-  if (delays) {
-    rtnl_netem_set_delay(leaf.get(), in_microseconds(rules.delay));
-    if (rules.jitter.count() > 0) rtnl_netem_set_jitter(leaf.get(), in_microseconds(rules.jitter));
-    // The default of 1000 packets drops silently where much is under way.
-    rtnl_netem_set_limit(leaf.get(), 100'000);
-  } else {
-    const auto rate = static_cast<std::uint64_t>(rules.rate_kbit) * 1000 / 8;
-    rtnl_qdisc_tbf_set_rate(leaf.get(), static_cast<int>(rate), static_cast<int>(burst_of(rate)),
-                            0);
-    // A tenth of a second's worth: a longer queue would be a latency fault in disguise. tbf cuts a
-    // segment that is larger than the burst into packets; with a queue that drops it as a whole,
-    // one connection got a fifth of 1 Mbit/s.
-    const auto queue = std::max<std::uint64_t>(kLeastQueue, rate / 10);
-    rtnl_qdisc_tbf_set_limit(leaf.get(), static_cast<int>(queue));
-  }
-  const int code = rtnl_qdisc_add(socket_.get(), leaf.get(), NLM_F_CREATE | NLM_F_EXCL);
+  rtnl_link* link = nullptr;
+  int code = rtnl_link_get_kernel(socket_.get(), device, nullptr, &link);
+  if (code < 0) return failed("a network device cannot be read", code);
+  const auto options = delays ? netem_options(rules) : tbf_options(rules, rtnl_link_get_mtu(link));
+  rtnl_link_put(link);
+  tcmsg place{};
+  place.tcm_ifindex = device;
+  place.tcm_parent = handle(major_, 1);
+  auto request = netlink::bytes_of(place) + netlink::text(TCA_KIND, delays ? "netem" : "tbf") +
+                 netlink::raw(TCA_OPTIONS, options);
+  code = nl_send_simple(socket_.get(), RTM_NEWQDISC, NLM_F_CREATE | NLM_F_EXCL, request.data(),
+                        request.size());
+  if (code >= 0) code = nl_wait_for_ack(socket_.get());
   if (code == -NLE_OBJ_NOTFOUND) {
     return Error{ErrorCode::unsupported, std::string{"this kernel has no "} +
                                              (delays ? "netem (sch_netem)" : "tbf (sch_tbf)")};
@@ -185,7 +208,8 @@ Result<std::int64_t> Shaper::packets() {
     const Cache cache{all};
     const Class ours{rtnl_class_get(all, device, handle(major_, 1))};
     if (!ours) return Error{ErrorCode::not_found, "our queueing discipline is gone"};
-    packets += static_cast<std::int64_t>(rtnl_tc_get_stat(TC_CAST(ours.get()), RTNL_TC_PACKETS));
+    for (const auto counter : {RTNL_TC_PACKETS, RTNL_TC_QLEN})
+      packets += static_cast<std::int64_t>(rtnl_tc_get_stat(TC_CAST(ours.get()), counter));
   }
   return packets;
 }

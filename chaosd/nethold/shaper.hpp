@@ -12,8 +12,7 @@ struct nl_sock;
 namespace faultline::nethold {
 
 /// How many bytes may be sent at once at this rate in bytes per second: at least one Ethernet
-/// packet, and a hundredth of a second's worth for the kernel's timers. A larger packet is sent
-/// too, and the next ones wait.
+/// packet, and a hundredth of a second's worth for the kernel's timers.
 [[nodiscard]] std::uint32_t burst_of(std::uint64_t rate);
 
 /// A queueing discipline (htb, with our handle) at the root of every device of this network
@@ -30,7 +29,7 @@ class Shaper {
   [[nodiscard]] Status extend(const chaos::NetRules& rules);
   /// Removes what has our handle; also success if there is nothing.
   [[nodiscard]] Status remove();
-  /// Packets in our class, on all devices; `not_found` if it is gone.
+  /// Packets that wait in our class or have left it, on all devices; `not_found` if it is gone.
   [[nodiscard]] Result<std::int64_t> packets();
 
  private:
