@@ -11,7 +11,8 @@ string(SUBSTRING "${FAULTLINE_OPENAPI}" ${components} -1 FAULTLINE_OPENAPI_COMPO
 configure_file(http/openapi.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp @ONLY)
 
 faultline_library(chaosd_runtime
-  SOURCES runtime/hosts.cpp runtime/limits.cpp runtime/net_rules.cpp runtime/node_command.cpp runtime/ownership_marks.cpp
+  SOURCES
+    runtime/chaos_clock.cpp runtime/hosts.cpp runtime/limits.cpp runtime/net_rules.cpp runtime/node_command.cpp runtime/ownership_marks.cpp
   LINKS faultline_common)
 
 # Requests to a Docker Engine, which `faultline up` makes as well.
@@ -33,8 +34,7 @@ faultline_library(chaosd_core
     lifecycle/chaos_service.cpp lifecycle/container_watch.cpp lifecycle/fault_record.cpp lifecycle/fault_worker.cpp lifecycle/guard.cpp
     lifecycle/journal.cpp lifecycle/ledger.cpp lifecycle/lever.cpp lifecycle/mark_folder.cpp lifecycle/outcome.cpp lifecycle/reconcile.cpp
     lifecycle/vigil.cpp
-    planning/exporter_client.cpp planning/fault_check.cpp planning/plan.cpp planning/plan_desk.cpp
-    runtime/chaos_clock.cpp
+    planning/exporter_client.cpp planning/fault_check.cpp planning/plan.cpp planning/plan_desk.cpp planning/rehearsal.cpp
     store/audit.cpp store/audit_check.cpp store/durable_file.cpp store/event_feed.cpp store/saved_lines.cpp
     targets/selection.cpp targets/target_board.cpp
   LINKS chaosd_engine)

@@ -38,6 +38,7 @@ Result<Runtimes> Runtimes::create(const ChaosdConfig& config, net::AddressBook& 
     }
     DockerOptions options{host.address, config.docker_label, config.docker_helper_image, host.tls,
                           std::move(access)};
+    options.state_folder = config.state_dir;
     if (auto tried = make_docker_runtime(options, book); !tried) return tried.error();
     made.hosts_.push_back(
         {host.name, [options, &book, only = made.only_.get()](bool always) mutable {

@@ -19,7 +19,7 @@ services:
       --advertise-addr=roach1:26357 --listen-addr=roach1:26357
       --sql-addr=roach1:26257 --http-addr=roach1:8080
     ports: ["127.0.0.1:${ROACH_PORT:-26257}:26257", "127.0.0.1:${ROACH_HTTP_PORT:-8080}:8080"]
-    volumes: ["roach1:/cockroach/cockroach-data"]
+    volumes: ["${ROACH1_STORE:-roach1}:/cockroach/cockroach-data"]
 
   roach2:
     <<: *node
@@ -30,7 +30,7 @@ services:
       --advertise-addr=roach2:26357 --listen-addr=roach2:26357
       --sql-addr=roach2:26258 --http-addr=roach2:8081
     ports: ["127.0.0.1:${ROACH2_PORT:-26258}:26258", "127.0.0.1:${ROACH2_HTTP_PORT:-8081}:8081"]
-    volumes: ["roach2:/cockroach/cockroach-data"]
+    volumes: ["${ROACH2_STORE:-roach2}:/cockroach/cockroach-data"]
 
   roach3:
     <<: *node
@@ -41,7 +41,7 @@ services:
       --advertise-addr=roach3:26357 --listen-addr=roach3:26357
       --sql-addr=roach3:26259 --http-addr=roach3:8082
     ports: ["127.0.0.1:${ROACH3_PORT:-26259}:26259", "127.0.0.1:${ROACH3_HTTP_PORT:-8082}:8082"]
-    volumes: ["roach3:/cockroach/cockroach-data"]
+    volumes: ["${ROACH3_STORE:-roach3}:/cockroach/cockroach-data"]
 
   # Runs once. Also succeeds if the cluster is already initialized.
   init:

@@ -1016,7 +1016,7 @@ components:
           enum: [close, error, null]
           description: "client.ambiguous: what the client gets in place of the reply. close (default): its connection ends. error: error 40003."
         latency_ms: {type: [integer, "null"], minimum: 1, maximum: 60000, description: "net.latency: added to a round trip. With path sql at most 5000, including jitter_ms."}
-        jitter_ms: {type: [integer, "null"], minimum: 0, maximum: 60000, description: "net.latency. The default is 0."}
+        jitter_ms: {type: [integer, "null"], minimum: 0, maximum: 60000, description: "net.latency. The default is 0, and netem has at most 2147. In Docker, packets keep their order, so a busy link's delay is near the upper end."}
         path:
           type: [string, "null"]
           enum: [all, sql, null]
@@ -1036,7 +1036,7 @@ components:
           minimum: 0
           maximum: 1073741824
           description: |
-            disk.fill. The space that stays free on the volume, in 1024 * 1024 bytes, including root's reserve. At least 10240 if the
+            disk.fill. What the node can still write, in 1024 * 1024 bytes. At least 10240 if the
             volume is on the Docker Engine's own disk or is only a folder of a disk.
         read_kb_s: {type: [integer, "null"], minimum: 8, maximum: 100000, description: "disk.slow, in 1024 bytes per second. At least one of the three limits is required."}
         write_kb_s: {type: [integer, "null"], minimum: 8, maximum: 100000, description: "disk.slow, in 1024 bytes per second."}
@@ -1191,6 +1191,10 @@ components:
         checking:
           type: boolean
           description: Only with `wait=false`. The forecast is there, and the answer may still become yes.
+        caveats:
+          type: array
+          items: {type: string}
+          description: Where a fault does not do quite what its name says, such as clients that it cannot reach. They need no acceptance.
         conditions:
           type: array
           description: The conditions of the exporter's answer, as in impact.schema.json. Empty if it gave none.
@@ -1222,7 +1226,7 @@ components:
             type: object
             required: [kind, ranges, sentence]
             properties:
-              kind: {type: string, enum: [lease_loss, under_replication, quorum_loss, majority_of_nodes, unknown_impact, other_containers]}
+              kind: {type: string, enum: [lease_loss, under_replication, quorum_loss, majority_of_nodes, unknown_impact, other_containers, machine]}
               ranges: {type: [integer, "null"]}
               sentence: {type: string}
               needs_acceptance: {type: boolean, description: "Whether a guard that enforces asks for acceptance because of this risk. Earlier releases do not send it."}

@@ -4,6 +4,7 @@
 #include <ctime>
 
 #include "chaosd/docker/docker_json.hpp"
+#include "chaosd/runtime/chaos_clock.hpp"
 #include "chaosd/runtime/fault_point.hpp"
 #include "chaosd/runtime/ownership_marks.hpp"
 #include "common/wire/json_read.hpp"
@@ -301,8 +302,10 @@ Result<DockerHolds::Lines> DockerHolds::run(const std::string& name, const Holde
   }
   if (!lines) return lines;
   lines->pop_back();
-  if (lines->empty() || !lines->back().starts_with("failed ")) return lines;
-  return Error{ErrorCode::upstream, "the helper said: " + lines->back().substr(0, 200)};
+  constexpr std::string_view kFailed = "failed ";
+  if (lines->empty() || !lines->back().starts_with(kFailed)) return lines;
+  return Error{ErrorCode::upstream,
+               "the helper said: " + lines->back().substr(kFailed.size(), 200)};
 }
 
 Result<std::vector<Hold>> DockerHolds::all(Deadline deadline) {
@@ -329,17 +332,21 @@ Result<std::vector<Hold>> DockerHolds::all(Deadline deadline) {
   return holds;
 }
 
-MissingAbilities DockerHolds::probe(Deadline deadline) {
-  if (probed_) return *probed_;
+Result<MissingAbilities> DockerHolds::probe(Deadline deadline) {
   const auto said =
-      run("faultline-nethold-probe-" + owner_, {image_, {"probe"}, labels(), "none"}, deadline);
-  if (said) return *(probed_ = read_probe(*said));
-  auto all = read_probe({});
-  for (auto& [ability, reason] : all) reason = said.error().message;
-  return all;
+      run("faultline-nethold-probe-" + own_name_, {image_, {"probe"}, labels(), "none"}, deadline);
+  if (!said) return said.error();
+  return read_probe(*said);
 }
 
 // What DockerHolds looks up before a helper begins.
+
+void DockerHolds::add_disk_users(const HoldOrder& order, Lines& arguments) const {
+  if (const auto journal = device_of(state_folder_))
+    arguments.push_back("--journal=" + *journal + "@" + this_boot_id());
+  const auto* const fill = std::get_if<DiskFill>(&order.what);
+  if (fill != nullptr && !fill->for_root) arguments.emplace_back("--for-root=no");
+}
 
 HolderSpec DockerHolds::spec_for(const HoldOrder& order) const {
   const auto command = [&](const char* mode, const std::string& what) {
@@ -353,6 +360,7 @@ HolderSpec DockerHolds::spec_for(const HoldOrder& order) const {
   if (const auto* const rules = std::get_if<NetRules>(&order.what)) {
     spec.arguments = command("hold", "--rules=" + to_word(*rules));
     if (hits_clients(rules->effect)) spec.capability += ",NET_RAW";
+    spec.relays = rules->effect == NetEffect::relay || rules->effect == NetEffect::ambiguous;
     return spec;
   }
   const auto* const throttle = std::get_if<DiskThrottle>(&order.what);
@@ -362,6 +370,7 @@ HolderSpec DockerHolds::spec_for(const HoldOrder& order) const {
   } else {
     const auto leave_mb = std::get<DiskFill>(order.what).leave_mb;
     spec.arguments = command("fill", "--leave-mb=" + std::to_string(leave_mb));
+    add_disk_users(order, spec.arguments);
   }
   spec.labels[kPlaceLabel] = throttle != nullptr ? kLimitsPlace : kDiskPlace;
   spec.capability = "DAC_OVERRIDE";  // The store's folder may belong to another user.
@@ -380,19 +389,20 @@ Result<HolderSpec> DockerHolds::cleaner_for(const Hold& hold, const json& target
   if (!throttle) return throttle.error();
   spec.arguments.push_back("--throttle=" + to_text(*throttle));
   const auto places =
-      places_of(wire::number_at(target, "State/Pid").value_or(0), hold.target_id, deadline);
+      places_of(wire::number_at(target, "State/Pid").value_or(0), hold.target_id, deadline, false);
   if (!places) return places.error();
   return HolderSpec{image_, spec.arguments, labels(), "none", "", {}, places->front()};
 }
 
 Result<DockerHolds::Lines> DockerHolds::places_of(std::int64_t pid, const std::string& id,
-                                                  Deadline deadline) {
-  if (auto seen = places_of_process(pid, id)) return seen;
+                                                  Deadline deadline, bool with_stores) {
+  if (auto seen = places_of_process(pid, id, with_stores)) return seen;
   HolderSpec spec{image_,
                   {"places", "--pid=" + std::to_string(pid), "--container=" + id},
                   labels(),
                   "none",
-                  "SYS_PTRACE"};
+                  "SYS_PTRACE,DAC_OVERRIDE"};
+  if (!with_stores) spec.arguments.emplace_back("--stores=no");
   spec.sees_processes = true;
   auto said = run("faultline-nethold-places-" + own_name_, spec, deadline);
   return said && said->empty() ? Error{ErrorCode::upstream, "the helper found no cgroup"} : said;
@@ -419,6 +429,7 @@ Result<std::string> DockerHolds::look(const HoldOrder& order, Lines command, Dea
   const auto network = std::holds_alternative<NetRules>(order.what)
                            ? "container:" + split_host(order.target_id).first
                            : "none";
+  if (order.volume) add_disk_users(order, command);
   const HolderSpec spec{image_, std::move(command), labels(),     network,
                         "",     order.volume,       order.cgroup, true};
   const auto said = run("faultline-nethold-look-" + own_name_, spec, deadline);

@@ -3,7 +3,6 @@
 #include <atomic>
 #include <functional>
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,9 +18,13 @@ namespace faultline::chaos {
 class DockerHolds final : public Holds {
  public:
   /// `engine` outlives this. `owner`: the opt-in label, so that chaosds with different labels leave
-  /// each other's helpers alone.
-  DockerHolds(DockerEngine& engine, std::string image, std::string owner)
-      : engine_(engine), image_(std::move(image)), owner_(std::move(owner)) {}
+  /// each other's helpers alone. No fault may block the disk of `state_folder`.
+  DockerHolds(DockerEngine& engine, std::string image, std::string owner,
+              std::string state_folder = {})
+      : engine_(engine),
+        image_(std::move(image)),
+        owner_(std::move(owner)),
+        state_folder_(std::move(state_folder)) {}
 
   Status check(const HoldOrder& order, Deadline deadline) override;
   Result<HoldReport> hold(const HoldOrder& order, Deadline deadline) override;
@@ -34,11 +37,12 @@ class DockerHolds final : public Holds {
   Result<std::vector<std::string>> addresses(bool only_ours, Deadline deadline) override;
 
   /// What the kernel of the Engine's machine does not support, tried by a helper in a network
-  /// namespace of its own. Remembered once a helper has answered.
-  [[nodiscard]] MissingAbilities probe(Deadline deadline);
+  /// namespace of its own.
+  [[nodiscard]] Result<MissingAbilities> probe(Deadline deadline);
   /// places_of_process(), if necessary by a helper that can look into the Engine's processes.
   [[nodiscard]] Result<std::vector<std::string>> places_of(std::int64_t pid, const std::string& id,
-                                                           Deadline deadline);
+                                                           Deadline deadline,
+                                                           bool with_stores = true);
   Result<ClientHits> hits(const Hold& hold, bool ends, Deadline deadline) override;
 
  private:
@@ -53,6 +57,8 @@ class DockerHolds final : public Holds {
 
   // What a helper is made from.
   [[nodiscard]] HolderSpec spec_for(const HoldOrder& order) const;
+  /// Adds to a helper's arguments what it must know about the users of a disk.
+  void add_disk_users(const HoldOrder& order, Lines& arguments) const;
   /// The helper that cleans up after one that was killed.
   [[nodiscard]] Result<HolderSpec> cleaner_for(const Hold& hold, const nlohmann::json& target,
                                                Deadline deadline);
@@ -96,10 +102,10 @@ class DockerHolds final : public Holds {
   DockerEngine& engine_;
   const std::string image_;
   const std::string owner_;
+  const std::string state_folder_;
   /// Ends the names of helpers that only look, as other threads may look at the same time.
   const std::string own_name_ = owner_ + "-" + std::to_string(made_++);
   inline static std::atomic<int> made_ = 0;
-  std::optional<MissingAbilities> probed_;
 };
 
 }  // namespace faultline::chaos

@@ -17,6 +17,7 @@ namespace {
 constexpr auto kOpenLimit = std::chrono::seconds{5};
 constexpr std::size_t kNodesKept = 2000;             // Most are then of removed containers.
 constexpr auto kTopTakes = std::chrono::seconds{1};  // At most, on a busy machine.
+constexpr auto kAbilitiesKept = std::chrono::minutes{10};
 // Between attempts to open the event feed of an Engine that is away.
 constexpr milliseconds kRetryFirst{250};
 constexpr milliseconds kRetryMost{4000};
@@ -34,11 +35,12 @@ class DockerRuntime final : public Runtime {
  public:
   DockerRuntime(const std::string& endpoint, const DockerOptions& options, net::AddressBook& book)
       : nodes_(options.nodes),
+        abilities_(options.abilities),
         label_(options.label),
         only_(options.only),
         book_(book),
         engine_(endpoint, book, options.tls, options.access),
-        holds_(engine_, options.helper_image, options.label),
+        holds_(engine_, options.helper_image, options.label, options.state_folder),
         limits_(engine_),
         marks_(engine_, options.label) {}
 
@@ -68,11 +70,17 @@ class DockerRuntime final : public Runtime {
   [[nodiscard]] LimitsControl* limits() override { return &limits_; }
   [[nodiscard]] OwnershipMarks* marks() override { return &marks_; }
   [[nodiscard]] MissingAbilities probe(Deadline deadline) override;
+  void forget_abilities() override {
+    const std::lock_guard lock(abilities_->mutex);
+    abilities_->valid_until = {};
+  }
   /// Also returns when the event feed was opened: the list that follows has what happened before,
   /// so no event is missed and none is replayed.
   Status wait_for_change(Deadline deadline, const std::stop_token& stop) override;
 
  private:
+  /// Returns what a helper has found out, which is kept for a while, as it takes a container.
+  [[nodiscard]] MissingAbilities probe_by_helper(Deadline deadline);
   /// Checks the version of the Engine.
   [[nodiscard]] Status meet(Deadline deadline);
   [[nodiscard]] Result<std::vector<TargetInfo>> list_all(Deadline deadline);
@@ -100,6 +108,7 @@ class DockerRuntime final : public Runtime {
              Deadline deadline);
 
   std::shared_ptr<KnownNodes> nodes_;
+  std::shared_ptr<KnownAbilities> abilities_;
   std::string label_;
   ClosedList only_;
   net::AddressBook& book_;
@@ -220,7 +229,8 @@ Status DockerRuntime::check_left_over(const TargetInfo& container, Deadline dead
 Result<TargetInfo> DockerRuntime::examine(const std::string& id, Deadline deadline) {
   const std::string plain = split_host(id).first;
   auto known = known_node(plain);
-  keep_node(plain, {"", known.node, known.places});  // A script may have started another node.
+  keep_node(plain, {"", known.node, known.places,
+                    known.places_of_run});  // A script may have started another node.
   auto target = inspect(id, deadline);
   const auto inspected = target ? engine_.inspect(id, deadline) : target.error();
   const auto running =
@@ -231,10 +241,17 @@ Result<TargetInfo> DockerRuntime::examine(const std::string& id, Deadline deadli
   if (!target->undescribed.empty()) {
     places = Error{ErrorCode::unavailable, target->undescribed};
   } else if (known.places.empty()) {
-    places = holds_.places_of(known.node.pid, plain, deadline);
-    if (places) keep_node(plain, {known.instance, known.node, *places});
+    places =
+        holds_.places_of(wire::number_at(*inspected, "State/Pid").value_or(0), plain, deadline);
+    if (places) keep_node(plain, {known.instance, known.node, *places, known.instance});
   }
   add_surroundings(*target, *inspected, known.node.command, places, *running);
+  if (target->published == Publishing::from_outside) {
+    const auto info = engine_.get("/info", deadline);
+    if (!info) return info.error();
+    // Only Podman has this field.
+    if (wire::is_true_at(*info, "Rootless")) target->published = Publishing::from_inside;
+  }
   return target;
 }
 
@@ -249,14 +266,17 @@ TargetInfo DockerRuntime::described(const nlohmann::json& inspected, Deadline de
                          : engine_.get("/containers/" + plain.id + "/top", deadline);
     const auto node = top ? read_node(*top, inspected) : top.error();
     if (!node) why = node.error().message;
-    if (node && known.node.pid != node->pid) known.places.clear();
-    if (node) keep_node(plain.id, known = {plain.instance, *node, known.places});
+    if (node && (known.node.pid != node->pid || known.places_of_run != plain.instance))
+      known.places.clear();
+    if (node)
+      keep_node(plain.id, known = {plain.instance, *node, known.places, known.places_of_run});
   }
   // A node that is down, or not started yet, is still found by what it last advertised.
   TargetInfo target =
       known.node.pid == 0 ? plain : read_container(inspected, &known.node.command).value();
   target.undescribed = why;
   target.script = known.node.script;
+  target.runs_as_root = known.node.runs_as_root;
   if (why.empty()) target.ports = known.node.command.ports();
   target.host = engine_.host();
   target.id = with_host(target.id, target.host);
@@ -283,10 +303,30 @@ Status DockerRuntime::act(const std::string& id, const std::string& verb,
   return now && is_wanted(now->state) ? Status{kDone} : done;
 }
 
+MissingAbilities DockerRuntime::probe_by_helper(Deadline deadline) {
+  const auto now = std::chrono::steady_clock::now();
+  if (const std::lock_guard lock(abilities_->mutex); now < abilities_->valid_until)
+    return abilities_->missing;
+  const auto found = holds_.probe(deadline);
+  if (!found) {
+    auto all = read_probe({});
+    for (auto& [ability, reason] : all) reason = found.error().message;
+    return all;
+  }
+  const std::lock_guard lock(abilities_->mutex);
+  abilities_->valid_until = now + kAbilitiesKept;
+  return abilities_->missing = *found;
+}
+
+/// A limit is possible if the helper's cgroup has it. Only otherwise does the Engine's word count,
+/// because Podman denies limits that it can set.
 MissingAbilities DockerRuntime::probe(Deadline deadline) {
-  MissingAbilities all = holds_.probe(deadline);
-  all.merge(limits_.probe(deadline));
-  return all;
+  const auto denied = limits_.probe(deadline);
+  auto missing = probe_by_helper(deadline);
+  for (const auto limit : {Ability::cpu_quota, Ability::memory_limit, Ability::swap_limit}) {
+    if (missing.erase(limit) > 0 && denied.contains(limit)) missing[limit] = denied.at(limit);
+  }
+  return missing;
 }
 
 Status DockerRuntime::wait_for_change(Deadline deadline, const std::stop_token& stop) {
@@ -313,6 +353,7 @@ Status DockerRuntime::wait_for_change(Deadline deadline, const std::stop_token& 
   if (line) return kDone;
   events_.reset();
   met_ = false;
+  forget_abilities();  // The Engine may come back with other settings.
   return engine_.named(line.error());
 }
 

@@ -35,9 +35,17 @@ struct KnownNodes {
     std::string instance;  ///< The run in which it was found.
     ContainerNode node;
     std::vector<std::string> places = {};  ///< See places_of_process(); empty: not read yet.
+    std::string places_of_run = {};        ///< Podman may list the same pid in the next run.
   };
   std::mutex mutex;
   std::map<std::string, Entry> entries;
+};
+
+/// What a helper has last found out about the Engine's machine. All threads share it.
+struct KnownAbilities {
+  std::mutex mutex;
+  MissingAbilities missing;
+  SteadyTime valid_until;
 };
 
 struct DockerOptions {
@@ -48,6 +56,8 @@ struct DockerOptions {
   HostAccess access = {};
   ClosedList only = {};  ///< If it is used, `label` only names the owner of helpers and marks.
   std::shared_ptr<KnownNodes> nodes = std::make_shared<KnownNodes>();
+  std::shared_ptr<KnownAbilities> abilities = std::make_shared<KnownAbilities>();
+  std::string state_folder = {};  ///< That of chaosd, with its journal.
 };
 
 /// The containers of one Docker Engine. `invalid` if the options cannot be used. `book` and the

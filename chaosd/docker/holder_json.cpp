@@ -16,6 +16,7 @@ using nlohmann::json;
 // With room for the Engine's own runtime, which for a moment is within them at an exec.
 constexpr std::int64_t kHolderMemory = 96 * 1024 * 1024;
 constexpr std::int64_t kHolderPids = 32;
+constexpr std::int64_t kRelayFiles = 4096;  // A container may get only 1,024 by default.
 
 /// The number after " name="; 0 if there is none.
 std::int64_t value_of(const std::string& line, const std::string& name) {
@@ -71,7 +72,15 @@ json create_body(const HolderSpec& spec) {
     // With userns-remap, a container's root may neither change a cgroup nor see these processes.
     body["HostConfig"]["UsernsMode"] = "host";
   }
-  if (spec.sees_processes) body["HostConfig"]["PidMode"] = "host";
+  if (spec.sees_processes) {
+    body["HostConfig"]["PidMode"] = "host";
+    // The default profile of AppArmor hides the processes of every other profile.
+    body["HostConfig"]["SecurityOpt"].push_back("apparmor=unconfined");
+  }
+  if (spec.relays) {
+    body["HostConfig"]["Ulimits"] = {
+        {{"Name", "nofile"}, {"Soft", kRelayFiles}, {"Hard", kRelayFiles}}};
+  }
   return body;
 }
 
@@ -131,7 +140,9 @@ MissingAbilities read_probe(const std::vector<std::string>& lines) {
         std::pair{Ability::rate, "rate"}, std::pair{Ability::delay, "delay"},
         std::pair{Ability::relay, "relay"}, std::pair{Ability::clients, "clients"},
         std::pair{Ability::fill, "fill"}, std::pair{Ability::throttle, "throttle"},
-        std::pair{Ability::writeback, "writeback"}}) {
+        std::pair{Ability::writeback, "writeback"}, std::pair{Ability::cpu_quota, "cpu.max"},
+        std::pair{Ability::memory_limit, "memory.max"},
+        std::pair{Ability::swap_limit, "memory.swap.max"}}) {
     if (auto why = why_not(name, lines); !why.empty()) missing[ability] = why;
   }
   if (const auto owner = missing.find(Ability::owner); owner != missing.end()) {

@@ -35,6 +35,7 @@ struct HolderSpec {
   std::string cgroup = {};                 ///< Of the target; mounted at /cgroup.
   bool looks_only = false;                 ///< Both are mounted read-only.
   bool sees_processes = false;             ///< Those of the Engine's machine, and their cgroups.
+  bool relays = false;                     ///< It needs two open files for each connection.
 };
 
 /// The body of POST /containers/create: only these capabilities, no shell, never restarted by the

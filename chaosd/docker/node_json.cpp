@@ -29,7 +29,11 @@ std::string place_store(Store& store, const std::vector<std::string_view>& field
   // The Engine makes a whole tmpfs for one run, also for a volume. One of the host outlives it.
   const bool is_own = root == "/" && (!store.volume || store.volume->type != "bind");
   store.survives_stop = !is_own || (fields[0] != "tmpfs" && fields[0] != "ramfs");
-  return source.ends_with(root) ? source.substr(0, source.size() - root.size()) + "/" : source;
+  auto disk = source.ends_with(root) ? source.substr(0, source.size() - root.size()) + "/" : source;
+  store.disk = disk == "/"   ? StoreDisk::of_system
+               : root == "/" ? StoreDisk::own
+                             : StoreDisk::shared;
+  return disk;
 }
 
 /// Returns the stores with their mounts, and sets `disk` to what `place_store` says of the first.
@@ -90,7 +94,8 @@ Result<ContainerNode> read_node(const json& top, const json& inspected) {
     if (!pid || words.empty())
       return Error{ErrorCode::upstream, "the Engine lists its processes without pid or command"};
     if (command.is_node()) {
-      nodes.push_back({{std::move(command), *pid},
+      const auto user = cell_of(top, process, {"UID", "USER"});
+      nodes.push_back({{std::move(command), *pid, StartScript::none, user == "root" || user == "0"},
                        parse_integer(cell_of(top, process, {"PPID"})).value_or(first_pid)});
     } else {
       others[*pid] = std::move(command);
@@ -114,6 +119,9 @@ void add_surroundings(TargetInfo& target, const json& inspected, const NodeComma
   if (places && !places->empty()) target.cgroup = places->front();
   std::string disk;
   target.stores = placed_stores(command, places, inspected, disk);
+  const json& ports = wire::at(inspected, "NetworkSettings/Ports");
+  if (std::any_of(ports.begin(), ports.end(), [](const json& bound) { return !bound.empty(); }))
+    target.published = Publishing::from_outside;
   const std::string id = text_at(inspected, "Id");
   const auto is_on_disk = [&](const json& mount) {
     return !disk.empty() && wire::is_true_at(mount, "RW") &&

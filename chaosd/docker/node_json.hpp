@@ -16,8 +16,9 @@ namespace faultline::chaos {
 /// The CockroachDB process of a container.
 struct ContainerNode {
   NodeCommand command;
-  std::int64_t pid = 0;  ///< On the Engine's machine.
+  std::int64_t pid = 0;  ///< Podman may give that within the container.
   StartScript script = StartScript::none;
+  bool runs_as_root = true;
 };
 
 /// Finds the node among the processes of GET /containers/{id}/top. Fails with `not_found` if the

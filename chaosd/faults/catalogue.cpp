@@ -44,6 +44,15 @@ FaultSupport Fault::support(const MissingAbilities& missing) const {
   return {kind, Support::supported, ""};
 }
 
+std::vector<FaultSupport> support_by(const Runtime& runtime, const MissingAbilities& missing) {
+  std::vector<FaultSupport> all;
+  for (const FaultKind kind : fault_kinds()) {
+    auto& one = all.emplace_back(runtime.fault(kind).support(missing));
+    one.simulated = runtime.fault(kind).traits.is_simulated && one.support != Support::unsupported;
+  }
+  return all;
+}
+
 Result<Manifests> Fault::rehearse(Runtime& runtime, const FaultOrder& order,
                                   Deadline deadline) const {
   const auto saved = save(runtime, order, deadline);

@@ -108,6 +108,10 @@ class Fault {
   return error;
 }
 
+/// Returns for each kind whether a runtime can inject it on a machine that lacks these abilities.
+[[nodiscard]] std::vector<FaultSupport> support_by(const Runtime& runtime,
+                                                   const MissingAbilities& missing);
+
 /// The implementation of a kind for containers.
 [[nodiscard]] std::unique_ptr<Fault> container_fault(FaultKind kind);
 

@@ -10,6 +10,7 @@ Result<HoldOrder> HeldFault::hold_order(Runtime& runtime, const FaultOrder& orde
   const auto target = runtime.examine(order.target_id, deadline);
   if (!target) return target.error();
   if (target->stores) held.volume = target->stores->front().volume;
+  if (auto* const fill = std::get_if<DiskFill>(&held.what)) fill->for_root = target->runs_as_root;
   if (place_ == HoldPlace::limits) held.cgroup = target->cgroup;
   if (held.volume || target->simulated.has_value()) return held;
   return Error{ErrorCode::unsupported,

@@ -178,7 +178,10 @@ Result<Limits> CpuThrottleFault::lowered(const Limits& before, LimitsControl& co
   if (before.nano_cpus > 0) {
     ours.nano_cpus = percent * kNanoPerPercent;
   } else {
-    ours.cpu_quota_us = std::max(kLeastQuota, period(before) * percent / 100);
+    ours.cpu_quota_us = period(before) * percent / 100;
+    if (ours.cpu_quota_us < kLeastQuota)
+      return Error{ErrorCode::conflict,
+                   "its --cpu-period is too short for that; use a higher percent"};
   }
   return ours;
 }

@@ -6,7 +6,8 @@ namespace faultline::chaos {
 
 namespace {
 
-constexpr int kLooksForProof = 10;  // Each sends packets of its own.
+constexpr int kLooksForProof = 10;             // Each sends packets of its own.
+constexpr milliseconds kNetemJitterMax{2147};  // It silently cuts more to 31 bits of nanoseconds.
 
 /// Those that it advertises: its command line has them with a port.
 std::vector<std::string> advertised(const TargetInfo& target) {
@@ -102,9 +103,6 @@ class NetFault final : public HeldFault {
   }
   /// Each path of a delay needs other abilities.
   [[nodiscard]] FaultSupport support(const MissingAbilities& missing) const final;
-  /// Refuses a target that shares its network with others.
-  Result<Manifests> rehearse(Runtime& runtime, const FaultOrder& order,
-                             Deadline deadline) const final;
 
  private:
   /// The present addresses of everybody concerned.
@@ -138,20 +136,6 @@ class NetFault final : public HeldFault {
   const NetEffect effect_;
 };
 
-Result<Manifests> NetFault::rehearse(Runtime& runtime, const FaultOrder& order,
-                                     Deadline deadline) const {
-  const auto target = runtime.examine(order.target_id, deadline);
-  if (!target) return target.error();
-  std::string others = listed(target->in_network);
-  if (!target->network_of.empty()) {
-    others = target->network_of == "host" ? "its host" : "another container";
-  }
-  if (others.empty()) return HeldFault::rehearse(runtime, order, deadline);
-  return Error{ErrorCode::unsupported,
-               "it shares the network of " + others +
-                   ", which would be affected as well; give it a network of its own"};
-}
-
 Result<NetPicture> NetFault::look(Runtime& runtime, const FaultOrder& order,
                                   Deadline deadline) const {
   const auto target = runtime.inspect(order.target_id, deadline);
@@ -167,6 +151,12 @@ Result<NetPicture> NetFault::look(Runtime& runtime, const FaultOrder& order,
   rules.every_s = order.params.number("every_s");
   rules.reply = order.params.reply;
   if (traits.is_simulated) return with_simulated_peers(picture, runtime, order, deadline);
+  if (rules.effect == NetEffect::delay && rules.jitter > kNetemJitterMax) {
+    return Error{ErrorCode::unsupported,
+                 "the kernel's netem has at most " + std::to_string(kNetemJitterMax.count()) +
+                     " ms of jitter",
+                 "/jitter_ms"};
+  }
   rules.ports = target->ports;
   if (rules.ports.empty() && !hits_clients(effect_)) {
     const auto& why = target->undescribed;

@@ -10,6 +10,7 @@
 #include "chaosd/lifecycle/ledger.hpp"
 #include "chaosd/lifecycle/lever.hpp"
 #include "chaosd/planning/fault_check.hpp"
+#include "chaosd/planning/rehearsal.hpp"
 #include "chaosd/targets/target_board.hpp"
 
 namespace faultline::chaos {

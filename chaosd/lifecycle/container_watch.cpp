@@ -31,13 +31,7 @@ void ContainerWatch::step() {
     // The helper's image may be built at any time, and should then be used soon.
     described_at_ = now.steady - (missing.contains(Ability::nft) ? kDescribeEvery - kListLimit
                                                                  : milliseconds{0});
-    std::vector<FaultSupport> all;
-    for (const FaultKind kind : fault_kinds()) {
-      auto& one = all.emplace_back(runtime_->fault(kind).support(missing));
-      one.simulated =
-          runtime_->fault(kind).traits.is_simulated && one.support != Support::unsupported;
-    }
-    board_.put_support(std::move(all), host_);
+    board_.put_support(support_by(*runtime_, missing), host_);
   }
 }
 

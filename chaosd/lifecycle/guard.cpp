@@ -113,8 +113,21 @@ Status Guard::confirm_back(const FaultView& fault, std::optional<WallTime> since
                "CockroachDB does not call " + name + " live with all its connections"};
 }
 
+void Guard::probe_again() const {
+  const std::lock_guard lock(hosts_mutex_);
+  for (const auto& [host, runtime] : hosts_.all()) {
+    runtime->forget_abilities();
+    const auto missing = runtime->probe(clock_.now().steady + kRehearsalLimit / 2);
+    board_.put_support(support_by(*runtime, missing), host);
+  }
+}
+
 Result<std::vector<Draft>> Guard::drafts_of(const InjectOrder& order) const {
   auto drafts = service_.resolve(order);
+  if (!drafts && drafts.error().code == ErrorCode::unsupported) {
+    probe_again();
+    drafts = service_.resolve(order);
+  }
   if (!drafts) return drafts;
   const std::lock_guard lock(hosts_mutex_);
   const Now drafted = clock_.now();

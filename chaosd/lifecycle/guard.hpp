@@ -27,7 +27,7 @@ struct Injection {
 class Guard {
  public:
   /// The references outlive this. Without an exporter (null) the impact of a fault is not known.
-  Guard(GuardMode mode, ChaosService& service, const TargetBoard& board, const Ledger& ledger,
+  Guard(GuardMode mode, ChaosService& service, TargetBoard& board, const Ledger& ledger,
         Hosts hosts, Exporter* exporter, const ChaosClock& clock)
       : mode_(mode),
         service_(service),
@@ -77,6 +77,9 @@ class Guard {
   static constexpr milliseconds kYesServesFor{6'000};
 
  private:
+  /// Finds out anew what each machine can do, because a user may have removed a refusal's cause.
+  void probe_again() const;
+
   struct Check {
     ImpactQuestion question;
     SteadyTime began;
@@ -103,7 +106,7 @@ class Guard {
   mutable std::vector<Check> checks_;
   const GuardMode mode_;
   ChaosService& service_;
-  const TargetBoard& board_;
+  TargetBoard& board_;
   const Ledger& ledger_;
   mutable std::mutex hosts_mutex_;  // Held while hosts_ is asked, which has a deadline.
   const Hosts hosts_;

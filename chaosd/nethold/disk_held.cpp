@@ -3,16 +3,15 @@
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
-#include <optional>
 #include <sstream>
 
 #include <fcntl.h>
 #include <linux/magic.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "chaosd/nethold/disks.hpp"
 #include "chaosd/nethold/holder.hpp"
 #include "common/base/descriptor.hpp"
 
@@ -27,10 +26,20 @@ Error failed(const std::string& what) {
   return {ErrorCode::upstream, what + ": " + std::strerror(errno)};
 }
 
-std::optional<dev_t> disk_of(const std::string& path) {
-  struct stat found {};
-  if (::stat(path.c_str(), &found) != 0) return std::nullopt;
-  return found.st_dev;
+/// Returns whether this process is root on the machine, and not only in a user namespace.
+bool is_real_root() {
+  std::int64_t inside = 0;
+  std::int64_t outside = 0;
+  std::ifstream{"/proc/self/uid_map"} >> inside >> outside;
+  return outside == 0;
+}
+
+/// Returns how many blocks a writer can still fill. The count of free blocks includes room that no
+/// file gets. Only ext4 lets root have more than others, and keeps 2 % or 4,096 blocks even then.
+std::uint64_t usable_blocks(const struct statfs& room, bool by_root) {
+  if (room.f_type != EXT4_SUPER_MAGIC || !by_root) return room.f_bavail;
+  const auto kept = std::min<std::uint64_t>({room.f_blocks / 50, 4096, room.f_bfree});
+  return room.f_bfree - kept;
 }
 
 /// Whether the file system at `folder` is mounted there from its root on. Of a folder of one
@@ -59,8 +68,10 @@ Descriptor open_unnamed(const std::string& folder) {
 
 class DiskHeld final : public Held {
  public:
-  DiskHeld(std::int64_t leave_mb, Places places)
-      : leave_mb_(leave_mb), places_(std::move(places)) {}
+  DiskHeld(chaos::DiskFill fill, Places places)
+      : leave_mb_(fill.leave_mb),
+        for_root_(fill.for_root && is_real_root()),
+        places_(std::move(places)) {}
 
   [[nodiscard]] Status install() override {
     if (auto possible = check(); !possible) return possible;
@@ -99,29 +110,27 @@ class DiskHeld final : public Held {
 
  private:
   [[nodiscard]] Status spare_others() const {
-    const auto ours = disk_of(places_.volume);
-    if (!ours) return failed("the volume cannot be read");
-    const auto engines = disk_of(places_.shared);
-    const bool apart = engines && *engines != *ours;
+    if (const auto ours = chaos::device_of(places_.volume); !ours) return ours.error();
+    const auto needed = needed_by_undo(places_);
+    const bool apart = needed.empty();
     const bool alone = apart && is_whole(places_.volume, places_.mounts);
     if (alone || leave_mb_ >= chaos::kSharedDiskFloorMb) return kDone;
     return Error{ErrorCode::conflict,
                  std::string{"its volume is "} +
                      (apart ? "a folder of a disk, which others may use as well; mount a disk of "
                               "its own there as a whole"
-                            : "on the Docker Engine's own disk, which others need as well; give "
-                              "the store a disk of its own") +
+                            : "on the disk of " + needed + "; give the store its own disk") +
                      ", or set leave_mb to " + std::to_string(chaos::kSharedDiskFloorMb) +
                      " or more"};
   }
 
   /// Free bytes beyond those that stay.
   [[nodiscard]] Result<std::int64_t> room_to_take() const {
-    struct statvfs room {};
-    if (::statvfs(places_.volume.c_str(), &room) != 0) {
+    struct statfs room {};
+    if (::statfs(places_.volume.c_str(), &room) != 0) {
       return failed("the free space of the volume cannot be read");
     }
-    return static_cast<std::int64_t>(room.f_bfree) * static_cast<std::int64_t>(room.f_frsize) -
+    return static_cast<std::int64_t>(usable_blocks(room, for_root_)) * room.f_frsize -
            leave_mb_ * kMb;
   }
 
@@ -145,16 +154,19 @@ class DiskHeld final : public Held {
   }
 
   const std::int64_t leave_mb_;
+  const bool for_root_;
   const Places places_;
   Descriptor file_;
 };
 
 }  // namespace
 
-Status check_room(std::int64_t leave_mb) { return DiskHeld{leave_mb, {}}.check(); }
+Status check_room(chaos::DiskFill fill, Places places) {
+  return DiskHeld{fill, std::move(places)}.check();
+}
 
-std::unique_ptr<Held> hold_disk(std::int64_t leave_mb, Places places) {
-  return std::make_unique<DiskHeld>(leave_mb, std::move(places));
+std::unique_ptr<Held> hold_disk(chaos::DiskFill fill, Places places) {
+  return std::make_unique<DiskHeld>(fill, std::move(places));
 }
 
 }  // namespace faultline::nethold

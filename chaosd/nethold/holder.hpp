@@ -64,14 +64,16 @@ struct Places {
   std::string shared = "/etc/hosts";  ///< A file on the Engine's own disk, which is not filled.
   std::string mounts = "/proc/self/mountinfo";
   std::string devices = "/sys/dev/block";  ///< Block devices by number.
+  std::string layers = "/";  ///< A folder of the Engine's images, which may be on another disk.
+  std::string journal = {};  ///< The device of chaosd's journal, if that is on this machine.
 };
 
 /// A file without a name that fills the target's volume, except for `leave_mb`. It is gone when
 /// this process ends for any reason, so there is never anything to clean up. install() is refused
 /// with `conflict` if it is already that full, or if others use the same disk.
-[[nodiscard]] std::unique_ptr<Held> hold_disk(std::int64_t leave_mb, Places places = {});
+[[nodiscard]] std::unique_ptr<Held> hold_disk(chaos::DiskFill fill, Places places = {});
 /// Whether install() would accept it. Changes nothing.
-[[nodiscard]] Status check_room(std::int64_t leave_mb);
+[[nodiscard]] Status check_room(chaos::DiskFill fill, Places places);
 
 /// Lower limits of the target on the disk of its store. Unlike network rules they stay when this
 /// process is killed; the order has the limits before, for the cleanup. A trial proves the effect:

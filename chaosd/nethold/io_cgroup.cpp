@@ -49,7 +49,8 @@ Result<IoCgroup> IoCgroup::open(std::string folder) {
   if (has(kFirstOfV1)) return IoCgroup{std::move(folder), false};
   if (!has("cgroup.procs")) return cgroup_error("its cgroup cannot be found", errno);
   return Error{ErrorCode::unsupported,
-               "its cgroup has no limits of I/O: the io controller is not enabled for containers, "
+               "its cgroup has no limits of I/O: the io controller is not enabled for containers "
+               "(a rootless Engine needs it in Delegate= of user@.service), "
                "or this kernel has none (CONFIG_BLK_DEV_THROTTLING)"};
 }
 

@@ -10,8 +10,12 @@
 #include "chaosd/nethold/io_cgroup.hpp"
 #include "chaosd/nethold/nft_table.hpp"
 #include "chaosd/nethold/shaper.hpp"
+#include "chaosd/runtime/chaos_clock.hpp"
 #include "chaosd/runtime/node_command.hpp"
 #include "chaosd/runtime/text.hpp"
+#include "common/base/descriptor.hpp"
+#include "common/base/files.hpp"
+#include "common/base/text.hpp"
 
 namespace {
 
@@ -41,11 +45,23 @@ int complain(const Error& error) {
   return 2;
 }
 
+/// Reads --journal=DEVICE@BOOT_ID. A device's number means nothing on another machine.
+Places places_in(Options& options) {
+  const auto journal = split(options["journal"], '@');
+  return {.journal = std::string{journal.back() == chaos::this_boot_id() ? journal.front() : ""}};
+}
+
+Result<chaos::DiskFill> fill_in(Options& options) {
+  const auto leave_mb = chaos::whole_number(options["leave-mb"]);
+  if (leave_mb) return chaos::DiskFill{*leave_mb, options["for-root"] != "no"};
+  return Error{ErrorCode::invalid, "--leave-mb must be a whole number"};
+}
+
 Result<std::unique_ptr<Held>> read_held(const std::string& mode, Options& options) {
   if (mode == "fill") {
-    const auto leave_mb = chaos::whole_number(options["leave-mb"]);
-    if (leave_mb) return hold_disk(*leave_mb);
-    return Error{ErrorCode::invalid, "--leave-mb must be a whole number"};
+    const auto fill = fill_in(options);
+    if (!fill) return fill.error();
+    return hold_disk(*fill, places_in(options));
   }
   if (mode == "throttle") {
     const auto throttle = chaos::read_throttle(options["throttle"]);
@@ -66,6 +82,7 @@ int hold(const std::string& mode, Options& options) {
     return complain(
         {ErrorCode::invalid, "--deadline-ms and --lease-ms must be whole milliseconds"});
   }
+  (void)raise_open_files_max();  // A relayed connection takes two.
   Holder holder{milliseconds{deadline}, milliseconds{lease}};
   auto held = read_held(mode, options);
   return held ? holder.run(std::move(held).value()) : complain(held.error());
@@ -81,8 +98,8 @@ int replace(Options& options) {
 }
 
 /// That it cannot be throttled is also an answer.
-void look() {
-  const auto found = look_at_disk();
+void look(Options& options) {
+  const auto found = look_at_disk(places_in(options));
   say(found ? "found " + chaos::to_text(*found) : "cannot " + found.error().message);
 }
 
@@ -96,12 +113,18 @@ void answer(const std::string& what, const Status& tried) {
   say("probe " + what + (tried ? " yes" : " no " + tried.error().message));
 }
 
-/// By the limits of this very container, which has those that targets have as well: of
-/// version 2 at /sys/fs/cgroup itself, of version 1 in a folder of the controller there.
-void probe_throttle() {
+/// Looks at the cgroup of this very container, which has the controllers that targets have as well.
+/// Version 1 has a folder for each controller.
+void probe_cgroup() {
   const std::string root = "/sys/fs/cgroup";
   const bool is_v1 = std::filesystem::exists(root + "/blkio/cgroup.procs");
-  const auto cgroup = IoCgroup::open(is_v1 ? root + "/blkio" : root);
+  std::string own = root;
+  if (const auto line = read_file("/proc/self/cgroup"); line && line->starts_with("0::"))
+    own += split(*line, '\n').front().substr(3);
+  for (const char* const limit : {"cpu.max", "memory.max", "memory.swap.max"}) {
+    if (std::filesystem::exists(own + "/" + limit)) answer(limit, kDone);
+  }
+  const auto cgroup = IoCgroup::open(is_v1 ? root + "/blkio" : own);
   answer("throttle", cgroup ? Status{kDone} : cgroup.error());
   answer("writeback", is_v1 ? Error{ErrorCode::unsupported,
                                     "with cgroups v1 the limits do not apply to what the kernel "
@@ -142,7 +165,7 @@ void probe() {
     if (shaper) (void)shaper->remove();
   }
   answer("fill", kDone);  // Whether a volume can be filled depends on the volume.
-  probe_throttle();
+  probe_cgroup();
 }
 
 }  // namespace
@@ -163,9 +186,10 @@ int main(int argc, char** argv) {
   if (mode == "hold" || mode == "fill" || mode == "throttle") return hold(mode, options);
   if (mode == "replace") return replace(options);
   if (mode == "look") {
-    look();
+    look(options);
   } else if (mode == "room") {
-    const auto room = check_room(chaos::whole_number(options["leave-mb"]).value_or(0));
+    const auto fill = fill_in(options);
+    const auto room = fill ? check_room(*fill, places_in(options)) : fill.error();
     say(room ? "found room" : "cannot " + room.error().message);
   } else if (mode == "clients") {
     const auto rules = chaos::read_word(options["rules"]);
@@ -173,7 +197,7 @@ int main(int argc, char** argv) {
     say(possible ? "found a SQL port" : "cannot " + possible.error().message);
   } else if (mode == "places") {
     const auto mounts = chaos::places_of_process(chaos::whole_number(options["pid"]).value_or(0),
-                                                 options["container"]);
+                                                 options["container"], options["stores"] != "no");
     for (const auto& line : mounts ? *mounts : std::vector{"failed " + mounts.error().message})
       say(line);
   } else if (mode == "clean") {

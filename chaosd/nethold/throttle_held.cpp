@@ -1,14 +1,8 @@
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <filesystem>
-#include <fstream>
 #include <optional>
 #include <vector>
 
-#include <sys/stat.h>
-#include <sys/sysmacros.h>
-
+#include "chaosd/nethold/disks.hpp"
 #include "chaosd/nethold/holder.hpp"
 #include "chaosd/nethold/io_trial.hpp"
 
@@ -35,33 +29,6 @@ std::size_t block_for(std::int64_t bytes_per_second) {
   const auto wanted = static_cast<std::size_t>(in_window(bytes_per_second, 16));
   const auto block = wanted / IoTrial::kBlockLeast * IoTrial::kBlockLeast;
   return std::clamp(block, IoTrial::kBlockLeast, IoTrial::kBlockMost);
-}
-
-/// The disk that `folder` is on: the whole one, for limits of I/O are not for partitions.
-Result<std::string> disk_under(const std::string& folder, const std::string& devices) {
-  namespace fs = std::filesystem;
-  struct stat found {};
-  if (::stat(folder.c_str(), &found) != 0) {
-    return Error{ErrorCode::upstream,
-                 std::string{"the volume cannot be read: "} + std::strerror(errno)};
-  }
-  const std::string number =
-      std::to_string(major(found.st_dev)) + ":" + std::to_string(minor(found.st_dev));
-  std::error_code error;
-  fs::path device = fs::canonical(devices + "/" + number, error);
-  if (error) {
-    return Error{ErrorCode::unsupported,
-                 "its store is on a file system without a disk of its own (tmpfs, overlay, btrfs, "
-                 "zfs, or of the network); put it on a volume on a block device"};
-  }
-  if (fs::exists(device / "partition", error)) device = device.parent_path();
-  std::string whole;
-  std::ifstream{device / "dev"} >> whole;
-  if (whole.empty() || !fs::exists(device / "queue", error)) {
-    return Error{ErrorCode::unsupported,
-                 "the device " + number + " that its store is on has no queue of its own"};
-  }
-  return whole;
 }
 
 class ThrottleHeld final : public Held {
@@ -198,8 +165,10 @@ std::unique_ptr<Held> hold_limits(chaos::DiskThrottle throttle, Places places) {
 }
 
 Result<chaos::DiskThrottle> look_at_disk(const Places& places) {
-  const auto device = disk_under(places.volume, places.devices);
+  const auto device = disk_of_store(places);
   if (!device) return device.error();
+  if (const auto needed = needed_by_undo(places, *device); !needed.empty())
+    return chaos::could_block_undo(needed);
   const auto cgroup = IoCgroup::open(places.cgroup);
   if (!cgroup) return cgroup.error();
   const auto limits = cgroup->read(*device);

@@ -78,42 +78,6 @@ Status check_peers(const ParamRequest& request, FaultKind kind, const TargetInfo
   return kDone;
 }
 
-/// Refuses to end a process whose data would be lost, and returns what else that may cost.
-Result<std::vector<api::PlannedRisk>> risks_of_ending(const TargetInfo& target, Share share) {
-  const auto lost = [](const std::string& why, const std::string& remedy) {
-    return Error{ErrorCode::conflict, why + ", so its data would be lost when its process ends, " +
-                                          "and the fault could not be reverted; " + remedy};
-  };
-  if (target.removed_when_down) return lost("it was made with --rm", "create it without --rm");
-  for (const auto& store : target.stores ? *target.stores : std::vector<Store>{}) {
-    if (store.survives_stop) continue;
-    const char* const where = target.pod ? " is on no volume" : " is in memory (tmpfs)";
-    return lost(store.path.empty() ? "it has a store in memory (type=mem)"
-                                   : "its store " + store.path + where,
-                "give the store a disk");
-  }
-  std::vector<api::PlannedRisk> risks;
-  if (!target.stores) {
-    risks.push_back({api::Risk::unknown_impact,
-                     {},
-                     "cannot tell whether the stores of " + target.name +
-                         " survive its end: " + target.stores.error().message});
-  }
-  if (!target.in_namespaces.empty()) {
-    risks.push_back({api::Risk::other_containers,
-                     {},
-                     "if " + target.name + " ends, its network or processes are lost for " +
-                         listed(target.in_namespaces) + ", which you must then restart"});
-  }
-  if (share == Share::disk && !target.on_disk.empty()) {
-    risks.push_back({api::Risk::other_containers,
-                     {},
-                     "the disk of " + target.name + " may also hold volumes of " +
-                         listed(target.on_disk) + ", which would be as full"});
-  }
-  return risks;
-}
-
 }  // namespace
 
 Result<FaultParams> check_params(const ParamRequest& request, FaultKind kind,
@@ -138,27 +102,6 @@ Result<FaultParams> check_params(const ParamRequest& request, FaultKind kind,
   return refused("latency_ms", "and jitter_ms are " + std::to_string(most) +
                                    " together; with path sql use up to " +
                                    std::to_string(kMostBySqlMs));
-}
-
-Result<Rehearsal> rehearse(FaultKind kind, const FaultOrder& order, const std::string& target_name,
-                           Deadline deadline) {
-  const auto impossible = [&](Error error) {
-    const bool lasts = error.code == ErrorCode::unsupported || error.code == ErrorCode::conflict;
-    if (lasts && error.field.empty()) error.field = "/kind";
-    error.message.insert(0, target_name + " cannot have " + std::string{to_string(kind)} + ": ");
-    return error;
-  };
-  const auto runtime = order.hosts->of(order.target_id, deadline);
-  if (!runtime) return impossible(runtime.error());
-  const Fault& fault = (*runtime)->fault(kind);
-  Result<std::vector<api::PlannedRisk>> risks = std::vector<api::PlannedRisk>{};
-  if (fault.row.may_end_process) {
-    const auto target = (*runtime)->examine(order.target_id, deadline);
-    risks = target ? risks_of_ending(*target, fault.row.share) : target.error();
-  }
-  const auto manifests = risks ? fault.rehearse(**runtime, order, deadline) : risks.error();
-  if (!manifests) return impossible(manifests.error());
-  return Rehearsal{*manifests, *risks};
 }
 
 }  // namespace faultline::chaos

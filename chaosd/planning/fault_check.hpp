@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "chaosd/faults/fault.hpp"
-#include "common/api/plan.hpp"
 
 namespace faultline::chaos {
 
@@ -26,17 +25,5 @@ struct ParamRequest {
 using FindPeer = std::function<Result<TargetInfo>(const std::variant<std::string, NodeId>&)>;
 [[nodiscard]] Result<FaultParams> check_params(const ParamRequest& request, FaultKind kind,
                                                const TargetInfo& target, const FindPeer& find);
-
-/// What a plan must say of a fault that is possible.
-struct Rehearsal {
-  Manifests manifests = {};                  ///< What another engine would be asked to create.
-  std::vector<api::PlannedRisk> risks = {};  ///< Beside those for ranges.
-};
-
-/// Asks the runtime whether the running target can have this fault, and whether it can be undone.
-/// Changes nothing. Every plan and every injection calls it. An error names `/kind` if it lies in
-/// the target, and so does not pass with time.
-[[nodiscard]] Result<Rehearsal> rehearse(FaultKind kind, const FaultOrder& order,
-                                         const std::string& target_name, Deadline deadline);
 
 }  // namespace faultline::chaos

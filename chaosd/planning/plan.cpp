@@ -174,11 +174,14 @@ Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
                           "the impact is not known: " + unknown_reason(input, impact)});
   }
   for (const auto& target : input.targets) {
-    const auto& [manifests, risks] = target.rehearsal;
+    const auto& [manifests, risks, caveats] = target.rehearsal;
     plan.targets.push_back(
         {target.kind, target.name, target.id, target.node_id, target.state, target.obstacle});
     for (const auto& text : manifests.objects) plan.targets.back().manifests.push_back({text});
     plan.risks.insert(plan.risks.end(), risks.begin(), risks.end());
+    for (const auto& caveat : caveats) {
+      if (std::ranges::count(plan.caveats, caveat) == 0) plan.caveats.push_back(caveat);
+    }
   }
   plan.answer = api::assess_risks(plan.risks, plan.forecast.has_value());
   plan.guard = decide(input, plan.risks);

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "chaosd/planning/exporter_client.hpp"
-#include "chaosd/planning/fault_check.hpp"
+#include "chaosd/planning/rehearsal.hpp"
 #include "common/cluster/states.hpp"
 
 namespace faultline::chaos {

@@ -4,10 +4,14 @@
 
 namespace faultline::chaos {
 
-SystemChaosClock::SystemChaosClock() {
-  // Empty when it cannot be read: then deadlines are judged by the wall clock alone.
-  std::ifstream{"/proc/sys/kernel/random/boot_id"} >> boot_id_;
+std::string this_boot_id() {
+  std::string id;
+  std::ifstream{"/proc/sys/kernel/random/boot_id"} >> id;
+  return id;
 }
+
+// Without a boot id, deadlines are judged by the wall clock alone.
+SystemChaosClock::SystemChaosClock() : boot_id_(this_boot_id()) {}
 
 Now SystemChaosClock::now() const {
   const auto boot = since_boot();

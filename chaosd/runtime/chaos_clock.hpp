@@ -45,4 +45,7 @@ class SystemChaosClock final : public ChaosClock {
   std::string boot_id_;
 };
 
+/// Returns the id of the running kernel, which its containers share, or "" if it cannot be read.
+[[nodiscard]] std::string this_boot_id();
+
 }  // namespace faultline::chaos

@@ -33,6 +33,7 @@ class Hosts {
   /// At least one.
   explicit Hosts(std::vector<Host> hosts) : hosts_(std::move(hosts)) {}
 
+  [[nodiscard]] const std::vector<Host>& all() const { return hosts_; }
   /// All are of one kind.
   [[nodiscard]] const Fault& fault(FaultKind kind) const {
     return hosts_.front().runtime->fault(kind);

@@ -1,8 +1,13 @@
 #include "chaosd/runtime/limits.hpp"
 
+#include <cerrno>
+#include <cstring>
 #include <limits>
 
 #include "chaosd/runtime/text.hpp"
+
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
 
 namespace faultline::chaos {
 
@@ -34,6 +39,20 @@ Result<DiskThrottle> read_throttle(std::string_view text) {
   }
   return Error{ErrorCode::malformed,
                "\"" + std::string{text} + "\" cannot be read as limits of a disk"};
+}
+
+Result<std::string> device_of(const std::string& path) {
+  struct stat found {};
+  if (::stat(path.c_str(), &found) != 0)
+    return Error{ErrorCode::upstream, path + " cannot be read: " + std::strerror(errno)};
+  return std::to_string(major(found.st_dev)) + ":" + std::to_string(minor(found.st_dev));
+}
+
+Error could_block_undo(const std::string& what) {
+  return {ErrorCode::unsupported,
+          "its store shares a disk with " + what +
+              ", so the fault could hang the machine and block its own undo; give the store a disk "
+              "of its own, such as a file that you format with mkfs.ext4 and mount with -o loop"};
 }
 
 }  // namespace faultline::chaos

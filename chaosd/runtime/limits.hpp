@@ -50,14 +50,20 @@ class LimitsControl {
 
 /// A file without a name that fills the disk of a target's store.
 struct DiskFill {
-  /// Free space that stays, in units of 1024 * 1024 bytes, including the blocks that are reserved
-  /// for root: a node in a container runs as root.
+  /// What the node can still write, in units of 1024 * 1024 bytes.
   std::int64_t leave_mb = 0;
+  bool for_root = true;  ///< The node runs as root, for whom ext4 keeps a reserve.
   bool operator==(const DiskFill&) const = default;
 };
 
 /// What stays free on a disk that others use too, such as the Engine's own.
 inline constexpr std::int64_t kSharedDiskFloorMb = 10 * 1024;
+
+/// Returns the number of the device that a path is on, such as "8:1".
+[[nodiscard]] Result<std::string> device_of(const std::string& path);
+/// Returns the refusal to limit a disk that also holds `what`. The Engine syncs its whole file
+/// system for each new container, so it could not start the helper that lifts the limits.
+[[nodiscard]] Error could_block_undo(const std::string& what);
 
 enum class IoLimit : std::uint8_t { read_bytes, write_bytes, read_ops, write_ops };
 inline constexpr std::array kIoLimits{IoLimit::read_bytes, IoLimit::write_bytes, IoLimit::read_ops,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
+#include <optional>
 #include <set>
 #include <sstream>
 
@@ -46,6 +47,26 @@ std::string mount_under(const std::string& path, const std::string& mountinfo) {
     found.assign(*(dash + 1)).append(" ").append(words[3]).append(" ").append(words[4]);
   }
   return found;
+}
+
+/// Returns the folder of the container's cgroup, or "" if the process is none of its own.
+std::string cgroup_of(const fs::path& process, const std::string& container) {
+  const auto cgroups = read_file(process / "cgroup");
+  return cgroups ? cgroup_folder(*cgroups, container) : "";
+}
+
+/// Finds the container's node in /proc. The pids that Podman lists count within the container.
+std::optional<std::pair<std::string, NodeCommand>> find_node(const std::string& container) {
+  std::error_code none;
+  for (const fs::path process : fs::directory_iterator{"/proc", none}) {
+    if (cgroup_of(process, container).empty()) continue;
+    const auto arguments = read_file(process / "cmdline");
+    if (!arguments) continue;
+    const auto words = split(*arguments, '\0');
+    const NodeCommand command{{words.begin(), words.end()}};
+    if (command.is_node()) return std::pair{process.string(), command};
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -149,19 +170,24 @@ std::string cgroup_folder(std::string_view cgroups, const std::string& container
   return {};
 }
 
-Result<std::vector<std::string>> places_of_process(std::int64_t pid, const std::string& container) {
-  const std::string process = "/proc/" + std::to_string(pid);
-  const auto cgroups = read_file(process + "/cgroup");
-  const auto arguments = read_file(process + "/cmdline");
+Result<std::vector<std::string>> places_of_process(std::int64_t pid, const std::string& container,
+                                                   bool with_stores) {
+  std::vector places{cgroup_of("/proc/" + std::to_string(pid), container)};
+  if (places.front().empty())
+    return Error{ErrorCode::unsupported, "its container has no cgroup of its own"};
+  if (!with_stores) return places;
+  const auto node = find_node(container);
+  if (!node) return Error{ErrorCode::unsupported, "no node was found in its cgroup"};
+  const auto& [process, command] = *node;
   const auto mountinfo = read_file(process + "/mountinfo");
   std::error_code denied;
   const auto folder = fs::read_symlink(process + "/cwd", denied);
-  std::vector places{cgroups ? cgroup_folder(*cgroups, container) : ""};
-  if (places.front().empty() || !arguments || !mountinfo || denied) {
-    return Error{ErrorCode::unsupported, "its process cannot be looked into"};
+  if (!mountinfo || denied) {
+    return Error{ErrorCode::unsupported,
+                 "the kernel does not let its process be looked into: " +
+                     (mountinfo ? denied.message() : mountinfo.error().message)};
   }
-  const auto words = split(*arguments, '\0');
-  for (const auto& path : NodeCommand{{words.begin(), words.end()}}.stores()) {
+  for (const auto& path : command.stores()) {
     places.push_back(path.empty()
                          ? "ramfs / -"
                          : mount_under(real_path(process + "/root", folder / path), *mountinfo));

@@ -37,12 +37,13 @@ struct NodeCommand {
   [[nodiscard]] std::vector<std::string> stores() const;
 };
 
-/// Reads from /proc where a container's process has its I/O limits and its stores. The first line
+/// Reads from /proc where a container's node has its I/O limits and its stores. The first line
 /// is the folder of its cgroup. Each further line is "TYPE ROOT POINT" of a store's mount, as in
 /// mountinfo. It fails if this program cannot see `pid` as a process of that container, or may not
-/// look into it.
+/// look into it. An undo asks without the stores, as a stalled disk can block that look.
 [[nodiscard]] Result<std::vector<std::string>> places_of_process(std::int64_t pid,
-                                                                 const std::string& container);
+                                                                 const std::string& container,
+                                                                 bool with_stores = true);
 /// Returns the folder of a container's cgroup from /proc/PID/cgroup, or "" if it is not there.
 [[nodiscard]] std::string cgroup_folder(std::string_view cgroups, const std::string& container);
 /// Returns the path that a field of mountinfo stands for.

@@ -19,12 +19,19 @@ namespace faultline::chaos {
 
 class Fault;
 
+/// Says whose file system a store is on. It is `not_touched` where a fault only imitates a disk.
+enum class StoreDisk : std::uint8_t { not_touched, own, shared, of_system };
+
+/// Says from where the connections to a container's published ports reach its network namespace.
+enum class Publishing : std::uint8_t { none, from_outside, from_inside };
+
 /// One store of a node.
 struct Store {
   std::string path;            ///< As its command has it; empty for a store of the type mem.
   bool survives_stop = false;  ///< False if it is in memory that ends with the run.
   std::optional<StoreVolume> volume = {};  ///< Empty: it is on no volume.
   bool ends_with_pod = false;              ///< Its volume is deleted with the pod.
+  StoreDisk disk = StoreDisk::not_touched;
 };
 
 /// The stores of a node, of which there is at least one, or why they are not known.
@@ -60,7 +67,9 @@ struct TargetInfo {
   std::string undescribed = {};          ///< Why these are not known; empty: they are.
   std::vector<std::int64_t> ports = {};  ///< Of its traffic with nodes and SQL clients.
   StartScript script = StartScript::none;
+  bool runs_as_root = true;
   // Only Runtime::examine() finds these.
+  Publishing published = Publishing::none;
   Stores stores = Error{ErrorCode::unavailable, "they were not looked for"};
   std::string cgroup = {};                      ///< The folder with its I/O limits.
   std::vector<std::string> in_network = {};     ///< Other containers in its network namespace,
@@ -129,8 +138,10 @@ class Runtime {
   [[nodiscard]] virtual Holds* holds() { return nullptr; }
   [[nodiscard]] virtual LimitsControl* limits() { return nullptr; }
   [[nodiscard]] virtual OwnershipMarks* marks() { return nullptr; }
-  /// What faults need and this machine cannot do, tried once where it breaks nothing.
+  /// What faults need and this machine cannot do, tried where it breaks nothing.
   [[nodiscard]] virtual MissingAbilities probe(Deadline deadline) = 0;
+  /// Makes the next probe() look again, if it keeps its findings.
+  virtual void forget_abilities() {}
 
   /// Returns when something may have changed (a hint: list again), at the deadline,
   /// or soon after `stop` is requested. Never busy-waits.

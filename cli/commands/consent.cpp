@@ -12,7 +12,8 @@ namespace faultline::cli {
 
 bool needs_consent(const api::Plan& plan) {
   const auto does_harm = [](const auto& risk) {
-    return risk.kind == api::Risk::quorum_loss || risk.kind == api::Risk::other_containers;
+    return risk.kind == api::Risk::quorum_loss || risk.kind == api::Risk::other_containers ||
+           risk.kind == api::Risk::machine;
   };
   return (plan.guard.verdict != api::GuardVerdict::allow && !is_refused(plan)) ||
          std::ranges::any_of(plan.risks, does_harm);

@@ -83,7 +83,8 @@ std::vector<Check> check_gate(client::ExporterClient& exporter) {
            ""}};
 }
 
-/// A kind that the machine supports also counts as unsupported if its plan refuses some target.
+/// A kind that the machine supports also counts as unsupported if its plan refuses some target. A
+/// plan for an unsupported kind makes chaosd look at the machine again.
 Result<api::Capabilities> capabilities_of(client::ChaosClient& chaosd) {
   const auto answer = chaosd.capabilities();
   if (!answer) return answer.error();
@@ -94,7 +95,7 @@ Result<api::Capabilities> capabilities_of(client::ChaosClient& chaosd) {
   for (const auto& target : listed->targets) select["names"].push_back(target.name);
   for (auto& one : able.faults) {
     const auto kind = one.kind.known();
-    if (!kind || one.support == api::Support::unsupported) continue;
+    if (!kind) continue;
     nlohmann::json fault{{"kind", one.kind.spelling}, {"select", select}, {"duration_s", 1}};
     for (const auto& number : row_of(*kind).numbers) {
       if (number.usual) fault[std::string{number.name}] = *number.usual;
@@ -104,7 +105,9 @@ Result<api::Capabilities> capabilities_of(client::ChaosClient& chaosd) {
     nlohmann::json order{{"name", "doctor"}};
     order["steps"][0]["faults"][0] = std::move(fault);
     const auto plan = chaosd.plan_experiment(order, false);
-    if (plan || !plan.error().field.ends_with("/kind")) continue;
+    const bool was_refused = one.support == api::Support::unsupported;
+    if (was_refused && plan) one.support = api::Support::supported;
+    if (was_refused || plan || !plan.error().field.ends_with("/kind")) continue;
     one.support = api::Support::unsupported;
     // "db1 cannot have kill: …" loses its kind, so that kinds with one reason share a line.
     const std::string& why = plan.error().message;

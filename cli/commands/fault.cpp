@@ -86,6 +86,7 @@ int inject(Session& session, const Request& request) {
   } else if (planned->plan.answer != ImpactAnswer::yes) {
     session.say(caution_text(planned->plan));
   }
+  for (const auto& caveat : planned->plan.caveats) session.say(caveat_text(caveat));
   const auto answer = session.chaosd().inject(planned->order);
   if (answer) return follow(session, interrupt, *answer, request);
   if (answer.error().code != ErrorCode::timeout) return fail(in_terms_of_flags(answer.error()));

@@ -26,6 +26,7 @@ std::string plan_text(const api::Plan& plan, bool asks_first, Paint paint) {
   if (plan.forecast && !plan.forecast->sentence.empty()) {
     text += "  " + plan.forecast->sentence + "\n";
   }
+  for (const auto& caveat : plan.caveats) text += "  " + caveat_text(caveat) + "\n";
   const auto& verdict = plan.guard.verdict;
   if (verdict == api::GuardVerdict::refuse) {
     return text + "chaosd refuses this: " + refusal_text(plan) + "\n";
@@ -52,6 +53,8 @@ std::string step_title(const api::ExpandedStep& step, std::size_t number) {
   const auto turn = step.turn.empty() ? "" : " (" + step.turn + ")";
   return "Step " + std::to_string(number) + turn + ": " + parts;
 }
+
+std::string caveat_text(const std::string& caveat) { return "Note: " + caveat + "."; }
 
 std::string caution_text(const api::Plan& plan) {
   const std::string answer =

@@ -27,5 +27,7 @@ namespace faultline::cli {
 /// "kill of n3 (crdb-3) is active until 12:30:05, for 60 s more", or how and why it ended. Pure but
 /// for the time zone.
 [[nodiscard]] std::string fault_sentence(const api::Fault& fault, WallTime now);
+/// Returns one of a plan's caveats as a line, without its end.
+[[nodiscard]] std::string caveat_text(const std::string& caveat);
 
 }  // namespace faultline::cli

@@ -17,7 +17,7 @@ namespace faultline::api {
 
 /// A side effect that a fault may have on the cluster.
 FAULTLINE_ENUM(Risk, lease_loss, under_replication, quorum_loss, majority_of_nodes, unknown_impact,
-               other_containers);
+               other_containers, machine);
 
 FAULTLINE_ENUM(GuardVerdict, allow, needs_acceptance, refuse);
 
@@ -85,7 +85,9 @@ struct Plan {
   wire::OpenEnum<ImpactAnswer> answer;  ///< Is the plan safe? `guard` says whether it is allowed.
   bool checking = false;  ///< The caller did not want to wait, and the answer may still become yes.
   std::vector<SafetyCondition> conditions = {};  ///< Those of the exporter's answer.
-  FAULTLINE_FIELDS(plan_hash, targets, risks, guard, forecast, answer, checking, conditions);
+  std::vector<std::string> caveats = {};  ///< Where a fault does not do quite what its name says.
+  FAULTLINE_FIELDS(plan_hash, targets, risks, guard, forecast, answer, checking, conditions,
+                   caveats);
 
   /// Computes `answer` as chaosd would today if an earlier release of chaosd sent none.
   void fill_missing_fields();

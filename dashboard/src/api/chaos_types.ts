@@ -319,7 +319,7 @@ export interface FaultRequest {
    */
   latency_ms?: number | null;
   /**
-   * net.latency. The default is 0.
+   * net.latency. The default is 0, and netem has at most 2147. In Docker, packets keep their order, so a busy link's delay is near the upper end.
    */
   jitter_ms?: number | null;
   /**
@@ -339,7 +339,7 @@ export interface FaultRequest {
    */
   headroom_mb?: number | null;
   /**
-   * disk.fill. The space that stays free on the volume, in 1024 * 1024 bytes, including root's reserve. At least 10240 if the
+   * disk.fill. What the node can still write, in 1024 * 1024 bytes. At least 10240 if the
    * volume is on the Docker Engine's own disk or is only a folder of a disk.
    *
    */
@@ -645,6 +645,10 @@ export interface Plan {
    */
   checking?: boolean;
   /**
+   * Where a fault does not do quite what its name says, such as clients that it cannot reach. They need no acceptance.
+   */
+  caveats?: string[];
+  /**
    * The conditions of the exporter's answer, as in impact.schema.json. Empty if it gave none.
    */
   conditions?: {
@@ -678,7 +682,8 @@ export interface Plan {
       | 'quorum_loss'
       | 'majority_of_nodes'
       | 'unknown_impact'
-      | 'other_containers';
+      | 'other_containers'
+      | 'machine';
     ranges: number | null;
     sentence: string;
     /**

@@ -45,7 +45,8 @@ export function planWords(
       tone: 'none',
       ready: false,
     };
-  const reverted = `Reverted after ${duration(durationS * 1_000)}.`;
+  const caveats = (planned.plan.caveats ?? []).map((caveat) => `${stop(caveat)} `).join('');
+  const reverted = `${caveats}Reverted after ${duration(durationS * 1_000)}.`;
   if (checking) {
     const expected = forecast ? stop(forecast.sentence) : '';
     const title = capital(kChecking);
@@ -79,7 +80,7 @@ export function planWords(
     tables.length > 0 ? `${list(tables, 3)} would be unavailable` : 'Ranges would lose quorum';
   // chaosd plans a slow node as a lost one.
   const worst = entryOf(kind).onlyHinders ? 'At worst: ' : '';
-  const harms = risks.filter((risk) => risk.kind === 'other_containers');
+  const harms = risks.filter((risk) => ['other_containers', 'machine'].includes(risk.kind));
   return {
     title: worst + (loses ? lost : 'No table would lose its majority'),
     text: [...[forecast, ...harms].map((one) => stop(one.sentence)), reverted].join(' '),

@@ -202,18 +202,15 @@ TEST_F(HoldsTest, ANameThatIsStillInUseIsTriedAgain) {
   const auto all = holds.probe(in(5s));
   EXPECT_EQ(world.taken, 0);
   EXPECT_THAT(fake.posts(), Contains("POST /containers/c0ffee/start"));
-  for (const auto& [name, reason] : all) EXPECT_THAT(reason, Not(HasSubstr("in use")));
+  EXPECT_THAT(all ? "" : all.error().message, Not(HasSubstr("in use")));
 
   world.taken = 1'000'000;
-  DockerHolds other{engine, "faultline-nethold:0.1.0", "io.faultline.target"};
-  for (const auto& [name, reason] : other.probe(in(250ms))) {
-    EXPECT_THAT(reason, HasSubstr("in use"));
-  }
+  EXPECT_THAT(holds.probe(in(250ms)).error().message, HasSubstr("in use"));
 }
 
 TEST_F(HoldsTest, AHelperThatAnswersTooLateIsRemovedAllTheSame) {
   world.helper_is_silent = true;
-  for (const auto& [name, reason] : holds.probe(in(200ms))) EXPECT_FALSE(reason.empty());
+  EXPECT_FALSE(holds.probe(in(200ms)));
   EXPECT_THAT(fake.requests(), Contains("DELETE /containers/c0ffee?force=1"));
 }
 

@@ -25,13 +25,14 @@ class DiskHeldTest : public ::testing::Test {
   [[nodiscard]] std::int64_t free_mb() const {
     struct statvfs room {};
     EXPECT_EQ(::statvfs(folder.c_str(), &room), 0);
-    return static_cast<std::int64_t>(room.f_bfree) * static_cast<std::int64_t>(room.f_frsize) / kMb;
+    return static_cast<std::int64_t>(room.f_bavail) * static_cast<std::int64_t>(room.f_frsize) /
+           kMb;
   }
   [[nodiscard]] std::unique_ptr<Held> hold(std::int64_t leave_mb, const std::string& shared) const {
     Places places;
     places.volume = folder;
     places.shared = shared;
-    return hold_disk(leave_mb, places);
+    return hold_disk({leave_mb, false}, places);
   }
   std::string folder;
 };
@@ -77,7 +78,7 @@ TEST_F(DiskHeldTest, OnlyADiskThatIsMountedAsAWholeIsFilled) {
     const std::string mounts = folder + "/mountinfo";
     std::ofstream{mounts} << "22 1 8:1 / / rw - ext4 /dev/sda1 rw\n"
                           << "36 22 8:17 " << root << " " << at << " rw - ext4 /dev/sdb1 rw\n";
-    return hold_disk(0, {.volume = "/proc", .shared = folder, .mounts = mounts})
+    return hold_disk({0}, {.volume = "/proc", .shared = folder, .mounts = mounts})
         ->install()
         .error()
         .message;

@@ -87,8 +87,12 @@ class StoreDisk : public ::testing::Test {
   void is_ours(const std::string& path) const {
     fs::create_directory_symlink(sys / path, sys / "block" / number);
   }
-  [[nodiscard]] Result<chaos::DiskThrottle> disk() const {
-    return look_at_disk({.volume = sys, .cgroup = cgroup.folder(), .devices = sys / "block"});
+  [[nodiscard]] Result<chaos::DiskThrottle> disk(Places places = {.shared = "/proc",
+                                                                  .layers = "/proc"}) const {
+    places.volume = sys;
+    places.cgroup = cgroup.folder();
+    places.devices = sys / "block";
+    return look_at_disk(places);
   }
   ToyCgroup cgroup{Version::two};
   fs::path sys;
@@ -105,6 +109,28 @@ TEST_F(StoreDisk, IsTheWholeOneOfAPartition) {
   const auto found = disk();
   ASSERT_TRUE(found) << found.error().message;
   EXPECT_EQ(*found, (chaos::DiskThrottle{"8:0", {{0, 500, 0, 0}}, {{0, 500, 0, 0}}}));
+}
+
+TEST_F(StoreDisk, ThatAnUndoNeedsIsRefused) {
+  device("sda", "8:0");
+  fs::create_directories(sys / "sda/queue");
+  for (const std::string name : {"sda/sda1", "sda/sda2"}) {
+    device(name, "");
+    std::ofstream{sys / name / "partition"} << "1\n";
+  }
+  is_ours("sda/sda1");
+  fs::create_directories(sys / "dm-0/slaves");
+  fs::create_directory_symlink(sys / "sda/sda2", sys / "dm-0/slaves/sda2");
+  fs::create_directory_symlink(sys / "dm-0", sys / "block/999:0");
+  if (number != "8:0") fs::create_directory_symlink(sys / "sda", sys / "block/8:0");
+  const auto with_journal = [&](const std::string& journal) {
+    return disk({.shared = "/proc", .layers = "/proc", .journal = journal});
+  };
+  EXPECT_TRUE(with_journal("999:1"));
+  EXPECT_THAT(with_journal(number).error().message, HasSubstr("chaosd's journal"));
+  EXPECT_THAT(with_journal("999:0").error().message, HasSubstr("chaosd's journal"));
+  EXPECT_THAT(disk({.shared = sys, .layers = "/proc"}).error().message, HasSubstr("Engine's"));
+  EXPECT_THAT(disk({.shared = "/proc", .layers = sys}).error().message, HasSubstr("-o loop"));
 }
 
 TEST_F(StoreDisk, WithoutAQueueOrWithoutADeviceIsRefusedWithTheReason) {

@@ -104,5 +104,31 @@ TEST_F(Rehearsals, HarmToOtherContainersNeedsConsent) {
   EXPECT_EQ(risks_of(FaultKind::pause, Risk::other_containers), "");
 }
 
+TEST_F(Rehearsals, HarmToTheMachineNeedsConsent) {
+  auto& disk = world.at("n1").stores->front().disk;
+  disk = StoreDisk::own;
+  EXPECT_THAT(risks_of(FaultKind::disk_stall, Risk::machine), HasSubstr("`sync`"));
+  EXPECT_EQ(risks_of(FaultKind::disk_fill, Risk::machine), "");
+  disk = StoreDisk::shared;
+  EXPECT_THAT(risks_of(FaultKind::disk_slow, Risk::machine), HasSubstr("other folders"));
+  disk = StoreDisk::of_system;
+  EXPECT_THAT(risks_of(FaultKind::disk_fill, Risk::machine), HasSubstr("as full"));
+  const auto limits_io = [](const FaultRow& row) { return row.share == Share::io; };
+  expect_refused_where(limits_io, ErrorCode::unsupported, "give the store a disk of its own");
+}
+
+TEST_F(Rehearsals, ClientsThatAFaultCannotReachAreNamed) {
+  const auto caveats = [&](FaultKind kind) {
+    return listed(plan(request_for(kind, "n1"))->caveats);
+  };
+  EXPECT_EQ(caveats(FaultKind::client_silence), "");
+  world.at("n1").published = Publishing::from_outside;
+  EXPECT_EQ(caveats(FaultKind::client_reset), "");
+  EXPECT_THAT(caveats(FaultKind::client_silence), HasSubstr("TCP timeouts do not fire"));
+  EXPECT_THAT(caveats(FaultKind::net_isolate), HasSubstr("are not affected"));
+  world.at("n1").published = Publishing::from_inside;
+  EXPECT_THAT(caveats(FaultKind::client_reset), HasSubstr("rootless Podman"));
+}
+
 }  // namespace
 }  // namespace faultline::chaos

@@ -1,0 +1,18 @@
+#pragma once
+
+#include <string>
+
+#include "chaosd/nethold/holder.hpp"
+#include "common/base/result.hpp"
+
+namespace faultline::nethold {
+
+/// Returns the number of the whole disk under the store, such as "8:0". Limits of I/O cannot be set
+/// for a partition. Fails with `unsupported` if the store is on no block device.
+[[nodiscard]] Result<std::string> disk_of_store(const Places& places);
+
+/// Returns what an undo needs on the store's file system, such as "the Engine's data", or "" if it
+/// needs nothing there. If `disk` is given, every other file system on that disk counts too.
+[[nodiscard]] std::string needed_by_undo(const Places& places, const std::string& disk = {});
+
+}  // namespace faultline::nethold
