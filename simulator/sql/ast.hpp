@@ -134,7 +134,8 @@ struct ScatterTable {
   std::vector<std::vector<Expr>> span = {};  ///< FROM and TO; empty: the whole table.
 };
 
-enum class Transaction : std::uint8_t { begin, commit, rollback };
+/// The last three are about the savepoint cockroach_restart, the only one that is simulated.
+enum class Transaction : std::uint8_t { begin, commit, rollback, savepoint, release, restart };
 
 using Statement =
     std::variant<Select, Show, Insert, Update, Delete, CreateDatabase, CreateTable, SetVariable,

@@ -626,8 +626,11 @@ Statement Grammar::statement() {
   if (take_word("revoke")) return grant(RoleChange::Act::revoke);
   if (take_words({"alter", "user"}) || take_words({"alter", "role"})) return alter_role();
   if (take_word("alter")) return alter();
-  if (take_word("begin")) return Transaction::begin;
+  if (take_words({"begin", "read", "write"}) || take_word("begin")) return Transaction::begin;
   if (take_word("commit")) return Transaction::commit;
+  if (take_words({"savepoint", "cockroach_restart"})) return Transaction::savepoint;
+  if (take_words({"release", "savepoint", "cockroach_restart"})) return Transaction::release;
+  if (take_words({"rollback", "to", "savepoint", "cockroach_restart"})) return Transaction::restart;
   if (take_word("rollback")) return Transaction::rollback;
   fail();
 }

@@ -50,7 +50,7 @@ SqlResult<T> Session::guarded(Act&& act) {
     // A cell that is not of its column's type, or no memory left: the session goes on.
     error = {"XX000", std::string("internal error: ") + thrown.what()};
   }
-  if (status_ == TransactionStatus::open) status_ = TransactionStatus::failed;
+  if (status_ == TransactionStatus::open && !is_released_) status_ = TransactionStatus::failed;
   pending_.reset();
   batch_left_ = 0;
   return error;
@@ -78,7 +78,14 @@ SqlResult<Outcome> Session::execute(const Statement& statement) {
 }
 
 Outcome Session::run(const Statement& statement) {
-  if (const auto* change = std::get_if<Transaction>(&statement)) return transact(*change);
+  const auto* change = std::get_if<Transaction>(&statement);
+  if (is_released_ &&
+      (change == nullptr || (*change != Transaction::commit && *change != Transaction::rollback))) {
+    throw failure(
+        "25000",
+        "current transaction is committed, commands ignored until end of transaction block");
+  }
+  if (change != nullptr) return transact(*change);
   if (status_ == TransactionStatus::failed) throw transaction_aborted();
   if (const auto* set = std::get_if<SetVariable>(&statement)) return set_variable(*set);
   const Context context = new_context();
@@ -140,7 +147,21 @@ Outcome Session::transact(Transaction change) {
   if (status_ == TransactionStatus::idle) {
     throw failure("25P01", "there is no transaction in progress");
   }
+  // As in the server's source: the release commits and has that tag, and the block stays open.
+  if (change == Transaction::release) {
+    if (failed) throw transaction_aborted();
+    commit();
+    is_released_ = true;
+    return {false, {}, {}, "COMMIT"};
+  }
+  if (change == Transaction::savepoint && !failed) return {false, {}, {}, "SAVEPOINT"};
+  if (change == Transaction::savepoint || change == Transaction::restart) {
+    status_ = TransactionStatus::open;
+    pending_.emplace();
+    return {false, {}, {}, "ROLLBACK"};
+  }
   status_ = TransactionStatus::idle;
+  if (std::exchange(is_released_, false)) return {false, {}, {}, "COMMIT"};
   if (change == Transaction::rollback) pending_.reset();
   commit();
   return {false, {}, {}, change == Transaction::commit && !failed ? "COMMIT" : "ROLLBACK"};

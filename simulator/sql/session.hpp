@@ -52,6 +52,7 @@ class Session {
   Settings settings_;
   const std::atomic<bool>* cancelled_;
   TransactionStatus status_ = TransactionStatus::idle;
+  bool is_released_ = false;        ///< The open block has committed, and takes only its end.
   std::optional<Pending> pending_;  ///< In a transaction, with or without BEGIN.
   std::size_t batch_left_ = 0;      ///< Statements of a text that is one transaction without BEGIN.
 };
