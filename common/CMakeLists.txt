@@ -11,8 +11,8 @@ faultline_library(faultline_common
     cluster/steady_state.cpp
     config/man_page.cpp config/options.cpp
     input/secret.cpp input/text.cpp input/token_book.cpp
-    net/address_book.cpp net/allowed_host.cpp net/names_file.cpp
-    pgwire/commit_watch.cpp
+    net/address_book.cpp net/allowed_host.cpp net/names_file.cpp net/tcp_socket.cpp
+    pgwire/client_fault.cpp pgwire/commit_watch.cpp pgwire/statements.cpp
     poll/wakeup.cpp
     recording/line_reader.cpp recording/recording.cpp recording/summary.cpp
     report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp
@@ -29,6 +29,9 @@ faultline_library(faultline_http
     client/chaos_client.cpp client/connection.cpp client/exporter_client.cpp
     net/calls.cpp net/exchange.cpp net/http_call.cpp net/http_service.cpp net/tls_trust.cpp
   LINKS faultline_common CURL::libcurl)
+
+# Apart, so that only the helper and the command line carry it.
+faultline_library(faultline_relay SOURCES pgwire/relay.cpp LINKS faultline_common)
 
 # Apart, so that only the programs that read YAML need libyaml.
 faultline_library(faultline_yaml

@@ -56,9 +56,10 @@ std::string doubt_about(const FaultView& fault, const Incident& incident, bool w
     return name + " took so long to inject that it was active for only " + report::duration(left) +
            " of its " + report::duration(planned);
   }
-  // An application need not use every node, so one hit counts for all faults of the kind.
+  // An application need not use every node, so one hit counts for all faults of the kind. A
+  // session that was not in use, such as a forgotten psql, shows nothing about the application.
   const auto has_hit = [&](const FaultView& one) {
-    return one.kind == fault.kind && one.hits.value_or(ClientHits{}).connections > 0;
+    return one.kind == fault.kind && one.hits && one.hits->connections > one.hits->idle.value_or(0);
   };
   if (spares_node(fault.kind) && std::ranges::none_of(incident.faults, has_hit))
     return "no " + std::string{to_string(fault.kind)} +

@@ -16,7 +16,7 @@ MAY_INCLUDE = {
     "common/cluster": ["common/base"],
     "common/input": ["common/base"],
     "common/poll": ["common/base"],
-    "common/pgwire": ["common/base"],
+    "common/pgwire": ["common/cluster"],
     "common/wire": ["common/cluster"],
     "common/net": ["common/input"],
     "common/api": ["common/wire"],
@@ -76,11 +76,11 @@ TOPS = sorted({folder.split("/")[0] for folder in MAY_INCLUDE})
 # third-party header prefix -> folders (or files) that may include it.
 FENCES = {
     "pqxx/": ["exporter/sql", "tests"],
-    "libpq-fe.h": ["exporter/sql", "tests"],
+    "libpq-fe.h": ["exporter/sql", "cli/proxy/upstream", "tests"],
     "pistache/": ["chaosd/http", "chaosd/main.cpp"],
     "prometheus/": ["exporter/metrics", "chaosd/metrics", "tests"],
-    "boost/beast": ["chaosd/http/request_reader", "exporter/http", "simulator", "bench", "tests"],
-    "boost/asio": ["exporter/admission/gate_server.cpp", "chaosd/http/request_reader", "chaosd/nethold/relay", "chaosd/nethold/sockets", "chaosd/process/simulator_holds", "exporter/http", "exporter/websocket", "exporter/main.cpp", "simulator", "bench", "tests"],
+    "boost/beast": ["cli/proxy/control", "chaosd/http/request_reader", "exporter/http", "simulator", "bench", "tests"],
+    "boost/asio": ["exporter/admission/gate_server.cpp", "chaosd/http/request_reader", "common/pgwire/relay", "chaosd/nethold/sockets", "chaosd/process/simulator_holds", "exporter/http", "exporter/websocket", "exporter/main.cpp", "simulator", "bench", "tests"],
     "nlohmann/": ["common/wire", "common/kubernetes", "exporter/admission", "exporter/reservations", "common/api/codec", "common/client", "judge/recorded", "common/recording", "common/report", "chaosd/http", "chaosd/docker", "chaosd/kubernetes", "chaosd/kubernetes/chaos_mesh", "chaosd/process/simulator_holds", "chaosd/lifecycle/journal", "simulator", "bench", "tests", "exporter/http", "exporter/websocket", "cli"],
     "curl/": ["common/net"],
     "netlink/": ["chaosd/nethold"],

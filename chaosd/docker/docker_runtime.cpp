@@ -276,6 +276,7 @@ TargetInfo DockerRuntime::described(const nlohmann::json& inspected, Deadline de
       known.node.pid == 0 ? plain : read_container(inspected, &known.node.command).value();
   target.undescribed = why;
   target.script = known.node.script;
+  target.requires_tls = known.node.command.requires_tls();
   target.runs_as_root = known.node.runs_as_root;
   if (why.empty()) target.ports = known.node.command.ports();
   target.host = engine_.host();

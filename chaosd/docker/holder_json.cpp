@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "chaosd/runtime/text.hpp"
+#include "common/base/encodings.hpp"
 
 namespace faultline::chaos {
 
@@ -130,7 +131,14 @@ Result<HeldLine> read_held_line(const std::string& line) {
 
 Result<ClientHits> read_hits(const std::string& line) {
   if (!contains(line, " commits=")) return Error{ErrorCode::upstream, "the helper gave no counts"};
-  return ClientHits{value_of(line, "connections"), value_of(line, "commits")};
+  ClientHits hits{value_of(line, "connections"), value_of(line, "commits")};
+  if (const auto idle = value_of(line, "idle")) hits.idle = idle;
+  if (const auto unread = value_of(line, "unread")) hits.unread = unread;
+  for (const auto word : split(line, ' ')) {
+    if (word.starts_with("application="))
+      hits.applications.push_back(percent_decoded(split(word, '=').back()).value_or(""));
+  }
+  return hits;
 }
 
 MissingAbilities read_probe(const std::vector<std::string>& lines) {

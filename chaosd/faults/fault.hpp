@@ -22,6 +22,7 @@ struct FaultOrder {
   /// Its target was restarted, and the new run is not affected (on_restart: ignore).
   bool left_behind = false;
   const Hosts* hosts = nullptr;  ///< To find the peers of a network fault.
+  bool is_watched = false;       ///< An exporter knows its node.
 };
 
 /// What undoing a fault means for the target in its present state. A target that someone else has

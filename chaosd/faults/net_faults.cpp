@@ -157,6 +157,9 @@ Result<NetPicture> NetFault::look(Runtime& runtime, const FaultOrder& order,
                      " ms of jitter",
                  "/jitter_ms"};
   }
+  if (effect_ == NetEffect::ambiguous && target->requires_tls)
+    return Error{ErrorCode::unsupported, kNeedsPlainText};
+  rules.is_watched = order.is_watched && hits_clients(effect_);
   rules.ports = target->ports;
   if (rules.ports.empty() && !hits_clients(effect_)) {
     const auto& why = target->undescribed;

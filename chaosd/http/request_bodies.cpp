@@ -118,6 +118,9 @@ Result<FaultRequest> read_fault(const json& object, const std::string& path) {
   FaultRequest request{field<FaultKind>(object, "kind"), maybe<std::string>(object, "target"),
                        maybe<NodeId>(object, "node_id"), field<std::int64_t>(object, "duration_s"),
                        maybe<std::int64_t>(object, "grace_s")};
+  for (const char* const name : kOnlyInProxy) {
+    if (has(object, name)) return wrong(path, name, kNeedsProxy);
+  }
   auto& params = request.params;
   params.direction = maybe<std::string>(object, "direction");
   params.on_restart = maybe<std::string>(object, "on_restart");

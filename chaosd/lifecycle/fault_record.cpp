@@ -24,7 +24,7 @@ FaultOrder order_of(const FaultRecord& record, const Now& now) {
                            record.touched_instance != record.instance;
   return {record.target_id, record.grace, record.view.id,
           record.params,    record.saved, std::max(milliseconds{1}, time_left(record, now)),
-          left_behind};
+          left_behind,      nullptr,      record.view.node_id.has_value()};
 }
 
 Mark mark_of(const FaultRecord& record) {

@@ -6,11 +6,12 @@
 
 #include "chaosd/nethold/holder.hpp"
 #include "chaosd/nethold/nft_table.hpp"
-#include "chaosd/nethold/relay.hpp"
 #include "chaosd/nethold/sockets.hpp"
 #include "chaosd/nethold/witness.hpp"
-#include "chaosd/runtime/holds.hpp"
 #include "common/base/clock.hpp"
+#include "common/base/encodings.hpp"
+#include "common/net/tcp_socket.hpp"
+#include "common/pgwire/relay.hpp"
 
 namespace faultline::nethold {
 
@@ -19,6 +20,7 @@ namespace {
 using namespace std::chrono_literals;
 using chaos::NetEffect;
 using chaos::NetRules;
+using relay::Relay;
 
 constexpr int kPursueEveryMs = 50;
 
@@ -27,7 +29,6 @@ bool has(const auto& list, const auto& item) { return std::ranges::count(list, i
 /// What the server in this network namespace listens on.
 struct ServerPorts {
   std::vector<std::int64_t> sql;
-  bool offers_tls = false;
   bool has_other = false;  ///< One of the node's ports is not for SQL, so nodes connect there.
 };
 
@@ -49,7 +50,6 @@ ServerPorts ask_ports(const NetRules& rules, const Sockets& sockets) {
       const bool is_sql = trip.answer() == "S" || trip.answer() == "N";
       if (is_sql) ports.sql.push_back(one.first);
       if (is_sql) until = std::min(until, std::chrono::steady_clock::now() + 300ms);
-      ports.offers_tls = ports.offers_tls || trip.answer() == "S";
       ports.has_other = ports.has_other || !is_sql;
       return true;
     });
@@ -66,8 +66,6 @@ Result<NetRules> for_clients(NetRules rules) {
   const auto ports = ask_ports(rules, sockets);
   if (ports.sql.empty())
     return Error{ErrorCode::unsupported, "none of its ports answers as a SQL port"};
-  if (ports.offers_tls && rules.effect == NetEffect::ambiguous)
-    return Error{ErrorCode::unsupported, chaos::kNeedsPlainText};
   for (const Link& out : sockets.links) {
     if (!has(rules.ports, out.remote.port()) && !has(ports.sql, out.remote.port())) continue;
     if (ports.has_other) break;
@@ -90,19 +88,24 @@ Result<NetRules> for_clients(NetRules rules) {
 class ClientsHeld final : public Held {
  public:
   ClientsHeld(NetRules asked, NetRules found, NftTable table)
-      : asked_(std::move(asked)), rules_(std::move(found)), table_(std::move(table)) {
-    fault_.percent = rules_.percent;
-    fault_.as_error = rules_.reply == chaos::LostReply::error;
-  }
+      : asked_(std::move(asked)),
+        rules_(std::move(found)),
+        table_(std::move(table)),
+        fault_(std::make_shared<ClientFault>(ClientFault::Order{
+            .percent = rules_.percent, .as_error = rules_.reply == chaos::LostReply::error})) {}
 
   [[nodiscard]] Status install() override {
     if (rules_.effect == NetEffect::ambiguous) {
       const auto find = [ports = rules_.ports](tcp::socket& client) {
         return original_destination(client, ports);
       };
-      auto relay = Relay::create({}, find, &fault_);
+      auto relay = Relay::create({}, find, fault_);
       if (!relay) return relay.error();
       relay_ = std::move(relay).value();
+    } else {
+      auto tap = tap_logins();
+      if (!tap) return tap.error();
+      logins_ = std::move(tap).value();
     }
     // The relay comes first, so that no client connects past it after the others were chosen.
     if (auto laid = table_.install(chains()); !laid) return laid;
@@ -125,14 +128,16 @@ class ClientsHeld final : public Held {
   }
 
   [[nodiscard]] Status tend() override {
+    note_logins();
     return std::chrono::steady_clock::now() >= due_ ? strike() : pursue();
   }
 
   [[nodiscard]] Status remove() override {
+    note_logins();
     if (relay_) {
       // No more clients are redirected. Closing their connections needs the address translation.
       (void)table_.empty(kClientsChain);
-      fault_.percent = 0;
+      fault_->disarm();
       relay_->drain(2s);
       relay_.reset();
     }
@@ -144,8 +149,13 @@ class ClientsHeld final : public Held {
   [[nodiscard]] int parts() const override { return table_.rules(); }
   [[nodiscard]] bool owned() const override { return table_.owned(); }
   [[nodiscard]] std::string hits() const override {
-    return " connections=" + std::to_string(fault_.connections) +
-           " commits=" + std::to_string(fault_.commits);
+    const auto hits = fault_->hits();
+    auto words = " connections=" + std::to_string(hits.connections) +
+                 " commits=" + std::to_string(hits.commits) +
+                 " idle=" + std::to_string(hits.idle.value_or(0)) +
+                 " unread=" + std::to_string(hits.unread.value_or(0));
+    for (const auto& name : hits.applications) words += " application=" + percent_encoded(name);
+    return words;
   }
 
  private:
@@ -170,15 +180,47 @@ class ClientsHeld final : public Held {
     for (const auto& [local, remote] : open) {
       if (has(asked_.ports, remote.port())) spared.push_back(remote.address().to_string());
     }
+    std::erase_if(applications_, [&](const auto& one) { return !open.contains(one.first); });
     std::erase_if(open, [&](const Link& link) {
-      return hit_.contains(link) || !has(rules_.ports, link.local.port()) ||
-             has(spared, link.remote.address().to_string());
+      return hit_.contains(link) || !has(rules_.ports, link.local.port());
     });
-    const auto clients = foreign_among(std::move(open));
-    if (!clients) return clients.error();
-    hit_.insert(clients->begin(), clients->end());
-    if (!relay_) fault_.connections += std::ssize(*clients);
+    const auto marks = marks_among(std::move(open));
+    if (!marks) return marks.error();
+    note_logins();
+    // If no connection of the exporter has its mark, they come through a proxy that removes it.
+    const bool may_be_ours = rules_.is_watched && std::ranges::none_of(*marks, [](const auto& one) {
+                               return one.second;
+                             });
+    for (const auto& [link, is_marked] : *marks) {
+      if (!is_marked && !has(spared, link.remote.address().to_string())) hit(link, may_be_ours);
+    }
     return table_.replace(chains());
+  }
+
+  void hit(const Link& link, bool may_be_ours) {
+    ClientFault::Client client{std::nullopt, {}, link.remote.address().to_string()};
+    if (applications_.contains(link)) client.application = applications_.at(link);
+    if (is_own_application(client.application.value_or(""))) return;
+    hit_.insert(link);
+    if (relay_) return;
+    if (const auto socket = net::find_tcp_socket(*link.local.data(), *link.remote.data()))
+      client.quiet_for = socket->quiet_for;
+    if (may_be_ours) fault_->doubt(client.address);
+    fault_->note_hit(std::move(client));
+  }
+
+  /// Learns from new sessions who the clients are. Those that were open before show no name.
+  void note_logins() {
+    for (const auto& [link, is_marked, application] : read_logins(logins_)) {
+      if (is_marked || !has(rules_.ports, link.local.port())) continue;
+      const auto address = link.remote.address().to_string();
+      if (is_own_application(application)) {
+        fault_->doubt(address);
+      } else {
+        fault_->note_login(application, address);
+      }
+      if (rules_.every_s > 0) applications_[link] = application;
+    }
   }
 
   /// Makes both ends notice a reset. A nudged client meets the rule although it is idle. A nudged
@@ -197,7 +239,9 @@ class ClientsHeld final : public Held {
   NetRules asked_;  ///< As chaosd gave them.
   NetRules rules_;  ///< See for_clients().
   NftTable table_;
-  ClientFault fault_;
+  std::shared_ptr<ClientFault> fault_;
+  Descriptor logins_;
+  std::map<Link, std::string> applications_;
   std::unique_ptr<Relay> relay_;
   std::set<Link> hit_;
   SteadyTime due_;

@@ -2,12 +2,15 @@
 
 #include "chaosd/nethold/holder.hpp"
 #include "chaosd/nethold/nft_table.hpp"
-#include "chaosd/nethold/relay.hpp"
+#include "chaosd/nethold/sockets.hpp"
 #include "chaosd/nethold/witness.hpp"
+#include "common/pgwire/relay.hpp"
 
 namespace faultline::nethold {
 
 using namespace std::chrono_literals;
+using relay::Lateness;
+using relay::Relay;
 using std::chrono::milliseconds;
 
 namespace {

@@ -8,6 +8,8 @@
 #include <sstream>
 #include <string>
 
+#include <linux/filter.h>
+#include <linux/netfilter_ipv4.h>
 #include <net/ethernet.h>
 #include <netinet/tcp.h>
 #include <poll.h>
@@ -15,7 +17,8 @@
 #include "chaosd/nethold/netlink.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/text.hpp"
-#include "common/pgwire/commit_watch.hpp"
+#include "common/pgwire/client_fault.hpp"
+#include "common/pgwire/messages.hpp"
 
 namespace faultline::nethold {
 
@@ -71,6 +74,21 @@ std::string checksum(std::string_view bytes) {
   return bytes_of(htons(static_cast<std::uint16_t>(0xffffU - sum % 0xffffU)));
 }
 
+/// Returns the size of a packet's IP header.
+std::size_t ip_header_size(std::string_view packet) {
+  const unsigned first = word_at(packet, 0);
+  return first >> 12U == 4 ? 4 * ((first >> 8U) & 0xfU) : 40;
+}
+
+/// Opens a socket that gets a copy of every packet, from its IP header on.
+Descriptor open_tap() {
+  constexpr int kBufferBytes = 8 << 20;
+  Descriptor tap{::socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, htons(ETH_P_ALL))};
+  if (tap)
+    (void)::setsockopt(tap.get(), SOL_SOCKET, SO_RCVBUFFORCE, &kBufferBytes, sizeof kBufferBytes);
+  return tap;
+}
+
 /// Returns the connection of a received TCP packet, and whether it has Faultline's traffic class.
 std::optional<std::pair<Link, bool>> sender_of(std::string_view packet) {
   const unsigned first = word_at(packet, 0);
@@ -78,7 +96,7 @@ std::optional<std::pair<Link, bool>> sender_of(std::string_view packet) {
   if (packet[is_v4 ? 9 : 6] != IPPROTO_TCP) return std::nullopt;
   const std::size_t size = is_v4 ? 4 : 16;
   const std::size_t source = is_v4 ? 12 : 8;
-  const std::size_t ports = is_v4 ? 4 * ((first >> 8U) & 0xfU) : 40;
+  const std::size_t ports = ip_header_size(packet);
   const Link link{{address_from(packet.substr(source + size, size)), word_at(packet, ports + 2)},
                   {address_from(packet.substr(source, size)), word_at(packet, ports)}};
   // The last two bits of the class signal congestion.
@@ -123,13 +141,11 @@ Status nudge(const tcp::endpoint& from, const tcp::endpoint& to) {
   return kDone;
 }
 
-Result<std::set<Link>> foreign_among(std::set<Link> links) {
-  constexpr int kBufferBytes = 8 << 20;
+Result<std::map<Link, bool>> marks_among(std::set<Link> links) {
   constexpr int kLookMs = 50;
-  const Descriptor tap{::socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, htons(ETH_P_ALL))};
+  const Descriptor tap = open_tap();
   if (!tap) return refused_by_kernel();
-  (void)::setsockopt(tap.get(), SOL_SOCKET, SO_RCVBUFFORCE, &kBufferBytes, sizeof kBufferBytes);
-  std::set<Link> foreign;
+  std::map<Link, bool> marks;
   const auto now = std::chrono::steady_clock::now;
   for (auto due = now(), until = due + 1s; !links.empty() && now() < until;) {
     if (now() >= due) {
@@ -143,9 +159,66 @@ Result<std::set<Link>> foreign_among(std::set<Link> links) {
     if (::poll(&readable, 1, kLookMs) <= 0) continue;
     (void)!::recv(tap.get(), headers.data(), headers.size(), MSG_DONTWAIT);
     const auto sender = sender_of({headers.data(), headers.size()});
-    if (sender && links.erase(sender->first) > 0 && !sender->second) foreign.insert(sender->first);
+    if (sender && links.erase(sender->first) > 0) marks.insert(*sender);
   }
-  return foreign;
+  return marks;
+}
+
+Result<Descriptor> tap_logins() {
+  std::array<sock_filter, 17> program{{
+      {BPF_LDX | BPF_IMM, 0, 0, 40},  // X is the size of the IP header: that of IPv6,
+      {BPF_LD | BPF_B | BPF_ABS, 0, 0, 0},
+      {BPF_JMP | BPF_JGE, 1, 0, 0x60},
+      {BPF_LDX | BPF_B | BPF_MSH, 0, 0, 0},  // or that of IPv4.
+      {BPF_LD | BPF_B | BPF_IND, 0, 0, 12},  // Add the size of the TCP header.
+      {BPF_ALU | BPF_RSH, 0, 0, 4},
+      {BPF_ALU | BPF_LSH, 0, 0, 2},
+      {BPF_ALU | BPF_ADD | BPF_X, 0, 0, 0},
+      {BPF_MISC | BPF_TAX, 0, 0, 0},
+      {BPF_LD | BPF_H | BPF_IND, 0, 0, 4},  // The major version must be 3,
+      {BPF_JMP | BPF_JEQ, 0, 5, 3},
+      {BPF_LD | BPF_IND, 0, 0, 0},  // and the length that of a startup message.
+      {BPF_JMP | BPF_JGT, 3, 0, pg::kStartupMax},
+      {BPF_JMP | BPF_JGT, 0, 2, pg::kStartupHeaderBytes},
+      {BPF_ALU | BPF_ADD | BPF_X, 0, 0, 0},
+      {BPF_RET | BPF_A, 0, 0, 0},
+      {BPF_RET, 0, 0, 0},
+  }};
+  const sock_fprog filter{program.size(), program.data()};
+  Descriptor tap = open_tap();
+  if (!tap || ::setsockopt(tap.get(), SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter) != 0)
+    return refused_by_kernel();
+  return tap;
+}
+
+std::vector<Login> read_logins(const Descriptor& tap) {
+  constexpr int kReadsMax = 10'000;
+  std::vector<Login> all;
+  for (int reads = 0; reads < kReadsMax; ++reads) {
+    std::string packet(2048, '\0');
+    if (::recv(tap.get(), packet.data(), packet.size(), MSG_DONTWAIT) <= 0) break;
+    const auto sender = sender_of(packet);
+    const auto segment = std::string_view{packet}.substr(ip_header_size(packet));
+    auto parameters =
+        pg::parameters_of(segment.substr(std::size_t{4} * (word_at(segment, 12) >> 12U)));
+    if (sender && parameters.contains("user"))
+      all.push_back({sender->first, sender->second, parameters["application_name"]});
+  }
+  return all;
+}
+
+std::optional<tcp::endpoint> original_destination(tcp::socket& client,
+                                                  const std::vector<std::int64_t>& ports) {
+  boost::system::error_code error;
+  tcp::endpoint found = client.local_endpoint(error);
+  const int level = found.protocol() == tcp::v6() ? IPPROTO_IPV6 : IPPROTO_IP;
+  auto size = static_cast<socklen_t>(found.size());
+  // The number is the same in both families.
+  if (::getsockopt(client.native_handle(), level, SO_ORIGINAL_DST, found.data(), &size) != 0 ||
+      std::find(ports.begin(), ports.end(), found.port()) == ports.end()) {
+    return std::nullopt;
+  }
+  return found;
 }
 
 }  // namespace faultline::nethold

@@ -1,10 +1,15 @@
 #pragma once
 
+#include <map>
+#include <optional>
 #include <set>
+#include <string>
 #include <tuple>
+#include <vector>
 
 #include <boost/asio/ip/tcp.hpp>
 
+#include "common/base/descriptor.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::nethold {
@@ -33,8 +38,25 @@ struct Sockets {
 /// answers with an ACK (RFC 5961), which Linux does twice a second at most. Needs NET_RAW.
 [[nodiscard]] Status nudge(const tcp::endpoint& from, const tcp::endpoint& to);
 
-/// Nudges the remote ends of `links`, and returns those that answer without kOwnTrafficClass.
-/// It reads only the headers of packets, and takes up to a second.
-[[nodiscard]] Result<std::set<Link>> foreign_among(std::set<Link> links);
+/// Nudges the remote ends of `links`, and returns for each that answers whether it has
+/// kOwnTrafficClass. It reads only the headers of packets, and takes up to a second.
+[[nodiscard]] Result<std::map<Link, bool>> marks_among(std::set<Link> links);
+
+/// The startup message of a session without TLS.
+struct Login {
+  Link link;
+  bool is_marked = false;  ///< It has kOwnTrafficClass.
+  std::string application;
+};
+
+/// Opens a socket that gets a copy of each startup message, and of no other packet. Needs NET_RAW.
+[[nodiscard]] Result<Descriptor> tap_logins();
+/// Returns the logins that have arrived at such a socket since the last call.
+[[nodiscard]] std::vector<Login> read_logins(const Descriptor& tap);
+
+/// SO_ORIGINAL_DST of a connection that the kernel's rules redirected, if it was to one of `ports`.
+/// A connection that was made to the relay itself has none.
+[[nodiscard]] std::optional<tcp::endpoint> original_destination(
+    tcp::socket& client, const std::vector<std::int64_t>& ports);
 
 }  // namespace faultline::nethold

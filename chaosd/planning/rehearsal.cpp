@@ -82,6 +82,9 @@ std::vector<std::string> network_caveats(const TargetInfo& target, FaultKind kin
   std::vector<std::string> all;
   if (params.path == NetPath::sql)
     all.emplace_back("connections that are already open are not delayed");
+  if (kind == FaultKind::client_ambiguous && !target.simulated.has_value())
+    all.emplace_back(
+        "commits of clients that use TLS are not hit; `faultline proxy` reaches those");
   if (params.number("jitter_ms") > params.number("latency_ms"))
     all.emplace_back("jitter_ms is above latency_ms, so the average delay is too");
   if (target.published == Publishing::none || !params.peers.empty()) return all;

@@ -72,8 +72,7 @@ struct HoldReport {
 
 /// Why client.ambiguous is refused on a secure node.
 inline constexpr const char* kNeedsPlainText =
-    "it offers TLS, which hides commits from Faultline; use a node with --insecure, or "
-    "client.reset";
+    "it requires TLS, which hides commits from chaosd; use `faultline proxy`";
 
 /// What a killed helper may have left. engine: nothing, as there is none.
 enum class HoldPlace : std::uint8_t { network, disk, limits, engine };

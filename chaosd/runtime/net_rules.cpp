@@ -39,6 +39,7 @@ bool read_one(NetRules& rules, std::string_view name, std::string_view value) {
     rules.no_peers = value == "yes";
     return rules.no_peers;
   }
+  if (name == "watched") return rules.is_watched = value == "yes";
   const auto given = whole_number(value);
   if (!given || *given > kMostNumber) return false;
   if (name == "port") {
@@ -86,6 +87,7 @@ std::string to_word(const NetRules& rules) {
   add_number("jitter-ms", rules.jitter.count());
   add_number("every-s", rules.every_s);
   if (rules.reply == LostReply::error) add("reply", "error");
+  if (rules.is_watched) add("watched", "yes");
   return word;
 }
 

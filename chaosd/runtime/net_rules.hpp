@@ -42,6 +42,7 @@ struct NetRules {
   std::chrono::milliseconds jitter{0};
   std::int64_t every_s = 0;  ///< reset: 0 is once.
   LostReply reply = LostReply::close;
+  bool is_watched = false;  ///< An exporter reads the cluster, and may be among the clients.
   bool operator==(const NetRules&) const = default;
 };
 

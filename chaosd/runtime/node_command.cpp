@@ -58,7 +58,7 @@ std::string cgroup_of(const fs::path& process, const std::string& container) {
 /// Finds the container's node in /proc. The pids that Podman lists count within the container.
 std::optional<std::pair<std::string, NodeCommand>> find_node(const std::string& container) {
   std::error_code none;
-  for (const fs::path process : fs::directory_iterator{"/proc", none}) {
+  for (const fs::path& process : fs::directory_iterator{"/proc", none}) {
     if (cgroup_of(process, container).empty()) continue;
     const auto arguments = read_file(process / "cmdline");
     if (!arguments) continue;
@@ -115,6 +115,12 @@ FlagAddress NodeCommand::address(std::initializer_list<std::string_view> flags) 
     if (found.port.empty()) found.port = one.port;
   }
   return found;
+}
+
+bool NodeCommand::requires_tls() const {
+  return !values({"--certs-dir"}).empty() && std::ranges::none_of(words, [](const auto& word) {
+    return word.starts_with("--insecure") || word.starts_with("--accept-sql-without-tls");
+  });
 }
 
 std::vector<FlagAddress> NodeCommand::joins() const {

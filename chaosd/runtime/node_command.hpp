@@ -29,6 +29,8 @@ struct NodeCommand {
       std::initializer_list<std::string_view> flags) const;
   /// Returns the host and the port, each from the first of `flags` that gives it.
   [[nodiscard]] FlagAddress address(std::initializer_list<std::string_view> flags) const;
+  /// Returns whether its flags show that it takes no SQL client without TLS.
+  [[nodiscard]] bool requires_tls() const;
   /// Returns the nodes that --join names.
   [[nodiscard]] std::vector<FlagAddress> joins() const;
   /// Returns the ports of its traffic with nodes and SQL clients, or none if one is not known.

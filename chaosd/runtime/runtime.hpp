@@ -68,6 +68,7 @@ struct TargetInfo {
   std::vector<std::int64_t> ports = {};  ///< Of its traffic with nodes and SQL clients.
   StartScript script = StartScript::none;
   bool runs_as_root = true;
+  bool requires_tls = false;  ///< Its flags show that it takes no SQL client without TLS.
   // Only Runtime::examine() finds these.
   Publishing published = Publishing::none;
   Stores stores = Error{ErrorCode::unavailable, "they were not looked for"};

@@ -109,7 +109,7 @@ Result<Attachment> attach_containers(const UpFlags& flags, const std::string& fo
                                  flags.wait, interrupt);
   if (!found) return found.error();
   auto arguments = choice.has_url ? std::vector<std::string>{} : seed_arguments(*found);
-  arguments.insert(arguments.end(), given.begin(), given.end());
+  for (const auto& one : given) arguments.push_back(without_published_ports(one, *found));
   if (auto usable = launch::check_cluster(arguments); !usable) {
     return usable.error();
   }

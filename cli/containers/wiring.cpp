@@ -56,6 +56,15 @@ std::string address_from_here(const Discovery& found, const Container& container
   return address;
 }
 
+/// Returns a name of the node's container that no other node has.
+std::string unique_host(const Discovery& found, const FoundNode& node) {
+  const Container& container = node.container;
+  const auto shares_host = [&](const FoundNode& other) {
+    return &other != &node && other.container.names.contains(container.host);
+  };
+  return std::ranges::any_of(found.nodes, shares_host) ? lower(container.name) : container.host;
+}
+
 }  // namespace
 
 std::string discovery_text(const Discovery& found) {
@@ -80,11 +89,7 @@ std::vector<std::string> seed_arguments(const Discovery& found) {
   std::vector<std::string> arguments;
   for (const auto& node : found.nodes) {
     const Container& container = node.container;
-    const auto shares_host = [&](const FoundNode& other) {
-      return &other != &node && other.container.names.contains(container.host);
-    };
-    const auto host =
-        std::ranges::any_of(found.nodes, shares_host) ? lower(container.name) : container.host;
+    const auto host = unique_host(found, node);
     const auto add = [&](const std::string& flag, const NodePort& port) {
       const auto address = node.network.empty() ? port.published : host + ":" + port.number;
       if (!address.empty()) arguments.push_back(flag + address);
@@ -93,6 +98,21 @@ std::vector<std::string> seed_arguments(const Discovery& found) {
     add("--cockroach.http=", container.http);
   }
   return arguments;
+}
+
+std::string without_published_ports(std::string argument, const Discovery& found) {
+  if (!argument.starts_with("--url=") && !argument.starts_with("--cockroach.sql=")) return argument;
+  for (const auto& node : found.nodes) {
+    const NodePort& sql = node.container.sql;
+    if (node.network.empty() || sql.published.empty()) continue;
+    for (const char* const host : {"localhost", "127.0.0.1", "[::1]"}) {
+      const auto published = host + sql.published.substr(sql.published.rfind(':'));
+      const auto at = argument.rfind(published);
+      if (at != std::string::npos && !parse_integer(argument.substr(at + published.size(), 1)))
+        argument.replace(at, published.size(), unique_host(found, node) + ":" + sql.number);
+    }
+  }
+  return argument;
 }
 
 std::string closed_list_argument(const Discovery& found) {

@@ -15,6 +15,10 @@ namespace faultline::cli {
 /// Returns the exporter's flags that say where the nodes are.
 [[nodiscard]] std::vector<std::string> seed_arguments(const Discovery& found);
 
+/// Returns an argument of the exporter with a container's own address in place of its port on
+/// localhost, if that can be reached. The Engine's proxy removes the mark by which faults spare us.
+[[nodiscard]] std::string without_published_ports(std::string argument, const Discovery& found);
+
 /// Returns chaosd's flag --docker.containers, which lists the only containers that it may break.
 [[nodiscard]] std::string closed_list_argument(const Discovery& found);
 

@@ -88,6 +88,7 @@ Result<json> common_fields(const FaultWish& wish, const std::vector<api::Target>
     }
     const auto name = parameter.substr(0, equals);
     if (fault.contains(name)) return invalid("--set " + name + ": there is an argument for it");
+    if (std::ranges::count(kOnlyInProxy, name) > 0) return invalid(name + " " + kNeedsProxy);
     // chaosd ignores what it does not know.
     if (std::find(known.begin(), known.end(), name) == known.end()) {
       const auto close = suggestion(name, known);

@@ -105,6 +105,7 @@ std::map<std::string, std::string> SqlAccess::variables() const {
     urls.append(urls.empty() ? "" : " ").append(front).append(address).append(back);
   }
   return {{"FAULTLINE_SQL_ADDRESSES", hosts},
+          {"FAULTLINE_DATABASE_URL", urls.substr(0, urls.find(' '))},
           {"FAULTLINE_SQL_URL", front + hosts + back},
           {"FAULTLINE_SQL_URLS", urls}};
 }

@@ -9,6 +9,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
+#include "common/cluster/client_hits.hpp"
 #include "common/cluster/states.hpp"
 
 namespace faultline {
@@ -48,14 +49,6 @@ struct FaultForecast {
   std::optional<std::int64_t> under_replicated;
   FAULTLINE_FIELDS(quorum_lost, lease_lost, under_replicated);
   bool operator==(const FaultForecast&) const = default;
-};
-
-/// What a fault of clients has hit.
-struct ClientHits {
-  std::int64_t connections = 0;
-  std::int64_t commits = 0;  ///< They took effect, and their replies were lost.
-  FAULTLINE_FIELDS(connections, commits);
-  bool operator==(const ClientHits&) const = default;
 };
 
 /// A fault, from the request to the undoing. Written by chaosd only. Clients read it as

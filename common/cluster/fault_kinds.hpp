@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -60,6 +61,11 @@ struct FaultRow {
   std::vector<NumberParameter> numbers = {};  ///< Of several, a request needs at least one.
   std::vector<WordParameter> choices = {};
 };
+
+/// The parameters that need one relay for all nodes, and why chaosd refuses them.
+inline constexpr std::array kOnlyInProxy{"count", "skip", "seed", "match", "committed"};
+inline constexpr const char* kNeedsProxy =
+    "is not a parameter of chaosd's faults; `faultline proxy` has it";
 
 [[nodiscard]] const FaultRow& row_of(FaultKind kind);
 

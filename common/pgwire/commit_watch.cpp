@@ -1,34 +1,25 @@
 #include "common/pgwire/commit_watch.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/pgwire/messages.hpp"
 
 namespace faultline {
 
 namespace {
 
 using namespace std::string_view_literals;
+using pg::kHeaderBytes;
+using pg::kLengthBytes;
+using pg::Statement;
 
-constexpr std::size_t kLengthBytes = 4;
-constexpr std::size_t kHeaderBytes = 1 + kLengthBytes;  // A type, and a length that counts itself.
-constexpr std::size_t kStartupHeaderBytes = 8;          // A length, and a version or a request.
-constexpr std::size_t kStartupMax = 10'000;
+constexpr std::size_t kSqlReadMax = 1U << 20U;
+constexpr std::size_t kMatchedMax = 16U << 10U;
 constexpr std::size_t kHeldMax = 4'096;
-constexpr std::size_t kSslRequest = 80'877'103;
-constexpr std::size_t kGssRequest = 80'877'104;
-
-constexpr auto kAmbiguous =
-    "E\0\0\0\x49SERROR\0VERROR\0C40003\0Mresult is ambiguous: Faultline lost the reply\0\0"sv;
-static_assert(static_cast<std::size_t>(kAmbiguous[kLengthBytes]) == kAmbiguous.size() - 1);
-
-std::size_t number_at(std::string_view bytes, std::size_t at) {
-  std::size_t number = 0;
-  for (const char byte : bytes.substr(at, kLengthBytes))
-    number = (number << 8U) | static_cast<unsigned char>(byte);
-  return number;
-}
+constexpr std::size_t kNamedMax = 10'000;
 
 std::string_view take(std::string_view& bytes, std::size_t most) {
   const auto taken = bytes.substr(0, most);
@@ -52,122 +43,426 @@ bool counts_writes(std::string_view tag, bool copies_in) {
   return writes && !tag.ends_with(" 0");
 }
 
+/// Returns whether a FunctionCall creates, writes, truncates or deletes a large object.
+bool changes_large_object(std::string_view body) {
+  constexpr std::array<std::size_t, 6> kFunctions{715, 955, 957, 964, 1004, 3172};
+  return std::ranges::count(kFunctions, pg::number_at(body, 0)) > 0;
+}
+
 }  // namespace
 
-void CommitWatch::read_startup(std::string_view& bytes) {
-  if (!collect(client_.begun, kStartupHeaderBytes, bytes)) return;
-  const auto length = number_at(client_.begun, 0);
-  const auto code = number_at(client_.begun, kLengthBytes);
-  if (length == kStartupHeaderBytes && (code == kSslRequest || code == kGssRequest)) {
-    refusals_due_ = std::min(refusals_due_ + 1, 2);
-  } else if (code >> 16U != 3 || length > kStartupMax || length < kStartupHeaderBytes) {
-    phase_ = Phase::opaque;
-  } else if (collect(client_.begun, length, bytes)) {
-    const bool is_own = contains(client_.begun, "application_name\0faultline-exporter\0"sv) ||
-                        contains(client_.begun, "application_name\0faultline-run\0"sv);
-    phase_ = is_own ? Phase::opaque : Phase::messages;
-  } else {
-    return;
-  }
-  client_ = {};
+const Statement& CommitWatch::Request::next() const {
+  static const Statement kUnknown;
+  return statements && answered < statements->size() ? (*statements)[answered] : kUnknown;
 }
 
-void CommitWatch::from_client(std::string_view bytes) {
-  while (!bytes.empty() && phase_ != Phase::opaque) {
-    if (phase_ == Phase::startup) {
-      read_startup(bytes);
-    } else if (client_.left > 0) {
-      client_.left -= take(bytes, client_.left).size();
-    } else if (collect(client_.begun, kHeaderBytes, bytes)) {
-      const auto header = std::exchange(client_.begun, {});
-      const auto length = number_at(header, 1);
-      if (length < kLengthBytes) phase_ = Phase::opaque;
-      client_.left = length - kLengthBytes;
-      awaits_reply_ = true;
-      // After anything but Query, Sync or CopyDone, the client may wait for a tag before it goes
-      // on.
-      ready_follows_ = is_one_of(header.front(), "QSc");
+CommitWatch::CommitWatch(std::string application)
+    : phase_(is_own_application(application) ? Phase::opaque : Phase::messages),
+      application_(std::move(application)),
+      text_bytes_(kMatchedMax) {}
+
+// What happens to the client's messages.
+
+CommitWatch::Output CommitWatch::from_client(std::string_view bytes, ClientFault* fault) {
+  fault_ = fault;
+  if (!has_ended_) inbox_ += bytes;
+  pump();
+  return std::exchange(out_, {});
+}
+
+void CommitWatch::pump() {
+  std::string_view bytes = inbox_;
+  holds_request_ = false;
+  if (fault_ == nullptr || fault_->id != struck_by_) struck_by_ = 0;
+  while (!bytes.empty() && !has_ended_) {
+    if (phase_ == Phase::opaque) {
+      out_.to_server += take(bytes, bytes.size()).substr(std::exchange(sent_ahead_, 0));
+    } else if (request_left_ > 0) {
+      const auto part = take(bytes, request_left_);
+      request_left_ -= part.size();
+      if (!drops_request_) out_.to_server += part;
+    } else if (!(phase_ == Phase::startup ? read_startup(bytes) : read_request(bytes))) {
+      break;
     }
   }
+  inbox_.erase(0, inbox_.size() - bytes.size());
+  if (inbox_.empty() && inbox_.capacity() > kMatchedMax) inbox_.shrink_to_fit();
 }
 
-std::string CommitWatch::from_server(std::string_view bytes, ClientFault* fault) {
-  std::string out;
-  std::string unsent;
-  while (!bytes.empty()) {
-    auto& to = has_ended_ ? unsent : out;
+bool CommitWatch::read_startup(std::string_view& bytes) {
+  const bool has_header = bytes.size() >= pg::kStartupHeaderBytes;
+  const auto length = has_header ? pg::number_at(bytes, 0) : pg::kStartupHeaderBytes;
+  const auto code = has_header ? pg::number_at(bytes, kLengthBytes) : pg::kVersion3;
+  const bool asks_to_encrypt = code == pg::kSslRequest || code == pg::kGssRequest;
+  if ((!asks_to_encrypt && code >> 16U != 3) || length > pg::kStartupMax ||
+      length < pg::kStartupHeaderBytes) {
+    constexpr char kTlsHandshake = 0x16;
+    if (fault_ != nullptr && bytes.front() == kTlsHandshake) fault_->note_unread();
+    phase_ = Phase::opaque;
+    return true;
+  }
+  const auto message = bytes.substr(0, length);
+  out_.to_server += message.substr(std::exchange(sent_ahead_, message.size()));
+  if (message.size() < length) return false;
+  bytes.remove_prefix(std::exchange(sent_ahead_, 0));
+  if (asks_to_encrypt) {
+    refusals_due_ = std::min(refusals_due_ + 1, 2);
+    return true;
+  }
+  application_ = pg::parameters_of(message)["application_name"];
+  phase_ = is_own_application(application_) ? Phase::opaque : Phase::messages;
+  if (fault_ != nullptr && is_users()) fault_->note_login(application_);
+  send({'S'}, {});  // A login ends with ReadyForQuery too.
+  return true;
+}
+
+/// Deals with the next message, or returns false if that is not whole or has to wait.
+bool CommitWatch::read_request(std::string_view& bytes) {
+  const char type = bytes.front();
+  const auto size = bytes.size() < kHeaderBytes ? kHeaderBytes : 1 + pg::number_at(bytes, 1);
+  if (size < kHeaderBytes) {
+    phase_ = Phase::opaque;
+    return true;
+  }
+  const bool steers = sent_ahead_ == 0 && ((fault_ != nullptr && fault_->is_armed()) || is_lost_ ||
+                                           is_wrapped_ || !rest_of_query_.empty() || is_struck());
+  const auto read = std::min(size, is_one_of(type, "QP") ? kSqlReadMax : kHeldMax);
+  if (bytes.size() < read) {
+    if (!steers) out_.to_server += bytes.substr(std::exchange(sent_ahead_, bytes.size()));
+    return false;
+  }
+  if (steers && must_wait(type)) return hold();
+  const auto message = bytes.substr(0, read);
+  Request request{type, statements_of(type, message.substr(kHeaderBytes))};
+  // After an error in the extended protocol, a server would ignore all until Sync.
+  drops_request_ = steers && is_lost_ && !is_one_of(type, "SX");
+  if (request.statements) is_extended_ = !request.ends_cycle();
+  std::string first_part;
+  if (steers && !drops_request_ && request.statements) {
+    const bool needs_results = type != 'B' && request.next().is_commit() && is_preventing();
+    if ((needs_results && !pending_.empty()) || is_stopped(request)) return hold();
+    if (type == 'Q' && read == size) first_part = split_query(request, message);
+    drops_request_ = needs_results && prevents_commit(request);
+    if (!drops_request_) wrap(request);
+  }
+  if (!drops_request_)
+    send(std::move(request), first_part.empty() ? message.substr(sent_ahead_) : first_part);
+  bytes.remove_prefix(read);
+  sent_ahead_ = 0;
+  request_left_ = size - read;
+  return true;
+}
+
+/// Nothing follows a request that may commit until that is answered, so a hit concerns one commit.
+/// What the server needs for its answer passes: a password, the rows of COPY, Flush, and a Sync.
+bool CommitWatch::must_wait(char type) const {
+  if (commits_pending_ == 0 || is_one_of(type, "pdcfH") || (copies_in_ && !copy_has_ended_))
+    return false;
+  return type != 'S' || pending_.back().ends_cycle();
+}
+
+bool CommitWatch::hold() {
+  if (!is_flushed_) send({'H'}, pg::message('H'));
+  holds_request_ = true;
+  return false;
+}
+
+/// Returns the statements that a message binds or runs, and keeps those that it gives a name.
+CommitWatch::Statements CommitWatch::statements_of(char type, std::string_view body) {
+  const auto read = [&](std::string_view sql) {
+    return std::make_shared<const std::vector<Statement>>(pg::read_statements(sql, text_bytes_));
+  };
+  const auto find = [](const Named& all, std::string_view name) {
+    const auto found = all.find(name);
+    return found == all.end() ? nullptr : found->second;
+  };
+  if (type == 'F' && changes_large_object(body)) return read("CALL lowrite");
+  const auto first = pg::take_text(body);
+  if (type == 'Q') return read(first);
+  if (type == 'E') return find(portals_, first);
+  for (Named* const all : {&prepared_, &portals_}) {
+    if (all->size() > kNamedMax) all->clear();
+  }
+  if (type == 'B') return portals_[std::string{first}] = find(prepared_, pg::take_text(body));
+  if (type == 'P') prepared_[std::string{first}] = read(pg::take_text(body));
+  if (type == 'C' && !first.empty())
+    (first.front() == 'S' ? prepared_ : portals_).erase(std::string{first.substr(1)});
+  return nullptr;
+}
+
+/// Returns whether a reset or silence takes the place of this request.
+bool CommitWatch::is_stopped(const Request& request) {
+  if (is_struck()) return true;
+  if (fault_ == nullptr || !fault_->order.at_statement || request.type == 'B') return false;
+  for (const Statement& one : *request.statements) {
+    if (!fault_->matches(one.text) || !fault_->takes(one.label)) continue;
+    fault_->note_hit({application_});
+    struck_by_ = fault_->id;
+    return true;
+  }
+  return false;
+}
+
+/// Cuts a Query after the end of its first transaction, or before it if that may be prevented.
+/// Returns the first part as a message, or nothing if the Query stays whole.
+std::string CommitWatch::split_query(Request& request, std::string_view message) {
+  const auto& all = *request.statements;
+  auto cut = std::ranges::find_if(all, &Statement::ends_transaction);
+  if (cut != all.end() && (cut == all.begin() || !is_preventing())) ++cut;
+  if (cut == all.end() || !is_hunting()) return {};
+  const auto sql = message.substr(kHeaderBytes);
+  const auto end = std::prev(cut)->end;
+  request.statements = std::make_shared<const std::vector<Statement>>(all.begin(), cut);
+  rest_of_query_ = pg::message('Q', sql.substr(end));
+  return pg::message('Q', pg::text(sql.substr(0, end)));
+}
+
+/// Decides about a statement that commits. If it is hit, a rollback takes its place.
+bool CommitWatch::prevents_commit(const Request& request) {
+  const Statement& commit = request.next();
+  if (skips_to_sync_ || transaction_.has_failed) return false;
+  note_result(commit, false);
+  if (!hits_commit(false)) return false;
+  is_wrapped_ = false;
+  // After RELEASE SAVEPOINT or COMMIT AND CHAIN, the client has a block to end.
+  if (commit.keeps_block) send_own("ROLLBACK");
+  send_own(commit.keeps_block ? "BEGIN" : "ROLLBACK", request.ends_cycle());
+  return true;
+}
+
+/// Opens a block before a write that would commit by itself. take_ready() ends it.
+void CommitWatch::wrap(const Request& request) {
+  if (!is_preventing() || is_in_block_ || skips_to_sync_) return;
+  const auto least =
+      fault_->order.match.empty() ? Statement::Writes::by_tag : Statement::Writes::maybe;
+  const auto& all = *request.statements;
+  if (std::ranges::count(all, Statement::Role::begins, &Statement::role) > 0 ||
+      std::ranges::none_of(all, [&](const auto& one) { return one.writes >= least; }) ||
+      std::ranges::none_of(all, [&](const auto& one) { return fault_->matches(one.text); }))
+    return;
+  send_own("BEGIN");
+  is_wrapped_ = is_in_block_ = true;
+}
+
+void CommitWatch::send(Request request, std::string_view bytes) {
+  out_.to_server += bytes;
+  const char type = request.type;
+  is_flushed_ = is_one_of(type, "QSFHpcf");
+  if (is_one_of(type, "cf")) copy_has_ended_ = true;
+  if (copies_in_ && !copy_has_ended_) return;  // A server ignores a Sync among the rows.
+  if (type == 'S') skips_to_sync_ = false;
+  if (skips_to_sync_ || !is_one_of(type, "QSFPBDEC")) return;
+  if (is_one_of(type, "QE") && !copies_in_) copy_has_ended_ = false;
+  if (const Statement& one = request.next(); type == 'E' && one.role != Statement::Role::other) {
+    is_in_block_ = !one.ends_transaction() || one.keeps_block;
+    is_wrapped_ = false;
+  }
+  if (request.may_commit()) commits_pending_ += 1;
+  pending_.push_back(std::move(request));
+}
+
+/// Runs a statement of our own, in the protocol that the client uses. Its unnamed statement stays.
+/// With `ends_cycle`, the client gets the ReadyForQuery that follows.
+void CommitWatch::send_own(std::string_view sql, bool ends_cycle) {
+  if (!is_extended_)
+    return send({.type = 'Q', .is_ours = true, .hides_ready = !ends_cycle},
+                pg::message('Q', pg::text(sql)));
+  const auto name = pg::text("faultline");
+  const auto own = [&](char type, const std::string& body) {
+    send({.type = type, .is_ours = true}, pg::message(type, body));
+  };
+  own('C', 'S' + name);
+  own('P', name + pg::text(sql) + std::string(2, '\0'));
+  own('B', name + name + std::string(6, '\0'));
+  own('E', name + pg::number(0));
+  own('C', 'P' + name);
+  if (ends_cycle) own('S', {});
+}
+
+// What happens to the server's messages.
+
+CommitWatch::Output CommitWatch::from_server(std::string_view bytes, ClientFault* fault) {
+  fault_ = fault;
+  while (!bytes.empty() && !has_ended_) {
     if (refusals_due_ > 0 && bytes.front() == 'N') {
       refusals_due_ -= 1;
-      to += take(bytes, 1);
+      out_.to_client += take(bytes, 1);
     } else if (refusals_due_ > 0 || phase_ != Phase::messages) {
+      if (std::exchange(refusals_due_, 0) > 0 && is_hunting()) fault_->note_unread();
       phase_ = Phase::opaque;
-      to += rest();
-      to += take(bytes, bytes.size());
+      out_.to_client += rest();
+      out_.to_client += take(bytes, bytes.size());
     } else {
-      read_reply(bytes, fault, to);
+      read_reply(bytes);
     }
+    if (holds_request_ && reply_left_ == 0 && reply_.empty()) pump();
   }
-  return out;
+  return std::exchange(out_, {});
 }
 
 std::string CommitWatch::rest() {
   const auto held = std::exchange(tag_, {}) + std::exchange(after_tag_, {});
-  return has_ended_ ? "" : held + std::exchange(server_.begun, {});
+  return has_ended_ ? "" : held + std::exchange(reply_, {});
 }
 
-void CommitWatch::read_reply(std::string_view& bytes, ClientFault* fault, std::string& out) {
-  if (server_.left > 0) {
-    const auto part = take(bytes, server_.left);
-    server_.left -= part.size();
-    out += part;
+/// Passes, drops or collects the next part of a message.
+void CommitWatch::read_reply(std::string_view& bytes) {
+  if (reply_left_ > 0) {
+    const auto part = take(bytes, reply_left_);
+    reply_left_ -= part.size();
+    if (!drops_reply_) out_.to_client += part;
+    if (reply_left_ == 0 && is_lost_) out_.to_client += std::exchange(after_tag_, {});
     return;
   }
-  if (!collect(server_.begun, kHeaderBytes, bytes)) return;
-  const char type = server_.begun.front();
-  const auto size = 1 + number_at(server_.begun, 1);
+  if (!collect(reply_, kHeaderBytes, bytes)) return;
+  const char type = reply_.front();
+  const auto size = 1 + pg::number_at(reply_, 1);
+  if (size < kHeaderBytes) {
+    phase_ = Phase::opaque;
+    out_.to_client += rest();
+    return;
+  }
   // A parameter, notice, notification or CloseComplete may lie between a tag and ReadyForQuery.
-  const bool is_read = is_one_of(type, tag_.empty() ? "CZ" : "CZSNA3");
-  if (is_read && size >= kHeaderBytes && after_tag_.size() + size <= kHeldMax) {
-    if (collect(server_.begun, size, bytes))
-      take_reply(std::exchange(server_.begun, {}), fault, out);
-    return;
-  }
-  if (size < kHeaderBytes) phase_ = Phase::opaque;
-  if (type == 'G') copies_in_ = true;
-  if (is_one_of(type, "ECZ")) has_written_ = copies_in_ = false;
-  out += rest();
-  server_ = {"", size - kHeaderBytes};
+  const bool follows_tag =
+      !tag_.empty() && is_one_of(type, "SNA3") && after_tag_.size() + size <= kHeldMax;
+  const bool is_read = follows_tag || (is_one_of(type, "CZE") && size <= kHeldMax);
+  if (is_read && !collect(reply_, size, bytes)) return;
+  const auto message = std::exchange(reply_, {});
+  drops_reply_ = !take_reply(type, message);
+  reply_left_ = size - message.size();
+  if (drops_reply_) return;
+  if (!follows_tag && !tag_.empty()) out_.to_client += rest();
+  // The last tag of an implicit transaction waits for ReadyForQuery, as a hit would replace it.
+  const bool is_held = type == 'C' && is_read && transaction_.write && is_hunting() &&
+                       !pending_.empty() && pending_.back().ends_cycle();
+  (is_held ? tag_ : follows_tag ? after_tag_ : out_.to_client) += message;
 }
 
-void CommitWatch::take_reply(const std::string& message, ClientFault* fault, std::string& out) {
-  const auto body = std::string_view{message}.substr(kHeaderBytes);
-  if (message.front() == 'C') {
-    const auto tag = body.substr(0, body.find('\0'));
-    const bool is_undone = tag == "ROLLBACK" || tag == "PREPARE TRANSACTION";
-    has_written_ =
-        counts_writes(tag, std::exchange(copies_in_, false)) || (has_written_ && !is_undone);
-    out += rest();
-    (has_written_ && ready_follows_ ? tag_ : out) += message;
-  } else if (message.front() != 'Z') {
-    after_tag_ += message;
-  } else {
-    awaits_reply_ = false;
-    const bool has_committed = body == "I" && std::exchange(has_written_, false);
-    if (has_committed && (has_ended_ || !tag_.empty()) && loses_reply(fault)) {
-      tag_.clear();
-      after_tag_ += kAmbiguous;
-      has_ended_ = has_ended_ || !fault->as_error;
+/// Matches a reply with its request, and returns whether the client gets it.
+bool CommitWatch::take_reply(char type, std::string_view message) {
+  auto body = message.substr(kHeaderBytes);
+  if (type == 'Z') return take_ready(body.empty() ? 'E' : body.front()) && !has_ended_;
+  if (pending_.empty() || is_one_of(type, "SA")) return true;
+  Request& request = pending_.front();
+  const bool is_ours = request.is_ours;
+  if (type == 'E') {
+    take_error(body);
+    return !is_lost_;
+  }
+  if (type == 'G') {
+    copies_in_ = true;
+    // The server ignores the Sync that was sent before the client knew of the COPY.
+    if (!copy_has_ended_ && pending_.size() == 2 && pending_.back().type == 'S') {
+      pending_.pop_back();
+      commits_pending_ -= 1;
     }
-    out += rest();
-    if (!has_ended_) out += message;
   }
+  if (type == 'C' && !is_ours) take_tag(pg::take_text(body));
+  // PortalSuspended replaces the tag of a statement whose rows were limited.
+  if (is_one_of(type, "sV"))
+    note_result(request.next(), request.next().writes == Statement::Writes::by_tag);
+  if (type == 'C' && request.type == 'Q') request.answered += 1;
+  if (!request.ends_cycle() && is_one_of(type, request.type == 'E' ? "CsI" : "123Tn")) pop();
+  return !is_ours && !is_lost_;
 }
 
-bool CommitWatch::loses_reply(ClientFault* fault) {
-  if (fault == nullptr) return false;
-  if (!has_ended_ && std::uniform_int_distribution{1, 100}(random_) > fault->percent) return false;
-  fault->commits += 1;
-  if (!std::exchange(was_hit_, true)) fault->connections += 1;
+void CommitWatch::take_tag(std::string_view tag) {
+  const Statement& statement = pending_.front().next();
+  note_result(statement, counts_writes(tag, std::exchange(copies_in_, false)));
+  transaction_.has_failed = false;
+  // ROLLBACK TO SAVEPOINT has this tag too, and keeps the earlier writes.
+  if (tag == "ROLLBACK" && (statement.ends_transaction() || statement.label.empty()))
+    transaction_ = {};
+  if (tag == "PREPARE TRANSACTION") prepared_transaction_ = std::exchange(transaction_, {});
+  if (!tag.starts_with("COMMIT")) return;
+  if (!tag_.empty()) out_.to_client += rest();
+  hits_commit(true);
+}
+
+void CommitWatch::note_result(const Statement& statement, bool has_written) {
+  using enum Statement::Writes;
+  if (statement.role == Statement::Role::commits_prepared)
+    transaction_ = std::exchange(prepared_transaction_, {});
+  const bool matches =
+      fault_ != nullptr && !fault_->order.match.empty() && fault_->matches(statement.text);
+  if (matches) transaction_.matched_by = fault_->id;
+  const bool writes =
+      has_written || statement.writes == always || (matches && statement.writes == maybe);
+  if (writes && (matches || !transaction_.write)) transaction_.write = statement.label;
+}
+
+void CommitWatch::take_error(std::string_view body) {
+  // The statement cannot run in our block, as a procedure that commits cannot. Nor did it commit.
+  if (is_wrapped_ && (contains(body, "\0C25001\0"sv) || contains(body, "\0C2D000\0"sv))) {
+    note_result(pending_.front().next(), false);
+    hits_commit(false);
+  }
+  transaction_.has_failed = true;
+  copies_in_ = false;
+  rest_of_query_.clear();
+  if (pending_.front().ends_cycle()) return;
+  while (!pending_.empty() && pending_.front().type != 'S') pop();
+  skips_to_sync_ = pending_.empty();
+}
+
+/// Ends a cycle of requests, and returns whether it is over for the client too.
+bool CommitWatch::take_ready(char status) {
+  while (!pending_.empty() && !pending_.front().ends_cycle()) pop();
+  if (!pending_.empty() && pending_.front().hides_ready) {
+    pop();
+    return false;
+  }
+  const bool ends_wrap = std::exchange(is_wrapped_, false) && status != 'I';
+  const bool commits =
+      (status == 'I' || ends_wrap) && !transaction_.has_failed && !hits_commit(!ends_wrap);
+  if (status == 'I') transaction_ = {};
+  if (!pending_.empty()) pop();
+  if (ends_wrap) {
+    send_own(commits ? "COMMIT" : "ROLLBACK", true);
+    return false;
+  }
+  is_in_block_ = status != 'I';
+  is_lost_ = false;
+  if (rest_of_query_.empty()) return true;
+  inbox_.insert(0, std::exchange(rest_of_query_, {}));
+  holds_request_ = true;
+  return false;
+}
+
+void CommitWatch::pop() {
+  if (pending_.front().may_commit()) commits_pending_ -= 1;
+  pending_.pop_front();
+}
+
+// Whether a commit is hit.
+
+bool CommitWatch::is_hunting() const {
+  return fault_ != nullptr && fault_->order.effect == ClientFault::Effect::ambiguous &&
+         fault_->is_armed();
+}
+
+bool CommitWatch::is_preventing() const {
+  return is_hunting() && !fault_->order.committed && fault_->is_due();
+}
+
+bool CommitWatch::hits_commit(bool has_taken_effect) {
+  const auto ended = std::exchange(transaction_, {});
+  if (!ended.write || !is_hunting() || is_lost_) return false;
+  const auto& order = fault_->order;
+  if (!order.match.empty() && ended.matched_by != fault_->id) return false;
+  // Requests that passed before the fault was armed may follow, and would commit unseen.
+  const bool is_last =
+      pending_.size() <= 1 || (pending_.size() == 2 && pending_.back().type == 'S');
+  const bool can_be_hit = order.committed ? has_taken_effect && is_last : !has_taken_effect;
+  if (!fault_->takes(*ended.write, can_be_hit)) return false;
+  if (std::exchange(hit_by_, fault_->id) != fault_->id) fault_->note_hit({application_});
+  tag_.clear();
+  rest_of_query_.clear();
+  is_lost_ = true;
+  has_ended_ = !order.as_error;
+  if (has_ended_) return true;
+  after_tag_ += pg::error("ERROR", "40003", "result is ambiguous: Faultline lost the reply");
+  if (reply_left_ == 0) out_.to_client += std::exchange(after_tag_, {});
   return true;
 }
 

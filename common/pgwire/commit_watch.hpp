@@ -1,81 +1,146 @@
 #pragma once
 
-#include <atomic>
-#include <chrono>
 #include <cstdint>
-#include <random>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
+
+#include "common/pgwire/client_fault.hpp"
+#include "common/pgwire/statements.hpp"
 
 namespace faultline {
 
-/// The traffic class (DSCP 7, which is for local use) of Faultline's own SQL connections. Faults of
-/// clients spare them by it, even with TLS and from the application's own address.
-inline constexpr int kOwnTrafficClass = 0x1c;
-
-/// A fault of a node's SQL clients, and what it has hit. Any thread may use it.
-struct ClientFault {
-  enum class Effect : std::uint8_t { reset, silence, ambiguous };
-
-  Effect effect = Effect::ambiguous;
-  std::chrono::seconds every{0};         ///< The time between resets; 0: there is one.
-  std::atomic<std::int64_t> percent{0};  ///< The share of commits whose reply is lost.
-  bool as_error = false;                 ///< Error 40003 replaces the reply. Else the session ends.
-  std::atomic<std::int64_t> connections{0};
-  std::atomic<std::int64_t> commits{0};
-};
-
-/// Follows one connection of PostgreSQL's protocol, and loses the replies to some of its commits.
-/// A commit is the end of a transaction in which a command's tag has counted written rows.
-///
-/// It reads the startup message, the types and lengths of messages, and the tags, but no statement
-/// or value. What it cannot parse passes unchanged, and so do Faultline's own connections.
+/// Follows one connection of PostgreSQL's protocol, and makes some of its commits ambiguous.
+/// README.md explains how. Without an armed fault, every byte passes unchanged. So do Faultline's
+/// own connections, and what cannot be parsed. One thread at a time.
 class CommitWatch {
  public:
-  /// Takes note of bytes that the client sends. They pass unchanged.
-  void from_client(std::string_view bytes);
-  /// Returns what the client gets in place of these bytes. The tag of a command that may have
-  /// committed is held back until the next message tells. `fault` may be null.
-  [[nodiscard]] std::string from_server(std::string_view bytes, ClientFault* fault);
-  /// Returns what is held back, for when the server has closed the connection.
+  /// What to send on. Bytes from either side can release bytes for both.
+  struct Output {
+    std::string to_server;
+    std::string to_client;
+  };
+
+  /// Follows a connection from its first byte. It keeps no text of a statement.
+  CommitWatch() = default;
+  /// Follows a session that has logged in already, and keeps what `match` needs of its statements.
+  explicit CommitWatch(std::string application);
+
+  /// `fault` may be null, and may be another one at each call.
+  [[nodiscard]] Output from_client(std::string_view bytes, ClientFault* fault);
+  [[nodiscard]] Output from_server(std::string_view bytes, ClientFault* fault);
+  /// Returns what is held back for the client, for when the server has closed the connection.
   [[nodiscard]] std::string rest();
 
-  /// Returns whether the connection must end. The client then gets nothing more, so the commits
-  /// that it has already sent are counted too.
+  /// Returns whether the connection must end. Neither side gets anything more.
   [[nodiscard]] bool has_ended() const { return has_ended_; }
+  /// Returns whether a reset or silence has chosen the next statement, which waits for its end.
+  [[nodiscard]] bool is_struck() const { return struck_by_ != 0; }
+  /// Returns whether a request is held back. The caller should then read no more from the client.
+  [[nodiscard]] bool holds_request() const { return holds_request_; }
   /// Returns whether the session has begun, and is not Faultline's own.
   [[nodiscard]] bool is_users() const { return phase_ == Phase::messages; }
-  /// Returns whether the client has sent something since the server was last ready.
-  [[nodiscard]] bool awaits_reply() const { return is_users() && awaits_reply_; }
+  [[nodiscard]] bool awaits_reply() const { return is_users() && !pending_.empty(); }
+  [[nodiscard]] const std::string& application() const { return application_; }
 
  private:
   enum class Phase : std::uint8_t { startup, messages, opaque };
-  /// The position in the messages of one direction.
-  struct Frame {
-    std::string begun;     ///< The part of a message that is being collected.
-    std::size_t left = 0;  ///< The bytes of a message that pass without being read.
+  using Statements = std::shared_ptr<const std::vector<pg::Statement>>;
+  using Named = std::map<std::string, Statements, std::less<>>;
+
+  /// A message that the server has yet to answer in full.
+  struct Request {
+    char type = 0;
+    Statements statements = {};  ///< Null: it has none, or they are not known.
+    bool is_ours = false;        ///< The client must not see its reply.
+    bool hides_ready = false;    ///< Nor its ReadyForQuery.
+    std::size_t answered = 0;    ///< How many of its statements have their reply.
+
+    /// Returns whether its reply ends with ReadyForQuery.
+    [[nodiscard]] bool ends_cycle() const { return type == 'Q' || type == 'S' || type == 'F'; }
+    [[nodiscard]] bool may_commit() const {
+      return ends_cycle() || (type == 'E' && next().is_commit());
+    }
+    [[nodiscard]] const pg::Statement& next() const;
   };
 
-  void read_startup(std::string_view& bytes);
-  /// Moves the next part of a message from `bytes` to `out`, or collects it.
-  void read_reply(std::string_view& bytes, ClientFault* fault, std::string& out);
-  void take_reply(const std::string& message, ClientFault* fault, std::string& out);
-  /// Decides whether the reply to a commit is lost, and counts it.
-  bool loses_reply(ClientFault* fault);
+  /// What the replies have shown of the open transaction.
+  struct Transaction {
+    std::optional<std::string> write;  ///< The label of its first write, or of one that matches.
+    std::uint64_t matched_by = 0;      ///< The fault whose `match` one of its statements contains.
+    bool has_failed = false;           ///< Its last statement has failed.
+  };
 
+  // From the client.
+  void pump();
+  [[nodiscard]] bool read_startup(std::string_view& bytes);
+  [[nodiscard]] bool read_request(std::string_view& bytes);
+  [[nodiscard]] bool must_wait(char type) const;
+  [[nodiscard]] bool hold();
+  [[nodiscard]] Statements statements_of(char type, std::string_view body);
+  [[nodiscard]] bool is_stopped(const Request& request);
+  [[nodiscard]] std::string split_query(Request& request, std::string_view message);
+  [[nodiscard]] bool prevents_commit(const Request& request);
+  void wrap(const Request& request);
+  void send(Request request, std::string_view bytes);
+  void send_own(std::string_view sql, bool ends_cycle = false);
+
+  // From the server.
+  void read_reply(std::string_view& bytes);
+  [[nodiscard]] bool take_reply(char type, std::string_view message);
+  void take_tag(std::string_view tag);
+  void take_error(std::string_view body);
+  [[nodiscard]] bool take_ready(char status);
+  void note_result(const pg::Statement& statement, bool has_written);
+  void pop();
+
+  // The decision.
+  [[nodiscard]] bool is_hunting() const;
+  [[nodiscard]] bool is_preventing() const;
+  /// Ends the transaction, and returns whether its commit is hit.
+  bool hits_commit(bool has_taken_effect);
+
+  ClientFault* fault_ = nullptr;  ///< That of the current call,
+  Output out_;                    ///< and what it returns.
   Phase phase_ = Phase::startup;
-  Frame client_;
-  Frame server_;
-  int refusals_due_ = 0;  ///< The server answers each request for encryption with one byte.
-  bool awaits_reply_ = false;
-  bool ready_follows_ = false;  ///< The server will become ready without another request.
+  std::string application_;
+  std::size_t text_bytes_ = 0;  ///< How much of each statement is kept.
+  int refusals_due_ = 0;        ///< The server answers each request for encryption with one byte.
+
+  std::string inbox_;             ///< The client's bytes that are not dealt with.
+  std::size_t sent_ahead_ = 0;    ///< So many of them have passed before their message was whole.
+  std::size_t request_left_ = 0;  ///< The rest of a long request, which is not read.
+  bool drops_request_ = false;
+  bool holds_request_ = false;
+  bool is_flushed_ = true;     ///< The server will answer all requests without getting another.
+  std::string rest_of_query_;  ///< The second part of a Query that was split.
+  Named prepared_;
+  Named portals_;
+  std::deque<Request> pending_;
+  std::size_t commits_pending_ = 0;  ///< Those of `pending_` that may commit.
+  bool skips_to_sync_ = false;       ///< After an error, the server ignores all until Sync.
+  bool is_extended_ = false;         ///< The client's last statement came in the extended protocol.
   bool copies_in_ = false;
-  bool has_written_ = false;  ///< The current transaction has changed rows.
-  std::string tag_;           ///< The CommandComplete that is held back,
-  std::string after_tag_;     ///< and the notices that have followed it.
-  bool was_hit_ = false;
+  bool copy_has_ended_ = false;
+
+  std::string reply_;           ///< The part of a reply that is being collected.
+  std::size_t reply_left_ = 0;  ///< The rest of a reply that is not read.
+  bool drops_reply_ = false;
+  std::string tag_;        ///< The CommandComplete that is held back,
+  std::string after_tag_;  ///< and the notices that have followed it.
+
+  Transaction transaction_;
+  Transaction prepared_transaction_;
+  bool is_in_block_ = false;  ///< A transaction block is open after all that was sent.
+  bool is_wrapped_ = false;   ///< That block is our own, around an implicit transaction.
+  bool is_lost_ = false;      ///< The client has our error, and waits for ReadyForQuery.
   bool has_ended_ = false;
-  std::minstd_rand random_{std::random_device{}()};
+  std::uint64_t hit_by_ = 0;
+  std::uint64_t struck_by_ = 0;
 };
 
 }  // namespace faultline

@@ -99,8 +99,14 @@ std::string describe(const FaultView& fault) {
 }
 
 std::string describe(const ClientHits& hits) {
-  return "hit " + (hits.commits > 0 ? count(hits.commits, "commit", "commits") + " and " : "") +
-         count(hits.connections, "connection", "connections");
+  auto text = "hit " +
+              (hits.commits > 0 ? count(hits.commits, "commit", "commits") + " and " : "") +
+              count(hits.connections, "connection", "connections");
+  if (!hits.applications.empty()) text += " of " + listed(hits.applications);
+  if (hits.idle) text += " (" + std::to_string(*hits.idle) + " idle)";
+  if (hits.unread)
+    text += "; " + count(*hits.unread, "connection", "connections") + " could not be read";
+  return text;
 }
 
 std::string_view statements(ClientSource source) {

@@ -11,7 +11,8 @@ def pay(order: int) -> None:
     key = str(uuid.uuid4())  # Every attempt uses the same primary key.
     while True:
         try:
-            with shop.transaction() as cursor:
+            # TCP's own timeouts do not fire behind a proxy, which acknowledges every packet.
+            with shop.transaction(deadline_s=2) as cursor:
                 cursor.execute(shop.PAY, (key, order))
             return
         except psycopg2.errors.UniqueViolation:
@@ -20,5 +21,4 @@ def pay(order: int) -> None:
             shop.reconnect()
 
 
-# The first limit ends a wait for an unacknowledged request, and keepalives one for a lost reply.
-shop.run(pay, tcp_user_timeout=2000, keepalives_idle=1, keepalives_interval=1, connect_timeout=2)
+shop.run(pay, connect_timeout=2)

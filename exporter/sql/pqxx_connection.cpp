@@ -14,7 +14,7 @@
 
 #include <netinet/in.h>
 
-#include "common/pgwire/commit_watch.hpp"
+#include "common/pgwire/client_fault.hpp"
 
 namespace faultline::sql {
 

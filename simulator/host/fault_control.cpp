@@ -18,9 +18,12 @@ json report_of(Impairments& faults, const std::string& id) {
   const auto met = faults.renew(id);
   json report{{"ok", true}, {"held", met.has_value()}, {"met", met.value_or(0)}};
   if (ClientFault* const counts = faults.counts_of(id)) {
-    if (!met) counts->percent = 0;  // The counts of a fault that has ended are final.
-    report["hits"] = {{"connections", counts->connections.load()},
-                      {"commits", counts->commits.load()}};
+    if (!met) counts->disarm();  // The counts of a fault that has ended are final.
+    const auto hits = counts->hits();
+    report["hits"] = {{"connections", hits.connections},
+                      {"commits", hits.commits},
+                      {"applications", hits.applications}};
+    if (hits.idle) report["hits"]["idle"] = *hits.idle;
   }
   return report;
 }
@@ -44,12 +47,13 @@ json hold_fault(Impairments& faults, const json& asked, Time now) {
                   number("disk_bytes_s"),
                   number("disk_syncs_s")};
   if (const auto effect = asked.value("clients", ""); !effect.empty()) {
-    what.clients = std::make_shared<ClientFault>();
-    if (effect == "reset") what.clients->effect = ClientFault::Effect::reset;
-    if (effect == "silence") what.clients->effect = ClientFault::Effect::silence;
-    what.clients->every = std::chrono::seconds{number("every_s")};
-    what.clients->percent = number("percent");
-    what.clients->as_error = asked.value("as_error", false);
+    using Effect = ClientFault::Effect;
+    what.clients = std::make_shared<ClientFault>(
+        ClientFault::Order{effect == "reset"     ? Effect::reset
+                           : effect == "silence" ? Effect::silence
+                                                 : Effect::ambiguous,
+                           std::chrono::seconds{number("every_s")}, number("percent"),
+                           asked.value("as_error", false)});
   }
   if (!faults.hold(id, std::move(what), time("lasts_ms"), time("lease_ms"), now)) {
     return refusal("it has too many faults");

@@ -1,6 +1,5 @@
 #include "simulator/pgwire/server.hpp"
 
-#include <linux/filter.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -92,6 +91,7 @@ struct Client {
   ConnectionFlags flags;
   std::atomic<bool> finished{false};
   std::atomic<bool> is_users{false};  ///< It has a session that is not Faultline's own.
+  std::string application;            ///< It is set once, before `is_users`.
   std::thread thread;
 };
 
@@ -101,18 +101,12 @@ bool reset(int descriptor) {
   return ::connect(descriptor, &nowhere, sizeof nowhere) == 0;
 }
 
-/// Makes the kernel drop all that a connection receives. Returns whether it does.
-bool silence(int descriptor) {
-  sock_filter drop{BPF_RET, 0, 0, 0};
-  const sock_fprog filter{1, &drop};
-  return ::setsockopt(descriptor, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter) == 0;
-}
-
-/// Ends a silence. A keepalive then finds out whether the client has given up meanwhile.
-void listen_again(int descriptor) {
-  const int one = 1;
-  if (::setsockopt(descriptor, SOL_SOCKET, SO_DETACH_FILTER, &one, sizeof one) == 0)
-    (void)::setsockopt(descriptor, IPPROTO_TCP, TCP_KEEPIDLE, &one, sizeof one);
+/// Returns the time since a connection last received data.
+std::chrono::milliseconds quiet_for(int descriptor) {
+  tcp_info info{};
+  socklen_t size = sizeof info;
+  (void)::getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, &info, &size);
+  return std::chrono::milliseconds{info.tcpi_last_data_recv};
 }
 
 }  // namespace
@@ -146,12 +140,13 @@ class Server::Impl {
       for (const auto& client : clients_) listen_again(client->descriptor);
       due_ = now;
     }
-    if (!fault || fault->effect == ClientFault::Effect::ambiguous || now < due_) return;
-    due_ = fault->every.count() > 0 ? now + fault->every : decltype(due_)::max();
-    const auto hit = fault->effect == ClientFault::Effect::reset ? reset : silence;
+    if (!fault || fault->order.effect == ClientFault::Effect::ambiguous || now < due_) return;
+    due_ = fault->order.every.count() > 0 ? now + fault->order.every : decltype(due_)::max();
+    const auto hit = fault->order.effect == ClientFault::Effect::reset ? reset : silence;
     for (const auto& client : clients_) {
       const bool is_open = client->is_users && !client->finished && !client->flags.gone;
-      if (is_open && hit(client->descriptor)) fault->connections += 1;
+      const auto quiet = quiet_for(client->descriptor);
+      if (is_open && hit(client->descriptor)) fault->note_hit({client->application, quiet});
     }
   }
 
@@ -310,6 +305,10 @@ class Server::Impl {
     std::array<char, 65536> buffer{};
     Channel channel(descriptor);
     CommitWatch watch;
+    const auto pass = [&](const CommitWatch::Output& output) {
+      connection.feed(output.to_server);
+      return channel.send_all(output.to_client) && !watch.has_ended();
+    };
     while (!connection.is_closed()) {
       if (connection.waits_for_login()) {
         if (client.flags.gone) return;
@@ -321,16 +320,21 @@ class Server::Impl {
           if (!stopping_) return;
           connection.shut_down();
         } else {
-          connection.feed({buffer.data(), static_cast<std::size_t>(got)});
-          watch.from_client({buffer.data(), static_cast<std::size_t>(got)});
-          client.is_users = watch.is_users();
+          if (!pass(watch.from_client({buffer.data(), static_cast<std::size_t>(got)},
+                                      client_fault().get())))
+            return;
+          if (!client.is_users && watch.is_users()) {
+            client.application = watch.application();
+            client.is_users = true;
+          }
         }
       }
       bool more = true;
       while (more) {
         more = connection.step();
-        const auto reply = watch.from_server(connection.take_output(), client_fault().get());
-        if (!channel.send_all(reply) || watch.has_ended()) return;
+        const auto output = watch.from_server(connection.take_output(), client_fault().get());
+        if (!pass(output)) return;
+        more = more || !output.to_server.empty();
       }
       if (!connection.wants_tls()) continue;
       auto peer = channel.start_tls(*hooks_.tls);

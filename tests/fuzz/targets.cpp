@@ -195,30 +195,44 @@ void run_input(std::string_view bytes) {
 
 /// What passes the relay. Each part between two bytes 0xff is a turn of the client or the server.
 void run_relay(std::string_view bytes) {
-  const auto play = [&](int percent, bool as_error, std::size_t piece) {
-    ClientFault fault;
-    fault.percent = percent;
-    fault.as_error = as_error;
-    CommitWatch watch;
-    std::string sent;
-    std::string passed;
-    bool is_client = false;
-    for (const auto turn : split(bytes, '\xff')) {
-      is_client = !is_client;
-      if (!is_client) sent += turn;
+  // The fault is armed for these turns.
+  const auto play = [&](const ClientFault::Order& order, std::size_t piece, int from, int to) {
+    ClientFault fault{order};
+    auto watch = bytes.starts_with('\0') ? CommitWatch{} : CommitWatch{"fuzz"};
+    std::array<std::string, 2> given;
+    std::array<std::string, 2> passed;
+    for (int number = 0; const auto turn : split(bytes, '\xff')) {
+      ClientFault* const armed = number >= from && number < to ? &fault : nullptr;
+      const bool is_client = number++ % 2 == 0;
+      given.at(is_client ? 0 : 1) += turn;
       for (std::size_t at = 0; at < turn.size(); at += piece) {
-        if (is_client) watch.from_client(turn.substr(at, piece));
-        if (!is_client) passed += watch.from_server(turn.substr(at, piece), &fault);
+        const auto part = turn.substr(at, piece);
+        const auto output =
+            is_client ? watch.from_client(part, armed) : watch.from_server(part, armed);
+        passed[0] += output.to_server;
+        passed[1] += output.to_client;
       }
     }
-    passed += watch.rest();
-    FAULTLINE_ENSURE(fault.commits > 0 || passed == sent, "only a counted commit changes a byte");
-    return std::pair{passed, fault.commits.load()};
+    passed[1] += watch.rest();
+    FAULTLINE_ENSURE(from < to || passed == given, "only an armed fault changes a byte");
+    FAULTLINE_ENSURE(fault.hits().commits <= order.count, "count is a limit");
+    return std::pair{passed, fault.hits().commits};
   };
-  FAULTLINE_ENSURE(play(0, false, bytes.size()).second == 0, "0 percent hits nothing");
-  for (const bool as_error : {false, true}) {
-    FAULTLINE_ENSURE(play(100, as_error, 1) == play(100, as_error, bytes.size()),
-                     "a message may be split at any byte");
+  constexpr int kAll = 1'000'000;
+  play({.seed = 1}, 1, 0, 0);
+  play({.effect = ClientFault::Effect::silence, .at_statement = true, .seed = 1}, 3, 0, 3);
+  for (const bool committed : {false, true}) {
+    ClientFault::Order order{.percent = 0, .committed = committed, .seed = 1};
+    FAULTLINE_ENSURE(play(order, bytes.size(), 0, kAll).second == 0, "0 percent hits nothing");
+    order.percent = 100;
+    for (const bool as_error : {false, true}) {
+      order.as_error = as_error;
+      FAULTLINE_ENSURE(play(order, 1, 0, kAll) == play(order, bytes.size(), 0, kAll),
+                       "a message may be split at any byte");
+    }
+    order.count = 1;
+    order.match = "t";
+    play(order, 7, 2, 5);
   }
 }
 

@@ -572,6 +572,18 @@ export interface Fault {
      * They took effect, and their replies were lost.
      */
     commits: number;
+    /**
+     * Those connections that had sent nothing for 5 seconds, and whose client did not connect again. Omitted if 0.
+     */
+    idle?: number;
+    /**
+     * Connections whose application could not be read. If they may be Faultline's own, or passed with TLS, they do not count as hit. Omitted if 0.
+     */
+    unread?: number;
+    /**
+     * Each application_name that was hit, up to 16. Omitted if none is known.
+     */
+    applications?: string[];
   };
   experiment?: ExperimentMark;
   /**

@@ -663,6 +663,18 @@ export interface Fault {
   hits?: {
     connections: number;
     commits: number;
+    /**
+     * Those connections that had sent nothing for 5 seconds, and whose client did not connect again. Omitted if 0.
+     */
+    idle?: number;
+    /**
+     * Connections whose application could not be read. If they may be Faultline's own, or passed with TLS, they do not count as hit. Omitted if 0.
+     */
+    unread?: number;
+    /**
+     * Each application_name that was hit, up to 16. Omitted if none is known.
+     */
+    applications?: string[];
   };
   /**
    * What the database has not confirmed of its end, and why. With the state revert_failed or failed, the node has not come back. Omitted if nothing is in doubt.

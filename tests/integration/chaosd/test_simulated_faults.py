@@ -131,7 +131,9 @@ def test_a_fault_of_clients_hits_the_application_and_spares_faultline(lab, kind,
     lab.heal()
     commits = int(kind == "client.ambiguous")
     assert own.rowcount == commits
-    assert lab.api.fault(fault)["hits"] == {"connections": 1, "commits": commits}
+    hits = lab.api.fault(fault)["hits"]
+    assert (hits["connections"], hits["commits"]) == (1, commits)
+    assert hits["applications"] == ["(unnamed)"]
 
 
 @pytest.mark.parametrize(

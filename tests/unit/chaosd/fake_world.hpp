@@ -139,7 +139,10 @@ class FakeRuntime final : public Runtime,
   [[nodiscard]] Holds* holds() override { return this; }
   [[nodiscard]] LimitsControl* limits() override { return this; }
   [[nodiscard]] OwnershipMarks* marks() override { return this; }
-  [[nodiscard]] MissingAbilities probe(Deadline) override { return world_.missing; }
+  [[nodiscard]] MissingAbilities probe(Deadline) override {
+    return own_missing != nullptr ? *own_missing : world_.missing;
+  }
+  const MissingAbilities* own_missing = nullptr;  ///< If this host differs from the world.
 
   [[nodiscard]] const Fault& fault(FaultKind kind) const override {
     return fault_of(kind, world_.kind);

@@ -64,11 +64,14 @@ class SeveralHosts : public ApiTest {
     for (const auto& one : {on("eu", "n1"), on("eu", "n2"), on("us", "n1")})
       world.targets[one.id] = one;
     std::vector<Hosts::Host> hosts;
-    for (const char* name : {"eu", "us"})
-      hosts.push_back({name, std::make_unique<FakeRuntime>(world)});
+    hosts.push_back({"eu", std::make_unique<FakeRuntime>(world)});
+    auto us = std::make_unique<FakeRuntime>(world);
+    us->own_missing = &missing_in_us;
+    hosts.push_back({"us", std::move(us)});
     return Hosts{std::move(hosts)};
   }
 
+  MissingAbilities missing_in_us;
   TargetBoard board{RuntimeKind::docker, life->feed, {"eu", "us"}};
   ChaosService service{"run", {}, life->ledger(), board, clock, life->lever};
   Guard guard{GuardMode::off, service, board, life->ledger(), both_hosts(), nullptr, clock};
@@ -157,6 +160,7 @@ TEST_F(SeveralHosts, AHostThatIsAwayIsReportedEverywhereAndTheOthersAreReady) {
 TEST_F(SeveralHosts, AKindThatOneLacksIsRefusedThereAndDoneOnTheOther) {
   board.put_support({{FaultKind::cpu_throttle, Support::unsupported, "no CPU quota"}}, "us");
   board.put_support({}, "eu");
+  missing_in_us = {{Ability::cpu_quota, "no CPU quota"}};
   const auto said = service.capabilities();
   const auto throttle = std::find_if(said.faults.begin(), said.faults.end(), [](const auto& one) {
     return one.kind == FaultKind::cpu_throttle;
@@ -170,6 +174,10 @@ TEST_F(SeveralHosts, AKindThatOneLacksIsRefusedThereAndDoneOnTheOther) {
   const auto taken =
       ask("POST", kFaults, fault("cpu.throttle", R"("target":"n1@eu","percent":50)"));
   EXPECT_THAT(taken.body, Not(HasSubstr("cannot be done")));
+  missing_in_us.clear();
+  EXPECT_EQ(ask("POST", kFaults, fault("cpu.throttle", R"("target":"n1@us","percent":50)")).status,
+            202)
+      << "the machine is looked at again";
 }
 
 Hosts two_hosts(FakeWorld& eu, FakeWorld& us) {

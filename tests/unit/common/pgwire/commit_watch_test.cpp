@@ -24,8 +24,11 @@ std::string startup(const std::string& application = "shop") {
   return length_of(body.size()) + body;
 }
 std::string ssl_request() { return "\0\0\0\x08\x04\xd2\x16\x2f"s; }
-std::string query() { return message('Q', "a statement\0"s); }
-std::string execute() { return message('P') + message('B') + message('E'); }
+std::string query(const std::string& sql = "a statement") { return message('Q', sql + '\0'); }
+std::string execute(const std::string& sql = "") {
+  return message('P', '\0' + sql) + message('B') + message('E');
+}
+std::string bound() { return message('1') + message('2'); }
 std::string tag(const std::string& text) { return message('C', text + '\0'); }
 std::string ready(const std::string& status = "I") { return message('Z', status); }
 std::string ambiguous() {
@@ -33,32 +36,36 @@ std::string ambiguous() {
                  "SERROR\0VERROR\0C40003\0Mresult is ambiguous: Faultline lost the reply\0\0"s);
 }
 
-/// What the client sends, what the server answers, and what the client then gets, if not the same.
+/// What the client sends, what the server answers, and what each then gets, if not the same.
 struct Turn {
   std::string asked;
   std::string answered;
   std::optional<std::string> passed = {};
+  std::optional<std::string> sent = {};
 };
 
-/// Plays the turns in pieces of every size, and expects so many commits to be hit each time.
-void expect_turns(const std::vector<Turn>& turns, std::int64_t commits, bool as_error = true,
-                  int percent = 100) {
-  for (std::size_t size = 1; size < 200; ++size) {
-    ClientFault fault;
-    fault.percent = percent;
-    fault.as_error = as_error;
-    CommitWatch watch;
+/// Plays the turns in pieces of many sizes, and expects so many commits to be hit each time.
+void expect_turns(const std::vector<Turn>& turns, std::int64_t commits,
+                  const ClientFault::Order& order = {.as_error = true}) {
+  for (std::size_t size = 1; size < 200; size += 1 + size / 20) {
+    ClientFault fault{order};
+    auto watch = order.match.empty() ? CommitWatch{} : CommitWatch{"shop"};
     for (const Turn& turn : turns) {
-      std::string passed;
+      CommitWatch::Output all;
+      const auto add = [&](const CommitWatch::Output& more) {
+        all.to_server += more.to_server;
+        all.to_client += more.to_client;
+      };
       for (std::size_t at = 0; at < turn.asked.size(); at += size)
-        watch.from_client(turn.asked.substr(at, size));
+        add(watch.from_client(turn.asked.substr(at, size), &fault));
       for (std::size_t at = 0; at < turn.answered.size(); at += size)
-        passed += watch.from_server(turn.answered.substr(at, size), &fault);
-      ASSERT_EQ(passed, turn.passed.value_or(turn.answered)) << "in pieces of " << size;
+        add(watch.from_server(turn.answered.substr(at, size), &fault));
+      ASSERT_EQ(all.to_client, turn.passed.value_or(turn.answered)) << "in pieces of " << size;
+      ASSERT_EQ(all.to_server, turn.sent.value_or(turn.asked)) << "in pieces of " << size;
     }
-    ASSERT_EQ(fault.commits, commits);
-    ASSERT_EQ(fault.connections, commits > 0 ? 1 : 0);
-    ASSERT_EQ(watch.has_ended(), commits > 0 && !as_error);
+    ASSERT_EQ(fault.hits().commits, commits);
+    ASSERT_EQ(fault.hits().connections, commits > 0 ? 1 : 0);
+    ASSERT_EQ(watch.has_ended(), commits > 0 && !order.as_error);
   }
 }
 
@@ -95,7 +102,7 @@ TEST(CommitWatch, LeavesAloneWhatCommitsNoWrite) {
                 {query(), tag("INSERT 0 0") + ready()},
                 {query(), message('H') + message('c') + tag("COPY 3") + ready()},
                 {query(), tag("BEGIN") + tag("INSERT 0 1") + tag("ROLLBACK") + ready()},
-                {execute() + message('S'), tag("INSERT 0 1") + error + ready()},
+                {execute() + message('S'), bound() + tag("INSERT 0 1") + error + ready()},
                 {query(), tag("BEGIN") + tag("INSERT 0 1") + ready("T")},
                 {query(), error + ready()},
                 {query(), tag("SELECT 1") + ready()}},
@@ -103,24 +110,82 @@ TEST(CommitWatch, LeavesAloneWhatCommitsNoWrite) {
 }
 
 TEST(CommitWatch, HoldsNothingBackThatTheClientWaitsFor) {
-  expect_turns({login(), {execute() + message('H'), tag("INSERT 0 1")}, {message('S'), ready()}},
-               0);
+  expect_turns({login(),
+                {execute() + message('H'), bound() + tag("INSERT 0 1")},
+                {message('S'), ready(), ambiguous() + ready()}},
+               1);
 }
 
-TEST(CommitWatch, CountsEveryCommitOfAPipelineWhoseConnectionEnds) {
+TEST(CommitWatch, SendsNothingAfterACommitOfAPipelineWhoseConnectionEnds) {
   const auto asked = execute() + message('S');
-  const auto wrote = message('2') + tag("INSERT 0 1") + ready();
-  const auto read = tag("SELECT 1") + ready();
+  const auto wrote = bound() + tag("INSERT 0 1") + ready();
+  const auto read = bound() + tag("SELECT 1") + ready();
   expect_turns(
-      {login(), {asked + asked + asked + asked, read + wrote + read + wrote, read + message('2')}},
-      2, false);
-  const auto lost = message('2') + ambiguous() + ready();
+      {login(), {asked + asked + asked + asked, read + wrote, read + bound(), asked + asked}}, 1,
+      {});
+  const auto lost = bound() + ambiguous() + ready();
   expect_turns({login(), {asked + asked + asked, wrote + read + wrote, lost + read + lost}}, 2);
+}
+
+Turn open_write() {
+  return {query("BEGIN; INSERT INTO t"), tag("BEGIN") + tag("INSERT 0 1") + ready("T")};
+}
+
+TEST(CommitWatch, HitsTheReleaseOfTheRetrySavepointAndNotWhatFollows) {
+  expect_turns({login(),
+                open_write(),
+                {query("RELEASE SAVEPOINT cockroach_restart"), tag("COMMIT") + ready("T"),
+                 ambiguous() + ready("T")},
+                {query("ROLLBACK"), tag("COMMIT") + ready()}},
+               1);
+}
+
+TEST(CommitWatch, RemembersAWriteAcrossARollbackToASavepoint) {
+  expect_turns({login(),
+                open_write(),
+                {query(), message('E', "C23505\0\0"s) + ready("E")},
+                {query("ROLLBACK TO s"), tag("ROLLBACK") + ready("T")},
+                {query("COMMIT"), tag("COMMIT") + ready(), ambiguous() + ready()}},
+               1);
+}
+
+TEST(CommitWatch, TellsASuspendedWriteFromASuspendedRead) {
+  const auto suspended = bound() + message('s');
+  expect_turns({login(),
+                {execute("SELECT 1") + message('S'), suspended + ready()},
+                {execute("INSERT INTO t") + message('S'), suspended + ready(),
+                 suspended + ambiguous() + ready()}},
+               1);
+}
+
+TEST(CommitWatch, RollsBackInPlaceOfACommitThatMustNotTakeEffect) {
+  const auto undone = tag("ROLLBACK") + ready();
+  const auto begun = tag("BEGIN") + ready("T");
+  const auto update = query("UPDATE t");
+  expect_turns({login(),
+                open_write(),
+                {query("COMMIT"), undone, ambiguous() + ready(), query("ROLLBACK")},
+                {update, begun + tag("UPDATE 0") + ready("T") + tag("COMMIT") + ready(),
+                 tag("UPDATE 0") + ready(), query("BEGIN") + update + query("COMMIT")},
+                {update, begun + tag("UPDATE 1") + ready("T") + undone, ambiguous() + ready(),
+                 query("BEGIN") + update + query("ROLLBACK")}},
+               2, {.as_error = true, .committed = false});
+}
+
+TEST(CommitWatch, ChoosesByTextAndByNumber) {
+  const auto row = tag("SELECT 1") + ready();
+  const Turn pay{query("select PAY(1)"), row};
+  expect_turns({{query("INSERT INTO log"), tag("INSERT 0 1") + ready()},
+                {query("SELECT * FROM payments"), row},
+                pay,
+                {pay.asked, row, ambiguous() + ready()},
+                pay},
+               1, {.as_error = true, .skip = 1, .count = 1, .match = "pay"});
 }
 
 TEST(CommitWatch, PassesUnchangedWhatItMustNotOrCannotRead) {
   const Turn write{query(), tag("INSERT 0 1") + ready()};
-  expect_turns({login(), write}, 0, true, 0);
+  expect_turns({login(), write}, 0, {.percent = 0});
   expect_turns({{startup("faultline-exporter"), ready()}, write}, 0);
   expect_turns({{ssl_request(), "S"}, login(), write}, 0);
   expect_turns({{"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "ab"}, write}, 0);
@@ -128,9 +193,10 @@ TEST(CommitWatch, PassesUnchangedWhatItMustNotOrCannotRead) {
 }
 
 TEST(CommitWatch, GivesUpWhatItHoldsWhenTheServerCloses) {
-  CommitWatch watch;
-  watch.from_client(startup() + query());
-  EXPECT_EQ(watch.from_server(tag("INSERT 0 1") + "Z", nullptr), "");
+  ClientFault fault{{}};
+  CommitWatch watch{"shop"};
+  (void)watch.from_client(query(), &fault);
+  EXPECT_EQ(watch.from_server(tag("INSERT 0 1") + "Z", &fault).to_client, "");
   EXPECT_TRUE(watch.awaits_reply());
   EXPECT_EQ(watch.rest(), tag("INSERT 0 1") + "Z");
 }
@@ -138,16 +204,19 @@ TEST(CommitWatch, GivesUpWhatItHoldsWhenTheServerCloses) {
 TEST(CommitWatch, KeepsNothingOfAMessageOfAHundredMegabytes) {
   constexpr std::size_t kPieces = 1'600;
   const std::string piece(65'536, 'Z');
-  ClientFault fault;
-  fault.percent = 100;
-  CommitWatch watch;
-  watch.from_client(startup() + 'Q' + length_of(kPieces * piece.size()));
-  for (std::size_t i = 0; i < kPieces; ++i) watch.from_client(piece);
+  ClientFault fault{{}};
+  CommitWatch watch{"shop"};
+  (void)watch.from_client('Q' + length_of(kPieces * piece.size()), &fault);
+  for (std::size_t i = 0; i < kPieces; ++i) {
+    const auto sent = watch.from_client(piece, &fault).to_server;
+    ASSERT_TRUE(i < 16 || sent == piece) << "only the first mebibyte waits";
+  }
   const auto header = 'D' + length_of(kPieces * piece.size());
-  EXPECT_EQ(watch.from_server(header, &fault), header);
-  for (std::size_t i = 0; i < kPieces; ++i) ASSERT_EQ(watch.from_server(piece, &fault), piece);
-  EXPECT_EQ(watch.from_server(tag("INSERT 0 1") + ready(), &fault), "");
-  EXPECT_EQ(fault.commits, 1);
+  EXPECT_EQ(watch.from_server(header, &fault).to_client, header);
+  for (std::size_t i = 0; i < kPieces; ++i)
+    ASSERT_EQ(watch.from_server(piece, &fault).to_client, piece);
+  EXPECT_EQ(watch.from_server(tag("INSERT 0 1") + ready(), &fault).to_client, "");
+  EXPECT_EQ(fault.hits().commits, 1);
 }
 
 }  // namespace

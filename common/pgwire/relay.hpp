@@ -10,16 +10,19 @@
 #include <optional>
 #include <random>
 #include <set>
+#include <span>
+#include <string>
 #include <thread>
-#include <vector>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/steady_timer.hpp>
 
+#include "common/base/descriptor.hpp"
 #include "common/base/result.hpp"
-#include "common/pgwire/commit_watch.hpp"
+#include "common/pgwire/client_fault.hpp"
 
-namespace faultline::nethold {
+namespace faultline::relay {
 
 using boost::asio::ip::tcp;
 
@@ -29,8 +32,18 @@ struct Lateness {
   std::chrono::microseconds jitter{0};
 };
 
-/// Accepts the connections that are redirected to its port, connects each to its original address,
-/// and forwards bytes late, in order, in both directions, with the end of the stream. It does not
+/// A session with a server that somebody else has opened, and that may be encrypted.
+class Session {
+ public:
+  virtual ~Session() = default;
+  [[nodiscard]] virtual int socket() const = 0;
+  /// Both return how many bytes they moved without blocking, or nothing if the stream has ended.
+  [[nodiscard]] virtual std::optional<std::size_t> read(std::span<char> bytes) = 0;
+  [[nodiscard]] virtual std::optional<std::size_t> write(std::string_view bytes) = 0;
+};
+
+/// Accepts connections and connects each to its destination, or adopts both ends from its caller.
+/// It forwards bytes late, in order, in both directions, with the end of the stream. It does not
 /// read from a client whose server does not read, nor the other way round. One thread for all of
 /// them; signals that this process awaits must be blocked before. Its destructor resets all
 /// connections, so that both ends notice at once.
@@ -47,9 +60,11 @@ class Relay {
   static constexpr std::size_t kPiece = std::size_t{16} << 10U;  ///< Read at once.
 
   /// Listens on a free port of all addresses. `unavailable` with the kernel's error. If there
-  /// is a `fault`, which must outlive the relay, it loses the replies to some commits.
-  [[nodiscard]] static Result<std::unique_ptr<Relay>> create(Lateness late, Find destination,
-                                                             ClientFault* fault = nullptr);
+  /// is a `fault`, it loses the replies to some commits.
+  [[nodiscard]] static Result<std::unique_ptr<Relay>> create(
+      Lateness late, Find destination, std::shared_ptr<ClientFault> fault = {});
+  /// Makes a relay that does not listen.
+  Relay() { start(); }
   ~Relay();
   Relay(const Relay&) = delete;
   Relay& operator=(const Relay&) = delete;
@@ -57,35 +72,43 @@ class Relay {
   [[nodiscard]] std::uint16_t port() const { return port_; }
   [[nodiscard]] bool hears_ipv6() const { return listeners_.size() == 2; }
   [[nodiscard]] std::size_t bytes_held() const { return held_; }
-  /// Closes each connection once its client has its reply, and waits until all are closed.
-  void drain(std::chrono::milliseconds patience);
+  [[nodiscard]] bool is_full() const { return connections_count_ >= kMostConnections; }
+  /// Takes over a client that has logged in, and sends it `greeting` first.
+  void adopt(Descriptor client, std::shared_ptr<Session> server, std::string application,
+             std::string greeting);
+  /// Ends the present fault, and begins `fault` unless that is null. It ends after `duration`, if
+  /// that is not 0. Returns once it is in effect.
+  void arm(std::shared_ptr<ClientFault> fault, std::chrono::milliseconds duration = {});
+  /// Closes each connection once its client has its reply. Returns whether all were closed in time.
+  bool drain(std::chrono::milliseconds patience);
 
  private:
   class Connection;
-  Relay(Lateness late, Find destination, ClientFault* fault)
-      : late_(late), destination_(std::move(destination)), fault_(fault) {}
+  Relay(Lateness late, Find destination, std::shared_ptr<ClientFault> fault)
+      : late_(late), destination_(std::move(destination)), fault_(std::move(fault)) {}
+  void start();
+  void replace_fault(std::shared_ptr<ClientFault> fault);
+  void strike();
   void listen(const tcp::endpoint& at);
   void accept(tcp::acceptor& listener);
   void accept_later(tcp::acceptor& listener);
   void notice_drained();
 
-  const Lateness late_;
+  const Lateness late_ = {};
   const Find destination_;
-  ClientFault* const fault_;
   std::uint16_t port_ = 0;
   // What follows belongs to the thread.
+  std::shared_ptr<ClientFault> fault_;
   std::minstd_rand random_{std::random_device{}()};
   std::set<Connection*> connections_;
   std::optional<std::promise<void>> drained_;  ///< Kept when the last connection has gone.
+  std::atomic<std::size_t> connections_count_{0};
   std::atomic<std::size_t> held_{0};
   boost::asio::io_context io_{1};  // Destroys the connections.
   std::list<tcp::acceptor> listeners_;
+  boost::asio::steady_timer next_strike_{io_};
+  boost::asio::steady_timer fault_end_{io_};
   std::jthread thread_;
 };
 
-/// SO_ORIGINAL_DST of a connection that the kernel's rules redirected, if it was to one of `ports`.
-/// A connection that was made to the relay itself has none.
-[[nodiscard]] std::optional<tcp::endpoint> original_destination(
-    tcp::socket& client, const std::vector<std::int64_t>& ports);
-
-}  // namespace faultline::nethold
+}  // namespace faultline::relay

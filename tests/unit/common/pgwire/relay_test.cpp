@@ -1,5 +1,5 @@
 // The relay of nethold over loopback, where nothing is asked of the clock but "not before".
-#include "chaosd/nethold/relay.hpp"
+#include "common/pgwire/relay.hpp"
 
 #include <array>
 #include <cerrno>
@@ -10,7 +10,7 @@
 #include "common/base/descriptor.hpp"
 #include "tests/unit/common/net/loopback_socket.hpp"
 
-namespace faultline::nethold {
+namespace faultline::relay {
 namespace {
 
 using namespace std::chrono_literals;
@@ -145,14 +145,6 @@ TEST_F(RelayTest, AClientThatWasNotRedirectedIsRefused) {
   EXPECT_EQ(hear(connect()), "");
 }
 
-TEST_F(RelayTest, AConnectionThatNoRuleRedirectedHasNoDestination) {
-  begin({1ms, 0ms});
-  boost::asio::io_context io;
-  tcp::socket client{io};
-  client.connect(on_loopback(relay->port()));
-  EXPECT_FALSE(original_destination(client, {26257}).has_value());
-}
-
 TEST_F(RelayTest, AnEndThatDoesNotReadSlowsDownTheOtherUntilItReads) {
   begin({1ms, 0ms});
   const auto client = connect();
@@ -183,4 +175,4 @@ TEST_F(RelayTest, AHundredSilentReadersHoldNoMoreThanIsAllowed) {
 }
 
 }  // namespace
-}  // namespace faultline::nethold
+}  // namespace faultline::relay

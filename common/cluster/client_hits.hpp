@@ -1,0 +1,29 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/cluster/names.hpp"
+
+namespace faultline {
+
+/// What a fault of clients has hit. Faultline's own connections do not count.
+struct ClientHits {
+  std::int64_t connections = 0;
+  std::int64_t commits = 0;  ///< Their replies were lost.
+  /// Those of `connections` that were not in use, and whose client did not connect again.
+  std::optional<std::int64_t> idle = {};
+  /// Connections whose application could not be read. Those that may be Faultline's own, and those
+  /// that passed without a hit, are not among `connections`.
+  std::optional<std::int64_t> unread = {};
+  std::vector<std::string> applications = {};  ///< Each application_name that was hit, up to 16.
+  static constexpr std::array kLeftOutIfEmpty{"idle", "unread", "applications"};
+  static constexpr bool kLeavesOutEmptyLists = true;
+  FAULTLINE_FIELDS(connections, commits, idle, unread, applications);
+  bool operator==(const ClientHits&) const = default;
+};
+
+}  // namespace faultline

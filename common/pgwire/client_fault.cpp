@@ -1,0 +1,118 @@
+#include "common/pgwire/client_fault.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <linux/filter.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
+#include "common/base/printable.hpp"
+#include "common/base/text.hpp"
+
+namespace faultline {
+
+namespace {
+
+constexpr std::chrono::seconds kIdleAfter{5};
+constexpr std::size_t kUnsettledMax = 10'000;
+constexpr std::size_t kApplicationsMax = 16;
+
+std::uint64_t next_fault_id() {
+  static std::atomic<std::uint64_t> last{0};
+  return ++last;
+}
+
+std::string shown_name(const std::string& application) {
+  constexpr std::size_t kNameMax = 63;  // As in PostgreSQL.
+  return application.empty() ? "(unnamed)" : printable(application.substr(0, kNameMax));
+}
+
+}  // namespace
+
+bool silence(int socket) {
+  sock_filter drop{BPF_RET, 0, 0, 0};
+  const sock_fprog filter{1, &drop};
+  return ::setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter) == 0;
+}
+
+void listen_again(int socket) {
+  const int one = 1;
+  if (::setsockopt(socket, SOL_SOCKET, SO_DETACH_FILTER, &one, sizeof one) != 0) return;
+  (void)::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof one);
+  (void)::setsockopt(socket, IPPROTO_TCP, TCP_KEEPIDLE, &one, sizeof one);
+}
+
+ClientFault::ClientFault(Order asked)
+    : order(std::move(asked)), id(next_fault_id()), left_(order.count), random_(order.seed) {}
+
+bool ClientFault::matches(std::string_view text) const {
+  return order.match.empty() || contains(lower(text), lower(order.match));
+}
+
+bool ClientFault::takes(const std::string& label, bool can_be_hit) {
+  const std::lock_guard lock(mutex_);
+  // A distribution of the standard library would give each library other hits for one seed.
+  const bool is_hit = can_be_hit && is_due() && std::cmp_less(random_() % 100, order.percent);
+  seen_ += 1;
+  if (candidates_.size() < kCandidatesKept) candidates_.push_back({label, is_hit});
+  if (is_hit) left_ -= 1;
+  if (is_hit && order.effect == Effect::ambiguous) settled_.commits += 1;
+  return is_hit;
+}
+
+void ClientFault::count(const Client& client, ClientHits& hits) const {
+  if (!client.application) hits.unread = hits.unread.value_or(0) + 1;
+  if (!client.application && doubted_.contains(client.address)) return;
+  hits.connections += 1;
+  if (client.quiet_for >= kIdleAfter) hits.idle = hits.idle.value_or(0) + 1;
+  auto& names = hits.applications;
+  if (!client.application || names.size() >= kApplicationsMax) return;
+  const auto name = shown_name(*client.application);
+  if (std::ranges::count(names, name) == 0) names.push_back(name);
+}
+
+void ClientFault::note_hit(Client client) {
+  const std::lock_guard lock(mutex_);
+  const bool is_clear = client.application && client.quiet_for < kIdleAfter;
+  if (is_clear || unsettled_.size() >= kUnsettledMax) return count(client, settled_);
+  unsettled_.push_back(std::move(client));
+}
+
+void ClientFault::note_unread() {
+  const std::lock_guard lock(mutex_);
+  settled_.unread = settled_.unread.value_or(0) + 1;
+}
+
+/// Whoever logs in from the address of a hit is taken for its client. Where the hits may be our
+/// own, each application accounts for only one of them.
+void ClientFault::note_login(const std::string& application, const std::string& address) {
+  const std::lock_guard lock(mutex_);
+  const auto hit = std::ranges::find_if(unsettled_, [&](const Client& one) {
+    return one.address == address && one.application.value_or(application) == application;
+  });
+  const bool is_known = std::ranges::count(settled_.applications, shown_name(application)) > 0;
+  if (hit == unsettled_.end() || (is_known && doubted_.contains(address))) return;
+  unsettled_.erase(hit);
+  count({application}, settled_);
+}
+
+void ClientFault::doubt(const std::string& address) {
+  const std::lock_guard lock(mutex_);
+  doubted_.insert(address);
+}
+
+ClientHits ClientFault::hits() const {
+  const std::lock_guard lock(mutex_);
+  auto all = settled_;
+  for (const Client& client : unsettled_) count(client, all);
+  return all;
+}
+
+std::vector<ClientFault::Candidate> ClientFault::candidates() const {
+  const std::lock_guard lock(mutex_);
+  return candidates_;
+}
+
+}  // namespace faultline

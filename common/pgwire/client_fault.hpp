@@ -1,0 +1,108 @@
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <deque>
+#include <mutex>
+#include <optional>
+#include <random>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/cluster/client_hits.hpp"
+
+namespace faultline {
+
+/// The traffic class (DSCP 7, which is for local use) of Faultline's own SQL connections. Faults of
+/// clients spare them by it, even with TLS and from the application's own address.
+inline constexpr int kOwnTrafficClass = 0x1c;
+
+/// Returns whether an application_name is that of Faultline's own SQL connections.
+[[nodiscard]] inline bool is_own_application(std::string_view name) {
+  return name == "faultline-exporter" || name == "faultline-run";
+}
+
+/// Makes the kernel drop all that a connection receives, unacknowledged. Returns whether it does.
+bool silence(int socket);
+/// Ends a silence. A keepalive then finds out whether the client has given up meanwhile.
+void listen_again(int socket);
+
+/// A fault of SQL clients: it chooses what is hit, and counts that. Any thread may use it.
+class ClientFault {
+ public:
+  enum class Effect : std::uint8_t { reset, silence, ambiguous };
+
+  /// The parameters of a fault, which docs/PROXY.md explains.
+  struct Order {
+    Effect effect = Effect::ambiguous;
+    std::chrono::seconds every{0};  ///< The time between resets; 0: there is one.
+    std::int64_t percent = 100;
+    bool as_error = false;  ///< Error 40003 replaces the reply. Otherwise the session ends.
+    bool committed = true;
+    bool at_statement = false;  ///< A reset or silence waits for a statement, and takes its place.
+    std::int64_t skip = 0;
+    std::int64_t count = INT64_MAX;
+    std::uint32_t seed = std::random_device{}();
+    std::string match = {};
+  };
+
+  /// A commit or a statement that the fault could have hit.
+  struct Candidate {
+    std::string label;  ///< Its verb and table.
+    bool was_hit = false;
+  };
+
+  /// What is known of the client of a connection.
+  struct Client {
+    std::optional<std::string> application;  ///< Empty: its login was not read.
+    std::chrono::nanoseconds quiet_for{0};   ///< The time since its last request.
+    std::string address = {};
+  };
+
+  explicit ClientFault(Order asked);
+
+  /// Returns whether it can still hit something.
+  [[nodiscard]] bool is_armed() const { return left_ > 0; }
+  /// Returns whether it can hit the very next candidate.
+  [[nodiscard]] bool is_due() const { return is_armed() && seen_ >= order.skip; }
+  void disarm() { left_ = 0; }
+  /// Returns whether a statement contains `match`, whatever the case.
+  [[nodiscard]] bool matches(std::string_view text) const;
+  /// Counts a candidate, and decides whether it is hit.
+  [[nodiscard]] bool takes(const std::string& label, bool can_be_hit = true);
+
+  /// Counts a connection that was hit.
+  void note_hit(Client client);
+  /// Counts a connection that passes because it cannot be read.
+  void note_unread();
+  /// Takes note of a new session. It shows that a client has noticed a hit, and gives its name.
+  void note_login(const std::string& application, const std::string& address = {});
+  /// Takes note that Faultline's own connections may come from this address without their mark.
+  void doubt(const std::string& address);
+
+  [[nodiscard]] ClientHits hits() const;
+  /// Returns the first kCandidatesKept candidates, in their order.
+  [[nodiscard]] std::vector<Candidate> candidates() const;
+  [[nodiscard]] std::int64_t candidates_count() const { return seen_; }
+
+  static constexpr std::size_t kCandidatesKept = 10'000;
+  const Order order;
+  const std::uint64_t id;  ///< No other fault of this process has it, and it is not 0.
+
+ private:
+  void count(const Client& client, ClientHits& hits) const;
+
+  std::atomic<std::int64_t> left_;
+  std::atomic<std::int64_t> seen_{0};
+  mutable std::mutex mutex_;  // Guards all that follows.
+  std::mt19937 random_;
+  std::vector<Candidate> candidates_;
+  ClientHits settled_;
+  std::deque<Client> unsettled_;  ///< Hits about which a login may still tell more.
+  std::set<std::string> doubted_;
+};
+
+}  // namespace faultline

@@ -1,0 +1,61 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+/// Reads and writes the parts of PostgreSQL's protocol that the relay and the proxy need.
+namespace faultline::pg {
+
+inline constexpr std::size_t kLengthBytes = 4;
+inline constexpr std::size_t kHeaderBytes = 5;         ///< A type, and a length that counts itself.
+inline constexpr std::size_t kStartupHeaderBytes = 8;  ///< A length, and a version or a request.
+inline constexpr std::size_t kStartupMax = 10'000;
+inline constexpr std::uint32_t kVersion3 = 3U << 16U;
+inline constexpr std::uint32_t kCancelRequest = 80'877'102;
+inline constexpr std::uint32_t kSslRequest = 80'877'103;
+inline constexpr std::uint32_t kGssRequest = 80'877'104;
+
+inline std::size_t number_at(std::string_view bytes, std::size_t at) {
+  std::size_t number = 0;
+  for (const char byte : bytes.substr(at, kLengthBytes))
+    number = (number << 8U) | static_cast<unsigned char>(byte);
+  return number;
+}
+
+inline std::string number(std::size_t value) {
+  return {static_cast<char>(value >> 24U), static_cast<char>(value >> 16U),
+          static_cast<char>(value >> 8U), static_cast<char>(value)};
+}
+
+/// Returns the text with the zero byte that ends it.
+inline std::string text(std::string_view value) { return std::string{value} + '\0'; }
+
+/// Removes a text and its zero byte from the front of `bytes`, and returns the text.
+inline std::string_view take_text(std::string_view& bytes) {
+  const auto found = bytes.substr(0, bytes.find('\0'));
+  bytes.remove_prefix(found.size() + (found.size() < bytes.size() ? 1 : 0));
+  return found;
+}
+
+inline std::string message(char type, std::string_view body = {}) {
+  return (type + number(kLengthBytes + body.size())).append(body);
+}
+
+inline std::string error(const char* severity, std::string_view code, std::string_view sentence) {
+  return message('E', 'S' + text(severity) + 'V' + text(severity) + 'C' + text(code) + 'M' +
+                          text(sentence) + '\0');
+}
+
+/// Returns the parameters of a startup message, such as user and application_name.
+inline std::map<std::string, std::string> parameters_of(std::string_view startup) {
+  std::map<std::string, std::string> all;
+  startup.remove_prefix(kStartupHeaderBytes);
+  for (auto name = take_text(startup); !name.empty(); name = take_text(startup))
+    all[std::string{name}] = take_text(startup);
+  return all;
+}
+
+}  // namespace faultline::pg

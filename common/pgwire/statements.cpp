@@ -1,0 +1,187 @@
+#include "common/pgwire/statements.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <initializer_list>
+#include <utility>
+
+namespace faultline::pg {
+
+namespace {
+
+char capital(char letter) {
+  return letter >= 'a' && letter <= 'z' ? static_cast<char>(letter - 'a' + 'A') : letter;
+}
+
+bool begins_name(char letter) {
+  return (capital(letter) >= 'A' && capital(letter) <= 'Z') || letter == '_' ||
+         static_cast<unsigned char>(letter) > 127;
+}
+
+bool is_in_name(char letter) { return begins_name(letter) || (letter >= '0' && letter <= '9'); }
+
+bool is_word(std::string_view token, std::initializer_list<std::string_view> words) {
+  return std::ranges::any_of(
+      words, [&](std::string_view word) { return std::ranges::equal(token, word, {}, capital); });
+}
+
+/// Cuts SQL into words, quoted texts and single other characters. A copy looks ahead.
+class Tokens {
+ public:
+  explicit Tokens(std::string_view sql) : sql_(sql) {}
+
+  /// Returns the next token, which is empty at the end.
+  std::string_view next() {
+    skip_blanks_and_comments();
+    const auto begin = at_;
+    if (at_ == sql_.size()) return {};
+    const char first = sql_[at_++];
+    if (first == '\'' || first == '"') {
+      skip_quoted(first, false);
+    } else if (capital(first) == 'E' && take("'")) {
+      skip_quoted('\'', true);
+    } else if (first == '$' || is_in_name(first)) {
+      while (at_ < sql_.size() && (is_in_name(sql_[at_]) || (sql_[at_] == '$' && first != '$')))
+        ++at_;
+      if (take("$")) skip_past(sql_.substr(begin, at_ - begin));
+    }
+    return sql_.substr(begin, at_ - begin);
+  }
+
+  /// Returns the next token that is none of these words.
+  std::string_view next_after(std::initializer_list<std::string_view> words) {
+    auto token = next();
+    while (is_word(token, words)) token = next();
+    return token;
+  }
+
+  [[nodiscard]] std::size_t offset() const { return at_; }
+
+ private:
+  bool take(std::string_view text) {
+    const bool is_there = sql_.substr(at_).starts_with(text);
+    if (is_there) at_ += text.size();
+    return is_there;
+  }
+
+  void skip_past(std::string_view text) {
+    at_ = std::min(sql_.find(text, at_), sql_.size());
+    take(text);
+  }
+
+  void skip_quoted(char quote, bool has_escapes) {
+    while (at_ < sql_.size()) {
+      const char letter = sql_[at_++];
+      if (letter == quote && !take({&quote, 1})) return;
+      if (letter == '\\' && has_escapes && at_ < sql_.size()) ++at_;
+    }
+  }
+
+  void skip_blanks_and_comments() {
+    for (int depth = 0; at_ < sql_.size();) {
+      if (take("/*")) {
+        ++depth;
+      } else if (depth > 0 && take("*/")) {
+        --depth;
+      } else if (depth > 0 || std::isspace(static_cast<unsigned char>(sql_[at_])) != 0) {
+        ++at_;
+      } else if (take("--")) {
+        skip_past("\n");
+      } else {
+        return;
+      }
+    }
+  }
+
+  std::string_view sql_;
+  std::size_t at_ = 0;
+};
+
+constexpr std::size_t kLabelMax = 200;
+
+bool changes_rows(std::string_view verb) {
+  return is_word(verb, {"INSERT", "UPDATE", "DELETE", "UPSERT", "MERGE"});
+}
+
+/// Returns the verb with the name that follows it, such as "DELETE shop.orders".
+std::string label_of(std::string_view verb, Tokens rest) {
+  if (!begins_name(verb.front())) return {};
+  std::string label{verb};
+  std::ranges::transform(label, label.begin(), capital);
+  if (changes_rows(verb) || is_word(verb, {"COPY", "CALL", "EXECUTE", "TRUNCATE"})) {
+    auto name = rest.next_after({"INTO", "FROM", "ONLY", "TABLE"});
+    for (const char* joint = " "; !name.empty() && !name.ends_with('\''); joint = ".") {
+      if (!begins_name(name.front()) && name.front() != '"') break;
+      label.append(joint).append(name);
+      name = rest.next() == "." ? rest.next() : "";
+    }
+  }
+  std::erase(label, '"');
+  return label.substr(0, kLabelMax);
+}
+
+/// Returns what the first words of a statement say.
+Statement read_beginning(std::string_view verb, Tokens rest) {
+  using enum Statement::Role;
+  using enum Statement::Writes;
+  Statement one;
+  one.label = label_of(verb, rest);
+  const auto second = rest.next_after({"WORK", "TRANSACTION", "SAVEPOINT", "AND"});
+  one.keeps_block = is_word(second, {"CHAIN"}) || is_word(verb, {"RELEASE"});
+  if (is_word(verb, {"BEGIN", "START"})) {
+    one.role = begins;
+  } else if (is_word(verb, {"COMMIT", "END"})) {
+    one.role = is_word(second, {"PREPARED"}) ? commits_prepared : commits;
+  } else if (is_word(verb, {"RELEASE"})) {
+    if (is_word(second, {"COCKROACH_RESTART", "\"COCKROACH_RESTART\""})) one.role = commits;
+  } else if (is_word(verb, {"ROLLBACK", "ABORT"})) {
+    if (!is_word(second, {"TO"})) one.role = rolls_back;
+  } else if (changes_rows(verb) || is_word(verb, {"COPY", "EXECUTE"})) {
+    one.writes = by_tag;
+  } else if (is_word(verb, {"CALL", "DO"})) {
+    one.writes = always;
+  } else if (!is_word(verb, {"SELECT", "SHOW", "SET", "SAVEPOINT", "PREPARE", "DEALLOCATE"})) {
+    one.writes = maybe;
+  }
+  return one;
+}
+
+/// Reads to the end of a statement. A query can write in `WITH x AS (INSERT …)`, after such a
+/// clause, and in CockroachDB's `FROM [INSERT …]`.
+void read_rest(std::string_view verb, Tokens& tokens, Statement& one) {
+  using enum Statement::Writes;
+  const bool is_query = is_word(verb, {"WITH", "SELECT"});
+  int depth = verb == "(" ? 1 : 0;
+  for (auto before = verb, token = tokens.next(); !token.empty() && (token != ";" || depth > 0);
+       before = std::exchange(token, tokens.next())) {
+    // The body of a function after BEGIN ATOMIC has semicolons too.
+    if (is_word(token, {"(", "CASE"}) || (is_word(token, {"ATOMIC"}) && is_word(before, {"BEGIN"})))
+      ++depth;
+    if (is_word(token, {")", "END"})) --depth;
+    if (!is_query || one.writes >= by_tag) continue;
+    if (is_word(token, {"(", "INTO"})) one.writes = maybe;
+    if (is_word(before, {"(", "[", ")"}) && changes_rows(token)) {
+      one.writes = before == ")" && depth == 0 ? by_tag : always;
+      one.label = label_of(token, tokens);
+    }
+  }
+}
+
+}  // namespace
+
+std::vector<Statement> read_statements(std::string_view sql, std::size_t text_bytes) {
+  constexpr std::size_t kStatementsMax = 20'000;
+  std::vector<Statement> all;
+  for (Tokens tokens{sql}; all.size() < kStatementsMax;) {
+    const auto begin = tokens.offset();
+    const auto verb = tokens.next_after({";"});
+    if (verb.empty()) break;
+    auto& one = all.emplace_back(read_beginning(verb, tokens));
+    read_rest(verb, tokens, one);
+    one.end = tokens.offset();
+    one.text = sql.substr(begin, std::min(one.end - begin, text_bytes));
+  }
+  return all;
+}
+
+}  // namespace faultline::pg
