@@ -9,7 +9,7 @@ faultline_library(faultline_cli
     client/direct_source.cpp client/exporter_source.cpp client/interrupt.cpp client/node_choice.cpp client/watches.cpp
     commands/advice.cpp commands/can_i.cpp commands/consent.cpp commands/demo.cpp commands/direct_flags.cpp commands/doctor.cpp
     commands/documentation.cpp commands/fault.cpp commands/flags.cpp commands/heal.cpp commands/launch_flags.cpp commands/plan.cpp
-    commands/release.cpp commands/reports.cpp commands/rolling_restart.cpp commands/run.cpp commands/run_files.cpp
+    commands/proxy.cpp commands/release.cpp commands/reports.cpp commands/rolling_restart.cpp commands/run.cpp commands/run_files.cpp
     commands/scenario_run.cpp commands/scenarios.cpp commands/status.cpp commands/up.cpp
     containers/container.cpp containers/discovery.cpp containers/engine.cpp containers/helper_image.cpp containers/name_keeper.cpp
     containers/wiring.cpp
@@ -19,6 +19,7 @@ faultline_library(faultline_cli
     launch/readiness.cpp launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp launch/wiring.cpp
     maintenance/steady_yes.cpp maintenance/stop_answer.cpp
     program/guide.cpp program/installation.cpp program/program.cpp program/session.cpp program/settings.cpp
+    proxy/attempt.cpp proxy/control.cpp proxy/fault_request.cpp proxy/proxy.cpp proxy/sweep.cpp proxy/upstream.cpp
     restart/node_state.cpp restart/obstacles.cpp restart/placeholders.cpp restart/restart_process.cpp restart/restart_progress.cpp
     restart/restart_tracker.cpp restart/rolling_restart.cpp restart/run_reservations.cpp
     scenario/scenario_file.cpp
@@ -26,7 +27,7 @@ faultline_library(faultline_cli
     workload/check_attempts.cpp workload/command.cpp workload/definition.cpp workload/history.cpp workload/keeper.cpp
     workload/sql_access.cpp workload/trial.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/scenario_schema.cpp
-  LINKS faultline_common faultline_exporter chaosd_engine)
+  LINKS faultline_common faultline_exporter faultline_relay chaosd_engine)
 
 faultline_program(cli OUTPUT faultline SOURCES main.cpp LINKS faultline_cli)
 

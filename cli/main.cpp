@@ -24,6 +24,7 @@ int main(int argc, char** argv) {
   add_plan(program);
   add_heal(program);
   add_run(program);
+  add_proxy(program);
   add_scenarios(program);
   add_record(program);
   add_report(program);

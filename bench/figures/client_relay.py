@@ -1,4 +1,4 @@
-"""Compares pgbench's rate through the relay of client.ambiguous with Toxiproxy's and the direct one."""
+"""Compares pgbench's rate through the helper's relay and `faultline proxy` with Toxiproxy's."""
 
 import os
 import pathlib
@@ -7,11 +7,14 @@ import shutil
 import statistics
 import subprocess
 import tempfile
-from collections.abc import Iterator
+import time
+import urllib.parse
+from collections.abc import Callable, Iterator
 
 import wire
 from cluster import until
 from network import Network
+from postgres import Proxy
 from postgres_container import BINARIES
 
 from .figure import Figure
@@ -19,6 +22,7 @@ from .system import rss_mb
 
 TOXIPROXY = "github.com/Shopify/toxiproxy/v2/cmd/server@v2.11.0"
 PROXIED = 5433
+WORKLOADS: list[tuple[str, list[str]]] = [("TPC-B", []), ("SELECT only", ["-S"])]
 
 
 def rate(host: str, port: int, seconds: int, flags: list[str]) -> float:
@@ -55,6 +59,86 @@ def start_relay(build: pathlib.Path) -> subprocess.Popen[bytes]:
     return relay
 
 
+def milliseconds_of(act: Callable[[], object]) -> float:
+    began = time.monotonic()
+    act()
+    return (time.monotonic() - began) * 1000
+
+
+def measure_switching(proxy: Proxy, host: str) -> Figure:
+    toxics = f"http://{host}:8474/proxies/sql/toxics"
+
+    def toxic() -> None:
+        order = {"name": "cut", "type": "limit_data"}
+        assert wire.call(toxics, method="POST", json_body=order).status == 200
+        assert wire.call(f"{toxics}/cut", method="DELETE").status == 204
+
+    def fault() -> None:
+        proxy.arm(count=1)
+        proxy.disarm()
+
+    turns = [(milliseconds_of(fault), milliseconds_of(toxic)) for _ in range(200)]
+    ours, theirs = map(statistics.median, zip(*turns, strict=True))
+    return Figure(
+        "the proxy: a fault on and off",
+        ours / theirs,
+        "× Toxiproxy",
+        1,
+        f"{ours:.2f} and {theirs:.2f} ms",
+    )
+
+
+def measure_sweep(build: pathlib.Path, url: str) -> Figure:
+    """The command makes ten commits, each on a new connection, so every try does all the work."""
+    write = f'{BINARIES}/psql -qc "INSERT INTO pgbench_history DEFAULT VALUES" "$DATABASE_URL"'
+    command, runs = ["sh", "-c", f"{write};" * 10 + "true"], 21
+    variables = {**os.environ, "DATABASE_URL": url}
+
+    def time_of(words: list[str]) -> float:
+        return milliseconds_of(
+            lambda: subprocess.run(words, env=variables, check=True, capture_output=True)
+        )
+
+    alone = sum(time_of(command) for _ in range(runs))
+    sweep = [
+        str(build / "bin/faultline"),
+        "proxy",
+        "--each-commit",
+        "--before=true",
+        "--check=true",
+        "--",
+    ]
+    added = (time_of([*sweep, *command]) - alone) / runs
+    return Figure(
+        "a sweep adds to each try", added, "ms", 50, f"the command takes {alone / runs:.0f} ms"
+    )
+
+
+def measure_proxy(build: pathlib.Path, host: str, rounds: int, seconds: int) -> Iterator[Figure]:
+    """Runs in the server's namespace, as the proxy listens only on loopback."""
+    url = f"postgresql://root@{host}:5432/postgres?sslmode=disable"
+    with Proxy(url, build / "bin/faultline") as proxy:
+        proxy.arm(percent=0)
+        port = urllib.parse.urlsplit(proxy.url).port or 0
+        for name, flags in WORKLOADS:
+            turns = [
+                (rate("127.0.0.1", port, seconds, flags), rate(host, PROXIED, seconds, flags))
+                for _ in range(rounds)
+            ]
+            ours, theirs = map(statistics.median, zip(*turns, strict=True))
+            note = f"Toxiproxy {theirs:,.0f} a second, proxy {ours:,.0f} a second"
+            yield Figure(
+                f"pgbench {name} on loopback: Toxiproxy's rate",
+                theirs / ours,
+                "× the proxy's",
+                1,
+                note,
+            )
+        yield Figure("the proxy: RSS", rss_mb(proxy.process.pid), "MB", 30)
+        yield measure_switching(proxy, host)
+    yield measure_sweep(build, url)
+
+
 def measure(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
     """The server and both relays share a network namespace. The three ways take turns."""
     rounds, seconds = (1, 2) if quick else (5, 4)
@@ -81,7 +165,7 @@ def measure(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
                 wire.call(f"http://{host}:8474/proxies", method="POST", json_body=route).status
                 == 201
             )
-            for name, flags in (("TPC-B", []), ("SELECT only", ["-S"])):
+            for name, flags in WORKLOADS:
                 rates: dict[str, list[float]] = {"direct": [], "Toxiproxy": [], "relay": []}
                 for _ in range(rounds):
                     rates["direct"].append(rate(host, 5432, seconds, flags))
@@ -98,6 +182,8 @@ def measure(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
                 yield Figure(f"pgbench {name}: Toxiproxy's rate", ratio, "× the relay's", 1, note)
             theirs = f"Toxiproxy {rss_mb(running[1].pid):.1f} MB"
             yield Figure("the relay: RSS", resident, "MB", 30, theirs)
+            with network.inside(1):
+                yield from measure_proxy(build, host, rounds, seconds)
         finally:
             for process in running:
                 process.terminate()

@@ -62,6 +62,8 @@ bool Interrupt::seen() const {
   return is_readable(signalled, 0) || (needs_output_ && has_output_failed());
 }
 
+int Interrupt::descriptor() const { return signalled; }
+
 bool Interrupt::is_repeated() const { return requests > 1; }
 
 void Interrupt::reset() {

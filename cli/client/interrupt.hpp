@@ -22,6 +22,8 @@ class Interrupt {
   Interrupt& operator=(const Interrupt&) = delete;
 
   [[nodiscard]] bool seen() const;
+  /// Returns a descriptor that is readable once a signal has come.
+  [[nodiscard]] int descriptor() const;
   /// Whether the user has asked a second time, also across `reset`.
   [[nodiscard]] bool is_repeated() const;
   /// Forgets what was seen: the next Ctrl-C counts again. That no one reads the output does not.

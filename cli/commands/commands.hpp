@@ -18,6 +18,7 @@ void add_fault(Program& program);
 void add_plan(Program& program);
 void add_heal(Program& program);
 void add_run(Program& program);
+void add_proxy(Program& program);
 void add_scenarios(Program& program);
 void add_record(Program& program);
 void add_report(Program& program);

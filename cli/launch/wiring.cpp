@@ -44,15 +44,15 @@ Child chaosd_with(const Wiring& wiring, const std::string& flag) {
   return child;
 }
 
+}  // namespace
+
 Result<std::string> random_token() {
   std::array<unsigned char, 24> bytes{};
   if (getentropy(bytes.data(), bytes.size()) != 0) {
-    return Error{ErrorCode::unavailable, "the system gives no random bytes for chaosd's tokens"};
+    return Error{ErrorCode::unavailable, "the system gives no random bytes for a token"};
   }
   return fmt::format("{:02x}", fmt::join(bytes, ""));
 }
-
-}  // namespace
 
 Result<Parts> Parts::of(const Installation& installation, const std::string& page) {
   const std::array found{installation.program("faultline-exporter"), installation.caddy(),

@@ -47,4 +47,7 @@ struct Wiring {
 /// Writes new tokens for chaosd and the exporter into the folder, and returns the operator's.
 [[nodiscard]] Result<std::string> write_tokens(const std::string& folder);
 
+/// Returns 192 random bits as hexadecimal digits.
+[[nodiscard]] Result<std::string> random_token();
+
 }  // namespace faultline::cli::launch

@@ -45,7 +45,8 @@ class KeeperProcess {
     std::vector<std::string> ours;
     for (char** entry = environ; *entry != nullptr; ++entry) ours.emplace_back(*entry);
     auto words = command_.argv;
-    auto entries = launch::environment_of({"", {}, command_.variables}, ours);
+    auto entries =
+        launch::environment_of({"", {}, command_.variables, command_.not_inherited}, ours);
     const auto argv = launch::pointers_to(words);
     const auto envp = launch::pointers_to(entries);
     std::array<int, 2> ends{};
@@ -65,7 +66,8 @@ class KeeperProcess {
     keeper_ = fork();
     if (keeper_ == 0) {
       become_keeper({command_.folder.c_str(), program.c_str(), argv.data(), envp.data(),
-                     their_output.get(), their_socket.get(), command_.grace});
+                     their_output.get(), their_socket.get(), command_.grace,
+                     command_.uses_terminal});
     }
     const int code = errno;
     pthread_sigmask(SIG_SETMASK, &before, nullptr);
@@ -188,18 +190,21 @@ Result<std::string> find_program(const std::string& name, const std::string& fol
     const std::string shown = beside.lexically_normal();
     return Error{ErrorCode::invalid,
                  is_beside ? shown + " is not executable; use chmod +x"
-                           : "there is no program " + shown +
-                                 "; a relative path begins at the scenario's folder, and each "
-                                 "argument is an entry of the list"};
+                 : folder.empty()
+                     ? "there is no program " + shown
+                     : "there is no program " + shown +
+                           "; a relative path begins at the scenario's folder, and each "
+                           "argument is an entry of the list"};
   }
   const std::string places = search_path();
   for (const auto place : split(places, ':')) {
     const auto file = fs::absolute(fs::path{place} / name, ignored);
     if (!place.empty() && is_runnable_file(file)) return file.string();
   }
-  const std::string advice = is_beside             ? "; write ./" + name
-                             : contains(name, " ") ? "; make each argument an entry of the list"
-                                                   : "";
+  const std::string advice = is_beside ? "; write ./" + name
+                             : contains(name, " ") && !folder.empty()
+                                 ? "; make each argument an entry of the list"
+                                 : "";
   return Error{ErrorCode::invalid, "there is no program \"" + name + "\" in PATH" + advice};
 }
 

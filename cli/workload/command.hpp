@@ -15,7 +15,8 @@ namespace faultline::cli::workload {
 [[nodiscard]] std::string search_path();
 
 /// Returns the absolute path of a program. A name with a slash is relative to `folder`; any other
-/// name is looked up in `search_path`. Fails with `invalid`.
+/// name is looked up in `search_path`. `folder` is empty for a command that no scenario names.
+/// Fails with `invalid`.
 [[nodiscard]] Result<std::string> find_program(const std::string& name, const std::string& folder);
 
 /// A user's command, with the conditions under which it is stopped.
@@ -27,6 +28,8 @@ struct Command {
   int cancel = -1;  ///< When this descriptor is readable, the command is stopped at once.
   int finish = -1;  ///< When this descriptor is readable, the command gets `grace` to end.
   milliseconds grace{0};
+  std::vector<std::string> not_inherited = {};  ///< Prefixes of our variables that it does not get.
+  bool uses_terminal = false;  ///< It shares our input, output and Ctrl-C, and no output is kept.
 };
 
 /// Describes how and when a command ended.

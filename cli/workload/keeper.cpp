@@ -39,14 +39,18 @@ void keep_only_own_files(const SupervisedCommand& order) {
 }
 
 [[noreturn]] void become_command(const SupervisedCommand& order) {
-  setpgid(0, 0);
   prctl(PR_SET_PDEATHSIG, SIGKILL);
-  const int socket = fcntl(kKeeperSocket, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+  int socket = order.socket;
+  if (!order.uses_terminal) {
+    setpgid(0, 0);
+    socket = fcntl(kKeeperSocket, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+    close(kKeeperSocket);
+  }
   for (int number = 1; number < NSIG; ++number) std::signal(number, SIG_DFL);
   sigset_t none{};
   sigprocmask(SIG_SETMASK, &none, nullptr);
-  close(kKeeperSocket);
-  if (open("/dev/null", O_RDONLY) == STDIN_FILENO && chdir(order.folder) == 0) {
+  if ((order.uses_terminal || open("/dev/null", O_RDONLY) == STDIN_FILENO) &&
+      chdir(order.folder) == 0) {
     execve(order.program, order.argv, order.envp);
   }
   send_note(socket, {CommandStatus::Kind::cannot_start, errno});
@@ -102,6 +106,12 @@ class Family {
     return false;
   }
 
+  /// Gives a command that has had Ctrl-C itself some time to clean up.
+  void linger(milliseconds grace) {
+    const auto deadline = std::chrono::steady_clock::now() + grace;
+    while (reap() && is_command_running_ && std::chrono::steady_clock::now() < deadline) wait(-1);
+  }
+
   void end(milliseconds grace) {
     if (!reap()) return;
     kill(-command_, SIGTERM);
@@ -152,21 +162,29 @@ class Family {
 
 void become_keeper(const SupervisedCommand& order) {
   // A signal sent to the parent's process group, or by process name, must not reach the keeper.
-  setsid();
+  const auto withdraw = [&] {
+    setsid();
+    keep_only_own_files(order);
+  };
   prctl(PR_SET_NAME, "command-keeper");
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   std::signal(SIGCHLD, SIG_DFL);
-  keep_only_own_files(order);
+  if (!order.uses_terminal) withdraw();
   const pid_t command = fork();
   if (command == 0) become_command(order);
+  const int failure = errno;
+  if (order.uses_terminal) withdraw();
   if (command < 0) {
-    send_note(kKeeperSocket, {CommandStatus::Kind::cannot_start, errno});
+    send_note(kKeeperSocket, {CommandStatus::Kind::cannot_start, failure});
     _exit(1);
   }
-  setpgid(command, command);  // The child does this too, because either may run first.
+  // The child does this too, because either may run first.
+  if (!order.uses_terminal) setpgid(command, command);
   send_note(kKeeperSocket, {CommandStatus::Kind::started, command});
   Family family{command};
-  family.end(family.await_end() ? order.grace : kShortGrace);
+  const bool has_grace = family.await_end();
+  if (has_grace && order.uses_terminal) family.linger(order.grace);
+  family.end(has_grace ? order.grace : kShortGrace);
   _exit(0);
 }
 

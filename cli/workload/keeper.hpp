@@ -30,6 +30,7 @@ struct SupervisedCommand {
   /// A byte on this socket stops the command with `grace`; end of file stops it with kShortGrace.
   int socket = -1;
   milliseconds grace{0};
+  bool uses_terminal = false;  ///< The command keeps this program's files and process group.
 };
 
 /// Runs the keeper. Call it in the child of a fork, with all signals blocked. It does not allocate.

@@ -38,13 +38,6 @@ std::string seconds(milliseconds time) {
   return text.data();
 }
 
-struct TestCase {
-  std::string name;
-  std::string_view problem = {};  ///< The element: "failure", "error" or "skipped".
-  std::string message = {};
-  std::string output = {};
-};
-
 void add_cases(std::vector<TestCase>& cases, const std::vector<Check>& checks) {
   for (const auto& one : checks) {
     const char* const problem = one.state == CheckState::passed   ? ""
@@ -111,7 +104,8 @@ std::vector<TestCase> cases_of(const Report& report) {
   return cases;
 }
 
-/// `more`: attributes of the suite.
+}  // namespace
+
 std::string junit_of(const std::string& suite, const std::string& more, std::string_view result,
                      const std::vector<TestCase>& cases, const std::string& output) {
   const auto of = [&](std::string_view problem) {
@@ -131,8 +125,6 @@ std::string junit_of(const std::string& suite, const std::string& more, std::str
   }
   return text + "<system-out>" + escape(output) + "</system-out>\n</testsuite>\n</testsuites>\n";
 }
-
-}  // namespace
 
 std::string to_json_text(const Report& report) {
   auto document = wire::to_json(report);

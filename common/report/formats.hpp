@@ -25,6 +25,19 @@ namespace faultline::report {
 /// failure, what cannot be told an error.
 [[nodiscard]] std::string to_junit(const Report& report);
 
+/// One test case of JUnit.
+struct TestCase {
+  std::string name;
+  std::string_view problem = {};  ///< The element: "failure", "error" or "skipped".
+  std::string message = {};
+  std::string output = {};
+};
+
+/// Returns one suite as JUnit XML. `more` has further attributes of the suite.
+[[nodiscard]] std::string junit_of(const std::string& suite, const std::string& more,
+                                   std::string_view result, const std::vector<TestCase>& cases,
+                                   const std::string& output);
+
 /// What an HTML report needs to replay the run: the built page (dashboard/) and the recording.
 struct Replay {
   std::string script;

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdlib>
 #include <optional>
+#include <utility>
 
 #include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
@@ -202,14 +203,22 @@ std::optional<std::string> take_value(std::string_view& text) {
   return value;
 }
 
-}  // namespace
-
-bool is_url(std::string_view text) {
-  return contains(text, "://") || has_keywords(text) || begins_with_quote(text);
+/// Removes and returns the parameters that say nothing about TLS.
+Parameters take_driver_parameters(Parameters& rest) {
+  Parameters taken;
+  for (const auto& [name, value] : std::exchange(rest, {})) {
+    const bool is_of_tls = name.starts_with("ssl") || is_among(name, kTlsFileParameters) ||
+                           is_among(name, kOtherTlsParameters);
+    // asyncpg calls the mode so.
+    (is_of_tls ? rest : taken)[name == "ssl" && value != "true" ? "sslmode" : name] =
+        name == "ssl" && value == "false" ? "disable" : value;
+  }
+  return taken;
 }
 
-Result<ConnectionUrl> parse_connection_url(std::string_view text,
-                                           const std::filesystem::path& folder) {
+/// `drivers_port` is empty unless it is the URL of an application.
+Result<ConnectionUrl> parse_url(std::string_view text, const std::filesystem::path& folder,
+                                const std::string& drivers_port) {
   if (begins_with_quote(text)) return bad_url("it still has quotes around it; remove them");
   const bool as_keywords = has_keywords(text);
   const auto as_url = as_keywords ? url_of_keywords(text) : Result<std::string>{std::string{text}};
@@ -217,7 +226,8 @@ Result<ConnectionUrl> parse_connection_url(std::string_view text,
   text = *as_url;
   text = trimmed(text.substr(0, text.find_last_not_of("\r\n") + 1));  // As read from a file.
   const auto scheme = text.substr(0, text.find("://"));
-  if (!is_url(text) || !is_among(lower(scheme), kUrlSchemes)) return not_a_url(false);
+  const auto dialect = drivers_port.empty() ? scheme : split(scheme, '+').front();
+  if (!is_url(text) || !is_among(lower(dialect), kUrlSchemes)) return not_a_url(false);
   text.remove_prefix(scheme.size() + "://"sv.size());
   const bool may_have_password =
       contains(text, "password=") || (contains(text, "@") && text.find(':') < text.rfind('@'));
@@ -237,7 +247,8 @@ Result<ConnectionUrl> parse_connection_url(std::string_view text,
     return not_a_url(may_have_password);
   }
   const std::string hosts{authority.substr(has_login ? at_sign + 1 : 0)};
-  auto addresses = addresses_in(take_hosts(*rest, hosts), take_parameter(*rest, "port"));
+  auto addresses =
+      addresses_in(take_hosts(*rest, hosts), take_parameter(*rest, "port", drivers_port));
   if (!addresses && as_keywords) {
     return bad_url(
         "its host or port is not valid; use names or IP addresses, not a Unix socket, with one "
@@ -259,6 +270,8 @@ Result<ConnectionUrl> parse_connection_url(std::string_view text,
   } else {
     url.database = *database;
   }
+  url.scheme = scheme;
+  if (!drivers_port.empty()) url.for_driver = take_driver_parameters(*rest);
   const auto unknown = [&](const std::string& name) {
     return unknown_parameter(name, query, as_keywords);
   };
@@ -266,6 +279,22 @@ Result<ConnectionUrl> parse_connection_url(std::string_view text,
     return taken.error();
   }
   return url;
+}
+
+}  // namespace
+
+bool is_url(std::string_view text) {
+  return contains(text, "://") || has_keywords(text) || begins_with_quote(text);
+}
+
+Result<ConnectionUrl> parse_connection_url(std::string_view text,
+                                           const std::filesystem::path& folder) {
+  return parse_url(text, folder, {});
+}
+
+Result<ConnectionUrl> parse_application_url(std::string_view text,
+                                            const std::string& default_port) {
+  return parse_url(text, {}, default_port);
 }
 
 bool has_keywords(std::string_view text) { return !take_keyword(text).empty(); }

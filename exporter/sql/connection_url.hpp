@@ -21,6 +21,8 @@ struct ConnectionUrl {
   Secret key_password;
   std::string options;
   std::string database = {};  ///< The exporter ignores this; its sessions use `system`.
+  std::string scheme = {};
+  Parameters for_driver = {};  ///< Only of an application's URL: all that is not about the login.
 };
 
 /// Returns whether the text is meant as a URL or as libpq's keywords, even if it is malformed.
@@ -30,6 +32,11 @@ struct ConnectionUrl {
 /// clause that says what is expected, and quotes nothing that may be part of the password.
 [[nodiscard]] Result<ConnectionUrl> parse_connection_url(std::string_view text,
                                                          const std::filesystem::path& folder = {});
+
+/// Parses the URL of an application, which may name a driver in its scheme and have parameters for
+/// that driver. Drivers have another default port than CockroachDB has.
+[[nodiscard]] Result<ConnectionUrl> parse_application_url(std::string_view text,
+                                                          const std::string& default_port);
 
 /// Returns whether the text begins like libpq's keyword form: "host=n1 user=root".
 [[nodiscard]] bool has_keywords(std::string_view text);

@@ -1,6 +1,6 @@
 """The commands of the README and the tutorial, as a reader types them, on simulated nodes.
 
-Only the ports and the program's folder differ. A command that needs Docker, an archive or an example
+Only the ports and the program's folder differ. A command that needs Docker or an archive
 is run by the test that OTHER_TESTS names, and make only says what it would do."""
 
 import re
@@ -16,10 +16,7 @@ from manual_pages import commands
 
 README, TUTORIAL = ROOT / "README.md", ROOT / "docs/TUTORIAL.md"
 CONTAINERS = "tests/integration/docker/test_up_containers.py"
-APPLICATION = "tests/integration/scenarios/test_application.py"
 OTHER_TESTS = {
-    "faultline run examples/payments/blind.yaml --allow-commands": APPLICATION,
-    "faultline run examples/payments/careful.yaml --allow-commands": APPLICATION,
     "docker compose -f compose/tutorial.yml up -d": CONTAINERS,
     "docker compose -f compose/tutorial.yml down -v": CONTAINERS,
     "faultline up --containers 'roach*'": CONTAINERS,
@@ -77,6 +74,11 @@ class Reader:
                 self.watch_the_demo(flags)
             case ["faultline", "run", *words]:
                 self.run_scenario(line, dict(zip(words[1::2], words[2::2], strict=True)))
+            case ["faultline", "proxy", *_]:
+                (self.folder / "examples").symlink_to(ROOT / "examples")
+                line = line.replace(":26257", f":{self.demo.ports['sql-port']}")
+                self.ask(line, 1, "payments were made twice")
+                self.ask(line.replace("blind", "careful"), 0, "Passed")
             case _:
                 self.ask(line, *PROMISED.get(line, (0, "")))
 

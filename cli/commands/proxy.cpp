@@ -1,0 +1,167 @@
+#include <algorithm>
+#include <cstdio>
+#include <memory>
+
+#include "cli/commands/commands.hpp"
+#include "cli/commands/flags.hpp"
+#include "cli/launch/folders.hpp"
+#include "cli/program/program.hpp"
+#include "cli/proxy/sweep.hpp"
+#include "cli/workload/command.hpp"
+#include "common/base/printable.hpp"
+#include "common/base/standard_output.hpp"
+#include "common/base/text.hpp"
+#include "common/report/sentences.hpp"
+
+namespace faultline::cli {
+
+namespace {
+
+using proxy::ProxyFault;
+
+struct ProxyFlags {
+  proxy::SweepOrder order;
+  std::string kind;
+  std::vector<std::string> parameters;
+  bool each_commit = false;
+  std::uint16_t port = 0;
+};
+
+/// Checks the flags, completes `flags.order`, and returns the fault that --fault names.
+Result<std::optional<ProxyFault>> read_proxy_flags(ProxyFlags& flags) {
+  const auto wrong = [](std::string why) { return Error{ErrorCode::invalid, std::move(why)}; };
+  auto& [commands, words, tries_max, junit] = flags.order;
+  if (commands.url.empty()) return wrong("name the database with --url, or in DATABASE_URL");
+  if (!commands.command.empty()) {
+    if (auto found = workload::find_program(commands.command.front(), ""); !found)
+      return found.error();
+  } else if (flags.each_commit || !(commands.before + commands.check).empty() ||
+             commands.timeout.count() > 0) {
+    return wrong("the command is missing; put it after --");
+  }
+  if (auto writable = junit.empty() ? Status{kDone} : check_writable(junit); !writable)
+    return writable.error();
+  for (const auto& parameter : flags.parameters) {
+    const auto name = parameter.substr(0, parameter.find('='));
+    if (name == parameter) return wrong("--set " + name + ": use NAME=VALUE, such as count=1");
+    if (flags.each_commit && name != "match" && name != "reply")
+      return wrong("--each-commit takes only the parameters match and reply");
+    words[name] = parameter.substr(name.size() + 1);
+  }
+  if (flags.each_commit) {
+    flags.kind = "client.ambiguous";
+    commands.uses_terminal = false;
+    if (commands.timeout.count() == 0) commands.timeout = std::chrono::minutes{1};
+  }
+  if (flags.kind.empty())
+    return words.empty() ? Result{std::optional<ProxyFault>{}} : wrong("--set needs --fault");
+  // No connection is open yet, so a single reset or silence waits for a statement.
+  if (flags.kind != "client.ambiguous" && !words.contains("every_s"))
+    words.try_emplace("skip", "0");
+  const auto fault = proxy::read_proxy_fault(flags.kind, words);
+  if (!fault) return fault.error();
+  return std::optional{*fault};
+}
+
+/// Says on stderr what a fault has hit, because stdout is the command's.
+void tell_hits(const ClientFault& fault) {
+  auto text = "faultline: the fault " + report::describe(fault.hits());
+  const auto all = fault.candidates();
+  const auto first = std::ranges::find(all, true, &ClientFault::Candidate::was_hit);
+  if (first != all.end() && !first->label.empty()) text += ", first at " + printable(first->label);
+  if (fault.order.percent < 100) text += ", with seed=" + std::to_string(fault.order.seed);
+  std::fprintf(stderr, "%s\n", text.c_str());
+}
+
+int serve_until_interrupted(proxy::Proxy& proxy, const std::optional<ProxyFault>& fault,
+                            const Interrupt& interrupt) {
+  if (fault) proxy.arm(*fault);
+  auto variables = proxy::proxy_variables(proxy);
+  print_out("DATABASE_URL=" + variables["DATABASE_URL"] +
+            "\nFAULTLINE_FAULT_URL=" + variables["FAULTLINE_FAULT_URL"] + "\n");
+  std::fputs("faultline: the proxy runs until you press Ctrl-C\n", stderr);
+  while (!interrupt.seen()) interrupt.wait(std::chrono::minutes{1});
+  if (const auto last = proxy.fault()) tell_hits(*last);
+  return kOk;
+}
+
+int run_proxy(ProxyFlags& flags) {
+  const auto fault = read_proxy_flags(flags);
+  if (!fault) return fail(fault.error());
+  const auto& commands = flags.order.commands;
+  const auto url =
+      sql::parse_application_url(commands.url, launch::own_variable("PGPORT").value_or("5432"));
+  if (!url) return fail(kUsage, "the URL cannot be used: " + url.error().message);
+  (void)raise_open_files_max();
+  const Interrupt interrupt;
+  const auto made = proxy::Proxy::create(*url, flags.port, interrupt.descriptor());
+  if (!made) return interrupt.seen() ? kInterrupted : fail(made.error());
+  auto& proxy = **made;
+  if (flags.each_commit) return proxy::sweep(proxy, flags.order, interrupt);
+  if (commands.command.empty()) return serve_until_interrupted(proxy, *fault, interrupt);
+  const auto ran = proxy::attempt(proxy, commands, *fault, interrupt.descriptor());
+  if (interrupt.seen()) return kInterrupted;
+  if (ran.code == 0 && proxy.has_missed()) {
+    return fail(kCouldNotRun,
+                "the fault hit nothing, so this success shows nothing; check that the command uses "
+                "DATABASE_URL, and what skip and match leave");
+  }
+  if (*fault && proxy.fault()) tell_hits(*proxy.fault());
+  return ran.code ? *ran.code : fail(kCouldNotRun, ran.sentence);
+}
+
+}  // namespace
+
+void add_proxy(Program& program) {
+  const auto flags = std::make_shared<ProxyFlags>();
+  auto& commands = flags->order.commands;
+  auto& command = program.add_offline(
+      "proxy", "Run a command through a proxy that fails its commits or connections",
+      [flags] { return run_proxy(*flags); });
+  program.pass_rest_to(command, commands.command);
+  command.add_option("--url", commands.url, "The application's database")
+      ->envname("DATABASE_URL")
+      ->type_name("URL");
+  auto* const kind =
+      command
+          .add_option("--fault", flags->kind, "client.ambiguous, client.reset or client.silence")
+          ->type_name("KIND");
+  command
+      .add_option("--set", flags->parameters,
+                  "A parameter of the fault, such as count=1; repeatable")
+      ->type_name("NAME=VALUE")
+      ->allow_extra_args(false);
+  auto* const sweeps = command
+                           .add_flag("--each-commit", flags->each_commit,
+                                     "Fail each commit in turn, with and without its effect")
+                           ->excludes(kind);
+  command
+      .add_option("--before", commands.before,
+                  "Shell command that prepares the database for each run")
+      ->type_name("COMMAND");
+  command
+      .add_option("--check", commands.check,
+                  "Shell command that judges each run; it gets FAULTLINE_COMMAND_EXIT_CODE")
+      ->type_name("COMMAND");
+  add_duration(command, "--timeout", commands.timeout,
+               "How long each command may take; 1m with --each-commit");
+  command
+      .add_option("--max-tries", flags->order.tries_max,
+                  "The most tries of a sweep, two for each commit")
+      ->check(CLI::Range(std::size_t{1}, 2 * ClientFault::kCandidatesKept).description(""))
+      ->type_name("N")
+      ->capture_default_str()
+      ->needs(sweeps);
+  command.add_option("--junit", flags->order.junit, "Write the sweep's results as JUnit XML")
+      ->type_name("FILE")
+      ->needs(sweeps);
+  command.add_option("--port", flags->port, "The proxy's port on 127.0.0.1; by default a free one")
+      ->type_name("PORT");
+  command.footer(
+      "The command follows --, and gets DATABASE_URL, the PG* variables and FAULTLINE_FAULT_URL.\n"
+      "Its exit code is returned, or 3 for a success in which the fault hit nothing. A sweep\n"
+      "exits with 1 if a try failed, and with 3 if it cannot tell. Without a command, the proxy\n"
+      "prints its URLs and runs until Ctrl-C.");
+}
+
+}  // namespace faultline::cli

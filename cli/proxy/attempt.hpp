@@ -1,0 +1,38 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/proxy/proxy.hpp"
+
+namespace faultline::cli::proxy {
+
+/// The user's command, and those around it.
+struct Commands {
+  std::string url;  ///< As the user gave it. `before` and `check` get this one.
+  std::vector<std::string> command;
+  std::string before;  ///< For a shell; empty: there is none.
+  std::string check;
+  milliseconds timeout{0};    ///< For each of the three; 0: there is none.
+  bool uses_terminal = true;  ///< Otherwise their output is kept.
+};
+
+/// Says how one run of the commands has ended.
+struct Attempt {
+  std::optional<int> code;  ///< That of the check, or else of the command. Empty: cannot tell.
+  int command_code = 0;
+  std::string sentence;     ///< What the code rests on, or why there is none.
+  std::string output = {};  ///< The end of what the last of them wrote, without passwords.
+  std::string command_output = {};
+};
+
+/// Returns the variables that lead a command through the proxy.
+[[nodiscard]] std::map<std::string, std::string> proxy_variables(const Proxy& proxy);
+
+/// Runs `before`, the command with the fault, and `check`. They end when `interrupt` is readable.
+[[nodiscard]] Attempt attempt(Proxy& proxy, const Commands& commands,
+                              const std::optional<ProxyFault>& fault, int interrupt);
+
+}  // namespace faultline::cli::proxy

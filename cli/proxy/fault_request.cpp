@@ -1,0 +1,80 @@
+#include "cli/proxy/fault_request.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include "common/base/text.hpp"
+#include "common/cluster/fault_kinds.hpp"
+
+namespace faultline::cli::proxy {
+
+namespace {
+
+Error refusal(std::string sentence) { return {ErrorCode::invalid, std::move(sentence)}; }
+
+/// Returns the row of a kind, with the parameters that only the proxy has.
+FaultRow proxy_row(FaultKind kind) {
+  constexpr std::int64_t kMany = 1'000'000'000;
+  FaultRow row = row_of(kind);
+  row.numbers.insert(row.numbers.end(),
+                     {{"count", 1, kMany}, {"skip", 0, kMany}, {"duration_s", 1, 86'400}});
+  if (kind != FaultKind::client_ambiguous) return row;
+  row.numbers.push_back({"seed", 0, UINT32_MAX});
+  row.choices.push_back({"committed", {"true", "false"}});
+  return row;
+}
+
+Status check_word(FaultKind kind, const std::string& name, const std::string& value) {
+  if (name == "match")
+    return value.empty() ? refusal("match is empty; give a part of a statement") : Status{kDone};
+  const FaultRow row = proxy_row(kind);
+  std::vector<std::string> known{"match"};
+  for (const auto& one : row.numbers) {
+    if (known.emplace_back(one.name) != name) continue;
+    if (parse_integer(value) >= one.least && parse_integer(value) <= one.most) return kDone;
+    return refusal(name + " must be a whole number from " + std::to_string(one.least) + " to " +
+                   std::to_string(one.most));
+  }
+  for (const auto& one : row.choices) {
+    if (known.emplace_back(one.name) != name) continue;
+    if (std::ranges::count(one.words, value) > 0) return kDone;
+    return refusal(name + " must be " + std::string{one.words.front()} + " or " +
+                   std::string{one.words.back()});
+  }
+  return refusal(name + " is not a parameter of " + std::string{to_string(kind)} +
+                 ", which takes " + listed(known));
+}
+
+}  // namespace
+
+Result<ProxyFault> read_proxy_fault(const std::string& kind, const FaultWords& words) {
+  const auto known = parse_enum<FaultKind>(kind);
+  if (!known || !spares_node(*known))
+    return refusal("the kind of fault must be client.ambiguous, client.reset or client.silence");
+  for (const auto& [name, value] : words) {
+    if (auto valid = check_word(*known, name, value); !valid) return valid.error();
+  }
+  const auto word = [&](const char* name) { return words.contains(name) ? words.at(name) : ""; };
+  const auto number = [&](const char* name, std::int64_t usual) {
+    return parse_integer(word(name)).value_or(usual);
+  };
+  ClientFault::Order order;
+  if (known == FaultKind::client_reset) order.effect = ClientFault::Effect::reset;
+  if (known == FaultKind::client_silence) order.effect = ClientFault::Effect::silence;
+  order.at_statement =
+      known != FaultKind::client_ambiguous && (words.contains("skip") || words.contains("match"));
+  if (order.at_statement && words.contains("every_s"))
+    return refusal(
+        "every_s resets by time, while skip and match choose a statement; leave one out");
+  order.every = std::chrono::seconds{number("every_s", 0)};
+  order.percent = number("percent", order.percent);
+  order.as_error = word("reply") == "error";
+  order.committed = word("committed") != "false";
+  order.skip = number("skip", 0);
+  order.count = number("count", order.at_statement ? 1 : order.count);
+  order.seed = static_cast<std::uint32_t>(number("seed", order.seed));
+  order.match = word("match");
+  return ProxyFault{order, std::chrono::seconds{number("duration_s", 0)}};
+}
+
+}  // namespace faultline::cli::proxy

@@ -1,0 +1,24 @@
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "common/base/clock.hpp"
+#include "common/base/result.hpp"
+#include "common/pgwire/client_fault.hpp"
+
+namespace faultline::cli::proxy {
+
+/// A fault that the proxy can arm.
+struct ProxyFault {
+  ClientFault::Order order = {};
+  milliseconds duration{0};  ///< 0: it lasts until it is disarmed.
+};
+
+/// The parameters of a fault by name, as the user wrote them.
+using FaultWords = std::map<std::string, std::string>;
+
+/// Checks a kind and its parameters. Fails with `invalid` for any that it could not honour. Pure.
+[[nodiscard]] Result<ProxyFault> read_proxy_fault(const std::string& kind, const FaultWords& words);
+
+}  // namespace faultline::cli::proxy

@@ -1,0 +1,227 @@
+#include "cli/proxy/proxy.hpp"
+
+#include <cstring>
+#include <future>
+#include <list>
+
+#include <openssl/crypto.h>
+#include <poll.h>
+#include <sys/eventfd.h>
+
+#include "cli/launch/wiring.hpp"
+#include "cli/proxy/control.hpp"
+#include "common/net/tcp_socket.hpp"
+#include "common/pgwire/messages.hpp"
+
+namespace faultline::cli::proxy {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+/// Returns what the kernel knows of the other end of a loopback connection, or of a listener.
+std::optional<net::TcpSocket> far_end(const Descriptor& socket) {
+  sockaddr here{};
+  sockaddr there{AF_INET, {}};
+  socklen_t size = sizeof here;
+  ::getsockname(socket.get(), &here, &size);
+  if (::getpeername(socket.get(), &there, &size) != 0) std::swap(here, there);
+  return net::find_tcp_socket(there, here);
+}
+
+/// Asks for a password in clear text, which does not leave this machine.
+std::string ask_password(const Caller& caller) {
+  caller.write(pg::message('R', pg::number(3)));
+  const auto header = caller.read(pg::kHeaderBytes);
+  const auto size = header.starts_with('p') ? pg::number_at(header, 1) - pg::kLengthBytes : 0;
+  const auto answer = size <= pg::kStartupMax ? caller.read(size) : "";
+  return answer.substr(0, answer.find('\0'));
+}
+
+/// Returns the message that offers protocol 3.0, if the client has asked for more than that.
+std::string version_offer(const std::string& startup) {
+  std::string unknown;
+  std::size_t count = 0;
+  for (const auto& [name, value] : pg::parameters_of(startup)) {
+    if (!name.starts_with("_pq_.")) continue;
+    unknown += pg::text(name);
+    count += 1;
+  }
+  if (count == 0 && pg::number_at(startup, pg::kLengthBytes) == pg::kVersion3) return {};
+  return pg::message('v', pg::number(pg::kVersion3) + pg::number(count) + unknown);
+}
+
+}  // namespace
+
+bool is_secret(std::string_view given, std::string_view secret) {
+  return !secret.empty() && given.size() == secret.size() &&
+         ::CRYPTO_memcmp(given.data(), secret.data(), secret.size()) == 0;
+}
+
+std::string Caller::read_some(std::size_t most) const {
+  std::string bytes(most, '\0');
+  if (!await_socket(socket.get(), POLLIN, deadline, stop)) return {};
+  const auto size = ::recv(socket.get(), bytes.data(), most, 0);
+  return bytes.substr(0, size < 0 ? 0 : static_cast<std::size_t>(size));
+}
+
+std::string Caller::read(std::size_t size) const {
+  std::string bytes;
+  while (bytes.size() < size) {
+    const auto more = read_some(size - bytes.size());
+    if (more.empty()) return {};
+    bytes += more;
+  }
+  return bytes;
+}
+
+void Caller::write(std::string_view bytes) const {
+  while (!bytes.empty() && await_socket(socket.get(), POLLOUT, deadline, stop)) {
+    const auto sent = ::send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    bytes.remove_prefix(sent < 0 ? bytes.size() : static_cast<std::size_t>(sent));
+  }
+}
+
+Result<std::unique_ptr<Proxy>> Proxy::create(sql::ConnectionUrl url, std::uint16_t port,
+                                             int interrupt) {
+  const auto trial = Upstream::log_in(url, {}, interrupt);
+  const auto password = trial ? launch::random_token() : trial.error();
+  const auto token = password ? launch::random_token() : password;
+  if (!token) return token.error();
+  std::unique_ptr<Proxy> proxy{new Proxy};
+  (*trial)->complete(url);
+  proxy->server_ = std::move(url);
+  proxy->password_ = *password;
+  proxy->control_token_ = *token;
+  proxy->stop_ = Descriptor{::eventfd(0, EFD_CLOEXEC)};
+  proxy->listener_ = Descriptor{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
+  const int listener = proxy->listener_.get();
+  const int on = 1;
+  sockaddr_in at{AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
+  socklen_t size = sizeof at;
+  if (::setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0 ||
+      ::bind(listener, reinterpret_cast<sockaddr*>(&at), size) != 0 ||
+      ::listen(listener, SOMAXCONN) != 0 ||
+      ::getsockname(listener, reinterpret_cast<sockaddr*>(&at), &size) != 0) {
+    return Error{ErrorCode::unavailable,
+                 "cannot listen on port " + std::to_string(port) + ": " + std::strerror(errno)};
+  }
+  proxy->port_ = ntohs(at.sin_port);
+  proxy->needs_password_ = (*trial)->has_credentials() || !far_end(proxy->listener_);
+  proxy->acceptor_ = std::jthread{[self = proxy.get()] { self->accept_callers(); }};
+  return proxy;
+}
+
+Proxy::~Proxy() { ::eventfd_write(stop_.get(), 1); }
+
+sql::ConnectionUrl Proxy::entrance() const {
+  auto url = server_;
+  url.addresses = {"127.0.0.1:" + std::to_string(port_)};
+  url.password = Secret{needs_password_ ? password_ : ""};
+  url.tls = {{"sslmode", "disable"}};
+  url.options.clear();
+  return url;
+}
+
+void Proxy::accept_callers() {
+  constexpr std::size_t kLoginsMax = 64;
+  constexpr int kPauseMs = 5;
+  std::list<std::future<void>> callers;
+  for (pollfd stopped{stop_.get(), POLLIN, 0}; ::poll(&stopped, 1, 0) <= 0;) {
+    if (!await_socket(listener_.get(), POLLIN, Deadline::max(), stop_.get())) continue;
+    callers.remove_if([](auto& one) { return one.wait_for(0s) == std::future_status::ready; });
+    Descriptor socket{callers.size() < kLoginsMax ? ::accept4(listener_.get(), nullptr, nullptr,
+                                                              SOCK_CLOEXEC | SOCK_NONBLOCK)
+                                                  : -1};
+    if (socket) {
+      callers.push_back(std::async(std::launch::async, &Proxy::serve, this,
+                                   Caller{std::move(socket), stop_.get()}));
+    } else {
+      ::poll(&stopped, 1, kPauseMs);
+    }
+  }
+}
+
+/// The secrets can show in `ps`, as the arguments of a client. So another user is turned away even
+/// with them, wherever the kernel tells whose a socket is.
+void Proxy::serve(Caller caller) {
+  const auto far = far_end(caller.socket);
+  const bool is_stranger = far && far->owner != ::geteuid() && far->owner != uid_t{0};
+  auto first = caller.read(pg::kStartupHeaderBytes);
+  const auto code = [&] { return first.empty() ? 0 : pg::number_at(first, pg::kLengthBytes); };
+  for (int asked = 0; asked < 2 && (code() == pg::kSslRequest || code() == pg::kGssRequest);
+       ++asked) {
+    caller.write("N");
+    first = caller.read(pg::kStartupHeaderBytes);
+  }
+  const auto size = pg::number_at(first, 0);
+  if (size > pg::kStartupMax) return answer_control(*this, caller, first, is_stranger);
+  const auto rest = size > first.size() ? caller.read(size - first.size()) : "";
+  if (code() == pg::kCancelRequest) return cancel(rest);
+  if (code() >> 16U != 3 || rest.empty()) return;
+  const auto done = is_stranger
+                        ? Error{ErrorCode::forbidden, "it serves only the user who started it", "",
+                                SqlState{"28000"}}
+                        : log_in(caller, first + rest, needs_password_ || !far);
+  if (done) return;
+  const auto state = done.error().sqlstate.text();
+  caller.write(pg::error("FATAL", state.empty() ? "08001" : state,
+                         "faultline proxy: " + done.error().message));
+}
+
+Status Proxy::log_in(Caller& caller, const std::string& startup, bool needs_password) {
+  if (relay_.is_full())
+    return Error{ErrorCode::too_large, "too many clients", "", SqlState{"53300"}};
+  caller.write(version_offer(startup));
+  if (needs_password) {
+    const auto given = ask_password(caller);
+    if (!is_secret(given, password_) && !is_secret(given, server_.password.reveal()))
+      return Error{ErrorCode::unauthorized, "wrong password; use the proxy's DATABASE_URL", "",
+                   SqlState{"28P01"}};
+  }
+  auto parameters = pg::parameters_of(startup);
+  const auto session = Upstream::log_in(server_, parameters, stop_.get());
+  if (!session) return session.error();
+  const auto key = pg::number((*session)->process_id()) + pg::number(std::random_device{}());
+  {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(by_cancel_key_, [](const auto& one) { return one.second.expired(); });
+    by_cancel_key_[key] = *session;
+  }
+  relay_.adopt(std::move(caller.socket), *session, parameters["application_name"],
+               pg::message('R', pg::number(0)) + (*session)->parameter_messages() +
+                   pg::message('K', key) + pg::message('Z', "I"));
+  return kDone;
+}
+
+void Proxy::cancel(const std::string& key) {
+  std::unique_lock lock(mutex_);
+  const auto session = by_cancel_key_.contains(key) ? by_cancel_key_.at(key).lock() : nullptr;
+  lock.unlock();
+  if (session) session->cancel(stop_.get());
+}
+
+void Proxy::arm(const ProxyFault& wanted) {
+  const auto next = std::make_shared<ClientFault>(wanted.order);
+  const std::lock_guard lock(mutex_);  // Of two at once, the same one must win in the relay.
+  relay_.arm(next, wanted.duration);
+  if (fault_ && fault_->hits().connections > 0) earlier_has_hit_ = true;
+  fault_ = next;
+}
+
+std::shared_ptr<const ClientFault> Proxy::fault() const {
+  const std::lock_guard lock(mutex_);
+  return fault_;
+}
+
+bool Proxy::has_missed() const {
+  const std::lock_guard lock(mutex_);
+  return fault_ && !earlier_has_hit_ && fault_->hits().connections == 0;
+}
+
+bool Proxy::settle() {
+  disarm();
+  return relay_.drain(kLoginLimit);
+}
+
+}  // namespace faultline::cli::proxy

@@ -1,0 +1,80 @@
+#pragma once
+
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <thread>
+
+#include "cli/proxy/fault_request.hpp"
+#include "cli/proxy/upstream.hpp"
+#include "common/base/descriptor.hpp"
+
+namespace faultline::cli::proxy {
+
+/// A new connection to the proxy, while it logs in or makes its request.
+struct Caller {
+  Descriptor socket;
+  int stop = -1;
+  Deadline deadline = std::chrono::steady_clock::now() + kLoginLimit;
+
+  /// Returns up to `most` bytes, or none if the caller has left or is too late.
+  [[nodiscard]] std::string read_some(std::size_t most) const;
+  /// Returns exactly so many bytes, or none.
+  [[nodiscard]] std::string read(std::size_t size) const;
+  void write(std::string_view bytes) const;
+};
+
+/// Listens on one loopback port for SQL clients, and for HTTP requests about the fault. Each caller
+/// has a thread until it has logged in, and is then handed to the relay. Any thread may use it.
+class Proxy {
+ public:
+  /// Logs in once to check the URL, unless `interrupt` becomes readable. Port 0 is any free one.
+  [[nodiscard]] static Result<std::unique_ptr<Proxy>> create(sql::ConnectionUrl url,
+                                                             std::uint16_t port, int interrupt);
+  ~Proxy();
+  Proxy(const Proxy&) = delete;
+  Proxy& operator=(const Proxy&) = delete;
+
+  [[nodiscard]] const sql::ConnectionUrl& server() const { return server_; }
+  /// Returns how a client reaches the proxy. Its password, if it has one, is the proxy's own.
+  [[nodiscard]] sql::ConnectionUrl entrance() const;
+  /// Returns the secret path under which the fault is armed and read.
+  [[nodiscard]] std::string control_path() const { return "/" + control_token_; }
+
+  /// Replaces the fault, and returns once the new one is in effect.
+  void arm(const ProxyFault& wanted);
+  void disarm() { relay_.arm(nullptr); }
+  /// Returns the fault that was armed last, which may have ended, or null.
+  [[nodiscard]] std::shared_ptr<const ClientFault> fault() const;
+  /// Returns whether faults were armed, and none of them has hit anything.
+  [[nodiscard]] bool has_missed() const;
+  /// Disarms, and closes all sessions. Returns whether the server has ended them in time.
+  [[nodiscard]] bool settle();
+
+ private:
+  Proxy() = default;
+  void accept_callers();
+  void serve(Caller caller);
+  [[nodiscard]] Status log_in(Caller& caller, const std::string& startup, bool needs_password);
+  void cancel(const std::string& key);
+
+  sql::ConnectionUrl server_;
+  bool needs_password_ = true;
+  std::string password_;
+  std::string control_token_;
+  Descriptor listener_;
+  std::uint16_t port_ = 0;
+  Descriptor stop_;
+  mutable std::mutex mutex_;  // Guards the next three.
+  std::shared_ptr<ClientFault> fault_;
+  bool earlier_has_hit_ = false;
+  std::map<std::string, std::weak_ptr<Upstream>> by_cancel_key_;
+  relay::Relay relay_;
+  std::jthread acceptor_;
+};
+
+/// Compares a secret in a time that does not show where the texts differ.
+[[nodiscard]] bool is_secret(std::string_view given, std::string_view secret);
+
+}  // namespace faultline::cli::proxy
