@@ -10,9 +10,10 @@ set(browser tools/with_node npm --prefix tests/e2e test)
 set(main_in_browser "healthy cluster|node is killed|loss of quorum")
 set(slow_in_ctest "^(tests/oracle/|promises_|captures_live)")
 set(journey GROUP journeys STARTS demo LOAD 3)
-set(integration GROUP integration STARTS release LOAD 2 NEEDS conda-tools)
+# fresh-oracle-build configures the folder again from which these tests install.
+set(integration GROUP integration STARTS release LOAD 2 NEEDS conda-tools AFTER fresh-oracle-build)
 # The Docker Engine needs the processor itself, so its tests run beside nothing that could fill every core.
-set(docker GROUP docker STARTS release LOAD 3 ENGINE NEEDS engine AFTER rules-together rules asan-common asan plain-cmake tools)
+set(docker GROUP docker STARTS release LOAD 3 ENGINE NEEDS engine AFTER rules-together rules asan-common asan plain-cmake tools fresh-oracle-build)
 
 # These steps run when another one needs them.
 set(tier preparation)
