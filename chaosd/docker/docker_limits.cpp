@@ -26,8 +26,10 @@ Result<Limits> DockerLimits::read(const std::string& id, Deadline deadline) {
   if (!inspected) return inspected.error();
   const json& host = wire::at(*inspected, "HostConfig");
   if (!host.is_object()) return unreadable("HostConfig is missing");
-  return Limits{number_at(host, "CpuPeriod"), number_at(host, "CpuQuota"),
-                number_at(host, "NanoCpus"), number_at(host, "Memory"),
+  // Podman computes NanoCpus from the quota, and ignores it in an update.
+  const auto quota = number_at(host, "CpuQuota");
+  const auto nano_cpus = quota > 0 ? 0 : std::max<std::int64_t>(number_at(host, "NanoCpus"), 0);
+  return Limits{number_at(host, "CpuPeriod"), quota, nano_cpus, number_at(host, "Memory"),
                 number_at(host, "MemorySwap")};
 }
 
@@ -45,7 +47,8 @@ Result<std::int64_t> DockerLimits::memory_used(const std::string& id, Deadline d
 Result<Machine> DockerLimits::machine_of(const std::string& /*id*/, Deadline deadline) {
   const auto info = engine_.get("/info", deadline);
   if (!info) return info.error();
-  return Machine{number_at(*info, "NCPU"), number_at(*info, "MemTotal")};
+  const bool is_podman = info->contains("BuildahVersion");
+  return Machine{number_at(*info, "NCPU"), number_at(*info, "MemTotal"), !is_podman};
 }
 
 Status DockerLimits::update(const std::string& id, const json& limits, Deadline deadline) {

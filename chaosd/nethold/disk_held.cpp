@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
+#include <limits>
 #include <sstream>
 
 #include <fcntl.h>
@@ -137,11 +138,13 @@ class DiskHeld final : public Held {
   [[nodiscard]] Status take() const {
     std::int64_t taken = 0;
     std::int64_t step = kStep;
+    std::int64_t goal = std::numeric_limits<std::int64_t>::max();
     while (step >= kMb) {
       const auto room = room_to_take();
       if (!room) return room.error();
-      if (*room < kMb) return kDone;
-      const std::int64_t more = std::min(step, *room);
+      goal = std::min(goal, taken + *room);  // btrfs counts what was taken only later.
+      if (goal - taken < kMb) return kDone;
+      const std::int64_t more = std::min(step, goal - taken);
       if (::fallocate(file_.get(), 0, taken, more) == 0) {
         taken += more;
       } else if (errno == ENOSPC) {
