@@ -1,6 +1,7 @@
 #include "judge/coverage.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
@@ -82,12 +83,18 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
 /// Marks quorum as unseen if a node without a fault stays not live while others are live. When the
 /// lease of the liveness range moves, all records expire within 3 s of each other, so such a node
 /// has another cause. It may have been cut off since its last renewal, while it counted as up.
+/// The same holds if it is still not live when the longest such lapse would be over.
 void Coverage::follow_stray(const Sample& sample, const Incident& incident) {
   constexpr milliseconds kAloneMax{4'000};
+  if (std::exchange(had_witness_, sample.has_witness) && !sample.has_witness && !unwitnessed_since_)
+    unwitnessed_since_ = sample.at;
+  if (sample.has_witness && !sample.has_stray) unwitnessed_since_.reset();
   if (!sample.has_stray) return stray_.reset();
   if (!stray_) stray_ = Stray{sample.at, sample.at};
   if (sample.up.empty()) stray_->others_live_since = sample.at;
-  if (stray_->is_told || sample.at - stray_->others_live_since <= kAloneMax) return;
+  const bool outlasts_lapse = sample.at - unwitnessed_since_.value_or(sample.at) > kLapseMax;
+  if (stray_->is_told || (sample.at - stray_->others_live_since <= kAloneMax && !outlasts_lapse))
+    return;
   stray_->is_told = true;
   const WallTime from = std::max(stray_->since - timings::kRecordHolds, started_);
   const auto was_open = [&](const FaultView& fault) {

@@ -49,6 +49,8 @@ class Coverage {
   std::optional<WallTime> doubt_since_;  ///< Since when quorum has been unknown.
   bool suspected_ = false;               ///< A loss of quorum was suspected in that time.
   std::optional<WallTime> lapse_since_;  ///< Since when the verdict settles with no node live.
+  std::optional<WallTime> unwitnessed_since_;  ///< The start of a lapse, until all nodes are live.
+  bool had_witness_ = false;
   std::optional<Stray> stray_;
   std::vector<UnseenPeriod> unseen_;
 };

@@ -127,7 +127,14 @@ bool is_stray(const NodeView& node, const ClusterSnapshot& snapshot) {
            snapshot.at - fault.ended_at.value_or(snapshot.at) < timings::kReturnTakesMax;
   };
   const auto code = node.status.code;
-  return !node.up && (code == NodeCode::suspect || code == NodeCode::cut_off) &&
+  const bool is_doubted = !node.up && (code == NodeCode::suspect || code == NodeCode::starting ||
+                                       code == NodeCode::cut_off);
+  // Its last word that it is ready keeps a node up for some seconds after its record expires.
+  const auto is_a_record_ahead = [&](const NodeView& other) {
+    return node.up == true && node.liveness.expires_at &&
+           other.liveness.expires_at >= *node.liveness.expires_at + timings::kRecordHolds;
+  };
+  return (is_doubted || std::ranges::any_of(snapshot.nodes, is_a_record_ahead)) &&
          node.process.state == ProcessState::reachable &&
          std::ranges::none_of(snapshot.faults, explains);
 }
@@ -185,6 +192,9 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
     if (!status.gone && !status.unsure) sample.up.push_back(node.id);
   }
   sample.none_live = std::ranges::none_of(snapshot.nodes, is_live);
+  sample.has_witness = std::ranges::any_of(snapshot.nodes, [](const NodeView& node) {
+    return node.liveness.witness && node.process.state == ProcessState::reachable;
+  });
   sample.outage = snapshot.outage;
   sample.catch_up = snapshot.healing.catch_up;
   const auto& links = snapshot.connectivity;

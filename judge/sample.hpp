@@ -72,6 +72,7 @@ struct Sample {
   std::set<NodeId> troubled;  ///< Nodes that show trouble, leaving out what only chaosd reports.
   std::set<NodeId> stopped;   ///< Nodes that are gone, or have started a moment ago.
   bool none_live = false;
+  bool has_witness = true;  ///< Some node that answers is known by the word of a live one.
   Outage outage;
   CatchUp catch_up;
   std::optional<std::string> cuts;  ///< Says who cannot connect to whom; nullopt if unknown.

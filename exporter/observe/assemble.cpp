@@ -198,7 +198,7 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
                 load, previous);
 
   auto basis = basis_of(nodes, caught_up.kept.histories, caught_up.kept.links, opinions, readings);
-  basis.followers = std::move(caught_up.followers);
+  basis.take_followers(std::move(caught_up.followers), readings, now);
   auto contents =
       count_contents(before.contents, snapshot.ranges_total ? basis.placement : nullptr);
   snapshot.cluster.contents = contents.contents;

@@ -218,7 +218,14 @@ DoubtedFollowers judge_followers(CatchUpMemory& memory, CatchUpFindings& found, 
   // its status may be from before it left, or missing, and older counts have it as probed.
   const auto& backlog = found.backlog;
   const bool any_waits = backlog.sum.snapshots > 0 || (backlog.sum.probed > 0 && !found.any_down);
-  if (followers.doubted.empty() && any_waits && (backlog.uses_status || !backlog.unread.empty()) &&
+  // Counts from while it was away show only missing replicas and entries, and its epoch has risen.
+  const bool may_predate_return =
+      backlog.counted_after < memory.watched_since && !found.any_down &&
+      found.underreplicated > 0 && backlog.sum.entries > found.in_flight &&
+      std::ranges::any_of(found.present,
+                          [&](NodeId id) { return memory.histories.at(id).epoch > 1; });
+  if (followers.doubted.empty() && (any_waits || may_predate_return) &&
+      (backlog.uses_status || !backlog.unread.empty()) &&
       now - memory.watched_since < kCatchUpWithoutEvidence) {
     followers.doubted = found.present;
   }
@@ -256,8 +263,9 @@ void learn_usual(CatchUpMemory& memory, CatchUpFindings& found, bool is_doubted,
   const bool got_first_pages = std::exchange(memory.counts_by_status, backlog.uses_status) &&
                                !backlog.uses_status && now - memory.watched_since < kFirstPageTakes;
   // Each follower has entries in flight, so a count from while replicas were missing is too low.
+  // Learning anew with every single replica would hide a backlog that grows meanwhile.
   const bool got_followers = !is_doubted && found.underreplicated &&
-                             *found.underreplicated < memory.underreplicated_at_first;
+                             *found.underreplicated * 4 < memory.underreplicated_at_first;
   if (got_first_pages || got_followers) counts = {};
   const auto leaders = backlog.leaders.size();
   if (!counts.add({backlog.counted_after, leaders, backlog.sum.entries, backlog.sum.probed},
@@ -346,8 +354,11 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
   restart_after_gap(memory, !nodes.views.empty() && !nodes.counts.cut_off, now);
   memory.histories = follow_returns(std::move(memory.histories), nodes, opinions, readings, now);
   memory.links = follow_links(memory.links, nodes, memory.histories, readings, now);
-  for (const auto id : memory.links.mended)
-    memory.histories.at(id).away = TimeAway{.since = now, .until = now, .needs_proof = true};
+  for (const auto id : memory.links.mended) {
+    auto& away = memory.histories.at(id).away;
+    const auto at = std::max(memory.links.mended_by, away.value_or(TimeAway{}).until);
+    away = TimeAway{.since = at, .until = at, .needs_proof = true};
+  }
   auto found = read_raft_gauges(memory, nodes, opinions, readings, now);
   compare_with_usual(found, memory);
   follow_stuck_writes(memory, found, readings, now);
@@ -377,6 +388,7 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
              now - std::max({wait.since, wait.stuck_at, memory.returned_at}) >= limit) {
     followers = without_waiting(catch_up, limit);
   }
+  followers.returned_at = memory.returned_at;
   date_gauges(followers, found.backlog, nodes, readings, now - memory.watched_since, now);
   if (found.backlog.uses_status && found.backlog.counted_after < memory.returned_at)
     followers.status_due = memory.returned_at + kCountArrives + timings::kClockOffsetMax;

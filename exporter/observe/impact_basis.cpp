@@ -90,13 +90,6 @@ Footing footing_of(const NodeView& node, const NodeHistory& history, const Nodes
 }
 
 /// The state of a node that is down is `suspect`, so its membership has to be checked too.
-bool is_being_decommissioned(const NodeView& node, const Readings& readings) {
-  const auto state = node.liveness.state;
-  return state == Liveness::decommissioning ||
-         (state == Liveness::suspect &&
-          membership_of(node.id, readings) == sources::Membership::decommissioning);
-}
-
 void add_absences(std::vector<Absence>& all, const NodeView& node, const Readings& readings) {
   const auto* chaos = last_good(readings.containers);
   const auto state = node.liveness.state;
@@ -200,6 +193,15 @@ ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories, const L
     if (readings.metrics && answers && is_unread) basis.looks.pages_missing = true;
   }
   return basis;
+}
+
+void ImpactBasis::take_followers(DoubtedFollowers found, const Readings& readings, WallTime now) {
+  followers = std::move(found);
+  if (looks.ranges == SteadyTime::max() || !readings.placement || !placement_read_at) return;
+  const auto& health = readings.placement->health;
+  const auto settled_at = followers.returned_at + (timings::kGaugesCountedEvery / 2);
+  if (now >= settled_at && *placement_read_at - time_taken(health) < settled_at)
+    looks.ranges = health.began;
 }
 
 bool ImpactBasis::lacks_links() const {

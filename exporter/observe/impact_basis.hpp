@@ -93,6 +93,7 @@ struct DoubtedFollowers {
   bool first_pages_due = false;
   /// By this time, every node's status will have the gauges that a returned node waits for.
   std::optional<WallTime> status_due = {};
+  WallTime returned_at = {};  ///< The last return of any node.
 };
 
 /// Holds the observer's latest view of the cluster, from which all safety answers are computed. It
@@ -127,6 +128,9 @@ struct ImpactBasis {
     const bool waits = followers.catch_up.state == CatchUpState::checking || lacks_links();
     return followers.status_due || followers.status_until < (waits ? now : asked);
   }
+  /// Takes the result of the catch-up rule. Replicas move to a node that returns, so once it has
+  /// had time for that, descriptors from before serve no later question.
+  void take_followers(DoubtedFollowers found, const Readings& readings, WallTime now);
   /// Returns whether a newer count of some node's connections could allow a yes.
   [[nodiscard]] bool lacks_links() const;
 };

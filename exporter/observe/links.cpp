@@ -127,7 +127,13 @@ void follow_cuts(Links& links, const Links& before, WallTime settled_at, WallTim
     if (evidence.state == Link::broken && evidence.counted_at >= settled_at) links.cut.insert(id);
     goes_on = goes_on || (links.cut.contains(id) && evidence.state == Link::broken);
   }
-  if (!goes_on) links.mended = std::exchange(links.cut, {});
+  if (goes_on) return;
+  links.mended = std::exchange(links.cut, {});
+  for (const auto id : links.mended) {
+    const auto one = links.of_node.contains(id) ? links.of_node.at(id) : LinkEvidence{};
+    links.mended_by =
+        std::max(links.mended_by, one.state == Link::whole ? std::min(*one.counted_at, now) : now);
+  }
 }
 
 }  // namespace

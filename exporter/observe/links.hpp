@@ -40,6 +40,7 @@ struct Links {
   WallTime cut_since;
   /// The nodes whose cuts have ended in this run. They may lack writes, like nodes that return.
   std::set<NodeId> mended;
+  WallTime mended_by = {};  ///< When the last of them counted all its connections as healthy.
 };
 
 /// Returns the links after one run of the observer. Pure.

@@ -193,9 +193,27 @@ bool may_have_missed_renewal(const NodeView& node, const std::vector<Witness>& w
     const auto is_later = [&](const sources::GossipRow& other) {
       return other.expires_at > if_renewed;
     };
-    if (expires_at <= view.database_now && std::ranges::any_of(view.rows, is_later)) return false;
+    // A node that leaves is never ready, so it cannot object while its renewal is on the way.
+    const bool leaves = row->membership != sources::Membership::active;
+    const auto overdue_at = expires_at + (leaves ? timings::kClockOffsetMax : milliseconds{0});
+    if (overdue_at <= view.database_now && std::ranges::any_of(view.rows, is_later)) return false;
   }
   return any_expired;
+}
+
+bool has_current_record(NodeId id, const std::vector<Witness>& witnesses, WallTime now) {
+  return std::ranges::any_of(witnesses, [&](const Witness& witness) {
+    const auto* row = row_of(*witness.view, id);
+    return row != nullptr && row->expires_at - witness.view->database_now >
+                                 std::chrono::abs(now - witness.read_at) + timings::kClockOffsetMax;
+  });
+}
+
+bool is_being_decommissioned(const NodeView& node, const Readings& readings) {
+  const auto state = node.liveness.state;
+  return state == Liveness::decommissioning ||
+         (state == Liveness::suspect &&
+          membership_of(node.id, readings) == sources::Membership::decommissioning);
 }
 
 bool is_back(const NodeLiveness& liveness) {
@@ -223,7 +241,8 @@ NodeLiveness with_return(NodeLiveness liveness, const NodeLiveness* before,
   if (!is_lost(*before) && !still) return liveness;
   liveness.state = Liveness::suspect;
   liveness.next_state = Liveness::live;
-  liveness.next_at = still ? *before->next_at : now + suspect_for;
+  // Our clock may have been set back since.
+  liveness.next_at = std::min(still ? *before->next_at : WallTime::max(), now + suspect_for);
   liveness.reason = "it is back, and gets no leases for " + seconds_text(suspect_for);
   return liveness;
 }

@@ -86,4 +86,11 @@ struct Witness {
 /// gossip_nodes.is_live of valid witnesses; false if any reports false.
 [[nodiscard]] std::optional<bool> is_live_of(NodeId id, const std::vector<Witness>& witnesses);
 
+/// Returns whether any witness, trusted or not, has a record of the node that has yet to expire.
+[[nodiscard]] bool has_current_record(NodeId id, const std::vector<Witness>& witnesses,
+                                      WallTime now);
+
+/// Returns whether the node is being decommissioned, even if its record has expired.
+[[nodiscard]] bool is_being_decommissioned(const NodeView& node, const Readings& readings);
+
 }  // namespace faultline::observe

@@ -101,9 +101,10 @@ bool is_wrongly_lost(const NodeLiveness& liveness, const SelfReport& report,
 /// The readiness of a node that is leaving, or out of our reach, cannot overrule such a witness. It
 /// stays as it was until a witness is in touch, or none is valid: half a record's time at most.
 bool is_loss_unproven(const NodeView& node, const SelfReport& report, const Contact& contact,
-                      const std::vector<Witness>& witnesses) {
-  const bool confirms =
-      report.not_live() || (report.silent && contact.answered && !contact.out_of_reach);
+                      const std::vector<Witness>& witnesses, bool is_disputed) {
+  // A node whose decommissioning gossip has yet to show is not ready either.
+  const bool confirms = (report.not_live() && !is_disputed) ||
+                        (report.silent && contact.answered && !contact.out_of_reach);
   return !confirms && may_have_missed_renewal(node, witnesses);
 }
 
@@ -135,7 +136,7 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
     liveness = as_live(std::move(liveness));
     node.is_live = true;
   } else if (before != nullptr && is_counted_on(before->liveness) && is_lost(liveness) &&
-             is_loss_unproven(node, report, contact, witnesses)) {
+             is_loss_unproven(node, report, contact, witnesses, !liveness.disagreement.empty())) {
     liveness = before->liveness;
     node.is_live = before->is_live;
   }
@@ -293,7 +294,9 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
     contact.out_of_reach = contact.out_of_reach || heard.contains(node.id);
     node.up = judge_up(node, contact, now);
     // Both gateways may be on the side of a partition that is not live.
-    if (!trusted && any_live && report.not_live() && node.up == true) node.up.reset();
+    if (!trusted && any_live && report.not_live() && node.up == true &&
+        !has_current_record(node.id, witnesses, now))
+      node.up.reset();
     const bool is_proven = is_proven_down(node, contact, now);
     any_proven_down = any_proven_down || is_proven;
     contact.is_surely_down =

@@ -292,7 +292,10 @@ Opinions weigh_opinions(const Inventory& inventory, const Nodes& nodes, const Re
   opinions.doubt_is_young = since && now - *since < kHold;
   opinions.on_hold = doubted && opinions.doubt_is_young;
   opinions.up = opinions.on_hold ? counts.may_be_up : counts.up;
-  const auto& quorum = opinions.on_hold ? at_best : surely;
+  // Nodes that await their proof do not add to an outage that is certain without them.
+  const bool is_certain =
+      usable && at_best->without_quorum > 0 && counts.up + counts.unseen == counts.may_be_up;
+  const auto& quorum = opinions.on_hold || is_certain ? at_best : surely;
   opinions.kept.early_loss =
       follow_loss(before.early_loss, quorum, most_may_be_up, readings.placement, now);
   opinions.lost_early = opinions.kept.early_loss.ranges;

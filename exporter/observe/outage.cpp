@@ -43,7 +43,16 @@ Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis) {
   if (!basis.placement || !computed.valid || computed.ranges_unavailable == 0) return {};
   const auto& placement = *basis.placement;
   const auto& groups = placement.groups;
-  const auto up = Seating{groups, basis.stores}.attendance(up_nodes(basis));
+  // The nodes in doubt are up, unless the verdict's count has needed them to be down.
+  const auto may_run = [&](NodeId id) {
+    return std::ranges::any_of(
+        basis.nodes, [&](const Footing& one) { return one.id == id && (one.up || one.in_doubt); });
+  };
+  const Seating seating{groups, basis.stores};
+  const bool spares_them =
+      std::ranges::any_of(basis.nodes, &Footing::in_doubt) &&
+      count_quorum(placement, basis.stores, may_run).without_quorum == computed.ranges_unavailable;
+  const auto up = spares_them ? seating.attendance(may_run) : seating.attendance(up_nodes(basis));
   const auto is_lost = [&](const auto& some) { return !has_quorum(groups[some.group], up); };
   std::set<std::string> system;
   for (const auto& range : groups.named()) {

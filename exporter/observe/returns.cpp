@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "exporter/observe/connectivity.hpp"
+#include "exporter/observe/liveness.hpp"
 #include "exporter/observe/node_fields.hpp"
 #include "exporter/observe/store_gauges.hpp"
 #include "judge/node_status.hpp"
@@ -91,7 +92,7 @@ NodeHistories follow_returns(NodeHistories histories, const Nodes& nodes, const 
   for (const auto& node : nodes.views) {
     auto& history = histories[node.id];
     history = follow_gossip(history, node.id, readings, now);
-    if (node.liveness.state == Liveness::decommissioning) history.leaving_at = now;
+    if (is_being_decommissioned(node, readings)) history.leaving_at = now;
     if (history.leaving_at < now - kReturnIsRecentFor) history.leaving_at.reset();
     const bool is_cut_off = cut_off.contains(node.id) && (!reconnects || history.away);
     const bool is_away = is_gone_or_silent(node, nodes, opinions) || is_cut_off ||

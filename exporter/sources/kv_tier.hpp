@@ -16,7 +16,7 @@ namespace faultline::sources {
 class Breaker {
  public:
   static constexpr int kFailuresMax = 3;
-  static constexpr milliseconds kPause{30'000};
+  static constexpr milliseconds kPause{15'000};
   static constexpr milliseconds kPauseMax{300'000};
 
   /// Whether the tier may be asked now.

@@ -133,6 +133,15 @@ void play_and_report(const History& history, std::map<std::string, int>& counts)
                 << " FAULTLINE_ORACLE_HISTORIES=1";
 }
 
+void play_histories_of(std::uint64_t seed, std::map<std::string, int>& counts) {
+  const auto check = [&](const History& history) { play_and_report(history, counts); };
+  check(make_history(seed));
+  if (seed % 5 == 0) check(make_loaded_history(seed));
+  if (seed % 10 == 0) check(make_sly_history(seed));
+  if (seed % 20 == 2) check(make_busy_history(seed));
+  if (seed % 10 == 1) check(make_history_of_two_operators(seed));
+}
+
 TEST(Oracle, NoFalseYesBesideAnySetOfCuts) {
   constexpr std::uint64_t kUsual = 60;
   const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
@@ -153,14 +162,7 @@ TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
   std::printf("FAULTLINE_ORACLE_SEED=%s FAULTLINE_ORACLE_HISTORIES=%s\n",
               std::to_string(first).c_str(), std::to_string(histories).c_str());
   std::map<std::string, int> counts;
-  const auto check = [&](const History& history) { play_and_report(history, counts); };
-  for (auto seed = first; seed < first + histories; ++seed) {
-    check(make_history(seed));
-    if (seed % 5 == 0) check(make_loaded_history(seed));
-    if (seed % 10 == 0) check(make_sly_history(seed));
-    if (seed % 20 == 2) check(make_busy_history(seed));
-    if (seed % 10 == 1) check(make_history_of_two_operators(seed));
-  }
+  for (auto seed = first; seed < first + histories; ++seed) play_histories_of(seed, counts);
   for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());
   if (histories < kUsual) return;
   for (const auto& what : must_occur()) EXPECT_GT(counts[what], 0) << "never occurred: " << what;
@@ -347,9 +349,20 @@ TEST(Oracle, AnAlarmWaitsAsLongHoweverTheClockIsSet) {
 
 /// Each was found among 10,000.
 void expect_sound(std::initializer_list<std::uint64_t> seeds) {
-  for (const auto seed : seeds) {
-    EXPECT_EQ(play(make_history(seed)).broken, std::vector<std::string>{}) << seed;
-  }
+  std::map<std::string, int> counts;
+  for (const auto seed : seeds) play_histories_of(seed, counts);
+}
+
+TEST(Oracle, NoYesAtAFirstLookByCountsFromBeforeAReturn) { expect_sound({701'492'900}); }
+TEST(Oracle, NoPlanFromDescriptorsCachedBeforeAReturn) { expect_sound({845'029'700}); }
+TEST(Oracle, NoPassBesideAShortCutOfSomebodyElse) {
+  expect_sound({701'492'634, 845'026'397, 3'148'467'843});
+}
+TEST(Oracle, ANodeIsNotSuspectForLongerWhenTheClockIsSetBack) { expect_sound({845'029'890}); }
+TEST(Oracle, TheStatusIsReadSoonAfterAnOutage) { expect_sound({701'489'438}); }
+TEST(Oracle, AHeadlineCountsNoNodeAsLostThatOnlyAwaitsItsProof) {
+  expect_sound({845'024'894, 845'029'543, 845'032'835, 1'596'944'342, 1'596'944'731, 3'148'461'836,
+                3'148'465'976});
 }
 
 TEST(Oracle, NoPassWhileANodeThatSomebodyElseHasCutOffStillAnswers) { expect_sound({1100, 1212}); }

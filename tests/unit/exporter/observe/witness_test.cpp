@@ -61,6 +61,12 @@ TEST_F(WitnessTest, WithoutOneANodeThatReportsItselfNotLiveIsNotCountedAsUp) {
   auto process = *cluster.readings.process->part;
   process.probes[0].ready = process.probes[1].ready = false;
   cluster.readings.process->part = std::make_shared<const sources::ProcessPart>(process);
+  EXPECT_EQ(cluster.assemble().nodes[0].up, true) << "its record holds, so it is only not ready";
+  for (auto* reading : {&cluster.readings.gossip, &cluster.readings.second_gossip}) {
+    auto view = *(*reading)->part;
+    view.rows[0].expires_at = view.rows[1].expires_at = view.database_now;
+    (*reading)->part = std::make_shared<const sources::GossipView>(view);
+  }
   const auto snapshot = cluster.assemble();
   EXPECT_EQ(snapshot.nodes[0].up, std::nullopt);
   EXPECT_EQ(snapshot.verdict.state, VerdictState::settling);

@@ -114,13 +114,13 @@ TEST_F(Tier, ThreeFailuresInARowOpenTheBreakerAndItsPauseGrows) {
     EXPECT_EQ(tier.off(), "") << "it was asked";
   }
   EXPECT_FALSE(read());
-  EXPECT_THAT(tier.off(), HasSubstr("left alone for 30 s after 3 failures in a row"));
+  EXPECT_THAT(tier.off(), HasSubstr("left alone for 15 s after 3 failures in a row"));
   EXPECT_EQ(inner.reads, 3);
   clock.advance(Breaker::kPause);
   EXPECT_FALSE(read());
   EXPECT_EQ(inner.reads, 4) << "one try";
   EXPECT_FALSE(read());
-  EXPECT_THAT(tier.off(), HasSubstr("60 s"));
+  EXPECT_THAT(tier.off(), HasSubstr("30 s"));
   clock.advance(Breaker::kPauseMax);
   inner.error.reset();
   EXPECT_TRUE(read());
