@@ -56,7 +56,7 @@ services:
     command: [start, --insecure, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
               "--advertise-addr=crdb-1:26257", "--join=crdb-1:26257,crdb-2:26257,crdb-3:26257",
               "--locality=region=eu,zone=a", --cache=128MiB, --max-sql-memory=128MiB]
-    volumes: ["crdb-1-v25.4:/cockroach/cockroach-data"]
+    volumes: ["${FAULTLINE_DISKS:-}crdb-1-v25.4:/cockroach/cockroach-data"]
 
   crdb-2:
     <<: *node
@@ -65,7 +65,7 @@ services:
     command: [start, --insecure, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
               "--advertise-addr=crdb-2:26257", "--join=crdb-1:26257,crdb-2:26257,crdb-3:26257",
               "--locality=region=eu,zone=b", --cache=128MiB, --max-sql-memory=128MiB]
-    volumes: ["crdb-2-v25.4:/cockroach/cockroach-data"]
+    volumes: ["${FAULTLINE_DISKS:-}crdb-2-v25.4:/cockroach/cockroach-data"]
 
   crdb-3:
     <<: *node
@@ -74,7 +74,7 @@ services:
     command: [start, --insecure, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
               "--advertise-addr=crdb-3:26257", "--join=crdb-1:26257,crdb-2:26257,crdb-3:26257",
               "--locality=region=eu,zone=c", --cache=128MiB, --max-sql-memory=128MiB]
-    volumes: ["crdb-3-v25.4:/cockroach/cockroach-data"]
+    volumes: ["${FAULTLINE_DISKS:-}crdb-3-v25.4:/cockroach/cockroach-data"]
 
   # With five nodes, CockroachDB can replace the replicas of a dead node.
   crdb-4:
@@ -85,7 +85,7 @@ services:
     command: [start, --insecure, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
               "--advertise-addr=crdb-4:26257", "--join=crdb-1:26257,crdb-2:26257,crdb-3:26257",
               "--locality=region=us,zone=a", --cache=128MiB, --max-sql-memory=128MiB]
-    volumes: ["crdb-4-v25.4:/cockroach/cockroach-data"]
+    volumes: ["${FAULTLINE_DISKS:-}crdb-4-v25.4:/cockroach/cockroach-data"]
 
   crdb-5:
     <<: *node
@@ -95,7 +95,7 @@ services:
     command: [start, --insecure, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
               "--advertise-addr=crdb-5:26257", "--join=crdb-1:26257,crdb-2:26257,crdb-3:26257",
               "--locality=region=us,zone=b", --cache=128MiB, --max-sql-memory=128MiB]
-    volumes: ["crdb-5-v25.4:/cockroach/cockroach-data"]
+    volumes: ["${FAULTLINE_DISKS:-}crdb-5-v25.4:/cockroach/cockroach-data"]
 
   # With a second disk, where it writes its log while the first one hangs: compare a stall of this node with one of crdb-2.
   crdb-wal:
@@ -110,7 +110,7 @@ services:
               "--locality=region=eu,zone=d", --cache=128MiB, --max-sql-memory=128MiB]
     environment: {COCKROACH_ENGINE_MAX_SYNC_DURATION_DEFAULT: 40s}  # As CockroachDB's documentation recommends with WAL failover.
     volumes:
-      - crdb-wal-v25.4:/cockroach/cockroach-data
+      - ${FAULTLINE_DISKS:-}crdb-wal-v25.4:/cockroach/cockroach-data
       - ${FAULTLINE_SECOND_DISK:-/dev/shm/faultline-second-disk}/v25.4:/cockroach/second-disk
 
   # Runs once. Also succeeds if the cluster is already initialized.

@@ -1,6 +1,7 @@
 # Three CockroachDB nodes, with the names, ports and flags of CockroachDB's own tutorial for Docker.
 # It knows nothing of Faultline: no labels. With Docker Desktop and rootless Docker, Faultline
-# reaches the nodes through their published ports. See docs/UP.md.
+# reaches the nodes through their published ports. See docs/UP.md. With FAULTLINE_DISKS=/mnt/ their
+# stores are /mnt/roach1 and so on, where docs/FAULTS.md mounts disks that can be stalled.
 #
 #   docker compose -f compose/tutorial.yml up -d
 #   faultline up --containers 'roach*'
@@ -19,7 +20,7 @@ services:
       --advertise-addr=roach1:26357 --listen-addr=roach1:26357
       --sql-addr=roach1:26257 --http-addr=roach1:8080
     ports: ["127.0.0.1:${ROACH_PORT:-26257}:26257", "127.0.0.1:${ROACH_HTTP_PORT:-8080}:8080"]
-    volumes: ["${ROACH1_STORE:-roach1}:/cockroach/cockroach-data"]
+    volumes: ["${FAULTLINE_DISKS:-}roach1:/cockroach/cockroach-data"]
 
   roach2:
     <<: *node
@@ -30,7 +31,7 @@ services:
       --advertise-addr=roach2:26357 --listen-addr=roach2:26357
       --sql-addr=roach2:26258 --http-addr=roach2:8081
     ports: ["127.0.0.1:${ROACH2_PORT:-26258}:26258", "127.0.0.1:${ROACH2_HTTP_PORT:-8081}:8081"]
-    volumes: ["${ROACH2_STORE:-roach2}:/cockroach/cockroach-data"]
+    volumes: ["${FAULTLINE_DISKS:-}roach2:/cockroach/cockroach-data"]
 
   roach3:
     <<: *node
@@ -41,7 +42,7 @@ services:
       --advertise-addr=roach3:26357 --listen-addr=roach3:26357
       --sql-addr=roach3:26259 --http-addr=roach3:8082
     ports: ["127.0.0.1:${ROACH3_PORT:-26259}:26259", "127.0.0.1:${ROACH3_HTTP_PORT:-8082}:8082"]
-    volumes: ["${ROACH3_STORE:-roach3}:/cockroach/cockroach-data"]
+    volumes: ["${FAULTLINE_DISKS:-}roach3:/cockroach/cockroach-data"]
 
   # Runs once. Also succeeds if the cluster is already initialized.
   init:

@@ -3,6 +3,7 @@
 #
 # Watch: after 3 s nothing has changed. After 10 s other nodes hold its leases. After 20 s the node has ended itself.
 # Learn: CockroachDB tolerates a short stall, and prefers a dead node to one with a disk that hangs.
+# In Docker, the store needs a disk of its own: see docs/FAULTS.md.
 title: A disk that stalls for 3, 10 and 25 seconds
 
 steady-state:

@@ -108,7 +108,7 @@ jobs:
 
   debian-13:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 150
     container:
       image: debian:bookworm
       options: --privileged --init
@@ -126,6 +126,8 @@ jobs:
           generate-run-shell: false
       - run: make debian-13
       - run: make installations
+      - run: make current-linux
+        if: github.event_name != 'pull_request'
 
   # The official image: the oldest and the newest release line that we claim, and compose's default. It takes hours, so it
   # does not run for pull requests.

@@ -11,6 +11,7 @@ from support import wire
 from support.cluster import BIN, HOST, Daemon, free_ports, until
 
 API = "/api/chaos/v1"
+IMAGE = os.environ.get("FAULTLINE_TEST_IMAGE", "debian:bookworm-slim")
 # It only sleeps, but has the flags of a node, from which chaosd reads its ports and its store.
 NODE = ("perl", "-esleep", "start", "--insecure", "--store=/data")
 BESIDE = " ".join(NODE) + " & "  # Begins a script that acts for such a node.
@@ -56,7 +57,7 @@ class Bench:
         labels = ["--label", f"{self.label}=true"] if opted_in else []
         network = [] if "--network" in extra else ["--network", "none"]  # A network takes longer to set up than a container.
         # --init: a sleep that is process 1 would not hear SIGTERM.
-        docker("run", "-d", "--init", "--name", full, *labels, *network, *extra, "debian:bookworm-slim",
+        docker("run", "-d", "--init", "--name", full, *labels, *network, *extra, IMAGE,
                *(command or NODE))
         self.names.append(full)
         return full

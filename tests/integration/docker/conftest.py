@@ -31,7 +31,8 @@ def engine():
     host = began.stdout.strip().splitlines()[-1]
     before = os.environ.get("DOCKER_HOST")
     os.environ["DOCKER_HOST"] = host
-    subprocess.run([ROOT / "tools/base_image"], check=True)
+    if "FAULTLINE_TEST_IMAGE" not in os.environ:
+        subprocess.run([ROOT / "tools/base_image"], check=True)
     yield host
     if host != before:
         # Stops only what was started in this folder; another Engine is not touched.

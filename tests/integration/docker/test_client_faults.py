@@ -186,7 +186,7 @@ def test_a_reset_reaches_idle_and_waiting_clients_and_their_server(shop, way):
             assert select.select([link], [], [], 60)[0] and not works(link)
         until(lambda: shop.sessions() == 1, 60, "the server has ended both sessions")
         with contextlib.closing(shop.connect(way)) as new:
-            assert shop.end(fault) == {"connections": 2, "commits": 0} and works(new)
+            assert shop.end(fault)["connections"] == 2 and works(new)
     assert shop.ask("SELECT count(*) FROM payments") == 0
 
 
@@ -210,20 +210,27 @@ def test_a_silent_connection_is_not_closed_and_goes_on_afterwards(shop, way):
             assert works(new)
         time.sleep(1)
         assert not select.select([link], [], [], 0)[0]
-        assert shop.end(fault) == {"connections": 1, "commits": 0}
+        assert shop.end(fault) == {"connections": 1, "commits": 0, "applications": ["(unnamed)"]}
         assert link.recv(1) == b"I"
 
 
 @pytest.mark.parametrize("victim", ["chaosd", "helper"])
-def test_ambiguous_commits_end_when_what_holds_them_dies(shop, victim):
-    fault = shop.bench.inject("client.ambiguous", shop.name, 8, percent=100)
-    until(lambda: netns.fingerprint(shop.name) != shop.before, 60, "its rules are there")
+@pytest.mark.parametrize("kind", ["client.ambiguous", "client.reset", "client.silence"])
+def test_a_fault_of_clients_ends_when_what_holds_it_dies(shop, kind, victim):
+    more = {"client.ambiguous": {"percent": 100}, "client.reset": {"every_s": 1}}.get(kind, {})
+    earlier = shop.connect(tcp_user_timeout=500)
+    fault = shop.bench.inject(kind, shop.name, 15 if victim == "chaosd" else 600, **more)
+    shop.bench.await_fault(fault, "active")
+    assert not works(earlier)
+    if kind == "client.ambiguous":
+        with pytest.raises(psycopg2.OperationalError):
+            shop.connect().cursor().execute("INSERT INTO payments VALUES (1)")
+        assert shop.ask("SELECT count(*) FROM payments") == 1
     if victim == "chaosd":
         os.kill(shop.bench.chaosd.process.pid, signal.SIGKILL)
     else:
-        shop.bench.await_fault(fault, "active")
         docker("kill", shop.bench.holder())
-    until(lambda: netns.fingerprint(shop.name) == shop.before, 60, "its rules are gone")
+    until(lambda: netns.fingerprint(shop.name) == shop.before, 60, "its rules are gone", every=0.5)
     shop.connect().cursor().execute("INSERT INTO payments VALUES (1)")
     if victim == "chaosd":
         shop.bench.chaosd.kill()
@@ -232,7 +239,26 @@ def test_ambiguous_commits_end_when_what_holds_them_dies(shop, victim):
         assert "may have hit more" in shop.bench.await_fault(fault, "reverted")["degraded"]
 
 
-def test_with_tls_only_ambiguous_commits_are_refused(shop):
+def test_our_own_connections_do_not_count_where_a_proxy_removes_their_mark(shop):
+    ours = {"way": "published", "application_name": "faultline-exporter"}
+    for clients, counted in (([ours], 0), ([ours, {**ours, "application_name": "a shop"}], 1)):
+        before = [shop.connect(**one) for one in clients]
+        fault = shop.inject("client.reset")
+        assert not any(map(works, before))
+        for one in clients:
+            shop.connect(**one).close()
+        hits = shop.end(fault)
+        assert (hits["connections"], hits["unread"]) == (counted, 1)
+        assert hits.get("applications", []) == ["a shop"] * counted
+
+
+def test_a_parameter_of_the_proxy_is_refused(shop):
+    order = {"kind": "client.ambiguous", "target": shop.name, "duration_s": 9, "percent": 5}
+    refused = shop.bench.call("/faults", method="POST", json_body={**order, "count": 1})
+    assert refused.status == 422 and "`faultline proxy`" in refused.text
+
+
+def test_with_optional_tls_plain_commits_are_hit_and_the_others_are_reported(shop):
     files = "-keyout /tmp/data/server.key -out /tmp/data/server.crt"
     docker(
         "exec",
@@ -242,9 +268,17 @@ def test_with_tls_only_ambiguous_commits_are_refused(shop):
     shop.ask("ALTER SYSTEM SET ssl = on")
     shop.ask("SELECT pg_reload_conf()")
     until(lambda: shop.ask("SHOW ssl") == "on", 60, "the server offers TLS")
+    fault = shop.inject("client.ambiguous", percent=100)
+    shop.connect(sslmode="require").cursor().execute("INSERT INTO payments VALUES (1)")
+    with pytest.raises(psycopg2.OperationalError):
+        shop.connect(sslmode="disable", application_name="shop").cursor().execute(
+            "DELETE FROM payments"
+        )
+    assert shop.end(fault) == {
+        "connections": 1,
+        "commits": 1,
+        "unread": 1,
+        "applications": ["shop"],
+    }
     link = shop.connect(sslmode="require")
-    order = {"kind": "client.ambiguous", "target": shop.name, "duration_s": 60, "percent": 5}
-    for route in ("/plans", "/faults"):
-        refused = shop.bench.call(route, method="POST", json_body=order)
-        assert refused.status == 501 and "it offers TLS" in refused.json["detail"]
     assert shop.end(shop.inject("client.reset"))["connections"] == 1 and not works(link)

@@ -14,11 +14,24 @@ from compose_stack import PREFIX, PROJECT, Stack
 from support import wire
 from support.cluster import BUILD, ROOT, until
 from support.licence_checks import COMPILED_IN, IN_THE_PAGE, check_licences, unpacked
+from test_disk_faults import SmallDisk
 
 
 @pytest.fixture(scope="module")
-def stack(engine, images):
+def disks(tmp_path_factory):
+    """The value of FAULTLINE_DISKS. Only the scenarios need stores that can be stalled."""
+    folder = tmp_path_factory.mktemp("disks")
+    nodes = range(1, 6) if os.environ.get("FAULTLINE_SCENARIOS") == "all" else ()
+    with contextlib.ExitStack() as undo:
+        for node in nodes:
+            undo.callback(SmallDisk(folder, f"crdb-{node}-v25.4", 8192).mount().close)
+        yield f"{folder}/" if nodes else ""
+
+
+@pytest.fixture(scope="module")
+def stack(engine, images, disks):
     stack = Stack(engine, images)
+    stack.environment["FAULTLINE_DISKS"] = disks
     stack.down()
     try:
         stack.up()
@@ -196,7 +209,7 @@ def test_the_keys_of_the_secure_cluster_are_only_their_owners_and_in_no_log(stac
 @pytest.mark.parametrize("name", ["isolate-one-node", "cut-off-minority", "slow-node", "stalled-disk", "adversity"])
 def test_a_scenario_that_needs_docker_runs_to_its_end(stack, name, tmp_path):
     stack.up("five")
-    done = subprocess.run([BUILD / "bin/faultline", "run", ROOT / f"scenarios/{name}.yaml", "--steady-timeout=3m", "--output=json"],
+    done = subprocess.run([BUILD / "bin/faultline", "run", ROOT / f"scenarios/{name}.yaml", "--steady-timeout=3m", "--output=json", "--yes"],
                           env={**os.environ, "HOME": str(tmp_path), "FAULTLINE_EXPORTER": stack.url, "FAULTLINE_CHAOSD": stack.url},
                           stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=1800)
     # What such a fault costs depends on where the replicas are; what was acknowledged must be there.

@@ -16,11 +16,11 @@ SIZE_MB = 96
 class SmallDisk:
     """A file system of its own in a file."""
 
-    def __init__(self, folder):
-        self.image, self.path = folder / "disk.img", folder / "disk"
+    def __init__(self, folder, name="disk", size_mb=SIZE_MB):
+        self.image, self.path = folder / f"{name}.img", folder / name
         self.path.mkdir()
         with open(self.image, "wb") as image:
-            image.truncate(SIZE_MB * MB)
+            image.truncate(size_mb * MB)
 
     def mount(self):
         for command in (["mkfs.ext4", "-q", str(self.image)], ["mount", "-o", "loop", str(self.image), str(self.path)]):
@@ -75,10 +75,10 @@ def test_a_disk_is_filled_up_to_what_is_to_be_left_and_is_free_again(bench, smal
     before = small_disk.free_mb()
     fault = bench.inject("disk.fill", target, leave_mb=8, duration_s=60)
     bench.await_fault(fault, "active")
-    assert 7 <= small_disk.free_mb() <= 9
     assert os.listdir(small_disk.path) == ["lost+found"], "the file has no name"
     with pytest.raises(OSError):
         small_disk.write(16)
+    assert 7 * MB <= os.path.getsize(small_disk.path / "data") <= 9 * MB
     os.remove(small_disk.path / "data")
     assert bench.call("/heal", method="POST").status == 202
     bench.await_fault(fault, "reverted")

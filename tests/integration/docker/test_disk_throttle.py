@@ -36,8 +36,8 @@ def begin(bench, disk, *extra, command=()):
     target = bench.container("target", "-v", f"{disk.path}:/data", *extra, command=command)
     bench.start_chaosd()
     bench.await_targets(target)
-    said = until(lambda: (one := bench.capabilities().get("disk.stall", {})).get("reason") != "" and bench.probed() and one, 30,
-                 "the helper was probed")
+    until(bench.probed, 30, "the helper was probed")
+    said = bench.capabilities()["disk.stall"]
     if said["support"] == "unsupported":
         pytest.skip(said["reason"])
     return target
@@ -69,6 +69,7 @@ def test_the_capabilities_say_what_a_limit_is_not_for(bench, small_disk):  # noq
         if pathlib.Path("/sys/fs/cgroup/cgroup.controllers").exists():
             assert said["support"] == "supported", said
         else:
+            said = until(lambda kind=kind: (one := bench.capabilities()[kind])["reason"] and one, 30, "the probe's answer is in")
             assert said["support"] == "degraded" and "later in the background" in said["reason"], said
 
 
@@ -214,9 +215,10 @@ def test_a_store_without_a_disk_is_refused_with_the_reason(bench):
     try:
         memory = bench.container("memory", "-v", f"{folder}:/data")
         without = bench.container("without")
+        shared = bench.container("shared", "-v", "/data")
         bench.start_chaosd()
-        bench.await_targets(memory, without)
-        for target, why in ((memory, "without a disk of its own"), (without, "give it a volume")):
+        bench.await_targets(memory, without, shared)
+        for target, why in ((memory, "without a disk of its own"), (without, "give it a volume"), (shared, "a disk of its own")):
             refused = bench.call("/faults", method="POST", json_body={"kind": "disk.stall", "target": target, "duration_s": 60})
             assert refused.status == 501 and why in refused.json["detail"]
         assert bench.call("/faults").json["faults"] == []

@@ -247,7 +247,7 @@ def test_a_fault_of_clients_hits_the_application_and_neither_nodes_nor_faultline
             link.cursor().execute("SELECT 1")
     heal(up)
     ended = wire.call(f"{up.url}/api/chaos/v1/faults/{fault['id']}").json
-    assert ended["hits"] == {"connections": 1, "commits": 0}
+    assert (ended["hits"]["connections"], ended["hits"]["unread"]) == (1, 1)
 
 
 def limited_devices(name):
@@ -259,7 +259,7 @@ def limited_devices(name):
 def test_a_disk_fault_touches_the_disk_of_the_store_and_no_other(up, disks, way):
     own, other = disks[way.name], disks["other"]
     inject(up, "disk.fill", way, "--for=10m", "--set=leave_mb=30")
-    assert own.free_mb() <= 31 and other.free_mb() > 60
+    assert own.free_mb() <= 31 + 2 and other.free_mb() > 60  # ext4 keeps 2 MB from every file.
     heal(up)
     assert own.free_mb() > 60
     device = pathlib.Path(own.path).stat().st_dev

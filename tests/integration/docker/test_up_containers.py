@@ -169,6 +169,22 @@ def test_a_second_command_to_a_partition_with_a_report_that_survives_a_restart(l
     assert "Building the image" not in again.said()
 
 
+@pytest.mark.soak
+def test_through_a_published_port_only_a_real_application_passes(launch, tmp_path):
+    [published] = inspect(ONE)["NetworkSettings"]["Ports"]["26257/tcp"]
+    url = f"--url=postgresql://root@localhost:{published['HostPort']}/defaultdb?sslmode=disable"
+    up = launch(PATTERN, url, "--yes").start()
+    await_healthy(up)
+    asleep = tmp_path / "asleep.yaml"
+    fault = {"kind": "client.reset", "target": ONE, "duration_s": 10}
+    scenario = {"title": "Nobody", "workload": {"command": ["sleep", "600"]}}
+    asleep.write_text(yaml.safe_dump({**scenario, "method": [{"faults": [fault]}]}))
+    done = up.run(FAULTLINE, "run", asleep, url, "--allow-commands", seconds=600)
+    assert done.returncode == 3 and "was seen to hit a client" in done.stdout, done
+    careful = ROOT / "examples/payments/careful.yaml"
+    assert "Passed" in command(up, "run", careful, url, "--allow-commands", seconds=600)
+
+
 def test_no_other_container_is_touched_and_the_next_start_reverts(launch, image):
     up = launch(f"--containers={PROJECT}-roach[234]", "--yes").start()
     await_healthy(up, [TWO, THREE])
