@@ -18,6 +18,8 @@ constexpr milliseconds kWindow = 500ms;
 constexpr milliseconds kStallWindow = 200ms;  // A disk that stalls lets nothing through at all.
 constexpr int kFreeTries = 3;  // A disk with others to serve may be slow for a moment.
 constexpr milliseconds kLetOut = 2s;
+/// What an earlier limit left unused can still pass in the kernel's first slices after a change.
+constexpr milliseconds kCreditLasts = 400ms;
 
 /// What goes through a limit in one window, in times of `each`.
 std::int64_t in_window(std::int64_t per_second, std::int64_t each) {
@@ -132,7 +134,11 @@ class ThrottleHeld final : public Held {
     bool all = true;
     for (const auto& way : ways_) {
       const auto window = way.allowed == 0 ? kStallWindow : kWindow;
-      const auto done = trial_->run(cgroup, way.task, window);
+      const auto credit_ends = std::chrono::steady_clock::now() + kCreditLasts;
+      auto done = trial_->run(cgroup, way.task, window);
+      while (done && *done > way.allowed && trial_->ended(0ms) &&
+             std::chrono::steady_clock::now() < credit_ends)
+        done = trial_->run(cgroup, way.task, window);
       if (!done) return done.error();
       all = all && way.gets_on && *done <= way.allowed;
       if (auto out = let_out(cgroup); !out) return out;

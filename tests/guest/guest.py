@@ -43,7 +43,9 @@ class UsersBench(NetBench):
     def container(self, name, *extra, **more):
         made = super().container(name, *extra, **more)
         if more.get("opted_in", True):
-            until(lambda: self.targets().get(made, {}).get("state") == "running", 60, "it is listed")
+            until(
+                lambda: self.targets().get(made, {}).get("state") == "running", 60, "it is listed"
+            )
         return made
 
     def call(self, path, **options):

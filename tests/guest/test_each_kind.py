@@ -76,8 +76,14 @@ def test_a_fault_with_a_helper_has_its_size_and_ends(bench, pair, row, killed):
     if kind == "net.partition":
         more = {"peers": [pair.two]}
 
+    def is_free():
+        # The end of a relay closes the connection that is being measured.
+        with contextlib.suppress(ConnectionError, AssertionError):
+            return free_least <= measure(pair) <= free_most
+        return False
+
     def await_end():
-        until(lambda: free_least <= measure(pair) <= free_most, 60, "its effect has gone", every=1)
+        until(is_free, 60, "its effect has gone", every=1)
 
     with bench.during(kind, pair.one, 15 if killed == "chaosd" else 300, **more) as fault:
         assert least <= measure(pair) <= most
