@@ -6,6 +6,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
+#include "common/cluster/timings.hpp"
 #include "exporter/safety/conditions.hpp"
 
 namespace faultline::questions {
@@ -95,6 +96,13 @@ class Losses {
                      : tally.is_vague         ? AdviceAnswer::unknown
                                               : AdviceAnswer::yes;
     return std::move(found);
+  }
+
+  [[nodiscard]] bool any_is_weak() const {
+    for (std::size_t index = 0; index < groups_.size(); ++index) {
+      if (is_weak(index)) return true;
+    }
+    return false;
   }
 
  private:
@@ -268,20 +276,14 @@ std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis, const std::s
   return databases;
 }
 
-}  // namespace
-
-AdviceAnswer all_survive(const std::vector<DatabaseSurvival>& databases, SurvivalLevel level) {
-  const auto any = [&](AdviceAnswer answer) {
-    return std::ranges::any_of(databases,
-                               [&](const auto& one) { return one.at(level).survives == answer; });
-  };
-  if (any(AdviceAnswer::no)) return AdviceAnswer::no;
-  return databases.empty() || any(AdviceAnswer::unknown) ? AdviceAnswer::unknown
-                                                         : AdviceAnswer::yes;
+bool has_weak_range(const ImpactBasis& basis, SurvivalLevel level) {
+  if (basis.placement == nullptr) return false;
+  const observe::Seating seating{basis.placement->groups, basis.stores};
+  return Losses{basis, seating, seating.attendance(up_nodes(basis)), level}.any_is_weak();
 }
 
-Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& question,
-                          const api::SurvivalRequest& goal, WallTime now) {
+Result<Survival> weigh_survival(const ImpactBasis& basis, const ImpactQuestion& question,
+                                const api::SurvivalRequest& goal, WallTime now) {
   Survival found;
   found.require = goal.require;
   const auto list = begin_advice(found, basis, question, now);
@@ -306,6 +308,30 @@ Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& questi
       found.databases.clear();
   }
   return found;
+}
+
+}  // namespace
+
+AdviceAnswer all_survive(const std::vector<DatabaseSurvival>& databases, SurvivalLevel level) {
+  const auto any = [&](AdviceAnswer answer) {
+    return std::ranges::any_of(databases,
+                               [&](const auto& one) { return one.at(level).survives == answer; });
+  };
+  if (any(AdviceAnswer::no)) return AdviceAnswer::no;
+  return databases.empty() || any(AdviceAnswer::unknown) ? AdviceAnswer::unknown
+                                                         : AdviceAnswer::yes;
+}
+
+Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& question,
+                          const api::SurvivalRequest& goal, WallTime now) {
+  auto found = weigh_survival(basis, question, goal, now);
+  if (!found || !found->pending || !goal.require || !has_weak_range(basis, *goal.require))
+    return found;
+  // Renewals can only show that fewer nodes are live, so a no need not wait for them.
+  auto at_once = question;
+  at_once.renewed_within = timings::kRecordHoldsMax;
+  auto early = weigh_survival(basis, at_once, goal, now);
+  return early && early->answer == AdviceAnswer::no ? early : found;
 }
 
 std::vector<DatabaseSurvival> SurvivalGauges::now(const ImpactBasis* basis, WallTime now) {

@@ -66,6 +66,25 @@ TEST(Survival, EachDatabaseHasItsOwnAndNamesTheRangesThatFail) {
               HasSubstr("bank, logs, shop and system"));
 }
 
+TEST(Survival, OnlyAYesWaitsForRenewals) {
+  using namespace std::chrono_literals;
+  auto cluster = three_regions();
+  auto basis = cluster.basis();
+  ImpactQuestion question;
+  question.asked = SteadyTime{1h};
+  for (auto& node : basis.nodes) {
+    node.alive_at = question.asked;
+    node.renewed_at = question.asked - 2s;
+  }
+  const auto ask = [&](const std::string& database) {
+    return survival(basis, question, {SurvivalLevel::zone, {database}}, LaidOut::kNow).value();
+  };
+  EXPECT_EQ(ask("shop").answer, AdviceAnswer::no);
+  EXPECT_FALSE(ask("shop").pending);
+  EXPECT_EQ(ask("bank").answer, AdviceAnswer::unknown);
+  EXPECT_TRUE(ask("bank").pending);
+}
+
 TEST(Survival, DuringAnOutageAGoalIsMissedOrNotKnownButNeverMet) {
   auto cluster = LaidOut::in_zones(5, 5);
   test::name_tables(cluster.part, {{106, "bank.accounts"}, {107, "logs.lines"}});
