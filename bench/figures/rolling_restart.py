@@ -1,4 +1,4 @@
-"""Compares three ways to restart nine nodes in three zones, under load with lagging followers."""
+"""Compares four ways to restart nine nodes in three zones, under load with lagging followers."""
 
 import functools
 import pathlib
@@ -25,9 +25,9 @@ OPERATOR_WAITS_S = 22
 Method = Callable[[Cluster, list[str]], None]
 
 
-def with_faultline(cluster: Cluster, command: list[str]) -> None:
+def with_faultline(cluster: Cluster, command: list[str], flags: tuple[str, ...] = ()) -> None:
     url = f"--url=postgresql://root@{cluster.node(1).address}?sslmode=disable"
-    argv = [f"{BIN}/faultline", "rolling-restart", url, "--max-parallel=3", "--yes", "--", *command]
+    argv = [f"{BIN}/faultline", "rolling-restart", url, *flags, "--yes", "--", *command]
     done = subprocess.run(argv, capture_output=True, text=True, timeout=1800, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
 
@@ -80,9 +80,12 @@ def restart_new_cluster(method: Method, zones: list[str]) -> tuple[float, int]:
 def measure(build: pathlib.Path, quick: bool = False) -> list[Figure]:
     zones = ZONES[:3] if quick else ZONES
     methods: dict[str, Method] = {
-        "rolling-restart --max-parallel 3": with_faultline,
+        "rolling-restart --max-parallel 3": functools.partial(
+            with_faultline, flags=("--max-parallel=3",)
+        ),
+        "rolling-restart, one by one": with_faultline,
         "one by one, when ready": one_by_one,
-        "one by one, as the operator": functools.partial(
+        "one by one, imitating the operator": functools.partial(
             one_by_one, replicated_for_s=OPERATOR_WAITS_S
         ),
     }
@@ -90,12 +93,13 @@ def measure(build: pathlib.Path, quick: bool = False) -> list[Figure]:
     for name, method in methods.items():
         took, stalled = restart_new_cluster(method, zones)
         times.append(took)
-        goal = 0 if method is with_faultline else None
+        goal = 0 if name.startswith("rolling-restart") else None
         figures += [
             Figure(f"{name}: total", took, "s"),
             Figure(f"{name}: a range took no write", stalled, "s", goal),
         ]
     return [
         *figures,
-        Figure("rolling-restart / the operator", times[0] / times[-1], "", None if quick else 0.5),
+        Figure("three at a time / the imitation", times[0] / times[-1], "", None if quick else 0.5),
+        Figure("one at a time / the imitation", times[1] / times[-1], "", None if quick else 0.8),
     ]
