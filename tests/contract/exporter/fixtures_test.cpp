@@ -193,7 +193,7 @@ std::string render_documentation() {
       "of\n"
       "`--targets.file`, without what is about the exporter (`faultline_build_info`,\n"
       "`faultline_stream_…`, `process_…`). What other exporters call `probe_success` is "
-      "`faultline_up`.\n\n"
+      "`faultline_up`.\nchaosd has [metrics of its own](../chaosd/metrics/README.md).\n\n"
       "| Metric | Kind | Labels | What it says |\n|---|---|---|---|\n";
   for (const auto& metric : metrics::kCatalogue) {
     text += "| `" + std::string{metric.name} + "` | " + std::string{to_string(metric.kind)} +
