@@ -14,6 +14,10 @@ using nlohmann::json;
 /// As much as the kernel's counter holds, in whole pages: what an unlimited cgroup shows.
 constexpr std::int64_t kNoMemoryLimit = 9'223'372'036'854'771'712;
 constexpr std::int64_t kNoSwapLimit = -1;
+/// The kernel's own word for "no quota"; 0 would change nothing.
+constexpr std::int64_t kNoQuota = -1;
+/// Podman stores -1, but leaves the kernel's quota or sets it to 1 %. This is 1,000 CPUs or more.
+constexpr std::int64_t kBoundlessQuota = 1'000'000'000;
 
 std::int64_t number_at(const json& object, std::string_view path) {
   return wire::number_at(object, path).value_or(0);
@@ -29,8 +33,8 @@ Result<Limits> DockerLimits::read(const std::string& id, Deadline deadline) {
   // Podman computes NanoCpus from the quota, and ignores it in an update.
   const auto quota = number_at(host, "CpuQuota");
   const auto nano_cpus = quota > 0 ? 0 : std::max<std::int64_t>(number_at(host, "NanoCpus"), 0);
-  return Limits{number_at(host, "CpuPeriod"), quota, nano_cpus, number_at(host, "Memory"),
-                number_at(host, "MemorySwap")};
+  return Limits{number_at(host, "CpuPeriod"), quota == kBoundlessQuota ? kNoQuota : quota,
+                nano_cpus, number_at(host, "Memory"), number_at(host, "MemorySwap")};
 }
 
 Result<std::int64_t> DockerLimits::memory_used(const std::string& id, Deadline deadline) {
@@ -47,8 +51,7 @@ Result<std::int64_t> DockerLimits::memory_used(const std::string& id, Deadline d
 Result<Machine> DockerLimits::machine_of(const std::string& /*id*/, Deadline deadline) {
   const auto info = engine_.get("/info", deadline);
   if (!info) return info.error();
-  const bool is_podman = info->contains("BuildahVersion");
-  return Machine{number_at(*info, "NCPU"), number_at(*info, "MemTotal"), !is_podman};
+  return Machine{number_at(*info, "NCPU"), number_at(*info, "MemTotal")};
 }
 
 Status DockerLimits::update(const std::string& id, const json& limits, Deadline deadline) {
@@ -59,8 +62,13 @@ Status DockerLimits::update(const std::string& id, const json& limits, Deadline 
 
 Status DockerLimits::set_cpu(const std::string& id, const Limits& limits, Deadline deadline) {
   if (limits.nano_cpus > 0) return update(id, {{"NanoCpus", limits.nano_cpus}}, deadline);
-  // 0 would change nothing; -1 is the kernel's own word for "no quota".
-  json changed{{"CpuQuota", limits.cpu_quota_us > 0 ? limits.cpu_quota_us : -1}};
+  json changed{{"CpuQuota", limits.cpu_quota_us}};
+  if (limits.cpu_quota_us <= 0) {
+    const auto info = engine_.get("/info", deadline);
+    if (!info) return info.error();
+    const bool is_podman = info->contains("Rootless");
+    changed["CpuQuota"] = is_podman ? kBoundlessQuota : kNoQuota;
+  }
   if (limits.cpu_period_us > 0) changed["CpuPeriod"] = limits.cpu_period_us;
   return update(id, changed, deadline);
 }

@@ -172,11 +172,6 @@ Result<Limits> CpuThrottleFault::lowered(const Limits& before, LimitsControl& co
   if (machine->cpus > 0 && percent >= machine->cpus * 100) {
     return too_high("its machine has " + std::to_string(machine->cpus) + " CPUs", "percent");
   }
-  if (before.cpu_period_us > 0 && quota(before) == 0 && !machine->lifts_quota_with_period) {
-    return Error{ErrorCode::conflict,
-                 "it has --cpu-period without a quota, which Podman cannot restore; give it "
-                 "--cpu-quota too"};
-  }
   // In the form of the present limit: the Engine refuses to mix the two, and a period that was
   // never set would stay for ever.
   Limits ours = before;

@@ -27,8 +27,6 @@ struct Limits {
 struct Machine {
   std::int64_t cpus = 0;
   std::int64_t memory = 0;  ///< Bytes.
-  /// Podman turns "no quota" into 1 % of a CPU if the container has a period.
-  bool lifts_quota_with_period = true;
 };
 
 /// As one word for the journal, and back: "100000/20000/0/67108864/-1".

@@ -78,10 +78,7 @@ def test_a_rootless_engine_has_faults_and_says_which_it_lacks(rootless, disks):
     assert ("rootless Podman" in str(caveats)) == ("podman" in rootless.engine)
     check_limits(rootless, two)
     check_limits(rootless, rootless.container("limited", "--cpus=0.9", "--memory=512m"))
-    plan = rootless.plan(
-        "cpu.throttle", rootless.container("period", "--cpu-period=50000"), percent=20
-    )
-    assert ("cannot restore" in plan.text) == ("podman" in rootless.engine)
+    check_limits(rootless, rootless.container("period", "--cpu-period=50000"))
     with rootless.during("disk.fill", one, leave_mb=8):
         assert 7 <= writable_mb(disks["ext4"], 16, "nobody") <= 9
     with rootless.during("net.isolate", one):

@@ -21,17 +21,19 @@ const std::string kInSteps = R"({"Memory":1073741824,"MemorySwap":92233720368547
 /// An Engine whose kernel refuses some updates, as runc tells it.
 class LimitsTest : public ::testing::Test {
  protected:
-  FakeEngine::Answer answer() {
+  FakeEngine::Answer answer(const std::string& request) {
+    if (request.starts_with("GET ")) return {200, shown};
     updates.push_back(engine.body());
     const bool refused = std::find(refuses.begin(), refuses.end(), engine.body()) != refuses.end();
     if (!refused) return {200, R"({"Warnings":null})"};
     return {500, R"({"message":"memory.limit_in_bytes: invalid argument"})"};
   }
 
+  std::string shown = "{}";
   std::vector<std::string> refuses;
   std::vector<std::string> updates;
   net::AddressBook book;
-  FakeEngine engine{[this](const std::string&) { return answer(); }};
+  FakeEngine engine{[this](const std::string& request) { return answer(request); }};
   DockerEngine client{engine.host(), book};
   DockerLimits limits{client};
 };
@@ -89,6 +91,13 @@ TEST_F(LimitsTest, LiftingALimitOfTheCpuIsNeverWrittenAsZero) {
   EXPECT_THAT(updates,
               ElementsAre(R"({"CpuQuota":-1})", R"({"CpuQuota":20000})",
                           R"({"CpuPeriod":50000,"CpuQuota":20000})", R"({"NanoCpus":500000000})"));
+}
+
+TEST_F(LimitsTest, OnPodmanAQuotaThatNoMachineReachesStandsForNone) {
+  shown = R"({"Rootless":false,"HostConfig":{"CpuQuota":1000000000,"NanoCpus":10000000000000}})";
+  EXPECT_TRUE(limits.set_cpu(kLimited, {}, in(20s)));
+  EXPECT_THAT(updates, ElementsAre(R"({"CpuQuota":1000000000})"));
+  EXPECT_EQ(limits.read(kLimited, in(20s)).value(), (Limits{0, -1}));
 }
 
 TEST_F(LimitsTest, LimitsAreReadAsTheyAreWrittenDown) {
