@@ -135,13 +135,15 @@ class ThrottleHeld final : public Held {
     for (const auto& way : ways_) {
       const auto window = way.allowed == 0 ? kStallWindow : kWindow;
       const auto credit_ends = std::chrono::steady_clock::now() + kCreditLasts;
-      auto done = trial_->run(cgroup, way.task, window);
-      while (done && *done > way.allowed && trial_->ended(0ms) &&
-             std::chrono::steady_clock::now() < credit_ends)
-        done = trial_->run(cgroup, way.task, window);
-      if (!done) return done.error();
-      all = all && way.gets_on && *done <= way.allowed;
-      if (auto out = let_out(cgroup); !out) return out;
+      bool is_held = false;
+      for (bool may_have_credit = true; !is_held && may_have_credit;) {
+        may_have_credit = std::chrono::steady_clock::now() < credit_ends;
+        const auto done = trial_->run(cgroup, way.task, window);
+        if (!done) return done.error();
+        is_held = *done <= way.allowed;
+        if (auto out = let_out(cgroup); !out) return out;
+      }
+      all = all && way.gets_on && is_held;
     }
     shown_ = all ? static_cast<std::int64_t>(ways_.size()) : 0;
     return kDone;
