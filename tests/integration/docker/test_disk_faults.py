@@ -36,7 +36,8 @@ class SmallDisk:
     def write(self, size_mb):
         """As a database would; an OSError when there is no room."""
         with open(self.path / "data", "wb") as file:
-            file.write(b"x" * size_mb * MB)
+            for _ in range(size_mb * 16):  # The kernel takes a large write in steps of up to 2 MB.
+                file.write(b"x" * (MB // 16))
             file.flush()
             os.fsync(file.fileno())
 
