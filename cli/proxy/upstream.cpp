@@ -26,7 +26,8 @@ namespace {
 /// Returns a session setting as a part of libpq's `options`.
 std::string as_option(const std::string& name, const std::string& value) {
   std::string option = " -c ";
-  for (const char letter : name + "=" + value) {
+  const auto setting = name + "=" + value;
+  for (const char letter : setting) {
     if (letter == '\\' || std::isspace(static_cast<unsigned char>(letter)) != 0) option += '\\';
     option += letter;
   }
