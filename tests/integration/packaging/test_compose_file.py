@@ -45,7 +45,8 @@ def test_stores_are_named_after_the_release_line_and_old_ones_are_not_declared()
     [image] = {one["image"] for one in SERVICES.values() if "COCKROACH_IMAGE" in one["image"]}
     [line] = re.findall(r":(v\d+\.\d+)\.\d+}", image)
     for name, node in NODES.items():
-        assert node["volumes"][0] == f"{name}-{line}:/cockroach/cockroach-data"
+        store = node["volumes"][0].removeprefix("${FAULTLINE_DISKS:-}")
+        assert store == f"{name}-{line}:/cockroach/cockroach-data"
     assert NODES["crdb-wal"]["volumes"][1].endswith(f"/{line}:/cockroach/second-disk")
     old = yaml.safe_load((COMPOSE / "old-volumes.yml").read_text())
     assert set(old["services"]) == set(old["volumes"]) == set(NODES)
