@@ -89,7 +89,6 @@ Footing footing_of(const NodeView& node, const NodeHistory& history, const Nodes
           in_doubt, nodes.kept.contacts.at(node.id).alive_at};
 }
 
-/// The state of a node that is down is `suspect`, so its membership has to be checked too.
 void add_absences(std::vector<Absence>& all, const NodeView& node, const Readings& readings) {
   const auto* chaos = last_good(readings.containers);
   const auto state = node.liveness.state;
