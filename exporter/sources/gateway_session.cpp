@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 namespace faultline::sources {
 
@@ -45,7 +46,9 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
     return member.answering != Answering::silent || is_slow(member);
   };
   const bool is_only_one = std::count_if(members.begin(), members.end(), may_answer) == 1;
-  for (const auto& member : members) {
+  bool may_reconnect = is_only_one;
+  for (auto next = members.begin(); next != members.end();) {
+    const auto& member = *next;
     const auto now = std::chrono::steady_clock::now();
     if (now >= deadline) break;
     choose(member.sql);
@@ -76,6 +79,10 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
     // The server said no; another may say yes, but not in this read: a statement that
     // hangs on the cluster hangs everywhere, and each try costs the cluster.
     if (is_refusal(last.code)) break;
+    // Behind a load balancer, a broken connection says nothing about the next one, while the
+    // nodes' own addresses would only use up the time.
+    const bool has_broken = !opening && last.code == ErrorCode::unavailable && may_answer(member);
+    if (!has_broken || !std::exchange(may_reconnect, false)) ++next;
   }
   return last;
 }

@@ -71,6 +71,15 @@ TEST_F(Gateway, ASilentOneIsLeftForTheNextWithinOneRead) {
   EXPECT_EQ(session.gateway(), "b:1");
 }
 
+TEST_F(Gateway, TheOnlyAddressThatAnswersIsDialledOnceMoreBeforeTheSilentOnes) {
+  roster.set(members(Answering::ready, Answering::silent, Answering::silent));
+  ASSERT_TRUE(ask());
+  net.asked.clear();
+  net.broken["a:1"] = {ErrorCode::unavailable, "the connection was closed"};
+  ASSERT_TRUE(ask());
+  EXPECT_THAT(net.asked, ElementsAre("a:1", "a:1", "b:1"));
+}
+
 TEST_F(Gateway, AllSilentIsAnErrorAndTheLastOneIsTriedLast) {
   for (const auto* address : {"a:1", "b:1", "c:1"}) {
     net.broken[address] = {ErrorCode::unavailable, "refused"};
