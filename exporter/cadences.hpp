@@ -27,8 +27,9 @@ inline constexpr poll::Cadence kContainers{milliseconds{10}, milliseconds{10},
                                            milliseconds{500}, true};
 inline constexpr poll::Cadence kClusterLog{milliseconds{15'000}, milliseconds{5000},
                                            milliseconds{4000}, milliseconds{2000}};
+// While something happens, the status is read at every turn that StatusTables allows.
 inline constexpr poll::Cadence kKvStatus{.rest = milliseconds{15'000},
-                                         .fast = milliseconds{10'000},
+                                         .fast = milliseconds{500},
                                          .budget = milliseconds{5000},
                                          .retry = milliseconds{2000},
                                          .unwatched = milliseconds{30'000}};

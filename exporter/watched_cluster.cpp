@@ -44,7 +44,8 @@ observe::Observer::Wiring wiring_of(Collectors& collectors, questions::Reservati
           {&collectors.placement.pace()},
           [&collectors](bool calm) { collectors.is_calm = calm; },
           [&reservations](const observe::ImpactBasis& basis) { return reservations.follow(basis); },
-          collectors.cluster.catch_up_limit};
+          collectors.cluster.catch_up_limit,
+          &collectors.kv_status.pace()};
 }
 
 }  // namespace

@@ -226,7 +226,10 @@ Memory after_clock_step(Memory memory, milliseconds step) {
     shift(contact.container_ended_at);
   }
   memory.catch_up.links.cut_since += step;
-  for (auto& [id, evidence] : memory.catch_up.links.of_node) shift(evidence.counted_at);
+  for (auto& [id, evidence] : memory.catch_up.links.of_node) {
+    shift(evidence.counted_at);
+    evidence.since += step;
+  }
   auto& opinions = memory.opinions;
   shift(opinions.doubted_since);
   shift(opinions.native_more_since);

@@ -333,6 +333,25 @@ SteadyTime serves_until(const std::optional<poll::Reading<Part>>& reading) {
   return health.began + kLeast + (5 * time_taken(health));
 }
 
+/// Returns when the nodes will have written a status that can end a doubt, if one is awaited.
+std::optional<WallTime> next_useful_status(const CatchUpMemory& memory,
+                                           const CatchUpFindings& found, const CatchUp& catch_up,
+                                           const Readings& readings, WallTime now) {
+  if (!found.backlog.uses_status) return std::nullopt;
+  std::optional<WallTime> due;
+  if (catch_up.is_awaited() || !memory.links.cut.empty()) due = now;
+  for (const auto id : found.present) {
+    const auto gauges = gauges_of(id, readings, now);
+    if (!gauges || !gauges->is_from_status || gauges->counted_after >= memory.returned_at) continue;
+    // The second status after the return is the first whose gauges were surely counted after it.
+    const bool is_first = gauges->reported_at() >= memory.returned_at;
+    const auto second = is_first ? gauges->reported_at() + timings::kStatusWrittenEvery
+                                 : memory.returned_at + kCountArrives;
+    due = std::max(due, std::optional{second + timings::kClockOffsetMax});
+  }
+  return due;
+}
+
 void date_gauges(DoubtedFollowers& followers, const RaftBacklog& backlog, const Nodes& nodes,
                  const Readings& readings, milliseconds watched, WallTime now) {
   if (backlog.counted_after != WallTime::max()) followers.counted_after = backlog.counted_after;
@@ -390,8 +409,7 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
   }
   followers.returned_at = memory.returned_at;
   date_gauges(followers, found.backlog, nodes, readings, now - memory.watched_since, now);
-  if (found.backlog.uses_status && found.backlog.counted_after < memory.returned_at)
-    followers.status_due = memory.returned_at + kCountArrives + timings::kClockOffsetMax;
+  followers.status_due = next_useful_status(memory, found, catch_up, readings, now);
   return {std::move(followers), std::move(stalls), std::move(memory)};
 }
 

@@ -168,7 +168,8 @@ ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories, const L
   const bool lacks_a_store = std::ranges::any_of(nodes.views, [&](const NodeView& node) {
     return lacks_store(node.id, basis.placement.get(), opinions.owners);
   });
-  basis.looks = looks_of(readings, basis.underreplicated == 0 && !lacks_a_store);
+  basis.looks = looks_of(
+      readings, basis.underreplicated == 0 && !lacks_a_store && !opinions.kept.descriptors.expired);
   for (const auto& node : nodes.views) {
     const auto& history = histories.at(node.id);
     auto& footing = basis.nodes.emplace_back(footing_of(node, history, nodes, opinions, readings));
@@ -204,8 +205,9 @@ void ImpactBasis::take_followers(DoubtedFollowers found, const Readings& reading
 }
 
 bool ImpactBasis::lacks_links() const {
-  return std::ranges::any_of(
-      nodes, [](const Footing& node) { return node.up && node.links.is_in_doubt(); });
+  return std::ranges::any_of(nodes, [](const Footing& node) {
+    return node.up && (node.links.is_in_doubt() || node.links.may_be_breaking);
+  });
 }
 
 std::string doubt(const ImpactBasis& basis, bool stores_known, WallTime now) {

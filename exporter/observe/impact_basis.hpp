@@ -91,7 +91,7 @@ struct DoubtedFollowers {
   SteadyTime pages_until = SteadyTime::max();
   SteadyTime status_until = SteadyTime::max();
   bool first_pages_due = false;
-  /// By this time, every node's status will have the gauges that a returned node waits for.
+  /// Set while a doubt waits for the nodes' status. By this time, they will have written it.
   std::optional<WallTime> status_due = {};
   WallTime returned_at = {};  ///< The last return of any node.
 };
@@ -131,7 +131,7 @@ struct ImpactBasis {
   /// Takes the result of the catch-up rule. Replicas move to a node that returns, so once it has
   /// had time for that, descriptors from before serve no later question.
   void take_followers(DoubtedFollowers found, const Readings& readings, WallTime now);
-  /// Returns whether a newer count of some node's connections could allow a yes.
+  /// Returns whether a newer count of some node's connections could change an answer.
   [[nodiscard]] bool lacks_links() const;
 };
 

@@ -15,12 +15,6 @@ namespace {
 
 using Link = LinkEvidence::State;
 
-/// Returns when a node counted its connections. Unlike a store's gauges, that count is never
-/// behind.
-WallTime time_of_count(const StoreGauges& gauges) {
-  return gauges.counted_after + timings::kGaugesCountedEvery;
-}
-
 /// Returns the node's page or its status: the one that counts connections, or else the newer.
 std::optional<StoreGauges> latest_count(NodeId id, const Readings& readings, WallTime now) {
   const auto page = gauges_on_page(id, readings, now);
@@ -62,7 +56,7 @@ WallTime shows_as_down_from(const NodeView& node, const Nodes& nodes, const Read
   if (offset && node.liveness.expires_at)
     silent_since = *node.liveness.expires_at + *offset - (record_holds(node.version) / 2);
   if (const auto own = latest_count(node.id, readings, now))
-    silent_since = std::max(silent_since, time_of_count(*own));
+    silent_since = std::max(silent_since, own->reported_at());
   const auto from = silent_since + timings::kCutShowsWithin;
   const auto& contact = nodes.kept.contacts.at(node.id);
   // Behind a forwarded port, the addresses of nodes that run may refuse us too.
@@ -113,7 +107,7 @@ std::optional<Link> interpret(const NodeView& node, const StoreGauges& count, co
       peers_lost(*vars.connections_good, *vars.connections_bad, nodes.counts.expected - 1);
   if (lost == 0) return Link::whole;
   if (lost > std::ssize(down)) return Link::broken;
-  const auto shows = [&](WallTime from) { return from <= time_of_count(count); };
+  const auto shows = [&](WallTime from) { return from <= count.reported_at(); };
   return lost <= std::ranges::count_if(down, shows) ? std::optional{Link::explained} : std::nullopt;
 }
 
@@ -132,7 +126,7 @@ void follow_cuts(Links& links, const Links& before, WallTime settled_at, WallTim
   for (const auto id : links.mended) {
     const auto one = links.of_node.contains(id) ? links.of_node.at(id) : LinkEvidence{};
     links.mended_by =
-        std::max(links.mended_by, one.state == Link::whole ? std::min(*one.counted_at, now) : now);
+        std::max(links.mended_by, one.state == Link::whole ? std::min(one.since, now) : now);
   }
 }
 
@@ -166,8 +160,11 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     auto& evidence = links.of_node[node.id];
     if (before.of_node.contains(node.id)) evidence = before.of_node.at(node.id);
     if (const auto count = latest_count(node.id, readings, now)) {
-      if (const auto state = interpret(node, *count, nodes, down))
-        evidence = {*state, time_of_count(*count)};
+      if (const auto state = interpret(node, *count, nodes, down)) {
+        const auto at = count->reported_at();
+        evidence = {*state, at, state == evidence.state ? evidence.since : at,
+                    count->values->connections_bad == 1};
+      }
     }
     if (evidence.counted_at >= now - age_max && evidence.counted_at <= now + kReadMeanwhile)
       continue;

@@ -26,6 +26,9 @@ struct LinkEvidence {
   };
   State state = State::unread;
   std::optional<WallTime> counted_at = {};
+  WallTime since = {};  ///< The time of the first count that showed this state.
+  /// One connection has failed. That is no lost peer, but it is how the loss of one begins.
+  bool may_be_breaking = false;
 
   [[nodiscard]] bool is_in_doubt() const {
     return state == State::unread || state == State::broken;

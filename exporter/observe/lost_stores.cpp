@@ -13,15 +13,14 @@ namespace faultline::observe {
 
 namespace {
 
-/// Returns the stores of each node that is up and has reported them since its last start.
-std::map<NodeId, const std::vector<StoreId>*> reported_stores(const std::vector<NodeView>& nodes,
-                                                              const Readings& readings,
-                                                              WallTime now) {
-  std::map<NodeId, const std::vector<StoreId>*> reported;
+/// Returns the report of each node that is up and has listed its stores since its last start.
+std::map<NodeId, StoreGauges> reported_stores(const std::vector<NodeView>& nodes,
+                                              const Readings& readings, WallTime now) {
+  std::map<NodeId, StoreGauges> reported;
   for (const auto& node : nodes) {
     const auto gauges = is_up(node) ? gauges_of(node.id, readings, now) : std::nullopt;
     if (gauges && has_restarted(gauges->written_at, node.started_at)) continue;
-    if (gauges && !gauges->values->stores.empty()) reported[node.id] = &gauges->values->stores;
+    if (gauges && !gauges->values->stores.empty()) reported[node.id] = *gauges;
   }
   return reported;
 }
@@ -74,8 +73,10 @@ LostStores find_lost_stores(const std::vector<NodeView>& nodes, const Readings& 
     const auto known = before.find(store.id);
     if (const auto owner = owners.find(store.id); owner != owners.end()) {
       const auto has = reported.find(owner->second);
-      if (has == reported.end() || std::ranges::count(*has->second, store.id) > 0) continue;
-      lost[store.id] = {known == before.end() ? now : known->second.since, owner->second};
+      if (has == reported.end() || std::ranges::count(has->second.values->stores, store.id) > 0)
+        continue;
+      const auto since = known == before.end() ? now : known->second.since;
+      lost[store.id] = {since, owner->second, has->second.reported_at() <= since};
     } else if (const auto since = stores_fixed_since(nodes, owners, now)) {
       // Later on, an unknown store may be that of a node that gossip has not listed yet.
       const bool is_first_look = readings.placement->reads <= 1;
@@ -91,7 +92,7 @@ LostStores find_lost_stores(const std::vector<NodeView>& nodes, const Readings& 
 std::vector<MissingStore> surely_lost(const LostStores& lost, WallTime now) {
   std::vector<MissingStore> missing;
   for (const auto& [id, store] : lost) {
-    if (now - store.since >= kStoreHold) missing.push_back({id, store.node});
+    if (now - store.since >= kStoreHold && !store.is_seen_once) missing.push_back({id, store.node});
   }
   return missing;
 }

@@ -22,6 +22,7 @@ inline constexpr milliseconds kStoreHold = timings::kGaugesCountedEvery * 3 / 2;
 struct LostStore {
   WallTime since;
   std::optional<NodeId> node;  ///< Empty if the store's node is not known.
+  bool is_seen_once = false;   ///< The node has made no report after `since`.
 };
 using LostStores = std::map<StoreId, LostStore>;
 
@@ -31,7 +32,7 @@ using LostStores = std::map<StoreId, LostStore>;
                                           const Readings& readings,
                                           const std::map<StoreId, NodeId>& owners,
                                           const LostStores& before, WallTime now);
-/// Returns the stores that have been lost for at least `kStoreHold`.
+/// Returns the stores that have been lost for at least `kStoreHold`, by more than one report.
 [[nodiscard]] std::vector<MissingStore> surely_lost(const LostStores& lost, WallTime now);
 /// Returns how many stores each node has lost. Nodes for which that is not known are left out.
 [[nodiscard]] std::map<NodeId, std::int64_t> count_lost_stores(

@@ -70,7 +70,8 @@ SteadyTime Observer::step() {
   const bool copying = is_copying(memory_.pace);
   for (auto* poller : wiring_.pollers) {
     const bool follows = std::count(of_replicas.begin(), of_replicas.end(), poller) > 0;
-    poller->set_fast(fast || (copying && follows));
+    const bool is_awaited = poller == wiring_.of_status && basis.followers.status_due;
+    poller->set_fast(fast || (copying && follows) || is_awaited);
   }
 
   basis.boot = boot_;

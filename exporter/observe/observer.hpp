@@ -35,7 +35,8 @@ class Observer {
     std::function<void(bool)> set_calm = {};
     /// Called with each new state of the cluster. Returns the reservations that have not ended.
     std::function<std::vector<Reservation>(const ImpactBasis&)> follow_reservations = {};
-    milliseconds catch_up_limit{0};  ///< As in ClusterConfig.
+    milliseconds catch_up_limit{0};   ///< As in ClusterConfig.
+    poll::Pace* of_status = nullptr;  ///< Also fast while only a newer status can end a doubt.
   };
 
   /// References outlive this. `boot` names this run of the exporter; `news` wakes the thread when

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
+#include "common/cluster/timings.hpp"
 #include "exporter/observe/readings.hpp"
 
 namespace faultline::observe {
@@ -21,6 +22,12 @@ struct StoreGauges {
   WallTime counted_after;  ///< The gauges may not reflect anything after this time.
   bool is_from_status = false;
   std::optional<WallTime> written_at = {};  ///< When the status was written, by the node's clock.
+
+  /// Returns when the page or the status was made. Its list of stores and its count of connections
+  /// are from that moment, unlike the gauges of the stores.
+  [[nodiscard]] WallTime reported_at() const {
+    return counted_after + timings::kGaugesCountedEvery;
+  }
 };
 
 /// Returns the node's gauges: from the node itself if it can be reached, otherwise from the status

@@ -128,6 +128,15 @@ Result<std::vector<StoreStatus>> parse_store_status(const sql::Rows& rows) {
   return found;
 }
 
+milliseconds StatusTables::until_turn_after(const Answer& last) const {
+  const auto allowed_in =
+      std::max(milliseconds{0},
+               std::chrono::ceil<milliseconds>(last.asked_at + read_every() - clock_.steady()));
+  // A read shortly before the status is due would use up the turn of the one that is awaited.
+  const auto due_in = roster_.status_due().value_or(WallTime{}) - clock_.wall();
+  return due_in < allowed_in + read_every() ? std::max(allowed_in, due_in) : allowed_in;
+}
+
 std::shared_ptr<const StatusTables::Answer> StatusTables::read(GatewaySession& session,
                                                                Gateway gateway, Deadline deadline) {
   std::unique_lock lock(mutex_);
@@ -135,10 +144,7 @@ std::shared_ptr<const StatusTables::Answer> StatusTables::read(GatewaySession& s
     const Error late{ErrorCode::timeout, "the status of the nodes was not read in time"};
     return std::make_shared<const Answer>(Answer{clock_.steady(), late, late});
   }
-  // A read shortly before the status is due would use up the turn of the one that is awaited.
-  const auto due_in = roster_.status_due().value_or(WallTime{}) - clock_.wall();
-  const bool is_early = due_in > milliseconds{0} && due_in < read_every();
-  if (last_ && (is_early || clock_.steady() < last_->asked_at + read_every())) return last_;
+  if (last_ && until_turn_after(*last_) > milliseconds{0}) return last_;
   is_asking_ = true;
   lock.unlock();
   auto answer = std::make_shared<const Answer>(ask(session, gateway, deadline));
@@ -192,8 +198,10 @@ Result<KvStatusPart> KvStatusSource::read(Deadline deadline) {
   const auto answer = tables_.read(session_, StatusTables::Gateway::any, deadline);
   const auto kept_for = std::chrono::ceil<milliseconds>(began - answer->asked_at);
   // A read that comes any sooner would only get this answer again.
-  if (may_have_scanned(answer->nodes))
-    pause_ = std::max(pause_, tables_.read_every() - kept_for + milliseconds{10});
+  if (may_have_scanned(answer->nodes)) {
+    const auto took = std::chrono::ceil<milliseconds>(clock_.steady() - began);
+    pause_ = std::max(pause_, took + tables_.until_turn_after(*answer));
+  }
   if (!answer->nodes) return answer->nodes.error();
   auto stores = answer->stores ? parse_store_status(*answer->stores) : answer->stores.error();
   if (!stores) return stores.error();

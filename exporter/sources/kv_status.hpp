@@ -107,6 +107,8 @@ class StatusTables {
       : roster_(roster), clock_(clock), options_(options) {}
 
   [[nodiscard]] milliseconds read_every() const { return kReadEvery * options_.watchers; }
+  /// Returns how long it is from now until the read that may follow `last`.
+  [[nodiscard]] milliseconds until_turn_after(const Answer& last) const;
   /// Returns the last answer, good or bad, unless it is time for the next. Then it asks through
   /// `session`, or waits for another thread that does.
   [[nodiscard]] std::shared_ptr<const Answer> read(GatewaySession& session, Gateway gateway,

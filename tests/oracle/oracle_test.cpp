@@ -353,6 +353,19 @@ void expect_sound(std::initializer_list<std::uint64_t> seeds) {
   for (const auto seed : seeds) play_histories_of(seed, counts);
 }
 
+TEST(Oracle, AnAwaitedStatusIsReadAtEveryTurn) {
+  expect_sound({794'029'670, 794'031'950, 3'148'462'383});
+}
+TEST(Oracle, ACutEndsWithTheFirstHealthyCounts) {
+  expect_sound({794'035'392, 794'035'758, 845'030'761});
+}
+TEST(Oracle, ALoadBalancerIsDialledAgainAfterABrokenConnection) {
+  expect_sound({701'484'802, 794'034'482, 2'210'454'860});
+}
+TEST(Oracle, AQuestionHasExpiredDescriptorsReadAgain) { expect_sound({794'036'129}); }
+TEST(Oracle, AQuestionFollowsALinkThatBeginsToFail) {
+  EXPECT_EQ(play(make_cut_history(794'030'767)).broken, std::vector<std::string>{});
+}
 TEST(Oracle, NoYesAtAFirstLookByCountsFromBeforeAReturn) { expect_sound({701'492'900}); }
 TEST(Oracle, NoPlanFromDescriptorsCachedBeforeAReturn) { expect_sound({845'029'700}); }
 TEST(Oracle, NoPassBesideAShortCutOfSomebodyElse) {

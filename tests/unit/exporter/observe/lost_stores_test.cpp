@@ -48,6 +48,19 @@ TEST(LostStore, IsToldAndItsReplicasAreNotCountedAsUp) {
   EXPECT_THAT(back.verdict.sentence, Not(HasSubstr("missing")));
 }
 
+TEST(LostStore, OneReportWithoutItIsNoProofHoweverOldThatGets) {
+  ToyCluster cluster(3, 12, 3, 2);
+  cluster.watch(seconds{20});
+  cluster.lose_store(22);
+  cluster.look();
+  const auto only_report = cluster.readings.metrics;
+  cluster.advance(seconds{20});
+  cluster.poll();
+  cluster.readings.metrics = only_report;
+  EXPECT_THAT(cluster.assemble().cluster.missing_stores, testing::IsEmpty());
+  EXPECT_THAT(cluster.look().cluster.missing_stores, testing::SizeIs(1));
+}
+
 // The nodes' own gauges stay at zero: all of them live.
 TEST(LostStore, TwoOfThemCostTheirRangesTheQuorumAlthoughAllNodesLive) {
   ToyCluster cluster(3, 12, 3, 2);
