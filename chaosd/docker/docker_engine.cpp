@@ -60,6 +60,7 @@ Result<net::HttpResponse> DockerEngine::ping(Deadline deadline) {
   const auto version = answer->headers.find("api-version");
   const bool is_usable = version != answer->headers.end() && check_engine(version->second, "");
   prefix_ = is_usable ? "/v" + version->second : "";
+  kind_.reset();
   return answer;
 }
 
@@ -120,6 +121,16 @@ Result<nlohmann::json> DockerEngine::inspect(const std::string& id, Deadline dea
   const auto plain = container_id(id);
   if (!plain) return plain.error();
   return get("/containers/" + *plain + "/json", deadline);
+}
+
+Result<EngineKind> DockerEngine::kind(Deadline deadline) {
+  if (kind_) return *kind_;
+  const auto info = get("/info", deadline);
+  if (!info) return info.error();
+  // Only Podman has this field.
+  if (!info->contains("Rootless")) return kind_.emplace(EngineKind::docker);
+  return kind_.emplace(wire::is_true_at(*info, "Rootless") ? EngineKind::rootless_podman
+                                                           : EngineKind::podman);
 }
 
 }  // namespace faultline::chaos

@@ -29,6 +29,9 @@ struct HostAccess {
   bool always = false;       ///< For the watch, which asks even while the gate is closed.
 };
 
+/// The Engines that behave differently behind the same API.
+enum class EngineKind : unsigned char { docker, podman, rootless_podman };
+
 /// Requests to one Docker Engine. Paths get the API version that the Engine reports as its own.
 /// One caller at a time.
 class DockerEngine {
@@ -62,6 +65,8 @@ class DockerEngine {
   [[nodiscard]] Result<nlohmann::json> list(const std::string& target, Deadline deadline);
   /// GET /containers/{id}/json.
   [[nodiscard]] Result<nlohmann::json> inspect(const std::string& id, Deadline deadline);
+  /// Returns which Engine this is. It is asked only once after each ping.
+  [[nodiscard]] Result<EngineKind> kind(Deadline deadline);
 
  private:
   /// Through the gate, if there is one.
@@ -73,6 +78,7 @@ class DockerEngine {
   HostAccess access_;
   net::HttpClient http_;
   std::optional<std::string> prefix_;  ///< "/v1.41"; "" if the Engine reports no version.
+  std::optional<EngineKind> kind_;
 };
 
 }  // namespace faultline::chaos

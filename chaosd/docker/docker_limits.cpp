@@ -64,10 +64,9 @@ Status DockerLimits::set_cpu(const std::string& id, const Limits& limits, Deadli
   if (limits.nano_cpus > 0) return update(id, {{"NanoCpus", limits.nano_cpus}}, deadline);
   json changed{{"CpuQuota", limits.cpu_quota_us}};
   if (limits.cpu_quota_us <= 0) {
-    const auto info = engine_.get("/info", deadline);
-    if (!info) return info.error();
-    const bool is_podman = info->contains("Rootless");
-    changed["CpuQuota"] = is_podman ? kBoundlessQuota : kNoQuota;
+    const auto kind = engine_.kind(deadline);
+    if (!kind) return kind.error();
+    changed["CpuQuota"] = *kind == EngineKind::docker ? kNoQuota : kBoundlessQuota;
   }
   if (limits.cpu_period_us > 0) changed["CpuPeriod"] = limits.cpu_period_us;
   return update(id, changed, deadline);

@@ -247,10 +247,9 @@ Result<TargetInfo> DockerRuntime::examine(const std::string& id, Deadline deadli
   }
   add_surroundings(*target, *inspected, known.node.command, places, *running);
   if (target->published == Publishing::from_outside) {
-    const auto info = engine_.get("/info", deadline);
-    if (!info) return info.error();
-    // Only Podman has this field.
-    if (wire::is_true_at(*info, "Rootless")) target->published = Publishing::from_inside;
+    const auto kind = engine_.kind(deadline);
+    if (!kind) return kind.error();
+    if (*kind == EngineKind::rootless_podman) target->published = Publishing::from_inside;
   }
   return target;
 }

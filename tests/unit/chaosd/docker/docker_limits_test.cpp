@@ -98,6 +98,8 @@ TEST_F(LimitsTest, OnPodmanAQuotaThatNoMachineReachesStandsForNone) {
   EXPECT_TRUE(limits.set_cpu(kLimited, {}, in(20s)));
   EXPECT_THAT(updates, ElementsAre(R"({"CpuQuota":1000000000})"));
   EXPECT_EQ(limits.read(kLimited, in(20s)).value(), (Limits{0, -1}));
+  shown = "unreadable";
+  EXPECT_TRUE(limits.set_cpu(kLimited, {}, in(20s))) << "the Engine is asked only once what it is";
 }
 
 TEST_F(LimitsTest, LimitsAreReadAsTheyAreWrittenDown) {
