@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/base/result.hpp"
+#include "common/cluster/names.hpp"
 
 namespace faultline::stream {
 
@@ -22,6 +23,14 @@ class Query {
   /// The same as a whole number within the limits; `fallback` when absent.
   [[nodiscard]] std::int64_t number(const std::string& name, std::int64_t fallback,
                                     std::int64_t least, std::int64_t most);
+  /// The same as one of the names of `Enum`; empty when absent.
+  template <class Enum>
+  [[nodiscard]] std::optional<Enum> choice(const std::string& name) {
+    const auto text = one(name);
+    const auto chosen = text ? parse_enum<Enum>(*text) : std::nullopt;
+    if (text && !chosen) fail(name, "is \"" + *text + "\"; use " + names_in_words<Enum>());
+    return chosen;
+  }
   /// Of every time that the name comes.
   [[nodiscard]] std::vector<std::string> all(std::string_view name) const;
 

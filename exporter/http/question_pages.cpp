@@ -47,14 +47,6 @@ std::vector<NodeId> asked_nodes(Query& query, const ClusterSnapshot* snapshot) {
   return nodes;
 }
 
-template <class Enum>
-std::optional<Enum> choice_in(Query& query, const std::string& name,
-                              const std::optional<std::string>& text) {
-  const auto choice = text ? parse_enum<Enum>(*text) : std::nullopt;
-  if (text && !choice) query.fail(name, "is \"" + *text + "\"; use " + names_in_words<Enum>());
-  return choice;
-}
-
 bool ignores_chaosd(Query& query) {
   const auto chaosd = query.one("chaosd");
   if (chaosd && chaosd != "ignore") query.fail("chaosd", "is \"" + *chaosd + "\"; use ignore");
@@ -96,7 +88,7 @@ Reply restart_plan_page(const Subject& subject, Query& query) {
 }
 
 Reply survival_page(const Subject& subject, Query& query) {
-  const auto require = choice_in<SurvivalLevel>(query, "require", query.one("require"));
+  const auto require = query.choice<SurvivalLevel>("require");
   return reply_to(api::SurvivalRequest{require, query.all("database")}, subject, query);
 }
 
@@ -183,8 +175,7 @@ Result<api::ImpactRequest> read_impact_question(Query& query, const ClusterSnaps
                               nodes_in(query, "from", snapshot)};
   question.renewed_within = renewed_within(query);
   if (!question.from.empty()) question.fault = ImpactFault::partition;
-  question.fault =
-      choice_in<ImpactFault>(query, "fault", query.one("fault")).value_or(question.fault);
+  question.fault = query.choice<ImpactFault>("fault").value_or(question.fault);
   if (!question.from.empty() && question.fault != ImpactFault::partition) {
     query.fail("from", "can only be used with fault=partition");
   }

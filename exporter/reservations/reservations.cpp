@@ -28,8 +28,13 @@ Result<api::Reserved> Reservations::reserve(const ImpactBasis& basis,
                                             const api::ReserveRequest& request, bool is_due) {
   const std::scoped_lock deciding{deciding_};
   Result<api::Reserved> answer = Error{};
-  const auto saved = change(
-      [&](ReservationTable& next) { answer = next.reserve(basis, question, request, is_due); });
+  bool replaces_one = false;
+  const auto saved = change([&](ReservationTable& next) {
+    replaces_one = std::ranges::any_of(next.standing(), [&](const ReservationRecord& one) {
+      return one.reservation.id == request.replaces;
+    });
+    answer = next.reserve(basis, question, request, is_due);
+  });
   if (!answer || !answer->reservation) return answer;
   if (!saved && is_shared()) return not_stored(saved.error());
   answer->kept = saved.has_value();
@@ -37,7 +42,7 @@ Result<api::Reserved> Reservations::reserve(const ImpactBasis& basis,
     answer->note =
         "This reservation cannot be kept if the exporter restarts: " + saved.error().message;
   }
-  if (!request.replaces.empty() && request.replaces != request.id) {
+  if (replaces_one && request.replaces != request.id) {
     log_->info("reservation ended id={} cause=replaced by={}", request.replaces,
                answer->reservation.value_or(Reservation{}).id);
   }

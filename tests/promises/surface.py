@@ -60,7 +60,7 @@ def of_exporter_routes(root: pathlib.Path) -> Iterator[Item]:
     paths = [*root.glob("exporter/http/*pp"), *root.glob("common/api/*.hpp")]
     source = "".join(path.read_text() for path in sorted(paths))
     yield from each("route exporter", ["/", "/metrics", *re.findall(r'Path = "(/[^"]+)"', source)])
-    yield from each("parameter exporter", re.findall(r'query\.\w+\(\s*"([\w\[\]]+)"', source))
+    yield from each("parameter exporter", re.findall(r'query\.[\w<>]+\(\s*"([\w\[\]]+)"', source))
 
 
 def served(items: set[Item]) -> set[Item]:
