@@ -159,27 +159,15 @@ std::vector<Row> kv_node_status(const View& view) {
     json metrics;
     for (const char* name : cluster::connection_gauges(*options.profile))
       metrics[name] = metric_value(view.plan, node, 0, name, view.now);
-    rows.push_back({node,
-                    "tcp",
-                    address_of(options, options.sql_port, node),
-                    "[]",
-                    view.plan.locality(node),
-                    options.profile->server_version,
-                    options.profile->go_version,
-                    options.profile->tag_text(),
-                    "",
-                    "crdbsim",
-                    "gcc 12.2.0",
-                    "linux amd64",
-                    "CCL",
-                    "development",
-                    "",
-                    micros(view.started),
-                    micros(updated),
-                    metrics.dump(),
-                    "[]",
-                    "[]",
-                    "{}"});
+    const json status = {{"address", address_of(options, options.sql_port, node)},
+                         {"locality", view.plan.locality(node)},
+                         {"server_version", options.profile->server_version},
+                         {"go_version", options.profile->go_version},
+                         {"build_tag", options.profile->tag_text()},
+                         {"started_at", view.started},
+                         {"updated_at", updated},
+                         {"metrics", metrics}};
+    rows.push_back(tables::node_status_row(node, status));
   }
   return rows;
 }

@@ -79,18 +79,20 @@ class Selection {
     if (grouped_) {
       for (const auto& [key, members] : groups(source_rows)) rows.push_back(answer(members));
     } else {
-      for (const Row& row : source_rows) {
+      rows = std::move(source_rows);  // A fleet's million rows are not held twice.
+      for (Row& row : rows) {
         const Row* one = &row;
-        rows.push_back(answer({&one, 1}));
+        row = answer({&one, 1});
       }
     }
-    std::ranges::stable_sort(rows, [&](const Row& left, const Row& right) {
+    const auto comes_before = [&](const Row& left, const Row& right) {
       for (const Key& key : order_by_) {
         const int side = order(left[key.at], right[key.at]);
         if (side != 0) return (side < 0) != key.descending;
       }
       return false;
-    });
+    };
+    if (!order_by_.empty()) std::ranges::stable_sort(rows, comes_before);
     if (select_.limit) rows.resize(std::min(rows.size(), *select_.limit));
     for (Row& row : rows) row.resize(width_);
     Outcome outcome{true, {}, std::move(rows), ""};

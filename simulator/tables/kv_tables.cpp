@@ -24,30 +24,7 @@ std::int64_t number_after_slash(const std::string& key) {
 std::vector<Row> node_status(const std::string& key, const std::string& value) {
   const json status = json::parse(std::string_view{value}, nullptr, false);
   if (!status.is_object()) return {};
-  const std::string address = status.value("address", "");
-  const json args = {"crdbsim", "start", "--insecure", "--listen-addr=" + address};
-  Row row = {number_after_slash(key),
-             "tcp",
-             address,
-             "[]",
-             status.value("locality", ""),
-             status.value("server_version", ""),
-             status.value("go_version", ""),
-             status.value("build_tag", ""),
-             "",
-             "crdbsim",
-             "gcc 12.2.0",
-             "linux amd64",
-             "CCL",
-             "development",
-             "",
-             micros(status.value("started_at", std::int64_t{0})),
-             micros(status.value("updated_at", std::int64_t{0})),
-             status.value("metrics", json::object()).dump(),
-             args.dump(),
-             "[]",
-             status.value("activity", json::object()).dump()};
-  return {row};
+  return {node_status_row(number_after_slash(key), status)};
 }
 
 // Every node writes the status of its running stores.
@@ -191,6 +168,32 @@ void add_pg_catalog(const TableMaker& maker) {
 }
 
 }  // namespace
+
+Row node_status_row(cluster::NodeNumber node, const json& status) {
+  const std::string address = status.value("address", "");
+  const json args = {"crdbsim", "start", "--insecure", "--listen-addr=" + address};
+  return {node,
+          "tcp",
+          address,
+          "[]",
+          status.value("locality", ""),
+          status.value("server_version", ""),
+          status.value("go_version", ""),
+          status.value("build_tag", ""),
+          "",
+          "crdbsim",
+          "gcc 12.2.0",
+          "linux amd64",
+          "CCL",
+          "development",
+          "",
+          micros(status.value("started_at", std::int64_t{0})),
+          micros(status.value("updated_at", std::int64_t{0})),
+          status.value("metrics", json::object()).dump(),
+          args.dump(),
+          "[]",
+          status.value("activity", json::object()).dump()};
+}
 
 void add_kv_tables(const TableMaker& maker) {
   add_pg_catalog(maker);

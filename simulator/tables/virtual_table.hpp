@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
+
 #include "simulator/cluster/engine.hpp"
 #include "simulator/sql/catalog.hpp"
 #include "simulator/tables/access.hpp"
@@ -89,6 +91,8 @@ void write_gossiped(cluster::Engine& engine, const Context& context, cluster::Ra
 [[nodiscard]] std::string expiration_text(cluster::Time expiration);
 [[nodiscard]] Row gossip_node_row(const cluster::NodeDescriptor& node, bool is_live,
                                   std::int64_t ranges, std::int64_t leases);
+/// A row of kv_node_status, from the status that a node has written.
+[[nodiscard]] Row node_status_row(cluster::NodeNumber node, const nlohmann::json& status);
 [[nodiscard]] Rows build_info_rows(const cluster::Profile& profile, cluster::NodeNumber node,
                                    const std::string& cluster_id);
 [[nodiscard]] sql::NodeIdentity identity_of(const cluster::Profile& profile,
