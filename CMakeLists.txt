@@ -14,6 +14,9 @@ option(FAULTLINE_WARN_ONLY_IN_TESTS "Compile the programs without warnings, whic
 
 # Released programs do not name the folder in which they were built.
 add_compile_options("$<$<CONFIG:Release>:-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=>")
+# Each library is one object file, so without this a program would keep all of its functions in memory.
+add_compile_options($<$<CONFIG:Release>:-ffunction-sections>)
+add_link_options($<$<CONFIG:Release>:LINKER:--gc-sections>)
 
 find_program(CCACHE ccache)
 if(CCACHE)

@@ -163,6 +163,8 @@ void Exchange::set_request() {
   if (to_.is_unix()) set(CURLOPT_UNIX_SOCKET_PATH, to_.path.c_str());
   set(CURLOPT_PROXY, "");  // Ignores the variables that name a proxy.
   set(CURLOPT_NOSIGNAL, 1L);
+  // libcurl gets one address. Its timer for a second one would still wake us after 200 ms.
+  set(CURLOPT_HAPPY_EYEBALLS_TIMEOUT_MS, 0L);
   set(CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
   set(CURLOPT_CONNECT_ONLY, long{!request_.greeting.empty()});
   set(CURLOPT_FRESH_CONNECT, long{!may_reuse_});

@@ -172,14 +172,16 @@ void join_deltas(json& delta, const json& next) {
 }
 
 json diff_ranges(const json& before, const json& after) {
-  const json whole = {{"whole", true}, {"removed", json::array()}, {"ranges", after}};
-  if (before.is_null()) return whole;
+  const auto whole = [&] {
+    return json{{"whole", true}, {"removed", json::array()}, {"ranges", after}};
+  };
+  if (before.is_null()) return whole();
   std::map<std::int64_t, const json*> old;
   for (const json& range : before.at("ranges")) old.emplace(range.at("id"), &range);
   json changed = json::array();
   for (const json& range : after.at("ranges")) {
     const auto known = old.find(range.at("id"));
-    if (known == old.end()) return whole;
+    if (known == old.end()) return whole();
     if (*known->second != range) changed.push_back(range);
     old.erase(known);
   }

@@ -78,7 +78,8 @@ const KnownRange* VoterGroups::shared_range(std::int64_t table) const {
 void VoterGroups::append_slots(std::vector<StoreId> stores, std::int64_t StoreReplicas::*count) {
   std::sort(stores.begin(), stores.end());
   for (const auto store : stores) {
-    const auto [slot, is_new] = slot_of_.try_emplace(store, static_cast<Slot>(stores_.size()));
+    const auto [slot, is_new] =
+        slot_of_.try_emplace(store.value, static_cast<Slot>(stores_.size()));
     if (is_new) stores_.push_back({store});
     ++(stores_[slot->second].*count);
     slots_.push_back(slot->second);
@@ -123,7 +124,7 @@ void VoterGroups::shrink() {
 }
 
 StoreReplicas VoterGroups::replicas_on(StoreId store) const {
-  const auto slot = slot_of_.find(store);
+  const auto slot = slot_of_.find(store.value);
   return slot == slot_of_.end() ? StoreReplicas{store} : stores_[slot->second];
 }
 

@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "common/base/ids.hpp"
@@ -147,7 +148,7 @@ class VoterGroups {
   std::vector<Row> rows_;
   std::vector<Slot> slots_;
   std::vector<StoreReplicas> stores_;
-  std::map<StoreId, Slot> slot_of_;
+  std::unordered_map<std::int64_t, Slot> slot_of_;
   std::map<std::int64_t, TableGroups> tables_;
   std::map<std::int64_t, Ends> ends_;  ///< By table, also of those that were given to the system.
   std::vector<KnownRange> named_;
