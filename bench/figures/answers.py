@@ -3,13 +3,14 @@
 import os
 import pathlib
 import re
+import statistics
 import subprocess
 import tempfile
 import time
 import types
 from collections.abc import Iterator
 
-from cluster import exporter
+from cluster import Daemon, exporter
 from local.parts import HOST
 from local.processes import wait_until
 from server import BIN
@@ -17,6 +18,7 @@ from wire import state
 
 from .figure import Figure
 from .fleet import all_counted, fleet
+from .system import exporter_like
 
 QUESTIONS = {
     "can-i": ["can-i", "stop", "n3"],
@@ -41,40 +43,60 @@ def most_memory_mb(pid: int) -> float:
     return int(size) / 1024
 
 
-def of_exporter(name: str, sql: range, http: range, times: int) -> Iterator[Figure]:
-    """Starts an exporter for the nodes on these ports, and asks it each question `times` times."""
-    nodes = [
-        types.SimpleNamespace(address=f"{HOST}:{one}", http_address=f"{HOST}:{other}")
-        for one, other in zip(sql, http, strict=True)
-    ]
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory:
-        daemon = exporter(directory, nodes[:3]).start(ready="/-/ready", seconds=60)
-        try:
-            assert wait_until(
-                lambda: state(daemon)["ranges_total"] and all_counted(daemon, len(nodes)),
-                240,
-                every=0.5,
-            ), "the descriptors are not read"
-            [read] = [one for one in state(daemon)["sources"] if one["name"] == "placement"]
-            yield Figure(f"{name}: reading the descriptors", read["took_ms"] / 1000, "s")
-            for what, words in QUESTIONS.items():
-                answers = [asked([*words, f"--exporter={daemon.url}"]) for _ in range(times)]
-                longest, _, is_yes = max(answers)
-                word, goal = ("yes", 6) if is_yes else ("no", 2)
-                yield Figure(
-                    f"{name}: {what}, {word}, longest", longest, "s", goal, f"{times} times"
-                )
-            peak = most_memory_mb(daemon.process.pid)
-            yield Figure(f"{name}: the exporter's most memory", peak, "MB", 100)
-        finally:
-            daemon.stop()
+def seconds_to_read(daemon: Daemon, nodes: int) -> float:
+    """Waits until a new exporter knows the cluster, and returns how long the descriptors took."""
+    assert wait_until(
+        lambda: state(daemon)["ranges_total"] and all_counted(daemon, nodes), 240, every=0.5
+    ), "the descriptors are not read"
+    [read] = [one for one in state(daemon)["sources"] if one["name"] == "placement"]
+    return float(read["took_ms"]) / 1000
 
 
-def measure(_build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
+def reading_in_turns(name: str, model: Daemon, nodes: int, builds: list[pathlib.Path]) -> Figure:
+    """Compares how long the exporters of two builds take to read the same descriptors."""
+    times: list[list[float]] = [[], []]
+    for side in (0, 1, 1, 0, 0, 1):
+        with exporter_like(model, builds[side]) as daemon:
+            times[side].append(seconds_to_read(daemon, nodes))
+    ours, theirs = map(statistics.median, times)
+    note = f"medians of 3: {ours:.1f} and {theirs:.1f} s"
+    return Figure(f"{name}: reading the descriptors / the other build", ours / theirs, "", 1, note)
+
+
+def of_exporter(name: str, daemon: Daemon, nodes: int, times: int) -> Iterator[Figure]:
+    """Starts the exporter, and asks it each question `times` times."""
+    daemon.start(ready="/-/ready", seconds=60)
+    try:
+        yield Figure(f"{name}: reading the descriptors", seconds_to_read(daemon, nodes), "s")
+        for what, words in QUESTIONS.items():
+            answers = [asked([*words, f"--exporter={daemon.url}"]) for _ in range(times)]
+            longest, _, is_yes = max(answers)
+            word, goal = ("yes", 6) if is_yes else ("no", 2)
+            yield Figure(f"{name}: {what}, {word}, longest", longest, "s", goal, f"{times} times")
+        assert daemon.process
+        peak = most_memory_mb(daemon.process.pid)
+        yield Figure(f"{name}: the exporter's most memory", peak, "MB", 100)
+    finally:
+        daemon.stop()
+
+
+def measure(
+    build: pathlib.Path, quick: bool = False, against: pathlib.Path | None = None
+) -> Iterator[Figure]:
     for ranges in (100_000,) if quick else (100_000, 1_000_000):
         name = f"{ranges:,} ranges"
-        with fleet(20 if quick else 200, ranges) as (sql, http):
-            yield from of_exporter(name, sql, http, 2 if quick else 10)
+        with (
+            fleet(20 if quick else 200, ranges) as (sql, http),
+            tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory,
+        ):
+            seeds = [
+                types.SimpleNamespace(address=f"{HOST}:{one}", http_address=f"{HOST}:{other}")
+                for one, other in zip(sql[:3], http[:3], strict=True)
+            ]
+            daemon = exporter(directory, seeds)
+            yield from of_exporter(name, daemon, len(sql), 2 if quick else 10)
+            if against:
+                yield reading_in_turns(name, daemon, len(sql), [build, against])
             for what, words in QUESTIONS.items():
                 seconds, memory, _ = asked([*words, f"--cockroach.sql={HOST}:{sql[0]}"])
                 alone = f"{name}: {what} without an exporter"

@@ -12,6 +12,7 @@ import tempfile
 import threading
 import time
 import urllib.request
+from collections.abc import Iterator
 
 import psycopg2
 import websockets
@@ -141,6 +142,18 @@ def postgres_exporter(directory):
         subprocess.run([*control, "-m", "immediate", "stop"], check=True, capture_output=True)
 
 
+@contextlib.contextmanager
+def exporter_like(model: Daemon, build: pathlib.Path) -> Iterator[Daemon]:
+    """Runs the exporter of `build` with the flags of `model`, on a port of its own."""
+    [port] = free_ports(1)
+    flags = [str(flag).replace(model.address, f"{HOST}:{port}") for flag in model.argv[1:]]
+    running = Daemon(f"exporter-{port}", model.directory, [str(build.resolve() / "bin/faultline-exporter"), *flags], port)
+    try:
+        yield running.start(ready="/-/ready", seconds=60)
+    finally:
+        running.stop()
+
+
 def rest_for(seconds, exporters):
     """Scrapes them every 15 s, as Prometheus does, and does nothing else."""
     began = time.monotonic()
@@ -150,12 +163,15 @@ def rest_for(seconds, exporters):
         time.sleep(max(0, began + 15 * (number + 1) - time.monotonic()))
 
 
-def measure_rest(build, quick=False):
+def measure_rest(build, quick=False, against=None):
     """Both exporters at the same time; ours reads the small pages of v22.1."""
     seconds = 30 if quick else 120
     default = {"profile": "22.1", "exporter_extra": ["--no-collector.cluster-log"]}  # The tests' exporters have it on.
-    with tempfile.TemporaryDirectory() as directory, stand(**default) as running, postgres_exporter(directory) as other:
+    with (tempfile.TemporaryDirectory() as directory, stand(**default) as running, postgres_exporter(directory) as other,
+          contextlib.ExitStack() as more):
         exporters = {"exporter, 3 nodes": running.exporter, "postgres_exporter, 1 server": other}
+        if against:
+            exporters["the other build's exporter"] = more.enter_context(exporter_like(running.exporter, against))
         # For 30 s after an event, such as the start, the exporter reads more often.
         rest_for(45, exporters.values())
         before = {name: cpu_s(one.process.pid) for name, one in exporters.items()}
@@ -164,7 +180,7 @@ def measure_rest(build, quick=False):
         for name, one in exporters.items():
             yield Figure(f"{name}, at rest: RSS", rss_mb(one.process.pid), "MB", 13 if one is running.exporter else None)
             yield Figure(f"{name}, at rest: CPU", 100 * used[name] / seconds, "% of a core")
-        ours, theirs = used.values()
+        ours, theirs, *_ = used.values()
         yield Figure("exporter at rest: CPU", ours / theirs, "× postgres_exporter", 0.8, f"over {seconds} s")
 
 
