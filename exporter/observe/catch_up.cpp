@@ -51,6 +51,7 @@ void restart_after_gap(CatchUpMemory& memory, bool sees_nodes, WallTime now) {
   memory.watched_since = memory.all_read_at = memory.wait.since = memory.wait.stuck_at = now;
   for (auto* time : {&memory.returned_at, &memory.outage_at, &memory.wait.behind_at})
     *time += now - before.value_or(now);
+  memory.replicas_came_at = std::min(memory.replicas_came_at, now);
   memory.counts = {};
   memory.progress.clear();
   memory.stuck.restart_waits(now);
@@ -264,8 +265,10 @@ void learn_usual(CatchUpMemory& memory, CatchUpFindings& found, bool is_doubted,
                                !backlog.uses_status && now - memory.watched_since < kFirstPageTakes;
   // Each follower has entries in flight, so a count from while replicas were missing is too low.
   // Learning anew with every single replica would hide a backlog that grows meanwhile.
-  const bool got_followers = !is_doubted && found.underreplicated &&
-                             *found.underreplicated * 4 < memory.underreplicated_at_first;
+  if (found.underreplicated && *found.underreplicated * 4 < memory.underreplicated_at_first)
+    memory.replicas_came_at = now;
+  const bool got_followers =
+      !is_doubted && memory.usual && memory.usual->at < memory.replicas_came_at;
   if (got_first_pages || got_followers) counts = {};
   const auto leaders = backlog.leaders.size();
   if (!counts.add({backlog.counted_after, leaders, backlog.sum.entries, backlog.sum.probed},

@@ -41,6 +41,7 @@ struct CatchUpMemory {
   bool counts_by_status = false;
   std::optional<BacklogCount> usual;
   std::int64_t underreplicated_at_first = 0;  ///< Such ranges, when `usual` was first learnt.
+  WallTime replicas_came_at;                  ///< When most of those had got their replicas.
   CatchUpWait wait;
   StuckWrites stuck;
   QuorumCounts quorums;

@@ -181,7 +181,8 @@ TEST(Oracle, APlanExpectsReplicasToReturnToARecommissionedNode) {
 }
 
 TEST(Oracle, TheUsualBacklogIsLearntAgainWhenMissingReplicasHaveCome) {
-  EXPECT_EQ(play(make_busy_history(701'483'642)).broken, std::vector<std::string>{});
+  for (const std::uint64_t seed : {701'483'642U, 1'873'305'862U})
+    EXPECT_EQ(play(make_busy_history(seed)).broken, std::vector<std::string>{}) << seed;
 }
 
 TEST(Oracle, ADoubtFromTheStartOfARunCountsInFull) {
