@@ -18,6 +18,13 @@ namespace {
 constexpr std::size_t kBatch = 256;           // Some 2 ms of sending.
 constexpr std::size_t kEventsOnConnect = 50;  // Enough to see what led to now.
 
+/// Has the processor load a client, which has left its caches since the last round.
+void prefetch(const WsClient& client) {
+  constexpr std::size_t kCacheLine = 64;
+  for (std::size_t at = 0; at < sizeof client; at += kCacheLine)
+    __builtin_prefetch(reinterpret_cast<const char*>(&client) + at);
+}
+
 }  // namespace
 
 Hub::Hub(asio::io_context& io, const HubOptions& options, Cluster& cluster,
@@ -171,6 +178,7 @@ void Hub::send_batch() {
   const std::size_t end = std::min(round_.next + kBatch, round_.count);
   for (; round_.next < end; ++round_.next) {
     WsClient& client = *clients_[round_.next];
+    if (round_.next + 1 < end) prefetch(*clients_[round_.next + 1]);
     if (round_.news) {
       client.offer(*current_);
     } else if (!round_.ranges) {
