@@ -203,11 +203,12 @@ Rows ranges(const View& view, const Context& context, bool with_leases) {
         tables::range_row(view.plan.descriptor(range), !profile.ranges_without_names(), locality);
     if (with_leases) {
       const std::int64_t holder = view.plan.leaseholder(view.plan.placement(range));
-      row.push_back(holder == 0 ? Value(sql::Null{}) : Value(holder));
+      row.emplace_back(sql::Null{});
+      if (holder != 0) row.back() = holder;
       row.emplace_back(std::int64_t{0});
-      const bool failed = holder == 0;
       if (profile.ranges_with_errors()) {
-        row.push_back(failed ? Value(std::string("replica unavailable")) : Value(sql::Null{}));
+        row.emplace_back(sql::Null{});
+        if (holder == 0) row.back() = std::string("replica unavailable");
       }
     }
     rows.push_back(std::move(row));
