@@ -355,6 +355,15 @@ std::optional<WallTime> next_useful_status(const CatchUpMemory& memory,
   return due;
 }
 
+/// Returns whether the first pages need a second reading. Missing replicas may be those of a node
+/// that returned a moment ago, and whose snapshots are only about to begin.
+bool needs_second_pages(const CatchUpFindings& found, WallTime watched_since) {
+  constexpr milliseconds kSnapshotsBeginWithin{2'000};
+  return found.underreplicated > 0 && !found.any_down && !found.backlog.uses_status &&
+         found.backlog.counted_after <
+             watched_since + kSnapshotsBeginWithin - timings::kGaugesCountedEvery;
+}
+
 void date_gauges(DoubtedFollowers& followers, const RaftBacklog& backlog, const Nodes& nodes,
                  const Readings& readings, milliseconds watched, WallTime now) {
   if (backlog.counted_after != WallTime::max()) followers.counted_after = backlog.counted_after;
@@ -375,7 +384,8 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
                          const Readings& readings, milliseconds limit, WallTime now) {
   restart_after_gap(memory, !nodes.views.empty() && !nodes.counts.cut_off, now);
   memory.histories = follow_returns(std::move(memory.histories), nodes, opinions, readings, now);
-  memory.links = follow_links(memory.links, nodes, memory.histories, readings, now);
+  memory.links =
+      follow_links(memory.links, nodes, memory.histories, readings, memory.watched_since, now);
   for (const auto id : memory.links.mended) {
     auto& away = memory.histories.at(id).away;
     const auto at = std::max(memory.links.mended_by, away.value_or(TimeAway{}).until);
@@ -412,6 +422,7 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
   }
   followers.returned_at = memory.returned_at;
   date_gauges(followers, found.backlog, nodes, readings, now - memory.watched_since, now);
+  followers.second_pages_due = needs_second_pages(found, memory.watched_since);
   followers.status_due = next_useful_status(memory, found, catch_up, readings, now);
   return {std::move(followers), std::move(stalls), std::move(memory)};
 }

@@ -91,6 +91,7 @@ struct DoubtedFollowers {
   SteadyTime pages_until = SteadyTime::max();
   SteadyTime status_until = SteadyTime::max();
   bool first_pages_due = false;
+  bool second_pages_due = false;  ///< The first ones may have come too early to show snapshots.
   /// Set while a doubt waits for the nodes' status. By this time, they will have written it.
   std::optional<WallTime> status_due = {};
   WallTime returned_at = {};  ///< The last return of any node.
@@ -120,7 +121,7 @@ struct ImpactBasis {
 
   /// Returns whether a question needs the nodes' pages to be read again.
   [[nodiscard]] bool lacks_pages(SteadyTime asked) const {
-    return followers.pages_until < asked || lacks_links();
+    return followers.pages_until < asked || followers.second_pages_due || lacks_links();
   }
   /// Returns the same for their status. A question that waits for the next gauges needs that
   /// repeatedly, even if the last read has failed.

@@ -111,11 +111,20 @@ std::optional<Link> interpret(const NodeView& node, const StoreGauges& count, co
   return lost <= std::ranges::count_if(down, shows) ? std::optional{Link::explained} : std::nullopt;
 }
 
+/// Returns whether the node's status, written between these two times, shows a cut.
+bool was_cut_between(WallTime from, WallTime until, const std::optional<StoreGauges>& status,
+                     const NodeView& node, const Nodes& nodes, const std::vector<WallTime>& down) {
+  return status && from <= status->reported_at() && status->reported_at() < until &&
+         interpret(node, *status, nodes, down) == Link::broken;
+}
+
 /// Finds the cuts that have ended. Counts from before `settled_at` may only show a node that came
 /// or went, which returns.cpp follows by itself.
 void follow_cuts(Links& links, const Links& before, WallTime settled_at, WallTime now) {
-  if (settled_at <= before.cut_since) links.cut = before.cut;
-  links.cut_since = links.cut.empty() ? now : before.cut_since;
+  const bool continues = !before.cut.empty() && settled_at <= before.cut_since;
+  if (continues) links.cut.insert(before.cut.begin(), before.cut.end());
+  links.cut_since = continues ? before.cut_since : now;
+  links.mended_by = std::min(before.mended_by, now);
   bool goes_on = false;
   for (const auto& [id, evidence] : links.of_node) {
     if (evidence.state == Link::broken && evidence.counted_at >= settled_at) links.cut.insert(id);
@@ -133,7 +142,7 @@ void follow_cuts(Links& links, const Links& before, WallTime settled_at, WallTim
 }  // namespace
 
 Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories& histories,
-                   const Readings& readings, WallTime now) {
+                   const Readings& readings, WallTime watched_since, WallTime now) {
   const auto offset = clock_offset(readings).value_or(milliseconds{0});
   std::vector<WallTime> down;
   WallTime settled_at;
@@ -166,6 +175,11 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
                     count->values->connections_bad == 1};
       }
     }
+    // A cut that ended just before our first look shows only in the status, which is older.
+    if (evidence.state == Link::whole &&
+        was_cut_between(std::max(settled_at, before.mended_by), watched_since,
+                        gauges_in_status(node.id, readings, now), node, nodes, down))
+      links.cut.insert(node.id);
     if (evidence.counted_at >= now - age_max && evidence.counted_at <= now + kReadMeanwhile)
       continue;
     const bool has_source = reads_status || (readings.metrics && !is_silent(node.process));

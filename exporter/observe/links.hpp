@@ -43,12 +43,12 @@ struct Links {
   WallTime cut_since;
   /// The nodes whose cuts have ended in this run. They may lack writes, like nodes that return.
   std::set<NodeId> mended;
-  WallTime mended_by = {};  ///< When the last of them counted all its connections as healthy.
+  WallTime mended_by = {};  ///< When all ends of the last cut had healthy connections again.
 };
 
 /// Returns the links after one run of the observer. Pure.
 [[nodiscard]] Links follow_links(const Links& before, const Nodes& nodes,
                                  const NodeHistories& histories, const Readings& readings,
-                                 WallTime now);
+                                 WallTime watched_since, WallTime now);
 
 }  // namespace faultline::observe

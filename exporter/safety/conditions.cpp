@@ -92,7 +92,8 @@ bool awaits_gauges(const Inquiry& in) {
   constexpr milliseconds kGaugesTake{5000};
   const auto& followers = in.basis.followers;
   const bool are_old = std::min(followers.pages_until, followers.status_until) < in.question.asked;
-  return (are_old || followers.first_pages_due) && in.question.waited < kGaugesTake;
+  return (are_old || followers.first_pages_due || followers.second_pages_due) &&
+         in.question.waited < kGaugesTake;
 }
 
 std::optional<Checked> placement_is_known(Inquiry& in) {

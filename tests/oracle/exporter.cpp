@@ -204,7 +204,7 @@ void Exporter::read_again(SteadyTime asked) {
   parts.witness.hurry();
   const auto basis = parts.board.basis();
   if (basis && basis->looks.lacks_ranges(asked, now)) parts.placement.hurry();
-  if (now == asked || (basis && basis->lacks_links() && now >= parts.pages_due)) {
+  if (now == asked || (basis && basis->lacks_pages(asked) && now >= parts.pages_due)) {
     parts.metrics.hurry();
     parts.pages_due = now + exporter::kMetrics.fast;
   }

@@ -327,6 +327,22 @@ TEST(Oracle, NoYesAtAFirstLookWhileOldCountsHaveProbedFollowers) {
   EXPECT_EQ(play(make_loaded_history(6570)).broken, std::vector<std::string>{});
 }
 
+TEST(Oracle, NoYesAtAFirstLookJustAfterAnIsolation) {
+  using namespace std::chrono_literals;
+  for (auto after = 0ms; after <= 4s; after += 500ms) {
+    History history;
+    history.seed = 3'011'203'345;
+    history.release = sim::cluster::Release::v25_4;
+    history.snapshot_takes = 3s;
+    history.entries_per_second = 70;
+    history.follower_delay = 50ms;
+    history.happenings = {{Mishap::isolate, 11s, 18s, 1},
+                          {Mishap::exporter_killed, 11s, 18s + after}};
+    history.questions = {{2s, {1}}, {2s, {3, 2}}, {29s + after, {3}}};
+    EXPECT_EQ(play(history).broken, std::vector<std::string>{}) << after.count();
+  }
+}
+
 TEST(Oracle, AnAlarmWaitsAsLongHoweverTheClockIsSet) {
   using namespace std::chrono_literals;
   const auto alarm_at = [](Mishap jump, milliseconds by) {
