@@ -8,6 +8,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
+#include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/clients.hpp"
 #include "judge/node_status.hpp"
@@ -75,13 +76,15 @@ Found quorum_is_lost(const Facts& facts) {
   Headline headline{Code::quorum_lost, Tone::hurt,          false,
                     capital(ranges),   sentence(facts.who), facts.nodes};
   if (number > 0) {
-    headline.title =
-        table_words(outage.tables, number) + (number == 1 ? " is" : " are") + " unavailable";
+    const bool is_lower_bound = !outage.tables_total && number > 2;
+    headline.title = (is_lower_bound ? "At least " : "") + table_words(outage.tables, number) +
+                     (number == 1 ? " is" : " are") + " unavailable";
     headline.text = sentence(facts.who + (facts.who.empty() ? "" : ": ") + ranges);
     constexpr std::int64_t kListed = 3;
     std::vector names(outage.tables.begin(),
                       outage.tables.begin() + std::min(kListed, std::ssize(outage.tables)));
-    if (number > kListed) names.push_back(report::with_commas(number - kListed) + " more");
+    if (number > kListed)
+      names.push_back(is_lower_bound ? "more" : report::with_commas(number - kListed) + " more");
     if (number > 2) headline.text += " The tables are " + listed(names) + ".";
     if (!outage.tables_total) headline.text += " Other tables may share these ranges.";
   } else if (outage.tables_total > 0) {
@@ -232,7 +235,14 @@ Found is_not_known(const Facts& facts) {
   const auto shown = facts.shown.code;
   if (verdict.state == VerdictState::settling && shown >= Code::node_down &&
       shown <= Code::leases_moving) {
-    return facts.shown;
+    auto kept = facts.shown;
+    // Its good news does not outlast the time in which the liveness range finds a new leaseholder.
+    if (shown == Code::node_down &&
+        facts.snapshot.at - verdict.since > timings::kLivenessLapseMax) {
+      kept.title = capital(facts.who + (facts.who.empty() ? "" : "; ") + "checking quorum");
+      kept.text = facts.verdict();
+    }
+    return kept;
   }
   const std::string title = verdict.state == VerdictState::settling  ? "Checking quorum"
                             : verdict.state == VerdictState::unknown ? "Not known yet"

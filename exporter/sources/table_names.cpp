@@ -122,9 +122,9 @@ void TableNameReader::take_namespace(const TableNames& listed, Deadline deadline
 
 void TableNameReader::read_visible(Deadline deadline) {
   const auto rows = session_.query_here(kDatabasesStatement, deadline);
-  if (!rows) return;
+  if (!rows || rows->empty()) return;  // Every cluster has databases, so none is no answer.
   std::set<std::string> databases;
-  bool may_see_all = !rows->empty();
+  bool may_see_all = true;
   for (const auto& row : *rows) {
     if (row.empty() || !row.front() || row.front() == kSystemDatabase) continue;
     databases.insert(*row.front());

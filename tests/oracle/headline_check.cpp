@@ -48,6 +48,7 @@ const std::vector<Phrase>& known_phrases() {
       {"# ranges without quorum", {without_quorum}},
       {"reading again where # range", {without_quorum_least}},
       {"table #", {lost_table_id}},
+      {"at least # tables", {tables_lost_least}},
       {"# tables are unavailable", {tables_lost}},
       {"and # more pairs", {pairs_unnamed}},
       {"and # more.", {tables_lost_unnamed}},

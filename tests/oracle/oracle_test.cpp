@@ -379,6 +379,8 @@ TEST(Oracle, ACutEndsWithTheFirstHealthyCounts) {
 TEST(Oracle, ALoadBalancerIsDialledAgainAfterABrokenConnection) {
   expect_sound({701'484'802, 794'034'482, 2'210'454'860});
 }
+TEST(Oracle, TablesWithoutNamesAreOnlyALowerBound) { expect_sound({819'361'091}); }
+TEST(Oracle, TablesAreNotCalledAvailableThroughALongDoubt) { expect_sound({819'366'472}); }
 TEST(Oracle, AQuestionHasExpiredDescriptorsReadAgain) { expect_sound({794'036'129}); }
 TEST(Oracle, AQuestionFollowsALinkThatBeginsToFail) {
   EXPECT_EQ(play(make_cut_history(794'030'767)).broken, std::vector<std::string>{});

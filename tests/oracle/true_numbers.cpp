@@ -208,6 +208,7 @@ std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t sa
     case Quantity::nodes_answering: return from_to(answering_least, history.hosts);
     case Quantity::nodes_silent: return from_to(1, ids_max - answering_least);
     case Quantity::without_quorum_least: return from_to(1, most(Quantity::without_quorum));
+    case Quantity::tables_lost_least: return from_to(1, most(Quantity::tables_lost));
     case Quantity::pairs_unnamed:
       return from_to(1, ((history.hosts - up_least) * (history.hosts - 1)) - kNamedInHeadline);
     // The probe finds them one range at a time. A write that a read has found is confirmed, too.

@@ -14,9 +14,9 @@ namespace faultline::oracle {
 FAULTLINE_ENUM(Quantity, node_id, nodes, nodes_up, nodes_up_least, nodes_in_doubt, nodes_answering,
                nodes_silent, nodes_to_spare, zones, missing_store, without_quorum,
                without_quorum_least, underreplicated, at_risk, lost_with_one, tables, tables_lost,
-               tables_lost_unnamed, replicas_min, replicas_max, writes_lost, step, pairs_unnamed,
-               gauge_unavailable, gauge_snapshots, gauge_stalled, gauge_entries, gauge_interval,
-               suspected, may_stall, lost_table_id);
+               tables_lost_least, tables_lost_unnamed, replicas_min, replicas_max, writes_lost,
+               step, pairs_unnamed, gauge_unavailable, gauge_snapshots, gauge_stalled,
+               gauge_entries, gauge_interval, suspected, may_stall, lost_table_id);
 
 /// Computes the true values of each quantity. The exporter learns of each node at a different time,
 /// so a node may count in any state that it had in the last seconds in which it could be seen. If
