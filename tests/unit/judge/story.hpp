@@ -152,6 +152,9 @@ class Story {
                   {"nodes", all},
                   {"faults", faults},
                   {"experiments", experiments}};
+    if (verdict != last_verdict_) verdict_since_ = now;
+    last_verdict_ = verdict;
+    snapshot["verdict"]["since_ms"] = verdict_since_;
     if (probe) {
       snapshot["clients"] = load(sum.rate, sum.errors, sum.p99_ms, now);
       snapshot["ledger"] = {{"on", true},
@@ -172,6 +175,8 @@ class Story {
   std::int64_t events_ = 0;
   std::int64_t acknowledged_ = 0;
   std::int64_t checked_until_ = 0;
+  std::string last_verdict_;
+  std::int64_t verdict_since_ = 0;
 };
 
 }  // namespace faultline::report
