@@ -11,6 +11,7 @@
 #include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
 #include "exporter/observe/catch_up_words.hpp"
+#include "exporter/observe/earlier_return.hpp"
 #include "exporter/observe/node_fields.hpp"
 #include "exporter/observe/returns.hpp"
 #include "exporter/observe/store_gauges.hpp"
@@ -22,7 +23,8 @@ namespace faultline::observe {
 // its result: no answer relies on a "doubted" node.
 //
 // 1. A node is doubted when it returns, or gets a snapshot because it is behind. All are doubted
-//    when a leader counts a large backlog that no return explains.
+//    when a leader counts a large backlog that no return explains, or when one seems to have
+//    returned before our first look (earlier_return.cpp).
 // 2. The doubt ends when gauges that were counted after the return show that the node is quiet,
 //    that all followers replicate, and that they lack no more entries than usual.
 // 3. What is usual is learnt while nobody is doubted. More entries become usual if they stay level,
@@ -215,21 +217,8 @@ DoubtedFollowers judge_followers(CatchUpMemory& memory, CatchUpFindings& found, 
       away.reset();
     }
   }
-  // A node that returned before our first look shows that by the snapshots which it receives. But
-  // its status may be from before it left, or missing, and older counts have it as probed.
-  const auto& backlog = found.backlog;
-  const bool any_waits = backlog.sum.snapshots > 0 || (backlog.sum.probed > 0 && !found.any_down);
-  // Counts from while it was away show only missing replicas and entries, and its epoch has risen.
-  const bool may_predate_return =
-      backlog.counted_after < memory.watched_since && !found.any_down &&
-      found.underreplicated > 0 && backlog.sum.entries > found.in_flight &&
-      std::ranges::any_of(found.present,
-                          [&](NodeId id) { return memory.histories.at(id).epoch > 1; });
-  if (followers.doubted.empty() && (any_waits || may_predate_return) &&
-      (backlog.uses_status || !backlog.unread.empty()) &&
-      now - memory.watched_since < kCatchUpWithoutEvidence) {
+  if (followers.doubted.empty() && found.earlier_return == EarlierReturn::likely)
     followers.doubted = found.present;
-  }
   wait.behind = std::move(are_behind);
   auto& state = followers.catch_up.state;
   if (state == behind || !wait.behind.empty()) {
@@ -355,15 +344,6 @@ std::optional<WallTime> next_useful_status(const CatchUpMemory& memory,
   return due;
 }
 
-/// Returns whether the first pages need a second reading. Missing replicas may be those of a node
-/// that returned a moment ago, and whose snapshots are only about to begin.
-bool needs_second_pages(const CatchUpFindings& found, WallTime watched_since) {
-  constexpr milliseconds kSnapshotsBeginWithin{2'000};
-  return found.underreplicated > 0 && !found.any_down && !found.backlog.uses_status &&
-         found.backlog.counted_after <
-             watched_since + kSnapshotsBeginWithin - timings::kGaugesCountedEvery;
-}
-
 void date_gauges(DoubtedFollowers& followers, const RaftBacklog& backlog, const Nodes& nodes,
                  const Readings& readings, milliseconds watched, WallTime now) {
   if (backlog.counted_after != WallTime::max()) followers.counted_after = backlog.counted_after;
@@ -393,6 +373,7 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
   }
   auto found = read_raft_gauges(memory, nodes, opinions, readings, now);
   compare_with_usual(found, memory);
+  found.earlier_return = follow_earlier_return(memory, found, now);
   follow_stuck_writes(memory, found, readings, now);
   const auto& stuck = memory.stuck.nodes();
   begin_doubts(memory, found, now);
@@ -422,7 +403,8 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
   }
   followers.returned_at = memory.returned_at;
   date_gauges(followers, found.backlog, nodes, readings, now - memory.watched_since, now);
-  followers.second_pages_due = needs_second_pages(found, memory.watched_since);
+  followers.second_pages_due =
+      found.earlier_return == EarlierReturn::possible && !found.backlog.uses_status;
   followers.status_due = next_useful_status(memory, found, catch_up, readings, now);
   return {std::move(followers), std::move(stalls), std::move(memory)};
 }

@@ -42,9 +42,18 @@ struct CatchUpMemory {
   std::optional<BacklogCount> usual;
   std::int64_t underreplicated_at_first = 0;  ///< Such ranges, when `usual` was first learnt.
   WallTime replicas_came_at;                  ///< When most of those had got their replicas.
+  /// Ranges were under-replicated with no node down, and some gauges still predate our first look.
+  bool lacked_replicas = false;
   CatchUpWait wait;
   StuckWrites stuck;
   QuorumCounts quorums;
+};
+
+/// Says whether a node may have returned before our first look, and still lack writes.
+enum class EarlierReturn : std::uint8_t {
+  no_sign,
+  possible,  ///< The reports are too early to tell. A yes says so, unless newer pages come in time.
+  likely,    ///< No node is relied on until newer gauges come.
 };
 
 /// Holds what the catch-up rule has found in one run, before it is put into words.
@@ -62,6 +71,7 @@ struct CatchUpFindings {
   /// Set if only the entries are too many: they become usual after staying level for this long.
   std::optional<milliseconds> level_for = {};
   std::optional<std::int64_t> underreplicated = {};
+  EarlierReturn earlier_return = EarlierReturn::no_sign;
 };
 
 /// Holds the result of `follow_catch_up`, and the memory for its next run.

@@ -110,6 +110,10 @@ std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
     add("That replicas have caught up rests on raftlog_behind and the snapshot queue, because "
         "this release has no raft_flows metrics");
   }
+  if (found.earlier_return == EarlierReturn::possible) {
+    add("This answer assumes that no node returned just before Faultline began to watch, although "
+        "ranges were under-replicated then; newer metrics would show that");
+  }
   if (is_awaited) return text;
   if (backlog.sum.snapshots > 0)
     add("This answer takes " + counted(backlog.sum.snapshots, "pending snapshot") +

@@ -164,6 +164,7 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
   const bool reads_status =
       readings.kv_status && nodes.views.size() <= sources::StatusTables::kTooManyNodes;
   Links links;
+  bool was_cut = false;
   for (const auto& node : nodes.views) {
     if (!may_be_up(node)) continue;
     auto& evidence = links.of_node[node.id];
@@ -179,11 +180,15 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     if (evidence.state == Link::whole &&
         was_cut_between(std::max(settled_at, before.mended_by), watched_since,
                         gauges_in_status(node.id, readings, now), node, nodes, down))
-      links.cut.insert(node.id);
+      was_cut = true;
     if (evidence.counted_at >= now - age_max && evidence.counted_at <= now + kReadMeanwhile)
       continue;
     const bool has_source = reads_status || (readings.metrics && !is_silent(node.process));
     evidence = {has_source ? Link::unread : Link::out_of_reach};
+  }
+  // The node at its other end may have written its status later, so it can be any of them.
+  for (const auto& [id, evidence] : links.of_node) {
+    if (was_cut) links.cut.insert(id);
   }
   follow_cuts(links, before, settled_at, now);
   return links;

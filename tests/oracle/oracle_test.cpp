@@ -385,7 +385,13 @@ TEST(Oracle, AQuestionHasExpiredDescriptorsReadAgain) { expect_sound({794'036'12
 TEST(Oracle, AQuestionFollowsALinkThatBeginsToFail) {
   EXPECT_EQ(play(make_cut_history(794'030'767)).broken, std::vector<std::string>{});
 }
-TEST(Oracle, NoYesAtAFirstLookByCountsFromBeforeAReturn) { expect_sound({701'492'900}); }
+TEST(Oracle, NoYesAtAFirstLookByCountsFromBeforeAReturn) {
+  expect_sound({10'770, 701'492'900, 1'836'185'395});
+}
+TEST(Oracle, ACutInOneStatusMayHaveHadAnyNodeAtItsOtherEnd) { expect_sound({1'023'574'795}); }
+TEST(Oracle, ANodeOfANewClusterHasNotLostItsLeases) {
+  expect_sound({1'023'574'855, 1'023'577'750});
+}
 TEST(Oracle, NoPlanFromDescriptorsCachedBeforeAReturn) { expect_sound({845'029'700}); }
 TEST(Oracle, NoPassBesideAShortCutOfSomebodyElse) {
   expect_sound({701'492'634, 845'026'397, 3'148'467'843});

@@ -1,4 +1,5 @@
 // A node that is live again, and lacks the writes that it missed.
+#include <algorithm>
 #include <set>
 #include <string>
 
@@ -48,6 +49,23 @@ TEST_P(CatchUpAfter, NoYesNoPlanAndNotHealedUntilTheLastSnapshotHasArrived) {
   cluster.watch(1s);
   EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
   EXPECT_EQ(cluster.snapshot().healing.state, HealingState::healed);
+}
+
+TEST(CatchUpAtAFirstLook, AYesSaysThatItsSecondPagesNeverCame) {
+  for (const bool do_come : {true, false}) {
+    LoadedCluster cluster;
+    cluster.show([](auto, Vars& vars) { vars.ranges_underreplicated = 2; });
+    cluster.read();
+    const auto first = cluster.toy.readings.metrics;
+    if (!do_come) cluster.bend = [&](Readings& all) { all.metrics = first; };
+    const auto answer = cluster.stop(3);
+    ASSERT_EQ(answer.answer, ImpactAnswer::yes);
+    const auto caught_up =
+        std::ranges::find(answer.conditions, "voters_caught_up", &SafetyCondition::name);
+    ASSERT_NE(caught_up, answer.conditions.end());
+    EXPECT_EQ(::testing::Value(caught_up->evidence, HasSubstr("assumes that no node returned")),
+              !do_come);
+  }
 }
 
 TEST_P(CatchUpAfter, ABacklogCountsAlsoForWhoDidNotSeeTheReturn) {
