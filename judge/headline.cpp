@@ -231,6 +231,10 @@ Found node_is_down(const Facts& facts) {
 Found is_not_known(const Facts& facts) {
   const auto& verdict = facts.snapshot.verdict;
   if (facts.sample.without_quorum && verdict.state != VerdictState::unknown) return std::nullopt;
+  const std::string doubt = verdict.state == VerdictState::settling  ? "Checking quorum"
+                            : verdict.state == VerdictState::unknown ? "Not known yet"
+                                                                     : "Quorum is not known";
+  const auto title = facts.who.empty() ? doubt : capital(facts.who) + "; " + lower(doubt);
   // Keep the headline while the verdict settles: nothing shows that anything got better.
   const auto shown = facts.shown.code;
   if (verdict.state == VerdictState::settling && shown >= Code::node_down &&
@@ -239,26 +243,20 @@ Found is_not_known(const Facts& facts) {
     // Its good news does not outlast the time in which the liveness range finds a new leaseholder.
     if (shown == Code::node_down &&
         facts.snapshot.at - verdict.since > timings::kLivenessLapseMax) {
-      kept.title = capital(facts.who + (facts.who.empty() ? "" : "; ") + "checking quorum");
+      kept.title = title;
       kept.text = facts.verdict();
     }
     return kept;
   }
-  const std::string title = verdict.state == VerdictState::settling  ? "Checking quorum"
-                            : verdict.state == VerdictState::unknown ? "Not known yet"
-                                                                     : "Quorum is not known";
   std::string text = facts.verdict();
   for (const auto& source : facts.snapshot.sources) {
     // A source that was tried but never read may have a wrong password, for example.
     const bool never_read = source.name == "gossip" && source.took_ms && !source.read_at;
     if (never_read) text += " The cluster cannot be read: " + source.error + ".";
   }
-  return Headline{Code::not_known,
-                  facts.nodes.empty() ? Tone::none : Tone::risk,
-                  true,
-                  facts.who.empty() ? title : capital(facts.who) + "; " + lower(title),
-                  std::move(text),
-                  facts.nodes};
+  return Headline{
+      Code::not_known, facts.nodes.empty() ? Tone::none : Tone::risk, true, title, std::move(text),
+      facts.nodes};
 }
 
 Found nodes_catch_up(const Facts& facts) {
