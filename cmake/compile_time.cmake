@@ -2,7 +2,11 @@
 
 option(FAULTLINE_SHARED_CODE "Compile cmake/shared_code.hpp once for all targets (Clang)" OFF)
 # Off for users, because filling the cache slows a first start down.
-option(FAULTLINE_SHARED_CACHE "With shared code: share objects between checkouts (ccache)" $ENV{FAULTLINE_SHARED_CACHE})
+option(FAULTLINE_SHARED_CACHE "With shared code and Ninja: share objects between checkouts (ccache)" $ENV{FAULTLINE_SHARED_CACHE})
+# cached_compiler makes paths relative to the top of the build folder, but Make compiles in its subfolders.
+if(NOT CMAKE_GENERATOR MATCHES "Ninja")
+  set(FAULTLINE_SHARED_CACHE OFF)
+endif()
 set(FAULTLINE_SOURCE_DIR ${PROJECT_SOURCE_DIR})
 
 # An upgraded package gives its headers the time of its own build, so Ninja misses the change, and Clang then refuses the
