@@ -217,7 +217,7 @@ DoubtedFollowers judge_followers(CatchUpMemory& memory, CatchUpFindings& found, 
       away.reset();
     }
   }
-  if (followers.doubted.empty() && found.earlier_return == EarlierReturn::likely)
+  if (followers.doubted.empty() && found.earlier_return.is_likely)
     followers.doubted = found.present;
   wait.behind = std::move(are_behind);
   auto& state = followers.catch_up.state;
@@ -373,7 +373,7 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
   }
   auto found = read_raft_gauges(memory, nodes, opinions, readings, now);
   compare_with_usual(found, memory);
-  found.earlier_return = follow_earlier_return(memory, found, now);
+  found.earlier_return = follow_earlier_return(memory, found, readings, now);
   follow_stuck_writes(memory, found, readings, now);
   const auto& stuck = memory.stuck.nodes();
   begin_doubts(memory, found, now);
@@ -403,8 +403,7 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
   }
   followers.returned_at = memory.returned_at;
   date_gauges(followers, found.backlog, nodes, readings, now - memory.watched_since, now);
-  followers.second_pages_due =
-      found.earlier_return == EarlierReturn::possible && !found.backlog.uses_status;
+  followers.second_pages_due = found.earlier_return.may_not_show && !found.backlog.uses_status;
   followers.status_due = next_useful_status(memory, found, catch_up, readings, now);
   return {std::move(followers), std::move(stalls), std::move(memory)};
 }

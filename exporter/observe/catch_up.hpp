@@ -50,10 +50,12 @@ struct CatchUpMemory {
 };
 
 /// Says whether a node may have returned before our first look, and still lack writes.
-enum class EarlierReturn : std::uint8_t {
-  no_sign,
-  possible,  ///< The reports are too early to tell. A yes says so, unless newer pages come in time.
-  likely,    ///< No node is relied on until newer gauges come.
+struct EarlierReturn {
+  /// The reports are too early to tell. A yes says so, unless newer pages come in time.
+  bool may_not_show = false;
+  /// No node is relied on until newer gauges come. If a node that is doubted anyway may explain the
+  /// signs, the others are relied on, and a yes says so.
+  bool is_likely = false;
 };
 
 /// Holds what the catch-up rule has found in one run, before it is put into words.
@@ -71,7 +73,7 @@ struct CatchUpFindings {
   /// Set if only the entries are too many: they become usual after staying level for this long.
   std::optional<milliseconds> level_for = {};
   std::optional<std::int64_t> underreplicated = {};
-  EarlierReturn earlier_return = EarlierReturn::no_sign;
+  EarlierReturn earlier_return = {};
 };
 
 /// Holds the result of `follow_catch_up`, and the memory for its next run.

@@ -110,7 +110,10 @@ std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
     add("That replicas have caught up rests on raftlog_behind and the snapshot queue, because "
         "this release has no raft_flows metrics");
   }
-  if (found.earlier_return == EarlierReturn::possible) {
+  if (found.earlier_return.is_likely) {
+    add("This answer assumes that only the nodes that are known to have returned lack writes, "
+        "although Faultline has watched for less than a minute");
+  } else if (found.earlier_return.may_not_show) {
     add("This answer assumes that no node returned just before Faultline began to watch, although "
         "ranges were under-replicated then; newer metrics would show that");
   }

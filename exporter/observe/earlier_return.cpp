@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/cluster/timings.hpp"
+#include "exporter/observe/liveness.hpp"
 #include "exporter/observe/store_gauges.hpp"
 
 namespace faultline::observe {
@@ -15,14 +15,16 @@ namespace faultline::observe {
 namespace {
 
 /// Returns whether an absence explains the missing replicas better than a zone configuration does.
-bool shows_an_absence(const CatchUpMemory& memory, const CatchUpFindings& found) {
+bool shows_an_absence(const CatchUpMemory& memory, const CatchUpFindings& found,
+                      const Readings& readings) {
   const auto& backlog = found.backlog;
   const auto has_new_epoch = [&](NodeId id) { return memory.histories.at(id).epoch > 1; };
   if (backlog.sum.entries > found.in_flight && std::ranges::any_of(found.present, has_new_epoch))
     return true;
+  const auto offset = clock_offset(readings).value_or(milliseconds{0});
   // Gauges from a node's start have the next two signs anyway. returns.cpp knows of restarts.
   const auto has_just_started = [&](NodeId id) {
-    return memory.histories.at(id).started_at >= backlog.counted_after;
+    return memory.histories.at(id).started_at >= backlog.counted_after - offset;
   };
   if (std::ranges::any_of(found.present, has_just_started)) return false;
   // With leader leases the epoch stays. But the replicas are back, or the node has lost its leases.
@@ -33,22 +35,22 @@ bool shows_an_absence(const CatchUpMemory& memory, const CatchUpFindings& found)
 }  // namespace
 
 EarlierReturn follow_earlier_return(CatchUpMemory& memory, const CatchUpFindings& found,
-                                    WallTime now) {
-  using enum EarlierReturn;
+                                    const Readings& readings, WallTime now) {
   constexpr milliseconds kSnapshotsBeginWithin{2'000};
   const auto& backlog = found.backlog;
   auto& lacked_replicas = memory.lacked_replicas;
   lacked_replicas = (lacked_replicas || found.underreplicated > 0) && !found.any_down &&
                     backlog.counted_after < memory.watched_since;
+  EarlierReturn earlier;
+  earlier.may_not_show =
+      lacked_replicas && backlog.reported_at < memory.watched_since + kSnapshotsBeginWithin;
   // Without its page, the node's own report may be from before it left, or missing.
   if ((backlog.uses_status || !backlog.unread.empty()) &&
       now - memory.watched_since < kCatchUpWithoutEvidence) {
     const bool any_waits = backlog.sum.snapshots > 0 || (backlog.sum.probed > 0 && !found.any_down);
-    if (any_waits || (lacked_replicas && shows_an_absence(memory, found))) return likely;
+    earlier.is_likely = any_waits || (lacked_replicas && shows_an_absence(memory, found, readings));
   }
-  if (!lacked_replicas) return no_sign;
-  const auto reported_at = backlog.counted_after + timings::kGaugesCountedEvery;
-  return reported_at < memory.watched_since + kSnapshotsBeginWithin ? possible : no_sign;
+  return earlier;
 }
 
 }  // namespace faultline::observe

@@ -38,14 +38,6 @@ milliseconds count_age_max(std::size_t nodes, const Readings& readings) {
   return timings::kStatusWrittenEvery + every + kReadTakes;
 }
 
-/// Returns what to add to a time of the cluster's clock to get ours; empty if gossip was not read.
-std::optional<milliseconds> clock_offset(const Readings& readings) {
-  const auto read_at = [](const auto* one) { return *one ? (*one)->health.read_at : std::nullopt; };
-  const auto* newer = std::ranges::max(&readings.gossip, &readings.second_gossip, {}, read_at);
-  if (last_good(*newer) == nullptr || !read_at(newer)) return std::nullopt;
-  return *read_at(newer) - (*newer)->part->database_now;
-}
-
 /// Returns from when on the counts of its peers show a node that is down. In an earlier count, a
 /// lost peer may be another one.
 WallTime shows_as_down_from(const NodeView& node, const Nodes& nodes, const Readings& readings,
@@ -187,8 +179,8 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     evidence = {has_source ? Link::unread : Link::out_of_reach};
   }
   // The node at its other end may have written its status later, so it can be any of them.
-  for (const auto& [id, evidence] : links.of_node) {
-    if (was_cut) links.cut.insert(id);
+  if (was_cut) {
+    for (const auto& [id, evidence] : links.of_node) links.cut.insert(id);
   }
   follow_cuts(links, before, settled_at, now);
   return links;

@@ -257,4 +257,11 @@ std::optional<bool> is_live_of(NodeId id, const std::vector<Witness>& witnesses)
   return is_live;
 }
 
+std::optional<milliseconds> clock_offset(const Readings& readings) {
+  const auto read_at = [](const auto* one) { return *one ? (*one)->health.read_at : std::nullopt; };
+  const auto* newer = std::ranges::max(&readings.gossip, &readings.second_gossip, {}, read_at);
+  if (last_good(*newer) == nullptr || !read_at(newer)) return std::nullopt;
+  return *read_at(newer) - (*newer)->part->database_now;
+}
+
 }  // namespace faultline::observe

@@ -33,6 +33,9 @@ struct Witness {
 /// The row of a node, if the view has one.
 [[nodiscard]] const sources::GossipRow* row_of(const sources::GossipView& view, NodeId id);
 
+/// Returns what to add to a time of the cluster's clock to get ours; empty if gossip was not read.
+[[nodiscard]] std::optional<milliseconds> clock_offset(const Readings& readings);
+
 /// The furthest that any gossip has it: there is no way back from decommissioned.
 [[nodiscard]] sources::Membership membership_of(NodeId id, const Readings& readings);
 

@@ -127,6 +127,7 @@ RaftBacklog measure_backlog(const std::vector<NodeView>& nodes, const std::set<N
     if (!missing.empty()) backlog.unread.push_back(id);
     backlog.missing.insert(missing.begin(), missing.end());
     backlog.counted_after = std::min(backlog.counted_after, gauges->counted_after);
+    backlog.reported_at = std::min(backlog.reported_at, gauges->reported_at());
     backlog.uses_status = backlog.uses_status || gauges->is_from_status;
     add_leader(backlog, id, vars);
     moves += add_follower(backlog, id, vars, progress.at(id));

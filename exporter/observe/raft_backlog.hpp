@@ -65,6 +65,7 @@ struct RaftBacklog {
   bool lacks_rates = false;   ///< Only the next reading can show how busy the nodes are.
   bool may_be_moves = false;  ///< Only the next reading can show what the snapshots are for.
   WallTime counted_after = WallTime::max();  ///< All gauges were updated after this time.
+  WallTime reported_at = WallTime::max();    ///< When the oldest page or status was made.
 };
 
 /// Sums up the Raft gauges. `progress` is from the same readings; `nodes` gives versions. Pure.

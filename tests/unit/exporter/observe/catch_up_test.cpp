@@ -68,6 +68,43 @@ TEST(CatchUpAtAFirstLook, AYesSaysThatItsSecondPagesNeverCame) {
   }
 }
 
+TEST(CatchUpAtAFirstLook, AYesSaysThatItBlamesTheSnapshotsOnTheReturnThatItSaw) {
+  LoadedCluster cluster{5};
+  cluster.restart_n2();
+  cluster.show([](auto node, Vars& vars) {
+    if (node == 1) vars.followers_in_snapshot = 2;
+    if (node == 4) vars.entries_behind = vars.followers_in_snapshot = std::nullopt;
+  });
+  cluster.watch(15s);
+  const auto early = cluster.stop(3);
+  EXPECT_EQ(early.answer, ImpactAnswer::yes);
+  EXPECT_THAT(early.note, HasSubstr("known to have returned"));
+  cluster.watch(30s);
+  const auto later = cluster.stop(3);
+  EXPECT_EQ(later.answer, ImpactAnswer::yes);
+  EXPECT_THAT(later.note, ::testing::Not(HasSubstr("known to have returned")));
+}
+
+TEST(CatchUpAtAFirstLook, ANodeWithoutLeasesIsASignOfAReturnWhateverTheClustersClockSays) {
+  for (const auto ahead : {0min, 5min, -5min}) {
+    LoadedCluster cluster;
+    cluster.bend_gossip([=](sources::GossipView& view) {
+      view.database_now += ahead;
+      for (auto& row : view.rows) {
+        row.expires_at += ahead;
+        row.started_at = row.started_at.value_or(WallTime{}) + ahead;
+      }
+    });
+    cluster.show([](auto node, Vars& vars) {
+      vars.ranges_underreplicated = 2;
+      if (node == 1) vars.entries_behind = vars.followers_in_snapshot = std::nullopt;
+      if (node == 2) vars.leaseholders = 0;
+    });
+    cluster.watch(1s);
+    EXPECT_EQ(cluster.snapshot().healing.catch_up.state, CatchUpState::checking) << ahead.count();
+  }
+}
+
 TEST_P(CatchUpAfter, ABacklogCountsAlsoForWhoDidNotSeeTheReturn) {
   LoadedCluster cluster;
   cluster.n2_returns_from(GetParam());
