@@ -44,6 +44,10 @@ std::string why_gap(const Sample& before, const Sample& sample, const Incident& 
 
 }  // namespace
 
+bool is_gap(const Sample& before, const Sample& sample) {
+  return !why_gap(before, sample, Incident{}).empty();
+}
+
 bool is_partly_seen(const std::vector<UnseenPeriod>& unseen) {
   return std::any_of(unseen.begin(), unseen.end(),
                      [](const UnseenPeriod& one) { return one.what != UnseenPart::writes; });

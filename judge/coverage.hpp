@@ -12,6 +12,8 @@ namespace faultline::judge {
 /// While all is well there is a snapshot every ten seconds; a longer pause is a gap.
 inline constexpr milliseconds kGap{12'000};
 
+/// Returns whether the time between two samples was not seen, whatever began in it.
+[[nodiscard]] bool is_gap(const Sample& before, const Sample& sample);
 /// Returns whether anything but writes went unseen, which makes durations and peaks lower bounds.
 [[nodiscard]] bool is_partly_seen(const std::vector<UnseenPeriod>& unseen);
 

@@ -33,7 +33,7 @@ bool is_beside(const FaultView& fault, const ExperimentView& run, const Incident
 std::string id_of(const ExperimentView& run) { return run.id + "." + std::to_string(run.run); }
 
 FaultView as_of(FaultView fault, JudgeTime now) {
-  const WallTime began = now.local(fault.created_at);
+  const WallTime began = now.local_start(fault.created_at);
   fault.expires_at += began - fault.created_at;
   if (fault.active_at) *fault.active_at += began - fault.created_at;
   fault.created_at = began;
@@ -42,7 +42,7 @@ FaultView as_of(FaultView fault, JudgeTime now) {
 }
 
 ExperimentView as_of(ExperimentView run, JudgeTime now) {
-  run.started_at = now.local(run.started_at.value_or(now.at));
+  run.started_at = now.local_start(run.started_at.value_or(now.at));
   run.ended_at = end_of(run.ended_at, {}, *run.started_at, now);
   return run;
 }

@@ -12,8 +12,15 @@ namespace faultline::judge {
 struct JudgeTime {
   WallTime at;
   milliseconds shift{0};  ///< How far the clock was set back.
-  [[nodiscard]] WallTime local(WallTime time) const {
-    return shift.count() > 0 || time > at ? at : time;
+  /// The start of a gap in the snapshots, if no earlier snapshot has news of chaosd since then.
+  std::optional<WallTime> unheard_since;
+
+  [[nodiscard]] bool can_place(WallTime time) const { return shift.count() == 0 && time <= at; }
+  [[nodiscard]] WallTime local(WallTime time) const { return can_place(time) ? time : at; }
+  /// Returns the start of a newly listed fault or run. If the clocks disagree, that is the earliest
+  /// time at which it can have begun unnoticed, so that a gap counts as part of it.
+  [[nodiscard]] WallTime local_start(WallTime time) const {
+    return can_place(time) ? time : unheard_since.value_or(at);
   }
 };
 

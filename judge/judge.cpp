@@ -8,6 +8,7 @@
 
 #include "common/cluster/node_history.hpp"
 #include "judge/all_clients.hpp"
+#include "judge/coverage.hpp"
 #include "judge/expected_next.hpp"
 #include "judge/headline.hpp"
 #include "judge/incident_tracker.hpp"
@@ -48,6 +49,7 @@ class Judge::State {
   void follow_nodes(ClusterSnapshot& snapshot);
   Sample take_sample(const ClusterSnapshot& snapshot, const Sides& sides);
   void hold_blip(Sample& sample, const ClusterSnapshot& snapshot);
+  JudgeTime time_of(const Sample& sample, const ClusterSnapshot& snapshot);
   /// Returns each newly listed fault and run as an incident of its own, sorted by start time.
   std::vector<Incident> news_of(const ClusterSnapshot& snapshot, JudgeTime now);
   void take(Incident news, const ClusterSnapshot& snapshot);
@@ -62,7 +64,7 @@ class Judge::State {
   std::deque<SampleWithEvents> recent_;
   std::optional<ClientRow> clients_;
   std::map<std::string, WallTime> known_;  ///< When each fault and run was last listed.
-  bool chaosd_heard_ = false;
+  std::optional<WallTime> unheard_since_;  ///< See `JudgeTime`.
   std::ptrdiff_t doubted_ = 0;  ///< The number of nodes that answer but are called not live.
   WallTime doubted_at_;         ///< When `doubted_` last rose.
   std::optional<WallTime> trouble_since_;
@@ -133,6 +135,23 @@ void Judge::State::hold_blip(Sample& sample, const ClusterSnapshot& snapshot) {
   }
 }
 
+/// Returns the judge's time at a sample. A gap, or the time before the first sample, is remembered
+/// until chaosd has been read again, because only then is it known what began meanwhile.
+JudgeTime Judge::State::time_of(const Sample& sample, const ClusterSnapshot& snapshot) {
+  if (recent_.empty()) {
+    unheard_since_ = sample.at - milliseconds{1};
+  } else if (!unheard_since_ && is_gap(recent_.back().sample, sample)) {
+    unheard_since_ = recent_.back().sample.at;
+  }
+  const JudgeTime now{sample.at, shift_, unheard_since_};
+  const auto chaosd = std::ranges::find(snapshot.sources, "containers", &SourceHealth::name);
+  if (chaosd == snapshot.sources.end() ||
+      (chaosd->read_at && *chaosd->read_at + shift_ > unheard_since_)) {
+    unheard_since_.reset();
+  }
+  return now;
+}
+
 std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, JudgeTime now) {
   constexpr std::chrono::hours kRemember{1};
   std::erase_if(known_, [&](const auto& known) { return now.at - known.second > kRemember; });
@@ -157,17 +176,10 @@ std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, Jud
   for (const auto& listed : snapshot.faults) {
     if (!is_new(listed.id.value)) continue;
     auto fault = as_of(listed, now);
-    // The fault began before the first snapshot, whatever chaosd's clock says.
-    if (!chaosd_heard_ && listed.created_at > snapshot.at) {
-      fault.created_at = *began_ - milliseconds{1};
-    }
     // Skip faults that ended before the first snapshot, unless a run needs them for its report.
     if (fault.ended_at && fault.ended_at < began_ && !fault.experiment) continue;
     news.push_back({{fault}, {}, fault.created_at});
   }
-  chaosd_heard_ = chaosd_heard_ || std::ranges::none_of(snapshot.sources, [](const auto& source) {
-                    return source.name == "containers" && !source.read_at;
-                  });
   std::ranges::stable_sort(news, {}, &Incident::started_at);
   return news;
 }
@@ -236,7 +248,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   follow_nodes(snapshot);
   Sample sample = take_sample(snapshot, sides);
   sample.partition = partitions_.next(snapshot, sample, sides);
-  const JudgeTime now{sample.at, shift_};
+  const JudgeTime now = time_of(sample, snapshot);
   if (auto* current = open()) current->incident().update(snapshot, now);
   // A new tracker replays `recent_`. This order makes each tracker see this sample only once.
   const bool is_first = recent_.empty();
