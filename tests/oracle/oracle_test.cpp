@@ -415,6 +415,7 @@ TEST(Oracle, NoPassWhenNoNodeIsLiveForLong) { expect_sound({4667, 8297, 9539}); 
 TEST(Oracle, NoPlanFromDescriptorsOlderThanTheQuestion) { expect_sound({4958, 5553}); }
 TEST(Oracle, NoYesForANewNodeBehindOneAddress) { expect_sound({4277, 7791}); }
 TEST(Oracle, FaultsThatOnlyEndTogetherKeepTheirOwnLines) { expect_sound({3712, 6370}); }
+TEST(Oracle, ANodeIsSuspectUntilGossipHasSpreadItsLateRenewal) { expect_sound({2'231'534'596}); }
 TEST(Oracle, ADrainJustAfterTheClockWasSetIsNoFailure) { expect_sound({2576}); }
 TEST(Oracle, ANewNodeTakesOverAnAddressAfterTheClockWasSetBack) { expect_sound({8936}); }
 TEST(Oracle, ARunEndsAlthoughTheProbeCannotConnectToAnyNode) { expect_sound({4960}); }

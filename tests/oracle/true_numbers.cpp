@@ -36,6 +36,16 @@ bool may_see_no_live_node(const World& world) {
   return has_cuts_behind_one_address(world) && some_node_runs_without_liveness(world);
 }
 
+/// Returns whether the node's liveness record has expired for itself, or for most of the cluster.
+/// A node learns of its renewal before gossip has told the others, who meanwhile call it not live.
+bool has_expired(const model::Node& node, const World& world) {
+  const auto doubters = std::ranges::count_if(world.hosts(), [&](const auto& host) {
+    const auto* other = world.awake(host.first);
+    return other != nullptr && other->live_now() && !other->live(node.self());
+  });
+  return !node.live_now() || 2 * doubters > std::ssize(world.hosts());
+}
+
 }  // namespace
 
 void TrueNumbers::look(const Stage& stage) {
@@ -75,8 +85,8 @@ void TrueNumbers::look_at_host(const Stage& stage, int number, const World::Host
     const auto& stores = node->store_ids();
     is_in({stores.begin(), stores.end()});
   }
-  if (node == nullptr || host.isolated || !node->live_now() || stage.moments().back().blind ||
-      may_see_no_live_node(stage.world())) {
+  if (node == nullptr || host.isolated || has_expired(*node, stage.world()) ||
+      stage.moments().back().blind || may_see_no_live_node(stage.world())) {
     is_in({});
   }
   // Behind one address a node is seen to stop only when its record expires, and beside cuts the
