@@ -37,7 +37,7 @@ bool may_see_no_live_node(const World& world) {
 }
 
 /// Returns whether the node's liveness record has expired for itself, or for most of the cluster.
-/// A node learns of its renewal before gossip has told the others, who meanwhile call it not live.
+/// The two can differ, because the other nodes keep the old record until gossip brings the new one.
 bool has_expired(const model::Node& node, const World& world) {
   const auto doubters = std::ranges::count_if(world.hosts(), [&](const auto& host) {
     const auto* other = world.awake(host.first);
