@@ -13,6 +13,8 @@ namespace {
 // Limits the memory for waiting requests.
 constexpr std::size_t kQueueMax = 1000;
 constexpr double kResendSeconds = 0.5;
+/// The time that a voter leaves its candidate to win. In Raft, a vote restarts the election timer.
+constexpr double kWaitAfterVoteSeconds = 0.3;
 constexpr std::size_t kParkedMax = 1000;
 
 std::int64_t to_number(const std::string& text) {
@@ -616,6 +618,7 @@ void Replica::receive(NodeNumber from, const Prepare& message) {
     answer.granted = true;
     answer.promised = copy_.promised;
     answer.copy = copy_;
+    election_allowed_ = host_.now() + host_.timing().of(kWaitAfterVoteSeconds);
   }
   host_.send(from, answer);
 }

@@ -326,5 +326,23 @@ TEST(Cluster, ARangeWhoseLeaseholderIsNoLongerItsLeaderGetsOneWithoutARequest) {
   EXPECT_GE(cluster.run_until(200, [&] { return holder() != 0; }), 0);
 }
 
+// Otherwise two replicas can outbid each other for ever, and their range gets no leaseholder.
+TEST(Cluster, AReplicaThatHasJustVotedWaitsBeforeItsOwnElection) {
+  SmallCluster cluster(3);
+  cluster.run(40);
+  const RangeNumber range = 31;
+  const auto replica_on = [&](int i) -> Replica& { return *cluster.node(i).replicas().at(range); };
+  int holder = 1;
+  while (!replica_on(holder).serves()) ++holder;
+  const int candidate = (holder % 3) + 1;
+  const Ballot ballot{1000, cluster.node(candidate).self()};
+  cluster.node(holder).receive(cluster.address(candidate), Prepare{range, ballot}, cluster.now());
+
+  replica_on(holder).touch();
+  cluster.run(0.04);
+  EXPECT_EQ(replica_on(holder).copy().promised, ballot);
+  EXPECT_GE(cluster.run_until(5, [&] { return replica_on(holder).serves(); }), 0);
+}
+
 }  // namespace
 }  // namespace faultline::sim::cluster
