@@ -12,7 +12,7 @@ namespace faultline::judge {
 struct JudgeTime {
   WallTime at;
   milliseconds shift{0};  ///< How far the clock was set back.
-  /// The start of a gap in the snapshots, if no earlier snapshot has news of chaosd since then.
+  /// The start of a gap in the snapshots, if no earlier snapshot has news of chaosd from after it.
   std::optional<WallTime> unheard_since;
 
   [[nodiscard]] bool can_place(WallTime time) const { return shift.count() == 0 && time <= at; }

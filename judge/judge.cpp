@@ -65,6 +65,7 @@ class Judge::State {
   std::optional<ClientRow> clients_;
   std::map<std::string, WallTime> known_;  ///< When each fault and run was last listed.
   std::optional<WallTime> unheard_since_;  ///< See `JudgeTime`.
+  WallTime gap_ended_at_;
   std::ptrdiff_t doubted_ = 0;  ///< The number of nodes that answer but are called not live.
   WallTime doubted_at_;         ///< When `doubted_` last rose.
   std::optional<WallTime> trouble_since_;
@@ -136,17 +137,19 @@ void Judge::State::hold_blip(Sample& sample, const ClusterSnapshot& snapshot) {
 }
 
 /// Returns the judge's time at a sample. A gap, or the time before the first sample, is remembered
-/// until chaosd has been read again, because only then is it known what began meanwhile.
+/// until chaosd has been read after its end, because only then is it known what began meanwhile.
 JudgeTime Judge::State::time_of(const Sample& sample, const ClusterSnapshot& snapshot) {
   if (recent_.empty()) {
     unheard_since_ = sample.at - milliseconds{1};
-  } else if (!unheard_since_ && is_gap(recent_.back().sample, sample)) {
-    unheard_since_ = recent_.back().sample.at;
+    gap_ended_at_ = sample.at;
+  } else if (is_gap(recent_.back().sample, sample)) {
+    if (!unheard_since_) unheard_since_ = recent_.back().sample.at;
+    gap_ended_at_ = sample.at;
   }
   const JudgeTime now{sample.at, shift_, unheard_since_};
   const auto chaosd = std::ranges::find(snapshot.sources, "containers", &SourceHealth::name);
   if (chaosd == snapshot.sources.end() ||
-      (chaosd->read_at && *chaosd->read_at + shift_ > unheard_since_)) {
+      (chaosd->read_at && *chaosd->read_at + shift_ >= gap_ended_at_)) {
     unheard_since_.reset();
   }
   return now;

@@ -9,8 +9,6 @@ namespace {
 /// A harmless run from 0 s to 40 s by chaosd's clock. The parameter is the start of its fault.
 class RunFromTheFuture : public ::testing::TestWithParam<int> {
  protected:
-  RunFromTheFuture() { script.knows_writes_from = -7'200; }
-
   /// Lists the run from the next snapshot on, and returns its result.
   std::optional<RunResult> play() {
     script.experiment({{"ranges_without_quorum", 0}});
@@ -62,6 +60,15 @@ TEST_P(RunFromTheFuture, MayHaveBegunInAGapAfterWhichChaosdIsHeardLate) {
   script.clock_ms = kAnHourBehindMs;
   hear_chaosd_at(-31);
   script.run(-1).skip(20).run(22);
+  hear_chaosd_at(23);
+  EXPECT_EQ(play(), RunResult::cannot_tell);
+}
+
+TEST_P(RunFromTheFuture, MayHaveBegunInAGapAtWhoseStartChaosdWasHeard) {
+  script.clock_ms = kAnHourBehindMs;
+  script.run(-3).skip(20);
+  hear_chaosd_at(-1);
+  script.run(22);
   hear_chaosd_at(23);
   EXPECT_EQ(play(), RunResult::cannot_tell);
 }
