@@ -100,12 +100,23 @@ bool is_wrongly_lost(const NodeLiveness& liveness, const SelfReport& report,
 
 /// The readiness of a node that is leaving, or out of our reach, cannot overrule such a witness. It
 /// stays as it was until a witness is in touch, or none is valid: half a record's time at most.
-bool is_loss_unproven(const NodeView& node, const SelfReport& report, const Contact& contact,
-                      const std::vector<Witness>& witnesses, bool is_disputed) {
+bool is_loss_unproven(const NodeView& node, const NodeLiveness& before,
+                      const NodeLiveness& liveness, const SelfReport& report,
+                      const Contact& contact, const std::vector<Witness>& witnesses) {
+  if (!is_counted_on(before) || !is_lost(liveness)) return false;
   // A node whose decommissioning gossip has yet to show is not ready either.
-  const bool confirms = (report.not_live() && !is_disputed) ||
+  const bool confirms = (report.not_live() && liveness.disagreement.empty()) ||
                         (report.silent && contact.answered && !contact.out_of_reach);
   return !confirms && may_have_missed_renewal(node, witnesses);
+}
+
+/// Returns whether a lost node looks live again although it has not renewed its record. When the
+/// witness changes, the new one may have been read before that record expired.
+bool is_return_unproven(const NodeLiveness& before, const NodeLiveness& liveness,
+                        const SelfReport& report, WallTime now) {
+  const bool is_recent = before.read_at && std::chrono::abs(now - *before.read_at) <= kGossipAgeMax;
+  return is_lost(before) && is_recent && is_counted_on(liveness) && !report.live() &&
+         liveness.expires_at <= before.expires_at;
 }
 
 NodeLiveness as_live(NodeLiveness liveness) {
@@ -135,8 +146,9 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
   if (is_wrongly_lost(liveness, report, witnesses, readings)) {
     liveness = as_live(std::move(liveness));
     node.is_live = true;
-  } else if (before != nullptr && is_counted_on(before->liveness) && is_lost(liveness) &&
-             is_loss_unproven(node, report, contact, witnesses, !liveness.disagreement.empty())) {
+  } else if (before != nullptr &&
+             (is_loss_unproven(node, before->liveness, liveness, report, contact, witnesses) ||
+              is_return_unproven(before->liveness, liveness, report, now))) {
     liveness = before->liveness;
     node.is_live = before->is_live;
   }

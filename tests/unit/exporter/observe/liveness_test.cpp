@@ -149,6 +149,46 @@ TEST(Return, IsOneEventWhenItBeginsAndOneWhenItIsOver) {
   EXPECT_EQ(test::events_between(&back, live)[0].sentence, "n3 is live");
 }
 
+/// n3 has failed, and only n2 was read after that. Then n2 is no longer ready, as happens while the
+/// liveness range moves, and the old reading of n1 is the only one that can be trusted.
+class OldReading : public testing::TestWithParam<test::ToyCluster::State> {
+ protected:
+  void SetUp() override {
+    cluster.watch(seconds{2});
+    const auto old = cluster.readings.gossip;
+    cluster.set(3, GetParam());
+    cluster.watch(seconds{8});
+    ASSERT_TRUE(is_lost(n3().liveness));
+    auto process = *cluster.readings.process->part;
+    process.probes[1].ready = false;
+    cluster.readings.process->part = std::make_shared<const sources::ProcessPart>(process);
+    cluster.readings.gossip = old;
+    cluster.assemble();
+  }
+  [[nodiscard]] const NodeView& n3() const { return cluster.memory.previous->nodes[2]; }
+
+  test::ToyCluster cluster{3, 65};
+};
+
+TEST_P(OldReading, DoesNotBringALostNodeBack) {
+  EXPECT_TRUE(is_lost(n3().liveness));
+  EXPECT_EQ(n3().is_live, false);
+  for (const auto& event : cluster.last_events())
+    EXPECT_NE(event.node_id, NodeId{3}) << event.sentence;
+}
+
+TEST_P(OldReading, DoesNotHideTheRenewalOfANodeThatIsOutOfReach) {
+  cluster.reachable = {NodeId{1}, NodeId{2}};
+  cluster.set(3, test::ToyCluster::State::up);
+  cluster.watch(milliseconds{200});
+  EXPECT_EQ(n3().liveness.state, Liveness::live);
+}
+
+INSTANTIATE_TEST_SUITE_P(AfterEachFailure, OldReading,
+                         testing::Values(test::ToyCluster::State::killed,
+                                         test::ToyCluster::State::paused,
+                                         test::ToyCluster::State::isolated));
+
 TEST(LivenessReason, OfARecordThatHasJustExpiredOrIsAboutToSaysSo) {
   sources::GossipView view;
   view.witness = NodeId{1};
