@@ -100,7 +100,9 @@ void Coverage::follow_stray(const Sample& sample, const Incident& incident) {
   if (stray_->is_told || (sample.at - stray_->others_live_since <= kAloneMax && !outlasts_lapse))
     return;
   stray_->is_told = true;
-  const WallTime from = std::max(stray_->since - timings::kRecordHolds, started_);
+  // A lapse hides which record expired for another cause.
+  const WallTime expired_at = std::min(stray_->since, unwitnessed_since_.value_or(stray_->since));
+  const WallTime from = std::max(expired_at - timings::kRecordHoldsMax, started_);
   const auto was_open = [&](const FaultView& fault) {
     return fault.ended_at.value_or(sample.at) > from;
   };

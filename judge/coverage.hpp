@@ -36,7 +36,7 @@ class Coverage {
   [[nodiscard]] const UnseenPeriod* first(UnseenPart what) const;
 
  private:
-  /// Tracks a node that answers but is not live, although no fault explains that.
+  /// Tracks a node that may run but is not live, although no fault explains that.
   struct Stray {
     WallTime since;
     WallTime others_live_since;

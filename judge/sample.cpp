@@ -135,7 +135,6 @@ bool is_stray(const NodeView& node, const ClusterSnapshot& snapshot) {
            other.liveness.expires_at >= *node.liveness.expires_at + timings::kRecordHolds;
   };
   return (is_doubted || std::ranges::any_of(snapshot.nodes, is_a_record_ahead)) &&
-         node.process.state == ProcessState::reachable &&
          std::ranges::none_of(snapshot.faults, explains);
 }
 

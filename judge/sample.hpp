@@ -67,7 +67,7 @@ struct Sample {
   std::int64_t not_live = 0;        ///< Nodes that the cluster does not call live.
   std::map<NodeId, NodeCode> gone;  ///< Nodes that are gone, except decommissioned nodes.
   std::vector<NodeId> up;           ///< Nodes that are up beyond doubt.
-  bool has_stray = false;           ///< A node answers and is not live, and no fault explains that.
+  bool has_stray = false;           ///< A node may run but is not live, and no fault explains that.
   std::map<NodeId, NodeCode> out_of_service;  ///< The `not_live` nodes that are not back yet.
   std::set<NodeId> troubled;  ///< Nodes that show trouble, leaving out what only chaosd reports.
   std::set<NodeId> stopped;   ///< Nodes that are gone, or have started a moment ago.

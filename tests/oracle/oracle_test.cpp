@@ -274,6 +274,18 @@ TEST(Oracle, AGatewayThatIsCutOffBehindOneAddressGetsNoOtherNodeBlamed) {
   EXPECT_EQ(play(history).broken, std::vector<std::string>{});
 }
 
+TEST(Oracle, ACutThatShowsOnlyAfterALongRecordAndALapseGivesNoPass) {
+  using namespace std::chrono_literals;
+  History history;
+  history.seed = 277;
+  history.release = sim::cluster::Release::v22_2;
+  history.happenings = {{Mishap::pause, 7s, 6s, 3, true}, {Mishap::isolate, 10'500ms, 13'500ms, 2}};
+  history.expect.emplace().ranges_without_quorum = 0;
+  const auto findings = play(history);
+  EXPECT_EQ(findings.broken, std::vector<std::string>{});
+  EXPECT_TRUE(findings.counts.contains("ranges_without_quorum broken"));
+}
+
 TEST(Oracle, AClockThatJumpsForwardRaisesNoEarlyAlarm) {
   using namespace std::chrono_literals;
   History history;
@@ -381,6 +393,9 @@ TEST(Oracle, ALoadBalancerIsDialledAgainAfterABrokenConnection) {
 }
 TEST(Oracle, TablesWithoutNamesAreOnlyALowerBound) { expect_sound({819'361'091}); }
 TEST(Oracle, TablesAreNotCalledAvailableThroughALongDoubt) { expect_sound({819'366'472}); }
+TEST(Oracle, BehindOneAddressACutThatShowsOnlyAfterAFaultGivesNoPass) {
+  expect_sound({881'771'853});
+}
 TEST(Oracle, AQuestionHasExpiredDescriptorsReadAgain) { expect_sound({794'036'129}); }
 TEST(Oracle, AQuestionFollowsALinkThatBeginsToFail) {
   EXPECT_EQ(play(make_cut_history(794'030'767)).broken, std::vector<std::string>{});

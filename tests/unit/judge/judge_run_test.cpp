@@ -187,7 +187,7 @@ TEST_F(RunOfOnePause, ANodeThatAnswersAndStaysNotLiveMayHaveBeenCutOff) {
   const auto report = until(40);
   EXPECT_THAT(states(report), ElementsAre(kUnsure, kMet, kMet, kMet));
   EXPECT_THAT(report.unseen.at(0).sentence,
-              HasSubstr("from +5 s to +16 s: a node without a fault"));
+              HasSubstr("from +2 s to +16 s: a node without a fault"));
 }
 
 TEST_F(RunOfOnePause, SurvivorsThatAreNotLiveTogetherWereNotCutOff) {
