@@ -119,6 +119,14 @@ bool is_return_unproven(const NodeLiveness& before, const NodeLiveness& liveness
          liveness.expires_at <= before.expires_at;
 }
 
+/// Returns whether a node would newly count as down for a silence that proves nothing: it has never
+/// answered, and even a gateway that serves our statements is silent at its own address.
+bool is_only_out_of_sight(const NodeView& node, const NodeView* before, const Contact& contact,
+                          const std::set<NodeId>& heard) {
+  const bool is_newly_down = !may_be_up(node) && (before == nullptr || may_be_up(*before));
+  return is_newly_down && is_expected(node) && !contact.answered && !heard.empty();
+}
+
 NodeLiveness as_live(NodeLiveness liveness) {
   liveness.state = Liveness::live;
   liveness.reason.clear();
@@ -310,6 +318,7 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
         !has_current_record(node.id, witnesses, now))
       node.up.reset();
     const bool is_proven = is_proven_down(node, contact, now);
+    if (!trusted && !is_proven && is_only_out_of_sight(node, old, contact, heard)) node.up.reset();
     any_proven_down = any_proven_down || is_proven;
     contact.is_surely_down =
         !may_be_up(node) && (is_proven || (trusted && !is_counted_on(node.liveness)));

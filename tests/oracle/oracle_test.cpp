@@ -197,6 +197,10 @@ TEST(Oracle, GaugesFromBeforeACutEndedRaiseNoAlarmAfterIt) {
   EXPECT_EQ(play(make_sly_history(7490)).broken, std::vector<std::string>{});
 }
 
+TEST(Oracle, ANewExporterBehindOneAddressCallsNoNodeDownOnTheWordOfAnIsolatedOne) {
+  EXPECT_EQ(play(make_history(1'906'115'210)).broken, std::vector<std::string>{});
+}
+
 TEST(Oracle, BehindOneAddressARunCannotTellWhileNoNodeCanRenewItsRecord) {
   auto history = make_history(939);
   const auto hidden = play(history);
