@@ -197,10 +197,6 @@ TEST(Oracle, GaugesFromBeforeACutEndedRaiseNoAlarmAfterIt) {
   EXPECT_EQ(play(make_sly_history(7490)).broken, std::vector<std::string>{});
 }
 
-TEST(Oracle, ANewExporterBehindOneAddressCallsNoNodeDownOnTheWordOfAnIsolatedOne) {
-  EXPECT_EQ(play(make_history(1'906'115'210)).broken, std::vector<std::string>{});
-}
-
 TEST(Oracle, BehindOneAddressARunCannotTellWhileNoNodeCanRenewItsRecord) {
   auto history = make_history(939);
   const auto hidden = play(history);
@@ -399,6 +395,9 @@ TEST(Oracle, TablesWithoutNamesAreOnlyALowerBound) { expect_sound({819'361'091})
 TEST(Oracle, TablesAreNotCalledAvailableThroughALongDoubt) { expect_sound({819'366'472}); }
 TEST(Oracle, BehindOneAddressACutThatShowsOnlyAfterAFaultGivesNoPass) {
   expect_sound({881'771'853});
+}
+TEST(Oracle, ANewExporterBehindOneAddressCallsNoNodeDownOnTheWordOfAnIsolatedOne) {
+  expect_sound({1'906'115'210});
 }
 TEST(Oracle, AQuestionHasExpiredDescriptorsReadAgain) { expect_sound({794'036'129}); }
 TEST(Oracle, AQuestionFollowsALinkThatBeginsToFail) {
