@@ -119,14 +119,6 @@ bool is_return_unproven(const NodeLiveness& before, const NodeLiveness& liveness
          liveness.expires_at <= before.expires_at;
 }
 
-/// Returns whether a node would newly count as down for a silence that proves nothing: it has never
-/// answered, and even a gateway that serves our statements is silent at its own address.
-bool is_only_out_of_sight(const NodeView& node, const NodeView* before, const Contact& contact,
-                          const std::set<NodeId>& heard) {
-  const bool is_newly_down = !may_be_up(node) && (before == nullptr || may_be_up(*before));
-  return is_newly_down && is_expected(node) && !contact.answered && !heard.empty();
-}
-
 NodeLiveness as_live(NodeLiveness liveness) {
   liveness.state = Liveness::live;
   liveness.reason.clear();
@@ -312,13 +304,12 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
     contact = follow_life(follow_contact(std::move(contact), node, now), node,
                           report.answers && is_own, readings);
     contact.out_of_reach = contact.out_of_reach || heard.contains(node.id);
-    node.up = judge_up(node, contact, now);
-    // Both gateways may be on the side of a partition that is not live.
-    if (!trusted && any_live && report.not_live() && node.up == true &&
-        !has_current_record(node.id, witnesses, now))
-      node.up.reset();
+    const Doubts doubts{.is_left_out = any_live && report.not_live() &&
+                                       !has_current_record(node.id, witnesses, now),
+                        .is_gateway_silent = !heard.empty()};
+    node.up = trusted ? judge_up(node, contact, now)
+                      : judge_up_without_witness(node, old, contact, doubts, now);
     const bool is_proven = is_proven_down(node, contact, now);
-    if (!trusted && !is_proven && is_only_out_of_sight(node, old, contact, heard)) node.up.reset();
     any_proven_down = any_proven_down || is_proven;
     contact.is_surely_down =
         !may_be_up(node) && (is_proven || (trusted && !is_counted_on(node.liveness)));

@@ -123,6 +123,15 @@ std::optional<bool> judge_up(const NodeView& node, const Contact& contact, WallT
   return true;
 }
 
+std::optional<bool> judge_up_without_witness(const NodeView& node, const NodeView* before,
+                                             const Contact& contact, Doubts doubts, WallTime now) {
+  const auto up = judge_up(node, contact, now);
+  if (up != false) return doubts.is_left_out ? std::nullopt : up;
+  if (!is_expected(node) || is_proven_down(node, contact, now)) return false;
+  const bool is_newly_down = before == nullptr || may_be_up(*before);
+  return is_newly_down && !contact.answered && doubts.is_gateway_silent ? std::nullopt : up;
+}
+
 const NodeView* find_node(const std::vector<NodeView>& nodes, NodeId id) {
   const auto found = std::ranges::find(nodes, id, &NodeView::id);
   return found == nodes.end() ? nullptr : &*found;

@@ -61,6 +61,22 @@ struct Contact {
 [[nodiscard]] std::optional<bool> judge_up(const NodeView& node, const Contact& contact,
                                            WallTime now);
 
+/// The reasons to doubt what gateways that are not live themselves report of a node.
+struct Doubts {
+  /// It calls itself not live and has no current record, while another node calls itself live.
+  bool is_left_out = false;
+  /// Even a gateway that serves our statements is silent at its own address.
+  bool is_gateway_silent = false;
+};
+
+/// Returns whether the node counts as up while no witness is valid, as when both gateways are cut
+/// off. A node that is left out is in doubt. So is one that would newly count as down for a silence
+/// that proves nothing: it has never answered, and a gateway is silent too. `before` may be null.
+[[nodiscard]] std::optional<bool> judge_up_without_witness(const NodeView& node,
+                                                           const NodeView* before,
+                                                           const Contact& contact, Doubts doubts,
+                                                           WallTime now);
+
 /// Null: there is none with that id.
 [[nodiscard]] const NodeView* find_node(const std::vector<NodeView>& nodes, NodeId id);
 
