@@ -2,6 +2,7 @@
 
 import pytest
 
+import picture
 from cluster import Cluster, exporter, until
 from scene import TARGET, Scene
 
@@ -20,6 +21,8 @@ def watched(tmp_path, objects):
     try:
         cluster.start()
         daemon.start(ready="/-/ready", seconds=30)
+        # Plans change while a new cluster places its replicas.
+        picture.state_when(daemon, picture.settled, 120, "the cluster is at rest")
         scene.start(None, None, f"--exporter.address={daemon.address}")
         yield scene, cluster
     finally:

@@ -22,7 +22,9 @@ def launch(tmp_path):
 @contextlib.contextmanager
 def active(demo, kind, **more):
     api = wire.Chaos(demo.url)
-    answer = api.post_accepting({"kind": kind, "target": "crdb-3", "duration_s": 300, **more})
+    order = {"kind": kind, "target": "crdb-3", "duration_s": 300, **more}
+    until(lambda: api.post("plans", order).json["answer"] == "yes", 120, f"{kind} is safe")
+    answer = api.post_accepting(order)
     assert answer.status == 202, answer
 
     def state():
@@ -62,6 +64,7 @@ def sockets_of(pid):
 def test_faults_begin_and_end_and_nothing_is_left(launch, reason, calls, ending):
     denied = [sys.executable, ROOT / "tests/support/deny_calls.py", reason, calls]
     demo = launch(program=[*denied, BIN / "faultline", "demo"]).start()
+    demo.await_line("All is well: any")  # Plans change while a new cluster places its replicas.
     pids = demo.pids()
     with active(demo, "net.isolate"):  # Active means that the node has held a message back.
         pass
