@@ -10,6 +10,7 @@ import { isSame, kNoMarks, type Marks } from '../view/marks';
 import { membersOf } from '../view/node_state';
 import { pageTitle, type PageTone } from '../view/page_title';
 import { isActive, isWatchOnly, sceneOf, whyNoFaults, type Scene } from '../view/scene';
+import { isWatchLink } from '../view/watch_link';
 import { Announcer } from './announcer.svelte';
 import { ClusterState } from './cluster_state.svelte';
 import { FaultDesk } from './fault_desk.svelte';
@@ -90,8 +91,10 @@ export class Desk {
     this.scene && (this.scene.past || !this.cluster.stale) ? this.headline.tone : 'unknown',
   );
   readonly title: string = $derived(pageTitle(this.tone, this.headline));
-  /** There is no chaosd. */
-  readonly watchOnly: boolean = $derived(this.scene !== null && isWatchOnly(this.scene.snapshot));
+  /** There is no chaosd, so the page monitors a cluster and teaches nothing. */
+  readonly monitors: boolean = $derived(this.scene !== null && isWatchOnly(this.scene.snapshot));
+  /** The page offers nothing that changes the cluster: it monitors, or its address says so. */
+  readonly watchOnly: boolean = $derived(isWatchLink(location.search) || this.monitors);
   /** Why nothing can be broken now; null if it can. */
   readonly whyNoFaults: string | null = $derived.by(() =>
     !this.cluster.live || this.cluster.stale
@@ -108,7 +111,7 @@ export class Desk {
   });
   readonly showsMap: boolean = $derived(this.fitsMap && !this.view.grid);
   readonly hasLesson: boolean = $derived.by(
-    () => this.fitsMap && !this.offline && !this.watchOnly && !this.isPast && !this.view.wall,
+    () => this.fitsMap && !this.offline && !this.monitors && !this.isPast && !this.view.wall,
   );
 
   /** Receives what the feed reads. */

@@ -50,6 +50,9 @@ export class Lesson {
     return this.#open.length === 0 && snapshot?.verdict.state === 'available';
   });
 
+  /** What the lesson wants under the nodes: a write's path or the rebuilding. null: no wish. */
+  readonly picture: 'path' | 'bar' | null = $derived(this.step > 0 ? 'path' : null);
+
   readonly page: Page = $derived.by(() => {
     const { followed, faults } = this.#parts;
     const { snapshot, table, tables, writes } = followed;
