@@ -54,8 +54,9 @@ struct FaultRecord : Fault {
   std::optional<KeptForecast> forecast;  ///< Replaces the shorter forecast in Fault.
   std::optional<Outcome> outcome;
   std::optional<std::string> score;
-  static constexpr std::array kLeftOutIfEmpty{"detail",    "experiment", "degraded",    "peers",
-                                              "simulated", "killed",     "unconfirmed", "hits"};
+  static constexpr std::array kLeftOutIfEmpty{"detail",      "experiment", "degraded",
+                                              "peers",       "simulated",  "killed",
+                                              "unconfirmed", "hits",       "delay_ms"};
   FAULTLINE_FIELDS(forecast, outcome, score);
 };
 

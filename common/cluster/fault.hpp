@@ -75,13 +75,14 @@ struct BasicFault {
   std::optional<bool> killed = {};     ///< True: the node should have drained, and was killed.
   /// What the database has not confirmed of its end, and why; empty: nothing is in doubt.
   std::string unconfirmed = {};
-  std::optional<ClientHits> hits = {};  ///< Empty: not counted.
-  static constexpr std::array kLeftOutIfEmpty{"detail",   "experiment",  "forecast",
-                                              "degraded", "peers",       "simulated",
-                                              "killed",   "unconfirmed", "hits"};
+  std::optional<ClientHits> hits = {};     ///< Empty: not counted.
+  std::optional<milliseconds> delay = {};  ///< What a `net.latency` adds; empty for other kinds.
+  static constexpr std::array kLeftOutIfEmpty{"detail", "experiment", "forecast", "degraded",
+                                              "peers",  "simulated",  "killed",   "unconfirmed",
+                                              "hits",   "delay_ms"};
   FAULTLINE_FIELDS(id, kind, state, target, detail, node_id, reason, created_at, active_at,
                    expires_at, ended_at, overdue, experiment, forecast, degraded, peers, simulated,
-                   killed, unconfirmed, hits);
+                   killed, unconfirmed, hits, delay);
 
   /// Whether it was removed, and its node has failed to come back.
   [[nodiscard]] bool has_lost_node() const {
@@ -101,9 +102,11 @@ struct Expectations {
   std::optional<std::int64_t> stale_reads = {};               ///< At most.
   std::optional<milliseconds> p99 = {};                       ///< At most, in every second.
   std::optional<double> writes_failed_percent = {};           ///< At most, of the whole run.
-  static constexpr std::array kLeftOutIfEmpty{"stale_reads", "p99_ms", "writes_failed_percent"};
+  std::optional<std::chrono::seconds> rebuilt_within = {};    ///< After the first fault.
+  static constexpr std::array kLeftOutIfEmpty{"stale_reads", "p99_ms", "writes_failed_percent",
+                                              "rebuilt_within_s"};
   FAULTLINE_FIELDS(ranges_without_quorum, writes_lost, clients_back_within, healed_within,
-                   stale_reads, p99, writes_failed_percent);
+                   stale_reads, p99, writes_failed_percent, rebuilt_within);
   bool operator==(const Expectations&) const = default;
 };
 

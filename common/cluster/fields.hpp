@@ -200,6 +200,7 @@ void visit_fields(const Healing&, const Visit& field) {
   field("ranges", &Healing::ranges);
   field("done_at_ms", &Healing::done_at, kCanWait);
   field("catch_up", &Healing::catch_up);
+  field("replacement", &Healing::replacement);
 }
 
 template <class Visit>
@@ -219,6 +220,7 @@ void visit_fields(const ClusterInfo&, const Visit& field) {
   field("contents", &ClusterInfo::contents);
   field("upgrade", &ClusterInfo::upgrade);
   field("nodes_known", &ClusterInfo::nodes_known);
+  field("time_until_store_dead_ms", &ClusterInfo::time_until_store_dead);
 }
 
 template <class Visit>

@@ -89,11 +89,16 @@ struct Impact {
   std::string note;
   bool pending = false;  ///< Evidence is on its way that may change the answer.
   std::vector<SafetyCondition> conditions = {};
+  /// The replicas of these nodes that could not be rebuilt on others, if the nodes stayed down.
+  std::optional<std::int64_t> without_free_node = {};
+  std::optional<milliseconds> time_until_store_dead = {};
+  std::string rebuild = {};  ///< Says what happens to their replicas if the nodes stay down.
   static constexpr int kVersion = 1;
   FAULTLINE_FIELDS(boot, at, valid, reason, placement_age, nodes, fault, from, ranges_total,
                    lease_lost, quorum_lost, quorum_lost_already, under_replicated, system_ranges,
                    ranges, truncated, can_lose_nodes_after, sentence, tables, answer,
-                   answer_sentence, reasons, wait_for, note, pending, conditions);
+                   answer_sentence, reasons, wait_for, note, pending, conditions, without_free_node,
+                   time_until_store_dead, rebuild);
 };
 
 }  // namespace faultline

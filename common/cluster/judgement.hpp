@@ -11,6 +11,7 @@
 #include "common/base/ids.hpp"
 #include "common/cluster/maintenance.hpp"
 #include "common/cluster/names.hpp"
+#include "common/cluster/rebuild.hpp"
 
 namespace faultline {
 
@@ -73,7 +74,7 @@ struct Headline {
 FAULTLINE_ENUM(LineCode, fault_began, fault_ended, fault_failed, fault_overdue, node_gone,
                node_back, cut, cut_mended, quorum_lost, quorum_back, replicas_missing,
                replicas_back, clients_fail, clients_back, writes_lost, writes_proven, unseen,
-               stale_reads);
+               stale_reads, node_dead, copying, rebuilt, no_free_node, clients_slow);
 
 /// One line in the timeline of an incident, or one event that is expected next.
 struct StoryLine {
@@ -282,11 +283,13 @@ struct Judgement {
   std::optional<Availability> tables_with_quorum = {};  ///< All other tables are unavailable.
   std::optional<AllClientsNow> all_clients = {};
   std::optional<MaintenanceView> maintenance = {};
+  std::optional<Rebuild> rebuild = {};  ///< Empty while no node that held replicas is down.
   static constexpr std::array kLeftOutIfEmpty{
-      "healed", "not_healed", "writes", "tables_with_quorum", "all_clients", "maintenance"};
+      "healed",      "not_healed",  "writes", "tables_with_quorum",
+      "all_clients", "maintenance", "rebuild"};
   FAULTLINE_FIELDS(headline, clients, ranges_without_quorum, at_least, partitioned, next, incident,
                    partition, healed, not_healed, writes, tables_with_quorum, all_clients,
-                   maintenance);
+                   maintenance, rebuild);
   bool operator==(const Judgement&) const = default;
 };
 

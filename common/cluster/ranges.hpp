@@ -26,7 +26,10 @@ struct RangeView {
   std::optional<NodeId> leaseholder;
   RangeState state = RangeState::healthy;
   std::vector<NodeId> voters = {};  ///< Those of `replicas` that count for quorum. Sorted.
-  FAULTLINE_FIELDS(id, table, replicas, leaseholder, state, voters);
+  /// Those of `replicas` that were made in place of a node that is still down. Sorted.
+  std::optional<std::vector<NodeId>> rebuilt_on = {};
+  static constexpr std::array kLeftOutIfEmpty{"rebuilt_on"};
+  FAULTLINE_FIELDS(id, table, replicas, leaseholder, state, voters, rebuilt_on);
   bool operator==(const RangeView&) const = default;
 };
 

@@ -15,6 +15,7 @@
 #include "common/cluster/judgement.hpp"
 #include "common/cluster/maintenance.hpp"
 #include "common/cluster/names.hpp"
+#include "common/cluster/rebuild.hpp"
 #include "common/cluster/states.hpp"
 
 namespace faultline {
@@ -243,6 +244,7 @@ struct Healing {
   std::optional<std::int64_t> ranges;  ///< That miss a replica.
   std::optional<WallTime> done_at;     ///< The forecast.
   CatchUp catch_up = {};
+  std::optional<Replacement> replacement = {};  ///< Empty: no node that held replicas is down.
 };
 
 /// What the ranges without quorum belong to, by the descriptors.
@@ -303,6 +305,7 @@ struct ClusterInfo {
   UpgradeSettings upgrade = {};
   /// False until the cluster has listed its nodes. The two counts are then of addresses.
   bool nodes_known = true;
+  std::optional<milliseconds> time_until_store_dead = {};  ///< Empty: the setting was not read.
 };
 
 struct SourceHealth {

@@ -66,7 +66,8 @@ void take_field(const json& object, const char* name, T& to) {
   if (found == object.end() || found->is_null()) return;
   if constexpr (HasFields<T>) {
     take(*found, to);
-  } else if constexpr (requires { T::kFields; } || std::is_same_v<T, std::vector<TargetView>>) {
+  } else if constexpr (requires { T::kFields; } || std::is_same_v<T, std::vector<TargetView>> ||
+                       std::is_same_v<T, std::optional<Replacement>>) {
     to = read_leniently<T>(*found, Texts::verbatim);
   } else if constexpr (requires { to->emplace_back(); }) {
     take_field(object, name, to.emplace());

@@ -552,6 +552,10 @@ export interface Fault {
    */
   peers?: string[];
   /**
+   * The delay that a net.latency adds. Omitted for other kinds.
+   */
+  delay_ms?: number;
+  /**
    * True: the simulator acts as if it had this fault. Otherwise omitted.
    */
   simulated?: boolean;

@@ -118,6 +118,10 @@ export interface Cluster {
   missing_stores?: MissingStore[];
   upgrade?: UpgradeSettings;
   /**
+   * The cluster setting server.time_until_store_dead. Omitted or null: it could not be read.
+   */
+  time_until_store_dead_ms?: number | null;
+  /**
    * false until the cluster has listed its nodes. nodes_expected and nodes_up then count the configured addresses, and say nothing about the cluster.
    */
   nodes_known?: boolean;
@@ -650,6 +654,10 @@ export interface Fault {
    */
   peers?: string[];
   /**
+   * The delay that a net.latency adds; left out for other kinds.
+   */
+  delay_ms?: number;
+  /**
    * true: the simulator acts as if it had this fault; the machine's network and disk are not touched. Otherwise left out.
    */
   simulated?: boolean;
@@ -881,6 +889,10 @@ export interface Healing {
    */
   done_at_ms: number | null;
   catch_up?: CatchUp;
+  /**
+   * Omitted or null: no node that held replicas is down, or the range descriptors are not known.
+   */
+  replacement?: Replacement | null;
 }
 /**
  * Whether the replicas on live nodes have the writes that they missed, by the Raft metrics of the leaders.
@@ -906,6 +918,96 @@ export interface CatchUp {
    * Raft log entries that all followers together are behind. null: unknown, or nothing is waited for.
    */
   entries_behind: number | null;
+}
+/**
+ * Counts the replicas of nodes that are down: those that the cluster has replaced, and those that it cannot replace. It stays for 15 s after the last of these nodes has returned, if any replica was replaced.
+ */
+export interface Replacement {
+  /**
+   * gauges: the cluster has over 2,000 ranges, so the progress comes from the nodes' own counts.
+   */
+  counted_by: 'descriptors' | 'gauges';
+  /**
+   * By node_id.
+   */
+  lost: LostNode[];
+  /**
+   * The nodes that have taken new replicas, by node_id.
+   */
+  gained: GainedReplicas[];
+  /**
+   * The replicas of all lost nodes. It grows if one of their ranges is split.
+   */
+  total: number;
+  /**
+   * Those that have a new replica in their place.
+   */
+  rebuilt: number;
+  /**
+   * Those that no node can take.
+   */
+  without_free_node: number;
+  /**
+   * Those that cannot be replaced because their range, or the meta or liveness range, has no quorum.
+   */
+  without_quorum: number;
+  /**
+   * Those for which a node is free, although the cluster has copied nothing for 90 s.
+   */
+  not_taken: number;
+  /**
+   * How many more nodes would give every replica a place.
+   */
+  nodes_needed: number;
+  /**
+   * Where those nodes are needed, such as "region eu"; empty if they can be anywhere.
+   */
+  needed_in?: string;
+  /**
+   * All replicas without a free node belong to system ranges.
+   */
+  only_system_ranges?: boolean;
+  /**
+   * The range descriptors show all that rebuilt counts.
+   */
+  confirmed?: boolean;
+  /**
+   * When all replicas that have a place are expected to be rebuilt. null until a rate was measured, and when nothing is being copied.
+   */
+  done_at_ms: number | null;
+}
+/**
+ * A node that is down and held replicas, or that has just returned.
+ */
+export interface LostNode {
+  node_id: number;
+  /**
+   * Its replicas that were replaced, plus left.
+   */
+  replicas: number;
+  /**
+   * Its replicas that are still to be replaced.
+   */
+  left: number;
+  /**
+   * The end of its liveness record plus server.time_until_store_dead. null if one of them is not known.
+   */
+  dead_at_ms: number | null;
+  /**
+   * When the exporter first saw it down.
+   */
+  down_since_ms?: number;
+  /**
+   * When it was seen up again; null while it is down.
+   */
+  back_at_ms?: number | null;
+}
+/**
+ * Counts the new replicas that one node has taken.
+ */
+export interface GainedReplicas {
+  node_id: number;
+  replicas: number;
 }
 /**
  * An experiment of chaosd and its last run.
@@ -957,6 +1059,10 @@ export interface Expectations {
    * At most, of the probe's writes in the whole run. Omitted if it is not asked for.
    */
   writes_failed_percent?: number | null;
+  /**
+   * All replicas of the nodes that the run took down are rebuilt on other nodes within this time after the first fault. Omitted if it is not asked for.
+   */
+  rebuilt_within_s?: number | null;
 }
 /**
  * What the ranges without quorum belong to, by the descriptors.
@@ -1100,6 +1206,10 @@ export interface Judgement {
    */
   maintenance?: Maintenance | null;
   /**
+   * Omitted or null whenever healing.replacement is.
+   */
+  rebuild?: Rebuild | null;
+  /**
    * The availability of each table that has no range without quorum. one_side: only through the majority of a partition, also until the other nodes are back after its end.
    */
   tables_with_quorum?: 'available' | 'one_side' | 'unknown';
@@ -1182,7 +1292,12 @@ export interface StoryLine {
     | 'writes_lost'
     | 'writes_proven'
     | 'unseen'
-    | 'stale_reads';
+    | 'stale_reads'
+    | 'node_dead'
+    | 'copying'
+    | 'rebuilt'
+    | 'no_free_node'
+    | 'clients_slow';
   /**
    * did: a fault or its end; risk: one step from an outage; hurt: clients suffer.
    */
@@ -1277,7 +1392,8 @@ export interface Check {
     | 'healed_within_s'
     | 'stale_reads'
     | 'p99_ms'
-    | 'writes_failed_percent';
+    | 'writes_failed_percent'
+    | 'rebuilt_within_s';
   expected: number;
   /**
    * Only if the limit is not a whole number; expected is then rounded up.
@@ -1485,6 +1601,40 @@ export interface MaintenanceNode {
   text: string;
 }
 /**
+ * What the counts of healing.replacement mean.
+ */
+export interface Rebuild {
+  /**
+   * waiting: no node is dead yet, and some replicas have a free node. copying: they are being rebuilt. rebuilt: the range descriptors show that all are. partly: some are rebuilt, and the rest have no place. nowhere: none has a place. no_quorum: the rest wait for quorum. returned: the nodes came back after some replicas were rebuilt. unknown: it is not known which nodes are up.
+   */
+  stage:
+    'unknown' | 'waiting' | 'copying' | 'rebuilt' | 'partly' | 'nowhere' | 'no_quorum' | 'returned';
+  /**
+   * The nodes whose replicas these are.
+   */
+  nodes: number[];
+  /**
+   * One of them is dead, or is not expected back before it is declared dead.
+   */
+  stays_down: boolean;
+  /**
+   * When the first of them is, or was, declared dead. null: unknown.
+   */
+  dead_at_ms: number | null;
+  /**
+   * A few words on what follows, such as "waits until n2 returns or a node is added"; may be empty.
+   */
+  outlook: string;
+  /**
+   * Says which replicas have no place, and what would help; empty if all have one.
+   */
+  advice: string;
+  /**
+   * Such as "0 of 412 acknowledged writes were lost"; empty until the probe has read its writes back after the copying.
+   */
+  evidence: string;
+}
+/**
  * Turns the snapshot with seq == base_seq into the one with seq: `set` and each entry of `nodes` are merge patches (as RFC 7396, except that null is a value, unknown, and never removes a member) of the top level and of the node with that id; nodes in `removed_nodes` are removed. A client whose snapshot is not base_seq sends {"type":"resync"} and gets a snapshot.
  */
 export interface DeltaFrame {
@@ -1654,6 +1804,10 @@ export interface Range {
    */
   voters?: number[];
   /**
+   * Those of the replicas that were made in place of a node that is still down, sorted. Omitted if there are none.
+   */
+  rebuilt_on?: number[];
+  /**
    * null: unknown, or none.
    */
   leaseholder: number | null;
@@ -1676,6 +1830,10 @@ export interface Range1 {
    * Those of the replicas that count for quorum, sorted.
    */
   voters?: number[];
+  /**
+   * Those of the replicas that were made in place of a node that is still down, sorted. Omitted if there are none.
+   */
+  rebuilt_on?: number[];
   /**
    * null: unknown, or none.
    */
