@@ -7,12 +7,12 @@
   import { readAddress, writeAddress } from './view/address';
   import { kFavicon } from './view/page_title';
   import Announcements from './components/Announcements.svelte';
-  import Headline from './components/Headline.svelte';
-  import MaintenanceLine from './components/MaintenanceLine.svelte';
-  import Numbers from './components/Numbers.svelte';
+  import Banner from './components/Banner.svelte';
+  import OperateView from './components/OperateView.svelte';
   import Picture from './components/Picture.svelte';
   import Question from './components/Question.svelte';
   import Side from './components/Side.svelte';
+  import TestsView from './components/TestsView.svelte';
   import TimeAxis from './components/TimeAxis.svelte';
   import TimeBar from './components/TimeBar.svelte';
   import TopBar from './components/TopBar.svelte';
@@ -81,19 +81,16 @@
   ondrop={drop}
 />
 
-<div
-  class={[
-    'page',
-    { opened: desk.view.panel !== 'story', watching: desk.watchOnly, mapped: desk.showsMap },
-  ]}
->
-  <header><TopBar /><Headline /><MaintenanceLine /></header>
+<div class={['page', { watching: desk.watchOnly }]}>
+  <TopBar retry={() => feed?.retryNow()} />
+  <Banner />
   <main>
-    <Numbers />
-    <Picture />
+    {#if desk.view.tab === 'operate'}<OperateView />
+    {:else if desk.view.tab === 'tests' && !desk.offline}<TestsView />
+    {:else}<Picture />{/if}
     <div class="time"><TimeAxis /><TimeBar /></div>
   </main>
-  <Side bind:this={side} retry={() => feed?.retryNow()} />
+  <Side bind:this={side} />
 </div>
 <Question />
 <Announcements />
@@ -103,56 +100,48 @@
     display: grid;
     grid-template:
       'head head' auto
-      'numbers numbers' auto
-      'picture side' auto
-      'time side' 1fr / minmax(0, 1fr) var(--side);
-    gap: var(--gap);
-    min-height: 100vh;
-    padding: 0 1.25rem var(--gap);
+      'band band' auto
+      'main side' minmax(0, 1fr) / minmax(0, 1fr) var(--side);
+    height: 100vh;
+    min-height: 42.5rem;
   }
   /* In production nothing has the colour of what we break. */
   .watching {
     --did: var(--ink);
   }
-  header {
-    grid-area: head;
-    margin: 0 -1.25rem;
-  }
+  /* The tab's own part gets all the height that the time axis leaves. */
   main {
-    display: contents;
+    grid-area: main;
+    display: grid;
+    grid-template: 'picture' minmax(0, 1fr) 'time' auto / minmax(0, 1fr);
+    min-height: 0;
   }
   .time {
     grid-area: time;
-    display: flex;
-    flex-direction: column;
-    gap: var(--gap);
-    min-width: 0;
+    border-top: 1px solid var(--line);
   }
-  /* On a wall the map has the whole height, and the axis stands beside it. */
-  :global(.wall) .mapped {
-    grid-template:
-      'head head' auto
-      'numbers numbers' auto
-      'picture time' auto
-      'picture side' 1fr / minmax(0, 1fr) var(--side);
-  }
-  /* One column. A panel that was opened comes before the picture. */
-  @media (max-width: 900px) {
+  /* One column, which scrolls as a whole. */
+  @media (max-width: 1100px) {
     .page {
       display: flex;
       flex-direction: column;
-      padding: 0 0.6rem 5rem;
+      height: auto;
+      min-height: 100vh;
     }
-    header {
-      order: -3;
-      margin: 0 -0.6rem;
-    }
-    .page :global(.picture) {
-      order: -1;
-    }
-    .page :global(.lesson),
-    .opened :global(.details) {
+    .page > :global(:is(header, .band)) {
       order: -2;
+    }
+    main {
+      grid-template-rows: auto auto;
+    }
+  }
+  /* The buttons, or the lesson in their place, are fixed to the bottom. */
+  @media (max-width: 700px) {
+    .page {
+      padding-bottom: 3.75rem;
+    }
+    .page:has(:global(.lesson)) {
+      padding-bottom: 11rem;
     }
   }
 </style>

@@ -3,7 +3,12 @@
   import type { Tone } from '../view/words';
 
   /** A box with an answer: what would happen, or what is odd. */
-  const { title, tone, children }: { title: string; tone: Tone; children: Snippet } = $props();
+  interface Props {
+    title: string;
+    tone: Tone | 'good';
+    children: Snippet;
+  }
+  const { title, tone, children }: Props = $props();
 </script>
 
 <div class={['answer', tone]} role="status" data-testid="answer">
@@ -13,21 +18,22 @@
 
 <style>
   .answer {
-    padding: 0.6em 0.75em;
-    border: 1.5px solid var(--lead);
-    border-radius: 0.5em;
+    padding: 0.5rem 0.75rem;
+    border-left: 3px solid var(--tone);
+    border-radius: 0.25rem 0.5rem 0.5rem 0.25rem;
+    background: var(--soft);
   }
-  .hurt,
-  .risk,
-  .did {
-    border-color: currentColor;
+  .none {
+    --tone: var(--lead);
+    --soft: color-mix(in srgb, var(--line) 55%, var(--page));
   }
   b {
     display: block;
-    font-size: 1.13em;
+  }
+  .answer:not(.none) b {
+    color: var(--tone);
   }
   p {
-    color: var(--ink);
-    line-height: 1.35;
+    font-size: var(--small);
   }
 </style>

@@ -29,7 +29,6 @@
   $effect(() => () => desk.mark(kNoMarks));
 </script>
 
-<h2 class="ask">Can I stop a node?</h2>
 <div class="pick">
   <PlacePicker {nodes} {chosen} change={(ids) => desk.show({ nodes: ids })} />
 </div>
@@ -40,7 +39,7 @@
 {:else if impact && watch.checking}
   <Answer title={capital(kChecking)} tone="none">{stop(capital(impact.sentence))}</Answer>
 {:else if impact}
-  <Answer title={kTitles[impact.answer]} tone={impact.answer === 'yes' ? 'none' : 'risk'}>
+  <Answer title={kTitles[impact.answer]} tone={impact.answer === 'yes' ? 'good' : 'risk'}>
     {[impact.answer_sentence, impact.wait_for, impact.note].map(capital).map(stop).join(' ')}
     {desk.showsMap ? '' : marksSentence(desk.marked, impact.quorum_lost)}
   </Answer>
@@ -53,10 +52,3 @@
     {stop(capital(whyNot))}
   </Answer>
 {/if}
-
-<style>
-  .ask {
-    color: var(--ink);
-    font-size: calc(var(--text) * 1.15);
-  }
-</style>

@@ -33,10 +33,6 @@
 {/if}
 
 <style>
-  summary {
-    min-height: 24px;
-    cursor: pointer;
-  }
   li {
     margin-block: 0.3em;
   }

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
-  import { countdown, duration, offset } from '../view/format';
+  import { countdown, duration, stopwatch } from '../view/format';
   import { isRunning, stepsNear, type Run, type Step } from '../view/run';
   import type { Scene } from '../view/scene';
   import { capital, stop } from '../view/words';
@@ -38,7 +38,7 @@
   <ol class="lines" data-testid="steps">
     {#each steps as step (step.number)}
       <li class={step.state}>
-        <span>{offset(step.from - start)}</span>
+        <span>{stopwatch(step.from - start)}</span>
         <span><b>{step.number}. {step.name}</b> {stateText(step)}</span>
       </li>
     {/each}
@@ -47,7 +47,7 @@
     <p class="quiet small">{stop(capital(experiment.reason))}</p>
   {/if}
 {:else if experiment.state !== 'done'}
-  <p>
+  <p class="small">
     {experiment.name} was {experiment.state}.
     <span class="quiet">{stop(capital(experiment.reason))}</span>
   </p>
@@ -66,11 +66,13 @@
     justify-content: space-between;
     gap: 1em;
   }
-  .open {
-    background: var(--page);
+  .open b {
+    color: var(--did);
+  }
+  li:not(.open) b {
+    font-weight: 400;
   }
   .planned {
-    border-top-style: dashed;
     color: var(--quiet);
   }
 </style>

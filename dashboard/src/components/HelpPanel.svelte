@@ -57,8 +57,8 @@
 <Legend />
 
 <style>
-  h2:not(:first-child) {
-    margin-top: 0.7rem;
+  h2 {
+    margin-top: 0.5rem;
   }
   dl {
     display: grid;
@@ -76,6 +76,6 @@
     font: inherit;
   }
   label:focus-within {
-    outline: 3px solid var(--ink);
+    outline: 2px solid var(--ink);
   }
 </style>

@@ -13,18 +13,9 @@
 
 <style>
   p {
-    padding: 0.25rem 1.9rem;
-    border-bottom: 1px solid var(--line);
-    background: var(--card);
-    overflow-wrap: anywhere;
-  }
-  :global(.wall) p {
-    padding-block: 0.1rem;
+    padding: 0.25rem var(--pad);
+    border-top: 1px solid var(--line);
     font-size: var(--small);
-  }
-  @media (max-width: 900px) {
-    p {
-      padding-inline: 0.8rem;
-    }
+    overflow-wrap: anywhere;
   }
 </style>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
-  import { offset } from '../view/format';
+  import { stopwatch } from '../view/format';
 
   /** Shows the progress of a maintenance, with one line for each node. */
   const desk = useDesk();
@@ -11,8 +11,9 @@
   <ol class="lines" aria-label="Restarts">
     {#each maintenance.nodes as { node_id: id, began_at_ms: began, stage, text } (id)}
       <li class={{ over: stage === 'restarted' && maintenance.ended_at_ms === null }}>
-        <span>{began === null ? '' : offset(began - maintenance.started_at_ms)}</span>
-        <span class={{ risk: stage === 'down' || stage === 'catching_up', quiet: began === null }}
+        <span>{began === null ? '' : stopwatch(began - maintenance.started_at_ms)}</span>
+        <span
+          class={{ 't risk': stage === 'down' || stage === 'catching_up', quiet: began === null }}
           ><b>n{id}</b> {text}</span
         >
       </li>
@@ -21,10 +22,6 @@
 {/if}
 
 <style>
-  li {
-    padding: 0.2em 0;
-    border: 0;
-  }
   /* Nobody scrolls a wall display, so hide the nodes that are done. */
   :global(.wall) .over {
     display: none;

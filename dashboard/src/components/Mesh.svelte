@@ -20,8 +20,9 @@
   };
 </script>
 
-<h2>Who reaches whom, as last reported, in ms</h2>
-<table data-testid="mesh">
+<h2 class="cap">Who reaches whom, as last reported, in ms</h2>
+{#if nodes.length === 0}<p class="quiet small">No node reports a cut connection.</p>{/if}
+<table class="num" data-testid="mesh" hidden={nodes.length === 0}>
   <thead>
     <tr>
       <td></td>
@@ -67,7 +68,7 @@
     height: 1.75em;
     border-radius: 0.25em;
     color: var(--quiet);
-    background: var(--page);
+    background: color-mix(in srgb, var(--line) 45%, var(--page));
   }
   .cut {
     color: var(--card);

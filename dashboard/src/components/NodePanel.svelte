@@ -54,7 +54,7 @@
           >
           <td>
             <b>{fact.value}</b>
-            {#if fact.odd}<b class="risk" title="It does not agree with the others">≠</b>{/if}
+            {#if fact.odd}<b class="t risk" title="It does not agree with the others">≠</b>{/if}
             <small>{fact.source}</small>
           </td>
         </tr>
@@ -66,7 +66,7 @@
   {:else if next && node.liveness.state !== 'live'}
     <p>{next}</p>
   {/if}
-  {#if node.liveness.disagreement}<p class="risk">{node.liveness.disagreement}.</p>{/if}
+  {#if node.liveness.disagreement}<p class="t risk">{node.liveness.disagreement}.</p>{/if}
   {#if hasCut(node)}<Mesh {snapshot} />{/if}
   {#if !scene?.past && !desk.watchOnly}
     {#each faults as fault (fault.id)}
@@ -109,8 +109,7 @@
 
 <style>
   h2 {
-    color: var(--ink);
-    font-size: calc(var(--text) * 1.15);
+    font-size: var(--title);
   }
   h2 span {
     margin-left: 0.6em;
@@ -120,7 +119,8 @@
   table {
     width: 100%;
     border-collapse: collapse;
-    line-height: 1.25;
+    font-size: var(--small);
+    line-height: 1.3;
   }
   th,
   td {
@@ -137,9 +137,11 @@
   small {
     display: block;
     color: var(--quiet);
-    font-size: var(--small);
+    font-size: var(--tiny);
   }
   .go {
+    height: auto;
+    min-height: 2rem;
     white-space: normal;
   }
 </style>

@@ -4,6 +4,7 @@
   import { figuresOf, kNoFigures } from '../view/numbers';
   import Term from './Term.svelte';
 
+  /** The four numbers of the banner. Each keeps its place and its label. */
   const desk = useDesk();
   const { cluster, replay } = desk;
   const figures = $derived(desk.scene ? figuresOf(desk.scene) : kNoFigures);
@@ -13,116 +14,71 @@
   );
 </script>
 
-<dl class="card">
+<dl>
   {#each figures as figure, index (figure.id)}
+    {@const note = age || figure.note}
     <div>
-      <dt>
-        <Term term={figure.term} text={figure.label} end={index > 2} />
-      </dt>
-      <dd class={age ? 'old' : figure.tone} data-testid="number-{figure.id}">
-        {#if figure.least}<span>at least</span>{/if}
-        <b>{figure.value}</b>
-        <small>
-          {figure.unit}
-          {#if age || figure.note}<i>{age || figure.note}</i>{/if}
-        </small>
+      <dt><Term term={figure.term} text={figure.label} end={index > 1} /></dt>
+      <dd data-testid="number-{figure.id}">
+        <b class={['num', age ? 'old' : figure.tone !== 'none' && `t ${figure.tone}`]}
+          >{figure.value}</b
+        >
+        {figure.unit}
+        <small title={note}>{note}</small>
       </dd>
     </div>
   {/each}
 </dl>
 
 <style>
+  /* The line for the notes is always there, and the padding above balances it. */
   dl {
-    grid-area: numbers;
+    flex: none;
     display: grid;
-    grid-template-columns: 1.2fr repeat(4, 1fr);
+    grid-template-columns: 7.25rem 7.25rem 9.25rem 6.5rem;
+    margin-right: -0.75rem;
+    padding-top: 0.5rem;
+    color: var(--quiet);
+    font-size: var(--small);
+    white-space: nowrap;
   }
   div {
     min-width: 0;
-    padding: 0.35rem var(--pad) 0.25rem;
-    border-left: 1px solid var(--line);
-  }
-  div:first-child {
-    border: 0;
-  }
-  dt {
-    color: var(--quiet);
-    font-size: var(--small);
-    white-space: nowrap;
   }
   dd {
-    display: flex;
-    flex-wrap: wrap;
-    align-items: last baseline;
-    gap: 0.4rem;
-    height: calc(var(--num) * 1.1);
-    overflow: hidden;
-    line-height: 1.1;
-    white-space: nowrap;
+    line-height: 1.15;
   }
   b {
-    font-size: var(--num);
-    letter-spacing: -0.04em;
+    color: var(--ink);
+    font-size: var(--head);
+    letter-spacing: -0.02em;
   }
-  small {
-    flex: 1 1 0;
-    min-width: min-content;
-    color: var(--quiet);
-    font-size: var(--text);
-    font-weight: 500;
-    line-height: 1.25;
+  b.t {
+    color: var(--tone);
   }
-  /* The unit is never left out for it. */
-  i {
-    display: block;
-    width: 0;
-    min-width: 100%;
-    overflow: hidden;
-    font-size: var(--small);
-    font-style: normal;
-    text-overflow: ellipsis;
-  }
-  .old b {
+  .old {
     color: var(--quiet);
     font-weight: 400;
   }
-  .old i {
-    color: var(--ink);
-    font-weight: 700;
+  small {
+    display: block;
+    width: 0;
+    min-width: 100%;
+    height: 1.2em;
+    padding-right: 0.25rem;
+    overflow: hidden;
+    font-size: var(--tiny);
+    text-overflow: ellipsis;
   }
-  @media (max-width: 900px) {
-    b {
-      letter-spacing: -0.05em;
-    }
+  @media (max-width: 1100px) {
     dl {
-      grid-template-columns: 1fr 1fr;
+      padding: 0;
     }
-    dt,
-    dt :global(button) {
-      text-align: left;
-      white-space: normal;
-    }
-    dd {
-      height: auto;
-    }
-    div {
-      padding: 0.4rem 0.8rem;
-      border-top: 1px solid var(--line);
-      border-left: 0;
-    }
-    div:first-child {
-      grid-column: 1 / -1;
-      display: flex;
-      flex-wrap: wrap;
-      align-items: baseline;
-      justify-content: space-between;
-    }
-    div:first-child :is(small, i) {
-      flex: none;
-      width: auto;
-    }
-    div:nth-child(odd):not(:first-child) {
-      border-left: 1px solid var(--line);
+  }
+  @media (max-width: 700px) {
+    dl {
+      grid-template-columns: 1fr 1fr 1.27fr 1fr;
+      font-size: min(var(--tiny), 3.4vw);
     }
   }
 </style>

@@ -34,6 +34,7 @@
   async function replay(report: ReportEntry): Promise<void> {
     const end = report.ended_at_ms ?? desk.cluster.serverNow;
     await desk.goTo(report.started_at_ms, end + 15_000);
+    desk.openTab('cluster');
     desk.replay.play();
   }
 
@@ -43,7 +44,7 @@
     if (id.startsWith('e-')) {
       const run = await faults.api.experiment(id.replace(/\..*/, ''));
       const order = run.ok ? run.value.definition : null;
-      if (order) await faults.run(order, () => desk.open('story'));
+      if (order) await faults.run(order, () => desk.openTab('cluster'));
       else problem = `It cannot run again: ${run.ok ? 'chaosd has not kept it' : run.sentence}.`;
       return;
     }
@@ -62,11 +63,11 @@
   }
 </script>
 
-<h2 class="sr-only">Reports</h2>
+<h2 class="cap">Reports</h2>
 {#if problem}
   <p class="quiet" role="alert">{problem}</p>
 {:else if reports?.length === 0}
-  <p class="quiet">No reports yet. Every fault and every run of a scenario gets one.</p>
+  <p class="quiet small">No reports yet. Every fault and every run of a scenario gets one.</p>
 {/if}
 <ul data-testid="reports">
   {#each reports ?? [] as report (report.id)}
@@ -115,9 +116,6 @@
     padding: 0.6em 0;
     border-top: 1px solid var(--line);
   }
-  li:first-child {
-    border: 0;
-  }
   p {
     margin: 0.2em 0 0.4em;
   }
@@ -128,6 +126,7 @@
     margin-left: auto;
   }
   .save a {
+    min-width: 24px;
     padding: 0.3em 0;
   }
 </style>

@@ -26,7 +26,8 @@
 <style>
   ul {
     padding: 0 0 0 0.6em;
-    border-left: 2px dashed;
+    border-left: 2px dashed var(--lead);
+    font-size: var(--small);
     overflow-wrap: anywhere;
   }
   small {

@@ -44,10 +44,11 @@
             type="button"
             aria-disabled={busy}
             aria-label="Run {one.title}"
-            onclick={() => !busy && faults.run(one.order, () => desk.open('story'))}>Run</button
+            onclick={() => !busy && faults.run(one.order, () => desk.openTab('cluster'))}
+            >Run</button
           >
         {/if}
-        {#if one.teaches}<p>{one.teaches}</p>{/if}
+        {#if one.teaches}<p class="small">{one.teaches}</p>{/if}
         <p class="quiet small">
           {why === null
             ? [sizeOf(one.order.steps), ...shortNamesOf(one.order.expect)].join(' · ')
@@ -58,10 +59,10 @@
   </ul>
 {/snippet}
 
-<h2 class="sr-only">Scenarios</h2>
+<h2 class="cap">Scenarios</h2>
 {@render cards(kScenarios.filter((one) => !impossible.includes(one)))}
 {#if saved.length > 0}
-  <h2>Run before</h2>
+  <h2 class="cap">Run before</h2>
   <p class="quiet small">
     The web UI repeats their faults and expectations. A workload or checks run only with “faultline
     run”.
@@ -81,13 +82,10 @@
     display: grid;
     grid-template-columns: minmax(0, 1fr) auto;
     gap: 0.2em 0.6em;
-    align-items: start;
+    align-items: center;
     padding: 0.6em 0;
     border-top: 1px solid var(--line);
     line-height: 1.3;
-  }
-  li:first-child {
-    border: 0;
   }
   p {
     grid-column: 1 / -1;

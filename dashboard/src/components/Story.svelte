@@ -1,31 +1,26 @@
 <script lang="ts">
   import { reportUrl } from '../api/exporter_api';
   import { useDesk } from '../state/context';
-  import { ago, offset } from '../view/format';
-  import { hasCut } from '../view/node_state';
-  import { isRunning } from '../view/run';
-  import { isActive, zeroOf } from '../view/scene';
-  import { briefOf, storyOf, type Line } from '../view/story';
-  import ExperimentSteps from './ExperimentSteps.svelte';
-  import Mesh from './Mesh.svelte';
-  import Suggestions from './Suggestions.svelte';
+  import { ago, stopwatch } from '../view/format';
+  import { isActive, zeroOf, type Scene } from '../view/scene';
+  import { briefOf, colourOf, isEstimate, storyOf, type Line } from '../view/story';
 
+  /** Tells the current or the last incident line by line, and then what is expected. */
+  const { scene }: { scene: Scene } = $props();
   const desk = useDesk();
-  const scene = $derived(desk.scene);
-  const all = $derived(scene ? storyOf(scene) : []);
-  const brief = $derived(scene?.maintenance ? [] : briefOf(all, desk.view.wall ? 1 : undefined));
+  const all = $derived(storyOf(scene));
+  const brief = $derived(scene.maintenance ? [] : briefOf(all, desk.view.wall ? 1 : undefined));
   let isWhole = $state.raw(false);
   const lines = $derived(isWhole ? all : brief);
-  const incident = $derived(scene?.incident);
+  const incident = $derived(scene.incident);
   const isOver = $derived(incident && (incident.healed_at_ms ?? incident.closed_at_ms) !== null);
-  const start = $derived(incident?.started_at_ms ?? scene?.now ?? 0);
-  const zero = $derived((scene && zeroOf(scene)) ?? start);
-  const active = $derived(scene !== null && isActive(scene));
-  const running = $derived(scene?.run ? isRunning(scene.run.experiment) : false);
-  const cuts = $derived(scene?.snapshot.nodes.some(hasCut));
-
-  const hasSides = $derived(desk.showsMap && Boolean(scene?.snapshot.judgement?.partition));
-  const isSimulated = (id: string) => scene?.history.faults.get(id)?.simulated;
+  const start = $derived(incident?.started_at_ms ?? scene.now);
+  const zero = $derived(zeroOf(scene) ?? start);
+  const isLastTime = $derived(lines.length > 0 && !isActive(scene) && !scene.past);
+  /** Before anything has happened, the lesson and its words need the room. */
+  const isLeftOut = $derived(
+    all.length === 0 && desk.view.tab === 'cluster' && desk.hasLesson && desk.preferences.lesson,
+  );
   let heading = $state.raw<HTMLElement>();
 
   function end({ open }: Line): void {
@@ -34,109 +29,124 @@
   }
 </script>
 
-{#if scene?.run}<ExperimentSteps run={scene.run} {scene} />{/if}
-{#if cuts && scene && !hasSides}<Mesh snapshot={scene.snapshot} />{/if}
-{#if lines.length > 0}
-  <h2 tabindex="-1" bind:this={heading}>
-    {#if active || scene?.past}Seconds since it began{:else}Last time, {ago(
-        (scene?.now ?? 0) - start,
-      )}{/if}
-  </h2>
-  {#if isOver && incident}
-    <p data-testid="outcome"><b>{incident.summary}</b></p>
-    {#if incident.has_report && !scene?.run && !desk.offline}
-      <a href=".{reportUrl(incident.id, 'html')}" target="_blank" rel="noopener"
-        >Read the report →</a
-      >
-    {/if}
-  {/if}
-  <ol class="lines" data-testid="story">
-    {#each lines as line, index (index)}
-      <li class={{ next: line.next, cause: line.code === 'fault_began' }}>
-        <time datetime={new Date(line.at_ms).toISOString()}>{offset(line.at_ms - zero)}</time>
-        <span class={line.tone}>
-          {#if line.code === 'fault_began'}<b class="chip">{line.sentence}</b
-            >{#if line.faults.some(isSimulated)}<small class="quiet">
-                simulated</small
-              >{/if}{:else}{line.sentence}{/if}
-          {#if line.open.length > 0}
-            <button
-              class="end"
-              type="button"
-              aria-label="End now: {line.sentence}"
-              onclick={() => end(line)}>End now</button
+{#if !isLeftOut}
+  <section>
+    <div class="cap">
+      <h2 tabindex="-1" bind:this={heading}>
+        {isLastTime ? `Last time, ${ago(scene.now - start)}` : 'What happened'}
+      </h2>
+      {#if all.length > brief.length}
+        {@const more = scene.maintenance ? 'Show the last incident' : 'Show all'}
+        <button
+          class="bare"
+          type="button"
+          aria-expanded={isWhole}
+          onclick={() => (isWhole = !isWhole)}>{isWhole ? 'Show less' : more}</button
+        >
+      {/if}
+    </div>
+    {#if lines.length > 0}
+      <ol data-testid="story">
+        {#each lines as line, index (index)}
+          <li class={line.next ? 'next' : colourOf(line)}>
+            <time datetime={new Date(line.at_ms).toISOString()}
+              >{!scene.past && isEstimate(line) ? '~' : ''}{stopwatch(line.at_ms - zero)}</time
             >
-          {/if}
-        </span>
-      </li>
-    {/each}
-  </ol>
-{:else if scene && !scene.maintenance}
-  <p class="quiet">
-    {scene.snapshot.judgement
-      ? 'Nothing has happened so far.'
-      : 'There is no timeline without a judgement.'}
-    {#if desk.hasLesson && desk.showsMap && desk.whyNoFaults === null}Click a node to break it.{/if}
-  </p>
+            <i></i>
+            <div>
+              {#if line.open.length > 0 && !desk.watchOnly}
+                <button
+                  class="bare"
+                  type="button"
+                  aria-label="End now: {line.sentence}"
+                  onclick={() => end(line)}>End now</button
+                >
+              {/if}
+              {#if line.next}<span class="sr-only">{scene.past ? 'Later:' : 'Expected:'}</span>{/if}
+              <span class={['sentence', line.code]}>{line.sentence}</span>
+              {#if line.code === 'fault_began' && line.faults.some((id) => scene.history.faults.get(id)?.simulated)}
+                <span class="quiet">simulated</span>
+              {/if}
+            </div>
+          </li>
+        {/each}
+      </ol>
+      {#if isOver && incident}
+        <p class="small" data-testid="outcome">{incident.summary}</p>
+        {#if incident.has_report && !scene.run && !desk.offline}
+          <a class="small" href=".{reportUrl(incident.id, 'html')}" target="_blank" rel="noopener"
+            >Read the report</a
+          >
+        {/if}
+      {/if}
+    {:else if all.length === 0}
+      <p class="quiet small">
+        {scene.snapshot.judgement
+          ? 'Nothing has happened so far.'
+          : 'There is no timeline without a judgement.'}
+      </p>
+    {/if}
+  </section>
 {/if}
-{#if all.length > brief.length}
-  {@const more = scene?.maintenance ? 'Show the last incident' : `Show all ${all.length} lines`}
-  <button
-    class="chip more"
-    type="button"
-    aria-expanded={isWhole}
-    onclick={() => (isWhole = !isWhole)}>{isWhole ? 'Show less' : more}</button
-  >
-{/if}
-{#if cuts && scene && hasSides}
-  <details>
-    <summary class="small quiet">Connections between the nodes</summary>
-    <Mesh snapshot={scene.snapshot} />
-  </details>
-{/if}
-{#if scene && !active && !scene.past && !running && scene.maintenance?.ended_at_ms !== null}<Suggestions
-  />{/if}
 
 <style>
-  b.chip {
-    display: inline-block;
-    padding: 0.05em 0.45em;
-    border-radius: 0.3em;
-    color: var(--card);
-    background: var(--did);
+  ol {
+    display: grid;
+    grid-template-columns: minmax(2.375rem, auto) 0.5625rem minmax(0, 1fr);
+    column-gap: 0.625rem;
+    font-size: var(--small);
   }
   li {
-    padding: 0.2em 0;
+    grid-column: 1 / -1;
+    display: grid;
+    grid-template-columns: subgrid;
+    padding: clamp(0.25rem, 1.7vh - 0.5rem, 0.5rem) 0;
+    position: relative;
   }
-  li:not(.cause, .next) {
-    border: 0;
+  time {
+    color: var(--quiet);
+    text-align: right;
   }
-  .cause {
-    margin-top: 0.2em;
-    padding-top: 0.4em;
+  i {
+    z-index: 1;
+    height: 0.5625rem;
+    margin-top: 0.3125rem;
+    border-radius: 50%;
+    background: var(--tone);
   }
-  small {
-    margin-left: 0.4em;
+  .risk i {
+    background: var(--risk-fill);
   }
-  :global(.wall) :is(.end, h2) {
-    display: none;
-  }
-  .more {
-    align-self: start;
+  /* The thread from one dot to the next. */
+  li:not(:last-child)::after {
+    content: '';
+    grid-column: 2 / 3;
+    position: absolute;
+    top: 1em;
+    left: calc(50% - 0.5px);
+    height: 100%;
+    border-left: 1px solid var(--edge);
   }
   .next {
-    border-top-style: dashed;
     color: var(--quiet);
   }
-  .next > span {
-    color: inherit;
+  .next i {
+    border: 1.5px solid var(--lead);
+    background: var(--rail);
   }
-  .end {
+  li:not(.next) :is(.fault_began, .rebuilt, .writes_lost, .stale_reads) {
+    color: var(--tone);
+    font-weight: 600;
+  }
+  li button {
     float: right;
-    min-height: 24px;
-    padding: 0.15em 0.5em;
-    border-width: 1px;
-    font-size: var(--small);
-    font-weight: 500;
+    margin: -0.1875rem 0 -0.1875rem 0.5rem;
+  }
+  :global(.wall) li button {
+    display: none;
+  }
+  a {
+    align-self: start;
+    padding-block: 0.1875rem;
   }
 </style>

@@ -31,40 +31,34 @@
 </script>
 
 {#if desk.hasLesson && desk.preferences.lesson}
-  <Legend brief />
+  <section><Legend brief /></section>
 {:else if desk.whyNoFaults === null && possible.length > 0}
-  <h2>Good to try</h2>
-  {#if desk.hasLesson}
-    <button type="button" onclick={() => desk.openLesson()}
-      >Take the lesson<span class="quiet">5 steps</span></button
-    >
-  {/if}
-  {#each possible as one (one.kind)}
-    <button type="button" onclick={() => begin(one.kind)}
-      >{one.name}<span class="quiet">{one.then}</span></button
-    >
-  {/each}
-  {#if scenarios.length > 0}
-    <h2>Or run a scenario</h2>
-    {#each scenarios as one (one.title)}
-      <button type="button" onclick={() => desk.open('scenarios')}
-        >{one.title}<span class="quiet">{duration(lengthOf(one.order.steps) * 1_000)}</span></button
+  <section>
+    <h2 class="cap">Good to try</h2>
+    {#if desk.hasLesson}
+      <button type="button" onclick={() => desk.openLesson()}>Take the lesson</button>
+    {/if}
+    {#each possible as one (one.kind)}
+      <button type="button" onclick={() => begin(one.kind)}
+        >{one.name}<span class="quiet">{one.then}</span></button
       >
     {/each}
-  {/if}
+    {#if scenarios.length > 0}
+      <h2 class="cap">Or run a scenario</h2>
+      {#each scenarios as one (one.title)}
+        <button type="button" onclick={() => desk.openTab('tests')}
+          >{one.title}<span class="quiet">{duration(lengthOf(one.order.steps) * 1_000)}</span
+          ></button
+        >
+      {/each}
+    {/if}
+  </section>
 {/if}
 
 <style>
-  h2 {
-    margin-top: 0.4rem;
-  }
   button {
-    display: flex;
     justify-content: space-between;
     gap: 1em;
-    padding: 0.55em 0.7em;
-    border-width: 1px;
-    border-color: var(--lead);
   }
   span {
     overflow: hidden;

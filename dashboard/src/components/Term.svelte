@@ -12,7 +12,7 @@
   }
 </script>
 
-<span class={['term', { end }]}
+<span class={['term', { last: end }]}
   ><button type="button" aria-describedby={id} onkeydown={leave}>{text}</button><span
     {id}
     role="tooltip">{kGlossary[term]}</span
@@ -24,10 +24,13 @@
     position: relative;
   }
   button {
+    display: inline;
+    height: auto;
     padding: 0;
     border: 0;
     border-radius: 0.2em;
     color: inherit;
+    background: none;
     font: inherit;
     cursor: help;
   }
@@ -54,7 +57,7 @@
     text-align: left;
     white-space: normal;
   }
-  .end span[role] {
+  .last span[role] {
     right: 0;
     left: auto;
   }

@@ -122,7 +122,7 @@
 </script>
 
 <section
-  class={['time', 'card', { narrow }]}
+  class={['time', { tight: narrow }]}
   aria-labelledby="time-title"
   style:--lanes={hasAll && nodeId === null ? 5 : 3}
   style:--rows={restarts.length > 0 ? rows - 1 : 0}
@@ -289,22 +289,22 @@
     right: 0.5rem;
     background: var(--card);
   }
-  .narrow {
+  .tight {
     grid-template-columns: 4.6em minmax(0, 1fr);
     min-height: calc(4.6em + var(--lanes) * 4em + var(--rows) * 1.75em);
   }
-  .narrow .lane {
+  .tight .lane {
     right: auto;
     left: 100%;
     z-index: 2;
     padding-right: 0.3em;
     background: var(--card);
   }
-  .narrow .first {
+  .tight .first {
     right: auto;
     left: 0.3em;
   }
-  .narrow .first b,
+  .tight .first b,
   :global(.wall) .first .chip {
     display: none;
   }

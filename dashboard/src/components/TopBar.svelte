@@ -1,108 +1,178 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
+  import { kTabs, writeAddress, type Tab } from '../view/address';
   import { dayAndTime, timeOfDay } from '../view/format';
+  import { capital } from '../view/words';
+  import Actions from './Actions.svelte';
+  import Icon from './Icon.svelte';
 
-  /** Shows the product's name, and whether the page is live or a replay. */
+  /** The header: the tabs, whether the page is live or a replay, and the main buttons. */
+  const { retry }: { retry: () => void } = $props();
   const desk = useDesk();
   const { cluster, replay } = desk;
   const past = $derived(replay.tape !== null);
   const mode = $derived(past ? 'Replay' : cluster.stale || !cluster.snapshot ? 'Not live' : 'Live');
   const second = $derived(desk.scene ? Math.floor(desk.scene.now / 1_000) * 1_000 : null);
-  const notes = $derived([
-    past && !desk.offline ? replay.source : '',
-    second === null ? '' : past ? dayAndTime(second) : timeOfDay(second),
-    desk.scene?.snapshot.cluster.simulated ? 'simulated cluster' : '',
-    desk.watchOnly ? 'watch only' : '',
-  ]);
+  const isSimulated = $derived(desk.scene?.snapshot.cluster.simulated);
+  /** A report has no server that could list scenarios and reports. */
+  const tabs = kTabs.filter((tab) => tab !== 'tests' || !desk.offline);
+
+  function choose(event: MouseEvent, tab: Tab): void {
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    desk.openTab(tab);
+  }
 
   function skip(): void {
     document.querySelector<HTMLElement>('[data-testid^="row-"]')?.focus();
   }
 </script>
 
-<div class="top">
-  <button class="chip skip" type="button" onclick={skip}>Skip to the nodes</button>
-  <b class="name">
+<header>
+  <button class="skip" type="button" onclick={skip}>Skip to the nodes</button>
+  <b class="logo">
     <svg viewBox="0 0 20 20" aria-hidden="true">
-      <rect width="20" height="20" rx="4" /><path d="M12.5-1 8 7l4.5 4.5L7.5 21" />
+      <rect width="20" height="20" rx="5" /><path d="M12.5-1 8 7l4.5 4.5L7.5 21" />
     </svg>
     Faultline
   </b>
-  <p class="quiet line">
-    {desk.watchOnly
-      ? 'Shows what a CockroachDB cluster can survive.'
-      : 'Breaks a CockroachDB cluster on purpose and shows how it heals.'}
-  </p>
-  <p class="mode">
-    <b data-testid="mode">{mode}</b>
-    <span class="quiet">{notes.filter(Boolean).join(' · ')}</span>
-  </p>
-  <button
-    class="chip help"
-    type="button"
-    aria-label="Keys and settings"
-    aria-pressed={desk.view.panel === 'help'}
-    onclick={() => desk.toggle('help')}>?</button
-  >
-</div>
+  <nav aria-label="Views">
+    {#each tabs as tab (tab)}
+      <a
+        href={writeAddress({ ...desk.view, tab, panel: 'story', nodes: [] }, location.search) ||
+          '?'}
+        aria-current={desk.view.tab === tab ? 'page' : undefined}
+        onclick={(event) => choose(event, tab)}>{capital(tab)}</a
+      >
+    {/each}
+  </nav>
+  <div class="row where">
+    {#if past && !desk.offline && replay.source}<span class="file">{replay.source}</span>{/if}
+    {#if isSimulated}<span>Simulated cluster</span>{/if}
+    {#if desk.watchOnly}<span class="say plain"><Icon name="eye" />Watch only</span>{/if}
+    <span class="row mode">
+      <i class={['dot', { off: mode !== 'Live' }]}></i>
+      <span data-testid="mode">{mode}</span>
+      {#if second !== null}<time>{past ? dayAndTime(second) : timeOfDay(second)}</time>{/if}
+    </span>
+    <button
+      class="bare help"
+      type="button"
+      aria-pressed={desk.view.panel === 'help'}
+      onclick={() => desk.toggle('help')}>Help</button
+    >
+  </div>
+  <Actions {retry} />
+</header>
 
 <style>
-  .top {
+  header {
+    grid-area: head;
     position: relative;
     display: flex;
     align-items: center;
-    gap: 0 0.7rem;
-    padding: 0.1rem 1.9rem;
+    gap: 0 2rem;
+    min-height: 3.25rem;
+    padding: 0 var(--pad);
     border-bottom: 1px solid var(--line);
-    background: var(--card);
-    font-size: var(--small);
   }
   .skip {
     position: absolute;
-    background: var(--card);
+    z-index: 1;
   }
   .skip:not(:focus) {
-    translate: 0 -200%;
+    translate: 0 -300%;
   }
-  .name {
+  .logo {
     display: flex;
     align-items: center;
-    gap: 0.4em;
-    font-size: var(--text);
+    gap: 0.5625rem;
+    font-size: 0.9375rem;
+    font-weight: 650;
+    letter-spacing: -0.01em;
   }
   svg {
-    width: 1.25em;
-    height: 1.25em;
+    width: 1.25rem;
+    height: 1.25rem;
     fill: var(--ink);
   }
   path {
     fill: none;
-    stroke: var(--card);
+    stroke: var(--page);
     stroke-width: 2.4;
   }
-  .mode {
+  nav {
+    display: flex;
+    gap: 1.5rem;
+    align-self: stretch;
+  }
+  a {
+    display: flex;
+    align-items: center;
+    min-height: 2.5rem;
+    margin-bottom: -1px;
+    border-block: 2px solid transparent;
+    color: var(--quiet);
+    font-weight: 500;
+    text-decoration: none;
+  }
+  a:hover,
+  a[aria-current] {
+    color: var(--ink);
+  }
+  a[aria-current] {
+    border-bottom-color: var(--ink);
+  }
+  .where {
+    gap: 1rem;
+    min-width: 0;
     margin-left: auto;
-    text-align: right;
+    color: var(--quiet);
+    font-size: var(--small);
+    white-space: nowrap;
   }
-  button.help {
-    flex: none;
-    width: max(24px, 1.4em);
-    height: max(24px, 1.4em);
-    padding: 0;
-    border-radius: 50%;
-    font-weight: 700;
+  .file {
+    overflow: hidden;
+    text-overflow: ellipsis;
   }
-  @media (max-width: 900px) {
-    .top {
+  .mode {
+    gap: 0.375rem;
+  }
+  .off {
+    background: none;
+    box-shadow: inset 0 0 0 1.5px var(--lead);
+  }
+  @media (max-height: 780px), (max-width: 1100px) {
+    header {
+      min-height: 3rem;
+    }
+  }
+  :global(.wall) header {
+    min-height: 2.5rem;
+  }
+  /* The status gets a line of its own. */
+  @media (max-width: 960px) {
+    header {
       flex-wrap: wrap;
-      padding: 0.3rem 0.8rem;
+      column-gap: 0.5rem;
     }
-    .mode {
-      flex: 1;
+    nav {
+      gap: 0.875rem;
+      margin-left: auto;
     }
-    .line {
+    .where {
       order: 1;
-      flex: 0 0 100%;
+      flex: 0 0 calc(100% + 2 * var(--pad));
+      flex-wrap: wrap;
+      gap: 0 0.75rem;
+      margin: 0 calc(-1 * var(--pad));
+      padding: 0 var(--pad);
+      border-top: 1px solid var(--line);
+      font-size: var(--tiny);
+    }
+    .help {
+      margin-left: auto;
+      font-size: inherit;
     }
   }
 </style>

@@ -20,7 +20,7 @@
 </script>
 
 <section class={['verdict', result]} aria-label="Verdict">
-  <h2 class={look.tone}>
+  <h2 class={['t', look.tone]}>
     <span aria-hidden="true">{look.sign}</span> <span data-testid="result">{look.word}</span>
   </h2>
   <p class="small">
@@ -38,7 +38,7 @@
     {#each expectations as { name, expected, expected_exact: exact, state, sentence } (name)}
       {@const { sign, word, tone } = kCheckLooks[state]}
       <li class={tone}>
-        <b role="img" aria-label={word}>{sign}</b>
+        <b class="t" role="img" aria-label={word}>{sign}</b>
         <span>{capital(kShortNames[name](exact ?? expected))}</span>
         {#if state === 'cannot_tell' && name !== explained}
           <details class="quiet small">
@@ -51,30 +51,17 @@
     {/each}
   </ul>
   {#if result !== 'open' && incident.has_report && !offline}
-    <a href=".{reportUrl(incident.id, 'html')}" target="_blank" rel="noopener">Read the report →</a>
+    <a href=".{reportUrl(incident.id, 'html')}" target="_blank" rel="noopener">Read the report</a>
   {/if}
 </section>
 
 <style>
   .verdict {
-    padding: 0.5em 0.7em;
-    border: 1.5px solid var(--ink);
-    border-radius: 0.5em;
-  }
-  .failed {
-    border-color: var(--hurt);
-  }
-  .open,
-  .cannot_tell {
-    border: 1.5px dashed var(--lead);
+    font-size: var(--small);
   }
   .verdict:not(.open) h2 {
     font-size: var(--head);
-    font-weight: 700;
-    line-height: 1.15;
-  }
-  h2.none {
-    color: var(--ink);
+    letter-spacing: -0.02em;
   }
   p {
     display: flex;
@@ -98,12 +85,5 @@
   }
   li > :is(span, details) {
     grid-column: 2;
-  }
-  summary {
-    min-height: 24px;
-    cursor: pointer;
-  }
-  a {
-    font-weight: 600;
   }
 </style>

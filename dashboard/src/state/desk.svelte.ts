@@ -4,7 +4,7 @@ import type { ExporterApi } from '../api/exporter_api';
 import type { FeedListener } from '../stream/feed';
 import { contactHeadline, kOpening, withoutNodes } from '../view/contact';
 import { headlineOf, type Headline } from '../view/headline';
-import { kStartView, type Panel, type View } from '../view/address';
+import { kStartView, type Panel, type Tab, type View } from '../view/address';
 import { kMapNodesMax } from '../view/map';
 import { isSame, kNoMarks, type Marks } from '../view/marks';
 import { membersOf } from '../view/node_state';
@@ -111,7 +111,7 @@ export class Desk {
   });
   readonly showsMap: boolean = $derived(this.fitsMap && !this.view.grid);
   readonly hasLesson: boolean = $derived.by(
-    () => this.fitsMap && !this.offline && !this.monitors && !this.isPast && !this.view.wall,
+    () => this.fitsMap && !this.offline && !this.monitors && !this.isPast,
   );
 
   /** Receives what the feed reads. */
@@ -157,6 +157,11 @@ export class Desk {
     this.show({ panel, nodes });
   }
 
+  /** Shows a tab with its own side column. A report has no server, and so no tab Tests. */
+  openTab(tab: Tab): void {
+    if (tab !== 'tests' || !this.offline) this.show({ tab, panel: 'story', nodes: [] });
+  }
+
   /** The same again closes it. */
   toggle(panel: Panel): void {
     this.open(this.view.panel === panel ? 'story' : panel);
@@ -164,7 +169,7 @@ export class Desk {
 
   openLesson(): void {
     this.preferences.showLesson(true);
-    this.show({ panel: 'story', nodes: [], grid: false });
+    this.show({ tab: 'cluster', panel: 'story', nodes: [], grid: false });
   }
 
   closeLesson(): void {

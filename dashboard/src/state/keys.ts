@@ -1,3 +1,4 @@
+import type { Tab } from '../view/address';
 import type { Desk } from './desk.svelte';
 
 interface Key {
@@ -29,23 +30,14 @@ const kKeys: Key[] = [
     live: true,
     run: (desk) => void desk.heal(),
   },
+  { keys: ['c'], name: 'C', does: 'Cluster', run: (desk) => desk.openTab('cluster') },
+  { keys: ['o'], name: 'O', does: 'Operate', run: (desk) => toggleTab(desk, 'operate') },
   {
-    keys: ['s'],
-    name: 'S',
-    does: 'Scenarios',
+    keys: ['s', 'r'],
+    name: 'S, R',
+    does: 'Tests: scenarios and reports',
     live: true,
-    panel: true,
-    run: (desk) => {
-      if (!desk.watchOnly) desk.toggle('scenarios');
-    },
-  },
-  {
-    keys: ['r'],
-    name: 'R',
-    does: 'Reports',
-    live: true,
-    panel: true,
-    run: (desk) => desk.toggle('reports'),
+    run: (desk) => toggleTab(desk, 'tests'),
   },
   {
     keys: ['1', '2', '3', '4', '5', '6', '7', '8', '9'],
@@ -83,7 +75,7 @@ const kKeys: Key[] = [
     keys: ['m'],
     name: 'M',
     does: 'Map or ranges',
-    run: (desk) => desk.show({ grid: !desk.view.grid }),
+    run: (desk) => desk.show({ tab: 'cluster', grid: !desk.view.grid }),
   },
   { keys: ['0'], name: '0', does: 'Show the whole time', run: (desk) => desk.show({ span: null }) },
   {
@@ -109,11 +101,16 @@ const kKeys: Key[] = [
   {
     keys: ['Escape'],
     name: 'Esc',
-    does: 'Close',
+    does: 'Close the panel, or go back to Cluster',
     panel: true,
-    run: (desk) => desk.open('story'),
+    run: (desk) => desk.openTab(desk.view.panel === 'story' ? 'cluster' : desk.view.tab),
   },
 ];
+
+/** The key of the tab that is shown leads back to Cluster. */
+function toggleTab(desk: Desk, tab: Tab): void {
+  desk.openTab(desk.view.tab === tab ? 'cluster' : tab);
+}
 
 export function toggleFullScreen(): void {
   void (document.fullscreenElement

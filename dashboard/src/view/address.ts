@@ -1,10 +1,17 @@
-const kPanels = ['story', 'break', 'ask', 'node', 'scenarios', 'reports', 'help'] as const;
+const kPanels = ['story', 'break', 'ask', 'node', 'help'] as const;
+export const kTabs = ['cluster', 'operate', 'tests'] as const;
+/** Earlier releases had these panels. Their addresses now open the tab Tests. */
+const kTestPanels = ['scenarios', 'reports'];
+
+/** What the main area shows. */
+export type Tab = (typeof kTabs)[number];
 
 /** What the right column shows. */
 export type Panel = (typeof kPanels)[number];
 
 /** The part of the page's state that its address keeps. */
 export interface View {
+  tab: Tab;
   panel: Panel;
   /** Node ids: of the open node or zone, or those that were chosen. */
   nodes: number[];
@@ -32,9 +39,11 @@ export function readAddress(search: string): View {
     .map(Number)
     .filter((id) => Number.isInteger(id) && id > 0);
   const panel = kPanels.find((one) => one === query.get('panel'));
+  const tab = kTestPanels.includes(query.get('panel') ?? '') ? 'tests' : query.get('tab');
   const [from, to] = [time('from'), time('to')];
   const needsNodes = panel === 'node' && nodes.length === 0;
   return {
+    tab: kTabs.find((one) => one === tab) ?? 'cluster',
     panel: panel && !needsNodes ? panel : 'story',
     nodes,
     at: time('at'),
@@ -52,6 +61,7 @@ export function writeAddress(view: View, search: string): string {
     if (value === null) query.delete(name);
     else query.set(name, value);
   };
+  set('tab', view.tab === 'cluster' ? null : view.tab);
   set('panel', view.panel === 'story' ? null : view.panel);
   set('nodes', view.nodes.length > 0 ? view.nodes.join() : null);
   set('at', view.at === null ? null : String(Math.round(view.at)));

@@ -1,7 +1,7 @@
 import type { FeedStatus } from '../stream/feed';
 import type { Snapshot } from '../stream/types';
 import { countdown, duration } from './format';
-import type { Headline } from './headline';
+import { kUnsure, type Headline } from './headline';
 
 export interface Contact {
   status: FeedStatus;
@@ -11,8 +11,6 @@ export interface Contact {
   /** Until the next attempt to connect; null: it is connected, or just connecting. */
   retryInMs: number | null;
 }
-
-const kUnsure = { tone: 'none', sign: '?', unsure: true } as const;
 
 /** Without a server, until the recording has been read. */
 export const kOpening: Headline = {
@@ -55,9 +53,8 @@ export function withoutNodes(snapshot: Snapshot): Headline {
   const errors = [...new Set(snapshot.sources.map((source) => source.error).filter(Boolean))];
   const trouble = errors.length > 0 || snapshot.verdict.state === 'unreachable';
   return {
-    tone: trouble ? 'hurt' : 'none',
-    sign: trouble ? '✕' : '?',
-    unsure: true,
+    ...kUnsure,
+    ...(trouble && ({ tone: 'hurt', colour: 'hurt', icon: 'no' } as const)),
     title: trouble ? 'The exporter cannot read the cluster' : 'No nodes yet',
     text: trouble
       ? `It keeps trying. A new cluster must be initialized once with “cockroach init”. ${errors.slice(0, 2).join('; ')}`

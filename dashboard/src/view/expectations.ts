@@ -1,29 +1,29 @@
 import type { StepOrder } from '../api/chaos_api';
 import type { Check, Expectations, Incident } from '../stream/types';
 import { duration, plural } from './format';
-import type { Tone } from './words';
+import type { Colour } from './words';
 
 interface Look {
   sign: string;
   word: string;
-  tone: Tone;
+  tone: Colour;
 }
 
 const kCannotTell: Look = { sign: '?', word: 'Cannot tell', tone: 'risk' };
 
 export const kCheckLooks: Record<Check['state'], Look> = {
-  open: { sign: '…', word: 'Not decided yet', tone: 'none' },
-  met: { sign: '✓', word: 'Met', tone: 'none' },
+  open: { sign: '…', word: 'Not decided yet', tone: 'plain' },
+  met: { sign: '✓', word: 'Met', tone: 'good' },
   not_met: { sign: '✕', word: 'Not met', tone: 'hurt' },
   cannot_tell: kCannotTell,
 };
 
 export const kResultLooks: Record<Incident['result'], Look> = {
   open: kCheckLooks.open,
-  passed: { sign: '✓', word: 'Passed', tone: 'none' },
+  passed: { sign: '✓', word: 'Passed', tone: 'good' },
   failed: { sign: '✕', word: 'Failed', tone: 'hurt' },
   cannot_tell: kCannotTell,
-  nothing_checked: { sign: '–', word: 'Nothing was checked', tone: 'none' },
+  nothing_checked: { sign: '–', word: 'Nothing was checked', tone: 'plain' },
 };
 
 /** An expectation in a few words. */

@@ -66,6 +66,19 @@ export function offset(ms: number): string {
   return whole < 60 ? `${sign}${whole} s` : `${sign}${minutes(whole)}`;
 }
 
+/** Since the start of something, in whole seconds as on a stopwatch: "0:04", "1:15", "−0:02". */
+export function stopwatch(ms: number): string {
+  const seconds = Math.round(ms / kSecond);
+  return `${seconds < 0 ? '−' : ''}${minutes(Math.abs(seconds))}`;
+}
+
+/** The time of day within the last 24 hours, and otherwise the day: "11:34:28", "14 Dec". */
+export function since(atMs: number, nowMs: number): string {
+  if (nowMs - atMs < kDay) return timeOfDay(atMs);
+  const at = new Date(atMs);
+  return `${at.getDate()} ${kMonths.split(' ')[at.getMonth()]?.slice(0, 3)}`;
+}
+
 export function ago(ms: number): string {
   return ms < kSecond ? 'just now' : `${duration(ms)} ago`;
 }

@@ -1,29 +1,42 @@
-import type { Headline as Judged, StoryLine } from '../stream/types';
-import { isRunning } from './run';
+import type { Headline as Judged, Judgement } from '../stream/types';
+import type { IconName } from './icons';
 import { isActive, type Scene } from './scene';
 import { momentOf } from './span';
-import type { Tone } from './words';
+import type { Colour, Tone } from './words';
 
 /** The one sentence of the page. */
 export interface Headline extends Pick<Judged, 'tone' | 'title' | 'text' | 'unsure'> {
+  colour: Colour;
   /** Stands beside the sentence, so that the colour is never alone. */
-  sign: string;
-  /** What is expected first. */
-  next?: StoryLine | undefined;
+  icon: IconName;
 }
 
-const kSigns: Record<Tone, string> = { none: '✓', did: '!', risk: '!', hurt: '✕' };
+/** The look of a headline that knows nothing of the cluster. */
+export const kUnsure = { tone: 'none', colour: 'plain', icon: 'unsure', unsure: true } as const;
+
+const kToneIcons: Record<Tone, IconName> = { none: 'ok', did: 'bolt', risk: 'warn', hurt: 'no' };
 
 export function headlineOf(scene: Scene): Headline {
   const { snapshot, maintenance } = scene;
   if (!snapshot.judgement) {
     const text = 'This comes from an earlier release of the exporter, which gives no judgement.';
-    return { tone: 'none', sign: '?', unsure: true, title: snapshot.verdict.sentence, text };
+    return { ...kUnsure, title: snapshot.verdict.sentence, text };
   }
-  const { headline, next } = snapshot.judgement;
-  const step = headline.code === 'running' && snapshot.experiments?.find(isRunning)?.step;
-  const sign = step ? String(step) : headline.unsure ? '?' : kSigns[headline.tone];
-  if (!scene.past) return { ...headline, sign, next: next[0] };
+  const { headline } = snapshot.judgement;
+  const colour = colourOf(snapshot.judgement);
+  if (!scene.past) return { ...headline, colour, icon: iconOf(snapshot.judgement, colour) };
   const when = maintenance || isActive(scene) ? `At ${momentOf(scene)} · ` : '';
-  return { ...headline, sign: '▶', title: when + headline.title, next: next[0] };
+  return { ...headline, colour, icon: 'play', title: when + headline.title };
+}
+
+/** Green needs the judge's word that all is well, or that the cluster has its full strength. */
+function colourOf({ headline: { tone, code, unsure } }: Judgement): Colour {
+  if (tone !== 'none') return tone;
+  return !unsure && (code === 'all_well' || code === 'node_down') ? 'good' : 'plain';
+}
+
+function iconOf({ headline }: Judgement, colour: Colour): IconName {
+  if (headline.unsure) return 'unsure';
+  if (headline.code === 'running' || colour === 'plain') return 'busy';
+  return kToneIcons[headline.tone];
 }

@@ -31,12 +31,12 @@ function roundUp(value: number): number {
 
 /** Three lanes, which are the first three numbers; with `isAll`, also the others. */
 export function lanesOf(scene: Scene, span: Span, nodeId: number | null, isAll = false): Lane[] {
-  const { name, short, term } = clientsOf(scene.snapshot);
+  const { name, failed, term } = clientsOf(scene.snapshot);
   const column = (one: Column) => (nodeId === null ? one : nodeColumn(nodeId, one));
   const highest = (key: string) => scene.history.highest(key, span.from, span.to);
   const fails =
     isActive(scene) || scene.maintenance || highest(column('failing')) > 0
-      ? { column: 'failing', name: `${short} errors`, tone: 'hurt', least: 10, format: percent }
+      ? { column: 'failing', name: failed, tone: 'hurt', least: 10, format: percent }
       : { column: 'rate', name: `${name}/s`, tone: 'none', least: 1, format: whole };
   const clients = { ...fails, term } as Plan;
   const p99 = { column: 'p99', name: 'p99, ms', term: 'p99', tone: 'none' } as const;

@@ -1,51 +1,77 @@
+import type { Column } from '../stream/history';
 import { failingNow } from '../stream/load';
-import type { Outage, Snapshot } from '../stream/types';
-import { ago, count, kUnknown, nodeNames, offset, percent, plural } from './format';
+import type { Snapshot } from '../stream/types';
+import { count, kUnknown, nodeNames, percent } from './format';
 import { nodesAt } from './node_state';
 import { placeNames } from './places';
-import { isActive, type Scene } from './scene';
+import type { Scene } from './scene';
 import { clientsOf, type Term, type Tone } from './words';
 
-/** One of the five. Each keeps its place and its subject: clients, speed, ranges, duration, margin. */
+/** One of the banner's four numbers. Each keeps its place, its label and its unit. */
 export interface Figure {
-  id: 'clients' | 'speed' | 'ranges' | 'duration' | 'margin';
+  id: 'clients' | 'speed' | 'ranges' | 'margin';
   label: string;
   term: Term;
   value: string;
-  /** The value is a lower bound. */
-  least?: boolean;
   unit: string;
-  tone: Tone;
-  /** What it was before, how old it is, or why it is unknown; otherwise empty. */
+  tone: Tone | 'good';
+  /** Whom it leaves out, what it counts on, or why it is unknown; otherwise empty. */
   note: string;
 }
 
+const kBlank = { value: kUnknown, unit: '', tone: 'none', note: '' } as const;
+const kClients: Figure = { ...kBlank, id: 'clients', label: 'Failed writes', term: 'probe' };
+const kSpeed: Figure = { ...kBlank, id: 'speed', label: 'Latency, p99', term: 'p99' };
+const kRanges: Figure = {
+  ...kBlank,
+  id: 'ranges',
+  label: 'Under-replicated',
+  term: 'underreplicated',
+};
+const kMargin: Figure = { ...kBlank, id: 'margin', label: 'Can still lose', term: 'margin' };
+
+/** Before anything is known: the places are there already. */
+export const kNoFigures = [kClients, kSpeed, kRanges, kMargin];
+
+/** Latency is the worst of this time, and failures are its mean, so that neither flickers. */
+const kSmoothMs = 5_000;
+
 export function figuresOf(scene: Scene): Figure[] {
-  return [clients(scene), speed(scene), ranges(scene), affected(scene), margin(scene)];
+  return [clients(scene), speed(scene), ranges(scene), margin(scene)];
+}
+
+/** The known values of a column in the last seconds. They change once a second at most. */
+function recent({ history, now }: Scene, column: Column): number[] {
+  const [values, end] = [history.column(column), Math.floor(now / 1_000) * 1_000];
+  const seconds = Array.from({ length: kSmoothMs / 1_000 }, (_, back) => end - back * 1_000);
+  return seconds.flatMap((at) => values[history.rowAt(at)] ?? []);
+}
+
+/** The first failure shows at once. After that, the share is the mean since failures began. */
+function failingShare(scene: Scene): number | null {
+  const present = failingNow(scene.snapshot);
+  if (present === null) return null;
+  const shares = recent(scene, 'failing');
+  while (shares.at(-1) === 0) shares.pop();
+  // One second without a failure does not end an outage, but two do.
+  if (present === 0 && !shares[0] && !shares[1]) return 0;
+  return shares.length > 0 ? shares.reduce((sum, one) => sum + one) / shares.length : present;
 }
 
 function clients(scene: Scene): Figure {
   const { snapshot } = scene;
-  const { source = 'none', rate = null } = snapshot.judgement?.clients ?? {};
-  const failing = failingNow(snapshot);
-  const { name, term } = clientsOf(snapshot);
-  const notes = { probe: '', cluster: 'by the nodes’ metrics', none: snapshot.clients?.reason };
-  const base = { id: 'clients', term, note: notes[source] ?? '' } as const;
-  if (!failing && !isActive(scene))
-    return {
-      ...base,
-      label: name,
-      value: rate === null ? kUnknown : count(Math.round(rate)),
-      unit: rate === null ? '' : 'per second',
-      tone: 'none',
-    };
+  const { source = 'none' } = snapshot.judgement?.clients ?? {};
+  const failing = failingShare(scene);
+  const { failed, term } = clientsOf(snapshot);
+  const notes = { probe: '', cluster: 'by node metrics', none: snapshot.clients?.reason ?? '' };
   return {
-    ...base,
-    note: (snapshot.judgement?.all_clients?.where ?? leftOut(snapshot)) || base.note,
-    label: `${name} that fail`,
-    value: percent(failing, ''),
+    ...kClients,
+    label: failed,
+    term,
+    value: percent(failing, '').replace('under ', '<'),
     unit: failing === null ? '' : '%',
     tone: failing ? 'hurt' : 'none',
+    note: (snapshot.judgement?.all_clients?.where ?? leftOut(snapshot)) || notes[source],
   };
 }
 
@@ -57,106 +83,44 @@ function leftOut({ nodes }: Snapshot): string {
 }
 
 function speed(scene: Scene): Figure {
-  const { snapshot, incident } = scene;
-  const { p99_ms: p99 = null, rate = null } = snapshot.judgement?.clients ?? {};
-  const before = isActive(scene) ? (incident?.p99_before_ms ?? null) : null;
-  const none = failingNow(snapshot) ? 'none succeeded' : 'no statements';
-  return {
-    id: 'speed',
-    label: `Slow ${clientsOf(snapshot).name.toLowerCase()} (p99)`,
-    term: 'p99',
-    value: p99 === null ? kUnknown : milliseconds(p99),
-    unit: p99 === null ? '' : 'ms',
-    tone: 'none',
-    note: rate === 0 ? none : before === null ? '' : `was ${milliseconds(before)}`,
+  const { snapshot } = scene;
+  const { p99_ms: present = null, rate = null } = snapshot.judgement?.clients ?? {};
+  if (present === null) {
+    const none = failingNow(snapshot) ? 'none succeeded' : 'no statements';
+    return { ...kSpeed, note: rate === 0 ? none : '' };
+  }
+  const values = recent(scene, 'p99');
+  const p99 = values.length > 0 ? Math.max(...values) : present;
+  return { ...kSpeed, value: p99 < 1 ? '<1' : count(Math.round(p99)), unit: 'ms' };
+}
+
+/** Ranges without quorum are worse than under-replicated ones, so the note counts them. */
+function ranges({ snapshot }: Scene): Figure {
+  const { ranges_underreplicated: missing, ranges_total: total, judgement } = snapshot;
+  const lost = judgement?.ranges_without_quorum ?? null;
+  const notes = {
+    lost: `${count(lost)}${judgement?.at_least ? '+' : ''} without quorum`,
+    unknown: missing === null ? 'not known now' : 'quorum not known',
   };
-}
-
-function milliseconds(ms: number): string {
-  return count(ms < 10 ? Math.round(ms * 10) / 10 : Math.round(ms));
-}
-
-function ranges({ snapshot, ranges: listed }: Scene): Figure {
-  const lost = snapshot.judgement?.ranges_without_quorum ?? null;
-  const missing = snapshot.ranges_underreplicated ?? 0;
-  const total = snapshot.ranges_total === null ? '' : `of ${count(snapshot.ranges_total)}`;
-  const isOnMap = listed?.tables.some((table) => table.underreplicated > 0) ?? true;
-  if (lost === 0 && missing > 0)
-    return {
-      id: 'ranges',
-      label: 'Under-replicated ranges',
-      term: 'underreplicated',
-      value: count(missing),
-      unit: total,
-      tone: 'risk',
-      note: isOnMap ? '' : 'at the last count',
-    };
   return {
-    id: 'ranges',
-    label: 'Ranges without quorum',
-    term: 'quorum',
-    value: count(lost),
-    least: snapshot.judgement?.at_least === true,
-    unit: lost === null ? '' : total,
-    tone: lost ? 'hurt' : 'none',
-    note: lost === null ? 'not known now' : lost > 0 ? tablesWithout(snapshot.outage) : '',
+    ...kRanges,
+    value: count(missing),
+    unit: missing === null || total === null ? '' : `of ${count(total)}`,
+    tone: lost ? 'hurt' : missing ? 'risk' : 'none',
+    note: lost ? notes.lost : lost === null || missing === null ? notes.unknown : '',
   };
-}
-
-/** Longer names of tables are shown without the database. */
-const kNameMax = 16;
-
-/** "in bank.accounts": which part of the data suffers. */
-function tablesWithout(outage: Outage | undefined): string {
-  const [first = ''] = outage?.tables ?? [];
-  if (!outage || !first) return '';
-  if (outage.tables_unavailable > 1) return `in ${plural(outage.tables_unavailable, 'table')}`;
-  return `in ${first.length <= kNameMax ? first : first.slice(first.lastIndexOf('.') + 1)}`;
-}
-
-function affected(scene: Scene): Figure {
-  const { incident, maintenance, snapshot, now } = scene;
-  const [worst, ...others] = incident?.all_clients?.sides ?? [];
-  const elsewhere = others.map((side) => `${spent(side.affected_ms).join(' ')} ${side.where}`);
-  const ms = worst?.affected_ms ?? incident?.clients_affected_ms ?? null;
-  const [value = kUnknown, unit = ''] = ms === null ? [] : spent(ms);
-  const when = incident ? ago(now - incident.started_at_ms) : 'no incident so far';
-  // The axis also shows the earlier restarts, which were incidents of their own.
-  const into = incident && maintenance ? incident.started_at_ms - maintenance.started_at_ms : 0;
-  return {
-    id: 'duration',
-    label: `${clientsOf(snapshot).name} failed for`,
-    term: 'clients',
-    value,
-    least: ms !== null && incident?.at_least === true,
-    unit: worst ? `${unit} ${worst.where}` : unit,
-    tone: ms && isActive(scene) && failingNow(snapshot) ? 'hurt' : 'none',
-    note:
-      elsewhere.join(', ') ||
-      (into > 0 && ms !== null && (leftOut(snapshot) || `since ${offset(into)}`)) ||
-      (isActive(scene) || !snapshot.judgement ? leftOut(snapshot) : when),
-  };
-}
-
-/** "4.9 s", "31 s", "2 min 5 s": rounded as in reports, where 2.25 is 2.2. */
-function spent(ms: number): [string, string] {
-  if (ms < 10_000 && ms % 1_000 >= 50)
-    return [((ms % 1_000 === 250 ? ms - 1 : ms) / 1_000).toFixed(1), 's'];
-  const seconds = Math.round(ms / 1_000);
-  if (seconds < 120) return [String(seconds), 's'];
-  return [String(Math.floor(seconds / 60)), seconds % 60 ? `min ${seconds % 60} s` : 'min'];
 }
 
 function margin({ snapshot }: Scene): Figure {
   const nodes = snapshot.verdict.can_lose_nodes;
+  if (nodes === null) return { ...kMargin, note: 'not known now' };
+  const note = nodes > 0 ? provisoOf(snapshot) : '';
   return {
-    id: 'margin',
-    label: 'Can still lose',
-    term: 'margin',
+    ...kMargin,
     value: count(nodes),
-    unit: nodes === null ? '' : nodes === 1 ? 'node' : 'nodes',
-    tone: nodes === 0 ? 'risk' : 'none',
-    note: nodes === null ? 'not known now' : nodes > 0 ? provisoOf(snapshot) : '',
+    unit: nodes === 1 ? 'node' : 'nodes',
+    tone: nodes === 0 ? 'risk' : note ? 'none' : 'good',
+    note,
   };
 }
 
@@ -170,22 +134,3 @@ function provisoOf(snapshot: Snapshot): string {
   const reserved = nodesAt('reserved', snapshot);
   return reserved.length > 0 ? `counting on ${nodeNames(reserved)}` : '';
 }
-
-/** Before anything is known: the places are there already. */
-export const kNoFigures: Figure[] = (
-  [
-    ['clients', 'Probe writes', 'probe'],
-    ['speed', 'Slow probe writes (p99)', 'p99'],
-    ['ranges', 'Ranges without quorum', 'quorum'],
-    ['duration', 'Probe writes failed for', 'clients'],
-    ['margin', 'Can still lose', 'margin'],
-  ] as const
-).map(([id, label, term]) => ({
-  id,
-  label,
-  term,
-  value: kUnknown,
-  unit: '',
-  tone: 'none',
-  note: '',
-}));

@@ -1,5 +1,6 @@
 import type { Fault, StoryLine } from '../stream/types';
 import { openFaults, type Scene } from './scene';
+import type { Colour } from './words';
 
 /** One line of "What happened". */
 export interface Line extends StoryLine {
@@ -30,6 +31,26 @@ export function storyOf(scene: Scene): Line[] {
       };
     }),
   ];
+}
+
+/** The lines that report something that was seen to be good. */
+const kGoodNews: StoryLine['code'][] = [
+  'clients_back',
+  'quorum_back',
+  'replicas_back',
+  'node_back',
+  'cut_mended',
+  'writes_proven',
+];
+
+export function colourOf({ tone, code }: StoryLine): Colour {
+  if (tone !== 'none') return tone;
+  return kGoodNews.includes(code) ? 'good' : 'plain';
+}
+
+/** Whether the time of an expected line comes from a measured rate, and not from a deadline. */
+export function isEstimate({ next, code }: Line): boolean {
+  return next && code === 'replicas_back';
 }
 
 const kBriefLinesMax = 8;

@@ -11,6 +11,9 @@ const kTogetherMs = 1_000;
  */
 export type Tone = 'none' | 'did' | 'hurt' | 'risk';
 
+/** The class that colours something. good: it was seen to be well. plain: nothing is claimed. */
+export type Colour = Exclude<Tone, 'none'> | 'good' | 'plain';
+
 function targetName({ node_id: id, target }: Fault): string {
   return id === null ? target : `n${id}`;
 }
@@ -58,10 +61,10 @@ export function stop(sentence: string): string {
 }
 
 /** Whose figures the clients' are. */
-export function clientsOf({ judgement }: Snapshot): { name: string; short: string; term: Term } {
+export function clientsOf({ judgement }: Snapshot): { name: string; failed: string; term: Term } {
   return judgement?.clients.source === 'cluster'
-    ? { name: 'Statements', short: 'SQL', term: 'cluster' }
-    : { name: 'Probe writes', short: 'Probe', term: 'probe' };
+    ? { name: 'Statements', failed: 'Failed queries', term: 'cluster' }
+    : { name: 'Probe writes', failed: 'Failed writes', term: 'probe' };
 }
 
 /** The words of the database, explained on hover, focus and touch. */
@@ -81,7 +84,6 @@ export const kGlossary = {
     'A record that every node renews every few seconds. When it expires, other nodes take over.',
   p99: '99 of 100 are faster than this.',
   margin: 'This number of nodes can fail, whichever they are, and every range keeps its quorum.',
-  clients: 'How long some statements failed, in the current or the last incident.',
   probe:
     'Measured by the exporter, which writes to a table of its own through every node all the time. It says nothing of your tables. Nodes that do not answer do not count, because a load balancer avoids them. Nodes that are cut off do count.',
   cluster:

@@ -1,0 +1,48 @@
+<script lang="ts">
+  import { useDesk } from '../state/context';
+  import { hasCut } from '../view/node_state';
+  import { isRunning } from '../view/run';
+  import { isActive } from '../view/scene';
+  import AskPanel from './AskPanel.svelte';
+  import ExperimentSteps from './ExperimentSteps.svelte';
+  import MaintenanceNodes from './MaintenanceNodes.svelte';
+  import Mesh from './Mesh.svelte';
+  import Reservations from './Reservations.svelte';
+  import Story from './Story.svelte';
+  import Suggestions from './Suggestions.svelte';
+
+  /** The sections of the side column while no panel is open. */
+  const desk = useDesk();
+  const scene = $derived(desk.scene);
+  const tab = $derived(desk.view.tab);
+  /** The map draws a cut only if it forms sides. */
+  const hasUndrawnCut = $derived(
+    scene?.snapshot.nodes.some(hasCut) && !(desk.showsMap && scene.snapshot.judgement?.partition),
+  );
+  const isCalm = $derived(
+    scene !== null &&
+      !scene.past &&
+      !isActive(scene) &&
+      !(scene.run && isRunning(scene.run.experiment)) &&
+      scene.maintenance?.ended_at_ms !== null,
+  );
+</script>
+
+{#if scene}
+  {#if tab === 'operate' && !scene.past}
+    <section>
+      <h2 class="cap">Can I stop it?</h2>
+      <AskPanel />
+    </section>
+  {/if}
+  {#if tab !== 'operate' && (scene.maintenance || scene.snapshot.reservations?.length)}
+    <section>
+      <h2 class="cap">Maintenance</h2>
+      <MaintenanceNodes /><Reservations />
+    </section>
+  {/if}
+  {#if scene.run}<section><ExperimentSteps run={scene.run} {scene} /></section>{/if}
+  {#if tab !== 'operate' && hasUndrawnCut}<section><Mesh snapshot={scene.snapshot} /></section>{/if}
+  <Story {scene} />
+  {#if tab === 'cluster' && isCalm}<Suggestions />{/if}
+{/if}
