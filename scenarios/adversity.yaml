@@ -5,6 +5,7 @@
 # fault: start a backup yourself if you want it. States 3 to 7 are the steps below.
 #
 # Watch: the report's chart has a band for each state. Compare how far the rate falls, and how long it stays there.
+# The demo declares a node dead after 45 s, so there the cluster also begins to rebuild replicas in states 4, 6 and 7.
 # Learn: which state is the first one that your clients notice.
 title: Performance under adversity
 accept: [quorum_loss, majority_of_nodes]

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
-# The node with the most leases is drained and stopped for a minute, then it returns.
+# The node with the most leases is drained and stopped for 30 s, then it returns.
 #
 # Watch: its leases move before it stops. When it is back, it catches up first, and gets leases again later.
 # Learn: compare the errors with those of lose-one-node.yaml. The difference is what draining is worth.
@@ -10,7 +10,7 @@ steady-state:
 
 method:
   - faults:
-      - {kind: stop, select: {role: most_leases, mode: one}, duration_s: 60, grace_s: 30}
+      - {kind: stop, select: {role: most_leases, mode: one}, duration_s: 30, grace_s: 25}
 
 expect:
   ranges_without_quorum: 0

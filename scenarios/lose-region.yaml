@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
 # Every node in region us dies for 30 s. Write the locality of a region of yours.
 #
-# Watch: ranges with most of their replicas in the lost region stop. The demo has none in us; try region=eu there.
+# Watch: ranges with most of their replicas in the lost region stop. The demo has none in us; on five nodes, try region=eu.
 # Learn: a database survives the loss of any region only with three regions and SURVIVE REGION FAILURE.
 title: Lose a region
 accept: [quorum_loss]

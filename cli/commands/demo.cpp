@@ -35,7 +35,7 @@ struct DemoFlags {
   }
 };
 
-Status start_demo(launch::Supervisor& supervisor, const launch::DemoCluster& cluster,
+Status start_demo(launch::Supervisor& supervisor, launch::DemoCluster& cluster,
                   const launch::Wiring& wiring) {
   auto chaosd = wiring.chaosd();
   for (auto& argument : cluster.chaosd_arguments()) chaosd.argv.push_back(std::move(argument));
@@ -69,15 +69,16 @@ Status start_demo(launch::Supervisor& supervisor, const launch::DemoCluster& clu
 
 std::string demo_tour(const launch::DemoCluster& cluster, const launch::Wiring& wiring,
                       const std::string& command, const std::string& enter) {
-  const bool has_five = cluster.nodes_count == 5;
   return "  " + std::to_string(cluster.nodes_count) +
          " SIMULATED CockroachDB nodes; n1 is crdb-1, and so on. The database bank has " +
          std::to_string(launch::bank_tables_count()) +
          " tables\n"
-         "  with three replicas each.\n  Try:      " +
-         command + (has_five ? " run lose-one-node --report report.html" : " scenarios") +
-         "\n  psql:     " + enter + "psql postgresql://root@" +
-         launch::on_loopback(cluster.sql_port) +
+         "  with three replicas each. A node that is down for " +
+         std::to_string(cluster.dead_after.count()) +
+         " s is declared dead here;\n"
+         "  CockroachDB's default is 5 minutes (server.time_until_store_dead).\n  Try:      " +
+         command + " run lose-one-node --report report.html" + "\n  psql:     " + enter +
+         "psql postgresql://root@" + launch::on_loopback(cluster.sql_port) +
          "/bank\n  Metrics:  " + (enter.empty() ? "" : enter + "curl -s ") + "http://" +
          launch::on_loopback(wiring.exporter_port) + "/metrics\n  Logs:     " + wiring.folder +
          "/*.log\n";
@@ -105,8 +106,8 @@ Status run_demo(DemoFlags& flags) {
   const auto wiring = flags.shared.wiring(*parts, *chaosd, run.folder);
   if (!wiring) return wiring.error();
   const auto release = launch::own_variable("CRDBSIM_PROFILE").value_or("25.4");
-  const launch::DemoCluster cluster{*simulator,        run.folder,           release,
-                                    flags.nodes_count, flags.sql_port.first, flags.http_port.first};
+  launch::DemoCluster cluster{*simulator,        run.folder,           release,
+                              flags.nodes_count, flags.sql_port.first, flags.http_port.first};
   status = start_demo(supervisor, cluster, *wiring);
   if (!status) return supervisor.interrupt().seen() ? kDone : status;
 
@@ -185,7 +186,8 @@ void add_demo(Program& program) {
   command.footer(
       "This starts simulated CockroachDB nodes, the exporter, chaosd and the web UI on this\n"
       "machine, where other commands find them without flags. It needs neither root nor Docker.\n"
-      "A daemon that dies is restarted, but a node is not.\n"
+      "A daemon that dies is restarted, but a node is not. The cluster declares a node dead after\n"
+      "45 s. With six nodes or more, all its replicas are then rebuilt on the others.\n"
       "It exits with 0 when you stop it, and with 1 if it could not start.");
 }
 

@@ -79,6 +79,20 @@ Child hurry_of(const DemoCluster& cluster) {
                        {"SET CLUSTER SETTING crdbsim.hurry.until = " + std::to_string(until)});
 }
 
+/// Makes the cluster declare a node dead soon, so that a user sees its replicas being rebuilt.
+/// Old releases of CockroachDB refuse the first time, and accept no less than the second.
+Status shorten_time_until_dead(Supervisor& supervisor, DemoCluster& cluster) {
+  Status status = kDone;
+  for (const auto time : {std::chrono::seconds{45}, std::chrono::seconds{75}}) {
+    cluster.dead_after = time;
+    status = supervisor.run(sql_client_of(
+        cluster,
+        {fmt::format("SET CLUSTER SETTING server.time_until_store_dead = '{}s'", time.count())}));
+    if (status) break;
+  }
+  return status;
+}
+
 /// Removes an earlier demo's files. It refuses if no demo made them, as they may be the user's.
 Status forget_earlier_cluster(const DemoCluster& cluster) {
   std::vector<std::string> paths;
@@ -181,7 +195,7 @@ bool DemoCluster::is_shown_in(const ClusterSnapshot& state) const {
          });
 }
 
-Status DemoCluster::start(Supervisor& supervisor, const std::function<Status()>& beside) const {
+Status DemoCluster::start(Supervisor& supervisor, const std::function<Status()>& beside) {
   if (auto empty = forget_earlier_cluster(*this); !empty) return empty;
   LocalClient client;
   const auto await = [&](int number, const char* path) {
@@ -196,6 +210,7 @@ Status DemoCluster::start(Supervisor& supervisor, const std::function<Status()>&
   // Before other nodes join this takes no time, because no range needs a second replica yet.
   if (status) status = supervisor.run(bank_maker(*this));
   if (status) status = supervisor.run(placer_of(*this));
+  if (status) status = shorten_time_until_dead(supervisor, *this);
   if (status) status = beside();
   // The nodes start one after another, because node ids are assigned in the order of joining.
   for (int number = 2; status && number <= nodes_count; ++number) {
@@ -242,7 +257,8 @@ std::optional<std::string> demo_advice(const Ranges& ranges, int nodes_count,
   return fmt::format(
       "\n  The replicas are in place. In the web UI:\n"
       "    1. Kill {0}. Some seconds later the cluster notices. No range loses its quorum.\n"
-      "    2. Kill {1}. Ranges with two of three replicas on {0} and {1} lose their quorum.\n"
+      "    2. Kill {1} before {0} is declared dead. Ranges with replicas on both lose their "
+      "quorum.\n"
       "    3. Start {0}. Quorum is back in seconds. Every fault also ends at its deadline.\n"
       "  Ask:      {2} can-i stop {0} {1}\n\n",
       node_name(most->first.first), node_name(most->first.second), command);

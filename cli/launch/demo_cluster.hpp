@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <optional>
 #include <string>
@@ -21,6 +22,8 @@ struct DemoCluster {
   int nodes_count = 0;
   int sql_port = 0;  ///< The first node's port; the other nodes use the next ports.
   int http_port = 0;
+  /// The cluster's `server.time_until_store_dead`, which start() sets.
+  std::chrono::seconds dead_after{0};
 
   [[nodiscard]] Child node(int number) const;
   /// Returns the contents of chaosd's --process.file. Pure.
@@ -33,7 +36,7 @@ struct DemoCluster {
 
   /// Starts a new cluster with the database `bank`. It calls `beside` to start the programs that
   /// need only the first node.
-  [[nodiscard]] Status start(Supervisor& supervisor, const std::function<Status()>& beside) const;
+  [[nodiscard]] Status start(Supervisor& supervisor, const std::function<Status()>& beside);
 };
 
 /// Returns the --locality of a node. Up to five nodes are in two regions, of which eu has the

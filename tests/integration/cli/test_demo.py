@@ -93,6 +93,28 @@ def test_the_tour_works_without_flags_and_ctrl_c_leaves_nothing(launch):
     assert list(demo.temporary.iterdir()) == []
 
 
+@pytest.mark.parametrize(
+    ("variables", "regions", "seconds", "shown"),
+    [
+        ({}, "eu eu us us ap ap", 45, "00:00:45"),
+        ({"FAULTLINE_DEMO_NODES": 3, "CRDBSIM_PROFILE": "23.1"}, "eu eu us", 75, "00:01:15"),
+    ],
+)
+def test_make_demo_has_six_nodes_and_says_when_one_is_dead(
+    launch, tmp_path, variables, regions, seconds, shown
+):
+    program = [ROOT / "tools/demo", f"--build={BUILD}"]
+    demo = launch(f"--dir={tmp_path / 'demo'}", program=program, nodes=6, **variables)
+    demo.argv.remove("--nodes=6")
+    demo.start()
+    assert [one["locality"][7:9] for one in demo.state()["nodes"]] == regions.split()
+    assert f"down for {seconds} s is declared dead" in demo.said()
+    host = f"--host={HOST}:{demo.ports['sql-port'] + 2}"
+    statement = "SHOW CLUSTER SETTING server.time_until_store_dead"
+    show = [BIN / "crdbsim", "sql", "--insecure", host, "-e", statement]
+    until(lambda: shown in demo.run(*show).stdout, 30, "n3 shows the setting")
+
+
 def test_daemons_are_started_again_and_nothing_outlives_kill_9(launch):
     demo = launch(nodes=3).start()
     assert len(demo.state()["nodes"]) == 3
