@@ -1256,6 +1256,9 @@ components:
         system_ranges: {type: array, items: {type: string}}
         can_lose_nodes_after: {type: [integer, "null"]}
         sentence: {type: string}
+        without_free_node: {type: [integer, "null"], description: "Replicas of these nodes that no other node could take if they stayed down. Null: unknown."}
+        time_until_store_dead_ms: {type: [integer, "null"], description: "After this time the cluster declares a node dead and rebuilds its replicas. Null: unknown."}
+        rebuild: {type: string, description: "One sentence on what happens if these nodes stay down. Empty: unknown."}
     PlanNotAccepted:
       description: The problem with the code `plan_not_accepted`.
       allOf:

@@ -732,4 +732,16 @@ export interface Forecast {
   system_ranges: string[];
   can_lose_nodes_after: number | null;
   sentence: string;
+  /**
+   * Replicas of these nodes that no other node could take if they stayed down. Null: unknown.
+   */
+  without_free_node?: number | null;
+  /**
+   * After this time the cluster declares a node dead and rebuilds its replicas. Null: unknown.
+   */
+  time_until_store_dead_ms?: number | null;
+  /**
+   * One sentence on what happens if these nodes stay down. Empty: unknown.
+   */
+  rebuild?: string;
 }
