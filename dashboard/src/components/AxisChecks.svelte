@@ -15,13 +15,14 @@
 
   /** Lost writes have no lane. */
   const kColumns: Partial<Record<keyof Expectations, string[]>> = {
-    clients_back_within_s: ['failing', 'rate'],
-    ranges_without_quorum: ['unavailable'],
+    clients_back_within_s: ['failing'],
+    ranges_without_quorum: ['unavailable', 'underreplicated'],
     healed_within_s: ['underreplicated'],
+    rebuilt_within_s: ['underreplicated'],
   };
   const shown = $derived(
     checks.flatMap(({ name, expected, state, due_ms: due = null }) => {
-      const lane = lanes.find((one) => kColumns[name]?.includes(one.column));
+      const lane = lanes.filter((one) => kColumns[name]?.includes(one.column)).at(-1);
       if (!lane || (due !== null && x(due) < 0)) return [];
       const at = due !== null && x(due) < width ? x(due) : null;
       const { sign, tone } = kCheckLooks[state];
@@ -36,7 +37,7 @@
 <ul aria-hidden="true" data-testid="axis-checks">
   {#each shown as { name, tone, text, lane, at, isLeft } (name)}
     <li
-      class={[tone, { due: at !== null, left: isLeft }]}
+      class={['t', tone, { due: at !== null, left: isLeft, low: name === 'ranges_without_quorum' }]}
       style:left="{at ?? width}px"
       style:top="{lane.top}px"
       style:height="{lane.base - lane.top}px"
@@ -51,16 +52,22 @@
     position: absolute;
   }
   .due {
-    border-left: 2px dotted;
+    border-left: 1px dotted;
   }
   span {
     position: absolute;
-    top: -0.4em;
+    top: -0.3em;
+    line-height: 1.2;
     margin: 0 0.3em;
     padding: 0 0.3em;
     border-radius: 0.3em;
-    background: var(--card);
+    background: var(--page);
     white-space: nowrap;
+  }
+  /* It shares its lane with a deadline. */
+  .low span {
+    top: auto;
+    bottom: 0.15em;
   }
   .left span {
     right: 0;

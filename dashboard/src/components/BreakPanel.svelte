@@ -1,7 +1,14 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
   import { ImpactWatch } from '../state/impact_watch.svelte';
-  import { durationChoices, entryOf, kFaults, type Draft, type Role } from '../view/catalogue';
+  import {
+    durationChoices,
+    entryOf,
+    kFaults,
+    orderName,
+    type Draft,
+    type Role,
+  } from '../view/catalogue';
   import { duration, plural } from '../view/format';
   import { kNoMarks, marksOf, marksSentence } from '../view/marks';
   import { placeNames } from '../view/places';
@@ -63,7 +70,7 @@
   $effect(() => faults.refresh());
 
   const words = $derived(planWords(faults.planned, draft, watch.impact?.tables ?? []));
-  const name = $derived(`${entry.word} ${placeNames(nodes, targets) || 'a node'}`);
+  const name = $derived(orderName(draft, placeNames(nodes, targets) || 'a node'));
   const chosen = $derived(support.get(draft.kind));
   const limited = $derived(chosen?.support === 'degraded' ? chosen.reason : '');
   const change = (part: Partial<Draft>) => faults.change(part);
@@ -89,7 +96,6 @@
   }
 </script>
 
-<h2 class="sr-only">Break something</h2>
 <div class="pick">
   {#each kGroups as group (group)}
     {@const able = kFaults.filter(
@@ -110,18 +116,24 @@
       </div>
     {/if}
   {/each}
-  <PlacePicker {nodes} chosen={draft.nodes} change={(ids) => change({ nodes: ids, role: null })} />
-  <h3>For</h3>
-  <div class="chips" role="group" aria-label="For">
-    {#each durations as seconds (seconds)}
-      <button
-        class="chip"
-        type="button"
-        aria-pressed={draft.durationS === seconds}
-        onclick={() => change({ durationS: seconds })}>{duration(seconds * 1_000)}</button
-      >
-    {/each}
-  </div>
+  <FaultParameters {draft} {nodes} {change}>
+    <PlacePicker
+      {nodes}
+      chosen={draft.nodes}
+      change={(ids) => change({ nodes: ids, role: null })}
+    />
+    <h3>For</h3>
+    <div class="chips" role="group" aria-label="For">
+      {#each durations as seconds (seconds)}
+        <button
+          class="chip"
+          type="button"
+          aria-pressed={draft.durationS === seconds}
+          onclick={() => change({ durationS: seconds })}>{duration(seconds * 1_000)}</button
+        >
+      {/each}
+    </div>
+  </FaultParameters>
   <h3><label for="role">Role</label></h3>
   <select
     id="role"
@@ -137,7 +149,6 @@
     {entry.does}{limited ? ` Here, ${limited}.` : ''}
     {chosen?.simulated ? 'Simulated: the nodes act as if it were so.' : ''}
   </p>
-  {#if !unsupported.includes(entry)}<FaultParameters {draft} {nodes} {change} />{/if}
 </div>
 <Conditions conditions={plan?.conditions} />
 {#if unsupported.length > 0}
@@ -164,9 +175,6 @@
 </div>
 
 <style>
-  .pick {
-    font-size: var(--small);
-  }
   .does {
     grid-column: 1 / -1;
     padding-top: 0.4em;
@@ -176,25 +184,25 @@
   /* The answer and its button are always in view, and the button keeps its place. */
   .foot {
     position: sticky;
-    bottom: -0.4rem;
+    bottom: 0;
     display: grid;
     gap: 0.5rem;
-    margin: auto 0 -0.4rem;
-    padding-block: 0.3rem;
-    background: var(--card);
+    margin: auto 0 calc(-1 * var(--inset));
+    padding-block: 0.5rem 0.75rem;
+    border-top: 1px solid var(--line);
+    background: var(--rail);
   }
   .order {
+    display: block;
+    height: 2.25rem;
+    font-size: var(--text);
     overflow: hidden;
     text-overflow: ellipsis;
   }
-  @media (max-width: 900px) {
+  @media (max-width: 1100px) {
     .foot {
       position: static;
     }
-  }
-  summary {
-    min-height: 24px;
-    cursor: pointer;
   }
   li {
     margin-top: 0.3em;

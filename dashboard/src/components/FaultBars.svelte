@@ -64,37 +64,39 @@
     position: absolute;
   }
   .start {
-    width: 2px;
-    margin-left: -1px;
-    background: var(--did);
+    border-left: 1px solid var(--did);
   }
   li {
-    height: 1.44em;
-    line-height: 1.45;
+    height: 1.65em;
+    color: var(--did);
+    line-height: 1.65;
     white-space: nowrap;
   }
   li i {
     height: 100%;
+    border-radius: 0.33em;
   }
-  .done {
+  li .done {
     left: 0;
-    background: var(--did);
+    border-left: 0.25em solid;
+    border-radius: 0 0.33em 0.33em 0;
+    background: var(--did-bar);
   }
   .rest {
-    border: 1px dashed var(--did);
-    background: var(--did-soft);
+    border: 1px dashed color-mix(in srgb, var(--did) 70%, transparent);
   }
   b,
   span {
-    padding: 0 0.4em;
+    padding: 0 0.4em 0 0.8em;
+  }
+  .planned b {
+    font-weight: 400;
   }
   /* The lines of other bars end behind it. */
   .after,
   .before {
-    background: var(--card);
-  }
-  li:not(.planned) .inside {
-    color: var(--card);
+    padding-left: 0.4em;
+    background: var(--page);
   }
   .before {
     translate: -100%;

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import type { Node } from '../stream/types';
   import { entryOf, limitsOf, valueOf, type Draft } from '../view/catalogue';
   import { toggled } from '../view/places';
@@ -8,8 +9,10 @@
     draft: Draft;
     nodes: Node[];
     change: (part: Partial<Draft>) => void;
+    /** The rows for the nodes and the duration. The numbers come first, where they are in view. */
+    children: Snippet;
   }
-  const { draft, nodes, change }: Props = $props();
+  const { draft, nodes, change, children }: Props = $props();
   const kPeersMax = 20;
 
   const entry = $derived(entryOf(draft.kind));
@@ -20,6 +23,22 @@
     change({ fields: { ...draft.fields, [name]: value } });
 </script>
 
+{#each entry.fields as field (field)}
+  <h3><label for={field.name}>{field.label}</label></h3>
+  <p class="quiet">
+    <input
+      id={field.name}
+      type="number"
+      min={field.min}
+      placeholder={field.value === null ? 'optional' : ''}
+      aria-describedby="{field.name}-limits"
+      value={valueOf(draft, field)}
+      oninput={({ currentTarget: { value } }) => set(field.name, value ? Number(value) : null)}
+    />
+    <span id="{field.name}-limits">{limitsOf(field)}</span>
+  </p>
+{/each}
+{@render children()}
 {#if entry.peers !== 'none'}
   <h3>Peers</h3>
   <div class="chips" role="group" aria-label="Peers">
@@ -41,21 +60,6 @@
     {/each}
   </div>
 {/if}
-{#each entry.fields as field (field)}
-  <h3><label for={field.name}>{field.label}</label></h3>
-  <p class="quiet">
-    <input
-      id={field.name}
-      type="number"
-      min={field.min}
-      placeholder={field.value === null ? 'optional' : ''}
-      aria-describedby="{field.name}-limits"
-      value={valueOf(draft, field)}
-      oninput={({ currentTarget: { value } }) => set(field.name, value ? Number(value) : null)}
-    />
-    <span id="{field.name}-limits">{limitsOf(field)}</span>
-  </p>
-{/each}
 {#each entry.choices as { name, label, options } (name)}
   <h3><label for={name}>{label}</label></h3>
   <select
@@ -69,7 +73,7 @@
 
 <style>
   input {
-    width: 7em;
+    width: 6em;
     margin-right: 0.3em;
   }
 </style>

@@ -32,8 +32,8 @@
   p {
     position: absolute;
     display: flex;
-    height: 1.44em;
-    line-height: 1.45;
+    height: 1.65em;
+    line-height: 1.65;
     text-align: center;
     white-space: nowrap;
   }

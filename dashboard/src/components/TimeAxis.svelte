@@ -1,23 +1,27 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
   import { barsOf } from '../view/bars';
-  import { timeOfDay } from '../view/format';
-  import { expectedOf, lanesOf, tableOf } from '../view/lanes';
+  import { forecastOf } from '../view/forecast';
+  import { lanesOf, tableOf } from '../view/lanes';
   import { restartBarsOf } from '../view/maintenance';
   import { isActive } from '../view/scene';
-  import { momentOf, spanOf, ticksOf } from '../view/span';
+  import { momentOf, spanOf } from '../view/span';
   import { AxisPlot, type AxisListener, type Drawing, type PlacedLane } from './axis_plot';
   import { rowTop, textWidth } from './axis_scale';
   import AxisChecks from './AxisChecks.svelte';
+  import AxisTicks from './AxisTicks.svelte';
   import FaultBars from './FaultBars.svelte';
+  import Icon from './Icon.svelte';
+  import LaneNotes from './LaneNotes.svelte';
   import { NextFrame } from './next_frame';
   import RestartBars from './RestartBars.svelte';
   import Term from './Term.svelte';
 
+  /** The axis grows for this many rows of bars. More rows take their room from the lanes. */
+  const kRowsMax = 3;
+
   const desk = useDesk();
-  let section = $state.raw<HTMLElement>();
   let element = $state.raw<HTMLElement>();
-  let whole = $state.raw(innerWidth);
   let width = $state.raw(0);
   let height = $state.raw(0);
   /** The time under the pointer. */
@@ -29,10 +33,8 @@
   /** The size of the text in pixels: it depends on the screen in wall mode. */
   const em = $derived.by(() => {
     void [width, height, desk.view.wall];
-    return section ? parseFloat(getComputedStyle(section).fontSize) : 13;
+    return element ? parseFloat(getComputedStyle(element).fontSize) : 12;
   });
-  /** The names stand above their lanes. */
-  const narrow = $derived(whole < em * 46);
   const pxPerMs = $derived(span ? width / (span.to - span.from) : 0);
   const x = (at: number) => (span ? Math.round((at - span.from) * pxPerMs) : 0);
 
@@ -42,7 +44,7 @@
   const faultRows = $derived(Math.max(0, ...bars.map((bar) => bar.row + 1)));
   const restarts = $derived(scene && span ? restartBarsOf(scene, span, faultRows) : []);
   const rows = $derived(Math.max(faultRows, ...restarts.map((bar) => bar.row + 1)));
-  const floor = $derived(Math.max(10, height - em * 1.9));
+  const floor = $derived(Math.max(10, Math.round(height - em * 1.7)));
   const scale = $derived({ x, width, floor, em });
   const nodeId = $derived(desk.view.panel === 'node' ? (desk.view.nodes[0] ?? null) : null);
   $effect(() => {
@@ -52,17 +54,16 @@
   const lanes = $derived.by((): PlacedLane[] => {
     if (!scene || !span) return [];
     const all = lanesOf(scene, span, nodeId, hasAll);
-    const start = rowTop(Math.max(1, rows), em) - em * 0.3;
-    const share = (floor - start) / all.length;
-    let bottom = start;
+    let bottom = rowTop(Math.max(1, rows), em);
+    const unit = (floor - bottom) / all.reduce((sum, lane) => sum + lane.share, 0);
     return all.map((lane) => {
-      const top = bottom + em * (narrow ? 1.5 : 0.75);
-      bottom += share;
-      return { ...lane, top, base: bottom - 2 };
+      const top = bottom + em * 0.5;
+      bottom += unit * lane.share;
+      return { ...lane, top, base: Math.round(bottom) - 2 };
     });
   });
 
-  /** Of the same moment as the five numbers, unless the pointer is on the axis. */
+  /** Of the same moment as the four numbers, unless the pointer is on the axis. */
   const values = $derived.by(() => {
     const { history, now = 0 } = desk.scene ?? {};
     return lanes.map(
@@ -70,14 +71,12 @@
     );
   });
 
-  const expected = $derived(scene && !scene.past ? expectedOf(scene) : []);
-
   const drawing = $derived.by((): Drawing | null => {
     if (!scene || !span || width < 20 || lanes.length === 0) return null;
-    const { now } = scene;
+    const forecasts = lanes.map(({ column }) => forecastOf(scene, column, span.to));
     const table = tableOf(scene, span, lanes);
     const { palette } = desk.preferences;
-    return { lanes, table, span, now, expected, palette, width, height: floor };
+    return { lanes, table, span, forecasts, palette, width, height: floor };
   });
 
   const listener: AxisListener = {
@@ -106,14 +105,6 @@
     plot = new AxisPlot(target, next, listener);
   }
 
-  const ticks = $derived.by(() => {
-    if (!scene || !span) return [];
-    const now = x(scene.now);
-    const apart = (at: number) => Math.abs(x(at) - now) > em * (narrow ? 3.4 : 4.4);
-    const inside = (at: number) => x(at) > em * 1.6 && x(at) < width - em * 1.8;
-    const all = ticksOf(span, scene, width / (em * (narrow ? 4.5 : 7)));
-    return all.filter(({ at }) => inside(at) && apart(at));
-  });
   const nowName = $derived.by(() => {
     if (!scene) return '';
     if (!scene.past) return desk.cluster.stale ? 'last data' : 'now';
@@ -122,119 +113,94 @@
 </script>
 
 <section
-  class={['time', { tight: narrow }]}
   aria-labelledby="time-title"
-  style:--lanes={hasAll && nodeId === null ? 5 : 3}
-  style:--rows={restarts.length > 0 ? rows - 1 : 0}
-  bind:this={section}
-  bind:clientWidth={whole}
+  style:--more-lanes={hasAll && nodeId === null ? 3 : 0}
+  style:--more-rows={Math.min(kRowsMax, Math.max(1, rows)) - 1}
 >
   <h2 id="time-title" class="sr-only">Faults and their effects on one time axis</h2>
   <div class="names">
-    <div class="first">
-      <b class={faultRows > 0 ? 'did' : 'quiet'}>{scene?.maintenance ? 'Restarts' : 'Faults'}</b>
-      {#if nodeId !== null}
-        <span class="quiet">Only n{nodeId}</span>
-      {:else}
-        <button class="chip" type="button" aria-expanded={hasAll} onclick={() => (hasAll = !hasAll)}
-          >{hasAll ? 'Fewer' : 'More'}<span class={{ 'sr-only': narrow }}>&nbsp;lanes</span></button
-        >
-      {/if}
-    </div>
-    {#each lanes as lane, index (lane.column)}
-      {@const value = values[index] ?? null}
-      <div class="lane" style:top="{narrow ? lane.top - em * 1.5 : lane.base - em * 1.35}px">
-        <Term term={lane.term} text={lane.name} />
-        <b class={value ? lane.tone : ''} data-testid="lane-{lane.column}">{lane.format(value)}</b>
-      </div>
-      <div
-        class="scale"
-        aria-hidden="true"
-        style:top="{lane.top - em * 0.45}px"
-        style:height="{lane.base - lane.top + em * 0.6}px"
-      >
-        <span>{lane.format(lane.max)}</span><span>0</span>
-      </div>
+    <span class="first">{scene?.maintenance ? 'Restarts' : 'Faults'}</span>
+    {#each lanes as lane (lane.column)}
+      <span class="lane" style:top="{lane.base}px"><Term term={lane.term} text={lane.name} /></span>
     {/each}
+    {#if nodeId !== null}
+      <b class="last">Only n{nodeId}</b>
+    {:else}
+      <button
+        class="bare last"
+        type="button"
+        aria-expanded={hasAll}
+        onclick={() => (hasAll = !hasAll)}
+        >{hasAll ? 'Fewer' : 'More'} lanes<Icon name="down" /></button
+      >
+    {/if}
   </div>
   <div class="plot" bind:clientWidth={width} bind:clientHeight={height}>
     {#if scene && span}
-      <i class="later" style:left="{x(scene.now)}px" style:height="{floor}px"></i>
+      <i class="later" style:left="{Math.max(0, x(scene.now))}px" style:height="{floor}px"></i>
     {/if}
     <div bind:this={element} data-testid="axis"></div>
     {#if scene && span}
       <div class="over">
+        <AxisTicks {scene} {span} {scale} {nowName} {hovered} />
+        {#if rows === 0}<p class="none quiet">None in this time</p>{/if}
         <FaultBars {bars} now={scene.now} {scale} />
         {#if restarts.length > 0}<RestartBars bars={restarts} {scale} />{/if}
+        <LaneNotes {lanes} {scale} now={scene.now} {hovered} {values} />
         {#if scene.incident && (scene.past || isActive(scene))}
           <AxisChecks checks={scene.incident.expectations} {lanes} {scale} />
-        {/if}
-        <i class="now" style:left="{x(scene.now)}px" style:height="{floor}px"></i>
-        <p class="tick" style:left="{Math.min(x(scene.now), width - em * 2.2)}px">
-          <b>{nowName}</b>
-        </p>
-        {#each ticks as tick (tick.at)}
-          <p class="tick" style:left="{x(tick.at)}px">{tick.name}</p>
-        {/each}
-        {#if hovered !== null}
-          <p class="tick hovered" style:left="{x(hovered)}px">{timeOfDay(hovered)}</p>
         {/if}
       </div>
     {/if}
   </div>
   {#if desk.view.span}
     <button class="chip all" type="button" onclick={() => desk.show({ span: null })}
-      >Show all</button
+      >Zoom out</button
     >
   {/if}
 </section>
 
 <style>
-  .time {
+  section {
     position: relative;
-    flex: 1;
     display: grid;
-    grid-template-columns: var(--names) minmax(0, 1fr);
-    min-height: calc(4.2em + var(--lanes) * 2.5em + var(--rows) * 1.75em);
-    font-size: var(--small);
+    grid-template-columns: 8rem minmax(0, 1fr);
+    /* A second row of bars only adds what the three lanes cannot spare. */
+    height: calc(
+      max(var(--axis), 8.75rem + var(--more-rows) * 1.4rem) + var(--more-lanes) * 1.75rem - 1px
+    );
+    padding: 0.75rem var(--pad) 0.375rem;
   }
   .names {
     position: relative;
-    font-weight: 700;
+    color: var(--quiet);
+    font-size: var(--small);
   }
   .names > * {
     position: absolute;
-    right: 4.2em;
-    left: var(--pad);
-    display: flex;
-    justify-content: space-between;
-    gap: 0.5em;
+    left: 0;
     white-space: nowrap;
   }
-  .first {
-    top: 0.3em;
-    align-items: center;
-    min-height: 24px;
+  .lane {
+    margin-top: -1.15em;
   }
-  .first .chip {
-    min-height: 24px;
-    padding-block: 0;
+  .names .last {
+    bottom: -0.375rem;
+    gap: 0.125rem;
+    font-size: var(--tiny);
+    line-height: 1.5rem;
   }
-  .names > .scale {
-    right: 0.4em;
-    left: auto;
-    flex-direction: column;
-    align-items: end;
-    gap: 0;
-    color: var(--quiet);
-    font-weight: 400;
-    line-height: 1;
+  [aria-expanded='true'] :global(.i) {
+    rotate: 180deg;
   }
   .plot {
     position: relative;
     min-width: 0;
     contain: strict;
-    border-radius: 0 0.6rem 0.6rem 0;
+    font-size: var(--tiny);
+  }
+  .plot :global(.uplot) {
+    font: inherit;
   }
   .plot :global(.u-over) {
     cursor: crosshair;
@@ -250,62 +216,35 @@
     position: absolute;
     top: 0;
     right: 0;
-    background: var(--page);
-    opacity: 0.8;
+    background: var(--rail);
   }
   .over {
     position: absolute;
     inset: 0;
     pointer-events: none;
   }
-  .now,
-  .tick {
-    position: absolute;
-  }
-  .now {
-    top: 0;
-    width: 3px;
-    margin-left: -1.5px;
-    background: var(--ink);
-  }
-  .tick {
-    bottom: 0.35em;
-    color: var(--quiet);
-    translate: -50%;
-    white-space: nowrap;
-  }
-  .tick b {
-    color: var(--ink);
-  }
-  .hovered {
-    padding: 0 0.4em;
-    border-radius: 0.3em;
-    color: var(--card);
-    background: var(--ink);
+  .none {
+    line-height: 1.6;
   }
   .all {
     position: absolute;
-    top: 0.4rem;
-    right: 0.5rem;
-    background: var(--card);
+    top: 0.5rem;
+    right: var(--pad);
   }
-  .tight {
-    grid-template-columns: 4.6em minmax(0, 1fr);
-    min-height: calc(4.6em + var(--lanes) * 4em + var(--rows) * 1.75em);
-  }
-  .tight .lane {
-    right: auto;
-    left: 100%;
-    z-index: 2;
-    padding-right: 0.3em;
-    background: var(--card);
-  }
-  .tight .first {
-    right: auto;
-    left: 0.3em;
-  }
-  .tight .first b,
-  :global(.wall) .first .chip {
+  :global(.wall) button.last {
     display: none;
+  }
+  @media (max-width: 1100px) {
+    section {
+      --axis: 12.5rem;
+    }
+  }
+  @media (max-width: 700px) {
+    section {
+      grid-template-columns: 6.5rem minmax(0, 1fr);
+    }
+    .names {
+      font-size: var(--tiny);
+    }
   }
 </style>

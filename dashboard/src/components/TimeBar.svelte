@@ -4,6 +4,7 @@
   import { countdown, timeOfDay } from '../view/format';
   import { momentOf } from '../view/span';
   import { startOf } from '../view/words';
+  import Icon from './Icon.svelte';
 
   /** The whole recording in one line: what we did, when clients suffered, and where we are. */
   const desk = useDesk();
@@ -32,7 +33,14 @@
 </script>
 
 <section
-  class={['bar', 'card', { past: scene?.past, wrong: replay.error !== null, away: desk.showsMap }]}
+  class={[
+    'bar',
+    {
+      past: scene?.past,
+      wrong: replay.error !== null,
+      away: desk.showsMap || desk.view.tab !== 'cluster',
+    },
+  ]}
   aria-label="Replay"
 >
   {#if scene?.past}
@@ -40,7 +48,7 @@
       class="chip"
       type="button"
       aria-label={replay.playing ? 'Pause' : 'Play'}
-      onclick={() => replay.toggle()}>{replay.playing ? '‖' : '▶'}</button
+      onclick={() => replay.toggle()}><Icon name={replay.playing ? 'pause' : 'play'} /></button
     >
     <span class="speeds chips">
       <button class="chip" type="button" aria-label="Step back" onclick={() => replay.step(-1)}
@@ -66,7 +74,7 @@
   <div class="track">
     {#each marks as mark, index (index)}
       <i
-        class={mark.tone}
+        class={['t', mark.tone]}
         style:left="{share(mark.from)}%"
         style:width="max(3px, {share(mark.to) - share(mark.from)}%)"
       ></i>
@@ -84,7 +92,7 @@
     />
   </div>
   {#if replay.error}
-    <span class="hurt" role="alert">{replay.error}</span>
+    <span class="t hurt" role="alert">{replay.error}</span>
   {:else if scene?.past}
     <span class="quiet">{momentOf(scene)} · {countdown(to - from)} recorded</span>
   {/if}
@@ -103,8 +111,8 @@
     display: flex;
     align-items: center;
     gap: 0.7rem;
-    min-height: calc(var(--small) * 2.9);
-    padding: 0.3rem 0.5rem 0.3rem var(--pad);
+    padding: 0.3rem var(--pad);
+    border-top: 1px solid var(--line);
     font-size: var(--small);
     white-space: nowrap;
   }
@@ -119,7 +127,7 @@
     position: absolute;
     inset: 0.2em 0;
     border-radius: 0.3em;
-    background: var(--page);
+    background: var(--line);
   }
   .track i {
     position: absolute;
@@ -168,11 +176,6 @@
   .live {
     flex: none;
   }
-  .live[aria-pressed='true'],
-  .speeds [aria-pressed='true'] {
-    border-color: var(--ink);
-    background: var(--ink);
-  }
   /* From afar and under the map, it is only of use while it replays. */
   .away:not(.past, .wrong),
   :global(.wall) .bar:not(.past, .wrong) {
@@ -183,7 +186,7 @@
     flex-wrap: wrap;
     row-gap: 0.2rem;
   }
-  @media (max-width: 900px) {
+  @media (max-width: 700px) {
     .track {
       min-width: 3rem;
     }

@@ -1,6 +1,7 @@
 import uPlot from 'uplot';
 import type { Values } from '../stream/history';
-import type { Expected, Lane } from '../view/lanes';
+import type { Point } from '../view/forecast';
+import type { Lane } from '../view/lanes';
 import type { Span } from '../view/span';
 import { faded, type Palette } from './palette';
 
@@ -14,8 +15,8 @@ export interface Drawing {
   lanes: PlacedLane[];
   table: [number[], ...Values[]];
   span: Span;
-  now: number;
-  expected: Expected[];
+  /** One for each lane. */
+  forecasts: Point[][];
   palette: Palette;
   width: number;
   height: number;
@@ -29,6 +30,7 @@ export interface AxisListener {
 }
 
 const kDragPx = 6;
+const kLinePx = 1.5;
 
 /**
  * The effects on one time axis, in one uPlot. Each lane has a scale whose range is so large that
@@ -85,7 +87,7 @@ export class AxisPlot {
       series: [{}, ...lanes.map((_, index) => this.#series(index))],
       hooks: {
         drawClear: [() => this.#drawBases()],
-        draw: [() => this.#drawExpected()],
+        draw: [() => this.#drawZeros(), () => this.#drawForecasts()],
         setSelect: [(plot) => this.#select(plot)],
         setCursor: [(plot) => this.#hover(plot)],
       },
@@ -95,13 +97,13 @@ export class AxisPlot {
   #series(index: number): uPlot.Series {
     return {
       scale: `lane${index}`,
-      width: 2.5,
+      width: kLinePx,
       points: { show: false },
       fillTo: 0,
       // A value holds until the next one: a slope would begin before its cause.
       paths: uPlot.paths.stepped?.({ align: 1 }) ?? null,
-      stroke: () => this.#stroke(index),
-      fill: () => faded(this.#color(index), 0.2),
+      stroke: () => this.#color(index),
+      fill: () => this.#fill(index),
     } as uPlot.Series;
   }
 
@@ -114,15 +116,11 @@ export class AxisPlot {
     return this.#drawing.palette[tone === 'none' ? 'lead' : tone];
   }
 
-  /** A line on the base says that all is well, so it has no colour. */
-  #stroke(index: number): CanvasGradient | string {
-    const { base, tone } = this.#lane(index);
-    if (tone === 'none') return this.#color(index);
-    const edge = (base - 2) * devicePixelRatio;
-    const gradient = this.#plot.ctx.createLinearGradient(0, edge - 1, 0, edge);
-    gradient.addColorStop(0, this.#color(index));
-    gradient.addColorStop(1, this.#drawing.palette.faint);
-    return gradient;
+  #fill(index: number): string {
+    const isRisk = this.#lane(index).tone === 'risk';
+    return isRisk
+      ? faded(this.#drawing.palette['risk-fill'], 0.24)
+      : faded(this.#color(index), 0.13);
   }
 
   #rangeOf(index: number): uPlot.Range.MinMax {
@@ -132,50 +130,51 @@ export class AxisPlot {
   }
 
   #drawBases(): void {
-    const { ctx } = this.#plot;
-    ctx.save(); // uPlot remembers what it has set.
-    ctx.strokeStyle = this.#drawing.palette.faint;
-    ctx.lineWidth = devicePixelRatio;
-    for (const edge of this.#drawing.lanes.flatMap(({ top, base }) => [top, base])) {
-      const y = Math.round(edge * devicePixelRatio) + 0.5;
-      ctx.globalAlpha = ctx.globalAlpha === 1 ? 0.4 : 1; // The top is fainter than the base.
-      ctx.beginPath();
-      ctx.moveTo(0, y);
-      ctx.lineTo(ctx.canvas.width, y);
-      ctx.stroke();
-    }
-    ctx.restore();
+    const { span, lanes, palette } = this.#drawing;
+    for (const index of lanes.keys())
+      this.#stroke(index, [flat(span.from, span.to)], palette.line, 1);
   }
 
-  /** Dotted: the present values until something changes them. The canvas cuts off what is later. */
-  #drawExpected(): void {
-    const { expected, now, span, lanes, table } = this.#drawing;
-    if (expected.length === 0) return;
-    const { ctx } = this.#plot;
-    const x = (at: number) => this.#plot.valToPos(at, 'x', true);
-    ctx.save();
-    ctx.lineWidth = 2.5 * devicePixelRatio;
-    ctx.setLineDash([2 * devicePixelRatio, 6 * devicePixelRatio]);
-    ctx.lineCap = 'round';
-    lanes.forEach((lane, index) => {
-      const y = (value: number) => this.#plot.valToPos(value, `lane${index}`, true);
-      let value = table[index + 1]?.at(-1) ?? 0;
-      const changes = expected.filter((one) => lane.column in one.values);
-      if (value === 0 || changes.length === 0) return;
-      ctx.strokeStyle = faded(this.#color(index), 0.7);
-      ctx.beginPath();
-      ctx.moveTo(x(now), y(value));
-      for (const change of changes) {
-        const next = change.values[lane.column] ?? value;
-        if (next === value) continue;
-        if (!change.gradual) ctx.lineTo(x(change.at), y(value));
-        value = next;
-        ctx.lineTo(x(change.at), y(value));
+  /** Green says that a zero was seen, so it is drawn from the values and not from their height. */
+  #drawZeros(): void {
+    const { lanes, table, palette } = this.#drawing;
+    const [at, ...columns] = table;
+    lanes.forEach(({ tone }, index) => {
+      if (tone === 'none') return;
+      const values = columns[index] ?? [];
+      const lines: Point[][] = [];
+      for (let row = 0; row < at.length; row += 1) {
+        const first = row;
+        while (values[row] === 0) row += 1;
+        if (row > first) lines.push(flat(at[first] ?? 0, at[row] ?? at[row - 1] ?? 0));
       }
-      const end = changes.at(-1)?.at ?? now;
-      if (value > 0) ctx.lineTo(x(Math.max(span.to, end)), y(value));
-      ctx.stroke();
+      this.#stroke(index, lines, palette.page, kLinePx * 2); // It erases the lane's own colour.
+      this.#stroke(index, lines, palette.new, kLinePx);
     });
+  }
+
+  #drawForecasts(): void {
+    this.#drawing.forecasts.forEach((line, index) =>
+      this.#stroke(index, [line], this.#color(index), kLinePx, [3, 3]),
+    );
+  }
+
+  /** Draws lines into a lane. The canvas cuts off what is outside of the span. */
+  #stroke(index: number, lines: Point[][], color: string, px: number, dash: number[] = []): void {
+    const plot = this.#plot;
+    const { ctx } = plot;
+    ctx.save(); // uPlot remembers what it has set.
+    ctx.strokeStyle = color;
+    ctx.lineWidth = px * devicePixelRatio;
+    ctx.setLineDash(dash.map((length) => length * devicePixelRatio));
+    for (const line of lines) {
+      ctx.beginPath();
+      for (const [at, value] of line) {
+        const y = Math.round(plot.valToPos(value, `lane${index}`, true)) + 0.5;
+        ctx.lineTo(plot.valToPos(at, 'x', true), y);
+      }
+      ctx.stroke();
+    }
     ctx.restore();
   }
 
@@ -191,4 +190,9 @@ export class AxisPlot {
     const left = plot.cursor.left ?? -1;
     this.#listener.hover(left < 0 ? null : plot.posToVal(left, 'x'));
   }
+}
+
+/** Returns a line at zero. */
+function flat(from: number, to: number): Point[] {
+  return [from, to].map((at) => [at, 0]);
 }

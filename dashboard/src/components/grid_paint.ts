@@ -115,7 +115,7 @@ function paintRun(
 ): void {
   const color = column.unavailable ? palette.hurt : palette.lead;
   if (cell.live === 0) {
-    ctx.fillStyle = column.unavailable ? palette.hurt : palette.faint;
+    ctx.fillStyle = column.unavailable ? palette.hurt : palette.edge;
     ctx.fillRect(left, top + height / 2 - 1, width + 0.3, 2);
     return;
   }
@@ -153,7 +153,7 @@ function paintReplica(
     ctx.fillStyle = color;
     return ctx.fillRect(x, top + height / 2 - 1, w, 2);
   }
-  ctx.fillStyle = cell.leases > 0 ? palette.lead : palette.faint;
+  ctx.fillStyle = cell.leases > 0 ? palette.lead : palette.edge;
   if (column.unavailable) ctx.fillStyle = palette.hurt;
   ctx.fillRect(x, top, w, height);
   if (column.moving) ring(palette.risk);

@@ -1,7 +1,9 @@
-const kNames = ['card', 'page', 'ink', 'quiet', 'faint', 'lead', 'did', 'hurt', 'risk'] as const;
+const kGreys = ['card', 'page', 'ink', 'quiet', 'line', 'edge', 'lead'] as const;
+const kTones = ['did', 'hurt', 'risk', 'risk-fill', 'new'] as const;
 const kSofts = ['did-soft', 'hurt-soft', 'risk-soft'] as const;
+const kNames = [...kGreys, ...kTones, ...kSofts];
 
-export type ColorName = (typeof kNames)[number] | (typeof kSofts)[number];
+export type ColorName = (typeof kNames)[number];
 export type Palette = Record<ColorName, string>;
 
 /** The tokens of app.css as a canvas needs them: resolved for the current theme. */
@@ -10,7 +12,7 @@ export function readPalette(): Palette {
   probe.style.setProperty('forced-color-adjust', 'none');
   document.body.append(probe);
   const palette = Object.fromEntries(
-    [...kNames, ...kSofts].map((name) => {
+    kNames.map((name) => {
       probe.style.color = `var(--${name})`;
       return [name, getComputedStyle(probe).color];
     }),

@@ -28,7 +28,7 @@ function allBars({ snapshot, history, now, past, run }: Scene): Omit<Bar, 'row'>
     if (!first) return [];
     return {
       key: first.id,
-      name: faultNameIn(snapshot.nodes, faults),
+      name: faultNameIn(snapshot.nodes, faults) + (first.delay_ms ? `, ${first.delay_ms} ms` : ''),
       word: entryOf(first.kind).name,
       state: !past && isOpen(first) ? ('open' as const) : ('over' as const),
       from: startOf(first),

@@ -203,6 +203,14 @@ export function valueOf({ fields }: Draft, { name, value }: Field): number | str
   return given === undefined ? value : given;
 }
 
+/** Returns the words on the button of a fault: "Kill n2", or with its delay "Add 100 ms to n4". */
+export function orderName(draft: Draft, targets: string): string {
+  const { word, fields } = entryOf(draft.kind);
+  const field = fields.find(({ name }) => name === 'latency_ms');
+  const delay = field ? valueOf(draft, field) : null;
+  return typeof delay === 'number' ? `Add ${count(delay)} ms to ${targets}` : `${word} ${targets}`;
+}
+
 /** The order for chaosd; null while something is missing. */
 export function orderOf(draft: Draft, allNodes: number[]): FaultOrder | null {
   const [first] = draft.nodes;

@@ -35,8 +35,9 @@ function colourOf({ headline: { tone, code, unsure } }: Judgement): Colour {
   return !unsure && (code === 'all_well' || code === 'node_down') ? 'good' : 'plain';
 }
 
-function iconOf({ headline }: Judgement, colour: Colour): IconName {
+function iconOf({ headline, rebuild }: Judgement, colour: Colour): IconName {
   if (headline.unsure) return 'unsure';
+  if (headline.tone === 'risk' && rebuild?.stage === 'copying') return 'renew';
   if (headline.code === 'running' || colour === 'plain') return 'busy';
   return kToneIcons[headline.tone];
 }

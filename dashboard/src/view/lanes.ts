@@ -1,6 +1,7 @@
 import { kGapMs, nodeColumn, type Column, type Values } from '../stream/history';
-import { count, percent } from './format';
-import { isActive, type Scene } from './scene';
+import type { Incident } from '../stream/types';
+import { count, percent, plural } from './format';
+import type { Scene } from './scene';
 import type { Span } from './span';
 import { clientsOf, type Term, type Tone } from './words';
 
@@ -9,92 +10,131 @@ export interface Lane {
   column: string;
   name: string;
   term: Term;
+  /** The colour of values above zero. In a lane that has one, a zero is green. */
   tone: Tone;
+  /** Its part of the height, compared with the other lanes. */
+  share: number;
   /** The value at the top. */
   max: number;
-  format: (value: number | null) => string;
+  format: (value: number) => string;
+  /** A lane names its peak in place of a scale. null: it has no value above zero. */
+  peak: Peak | null;
+}
+
+/** The highest value that a lane shows, and the time around it in which it was over half of that. */
+export interface Peak extends Span {
+  value: number;
+  text: string;
+  /** The lane never left its usual level. */
+  isCalm: boolean;
 }
 
 /** A lane before its values are known. Its top is never below `least`. */
-interface Plan extends Omit<Lane, 'max'> {
+interface Plan extends Omit<Lane, 'max' | 'peak'> {
   column: Column;
   least: number;
 }
 
-const whole = (value: number | null) => count(value === null ? null : Math.round(value));
-
-/** The next of 1, 2, 5, 10, 20 and so on. */
-function roundUp(value: number): number {
-  const power = 10 ** Math.floor(Math.log10(value));
-  return power * ([1, 2, 5].find((step) => step * power >= value) ?? 10);
+/** Returns a lane that counts ranges. */
+function rangesLane(column: Column, name: string, term: Term, tone: Tone, share = 1): Plan {
+  return { column, name, term, tone, share, least: 4, format: (some) => plural(some, 'range') };
 }
+
+const kLatency: Plan = {
+  column: 'p99',
+  name: 'Latency, p99',
+  term: 'p99',
+  tone: 'none',
+  share: 1,
+  least: 40,
+  format: (ms) => `${count(Math.round(ms))} ms`,
+};
+const kMissing = rangesLane('underreplicated', 'Under-replicated', 'underreplicated', 'risk', 1.7);
+const kUnavailable = rangesLane('unavailable', 'Without quorum', 'quorum', 'hurt');
+const kUnled = rangesLane('unled', 'No leaseholder', 'unled', 'risk');
+const kLeases = rangesLane('leases', 'Leases', 'leaseholder', 'none', 1.7);
+/** A lane without a colour is at least this many times as high as its lowest value. */
+const kHeadroom = 3;
 
 /** Three lanes, which are the first three numbers; with `isAll`, also the others. */
 export function lanesOf(scene: Scene, span: Span, nodeId: number | null, isAll = false): Lane[] {
   const { name, failed, term } = clientsOf(scene.snapshot);
-  const column = (one: Column) => (nodeId === null ? one : nodeColumn(nodeId, one));
-  const highest = (key: string) => scene.history.highest(key, span.from, span.to);
-  const fails =
-    isActive(scene) || scene.maintenance || highest(column('failing')) > 0
-      ? { column: 'failing', name: failed, tone: 'hurt', least: 10, format: percent }
-      : { column: 'rate', name: `${name}/s`, tone: 'none', least: 1, format: whole };
-  const clients = { ...fails, term } as Plan;
-  const p99 = { column: 'p99', name: 'p99, ms', term: 'p99', tone: 'none' } as const;
-  const plans: Plan[] = [clients, { ...p99, least: 5, format: whole }];
-  if (nodeId === null) plans.push(...kRangeLanes.slice(0, isAll ? undefined : 1));
-  else plans.push(kLeases);
-  return plans.map(({ least, ...plan }) => {
-    const key = column(plan.column);
-    return { ...plan, column: key, max: roundUp(Math.max(least, highest(key))) };
+  const clients = { term, share: 1 };
+  const plans: Plan[] = [
+    { ...clients, column: 'failing', name: failed, tone: 'hurt', least: 25, format: percent },
+    kLatency,
+    nodeId === null ? kMissing : kLeases,
+  ];
+  if (isAll && nodeId === null) {
+    const format = (rate: number) => `${count(Math.round(rate))} per second`;
+    const rate: Plan = { ...clients, column: 'rate', name, tone: 'none', least: 1, format };
+    plans.push(kUnavailable, kUnled, rate);
+  }
+  return plans.map((plan) =>
+    laneOf(plan, nodeId === null ? plan.column : nodeColumn(nodeId, plan.column), scene, span),
+  );
+}
+
+function laneOf({ least, ...plan }: Plan, column: string, scene: Scene, span: Span): Lane {
+  const [at, values = []] = tableOf(scene, span, [{ column }]);
+  let [top, lowest] = [-1, Infinity];
+  values.forEach((value, row) => {
+    if (value === null) return;
+    if (value > (values[top] ?? 0)) top = row;
+    lowest = Math.min(lowest, value);
   });
+  const value = values[top] ?? 0;
+  if (value === 0) return { ...plan, column, max: least, peak: null };
+
+  let [first, last] = [top, top];
+  while ((values[first - 1] ?? 0) > value / 2) first -= 1;
+  while ((values[last + 1] ?? 0) > value / 2) last += 1;
+  const [from, to] = [Math.max(span.from, at[first] ?? 0), at[last + 1] ?? at[last] ?? 0];
+  const max = Math.max(least, value, plan.tone === 'none' ? lowest * kHeadroom : 0);
+  const isCalm = plan.tone === 'none' && value <= max * 0.6;
+  const lasted = column === 'failing' ? failedFor(scene.whole, to) : '';
+  const text = `${isCalm || lasted ? 'Up to ' : ''}${plan.format(value)}${lasted}`;
+  return { ...plan, column, max, peak: { from, to, value, text, isCalm } };
 }
 
-/** A lane that counts ranges. */
-function countLane(column: Column, name: string, term: Term, tone: Tone): Plan {
-  return { column, name, term, tone, least: 4, format: whole };
+/** Returns how long clients failed, as the judge counts it, if `at` belongs to the incident. */
+export function failedFor(incident: Incident | null, at: number): string {
+  if (!incident || at < incident.started_at_ms) return '';
+  const sides = incident.all_clients?.sides ?? [];
+  const times = sides.map((side) => `${spent(side.affected_ms)} ${side.where}`);
+  const whole = incident.clients_affected_ms;
+  if (times.length === 0 && !whole) return '';
+  return ` for ${incident.at_least ? 'at least ' : ''}${times.join(', ') || spent(whole ?? 0)}`;
 }
 
-const kRangeLanes = [
-  countLane('unavailable', 'Without quorum', 'quorum', 'hurt'),
-  countLane('unled', 'No leaseholder', 'unled', 'risk'),
-  countLane('underreplicated', 'Under-replicated', 'underreplicated', 'risk'),
-];
-const kLeases = countLane('leases', 'Leaseholders', 'leaseholder', 'none');
+/** "4.9 s", "31 s", "2 min 5 s": rounded as in reports, where 2.25 is 2.2. */
+function spent(ms: number): string {
+  if (ms < 10_000 && ms % 1_000 >= 50)
+    return `${((ms % 1_000 === 250 ? ms - 1 : ms) / 1_000).toFixed(1)} s`;
+  const seconds = Math.round(ms / 1_000);
+  if (seconds < 120) return `${seconds} s`;
+  return `${Math.floor(seconds / 60)} min${seconds % 60 ? ` ${seconds % 60} s` : ''}`;
+}
 
 /**
  * The rows that the axis draws: one before the span, so that lines begin at its edge, and live, the
  * last values once more at `now`.
  */
-export function tableOf(scene: Scene, span: Span, lanes: Lane[]): [number[], ...Values[]] {
+export function tableOf(
+  scene: Scene,
+  span: Span,
+  lanes: Pick<Lane, 'column'>[],
+): [number[], ...Values[]] {
   const { history, now, past } = scene;
   const first = Math.max(0, history.rowAt(span.from));
-  const end = history.rowAt(past ? span.to : now) + 1;
+  const end = history.rowAt(past ? span.to : Math.min(now, span.to)) + 1;
   const at = history.at.slice(first, end);
   const columns = lanes.map((lane) => history.column(lane.column).slice(first, end));
   const last = at.at(-1);
-  if (!past && last !== undefined && now > last && now - last < kGapMs) {
-    at.push(now);
+  const edge = Math.min(now, span.to);
+  if (!past && last !== undefined && edge > last && edge - last < kGapMs) {
+    at.push(edge);
     for (const values of columns) values.push(values.at(-1) ?? null);
   }
   return [at, ...columns];
-}
-
-/** Numbers of ranges that are expected from a moment on; `gradual`: they fall until then. */
-export interface Expected {
-  at: number;
-  values: Record<string, number>;
-  gradual?: boolean;
-}
-
-/** What the charts show after now: faults end, and replicas are copied. */
-export function expectedOf({ snapshot: { outlook = [], healing }, now }: Scene): Expected[] {
-  const healed = (healing?.state !== 'healed' && healing?.done_at_ms) || Infinity;
-  const expected: Expected[] = outlook.map(({ at_ms: at, ...left }) => {
-    const underreplicated = at < healed ? left.ranges_underreplicated : 0;
-    return { at, values: { unavailable: left.ranges_unavailable, underreplicated } };
-  });
-  const gradual = healing?.state === 'copying';
-  if (healed > now && healed < Infinity)
-    expected.push({ at: healed, values: { underreplicated: 0 }, gradual });
-  return expected.sort((a, b) => a.at - b.at);
 }

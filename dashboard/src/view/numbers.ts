@@ -95,19 +95,20 @@ function speed(scene: Scene): Figure {
 }
 
 /** Ranges without quorum are worse than under-replicated ones, so the note counts them. */
-function ranges({ snapshot }: Scene): Figure {
+function ranges({ snapshot, ranges: listed }: Scene): Figure {
   const { ranges_underreplicated: missing, ranges_total: total, judgement } = snapshot;
   const lost = judgement?.ranges_without_quorum ?? null;
-  const notes = {
-    lost: `${count(lost)}${judgement?.at_least ? '+' : ''} without quorum`,
-    unknown: missing === null ? 'not known now' : 'quorum not known',
-  };
+  const isOnMap = listed?.tables.some((table) => table.underreplicated > 0) ?? true;
+  let note = missing && !isOnMap ? 'at the last count' : '';
+  if (lost === null) note = 'quorum not known';
+  if (missing === null) note = 'not known now';
+  if (lost) note = `${count(lost)}${judgement?.at_least ? '+' : ''} without quorum`;
   return {
     ...kRanges,
     value: count(missing),
     unit: missing === null || total === null ? '' : `of ${count(total)}`,
     tone: lost ? 'hurt' : missing ? 'risk' : 'none',
-    note: lost ? notes.lost : lost === null || missing === null ? notes.unknown : '',
+    note,
   };
 }
 

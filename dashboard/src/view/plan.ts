@@ -81,9 +81,13 @@ export function planWords(
   // chaosd plans a slow node as a lost one.
   const worst = entryOf(kind).onlyHinders ? 'At worst: ' : '';
   const harms = risks.filter((risk) => ['other_containers', 'machine'].includes(risk.kind));
+  const outcome =
+    worst && !loses
+      ? `${entryOf(kind).does} Even if that takes the nodes out, every range keeps its quorum`
+      : forecast.sentence;
   return {
     title: worst + (loses ? lost : 'No table would lose its majority'),
-    text: [...[forecast, ...harms].map((one) => stop(one.sentence)), reverted].join(' '),
+    text: [...[outcome, ...harms.map((one) => one.sentence)].map(stop), reverted].join(' '),
     brief:
       kind === 'net.partition' ? 'Every node runs, but the network is cut.' : entryOf(kind).does,
     tone: loses ? 'hurt' : 'none',

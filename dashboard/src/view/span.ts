@@ -1,4 +1,4 @@
-import { duration, offset, timeOfDay } from './format';
+import { duration, offset, stopwatch, timeOfDay } from './format';
 import { isActive, openFaults, wholeMaintenance, zeroOf, type Scene } from './scene';
 
 /** The part of time that the axis shows. */
@@ -17,13 +17,14 @@ const kQuietSpanMs = 15 * 60_000;
 const kShortestMs = 30_000;
 /** So much of the steps of a run that are still to come is shown. */
 const kRunAheadMs = 3 * 60_000;
-const kBeforeMs = 4_000;
+/** The lengths of the axis during an incident. It keeps one for a while, so that it holds still. */
+const kLengthsMs = [30, 60, 120, 180, 300, 450, 600, 900, 1200].map((seconds) => seconds * 1_000);
 const kStepsMs = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800, 3600, 21600, 86400].map(
   (seconds) => seconds * 1_000,
 );
 
 /**
- * During an incident: all of it, and what is planned, for at most as long again. Otherwise the
+ * During an incident: all of it, and some of what is planned. Otherwise the
  * last 15 minutes. A replay shows the whole incident around its moment.
  * A maintenance is shown whole in either case.
  */
@@ -46,17 +47,26 @@ export function spanOf(scene: Scene): Span {
     const from = Math.max(now - kQuietSpanMs, Math.min(first, now - kShortestMs));
     return { from, to: now + (now - from) * 0.09 };
   }
-  const elapsed = Math.min(now - incident.started_at_ms, kQuietSpanMs);
-  const planned = Math.max(0, ...openFaults(scene).map((fault) => fault.expires_at_ms - now));
-  const steps = scene.run?.steps.filter((step) => step.state !== 'over') ?? [];
-  const ahead = Math.max(
-    Math.min(planned * 1.06, Math.max(12_000, elapsed * 1.1)),
-    ...steps.map((step) => Math.min(kRunAheadMs, step.to - now + (step.to - now + elapsed) * 0.1)),
+  const from = Math.max(incident.started_at_ms, now - kQuietSpanMs);
+  const needed = endOf(scene, from) - from;
+  const length = kLengthsMs.find((one) => one >= needed) ?? needed;
+  return { from: from - length * 0.1, to: from + length };
+}
+
+/** Returns how far the axis must reach in an incident that it shows since `from`. */
+function endOf(scene: Scene, from: number): number {
+  const { now, snapshot, run } = scene;
+  const beyond = (at: number, share: number) => at + (at - from) * share;
+  const steps = run?.steps.filter((step) => step.state !== 'over') ?? [];
+  const planned = Math.max(from, ...openFaults(scene).map((fault) => fault.expires_at_ms));
+  const { stays_down: staysDown, dead_at_ms: dead } = snapshot.judgement?.rebuild ?? {};
+  return Math.max(
+    // What is planned has room for its text.
+    beyond(now, planned > now ? 0.25 : 0.1),
+    Math.min(beyond(planned, 0.1), from + 60_000),
+    staysDown && dead ? Math.min(beyond(dead, 0.4), now + kQuietSpanMs) : 0,
+    ...steps.map((step) => Math.min(beyond(step.to, 0.1), now + kRunAheadMs)),
   );
-  // What is planned has room for its text.
-  const to = now + Math.max(ahead, elapsed * (planned > 0 ? 0.3 : 0.12), 4_000);
-  const from = now - elapsed;
-  return { from: from - Math.max(kBeforeMs, (to - from) * 0.06), to };
 }
 
 function padded({ from, to }: Span): Span {
@@ -77,7 +87,7 @@ export function ticksOf({ from, to }: Span, scene: Scene, count: number): Tick[]
   for (let at = zero + Math.ceil((from - zero) / step) * step; at <= to; at += step) {
     const since = at - zero;
     if (quiet && since >= 0) break;
-    ticks.push({ at, name: quiet && step >= 60_000 ? `−${duration(-since)}` : roundOffset(since) });
+    ticks.push({ at, name: quiet && step >= 60_000 ? `−${duration(-since)}` : tickName(since) });
   }
   return ticks;
 }
@@ -88,6 +98,6 @@ export function momentOf(scene: Scene): string {
   return zero === undefined ? timeOfDay(scene.now) : offset(scene.now - zero);
 }
 
-function roundOffset(ms: number): string {
-  return ms === 0 ? '0 s' : offset(ms).replace('.0 s', ' s');
+function tickName(ms: number): string {
+  return `${ms > 0 ? '+' : ''}${stopwatch(ms)}`;
 }

@@ -41,6 +41,8 @@ const kGoodNews: StoryLine['code'][] = [
   'node_back',
   'cut_mended',
   'writes_proven',
+  'copying',
+  'rebuilt',
 ];
 
 export function colourOf({ tone, code }: StoryLine): Colour {
@@ -50,7 +52,7 @@ export function colourOf({ tone, code }: StoryLine): Colour {
 
 /** Whether the time of an expected line comes from a measured rate, and not from a deadline. */
 export function isEstimate({ next, code }: Line): boolean {
-  return next && code === 'replicas_back';
+  return next && (code === 'replicas_back' || code === 'rebuilt');
 }
 
 const kBriefLinesMax = 8;
@@ -64,10 +66,15 @@ const kWeights: Partial<Record<StoryLine['code'], number>> = {
   unseen: 7,
   fault_began: 6,
   quorum_lost: 5,
+  rebuilt: 5,
+  no_free_node: 5,
+  node_dead: 4.25,
   clients_fail: 4,
+  clients_slow: 4,
   clients_back: 4,
   quorum_back: 3,
   replicas_back: 3,
+  copying: 2,
   node_gone: 2,
   cut: 2,
   fault_ended: 2,
