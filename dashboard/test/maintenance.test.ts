@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import type { Maintenance, MaintenanceNode, NodeStage, Snapshot } from '../src/stream/types';
 import { restartBarsOf } from '../src/view/maintenance';
 import { stateOf, versionsDiffer } from '../src/view/node_state';
-import { figuresOf } from '../src/view/numbers';
 import { sceneOf as sceneAt, type Scene } from '../src/view/scene';
 import { spanOf, ticksOf } from '../src/view/span';
 import { countOf, hopsOf, writesOf } from '../src/view/write';
@@ -43,12 +42,11 @@ function withStage(stage: NodeStage, ...ids: number[]): Snapshot {
 
 test('one snapshot is enough for an axis over the whole maintenance, even after an hour', () => {
   const scene = sceneOf([during(3_600, [turn(1, 0, 2, 6, 20), turn(2, 3_590, 3_595), turn(3)])]);
-  expect(ticksOf(spanOf(scene), scene, 8)[0]).toEqual({ at: kZero, name: '0 s' });
+  expect(ticksOf(spanOf(scene), scene, 8)[0]).toEqual({ at: kZero, name: '0:00' });
   expect(barsIn(scene)).toEqual([
     ['n1', 0, 2, 6, 20],
     ['n2', 0, 3_595, 3_600, 3_600],
   ]);
-  expect(figuresOf(scene)[3]?.note).toBe('since +59:55');
 });
 
 test('an incident that is the main story keeps the axis', () => {

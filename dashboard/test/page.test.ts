@@ -46,10 +46,43 @@ test('the headline, the title and the icon say the same', async () => {
   expect(document.getElementById('favicon')?.getAttribute('href')).toBe('./warn.svg');
 });
 
-test('the countdown stands beside the headline, outside of the heading', async () => {
+test('the story ends with what is expected, and when', async () => {
   open(outage(44));
   await tick();
-  expect(screen.getByTestId('next').textContent).toMatch(/^n2 starts again\s+in 16 s$/);
+  const last = within(screen.getByTestId('story')).getAllByRole('listitem').at(-1);
+  expect(last?.textContent).toMatch(/^1:00\s+Expected:\s+n2 starts again/);
+});
+
+test('the tab is in the address, and Escape leads back to Cluster', async () => {
+  open(healthySnapshot());
+  screen.getByRole('link', { name: 'Operate' }).click();
+  await tick();
+  expect(location.search).toBe('?tab=operate');
+  button('Can I stop n2?').click();
+  await tick();
+  expect(location.search).toBe('?tab=operate&nodes=2');
+  document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape', bubbles: true }));
+  await tick();
+  expect(location.search).toBe('');
+});
+
+test.each(['scenarios', 'reports'])(
+  'the address of the former panel %s opens Tests',
+  async (name) => {
+    history.replaceState(null, '', `/?panel=${name}`);
+    open(healthySnapshot());
+    await tick();
+    expect(screen.getByRole('link', { current: 'page' }).textContent).toBe('Tests');
+    expect(screen.getByRole('heading', { name: new RegExp(`^${name}$`, 'i') })).toBeDefined();
+  },
+);
+
+test('the delay of a slow link stands on its button', async () => {
+  const { desk } = open(healthySnapshot());
+  desk.faults.change({ kind: 'net.latency', nodes: [2], fields: { latency_ms: 1_500 } });
+  desk.open('break');
+  await tick();
+  expect(button('Add 1,500 ms to n2')).toBeDefined();
 });
 
 test('a reservation shows its nodes, its holder as text, and the time left', async () => {
@@ -86,7 +119,7 @@ test('a maintenance has its line and its nodes, and folds the incident away', as
   expect(screen.queryByTestId('story')).toBeNull();
   screen.getByRole('button', { name: 'Show the last incident' }).click();
   await tick();
-  expect(screen.getByTestId('story').textContent).toMatch(/^\+51 s\s+Kill n2/);
+  expect(screen.getByTestId('story').textContent).toMatch(/^0:51\s+(End now\s+)?Kill n2/);
 });
 
 test('an expectation that could not be checked does not look like a pass', async () => {
@@ -226,10 +259,10 @@ test('the keyboard opens panels, and leaves fields alone', async () => {
 test('a key that opens a panel moves the focus into it, a click does not', async () => {
   open(healthySnapshot());
   const details = screen.getByRole('region', { name: 'Details' });
-  button('Reports').click();
+  button('Help').click();
   await tick();
   expect(document.activeElement).not.toBe(details);
-  for (const key of ['b', 's', 'r', '2', '?']) {
+  for (const key of ['b', '2', '?']) {
     (document.activeElement as HTMLElement).blur();
     document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }));
     await tick();
@@ -251,11 +284,12 @@ test('a button that closes its panel leaves the focus in the next one', async ()
 
 // Contrast and the size of targets need a real browser and are checked in tests/e2e.
 const rules = { 'color-contrast': { enabled: false }, 'target-size': { enabled: false } };
-test.each(['story', 'break', 'node', 'scenarios', 'reports', 'help', 'ask'] as const)(
+test.each(['story', 'break', 'node', 'help', 'ask', 'operate', 'tests'] as const)(
   'axe finds nothing: %s',
-  async (panel) => {
+  async (part) => {
     const { desk, container } = open(outage(9));
-    desk.open(panel, [2]);
+    if (part === 'operate' || part === 'tests') desk.openTab(part);
+    else desk.open(part, [2]);
     await tick();
     const { violations } = await axe.run(container, { rules });
     expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);

@@ -3,7 +3,7 @@ import type { Plan } from '../src/api/chaos_api';
 import type { Draft } from '../src/view/catalogue';
 import { planWords } from '../src/view/plan';
 
-function wordsWith(answer: string | null, risks: Plan['risks'] = []) {
+function wordsWith(answer: string | null, risks: Plan['risks'] = [], kind = 'kill') {
   const plan: Plan = {
     plan_hash: 'h',
     ...(answer !== null && { answer: answer as 'yes' }),
@@ -25,7 +25,7 @@ function wordsWith(answer: string | null, risks: Plan['risks'] = []) {
       sentence: 'every range keeps its quorum',
     },
   };
-  return planWords({ state: 'ready', plan }, { kind: 'kill', durationS: 30 } as Draft, []);
+  return planWords({ state: 'ready', plan }, { kind, durationS: 30 } as Draft, []);
 }
 
 test('a plan is not called safe while a node is catching up', () => {
@@ -42,6 +42,13 @@ test("the answer is chaosd's, with the risks that need acceptance as its reasons
     { kind: 'majority_of_nodes', ranges: null, sentence: '3 of 5 nodes', needs_acceptance: true },
   ]);
   expect(words).toMatchObject({ title: 'Not safe now', brief: '3 of 5 nodes.', tone: 'risk' });
+});
+
+test('the plan of a slow link does not speak of killing nodes', () => {
+  expect(wordsWith('yes', [], 'net.latency')).toMatchObject({
+    title: 'Every round trip takes longer',
+    text: 'Even if that takes the nodes out, every range keeps its quorum. Reverted after 30 s.',
+  });
 });
 
 test.each([null, 'probably'])('the answer %s is not taken for yes', (answer) => {

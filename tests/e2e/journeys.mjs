@@ -4,7 +4,16 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pauseByKeys } from "./keyboard.mjs";
 import { lesson } from "./lesson.mjs";
-import { beginsWithVerdict, figuresApart, fitsSmallScreens, standsStill } from "./looks.mjs";
+import {
+  beginsWithVerdict,
+  figuresApart,
+  fitsLaptop,
+  fitsSmallScreens,
+  isUncovered,
+  kDesk,
+  kLaptop,
+  standsStill,
+} from "./looks.mjs";
 import { until } from "./lib/stage.mjs";
 import { sameNumbers } from "./same_numbers.mjs";
 
@@ -34,13 +43,18 @@ journey("the page shows a healthy cluster without errors", async (page) => {
   assert.equal(await icon.getAttribute("href"), "./ok.svg");
   assert.match(
     await page.text(page.tab.locator("header")),
-    /simulated cluster/,
+    /Simulated cluster/,
   );
   assert.match(await page.figure("ranges"), /^0 of \d+/);
   assert.match(await page.figure("margin"), /^1 node/);
   await noFindings(page, "healthy");
-  await fitsSmallScreens(page, ["Escape", "b", "s", "r", "?", "2", "m"]);
+  for (const tab of ["Operate", "Tests"]) {
+    await page.openTab(tab);
+    await noFindings(page, tab.toLowerCase());
+  }
+  await fitsSmallScreens(page, ["Escape", "b", "o", "s", "?", "2", "m"]);
   await page.button("Map").click();
+  await fitsLaptop(page);
   await standsStill(page);
   assert.deepEqual(page.complaints, []);
 });
@@ -72,9 +86,10 @@ journey(
       kSettleMs,
     );
     const story = await page.text(page.story);
-    assert.match(story, /^0\.0 s Kill n2/);
-    assert.match(story, /n2 starts again/);
-    assert.match(await page.text(page.tab.getByTestId("next")), /^n2 starts again in \d/);
+    assert.match(story, /^0:00 End now Kill n2/);
+    assert.match(story, /Expected: n2 /);
+    await page.untilText(page.tab.getByTestId("bars"), /Kill n2.* ends in \d/);
+    await fitsLaptop(page);
     await noFindings(page, "one-killed");
     const box = await page.button("Heal everything").boundingBox();
     await page.undo(2);
@@ -115,11 +130,31 @@ journey(
     assert.ok((await stage.state()).verdict.state !== "available");
     await noFindings(page, "quorum-lost");
     await fitsSmallScreens(page, ["Escape"]);
+    await page.wholeStory();
     await page.untilText(page.story, /starts? again, quorum expected/);
     await page.button("Heal everything").click();
     await healthy(page);
   },
 );
+
+journey("a slow link shows its delay before and after the click", async (page) => {
+  await healthy(page);
+  await page.tab.setViewportSize(kLaptop);
+  await page.button("Break…").click();
+  await page.button("Latency").click();
+  await page.button("n4").click();
+  const delay = page.tab.getByLabel("Delay");
+  assert.ok(await delay.evaluate(isUncovered), "the delay is visible without scrolling");
+  await delay.fill("120");
+  const order = page.button("Add 120 ms to n4");
+  await until("it is planned", async () => (await order.getAttribute("aria-disabled")) === "false");
+  await order.click();
+  await page.untilText(page.tab.getByTestId("bars"), /120 ms/);
+  await page.untilText(page.story, /120 ms/);
+  await page.button("Heal everything").click();
+  await page.tab.setViewportSize(kDesk);
+  await healthy(page);
+});
 
 journey(
   "the page, the command line and the report show the same numbers",
@@ -151,7 +186,7 @@ journey(
       () => page.tab.url() > moment,
     );
     await page.row(1).click();
-    await page.untilText(page.tab.getByTestId("lane-1.leases"), /^\d+$/);
+    await page.untilText(page.tab.getByTestId("peak-1.leases"), /\d+ ranges?$/);
     await page.tab.keyboard.press("Escape");
     await page.button("Back to live").click();
     assert.equal(await page.text(mode), "Live");
@@ -185,7 +220,7 @@ journey(
   "a scenario runs step by step, and ends in a report",
   async (page, stage) => {
     await healthy(page);
-    await page.button("Scenarios").click();
+    await page.openTab("Tests");
     await page.button("Run Rolling restart").click();
     const planned = page.tab.getByTestId("bars").locator(".planned");
     await page.untilText(planned.nth(1), /^Stop n3/);
@@ -200,7 +235,7 @@ journey(
     await link.waitFor({ timeout: 2 * kSettleMs });
     const word = await page.text(verdict.getByTestId("result"));
     await beginsWithVerdict(page, await link.evaluate((one) => one.href), word);
-    await page.button("Reports").click();
+    await page.openTab("Tests");
     const reports = page.tab.getByTestId("reports");
     await until(
       "there is a report",
@@ -271,7 +306,7 @@ journey(
       await healthy(page);
       await page.tab.goto(`${home}some/folder/`);
       await healthy(page);
-      await page.button("Reports").click();
+      await page.openTab("Tests");
       const link = page.tab.locator("a[href$='format=html']").first();
       await page.tab.goto(await link.evaluate((element) => element.href));
       await page.tab.getByRole("heading", { level: 1 }).waitFor();
@@ -350,7 +385,7 @@ journey(
     await page.button("Can I stop a node?").waitFor({ timeout: kSettleMs });
     await page.untilHeadline(/^All is well/, kSettleMs);
     assert.equal(await page.button("Heal everything").count(), 0);
-    await page.untilText(page.number("clients"), /by the nodes’ metrics/);
+    await page.untilText(page.number("clients"), /by node metrics/);
     await page.button("Can I stop a node?").click();
     await page.button("n2").click();
     await page.untilText(page.answer, /^Yes /);

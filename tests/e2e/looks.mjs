@@ -2,7 +2,8 @@
 import { strict as assert } from 'node:assert';
 import { until } from './lib/stage.mjs';
 
-const kDesk = { width: 1440, height: 900 };
+export const kDesk = { width: 1440, height: 900 };
+export const kLaptop = { width: 1280, height: 720 };
 /** Two phones, and a desk at 200 %. */
 const kSmall = [
   { width: 320, height: 568 },
@@ -10,7 +11,7 @@ const kSmall = [
   { width: 720, height: 450 },
 ];
 
-function isUncovered(element) {
+export function isUncovered(element) {
   const { left, top, width, height } = element.getBoundingClientRect();
   return element.contains(
     element.ownerDocument.elementFromPoint(left + width / 2, top + height / 2),
@@ -28,11 +29,33 @@ export async function fitsSmallScreens(page, keys) {
       await page.tab.setViewportSize(size);
       const fits = async () => (await root.evaluate((html) => html.scrollWidth)) <= size.width;
       await until(`nothing sticks out ${where}`, fits);
-      const isFree = () => page.button('Break…').evaluate(isUncovered);
-      await until(`nothing covers "Break…" ${where}`, isFree);
+      // On a phone, an open lesson takes the place of the two main buttons.
+      const buttons = page.button('Break…').or(page.tab.getByTestId('lesson-next'));
+      const isFree = async () => {
+        for (const one of await buttons.all()) if (await one.evaluate(isUncovered)) return true;
+        return false;
+      };
+      await root.evaluate((html) => html.scrollTo(0, 0));
+      await until(`nothing covers the main button ${where}`, isFree);
     }
   }
   await page.tab.setViewportSize(kDesk);
+}
+
+/** On a laptop, the page does not scroll, and the picture ends above the time axis. */
+export async function fitsLaptop({ tab }) {
+  await tab.setViewportSize(kLaptop);
+  const fits = async () => {
+    const size = await tab.locator('html').evaluate((html) => [html.scrollWidth, html.scrollHeight]);
+    const map = await tab.getByTestId('map').evaluate((one) => ({
+      bottom: one.getBoundingClientRect().bottom,
+      hidden: one.scrollHeight - one.clientHeight,
+    }));
+    const axis = await tab.getByTestId('axis').boundingBox();
+    return size[0] <= kLaptop.width && size[1] <= kLaptop.height && map.hidden <= 1 && map.bottom <= axis.y;
+  };
+  await until('the page fits 1280 by 720 pixels', fits);
+  await tab.setViewportSize(kDesk);
 }
 
 /** With reduced motion no animation runs, and the map looks the same a second later. */

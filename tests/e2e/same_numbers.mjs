@@ -46,7 +46,9 @@ async function compare(page, stage, id) {
     ],
   );
   const affected = row('clients affected for');
-  assert.ok((await page.figure('duration')).startsWith(`${affected} `), status);
+  // The lane of failed writes says for how long they failed, if any did.
+  if (report.clients.affected_ms > 0)
+    await page.untilText(page.tab.getByTestId('peak-failing'), new RegExp(` for ${affected}$`));
   assert.ok(Math.abs(millisecondsOf(affected) - report.clients.affected_ms) <= 500, status);
   assert.ok(markdown.includes(affected.replace('at least ', '')), markdown);
   assert.equal(
@@ -55,7 +57,7 @@ async function compare(page, stage, id) {
   );
   assert.equal(await page.text(page.tab.getByTestId('outcome')), report.summary);
   await page.wholeStory();
-  const lines = await page.story.locator('li:not(.next) > span').allTextContents();
+  const lines = await page.story.locator('li:not(.next) .sentence').allTextContents();
   assert.deepEqual(
     lines.map((line) => line.trim()),
     report.story.map((line) => line.sentence),

@@ -73,7 +73,7 @@
 
 <style>
   input {
-    width: 6em;
+    width: 6.8em;
     margin-right: 0.3em;
   }
 </style>

@@ -65,7 +65,7 @@
     font-weight: 600;
   }
   td {
-    height: 1.75em;
+    height: 1.5em;
     border-radius: 0.25em;
     color: var(--quiet);
     background: color-mix(in srgb, var(--line) 45%, var(--page));

@@ -95,7 +95,7 @@
     width: 24%;
   }
   tbody tr {
-    height: clamp(2.3125rem, 5vh, 3.25rem);
+    height: clamp(2.125rem, 4.2vh, 3rem);
     border-top: 1px solid var(--line);
   }
   .number {

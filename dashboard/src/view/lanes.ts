@@ -46,7 +46,7 @@ const kLatency: Plan = {
   term: 'p99',
   tone: 'none',
   share: 1,
-  least: 40,
+  least: 80,
   format: (ms) => `${count(Math.round(ms))} ms`,
 };
 const kMissing = rangesLane('underreplicated', 'Under-replicated', 'underreplicated', 'risk', 1.7);

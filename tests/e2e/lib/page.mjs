@@ -84,6 +84,9 @@ export class Page {
   button(name) {
     return this.tab.getByRole("button", { name, exact: true });
   }
+  openTab(name) {
+    return this.tab.getByRole("link", { name, exact: true }).click();
+  }
   get headline() {
     return this.tab.getByTestId("headline");
   }
@@ -96,7 +99,7 @@ export class Page {
   get answer() {
     return this.tab.getByTestId("answer");
   }
-  /** One of the five: clients, speed, ranges, duration, margin. */
+  /** One of the four: clients, speed, ranges, margin. */
   number(id) {
     return this.tab.getByTestId(`number-${id}`);
   }
@@ -222,7 +225,7 @@ export class Page {
 
   /** Unfolds the story, if it has more lines than are shown. */
   async wholeStory() {
-    const more = this.tab.getByRole("button", { name: /^Show all \d+ lines/ });
+    const more = this.tab.getByRole("button", { name: "Show all", exact: true });
     if (await more.count()) await more.click();
   }
 
