@@ -46,9 +46,10 @@ async function compare(page, stage, id) {
     ],
   );
   const affected = row('clients affected for');
-  // The lane of failed writes says for how long they failed, if any did.
-  if (report.clients.affected_ms > 0)
-    await page.untilText(page.tab.getByTestId('peak-failing'), new RegExp(` for ${affected}$`));
+  assert.deepEqual(
+    (await page.tab.getByTestId('failed-for').allInnerTexts()).map((text) => text.trim()),
+    report.clients.affected_ms > 0 ? [`Probe writes failed for ${affected}.`] : [],
+  );
   assert.ok(Math.abs(millisecondsOf(affected) - report.clients.affected_ms) <= 500, status);
   assert.ok(markdown.includes(affected.replace('at least ', '')), markdown);
   assert.equal(

@@ -2,8 +2,10 @@
   import { reportUrl } from '../api/exporter_api';
   import { useDesk } from '../state/context';
   import { ago, stopwatch } from '../view/format';
+  import { failedFor } from '../view/lanes';
   import { isActive, zeroOf, type Scene } from '../view/scene';
   import { briefOf, colourOf, isEstimate, storyOf, type Line } from '../view/story';
+  import { clientsOf } from '../view/words';
 
   /** Tells the current or the last incident line by line, and then what is expected. */
   const { scene }: { scene: Scene } = $props();
@@ -73,6 +75,12 @@
       </ol>
       {#if isOver && incident}
         <p class="small" data-testid="outcome">{incident.summary}</p>
+        {@const lasted = failedFor(incident, incident.started_at_ms)}
+        {#if lasted}
+          <p class="quiet small" data-testid="failed-for">
+            {clientsOf(scene.snapshot).name} failed{lasted}.
+          </p>
+        {/if}
         {#if incident.has_report && !scene.run && !desk.offline}
           <a class="small" href=".{reportUrl(incident.id, 'html')}" target="_blank" rel="noopener"
             >Read the report</a
