@@ -1,7 +1,7 @@
 // Figures of different ages stand on one screen, and must not contradict each other.
 import { expect, test } from 'vitest';
 import type { Snapshot } from '../src/stream/types';
-import { butOf, clientsAt } from '../src/view/map';
+import { clientsAt } from '../src/view/map';
 import { figuresOf } from '../src/view/numbers';
 import { writesOf } from '../src/view/write';
 import { node } from './fixtures';
@@ -34,22 +34,14 @@ test('a write does not enter through a node that is still reconnecting', () => {
   expect(writes(n1CutOff())[0]?.gateway).toBe(5);
 });
 
-test('a side is not said to have failing clients in a second in which none fails', () => {
-  const snapshot = five(split);
-  const [large = {}] = snapshot.judgement?.partition?.sides ?? [];
-  Object.assign(large, { state: 'partly', clients: { failed_share: 0 } });
-  const ranges = accounts({ state: 'underreplicated' });
-  expect(writes(snapshot, ranges).map((write) => butOf(write, snapshot, ranges))).toEqual(['', '']);
-});
-
 test('clients that succeed beside a write that waits are said to use other data', () => {
   const snapshot = five(split);
   Object.assign(node(snapshot, 1).status ?? {}, { clients_now: { code: 'succeed' } });
   const textBeside = (ranges = accounts({ state: 'underreplicated' })) =>
     clientsAt(node(snapshot, 1), snapshot, writes(snapshot, ranges)).text;
-  expect(textBeside()).toBe('✓ writes succeed');
+  expect(textBeside()).toBe('writes succeed');
   expect(textBeside(accounts({ replicas: [3, 4, 5], state: 'unavailable' }))).toBe(
-    '✓ on other data',
+    'Other tables work',
   );
 });
 

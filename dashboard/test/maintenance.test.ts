@@ -91,11 +91,16 @@ test('a follower that catches up is not counted as answering', () => {
     ranges.ranges.flatMap((range) =>
       writesOf(withStage('catching_up', ...ids), ranges, range, [1, 2, 3, 4, 5]),
     );
-  expect(writes(3).map(countOf)).toEqual([
-    { title: '2 of 3 replicas answer: committed', why: 'n3 may still be behind.', tone: 'risk' },
+  const counts = (...ids: number[]) => writes(...ids).map((write) => countOf(write, 'accounts'));
+  expect(counts(3)).toMatchObject([
+    {
+      title: '2 of 3 copies answer',
+      text: 'a write to accounts commits; n3 may still be behind',
+      tone: 'risk',
+    },
   ]);
-  const hops = writes(3).flatMap((write) => hopsOf(write, []));
-  expect(hops.map((hop) => hop.text)).toEqual(['pass on', 'may lag', 'copy ✓']);
-  expect(writes(3, 4).map(countOf)[0]?.why).toBe('n3 and n4 may still be behind.');
-  expect(writes(5).map(countOf)[0]?.title).toBe('3 of 3 replicas answer: committed');
+  const hops = writes(3).flatMap((write) => hopsOf(write, [], five()));
+  expect(hops.map((hop) => hop.text)).toEqual(['pass on', 'may lag', 'copy']);
+  expect(counts(3, 4)[0]?.text).toContain('n3 and n4 may still be behind');
+  expect(counts(5)[0]?.title).toBe('3 of 3 copies answer');
 });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { ClientLoad, Ranges, Snapshot } from '../src/stream/types';
+import type { ClientLoad, Fault, Ranges, Snapshot } from '../src/stream/types';
 import { lanesOf } from '../src/view/lanes';
-import { butOf, clientsAt, cracksOf, pointOf, regionsOf } from '../src/view/map';
+import { clientsAt, cracksOf, regionsOf } from '../src/view/map';
 import { figuresOf } from '../src/view/numbers';
 import { briefOf, type Line } from '../src/view/story';
-import { looksOf, worstRange } from '../src/view/tables';
+import { looksOf, summaryOf, tellingTable, worstRange } from '../src/view/tables';
 import { wiresOf } from '../src/view/wires';
 import { countOf, hopsOf, writesOf, type Write } from '../src/view/write';
 import { node } from './fixtures';
@@ -18,11 +18,14 @@ function writes(snapshot: Snapshot, ranges: Ranges): Write[] {
   return range ? writesOf(snapshot, ranges, range, kOrder) : [];
 }
 const counts = (snapshot: Snapshot, ranges: Ranges) =>
-  writes(snapshot, ranges).map((write) => countOf(write).title);
+  writes(snapshot, ranges).map((write) => {
+    const { title, text } = countOf(write, 'accounts');
+    return `${title}: ${text}`;
+  });
 const path = (snapshot: Snapshot, ranges: Ranges, beyond: number[] = []) =>
   writes(snapshot, ranges).map((write) =>
-    hopsOf(write, beyond)
-      .map(({ from, mark, to }) => `${from} ${mark} ${to ?? 'cut'}`)
+    hopsOf(write, beyond, snapshot)
+      .map(({ from, text, delay, to }) => `${from} ${text}${delay && ` ${delay}`} ${to ?? 'cut'}`)
       .join(', '),
   );
 const unsure = () =>
@@ -56,20 +59,26 @@ describe('the large number of writes that fail', () => {
 
 describe('a write', () => {
   test('goes from a node without a copy to the leaseholder, and on to the others', () => {
-    expect(path(five(), accounts())).toEqual(['1 2 2, 2 3 3, 2 3 4']);
-    expect(counts(five(), accounts())).toEqual(['3 of 3 replicas answer: committed']);
+    expect(path(five(), accounts())).toEqual(['1 pass on 2, 2 copy 3, 2 copy 4']);
+    expect(counts(five(), accounts())).toEqual([
+      '3 of 3 copies answer: a write to accounts commits',
+    ]);
   });
 
   test('is not called committed until the new leaseholder is known', () => {
     const ranges = accounts({ state: 'underreplicated', leaseholder: 2 });
-    expect(counts(without(2), ranges)).toEqual(['2 of 3 replicas answer']);
+    expect(counts(without(2), ranges)).toEqual([
+      '2 of 3 copies answer: which one leads is not known',
+    ]);
   });
 
   test('waits without quorum, and has no leaseholder', () => {
     const ranges = accounts({ state: 'unavailable', leaseholder: 4 });
-    expect(counts(without(2, 3), ranges)).toEqual(['1 of 3: the write waits']);
+    expect(counts(without(2, 3), ranges)).toEqual([
+      '1 of 3 copies answers: a write to accounts waits',
+    ]);
     expect(writes(without(2, 3), ranges)[0]?.leaseholder).toBeNull();
-    expect(path(without(2, 3), ranges)).toEqual(['1 2 4, 4 ✕ 2, 4 ✕ 3']);
+    expect(path(without(2, 3), ranges)).toEqual(['1 pass on 4']);
   });
 
   test.each<[string, Snapshot, Ranges]>([
@@ -84,11 +93,18 @@ describe('a write', () => {
   test('has a path and a count on each side of a partition', () => {
     const ranges = accounts({ state: 'underreplicated' });
     expect(counts(five(split), ranges)).toEqual([
-      '2 of 3 replicas answer: committed',
-      '1 of 3: the write waits',
+      '2 of 3 copies answer: the write commits',
+      '1 of 3 copies answers: the write waits',
     ]);
-    expect(path(five(split), ranges, kOrder)).toEqual(['1 2 2, 2 3 3, 2 ✕ cut', '5 2 4, 4 ✕ cut']);
-    expect(pointOf(five(split), [])?.proof).toEqual(['0 stale reads', 'of 1,204 checked']);
+    expect(path(five(split), ranges, kOrder)).toEqual([
+      '1 pass on 2, 2 copy 3, 2 no answer cut',
+      '5 pass on 4',
+    ]);
+    const apart = writes(five(split), ranges).map((write) => countOf(write, 'accounts', true).text);
+    expect(apart).toEqual([
+      'the write through the majority commits',
+      'the write through region us waits',
+    ]);
   });
 
   test('waits on a small side that still serves other ranges, if the large side commits', () => {
@@ -99,16 +115,19 @@ describe('a write', () => {
     expect(outcomes(theirs)).toEqual(['waits', 'unsure']);
   });
 
-  test('says why the clients of a side that can write fail all the same', () => {
-    const ranges = accounts({ state: 'underreplicated' });
-    const snapshot = five(split);
-    const [large, small] = writes(snapshot, ranges) as [Write, Write];
-    expect([large, small].map((write) => butOf(write, snapshot, ranges))).toEqual(['', '']);
-    Object.assign(node(snapshot, 2).status ?? {}, { clients_now: { code: 'all_fail' } });
-    expect(butOf(large, snapshot, ranges)).toMatch(/some of those writes fail/);
-    expect(butOf(large, snapshot, accounts({ state: 'unavailable' }))).toMatch(
-      /most copies across the cut/,
-    );
+  test('names the delay on the arrows that a fault slows, and on no others', () => {
+    const slowed = (more: Partial<Fault>) => {
+      const fault: Fault = { ...kill(2, 0, 60), kind: 'net.latency', delay_ms: 100, ...more };
+      const snapshot = five((it) => {
+        it.faults = [fault];
+        for (const one of it.nodes) one.container.name = `crdb-${one.node_id}`;
+      });
+      return path(snapshot, accounts())[0];
+    };
+    expect(slowed({ node_id: 4 })).toBe('1 pass on 2, 2 copy 3, 2 copy +100 ms 4');
+    expect(slowed({ peers: ['crdb-3'] })).toBe('1 pass on 2, 2 copy +100 ms 3, 2 copy 4');
+    expect(slowed({ detail: 'with its SQL clients; 100 ms' })).not.toContain('ms');
+    expect(slowed({ state: 'reverted' })).not.toContain('ms');
   });
 
   test('with two replicas on the small side waits on both', () => {
@@ -144,19 +163,17 @@ describe('the map', () => {
   });
 
   test('runs a long hop around a short one', () => {
-    const box = (id: number) => ({ u0: id * 100, u1: id * 100 + 80, v0: 50, v1: 100 });
     const ground = {
-      node: box,
-      clients: box,
-      gap: (): [number, number] => [0, 0],
-      floor: 160,
-      end: 200,
+      middle: (id: number) => id * 150,
+      cardWidth: 140,
+      top: 30,
+      floor: 80,
+      cut: 0,
       em: 13,
-      turned: false,
     };
-    const hops = writes(five(), accounts()).flatMap((write) => hopsOf(write, []));
-    const { tags } = wiresOf({ entries: [], cracks: [], hops }, ground);
-    const [toLeader, toNear, toFar] = tags.map((tag) => tag.y) as [number, number, number];
+    const hops = writes(five(), accounts()).flatMap((write) => hopsOf(write, [], five()));
+    const heights = wiresOf(hops, ground).map(({ label }) => label.y);
+    const [toLeader, toNear, toFar] = heights as [number, number, number];
     expect(toLeader).toBe(toNear);
     expect(toFar).toBeGreaterThan(toNear);
     expect(toFar).toBeLessThanOrEqual(ground.floor);
@@ -173,6 +190,25 @@ describe('the map', () => {
     expect(looksOf(five(split), ranges)[0]?.state).toBe('one_side');
   });
 
+  test('calls all tables available only if the judge does, and else lists those that stopped', () => {
+    const summary = (snapshot: Snapshot, ranges = accounts()) =>
+      summaryOf(looksOf(snapshot, ranges), snapshot);
+    expect(summary(five())).toMatchObject({ text: 'The table is available', tone: 'good' });
+    expect(summary(unsure())).toMatchObject({ text: 'Cannot tell which tables work' });
+    expect(summary(five(split)).text).toBe('The table works in region eu only');
+    expect(summary(without(2, 3), accounts({ state: 'unavailable' }))).toMatchObject({
+      text: '1 table unavailable',
+      stopped: [{ name: 'bank.accounts' }],
+    });
+  });
+
+  test('stays with a table that was rebuilt, while others still lack a copy', () => {
+    const ranges = accounts({ rebuilt_on: [4] });
+    const { tables } = accounts({ state: 'underreplicated' });
+    ranges.tables.push(...tables.map((table) => ({ ...table, name: 'bank.cards' })));
+    expect(tellingTable(five(), ranges)).toBe('bank.accounts');
+  });
+
   test("shows the judge's word for the clients of a node, whatever the last second was", () => {
     const snapshot = five((it) => {
       node(it, 1).clients = { valid: true, rate: 4, errors: 0, p50_ms: 2 } as ClientLoad;
@@ -180,7 +216,7 @@ describe('the map', () => {
       Object.assign(node(it, 1).status ?? {}, { clients });
       delete node(it, 2).status;
     });
-    expect(clientsAt(node(snapshot, 1), snapshot).text).toBe('✕ 67 % fail');
+    expect(clientsAt(node(snapshot, 1), snapshot).text).toBe('67 % fail');
     expect(clientsAt(node(snapshot, 2), snapshot).text).toBe('not measured');
   });
 

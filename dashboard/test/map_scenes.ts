@@ -1,6 +1,6 @@
-import type { Ranges, Side, Snapshot } from '../src/stream/types';
+import type { Ranges, Rebuild, Replacement, Side, Snapshot } from '../src/stream/types';
 import { node } from './fixtures';
-import { at, rangesOn } from './scenes';
+import { at, down, kZero, rangesOn } from './scenes';
 
 /** n1 to n3 in region eu, n4 and n5 in region us. */
 export function five(change: (snapshot: Snapshot) => void = () => {}, seconds = 0): Snapshot {
@@ -48,4 +48,34 @@ export function split(snapshot: Snapshot, state: Side['state'] = 'refuses'): voi
   }
   for (const id of [4, 5])
     node(snapshot, id).status = { code: 'cut_off', gone: true, unsure: false, ours: true };
+}
+
+/** n2 is down, and `rebuilt` of its 66 replicas are rebuilt on n5. It is declared dead at 45 s. */
+export function rebuilding(
+  stage: Rebuild['stage'],
+  rebuilt = 0,
+  more: Partial<Rebuild & Replacement> = {},
+): Snapshot {
+  return five((it) => {
+    down(it, 2);
+    it.cluster.time_until_store_dead_ms = 45_000;
+    const deadAt = kZero + 45_000;
+    const replacement: Replacement = {
+      counted_by: 'descriptors',
+      lost: [{ node_id: 2, replicas: 66, left: 66 - rebuilt, dead_at_ms: deadAt }],
+      gained: [{ node_id: 5, replicas: rebuilt }],
+      total: 66,
+      rebuilt,
+      without_free_node: 0,
+      without_quorum: 0,
+      not_taken: 0,
+      nodes_needed: 0,
+      done_at_ms: null,
+      ...more,
+    };
+    it.healing = { state: 'copying', sentence: '', ranges: 66, done_at_ms: null, replacement };
+    const words = { outlook: '', advice: '', evidence: '' };
+    const rebuild = { stage, nodes: [2], stays_down: true, dead_at_ms: deadAt, ...words, ...more };
+    Object.assign(it.judgement ?? {}, { rebuild });
+  });
 }

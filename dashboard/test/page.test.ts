@@ -299,10 +299,10 @@ test.each(['story', 'break', 'node', 'help', 'ask', 'operate', 'tests'] as const
 test('the first screen explains its words, and every mark after one click', async () => {
   open(healthySnapshot());
   await tick();
-  const meaning = (name: string) => screen.getByText(`${name}:`).nextElementSibling?.textContent;
-  expect(meaning('Leaseholder')).toBe('the replica that leads.');
-  button('All words and marks').click();
+  const meaning = (name: string) => screen.getByText(name, { selector: 'dl:not(.numbers) > dt' }).nextElementSibling?.textContent;
+  expect(meaning('Leaseholder')).toBe('the replica that leads');
+  button('All words').click();
   await tick();
-  for (const name of ['Gateway', 'p99', 'Under-replicated', '★', '◐', '!', '↻ Back', 'Amber'])
+  for (const name of ['Gateway', 'p99', 'Under-replicated', '★', '+', 'Dead', 'Amber'])
     expect(meaning(name)).toMatch(/\w+ \w+/);
 });

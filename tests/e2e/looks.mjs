@@ -62,7 +62,7 @@ export async function fitsLaptop({ tab }) {
 export async function standsStill(page) {
   const map = page.tab.getByTestId('map');
   await page.tab.emulateMedia({ reducedMotion: 'reduce' });
-  await page.untilText(page.tab.getByTestId('count'), /committed/);
+  await page.untilText(page.tab.getByTestId('count'), /commits/);
   const running = await map.evaluate((one) => one.getAnimations({ subtree: true }).length);
   assert.equal(running, 0);
   const isStill = async () => {

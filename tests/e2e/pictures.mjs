@@ -152,7 +152,7 @@ async function threeNodes(page) {
 async function twelveNodes(page) {
   await page.button("Close the lesson").click();
   await page.act("Pause", 6);
-  await page.untilText(page.tab.getByTestId("count"), /2 of 3 .*committed/, kSettleMs);
+  await page.untilText(page.tab.getByTestId("count"), /2 of 3 .*commits/, kSettleMs);
   await pictures(page, "twelve-nodes");
 }
 

@@ -14,6 +14,8 @@ export interface Impact {
   at_ms: number;
   /** The forecast in words. */
   sentence: string;
+  /** What happens if the nodes stay down. */
+  rebuild?: string;
   /** Evidence that may change the answer is on its way. */
   pending?: boolean;
   conditions?: Plan['conditions'];

@@ -8,43 +8,40 @@
 </script>
 
 {#each parts as [heading, entries], index (heading)}
-  <div class="head">
+  <div class={['cap', { later: index > 0 || !brief }]}>
     <h2>{heading}</h2>
     {#if brief && index === 0}
       <button
-        class="chip"
+        class="bare"
         type="button"
         aria-expanded={isWhole}
-        onclick={() => (isWhole = !isWhole)}>All words and marks</button
+        onclick={() => (isWhole = !isWhole)}>{isWhole ? 'Fewer words' : 'All words'}</button
       >
     {/if}
   </div>
   <dl>
     {#each entries as [name, meaning] (name)}
-      <div>
-        <dt>{name}:</dt>
-        <dd>{meaning}.</dd>
-      </div>
+      <dt>{name}</dt>
+      <dd class="quiet">{meaning}</dd>
     {/each}
   </dl>
 {/each}
 
 <style>
-  .head {
-    display: flex;
-    flex-wrap: wrap;
-    align-items: center;
-    justify-content: space-between;
-    margin-top: 0.4rem;
+  .later {
+    margin-top: 1rem;
   }
-  dl > div {
-    padding: 0.15em 0;
+  h2 {
+    font: inherit;
   }
-  dt,
-  dd {
-    display: inline;
+  dl {
+    display: grid;
+    grid-template-columns: 6.5em minmax(0, 1fr);
+    gap: 0.5rem 0.75rem;
+    margin-top: 0.625rem;
+    font-size: var(--small);
   }
   dt {
-    font-weight: 700;
+    font-weight: 500;
   }
 </style>

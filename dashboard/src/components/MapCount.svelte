@@ -1,56 +1,39 @@
 <script lang="ts">
   import { countOf, type Write } from '../view/write';
-  import Drum from './Drum.svelte';
+  import Square from './Square.svelte';
 
   /** Shows how many replicas answer a write, and whether that is enough to commit it. */
   interface Props {
     write: Write;
+    table: string;
     /** True if the count is not drawn under the nodes of its side, and so must name the side. */
     isApart: boolean;
   }
-  const { write, isApart }: Props = $props();
-  const { title, why, tone } = $derived(countOf(write));
+  const { write, table, isApart }: Props = $props();
+  const { title, text, answering, tone } = $derived(countOf(write, table, isApart));
 </script>
 
-<div class={['count', tone, write.outcome]} data-testid="count">
-  <span>
-    {#each write.voters as id (id)}<Drum
-        kind={write.behind.includes(id) ? 'copy' : write.answering.includes(id) ? 'yes' : 'gone'}
-      />{/each}
+<p class={['count', tone]} style:flex-grow={write.reach.length || 1} data-testid="count">
+  <span class="pips plain">
+    {#each write.voters as id, index (id)}
+      <Square fill={index < answering ? 'copy' : 'hollow'} followed={index < answering} />
+    {/each}
   </span>
-  <p><b>{title}</b> <span>{isApart && write.side ? `Through ${write.side.name}.` : why}</span></p>
-</div>
+  <span><b class="t">{title}:</b> {text}</span>
+</p>
 
 <style>
   .count {
-    position: relative;
-    z-index: 1;
     display: flex;
     align-items: center;
-    gap: 0.7em;
-    padding: 0.3em 0.7em;
-    border: 0.12em solid;
-    border-radius: 0.6em;
-    background: var(--card);
-  }
-  .count > span {
-    display: flex;
-    gap: 0.25em;
-  }
-  b {
-    display: block;
+    justify-content: center;
+    gap: 0.5625rem;
     font-size: var(--text);
+    line-height: 1.15;
   }
-  p > span {
-    color: var(--ink);
-  }
-  .hurt {
-    background: var(--hurt-soft);
-  }
-  .risk {
-    background: var(--risk-soft);
-  }
-  .unsure {
-    border-style: dashed;
+  .pips {
+    --square: 0.875rem;
+    display: flex;
+    gap: 0.1875rem;
   }
 </style>

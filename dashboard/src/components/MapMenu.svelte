@@ -1,17 +1,17 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { FaultKind } from '../api/chaos_api';
   import { useDesk } from '../state/context';
   import { ImpactWatch } from '../state/impact_watch.svelte';
   import { durationChoices } from '../view/catalogue';
   import { duration } from '../view/format';
+  import { leaveDeadOf } from '../view/leave_dead';
   import { kNoMarks, marksOf } from '../view/marks';
   import { openFaultsOf } from '../view/node_state';
   import type { Place } from '../view/places';
   import { planWords } from '../view/plan';
-  import { faultName, groupsOf } from '../view/words';
+  import { faultName, groupsOf, stop } from '../view/words';
 
-  /** The menu that kills, pauses or cuts off a node or a region. It shows the plan first. */
+  /** The menu that breaks a node or a region, or leaves a node dead. It shows the plan first. */
   interface Props {
     place: Place;
     /** The button on the map that opened the menu. It gets the focus back. */
@@ -22,14 +22,26 @@
   const desk = useDesk();
   const { faults, cluster } = desk;
   const { name, nodes } = untrack(() => place);
-  const kWanted = { kill: 'Kill', pause: 'Pause', 'net.partition': 'Cut off' } as const;
+  const kOffers = [
+    { word: 'Kill', kind: 'kill', forGood: false },
+    { word: 'Pause', kind: 'pause', forGood: false },
+    { word: 'Cut off', kind: 'net.partition', forGood: false },
+    { word: 'Leave it dead', kind: 'kill', forGood: true },
+  ] as const;
+  type Offer = (typeof kOffers)[number];
 
-  const kinds = $derived(
-    (Object.keys(kWanted) as (keyof typeof kWanted)[]).filter(
-      (kind) =>
+  const offers = $derived(
+    kOffers.filter(
+      ({ kind, forGood }) =>
         faults.supports(kind) &&
+        (!forGood || nodes.length === 1) &&
         (kind !== 'net.partition' || nodes.length < desk.followed.order.length),
     ),
+  );
+  let chosen = $state.raw<Offer>(kOffers[0]);
+  const maxS = $derived(faults.capabilities?.max_duration_s ?? Infinity);
+  const dead = $derived(
+    chosen.forGood && cluster.snapshot ? leaveDeadOf(cluster.snapshot, nodes, maxS) : null,
   );
   const { draft } = $derived(faults);
   const open = $derived.by(() => {
@@ -44,15 +56,25 @@
       : null,
   );
   const words = $derived(planWords(faults.planned, draft, watch.impact?.tables ?? []));
-  const title = $derived(`${kWanted[draft.kind as keyof typeof kWanted]} ${name}`);
+  const title = $derived(chosen.forGood ? `Leave ${name} dead` : `${chosen.word} ${name}`);
+  const isReady = $derived(words.ready && !faults.busy && dead?.fits !== false);
+  const text = $derived.by(() => {
+    const planned = words.brief ?? words.text;
+    if (!dead || !words.ready) return planned;
+    // The rebuilding takes the place of what a kill does, but not of a warning.
+    const warning = words.tone === 'risk' ? planned : '';
+    return [warning, stop(watch.impact?.rebuild ?? ''), dead.caveat].join(' ');
+  });
 
-  function choose(kind: FaultKind): void {
-    const allowed = durationChoices(faults.capabilities?.max_duration_s ?? Infinity);
-    const durationS = allowed.includes(30) ? 30 : (allowed[0] as number);
+  function choose(offer: Offer): void {
+    chosen = offer;
+    const { kind } = offer;
+    const allowed = durationChoices(maxS);
+    const durationS = dead?.durationS ?? (allowed.includes(30) ? 30 : (allowed[0] as number));
     faults.leave();
     faults.change({ kind, nodes, role: null, peers: [], fields: {}, durationS });
   }
-  untrack(() => choose((nodes.length > 1 ? kinds.at(-1) : kinds[0]) ?? 'kill'));
+  untrack(() => choose((nodes.length > 1 ? offers.at(-1) : offers[0]) ?? kOffers[0]));
   $effect(() => desk.mark(marksOf(watch.impact)));
   $effect(() => () => {
     desk.mark(kNoMarks);
@@ -65,7 +87,7 @@
   }
 
   async function inject(): Promise<void> {
-    if (!words.ready || faults.busy) return;
+    if (!isReady) return;
     // Keep following the current table, which the fault could otherwise change.
     desk.show({ follow: desk.followed.table?.name ?? null });
     await faults.inject(title, () => {
@@ -86,14 +108,14 @@
     if (!isOurs(menu) && !isOurs(anchor) && !faults.question) close();
   }
 
-  /** Places the menu above its anchor, clear of the node and the path, or below if it must. */
+  /** Places the menu below its anchor, and as much higher as it takes to stay on the screen. */
   function settle(element: HTMLElement): void {
     const frame = (element.offsetParent ?? document.body).getBoundingClientRect();
-    const { left, width, top, bottom } = anchor.getBoundingClientRect();
+    const { left, width, bottom } = anchor.getBoundingClientRect();
     const x = left + width / 2 - frame.left - element.offsetWidth / 2;
-    element.style.left = `${Math.max(4, Math.min(x, frame.width - element.offsetWidth - 4))}px`;
-    if (top > element.offsetHeight * 1.3) element.style.bottom = `${frame.bottom - top + 8}px`;
-    else element.style.top = `${bottom - frame.top + 8}px`;
+    element.style.left = `${Math.max(0, Math.min(x, frame.width - element.offsetWidth))}px`;
+    const y = Math.max(0, Math.min(bottom + 8, innerHeight - element.offsetHeight - 8));
+    element.style.top = `${y - frame.top}px`;
     element.querySelector<HTMLElement>('input:checked, button')?.focus();
   }
 </script>
@@ -111,22 +133,25 @@
 >
   {#if canBreak}
     <div class="kinds" role="radiogroup" aria-label="Fault">
-      {#each kinds as kind (kind)}
+      {#each offers as offer (offer.word)}
         <label
           ><input
             type="radio"
             name="kind"
-            checked={draft.kind === kind}
-            onchange={() => choose(kind)}
-          />{kWanted[kind]}</label
+            checked={chosen === offer}
+            onchange={() => choose(offer)}
+          />{offer.word}</label
         >
       {/each}
     </div>
     <p role="status" data-testid="plan">
-      {#if faults.planned.state === 'none'}Planning…{:else}<b class={words.tone}>{words.title}.</b>
-        {words.brief ?? words.text}{/if}
+      {#if dead?.fits === false}<b>Not possible.</b>
+        {dead.caveat}
+      {:else if faults.planned.state === 'none'}Planning…
+      {:else}<b class={[words.tone, { t: words.tone !== 'none' }]}>{words.title}.</b>
+        {text}{/if}
     </p>
-    <button class="go" type="button" aria-disabled={!words.ready || faults.busy} onclick={inject}
+    <button class="go" type="button" aria-disabled={!isReady} onclick={inject}
       >{title} for {duration(draft.durationS * 1_000)}</button
     >
   {:else if open.length === 0}
@@ -154,47 +179,66 @@
 <style>
   .menu {
     position: absolute;
-    z-index: 6;
+    z-index: 7;
     display: grid;
-    gap: 0.45em;
-    width: min(27em, 100% - 8px);
-    padding: 0.65em;
-    border: 0.12em solid var(--ink);
-    border-radius: 0.6em;
+    gap: 0.5em;
+    width: min(30em, 100%);
+    padding: 0.9em;
+    border: 1px solid var(--edge);
+    border-radius: 0.9em;
     background: var(--card);
-    box-shadow: 0 0.4em 1.4em #0003;
+    box-shadow: 0 0.6em 2em #0004;
   }
   .kinds {
     display: flex;
-    gap: 0.35em;
+    flex-wrap: wrap;
+    gap: 0.125rem;
+    padding: 0.125rem;
+    border-radius: 0.5rem;
+    background: var(--line);
   }
   label {
-    flex: 1;
-    display: flex;
-    align-items: center;
-    gap: 0.3em;
-    padding: 0.4em;
-    border: 1px solid var(--lead);
-    border-radius: 0.5em;
+    position: relative;
+    flex: auto;
+    padding: 0.4em 0.5em;
+    border-radius: 0.375rem;
+    color: var(--quiet);
     font-weight: 600;
+    text-align: center;
     white-space: nowrap;
-    cursor: pointer;
   }
   label:has(:checked) {
-    border-color: var(--did);
-    background: var(--did-soft);
+    color: var(--did);
+    background: var(--card);
   }
+  /* The radio button covers its label, and draws only the frame of the chosen one. */
   input {
+    position: absolute;
+    inset: 0;
+    width: 100%;
+    height: 100%;
     margin: 0;
-    accent-color: var(--did);
+    border-radius: inherit;
+    background: none;
+    appearance: none;
+    cursor: pointer;
+  }
+  input:checked {
+    border: 1px solid var(--did);
+  }
+  @media (forced-colors: active) {
+    .kinds {
+      background: none;
+    }
   }
   /* Reserves space for the plan, so that the buttons do not move when it arrives. */
   [role='status'] {
-    min-height: 3.9em;
+    min-height: 7em;
+    margin-top: 0.2em;
   }
   button {
-    padding: 0.5em;
-    font-size: 1em;
+    height: auto;
+    min-height: 2rem;
     white-space: normal;
   }
 </style>

@@ -112,7 +112,7 @@
 </script>
 
 <section
-  class={['grid', 'card', { tall: rows.length > 7, watching: desk.watchOnly, old: desk.isOld }]}
+  class={['grid', { tall: rows.length > 7, watching: desk.watchOnly, old: desk.isOld }]}
   aria-labelledby="grid-title"
   bind:this={section}
 >
@@ -161,14 +161,14 @@
           data-testid="row-{row.key}"
           onclick={() => (isOpen(row) ? desk.open('story') : desk.open('node', row.nodes))}
         >
-          <b class={{ did: label?.ours }}>{row.name}</b>
+          <b class={{ 'did t': label?.ours }}>{row.name}</b>
           {#if row.nodes.length > 1 && row.nodes.length <= kDotsMax}
             <span class="dots" aria-hidden="true">
               {#each label?.nodes ?? [] as node (node.id)}<i class={{ gone: node.gone }}></i>{/each}
             </span>
             <span class="sr-only">{label?.word}</span>
           {:else}
-            <span class={['state', { did: label?.ours }]}
+            <span class={['state', { 'did t': label?.ours }]}
               ><span aria-hidden="true">{label?.sign}</span>
               <span data-testid="word">{label?.word}</span></span
             >
@@ -216,12 +216,19 @@
     position: relative;
     display: flex;
     flex-direction: column;
-    height: var(--grid);
-    padding: 0.5rem 0.8rem 0 0;
+    flex: 1;
+    min-height: 0;
+    padding-bottom: 0.5rem;
     font-size: var(--small);
   }
-  .tall {
-    height: calc(var(--grid) * 1.3);
+  @media (max-width: 1100px) {
+    .grid {
+      flex: none;
+      height: 16rem;
+    }
+    .tall {
+      height: 21rem;
+    }
   }
   .head {
     display: flex;
@@ -229,7 +236,7 @@
     gap: 1em;
     align-items: center;
     min-height: 2.3em;
-    padding: 0 var(--switch) 0 var(--pad);
+    padding-right: var(--switch);
     white-space: nowrap;
   }
   h2 {
@@ -276,14 +283,14 @@
   .body {
     flex: 1;
     display: grid;
-    grid-template-columns: var(--names) minmax(0, 1fr);
+    grid-template-columns: 12rem minmax(0, 1fr);
     min-height: 0;
   }
   .rows {
     display: flex;
     flex-direction: column;
     min-height: 0;
-    padding: 0.9em 0.4em 1.7em 0.4rem;
+    padding: 0.9em 0.4em 1.7em 0;
   }
   .row {
     flex: 1;
@@ -291,7 +298,10 @@
     align-items: center;
     gap: 0.7em;
     min-height: 0;
-    padding: 0 0.3em 0 calc(var(--pad) - 0.5rem);
+    justify-content: flex-start;
+    height: auto;
+    padding: 0 0.3em;
+    background: none;
     overflow: hidden;
     border: 2px solid transparent;
     border-radius: 0.3em;
@@ -301,7 +311,7 @@
   }
   .row:hover,
   .row[aria-pressed='true'] {
-    background: var(--page);
+    background: var(--rail);
   }
   .row[aria-pressed='true'] {
     border-color: var(--ink);
@@ -358,9 +368,8 @@
       min-width: 0;
       overflow: hidden;
     }
-    .grid {
-      flex: none;
-      padding-right: 0.5rem;
+    .body {
+      grid-template-columns: 4rem minmax(0, 1fr);
     }
     .place,
     .dots,

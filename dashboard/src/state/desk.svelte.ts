@@ -36,6 +36,7 @@ export class Desk {
   readonly followed = new Followed(
     () => this.scene,
     () => this.#follow,
+    () => this.marked,
   );
   readonly lesson: Lesson;
   readonly exporter: ExporterApi;

@@ -1,7 +1,10 @@
 import type { Range } from '../stream/types';
 import { regionsOf, type Region } from '../view/map';
+import type { Marks } from '../view/marks';
 import { membersOf } from '../view/node_state';
 import type { Scene } from '../view/scene';
+import { squaresOf, type Squares } from '../view/squares';
+import { SteadyClients, type Reading } from '../view/steady_clients';
 import { looksOf, tellingTable, worstRange, type TableLook } from '../view/tables';
 import { writesOf, type Write } from '../view/write';
 
@@ -9,10 +12,13 @@ import { writesOf, type Write } from '../view/write';
 export class Followed {
   readonly #scene: () => Scene | null;
   readonly #chosen: () => string | null;
+  readonly #marked: () => Marks;
+  readonly #steady = new SteadyClients();
 
-  constructor(scene: () => Scene | null, chosen: () => string | null) {
+  constructor(scene: () => Scene | null, chosen: () => string | null, marked: () => Marks) {
     this.#scene = scene;
     this.#chosen = chosen;
+    this.#marked = marked;
   }
 
   readonly snapshot = $derived.by(() => this.#scene()?.snapshot ?? null);
@@ -33,4 +39,11 @@ export class Followed {
     const { snapshot, ranges, range } = this;
     return snapshot && ranges && range ? writesOf(snapshot, ranges, range, this.order) : [];
   });
+  readonly squares: Squares | null = $derived.by(() => {
+    const { snapshot, ranges, range } = this;
+    const leaseholders = this.writes.map((write) => write.leaseholder);
+    return snapshot && squaresOf(snapshot, ranges, { range, leaseholders, marked: this.#marked() });
+  });
+  /** How the clients of each node fare, smoothed over the snapshots that were shown. */
+  readonly clients: Map<number, Reading> = $derived(this.#steady.follow(this.snapshot));
 }

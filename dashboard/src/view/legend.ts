@@ -1,28 +1,27 @@
-import { kNodeWords, kStageWords } from './node_state';
-import { kTableLooks } from './tables';
-
 type Entry = [name: string, meaning: string];
 
 /** Explains every term and mark of the page, by heading. What a new user needs most comes first. */
 export const kLegend: Record<string, Entry[]> = {
   'Words on this page': [
-    ['Node', 'one database server, such as n1'],
-    ['Range', 'a table, or a slice of a large one'],
+    ['Node', 'one database server'],
+    ['Range', 'a slice of the data'],
     ['Replica', 'one copy of a range'],
+    ['Gateway', 'where a write enters'],
     ['Leaseholder', 'the replica that leads'],
-    ['Quorum', 'a majority of the replicas, 2 of 3'],
-    ['Probe', 'a test client that writes through every node'],
+    ['Quorum', 'a majority, 2 of 3'],
   ],
   'More words': [
     ['Cluster', 'nodes that work together as one database'],
     ['Region, zone', 'where a node stands; a region has one or more zones'],
-    ['Gateway', 'the node that a client is connected to'],
+    ['Probe', 'a test client that writes through every node'],
     ['Committed', 'stored by a quorum, so the write counts'],
     ['Lease', 'the right to lead a range'],
     ['Non-voter', 'a replica that does not count for quorum'],
     ['Under-replicated', 'a replica of the range is missing'],
     ['System range', 'a range with the cluster’s own data, which all tables need'],
     ['Liveness', 'a record that each node renews to show that it runs'],
+    ['Suspect', 'a node that has not renewed its liveness record'],
+    ['Dead', 'a node that was away for so long that the cluster replaces its replicas'],
     ['Raft', 'how replicas agree on writes; its log lists them in order'],
     ['Catch up', 'to fetch the writes that a replica has missed'],
     ['Gauge', 'a figure that a node reports about itself, up to 10 s late'],
@@ -35,26 +34,21 @@ export const kLegend: Record<string, Entry[]> = {
     ['Simulated', 'played by Faultline’s simulator, not by CockroachDB'],
   ],
   'Marks on the map': [
-    ['Drum', 'a replica of the followed table; a hollow one does not answer'],
+    ['Square', 'a replica; the dark ones belong to the followed range'],
     ['★', 'the leaseholder'],
-    ['1, 2, 3', 'the way of one write, derived from where the replicas are'],
-    ['Dashed arrow', 'no answer (✕), or not known (?)'],
+    ['Hollow square', 'a replica that does not answer'],
+    ['+', 'a new replica in place of one on a dead node'],
+    ['Dot', 'a replica that was rebuilt on another node'],
+    ['Red square', 'a replica whose range has no quorum'],
+    ['Arrows', 'the way of one write, derived from where the replicas are'],
     ['Jagged line', 'a partition'],
-    [
-      'People',
-      'the clients of that node, with their median time or the share of their writes that fail',
-    ],
-    ['✓ on other data', 'these clients succeed, because they do not write to the followed range'],
-    ['▾', 'opens the faults for that node or region'],
+    ['Clients', 'the probe’s writes through that node, or without the probe, its statements'],
   ],
-  'Marks of tables': Object.values(kTableLooks).map(({ sign, meaning }) => [sign, meaning]),
-  'States of nodes': Object.values({ ...kNodeWords, ...kStageWords }).map(
-    ([sign, word, meaning]) => [`${sign} ${word}`.trim(), meaning],
-  ),
   'Colours and charts': [
     ['Violet', 'a fault, or a button that starts or ends one'],
-    ['Red', 'clients suffer'],
+    ['Red', 'clients suffer, or a node failed by itself'],
     ['Amber', 'one step from that'],
+    ['Green', 'seen to be well'],
     ['Dashed', 'expected, or not certain'],
     ['A dash for a number', 'not known, or nothing to count'],
     ['Lane', 'one chart on the time axis; what is right of “now” is expected'],

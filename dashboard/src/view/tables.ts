@@ -1,44 +1,24 @@
 import type { Range, Ranges, Snapshot, TableRanges } from '../stream/types';
+import { count, plural } from './format';
 import { placesOf } from './places';
 import { withSharedRange } from './shared_range';
-import type { Tone } from './words';
 
-/** Describes how a table is shown in the strip above the map. */
+/** Describes how a table is shown in the row above the map. */
 export interface TableLook {
   name: string;
   /** The name without the database, if all tables are in the same database. */
   short: string;
   state: 'available' | 'degraded' | 'one_side' | 'unavailable' | 'unknown';
   sign: string;
-  word: string;
   meaning: string;
-  tone: Tone;
 }
 
-export const kTableLooks: Record<
-  TableLook['state'],
-  Pick<TableLook, 'sign' | 'word' | 'meaning' | 'tone'>
-> = {
-  available: { sign: '✓', word: 'available', meaning: 'available', tone: 'none' },
-  degraded: {
-    sign: '!',
-    word: 'available',
-    meaning: 'available, but a copy is missing',
-    tone: 'risk',
-  },
-  one_side: {
-    sign: '◐',
-    word: 'on one side',
-    meaning: 'available only on the larger side of a partition',
-    tone: 'risk',
-  },
-  unavailable: {
-    sign: '✕',
-    word: 'unavailable',
-    meaning: 'unavailable, because a range has no quorum',
-    tone: 'hurt',
-  },
-  unknown: { sign: '?', word: 'not known', meaning: 'not known', tone: 'none' },
+const kTableLooks: Record<TableLook['state'], Pick<TableLook, 'sign' | 'meaning'>> = {
+  available: { sign: '✓', meaning: 'available' },
+  degraded: { sign: '!', meaning: 'lacks a copy' },
+  one_side: { sign: '◐', meaning: 'works on one side' },
+  unavailable: { sign: '✕', meaning: 'unavailable' },
+  unknown: { sign: '?', meaning: 'not known' },
 };
 const kWorstFirst: Range['state'][] = ['unavailable', 'underreplicated', 'moving', 'healthy'];
 const kProbe = 'faultline_probe.';
@@ -64,7 +44,7 @@ function stateOf(table: TableRanges, snapshot: Snapshot, ranges: Ranges): TableL
   return judged === 'available' && table.underreplicated > 0 ? 'degraded' : judged;
 }
 
-/** Returns how each table is shown in the strip above the map. */
+/** Returns how each table is shown in the row above the map. */
 export function looksOf(snapshot: Snapshot, ranges: Ranges | null): TableLook[] {
   if (!ranges) return [];
   const tables = tablesOf(ranges);
@@ -92,25 +72,22 @@ export function votersOf(range: Range): number[] {
 
 /**
  * Returns the most instructive table to follow: the one in the worst state. Among equals it prefers
- * a table with one replica in the smallest region, because its writes cross regions.
+ * a table with one replica in the smallest region, because its writes cross regions. A table that
+ * was rebuilt keeps its rank, so that the map does not jump to the next table as each one heals.
  */
 export function tellingTable(snapshot: Snapshot, ranges: Ranges | null): string | null {
   const [smallest] = placesOf(snapshot.nodes).regions.sort(
     (a, b) => a.nodes.length - b.nodes.length,
   );
-  const rank = ({ unavailable, underreplicated, replicas }: TableRanges) => {
+  const rebuilt = new Set(
+    ranges?.ranges.flatMap((one) => (one.rebuilt_on?.length ? one.table : [])),
+  );
+  const rank = ({ name, unavailable, underreplicated, replicas }: TableRanges) => {
+    const isHit = underreplicated > 0 || rebuilt.has(name);
     const there = smallest?.nodes.reduce((sum, id) => sum + (replicas[id] ?? 0), 0);
-    return (unavailable > 0 ? 0 : underreplicated > 0 ? 2 : 4) + (there === 1 ? 0 : 1);
+    return (unavailable > 0 ? 0 : isHit ? 2 : 4) + (there === 1 ? 0 : 1);
   };
   return [...tablesOf(ranges)].sort((a, b) => rank(a) - rank(b))[0]?.name ?? null;
-}
-
-/** Keeps at most `most` tables, in order. It prefers the followed one, then unavailable ones. */
-export function someOf(looks: TableLook[], followed: string | null, most: number): TableLook[] {
-  const rank = ({ name, state }: TableLook) =>
-    name === followed ? 0 : state === 'unavailable' ? 1 : 2;
-  const kept = new Set([...looks].sort((a, b) => rank(a) - rank(b)).slice(0, most));
-  return looks.filter((look) => kept.has(look));
 }
 
 /** Counts the tables that are unavailable, and those that are known to work. */
@@ -118,4 +95,23 @@ export function tallyOf(looks: TableLook[]): { stopped: number; working: number 
   const having = (...states: TableLook['state'][]) =>
     looks.filter(({ state }) => states.includes(state)).length;
   return { stopped: having('unavailable'), working: having('available', 'degraded', 'one_side') };
+}
+
+/** Sums up the tables in one line. `stopped` lists those that do not work. */
+export function summaryOf(
+  looks: TableLook[],
+  { judgement }: Snapshot,
+): { text: string; tone: 'good' | 'risk' | 'hurt' | 'plain'; stopped: TableLook[] } {
+  const stopped = looks.filter(({ state }) => state === 'unavailable');
+  const isOne = looks.length === 1;
+  const all = isOne ? 'The table' : `All ${count(looks.length)} tables`;
+  if (stopped.length > 0)
+    return { text: `${plural(stopped.length, 'table')} unavailable`, tone: 'hurt', stopped };
+  if (looks.some(({ state }) => state === 'unknown'))
+    return { text: 'Cannot tell which tables work', tone: 'plain', stopped };
+  if (!looks.some(({ state }) => state === 'one_side'))
+    return { text: `${all}${isOne ? ' is' : ''} available`, tone: 'good', stopped };
+  const large = judgement?.partition?.sides[0]?.name;
+  const where = large?.startsWith('region ') ? `in ${large}` : 'on the larger side';
+  return { text: `${all} ${isOne ? 'works' : 'work'} ${where} only`, tone: 'risk', stopped };
 }

@@ -1,8 +1,8 @@
 import type { Range, Ranges, Side, Snapshot, WriteOutcomes } from '../stream/types';
-import { nodeNames } from './format';
+import { count, nodeNames } from './format';
+import { delayBetween } from './node_card';
 import { goneNodes, nodesAt } from './node_state';
 import { votersOf } from './tables';
-import type { Tone } from './words';
 
 /**
  * Describes one write to a range, from one side of a partition or else from the whole cluster. It
@@ -76,62 +76,84 @@ export function writesOf(
   return writes.sort((a, b) => place(a) - place(b));
 }
 
-/** Says in words how many replicas answer a write, and whether that commits it. */
-export function countOf(write: Write): { title: string; why: string; tone: Tone } {
-  const { side, voters, answering, behind, leaseholder, outcome } = write;
-  const share = `${answering.length} of ${voters.length}`;
+/** Says how many replicas answer a write, and what becomes of it. */
+export interface Count {
+  title: string;
+  text: string;
+  /** How many of the voters are drawn as answering. */
+  answering: number;
+  tone: 'good' | 'risk' | 'hurt' | 'plain';
+}
+
+/** Returns the count of a write to `table`. `isApart`: it is not under its side, so it names it. */
+export function countOf(write: Write, table: string, isApart = false): Count {
+  const { side, voters, behind, leaseholder, outcome } = write;
+  const reached = write.answering.length;
+  // Replicas that are behind are counted only as far as the commit depends on them.
+  const needed = Math.min(reached, Math.floor(voters.length / 2) + 1);
+  const answering = outcome === 'commits' ? Math.max(reached - behind.length, needed) : reached;
+  const share = `${answering} of ${voters.length} ${voters.length === 1 ? 'copy' : 'copies'}`;
+  const title = `${share} ${answering === 1 ? 'answers' : 'answer'}`;
+  const through = side && isApart ? ` through ${side.majority ? 'the majority' : side.name}` : '';
+  const what = side ? `the write${through}` : `a write to ${table}`;
+  if (outcome === 'unsure') {
+    const text = `it is not known whether ${what} succeeds`;
+    return { title: `${share} may answer`, text, answering, tone: 'plain' };
+  }
   if (outcome === 'waits') {
-    const isSmall = side?.majority === false && answering.length > 1;
-    const why = isSmall ? 'Most nodes are out of reach.' : 'No majority, so it times out.';
-    return { title: `${share}: the write waits`, why, tone: 'hurt' };
+    const isSmall = side?.majority === false && 2 * reached > voters.length;
+    const text = `${what} waits${isSmall ? ', because most nodes are out of reach' : ''}`;
+    return { title, text, answering, tone: 'hurt' };
   }
-  if (outcome === 'unsure')
-    return { title: `${share} may answer`, why: 'Whether it commits is not known.', tone: 'none' };
-  if (behind.length > 0) {
-    // Replicas that are behind are counted only as far as the commit depends on them.
-    const counted = Math.max(answering.length - behind.length, Math.floor(voters.length / 2) + 1);
-    const title = `${counted} of ${voters.length} replicas answer${leaseholder === null ? '' : ': committed'}`;
-    return { title, why: `${nodeNames(behind)} may still be behind.`, tone: 'risk' };
-  }
-  const isWhole = answering.length === voters.length;
-  const tone = isWhole ? 'none' : 'risk';
-  if (leaseholder === null)
-    return { title: `${share} replicas answer`, why: 'Which one leads is not known.', tone };
-  const why = isWhole ? 'A majority of them is enough.' : 'That is still a majority.';
-  return { title: `${share} replicas answer: committed`, why, tone };
+  const fate = leaseholder === null ? 'which one leads is not known' : `${what} commits`;
+  const lag = behind.length > 0 ? `; ${nodeNames(behind)} may still be behind` : '';
+  const tone = answering === voters.length && behind.length === 0 ? 'good' : 'risk';
+  return { title, text: fate + lag, answering, tone };
+}
+
+/** Returns a node's role for the followed range, in full and for a narrow card. */
+export function roleOf(id: number, range: Range, writes: Write[]): [text: string, short: string] {
+  const write = writes.find((one) => one.reach.includes(id));
+  const isGateway = write?.gateway === id;
+  if (!range.replicas.includes(id)) return isGateway ? ['gateway', 'gateway'] : ['', ''];
+  if (!write) return ['no answer', 'silent'];
+  if (write.leaseholder === id) return ['★ leaseholder', '★ leads'];
+  if (!write.voters.includes(id)) return ['non-voter', 'no vote'];
+  if (write.outcome === 'waits' && write.answering.length === 1) return ['replica, alone', 'alone'];
+  return [isGateway ? 'gateway, replica' : 'replica', 'replica'];
 }
 
 /** One arrow of a write on the map. `to` is null if the arrow ends at the cut. */
 export interface Hop {
   from: number;
   to: number | null;
-  mark: '2' | '3' | '✕' | '?';
+  answer: 'yes' | 'none' | 'unsure';
   text: string;
-  hurt: boolean;
+  /** What a fault adds to the round trip, such as "+100 ms"; empty if none does. */
+  delay: string;
 }
 
 /** Returns a write's arrows. An unanswered arrow to a node in `beyond` ends at the cut. */
-export function hopsOf(write: Write, beyond: number[]): Hop[] {
+export function hopsOf(write: Write, beyond: number[], snapshot: Snapshot): Hop[] {
   const { gateway, leaseholder, voters, answering, behind, outcome } = write;
   if (gateway === null) return [];
-  const hurt = outcome === 'waits';
-  const target = leaseholder ?? (hurt ? answering[0] : undefined) ?? gateway;
-  const hop = (to: number | null, mark: Hop['mark'], text: string): Hop => {
-    return { from: target, to, mark, text, hurt: hurt && mark !== '✕' };
+  const waits = outcome === 'waits';
+  const target = leaseholder ?? (waits ? answering[0] : undefined) ?? gateway;
+  const hop = (to: number | null, answer: Hop['answer'], text: string, from = target): Hop => {
+    const ms = to === null || answer === 'none' ? 0 : delayBetween(snapshot, from, to);
+    return { from, to, answer, text, delay: ms > 0 ? `+${count(ms)} ms` : '' };
   };
-  const copy = outcome === 'commits' ? 'copy ✓' : 'copy';
-  const mark = outcome === 'unsure' ? '?' : '3';
-  const copyTo = (id: number) =>
-    behind.includes(id) ? hop(id, '?', 'may lag') : hop(id, mark, copy);
-  // Where the sides are interleaved on the map, the arrows of the larger side are enough.
-  const isTold = write.side?.majority === false && beyond.length === 0;
-  const silent = isTold ? [] : voters.filter((id) => !answering.includes(id));
+  const copyTo = (id: number) => {
+    if (leaseholder === null && !waits) return hop(id, 'unsure', 'leads?');
+    if (behind.includes(id)) return hop(id, 'unsure', 'may lag');
+    return hop(id, outcome === 'unsure' ? 'unsure' : 'yes', 'copy');
+  };
+  // Only a leaseholder sends copies, so only it can miss an answer.
+  const silent = leaseholder === null ? [] : voters.filter((id) => !answering.includes(id));
   return [
-    ...(gateway === target ? [] : [{ ...hop(target, '2', 'pass on'), from: gateway }]),
-    ...answering
-      .filter((id) => id !== target)
-      .map((id) => (leaseholder !== null || hurt ? copyTo(id) : hop(id, '?', 'leads?'))),
-    ...silent.filter((id) => !beyond.includes(id)).map((id) => hop(id, '✕', 'no answer')),
-    ...(silent.some((id) => beyond.includes(id)) ? [hop(null, '✕', '')] : []),
+    ...(gateway === target ? [] : [hop(target, 'yes', 'pass on', gateway)]),
+    ...answering.filter((id) => id !== target).map(copyTo),
+    ...silent.filter((id) => !beyond.includes(id)).map((id) => hop(id, 'none', 'no answer')),
+    ...(silent.some((id) => beyond.includes(id)) ? [hop(null, 'none', 'no answer')] : []),
   ];
 }

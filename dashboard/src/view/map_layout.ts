@@ -1,0 +1,99 @@
+/** The height of the path or the bar under the cards. */
+const kFootEm = { least: 8.3, most: 11.5 };
+/** The region's name, the clients, and a card's padding and two lines of words. */
+const kAroundSquaresEm = { wide: 10, dense: 11.2 };
+const kPhoneEm = 42;
+const kWideCardEm = 9.2;
+const kWideNodesMax = 6;
+
+/** The room that the map has, in pixels. */
+export interface Room {
+  width: number;
+  height: number;
+  em: number;
+}
+
+/** Where the cards are, and how their squares are arranged. Lengths are in pixels. */
+export interface Layout {
+  /** dense: the words are shortened. wrapped: each region has its own rows, as on a phone. */
+  shape: 'wide' | 'dense' | 'wrapped';
+  cardWidth: number;
+  cardPadding: number;
+  cardGap: number;
+  regionGap: number;
+  /** The middle of each card, from left to right. A wrapped map draws no path, and has none. */
+  middles: number[];
+  /** How many cards a row of a wrapped map has. */
+  across: number;
+  columns: number;
+  /** The distance from one square to the next. */
+  pitch: number;
+  squaresHeight: number;
+  footHeight: number;
+}
+
+/** How many squares a card keeps room for, and the most that any card has now. */
+interface Amounts {
+  room: number;
+  most: number;
+}
+
+/**
+ * Arranges the squares in the fewest columns, and so as large as the area allows. If a card gets
+ * more than it has room for, the squares shrink and the height stays.
+ */
+function gridOf({ room, most }: Amounts, width: number, heightMax: number, pitchMax: number) {
+  let columns = Math.max(1, Math.ceil(width / pitchMax));
+  const heightOf = (squares: number) => Math.ceil(squares / columns) * (width / columns);
+  while (columns < room && heightOf(room) > heightMax) columns += 1;
+  const squaresHeight = heightOf(room);
+  while (heightOf(most) > squaresHeight) columns += 1;
+  return { columns, pitch: width / columns, squaresHeight };
+}
+
+function wrappedLayout(regions: number[], squares: Amounts, { width, em }: Room): Layout {
+  const largest = Math.max(...regions);
+  const across = Math.max(2, largest === 4 || largest > 6 ? 4 : Math.min(3, largest));
+  const [cardGap, cardPadding] = [0.55 * em, 0.6 * em];
+  const cardWidth = Math.max(3 * em, (width - (across - 1) * cardGap) / across);
+  const heightMax = (across === 2 ? 4.4 : 6.2) * em;
+  const grid = gridOf(squares, cardWidth - 2 * cardPadding, heightMax, 1.1 * em);
+  const sizes = { cardWidth, cardPadding, cardGap, regionGap: 0.6 * em };
+  return { shape: 'wrapped', ...sizes, ...grid, across, middles: [], footHeight: 0 };
+}
+
+/**
+ * Fits the cards into the room. `regions` has the number of cards in each region. A card has room
+ * for the copies to come, so that it keeps its height while they arrive.
+ */
+export function layoutOf(regions: number[], squares: Amounts, room: Room): Layout {
+  const { width, height, em } = room;
+  const cards = regions.reduce((sum, size) => sum + size, 0);
+  const widthWith = (inside: number, between: number) =>
+    (width - (cards - regions.length) * inside - (regions.length - 1) * between) / cards;
+  const isWide = cards <= kWideNodesMax && widthWith(0.7 * em, 1.8 * em) >= kWideCardEm * em;
+  const spread = isWide ? Math.min(1.5, width / cards / (9.5 * em)) : cards > 12 ? 0.45 : 0.7;
+  const [cardGap, regionGap] = [0.65 * em * spread, 1.8 * em * spread];
+  const cardWidth = Math.min(widthWith(cardGap, regionGap), Math.max(17 * em, 0.55 * height));
+  if (width < kPhoneEm * em || cardWidth < 3.4 * em) return wrappedLayout(regions, squares, room);
+
+  const shape = isWide ? 'wide' : 'dense';
+  const cardPadding = Math.min(em, (isWide ? 0.08 : 0.1) * cardWidth);
+  const footHeight = Math.min(kFootEm.most * em, Math.max(kFootEm.least * em, 0.3 * height));
+  const spare = height - footHeight - kAroundSquaresEm[shape] * em;
+  const heightMax = Math.max(3 * em, Math.min(spare, 0.36 * height));
+  const grid = gridOf(
+    squares,
+    cardWidth - 2 * cardPadding,
+    heightMax,
+    Math.max(em, 0.043 * height),
+  );
+  let left = ((widthWith(cardGap, regionGap) - cardWidth) * cards) / 2;
+  const middles = regions.flatMap((size) => {
+    const first = left + cardWidth / 2;
+    left += size * (cardWidth + cardGap) - cardGap + regionGap;
+    return Array.from({ length: size }, (_, index) => first + index * (cardWidth + cardGap));
+  });
+  const sizes = { cardWidth, cardPadding, cardGap, regionGap, footHeight };
+  return { shape, ...sizes, ...grid, middles, across: cards };
+}
