@@ -9,10 +9,12 @@ faultline_library(faultline_exporter_observe
     observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp observe/opinions.cpp observe/outage.cpp observe/quorum.cpp
     observe/raft_backlog.cpp observe/ranges.cpp observe/snapshot_board.cpp observe/standing.cpp observe/store_gauges.cpp
     observe/catch_up_words.cpp observe/earlier_return.cpp observe/links.cpp observe/returns.cpp observe/stuck_writes.cpp observe/verdict.cpp
+    observe/free_nodes.cpp observe/replacement.cpp
     probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp
     questions/ask.cpp
     reservations/reservation_store.cpp reservations/reservation_table.cpp reservations/reservations.cpp
     safety/conditions.cpp safety/decommission.cpp safety/evidence.cpp safety/impact.cpp safety/restart_plan.cpp safety/survival.cpp
+    safety/rebuild_forecast.cpp
     sources/cluster_log.cpp sources/containers.cpp sources/drains.cpp sources/gateway_session.cpp sources/gossip.cpp sources/kv_status.cpp
     sources/lease_watch.cpp sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp
     sources/node_pages.cpp sources/placement.cpp sources/process.cpp sources/roster.cpp sources/statement_counts.cpp sources/table_names.cpp

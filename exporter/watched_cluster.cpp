@@ -45,7 +45,8 @@ observe::Observer::Wiring wiring_of(Collectors& collectors, questions::Reservati
           [&collectors](bool calm) { collectors.is_calm = calm; },
           [&reservations](const observe::ImpactBasis& basis) { return reservations.follow(basis); },
           collectors.cluster.catch_up_limit,
-          &collectors.kv_status.pace()};
+          &collectors.kv_status.pace(),
+          [&collectors] { return collectors.audience.is_there(collectors.clock.steady()); }};
 }
 
 }  // namespace

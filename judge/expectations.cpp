@@ -166,6 +166,29 @@ Finding healed(std::chrono::seconds limit, const Report& report, const Evidence&
   return finding;
 }
 
+/// Checks `rebuilt_within_s`. A node that returns before the limit has not given the cluster that
+/// time, so the expectation is broken only by replicas that are seen to be missing after the limit.
+Finding rebuilt(std::chrono::seconds limit, const Report& report, const Evidence& evidence) {
+  const auto& [done_at, unfinished_at] = evidence.rebuild;
+  const WallTime start = report.started_at;
+  auto finding =
+      within("rebuilt_within_s", limit, done_at.value_or(unfinished_at.value_or(start)) - start,
+             done_at.has_value(), "rebuilt", " after the first fault");
+  finding.expectation.sentence.insert(0, "the copies are ");
+  finding.expectation.due = start + limit;
+  if (!done_at) {
+    finding.lacks = unfinished_at ? "the node returned before its copies were rebuilt"
+                                  : "no node with replicas was seen to be down";
+  }
+  if (const auto gap = unseen(evidence, UnseenPart::everything); !gap.empty()) finding.lacks = gap;
+  // A rebuilding that was first seen after the limit may have ended before it.
+  if (finding.broken && unfinished_at <= start + limit) {
+    finding.broken = false;
+    finding.lacks = "the range descriptors were not read between the limit and the end";
+  }
+  return finding;
+}
+
 /// Checks `p99_ms`. A second without a successful write has no latency, so it cannot pass.
 Finding fast_enough(milliseconds limit, const Report& report, const Evidence& evidence) {
   Finding finding{{"p99_ms", limit.count(), {}, {}, ""}};
@@ -267,6 +290,7 @@ void check_expectations(Report& report, const Expectations& expect, const Eviden
   if (const auto most = expect.stale_reads) add(reads_fresh(*most, report, evidence));
   if (const auto time = expect.clients_back_within) add(clients_back(*time, report, evidence));
   if (const auto time = expect.healed_within) add(healed(*time, report, evidence));
+  if (const auto time = expect.rebuilt_within) add(rebuilt(*time, report, evidence));
   if (const auto most = expect.p99) add(fast_enough(*most, report, evidence));
   if (const auto most = expect.writes_failed_percent) add(few_failed(*most, report, evidence));
   report::set_result(report, result_by_expectations(report));

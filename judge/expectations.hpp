@@ -4,6 +4,7 @@
 
 #include "judge/coverage.hpp"
 #include "judge/effect.hpp"
+#include "judge/rebuild_story.hpp"
 #include "judge/window.hpp"
 
 namespace faultline::judge {
@@ -17,6 +18,7 @@ struct Evidence {
   bool waited = false;               ///< The run went on after its last fault.
   const Effect& effect;
   bool overlapped = false;  ///< A fault that is not part of the run ended later.
+  RebuildResult rebuild = {};
 };
 
 /// Sets the report's `expectations`, `result` and `outcome` from its other fields. An expectation

@@ -9,6 +9,31 @@
 
 namespace faultline::judge {
 
+namespace {
+
+/// Adds the death of the nodes, and the end of the copying once its rate has been measured.
+void add_rebuilding(std::vector<StoryLine>& lines, const Rebuild& rebuild,
+                    const ClusterSnapshot& snapshot) {
+  if (!snapshot.healing.replacement) return;
+  const Replacement& counts = *snapshot.healing.replacement;
+  if (rebuild.dead_at > snapshot.at) {
+    std::vector<NodeId> nodes;
+    for (const auto& lost : counts.lost) {
+      if (!lost.back_at && lost.dead_at > snapshot.at) nodes.push_back(lost.node_id);
+    }
+    const auto who = capital(named_nodes(nodes, snapshot.nodes).name);
+    lines.push_back(
+        {*rebuild.dead_at, LineCode::node_dead, Tone::none, who + " will be declared dead", nodes});
+  }
+  if (counts.done_at > snapshot.at) {
+    const bool is_whole = counts.rebuilt + counts.to_come() == counts.total;
+    lines.push_back({*counts.done_at, LineCode::rebuilt, Tone::none,
+                     is_whole ? "Full strength expected" : "The last possible copy is expected"});
+  }
+}
+
+}  // namespace
+
 std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
   std::vector<StoryLine> lines;
   FaultGroup open;
@@ -38,7 +63,9 @@ std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
     lines.push_back(std::move(line));
   }
   const auto& healing = snapshot.healing;
-  if (healing.state != HealingState::healed && healing.done_at > snapshot.at) {
+  if (const auto& rebuild = snapshot.judgement.rebuild; rebuild && rebuild->stays_down) {
+    add_rebuilding(lines, *rebuild, snapshot);
+  } else if (healing.state != HealingState::healed && healing.done_at > snapshot.at) {
     lines.push_back(
         {*healing.done_at, LineCode::replicas_back, Tone::none, "All replicas expected"});
   }

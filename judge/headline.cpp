@@ -12,6 +12,7 @@
 #include "common/report/sentences.hpp"
 #include "judge/clients.hpp"
 #include "judge/node_status.hpp"
+#include "judge/rebuild_headline.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -47,6 +48,7 @@ std::string open_fault_words(const Facts& facts, milliseconds least) {
   for (const auto& group : groups_of(open)) {
     names.push_back(line_of(group, LineCode::fault_began, {}, facts.snapshot.nodes).sentence);
     names.back().replace(0, 1, lower(names.back().substr(0, 1)));
+    if (const auto delay = delay_of(group); !delay.empty()) names.back() += " (" + delay + ")";
   }
   return listed(names);
 }
@@ -214,6 +216,19 @@ Found clients_have_errors(const Facts& facts) {
                   some + client_words(facts.source) + " failed just now",
                   sentence(cause.empty() ? quorum : cause + "; " + quorum),
                   facts.nodes};
+}
+
+/// Applies while nodes stay down, every table is available, and nothing else needs to be said.
+Found replicas_are_rebuilt(const Facts& facts) {
+  const auto& snapshot = facts.snapshot;
+  const bool is_all = snapshot.judgement.tables_with_quorum == Availability::available &&
+                      snapshot.cluster.missing_stores.empty() &&
+                      snapshot.connectivity.sentence.empty();
+  if (facts.nodes.empty() || !facts.sample.without_quorum || !facts.sample.rebuild || !is_all)
+    return std::nullopt;
+  auto headline = rebuild_headline(*facts.sample.rebuild, snapshot, facts.who);
+  if (headline) headline->nodes = facts.nodes;
+  return headline;
 }
 
 Found node_is_down(const Facts& facts) {
@@ -405,10 +420,10 @@ std::string starting_sentence(const Facts& facts) {
 
 /// The first of these rules that applies gives the headline.
 constexpr std::array kRules{
-    no_node_answers, quorum_is_lost, quorum_is_suspected, reads_were_stale,     one_side_writes,
-    nodes_reconnect, leases_move,    writes_stall,        clients_have_errors,  node_is_down,
-    gauges_lag,      nodes_catch_up, is_not_known,        replicas_are_missing, fault_is_open,
-    scenario_runs,   node_is_leaving};
+    no_node_answers, quorum_is_lost, quorum_is_suspected, reads_were_stale,    one_side_writes,
+    nodes_reconnect, leases_move,    writes_stall,        clients_have_errors, replicas_are_rebuilt,
+    node_is_down,    gauges_lag,     nodes_catch_up,      is_not_known,        replicas_are_missing,
+    fault_is_open,   scenario_runs,  node_is_leaving};
 
 /// Fills in `nodes`, `who` and `leases_held` from the snapshot.
 void name_nodes(Facts& facts) {

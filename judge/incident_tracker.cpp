@@ -184,6 +184,7 @@ void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& no
   if (at_start_ && last_->at == at_start_->at) {
     story_.begin_after(*at_start_);
     phases_.begin_after(*at_start_);
+    rebuild_.begin_after(*at_start_);
   }
   phases_.add(sample);
   story_.add_faults(incident_, sample.at, nodes);
@@ -196,6 +197,8 @@ void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& no
   }
   const bool has_row = clients_ && clients_->at > incident_.started_at;
   story_.add(sample, effect_, has_row ? &*clients_ : nullptr, nodes);
+  if (has_row) story_.add_slowness(*clients_, baseline_, incident_);
+  for (auto& line : rebuild_.add(sample, nodes)) story_.append(std::move(line));
   std::vector<NodeId> targets;
   targets.reserve(incident_.faults.size());
   for (const auto& fault : incident_.faults) targets.push_back(fault.node_id.value_or(NodeId{}));
@@ -323,10 +326,11 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   const auto own_end = run != nullptr ? last_end_of(*run, incident_) : std::nullopt;
   const bool overlapped = any_end && own_end && own_end < std::ranges::max(incident_.changes());
   const auto last_end = overlapped ? own_end : any_end;
-  check_expectations(
-      all, run != nullptr ? run->expect : Expectations{},
-      {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_, overlapped});
+  check_expectations(all, run != nullptr ? run->expect : Expectations{},
+                     {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_,
+                      overlapped, rebuild_.result_for(incident_, run)});
   write_title(all, {incident_, run, other_causes_, place_}, effect_);
+  all.summary += rebuild_.summary(started);
   return all;
 }
 

@@ -12,6 +12,7 @@
 #include "judge/effect.hpp"
 #include "judge/other_causes.hpp"
 #include "judge/phases.hpp"
+#include "judge/rebuild_story.hpp"
 #include "judge/series.hpp"
 #include "judge/story.hpp"
 #include "judge/window.hpp"
@@ -97,6 +98,7 @@ class IncidentTracker {
   Consistency consistency_;
   Story story_;
   Phases phases_;
+  RebuildStory rebuild_;
   OtherCauses other_causes_;
   std::string place_;  ///< See `Causes::place`.
   Charts charts_;

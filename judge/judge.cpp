@@ -16,6 +16,7 @@
 #include "judge/node_clients.hpp"
 #include "judge/node_status.hpp"
 #include "judge/partition.hpp"
+#include "judge/rebuild.hpp"
 #include "judge/reconnection.hpp"
 #include "judge/words.hpp"
 
@@ -73,6 +74,7 @@ class Judge::State {
   Headlines headlines_;
   PartitionMeter partitions_;
   Reconnection reconnection_;
+  Rebuilds rebuilds_;
   NodeHistories histories_;
   ClientsOfNodes node_clients_;
   StaleSuccessFilter old_successes_;
@@ -251,6 +253,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   follow_nodes(snapshot);
   Sample sample = take_sample(snapshot, sides);
   sample.partition = partitions_.next(snapshot, sample, sides);
+  sample.rebuild = rebuilds_.next(snapshot, !sides.empty());
   const JudgeTime now = time_of(sample, snapshot);
   if (auto* current = open()) current->incident().update(snapshot, now);
   // A new tracker replays `recent_`. This order makes each tracker see this sample only once.
@@ -281,6 +284,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   judgement.at_least = suspected || sample.at_least;
   judgement.partitioned = is_partitioned(sample);
   judgement.partition = sample.partition;
+  judgement.rebuild = sample.rebuild ? std::optional{sample.rebuild->rebuild} : std::nullopt;
   judgement.writes = write_outcomes(snapshot);
   judgement.tables_with_quorum = availability_by(*judgement.writes);
   reconnection_.keep_known(snapshot, sample, histories_);

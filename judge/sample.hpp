@@ -9,6 +9,7 @@
 
 #include "common/cluster/snapshot.hpp"
 #include "common/report/report.hpp"
+#include "judge/rebuild.hpp"
 
 namespace faultline::judge {
 
@@ -79,7 +80,8 @@ struct Sample {
   std::optional<LedgerCounts> ledger;
   std::optional<LoadRow> load;  ///< The probe's load if the probe is on, else the nodes' own.
   report::Cluster cluster;
-  std::optional<Partition> partition;  ///< Set by the judge.
+  std::optional<Partition> partition;    ///< Set by the judge.
+  std::optional<RebuildSample> rebuild;  ///< Set by the judge.
 };
 
 /// Returns the sample of a snapshot whose nodes have their status. `shift` is added to its times.

@@ -77,7 +77,9 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
   }
   for (const auto& group : groups_of(begun)) {
     auto line = line_of(group, LineCode::fault_began, group.front()->created_at, nodes);
-    if (group.size() == 1 && !group.front()->detail.empty()) {
+    if (const auto delay = delay_of(group); !delay.empty() && group.size() > 1) {
+      line.sentence += ": " + delay;
+    } else if (group.size() == 1 && !group.front()->detail.empty()) {
       line.sentence += ": " + group.front()->detail;
     }
     if (incident.runs.size() == 1 && is_beside(*group.front(), incident.runs.front(), incident)) {
@@ -223,6 +225,21 @@ void Story::add_clients(const Sample& sample, const Effect& effect, const Client
     told_of_one_side_ = true;
     tell_success(majority_failed_at_, " through " + side.name);
   }
+}
+
+void Story::add_slowness(const ClientRow& clients, const Baseline& before,
+                         const Incident& incident) {
+  constexpr double kSlower = 3;
+  const auto& p99 = clients.figures.p99_ms;
+  const bool is_delayed = std::ranges::any_of(incident.faults, [&](const FaultView& fault) {
+    return fault.delay && is_open(fault.state) && fault.created_at < clients.at;
+  });
+  if (!is_delayed || !p99 || !before.p99_ms) return;
+  if (*p99 < kSlower * std::max(*before.p99_ms, slowest_ms_)) return;
+  slowest_ms_ = *p99;
+  append(line_with_count(clients.at, LineCode::clients_slow, Tone::risk, std::llround(*p99),
+                         "The p99 of " + client_words(clients.figures.source) + " rises from " +
+                             report::latency(*before.p99_ms) + " to " + report::latency(*p99)));
 }
 
 void Story::add_losses(WallTime at, std::int64_t lost) {

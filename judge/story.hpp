@@ -25,6 +25,8 @@ class Story {
   /// Good news gets the same times as in `effect`.
   void add(const Sample& sample, const Effect& effect, const ClientRow* clients,
            const std::vector<NodeView>& nodes);
+  /// Adds a line when clients are much slower than `before` while a fault delays a link.
+  void add_slowness(const ClientRow& clients, const Baseline& before, const Incident& incident);
   /// Adds a line if `lost`, the total of lost writes, has risen.
   void add_losses(WallTime at, std::int64_t lost);
   /// Adds a line for each period in `unseen` that the story does not have yet.
@@ -65,6 +67,7 @@ class Story {
   Topic majority_;  ///< Clients of the nodes that are not cut off.
   WallTime majority_failed_at_;
   bool told_of_one_side_ = false;
+  double slowest_ms_ = 0;        ///< The p99 in the last line about slow clients.
   std::vector<StoryLine> news_;  ///< The lines of one sample, until they are sorted by time.
   std::int64_t lost_ = 0;
   std::size_t unseen_ = 0;

@@ -127,6 +127,13 @@ StoryLine line_of(const FaultGroup& group, LineCode code, WallTime at,
   return line;
 }
 
+std::string delay_of(const FaultGroup& group) {
+  const auto& delay = group.front()->delay;
+  const bool is_shared =
+      std::ranges::all_of(group, [&](const FaultView* fault) { return fault->delay == delay; });
+  return delay && is_shared ? report::with_commas(delay->count()) + " ms" : "";
+}
+
 std::string table_words(const std::vector<std::string>& tables, std::int64_t number) {
   constexpr std::int64_t kNamedMax = 2;
   return number <= kNamedMax ? listed(tables) : report::count(number, "table", "tables");

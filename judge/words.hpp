@@ -55,6 +55,9 @@ using FaultGroup = std::vector<const FaultView*>;
   return {at, code, tone, std::move(text), {}, {}, count};
 }
 
+/// Returns the delay that all of the faults add, such as "100 ms", or an empty string.
+[[nodiscard]] std::string delay_of(const FaultGroup& group);
+
 /// Names up to two tables ("bank.accounts and bank.cards"), or counts more ("11 tables"). Returns
 /// an empty string if there is no table to name.
 [[nodiscard]] std::string table_words(const std::vector<std::string>& tables, std::int64_t number);

@@ -60,6 +60,30 @@ std::string summary(const ClusterSnapshot& state) {
          (state.cluster.simulated ? "; simulated cluster" : "");
 }
 
+/// Returns the line on the rebuilding of replicas, or an empty string if no node stays down.
+std::string rebuild_text(const ClusterSnapshot& state) {
+  const auto& rebuild = state.judgement.rebuild;
+  const auto& counts = state.healing.replacement;
+  if (!rebuild || !counts || !rebuild->stays_down || rebuild->stage == RebuildStage::unknown)
+    return "";
+  std::vector<std::string> parts;
+  if (rebuild->dead_at > state.at)
+    parts.push_back("declared dead in " + duration_text(*rebuild->dead_at - state.at));
+  if (rebuild->stage != RebuildStage::waiting) {
+    parts.push_back(report::with_commas(counts->rebuilt) + " of " +
+                    report::count(counts->total, "copy", "copies") + " rebuilt");
+  } else if (!rebuild->dead_at) {
+    parts.emplace_back("declared dead after 5 minutes by default");
+  }
+  if (counts->done_at > state.at)
+    parts.push_back("about " + duration_text(*counts->done_at - state.at) + " left");
+  if (!rebuild->outlook.empty()) parts.push_back(printable(rebuild->outlook));
+  std::string text;
+  for (const auto& part : parts)
+    text += (text.empty() ? node_names(rebuild->nodes) + ": " : "; ") + part;
+  return text + "\n";
+}
+
 /// Live is not caught up.
 std::string status_word(const NodeStatus& status) {
   const bool serves = status.code == NodeCode::live || status.code == NodeCode::back;
@@ -177,9 +201,10 @@ std::string status_text(const ClusterSnapshot& state, Paint paint) {
   if (const auto failing = failing_text(state.judgement, true); !failing.empty()) {
     text += paint(Tone::bad, failing) + "\n";
   }
-  text += summary(state) + "\n" + nodes_text(state, paint) + faults_text(state, paint) +
-          maintenance_text(state, paint) + delayed_stops_text(state, paint) +
-          reservations_text(state, paint) + old_sources(state, paint);
+  text += summary(state) + "\n" + rebuild_text(state) + nodes_text(state, paint) +
+          faults_text(state, paint) + maintenance_text(state, paint) +
+          delayed_stops_text(state, paint) + reservations_text(state, paint) +
+          old_sources(state, paint);
   const auto& incident = state.judgement.incident;
   return incident ? text + "\n" + incident_text(*incident, paint) : text;
 }

@@ -197,6 +197,7 @@ std::string promise_text(const Expectation& expectation) {
   const auto within = " within " + duration(std::chrono::seconds{most});
   if (name == "clients_back_within_s") return "Clients are back" + within;
   if (name == "healed_within_s") return "The cluster heals" + within;
+  if (name == "rebuilt_within_s") return "The copies are rebuilt" + within;
   if (name == "ranges_without_quorum") {
     return most == 0 ? "Every range keeps its quorum"
                      : "At most " + count(most, "range loses", "ranges lose") + " quorum";

@@ -72,6 +72,15 @@ inline constexpr Metric kCatalogue[] = {
     {"faultline_healing_done_timestamp_seconds", Kind::gauge, "",
      "Forecast of when all ranges will have all their replicas, in seconds since the epoch; absent "
      "when there is none."},
+    {"faultline_rebuild", Kind::states, "state",
+     "How far the replicas of nodes that are down have been rebuilt; 1 for the stage that holds. "
+     "Absent while no such node is down."},
+    {"faultline_rebuild_replicas", Kind::gauge, "state",
+     "The replicas of nodes that are down: rebuilt, expected, or blocked because they have no free "
+     "node or no quorum. Absent while no such node is down."},
+    {"faultline_rebuild_dead_timestamp_seconds", Kind::gauge, "node_id",
+     "When a node that is down is, or was, declared dead, in seconds since the epoch; absent when "
+     "unknown."},
     {"faultline_node_info", Kind::info, "node_id,address,sql_address,locality,version",
      "A node as it describes itself; always 1.", "gossip"},
     {"faultline_node_liveness", Kind::states, "node_id,state",

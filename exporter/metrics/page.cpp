@@ -155,6 +155,23 @@ void add_cluster(Page& page, const ClusterSnapshot& snapshot) {
   }
 }
 
+void add_rebuild(Page& page, const ClusterSnapshot& snapshot) {
+  const auto& counts = snapshot.healing.replacement;
+  const auto& rebuild = snapshot.judgement.rebuild;
+  if (!counts || !rebuild) return;
+  page.add_states("faultline_rebuild", {}, rebuild->stage);
+  if (rebuild->stage == RebuildStage::returned || rebuild->stage == RebuildStage::unknown) return;
+  page.add("faultline_rebuild_replicas", {{"state", "rebuilt"}}, counts->rebuilt);
+  page.add("faultline_rebuild_replicas", {{"state", "expected"}}, counts->to_come());
+  page.add("faultline_rebuild_replicas", {{"state", "blocked"}},
+           counts->total - counts->rebuilt - counts->to_come());
+  for (const auto& node : counts->lost) {
+    if (!node.dead_at || node.back_at) continue;
+    page.add("faultline_rebuild_dead_timestamp_seconds", node_label(node.node_id),
+             seconds(*node.dead_at));
+  }
+}
+
 void add_survival(Page& page, const std::vector<DatabaseSurvival>& databases) {
   constexpr std::size_t kDatabasesMax = 200;
   const auto gauge = [](AdviceAnswer answer) {
@@ -274,6 +291,7 @@ std::vector<MetricFamily> cluster_families(const ClusterSnapshot* snapshot,
   page.add("faultline_snapshot_timestamp_seconds", {}, seconds(snapshot->at));
   add_sources(page, *snapshot, now);
   add_cluster(page, *snapshot);
+  add_rebuild(page, *snapshot);
   add_survival(page, survival);
   for (const auto& node : snapshot->nodes) {
     add_node(page, node, now);

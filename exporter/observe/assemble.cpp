@@ -177,7 +177,8 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Op
 //  6 load       What clients do and experience. client_load.cpp
 //  7 outage     Which tables are unavailable, now and when faults have ended. outage.cpp
 //               How many there are. impact_basis.cpp
-//  8 healing    When all ranges will have all replicas again. healing.cpp
+//  8 healing    How many replicas of the nodes that are down were rebuilt. replacement.cpp
+//               When all ranges will have all replicas again. healing.cpp
 
 Assembled assemble(const Readings& readings, const Memory& before, const Seeds& seeds, WallTime now,
                    milliseconds catch_up_limit) {
@@ -204,13 +205,20 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   snapshot.cluster.contents = contents.contents;
   snapshot.outage = outage_of(snapshot, basis);
   snapshot.outlook = outlook_of(snapshot, basis);
-  auto plan = plan_healing(snapshot, basis, inventory.time_until_store_dead);
+  auto replacement = follow_replacement(before.replacement, snapshot, basis, readings);
+  basis.rebuilt_on = replacement.rebuilt_on;
+  basis.time_until_store_dead = snapshot.cluster.time_until_store_dead;
+  auto plan = with_copies_made(plan_healing(snapshot, basis, inventory.time_until_store_dead()),
+                               replacement.ahead);
+  if (snapshot.ranges_underreplicated) *snapshot.ranges_underreplicated -= plan.copied_by_gauges;
   auto pace = follow_pace(before.pace, plan, basis, now);
-  snapshot.healing =
-      with_catch_up(forecast_healing(snapshot, std::move(plan), pace), opinions.catch_up);
+  snapshot.healing = with_catch_up(forecast_healing(snapshot, plan, pace), opinions.catch_up);
+  if (auto counts = replacement_of(replacement, snapshot))
+    snapshot.healing.replacement = with_pace(std::move(*counts), plan, pace, now);
   return {std::move(snapshot),
           {before.previous, std::move(inventory), std::move(nodes.kept), std::move(opinions.kept),
-           std::move(load), std::move(pace), std::move(caught_up.kept), std::move(contents)},
+           std::move(load), std::move(pace), std::move(caught_up.kept), std::move(contents),
+           std::move(replacement)},
           std::move(basis),
           opinions.descriptors_wanted};
 }
@@ -235,6 +243,10 @@ Memory after_clock_step(Memory memory, milliseconds step) {
   shift(opinions.native_more_since);
   shift(opinions.early_loss.since);
   for (auto& [id, store] : opinions.lost_stores) store.since += step;
+  for (auto& [id, node] : memory.replacement.lost) {
+    node.down_since += step;
+    shift(node.back_at);
+  }
   if (!memory.previous) return memory;
   auto previous = std::make_shared<ClusterSnapshot>(*memory.previous);
   previous->verdict.since += step;

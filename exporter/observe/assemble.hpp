@@ -8,6 +8,7 @@
 #include "exporter/observe/inventory.hpp"
 #include "exporter/observe/nodes.hpp"
 #include "exporter/observe/opinions.hpp"
+#include "exporter/observe/replacement.hpp"
 
 namespace faultline::observe {
 
@@ -21,6 +22,7 @@ struct Memory {
   CopyPace pace = {};
   CatchUpMemory catch_up = {};
   CountedContents contents = {};
+  ReplacementMemory replacement = {};
 };
 
 struct Assembled {

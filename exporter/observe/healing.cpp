@@ -11,6 +11,7 @@
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/diff.hpp"
+#include "exporter/observe/free_nodes.hpp"
 #include "judge/node_status.hpp"
 
 namespace faultline::observe {
@@ -26,6 +27,8 @@ constexpr milliseconds kBeginsBefore = timings::kRecordHoldsMax;
 constexpr milliseconds kPerRangeAndNode{2'000};
 /// Without progress for so long, the ranges left have no place to go.
 constexpr milliseconds kStalledAfter{90'000};
+/// A rate counts as measured when the copying has been followed for this long.
+constexpr milliseconds kMeasuredAfter{4'000};
 
 /// A node that is not up, and when that changes; empty: not by itself, or unknown.
 struct Vacancy {
@@ -71,7 +74,7 @@ void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, 
   const auto& groups = basis.placement->groups;
   const Seating seating{groups, basis.stores};
   const auto up = seating.attendance(up_nodes(basis));
-  const auto takes = seating.attendance(std::set<NodeId>{plan.takers.begin(), plan.takers.end()});
+  const FreeNodes free_nodes{basis, seating, {plan.takers.begin(), plan.takers.end()}};
   std::vector<Remedied*> remedied_in(groups.size());
   std::vector<Vacancy> absences;
   for (std::size_t i = 0; i < groups.size(); ++i) {
@@ -82,7 +85,10 @@ void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, 
       if (up[slot] == 0) absences.push_back(node ? absent[*node] : Vacancy{});
     }
     if (absences.empty()) continue;
-    const bool is_room = std::ssize(plan.takers) - voters_up(group, takes) >= std::ssize(absences);
+    // A non-voter can be promoted in place of a voter.
+    const auto promoted = std::ranges::count_if(
+        group.others, [&](sources::Slot slot) { return !group.moving && up[slot] != 0; });
+    const bool is_room = free_nodes.count(group) + promoted >= std::ssize(absences);
     const auto [remedy, at] = remedy_of(absences, has_quorum(group, up), is_room);
     auto& remedied = *(remedied_in[i] = &plan.remedies[remedy]);
     remedied.ranges += group.ranges;
@@ -126,6 +132,28 @@ const Remedied* copied_now(const HealingPlan& plan, WallTime now) {
   const auto copied = plan.remedies.find(Remedy::copy);
   const bool any = copied != plan.remedies.end() && has_begun(copied->second, now);
   return any ? &copied->second : nullptr;
+}
+
+/// Returns when the ranges of `copied` will have their new replicas.
+WallTime copies_done_at(const Remedied& copied, const HealingPlan& plan, const CopyPace& pace,
+                        WallTime now) {
+  const auto nodes = static_cast<std::int64_t>(std::max<std::size_t>(1, plan.takers.size()));
+  const auto per_range =
+      pace.per_range.value_or(std::max(kPerRangeAndNode, plan.snapshot_takes) / nodes);
+  const auto from = has_begun(copied, now) ? pace.moved_at : *copied.at - kBeginsBefore;
+  return std::max(from + copied.ranges * per_range, now + per_range);
+}
+
+/// Notes that only `left` ranges were still to be copied at `at`.
+void note_move(CopyPace& pace, std::int64_t left, WallTime at) {
+  pace.left = left;
+  pace.moved_at = at;
+  if (!pace.first_move) pace.first_move = {at, left};
+  pace.is_measured = at - pace.first_move->first >= kMeasuredAfter;
+  const auto [since, before] =
+      pace.is_measured ? *pace.first_move : std::pair{pace.began_at, pace.began_with};
+  pace.per_range =
+      std::max((at - since) / std::max<std::int64_t>(1, before - left), milliseconds{1});
 }
 
 /// "3:10", "1:02:10".
@@ -225,14 +253,11 @@ HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& bas
   HealingPlan plan;
   if (basis.placement == nullptr || snapshot.ranges_underreplicated == 0) return plan;
   const auto up = up_nodes(basis);
+  const auto takers = nodes_that_take_replicas(basis);
+  plan.takers.assign(takers.begin(), takers.end());
   std::map<NodeId, Vacancy> absent;
   for (const auto& node : snapshot.nodes) {
-    const auto state = node.liveness.state;
-    const bool leaves = state == Liveness::draining || state == Liveness::decommissioning;
-    if (up.contains(node.id)) {
-      if (!leaves) plan.takers.push_back(node.id);
-      continue;
-    }
+    if (up.contains(node.id)) continue;
     auto& absence = absent[node.id];
     absence.back_at = return_of(snapshot, node.id);
     if (node.liveness.expires_at) {
@@ -244,23 +269,27 @@ HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& bas
   return plan;
 }
 
+HealingPlan with_copies_made(HealingPlan plan, std::int64_t copies) {
+  const auto copied = plan.remedies.find(Remedy::copy);
+  if (copied == plan.remedies.end()) return plan;
+  plan.copied_by_gauges = std::min(copies, copied->second.ranges - 1);
+  copied->second.ranges -= plan.copied_by_gauges;
+  return plan;
+}
+
 CopyPace follow_pace(CopyPace pace, const HealingPlan& plan, const ImpactBasis& basis,
                      WallTime now) {
   const auto* copied = copied_now(plan, now);
   const auto left = copied == nullptr ? 0 : copied->ranges;
   if (left > pace.left) {
     pace = {basis.placement, left, left, now, now, pace.per_range};
+  } else if (left < pace.left && plan.copied_by_gauges > 0) {
+    note_move(pace, left, now);
   } else if (left < pace.left && basis.placement != pace.placement.lock()) {
-    const auto read_at = basis.placement_read_at.value_or(now);
-    pace.left = left;
-    pace.moved_at = read_at;
-    pace.per_range =
-        std::max((read_at - pace.began_at) / (pace.began_with - left), milliseconds{1});
+    note_move(pace, left, basis.placement_read_at.value_or(now));
     pace.placement = basis.placement;
   } else if (left < pace.left) {
-    pace.left = left;  // A node has returned.
-    pace.began_with = left;
-    pace.began_at = pace.moved_at = now;
+    pace = {pace.placement, left, left, now, now, pace.per_range};  // A node has returned.
   }
   pace.read_at = basis.placement_read_at.value_or(now);
   return pace;
@@ -268,6 +297,19 @@ CopyPace follow_pace(CopyPace pace, const HealingPlan& plan, const ImpactBasis& 
 
 bool is_copying(const CopyPace& pace) {
   return pace.left > 0 && pace.read_at - pace.moved_at < kStalledAfter;
+}
+
+Replacement with_pace(Replacement counts, const HealingPlan& plan, const CopyPace& pace,
+                      WallTime now) {
+  const auto* copied = copied_now(plan, now);
+  if (copied == nullptr || counts.to_come() == 0) return counts;
+  if (!is_copying(pace)) {
+    counts.not_taken = counts.to_come();
+  } else if (pace.is_measured) {
+    counts.done_at =
+        std::chrono::ceil<std::chrono::seconds>(copies_done_at(*copied, plan, pace, now));
+  }
+  return counts;
 }
 
 Healing with_catch_up(Healing healing, const CatchUp& catch_up) {
@@ -309,13 +351,7 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
   std::optional<WallTime> done_at;
   for (const auto& [remedy, remedied] : plan.remedies) {
     auto at = remedied.at;
-    if (remedy == Remedy::copy) {
-      const auto nodes = static_cast<std::int64_t>(std::max<std::size_t>(1, plan.takers.size()));
-      const auto per_range =
-          pace.per_range.value_or(std::max(kPerRangeAndNode, plan.snapshot_takes) / nodes);
-      const auto from = copies ? pace.moved_at : *at - kBeginsBefore;
-      at = std::max(from + remedied.ranges * per_range, now + per_range);
-    }
+    if (remedy == Remedy::copy) at = copies_done_at(remedied, plan, pace, now);
     done_at = std::max(done_at, at);
   }
   if (has(Remedy::no_room) || has(Remedy::not_taken) || has(Remedy::no_quorum)) {

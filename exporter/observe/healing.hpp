@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
@@ -35,13 +36,18 @@ struct Remedied {
 
 struct HealingPlan {
   std::map<Remedy, Remedied> remedies;
-  std::vector<NodeId> takers;      ///< Nodes that new replicas may go to.
-  milliseconds snapshot_takes{0};  ///< Of a range of average size.
+  std::vector<NodeId> takers;         ///< Nodes that new replicas may go to.
+  milliseconds snapshot_takes{0};     ///< Of a range of average size.
+  std::int64_t copied_by_gauges = 0;  ///< The ranges that `with_copies_made` has taken off.
 };
 /// Which range gets its missing replicas how. A node returns by itself only if a fault stopped it.
 /// Pure.
 [[nodiscard]] HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& basis,
                                        milliseconds time_until_store_dead);
+
+/// Takes off the ranges that the nodes' gauges show to be copied since the descriptors were read.
+/// One range stays, because only the descriptors can show that none is left. Pure.
+[[nodiscard]] HealingPlan with_copies_made(HealingPlan plan, std::int64_t copies);
 
 /// The pace at which new replicas are made, seen from one read of the descriptors to the next.
 struct CopyPace {
@@ -52,6 +58,9 @@ struct CopyPace {
   WallTime moved_at;                           ///< When `left` last became less.
   std::optional<milliseconds> per_range = {};  ///< As last seen; kept for the next time.
   WallTime read_at = {};                       ///< When the descriptors were last read.
+  /// When `left` first became less, and its value then. Copying may begin later than `began_at`.
+  std::optional<std::pair<WallTime, std::int64_t>> first_move = {};
+  bool is_measured = false;  ///< `per_range` was measured between two moves of this copying.
 };
 /// One run later. Pure.
 [[nodiscard]] CopyPace follow_pace(CopyPace pace, const HealingPlan& plan, const ImpactBasis& basis,
@@ -64,6 +73,11 @@ struct CopyPace {
 /// complete but for that. Pure.
 [[nodiscard]] Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan,
                                        const CopyPace& pace);
+
+/// Adds what follows from the pace: the forecast once a rate was measured, or that the cluster does
+/// not take the free nodes. Pure.
+[[nodiscard]] Replacement with_pace(Replacement counts, const HealingPlan& plan,
+                                    const CopyPace& pace, WallTime now);
 
 /// Not healed while a node has to catch up. Pure.
 [[nodiscard]] Healing with_catch_up(Healing healing, const CatchUp& catch_up);

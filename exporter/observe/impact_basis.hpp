@@ -97,6 +97,9 @@ struct DoubtedFollowers {
   WallTime returned_at = {};  ///< The last return of any node.
 };
 
+/// Holds some nodes for each range id.
+using NodesByRange = std::map<std::int64_t, std::vector<NodeId>>;
+
 /// Holds the observer's latest view of the cluster, from which all safety answers are computed. It
 /// is immutable and shared between threads.
 struct ImpactBasis {
@@ -118,6 +121,9 @@ struct ImpactBasis {
   ReadingTimes looks = {};
   DoubtedFollowers followers = {};
   std::string reservations_unknown = {};  ///< If not empty: why the reservations are unknown.
+  std::optional<milliseconds> time_until_store_dead = {};  ///< Empty: the setting was not read.
+  /// The replicas that were made in place of a node that is still down. It may be null.
+  std::shared_ptr<const NodesByRange> rebuilt_on = {};
 
   /// Returns whether a question needs the nodes' pages to be read again.
   [[nodiscard]] bool lacks_pages(SteadyTime asked) const {

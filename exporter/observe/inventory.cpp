@@ -270,15 +270,15 @@ Inventory take_inventory(Inventory known, const Readings& readings, WallTime now
     }
   }
   if (const auto* status = last_good(readings.kv_status)) {
-    known.time_until_store_dead =
-        status->time_until_store_dead.value_or(known.time_until_store_dead);
+    if (status->time_until_store_dead)
+      known.cluster.time_until_store_dead = status->time_until_store_dead;
     known.time_after_store_suspect =
         status->time_after_store_suspect.value_or(known.time_after_store_suspect);
   }
   // Last, because a question has it read again.
   if (const auto* placement = last_good(readings.placement)) {
-    known.time_until_store_dead =
-        placement->time_until_store_dead.value_or(known.time_until_store_dead);
+    if (placement->time_until_store_dead)
+      known.cluster.time_until_store_dead = placement->time_until_store_dead;
   }
   return known;
 }

@@ -54,9 +54,13 @@ struct Inventory {
   std::set<NodeId> nodes;
   bool named = false;  ///< Gossip has listed the nodes; until then the seeds stand for them.
   Directory directory;
-  ClusterInfo cluster;                                            ///< Without the counts of nodes.
-  milliseconds time_until_store_dead = timings::kStoreDeadAfter;  ///< Until it is read.
-  milliseconds time_after_store_suspect = timings::kStoreSuspectFor;  ///< The same.
+  ClusterInfo cluster;  ///< Without the counts of nodes.
+  milliseconds time_after_store_suspect = timings::kStoreSuspectFor;  ///< Until it is read.
+
+  /// Returns the cluster's setting, or CockroachDB's default until that is read.
+  [[nodiscard]] milliseconds time_until_store_dead() const {
+    return cluster.time_until_store_dead.value_or(timings::kStoreDeadAfter);
+  }
 };
 [[nodiscard]] Inventory take_inventory(Inventory known, const Readings& readings, WallTime now);
 

@@ -141,7 +141,7 @@ NodeLiveness with_times(NodeLiveness liveness, const NodeView* before, WallTime 
 void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& report,
                    const Contact& contact, const std::vector<Witness>& witnesses,
                    const Inventory& inventory, const Readings& readings, WallTime now) {
-  auto liveness = judge_liveness(node.id, witnesses, report, inventory.time_until_store_dead);
+  auto liveness = judge_liveness(node.id, witnesses, report, inventory.time_until_store_dead());
   node.is_live = is_live_of(node.id, witnesses);
   if (is_wrongly_lost(liveness, report, witnesses, readings)) {
     liveness = as_live(std::move(liveness));

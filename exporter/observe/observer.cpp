@@ -7,6 +7,7 @@
 #include "common/cluster/fields.hpp"
 #include "exporter/observe/connectivity.hpp"
 #include "exporter/observe/log_events.hpp"
+#include "exporter/observe/ranges.hpp"
 #include "judge/node_status.hpp"
 
 namespace faultline::observe {
@@ -87,7 +88,29 @@ SteadyTime Observer::step() {
     next_publish_ = now + leeway + (at_rest(snapshot, fast) ? kPublishAtRest : kPublishEvery);
     publish(std::move(snapshot), std::move(events));
   }
-  return next_publish_;
+  return copying ? std::min(next_publish_, follow_copies(readings)) : next_publish_;
+}
+
+/// Has the descriptors read every second while somebody watches replicas being copied in a cluster
+/// whose ranges are listed. These reads take a fifth of one session's time at most, and stop after
+/// a read that failed. Returns when the next one is due.
+SteadyTime Observer::follow_copies(const Readings& readings) {
+  constexpr milliseconds kEvery{1'000};
+  constexpr int kTimesTheRead = 5;
+  const auto& placement = readings.placement;
+  if (!wiring_.is_watched || !wiring_.is_watched() || !placement || !placement->health.ok ||
+      placement->part->groups.ranges() > kRangesListed) {
+    return SteadyTime::max();
+  }
+  const auto pause = std::max(kEvery, kTimesTheRead * time_taken(placement->health));
+  const auto now = clock_.steady();
+  const auto due = std::max(placement->health.began, copies_asked_at_) + pause;
+  if (now < due) return due;
+  // The read that was asked for last has not ended yet.
+  if (placement->health.began < copies_asked_at_) return now + kEvery;
+  copies_asked_at_ = now;
+  for (auto* poller : wiring_.of_replicas) poller->hurry();
+  return now + pause;
 }
 
 /// The time. If the clock was set since the last look, the age of no reading is known. The sources

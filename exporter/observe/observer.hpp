@@ -37,6 +37,7 @@ class Observer {
     std::function<std::vector<Reservation>(const ImpactBasis&)> follow_reservations = {};
     milliseconds catch_up_limit{0};   ///< As in ClusterConfig.
     poll::Pace* of_status = nullptr;  ///< Also fast while only a newer status can end a doubt.
+    std::function<bool()> is_watched = {};  ///< Says whether somebody follows the cluster now.
   };
 
   /// References outlive this. `boot` names this run of the exporter; `news` wakes the thread when
@@ -72,6 +73,7 @@ class Observer {
   void publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> events);
   [[nodiscard]] std::vector<ClusterEvent> read_log(const Readings& readings,
                                                    const ClusterSnapshot& snapshot);
+  [[nodiscard]] SteadyTime follow_copies(const Readings& readings);
   [[nodiscard]] bool unsettled(const ClusterSnapshot& snapshot) const;
   [[nodiscard]] static bool is_calm(const ClusterSnapshot& snapshot, bool fast);
   [[nodiscard]] static bool at_rest(const ClusterSnapshot& snapshot, bool fast);
@@ -89,6 +91,7 @@ class Observer {
   std::int64_t seq_ = 0;
   std::int64_t last_event_id_ = 0;
   SteadyTime next_publish_;
+  SteadyTime copies_asked_at_;  ///< When `follow_copies` last had the descriptors read.
   std::optional<WallTime> last_event_at_;
   ContainerEvents container_events_;
   NodeHistories last_known_;

@@ -94,8 +94,15 @@ class Listing {
     const auto& table = entry_of(range.table);
     const auto holder = leaseholder_of(range.id);
     const auto voters = with_nodes_of(group.voters);
-    return {range.id, table.name,      with_nodes_of(group.others, voters),
-            holder,   state_of(group), voters};
+    return {
+        range.id, table.name,          with_nodes_of(group.others, voters), holder, state_of(group),
+        voters,   rebuilt_on(range.id)};
+  }
+
+  [[nodiscard]] std::optional<std::vector<NodeId>> rebuilt_on(std::int64_t range) const {
+    if (basis_.rebuilt_on == nullptr) return std::nullopt;
+    const auto nodes = basis_.rebuilt_on->find(range);
+    return nodes == basis_.rebuilt_on->end() ? std::nullopt : std::optional{nodes->second};
   }
 
   /// A lease of a node that is not up is worth nothing: another node has it, or soon will.
@@ -165,7 +172,7 @@ bool same_ranges(const ImpactBasis& a, const ImpactBasis& b) {
   };
   return a.placement == b.placement && a.placement_on == b.placement_on &&
          a.liveness_known == b.liveness_known && a.departed == b.departed &&
-         a.lost_early == b.lost_early && a.stores == b.stores &&
+         a.lost_early == b.lost_early && a.stores == b.stores && a.rebuilt_on == b.rebuilt_on &&
          std::equal(a.nodes.begin(), a.nodes.end(), b.nodes.begin(), b.nodes.end(), same_node);
 }
 

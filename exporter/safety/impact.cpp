@@ -8,6 +8,7 @@
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
 #include "exporter/safety/conditions.hpp"
+#include "exporter/safety/rebuild_forecast.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::questions {
@@ -430,7 +431,7 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   if (basis.placement == nullptr) {
     answer.reason = doubt(basis, true, now);
     answer.sentence = sentence_of(answer);
-    return with_answer(std::move(answer), basis, question);
+    return with_answer(with_rebuild_forecast(std::move(answer), basis), basis, question);
   }
   if (basis.placement_read_at) {
     answer.placement_age = std::max(milliseconds{0}, now - *basis.placement_read_at);
@@ -453,6 +454,7 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
         }).can_lose_nodes;
   }
   answer.sentence = sentence_of(answer);
+  answer = with_rebuild_forecast(std::move(answer), basis);
   return with_age_of_descriptors(with_answer(std::move(answer), basis, question));
 }
 

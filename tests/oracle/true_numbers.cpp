@@ -135,6 +135,7 @@ void TrueNumbers::count_all() {
 void TrueNumbers::count(const Voters& ranges, const std::vector<Stores>& up) {
   std::set<model::RangeNumber> lost;
   std::int64_t incomplete = 0;
+  std::int64_t lost_copies = 0;
   std::int64_t at_risk = 0;
   std::int64_t spare_least = std::numeric_limits<std::int64_t>::max();
   std::vector<std::int64_t> lost_with(up.size() + 1);
@@ -152,6 +153,7 @@ void TrueNumbers::count(const Voters& ranges, const std::vector<Stores>& up) {
     const std::int64_t spare = std::ssize(voting) - (std::ssize(stores) / 2) - 1;
     spare_least = std::min(spare_least, spare);
     incomplete += voting.size() < stores.size() ? 1 : 0;
+    lost_copies += std::ssize(stores) - std::ssize(voting);
     if (spare < 0) lost.insert(id);
     if (spare != 0) continue;
     ++at_risk;
@@ -168,6 +170,7 @@ void TrueNumbers::count(const Voters& ranges, const std::vector<Stores>& up) {
       note_if_lost({"ledger", kProbeTable, kFirstProbeRange, kFirstProbeRange + kProbeRanges - 1});
   counted_[Quantity::nodes_up].insert(std::ssize(up));
   counted_[Quantity::without_quorum].insert(std::ssize(lost));
+  counted_[Quantity::lost_copies].insert(lost_copies);
   for (const auto count : {tables, tables + (has_probe && lacks_names_ ? 1 : 0)}) {
     counted_[Quantity::tables_lost].insert(count);
     counted_[Quantity::tables_lost_unnamed].insert(count - kNamedInHeadline);
@@ -212,6 +215,15 @@ std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t sa
     case Quantity::suspected: return {most(Quantity::without_quorum) > 0 ? 1 : 0};
     case Quantity::may_stall: return from_to(1, std::ssize(stage.world().ranges()));
     case Quantity::step: return {1};
+    // The descriptors can also name non-voters, which the simulated nodes do not hold.
+    case Quantity::lost_copies: {
+      auto copies = most(quantity);
+      for (const auto& [id, range] : stage.world().ranges())
+        copies += std::ssize(stage.world().non_voters(range));
+      return from_to(1, copies);
+    }
+    case Quantity::writes: return from_to(1, std::ssize(stage.table().writes()));
+    case Quantity::no_writes_lost: return {0};
     case Quantity::nodes_up_least:
       return from_to(0, *values_of(Quantity::nodes_up, said, stage).rbegin());
     case Quantity::nodes_in_doubt: return from_to(1, ids_max);

@@ -191,7 +191,7 @@ TEST_F(Copying, IsForecastFromItsOwnSpeed) {
   EXPECT_EQ(look(15, dead_at + seconds{35}, dead_at + seconds{30}).done_at, dead_at + seconds{120});
   snapshot.ranges_underreplicated = 0;
   EXPECT_EQ(look(0, dead_at + seconds{100}, dead_at + seconds{100}).state, HealingState::healed);
-  EXPECT_EQ(pace.per_range, seconds{5}) << "kept for the next time";
+  EXPECT_EQ(pace.per_range, milliseconds{70'000 / 15}) << "kept for the next time";
 }
 
 TEST_F(Copying, ThatDoesNotGoOnIsBlockedByAZoneConfiguration) {

@@ -73,6 +73,40 @@ TEST_F(ObserverTest, PublishesAtOnceThenOnChangeThenOnceASecond) {
   EXPECT_EQ(board.latest()->seq, 3);
 }
 
+/// Returns how often the descriptors are asked for in 10 s while a dead node's ranges are copied.
+int reads_while_copying(int ranges, bool is_watched) {
+  test::ToyCluster cluster{5, ranges};
+  const ToyClock clock{cluster};
+  sources::Roster roster{{"127.0.0.1:26257"}, {}};
+  SnapshotBoard board;
+  FakePace descriptors;
+  poll::Wakeup news;
+  Observer::Wiring wiring{[&] { return cluster.readings; }, {}, {}, {&descriptors}};
+  wiring.is_watched = [=] { return is_watched; };
+  Observer observer{"b-1",  cluster.seeds, wiring, news,
+                    roster, board,         clock,  std::make_shared<spdlog::logger>("test")};
+  cluster.poll();
+  observer.step();
+  cluster.set(2, test::ToyCluster::State::killed);
+  cluster.advance(seconds{310});
+  SteadyTime read_at;
+  for (int step = 0; step < 50; ++step) {
+    cluster.advance(milliseconds{200});
+    cluster.poll();
+    if (auto& placement = cluster.readings.placement) placement->health.began = read_at;
+    const int before = descriptors.hurried;
+    observer.step();
+    if (descriptors.hurried > before) read_at = clock.steady();
+  }
+  return descriptors.hurried;
+}
+
+TEST(ObserverOfCopies, ReadsTheDescriptorsEverySecondOnlyForAWatchedSmallCluster) {
+  EXPECT_EQ(reads_while_copying(50, true), 10);
+  EXPECT_EQ(reads_while_copying(50, false), 0);
+  EXPECT_EQ(reads_while_copying(2'001, true), 0);
+}
+
 TEST_F(ObserverTest, ADelayedPodIsPublishedAtOnceAndIsOneEvent) {
   const auto events = [&] {
     return observer.event_counts().at(static_cast<std::size_t>(EventKind::delayed_stop));

@@ -1,0 +1,51 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+
+#include "common/cluster/snapshot.hpp"
+#include "exporter/observe/impact_basis.hpp"
+#include "exporter/observe/readings.hpp"
+
+namespace faultline::observe {
+
+/// Holds what has been counted since nodes that held replicas went down. It is empty otherwise.
+struct ReplacementMemory {
+  /// The lost nodes. Their `left` is by the range descriptors alone.
+  std::map<NodeId, LostNode> lost;
+  std::map<NodeId, std::int64_t> gained;
+  std::shared_ptr<const sources::PlacementPart> counted;  ///< The descriptors that were counted.
+  /// The replicas that were added to a range whose lost replica has not been removed yet.
+  NodesByRange arriving;
+  std::shared_ptr<const NodesByRange> rebuilt_on;  ///< As in ImpactBasis.
+
+  /// In a large cluster: each node's count of replicas before the copying began.
+  std::map<NodeId, std::int64_t> replicas_before;
+  /// In a large cluster: how many more replicas are rebuilt by the gauges than by `counted`.
+  std::int64_t ahead = 0;
+
+  Replacement places;       ///< The result of `find_places`, which visits every range.
+  std::set<NodeId> up;      ///< The nodes that were up when `places` was computed.
+  std::set<NodeId> takers;  ///< The nodes that took replicas then.
+};
+
+/// Returns `memory` one run of the observer later. `snapshot` has its nodes and ranges.
+///
+/// Up to `kRangesListed` ranges, a replica counts as rebuilt when newer descriptors show a new
+/// replica of its range in its place. In a larger cluster the nodes' gauges count the progress
+/// between two reads of the descriptors. A node that goes down when nothing is left to copy begins
+/// a new count. Pure.
+[[nodiscard]] ReplacementMemory follow_replacement(ReplacementMemory memory,
+                                                   const ClusterSnapshot& snapshot,
+                                                   const ImpactBasis& basis,
+                                                   const Readings& readings);
+
+/// Returns the counts for the snapshot, without what follows from the pace of the copying. Returns
+/// nothing if no node is lost, or if the descriptors are of no use now. Pure.
+[[nodiscard]] std::optional<Replacement> replacement_of(const ReplacementMemory& memory,
+                                                        const ClusterSnapshot& snapshot);
+
+}  // namespace faultline::observe

@@ -1,0 +1,53 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "common/cluster/snapshot.hpp"
+
+namespace faultline::judge {
+
+/// Holds what one snapshot shows of a rebuilding: its counts, and what the judge makes of them.
+struct RebuildSample {
+  Replacement counts;
+  Rebuild rebuild;
+  std::set<NodeId> dead;  ///< Those of the lost nodes that the cluster has declared dead.
+  WallTime began_at;      ///< When the first of the lost nodes went down.
+};
+
+/// Decides how far the replicas of nodes that are down have been rebuilt. The judge owns it.
+class Rebuilds {
+ public:
+  /// Judges the next snapshot, whose nodes have their status. `is_partitioned` says whether the
+  /// nodes form sides. Returns nothing while no node that held replicas is down.
+  [[nodiscard]] std::optional<RebuildSample> next(const ClusterSnapshot& snapshot,
+                                                  bool is_partitioned);
+
+ private:
+  /// Holds what is remembered of one count, from the loss of a node on.
+  struct Progress {
+    std::string boot;
+    WallTime began_at;
+    std::optional<LedgerCounts> ledger_before = {};
+    std::optional<WallTime> copying_since = {};
+    std::optional<WallTime> done_at = {};  ///< When the last replica with a place was rebuilt.
+    std::optional<LedgerCounts> ledger_when_done = {};
+    std::string evidence = {};
+  };
+
+  void follow(const RebuildSample& sample, const ClusterSnapshot& snapshot);
+  [[nodiscard]] std::string outlook_of(const RebuildSample& sample) const;
+
+  std::optional<Progress> progress_;
+};
+
+/// Returns "1 copy" or "53 copies".
+[[nodiscard]] std::string copies(std::int64_t number);
+
+/// Says in full sentences which replicas cannot be rebuilt and what would help, or returns an empty
+/// string if all can. `down` names the nodes if they are down already, and is otherwise empty.
+[[nodiscard]] std::string advice_on_places(const Replacement& counts, const std::string& down);
+
+}  // namespace faultline::judge
