@@ -12,7 +12,8 @@ configure_file(http/openapi.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp @ONLY
 
 faultline_library(chaosd_runtime
   SOURCES
-    runtime/chaos_clock.cpp runtime/hosts.cpp runtime/limits.cpp runtime/net_rules.cpp runtime/node_command.cpp runtime/ownership_marks.cpp
+    runtime/chaos_clock.cpp runtime/engine_disk.cpp runtime/hosts.cpp runtime/limits.cpp runtime/net_rules.cpp
+    runtime/node_command.cpp runtime/ownership_marks.cpp
   LINKS faultline_common)
 
 # Requests to a Docker Engine, which `faultline up` makes as well.

@@ -143,9 +143,27 @@ Result<HoldReport> DockerHolds::hold(const HoldOrder& asked, Deadline deadline) 
   }
   if (!id) return id.error();
   fault_point("hold:created");
+  if (auto ready = start_standby(*name, order, deadline); !ready) return ready.error();
   if (auto started = start(*id, deadline); !started) return started.error();
   fault_point("hold:started");
   return await_report(*id, 0, deadline);
+}
+
+Status DockerHolds::start_standby(const std::string& holder_name, const HoldOrder& order,
+                                  Deadline deadline) {
+  const auto* const throttle = std::get_if<DiskThrottle>(&order.what);
+  if (throttle == nullptr || throttle->shared_with == DiskUser::nobody) return kDone;
+  const Lines command{"standby", "--deadline-ms=" + std::to_string(order.deadline.count()),
+                      "--throttle=" + to_text(*throttle)};
+  const HolderSpec spec{image_, command, labels(), "none", "DAC_OVERRIDE", {}, order.cgroup};
+  const auto id = create_anew(holder_name + "-standby", spec, deadline);
+  if (!id) return id.error();
+  if (auto started = start(*id, deadline); !started) return started;
+  const auto said = await_log(
+      *id, [](const std::string& /*line*/) { return true; }, deadline);
+  if (!said) return said.error();
+  if (said->back() == "done") return kDone;
+  return Error{ErrorCode::upstream, "the helper said: " + said->back().substr(0, 200)};
 }
 
 Result<HoldReport> DockerHolds::ask(const FaultId& fault, const NetRules* rules,

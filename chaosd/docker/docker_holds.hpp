@@ -95,6 +95,10 @@ class DockerHolds final : public Holds {
   /// Runs a helper that answers one question.
   [[nodiscard]] Result<Lines> run(const std::string& name, const HolderSpec& spec,
                                   Deadline deadline);
+  /// Starts the second helper that limits on a shared disk need, and waits until it is ready. It
+  /// ends by itself with the holder. Does nothing for other orders.
+  [[nodiscard]] Status start_standby(const std::string& holder_name, const HoldOrder& order,
+                                     Deadline deadline);
   /// Asks a helper to end. Whether it reported that it has removed everything.
   [[nodiscard]] bool end(const std::string& id, Deadline deadline);
   [[nodiscard]] Status clean_up(const Hold& hold, Deadline deadline);

@@ -53,10 +53,10 @@ std::vector<FaultSupport> support_by(const Runtime& runtime, const MissingAbilit
   return all;
 }
 
-Result<Manifests> Fault::rehearse(Runtime& runtime, const FaultOrder& order,
-                                  Deadline deadline) const {
+Result<std::optional<HoldWhat>> Fault::rehearse(Runtime& runtime, const FaultOrder& order,
+                                                Deadline deadline) const {
   const auto saved = save(runtime, order, deadline);
-  return saved ? Result{Manifests{}} : saved.error();
+  return saved ? Result{std::optional<HoldWhat>{}} : saved.error();
 }
 
 std::string Fault::awaited(const TargetInfo& target, const FaultOrder& /*order*/,

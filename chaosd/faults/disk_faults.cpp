@@ -1,5 +1,6 @@
 // Faults of the disk that a target's store is on.
 #include "chaosd/faults/held_fault.hpp"
+#include "chaosd/runtime/engine_disk.hpp"
 
 namespace faultline::chaos {
 
@@ -90,6 +91,7 @@ Result<std::string> DiskThrottleFault::save(Runtime& runtime, const FaultOrder& 
     return Error{ErrorCode::conflict,
                  "its container already has limits as low as these on that disk; use lower values"};
   }
+  if (auto possible = check_undo_is_possible(throttle); !possible) return possible.error();
   return to_text(throttle);
 }
 

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -69,9 +70,9 @@ class Fault {
   /// Whether it is possible on a machine that lacks these abilities.
   [[nodiscard]] virtual FaultSupport support(const MissingAbilities& missing) const;
   /// For a plan: does all that save() and apply() do before they change anything, and so fails as
-  /// they would. Returns what another engine would be asked to create.
-  virtual Result<Manifests> rehearse(Runtime& runtime, const FaultOrder& order,
-                                     Deadline deadline) const;
+  /// they would. Returns what a helper or another engine would be asked to hold, if anything.
+  virtual Result<std::optional<HoldWhat>> rehearse(Runtime& runtime, const FaultOrder& order,
+                                                   Deadline deadline) const;
   /// What undo() must know of the state before; written to the journal before apply().
   virtual Result<std::string> save(Runtime& /*runtime*/, const FaultOrder& /*order*/,
                                    Deadline /*deadline*/) const {

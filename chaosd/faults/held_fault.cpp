@@ -20,8 +20,8 @@ Result<HoldOrder> HeldFault::hold_order(Runtime& runtime, const FaultOrder& orde
                          " is on no volume, but on the Engine's own disk; give it a volume"};
 }
 
-Result<Manifests> HeldFault::rehearse(Runtime& runtime, const FaultOrder& order,
-                                      Deadline deadline) const {
+Result<std::optional<HoldWhat>> HeldFault::rehearse(Runtime& runtime, const FaultOrder& order,
+                                                    Deadline deadline) const {
   const auto saved = save(runtime, order, deadline);
   if (!saved) return saved.error();
   FaultOrder later = order;
@@ -29,8 +29,7 @@ Result<Manifests> HeldFault::rehearse(Runtime& runtime, const FaultOrder& order,
   const auto held = hold_order(runtime, later, what(runtime, later, deadline), deadline);
   const auto possible = held ? runtime.holds()->check(*held, deadline) : held.error();
   if (!possible) return possible.error();
-  const auto* const manifests = std::get_if<Manifests>(&held->what);
-  return manifests != nullptr ? *manifests : Manifests{};
+  return std::optional{held->what};
 }
 
 Status HeldFault::apply(Runtime& runtime, const FaultOrder& order, Deadline deadline) const {

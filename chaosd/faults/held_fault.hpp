@@ -16,8 +16,8 @@ class HeldFault : public Fault {
     traits.leaves_marks = true;
     traits.needs_mark = place == HoldPlace::network || place == HoldPlace::limits;
   }
-  Result<Manifests> rehearse(Runtime& runtime, const FaultOrder& order,
-                             Deadline deadline) const override;
+  Result<std::optional<HoldWhat>> rehearse(Runtime& runtime, const FaultOrder& order,
+                                           Deadline deadline) const override;
   Status apply(Runtime& runtime, const FaultOrder& order, Deadline deadline) const final;
   /// By the kernel's own counters.
   [[nodiscard]] Result<Proof> prove(Runtime& runtime, const FaultOrder& order,

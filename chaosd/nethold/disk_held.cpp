@@ -113,16 +113,16 @@ class DiskHeld final : public Held {
   [[nodiscard]] Status spare_others() const {
     if (const auto ours = chaos::device_of(places_.volume); !ours) return ours.error();
     const auto needed = needed_by_undo(places_);
-    const bool apart = needed.empty();
+    const bool apart = needed == chaos::DiskUser::nobody;
     const bool alone = apart && is_whole(places_.volume, places_.mounts);
     if (alone || leave_mb_ >= chaos::kSharedDiskFloorMb) return kDone;
-    return Error{ErrorCode::conflict,
-                 std::string{"its volume is "} +
-                     (apart ? "a folder of a disk, which others may use as well; mount a disk of "
-                              "its own there as a whole"
-                            : "on the disk of " + needed + "; give the store its own disk") +
-                     ", or set leave_mb to " + std::to_string(chaos::kSharedDiskFloorMb) +
-                     " or more"};
+    return Error{
+        ErrorCode::conflict,
+        std::string{"its volume is "} +
+            (apart ? "a folder of a disk, which others may use as well; mount a disk of "
+                     "its own there as a whole"
+                   : "on the disk of " + data_of(needed) + "; give the store its own disk") +
+            ", or set leave_mb to " + std::to_string(chaos::kSharedDiskFloorMb) + " or more"};
   }
 
   /// Free bytes beyond those that stay.

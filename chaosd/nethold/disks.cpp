@@ -57,7 +57,7 @@ Result<std::string> disk_of_store(const Places& places) {
                "the device " + *number + " that its store is on has no queue of its own"};
 }
 
-std::string needed_by_undo(const Places& places, const std::string& disk) {
+chaos::DiskUser needed_by_undo(const Places& places, const std::string& disk) {
   const auto store = chaos::device_of(places.volume);
   const auto is_shared = [&](const std::string& device) {
     const fs::path all = places.devices;
@@ -66,8 +66,9 @@ std::string needed_by_undo(const Places& places, const std::string& disk) {
   };
   const auto engines = chaos::device_of(places.shared);
   if (!engines || is_shared(*engines) || share_their_room(places.volume, places.layers))
-    return "the Engine's data";
-  return !places.journal.empty() && is_shared(places.journal) ? "chaosd's journal" : "";
+    return chaos::DiskUser::engine;
+  return !places.journal.empty() && is_shared(places.journal) ? chaos::DiskUser::journal
+                                                              : chaos::DiskUser::nobody;
 }
 
 }  // namespace faultline::nethold

@@ -11,8 +11,8 @@ namespace faultline::nethold {
 /// for a partition. Fails with `unsupported` if the store is on no block device.
 [[nodiscard]] Result<std::string> disk_of_store(const Places& places);
 
-/// Returns what an undo needs on the store's file system, such as "the Engine's data", or "" if it
-/// needs nothing there. If `disk` is given, every other file system on that disk counts too.
-[[nodiscard]] std::string needed_by_undo(const Places& places, const std::string& disk = {});
+/// Returns which part that an undo needs has its data on the store's file system. If `disk` is
+/// given, every other file system on that disk counts too.
+[[nodiscard]] chaos::DiskUser needed_by_undo(const Places& places, const std::string& disk = {});
 
 }  // namespace faultline::nethold

@@ -20,7 +20,8 @@ constexpr milliseconds kReadableFor = 10s;
 constexpr const char* kStopped = "because it was stopped";
 constexpr milliseconds kLookEvery = 200ms;  // For tend(), and in case the machine has slept.
 
-/// The signal that came, or 0 when none came in time.
+}  // namespace
+
 int await_signal(milliseconds patience) {
   sigset_t set;
   sigemptyset(&set);
@@ -29,8 +30,6 @@ int await_signal(milliseconds patience) {
   const int signal = sigtimedwait(&set, nullptr, &time);
   return signal > 0 ? signal : 0;
 }
-
-}  // namespace
 
 void say(const std::string& line) {
   std::puts(line.c_str());

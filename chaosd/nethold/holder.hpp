@@ -80,7 +80,7 @@ struct Places {
 /// a process in the target's cgroup, before and after.
 [[nodiscard]] std::unique_ptr<Held> hold_limits(chaos::DiskThrottle throttle, Places places = {});
 /// The disk of the target's store, and its present limits there, as `before` and as `ours`.
-/// `unsupported` if the store is on no disk of its own.
+/// `unsupported` if the store is on no block device.
 [[nodiscard]] Result<chaos::DiskThrottle> look_at_disk(const Places& places = {});
 /// Restores the limits before, where ours are still set. Also success if there is no cgroup.
 [[nodiscard]] Status put_back(const chaos::DiskThrottle& throttle, const Places& places = {});
@@ -129,6 +129,8 @@ class Holder {
 [[nodiscard]] Status write_rules(const chaos::NetRules& rules, const std::string& inbox = "/inbox");
 [[nodiscard]] Result<chaos::NetRules> read_rules(const std::string& inbox = "/inbox");
 
+/// Returns the signal that came, of the four that a Holder knows, or 0 if none came in time.
+[[nodiscard]] int await_signal(std::chrono::milliseconds patience);
 void say(const std::string& line);
 /// The Engine removes a helper's container, with its log, as soon as it ends. So it waits for
 /// chaosd to read the last line: until a signal, or for 10 s. Returns at once outside a

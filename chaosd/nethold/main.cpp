@@ -10,6 +10,7 @@
 #include "chaosd/nethold/io_cgroup.hpp"
 #include "chaosd/nethold/nft_table.hpp"
 #include "chaosd/nethold/shaper.hpp"
+#include "chaosd/nethold/standby.hpp"
 #include "chaosd/runtime/chaos_clock.hpp"
 #include "chaosd/runtime/node_command.hpp"
 #include "chaosd/runtime/text.hpp"
@@ -37,6 +38,7 @@ constexpr const char* kUsage =
     "  clients --rules=…   prints whether that fault of SQL clients would be possible\n"
     "  places --pid=N --container=ID    prints the cgroup of a node, and its stores' mounts\n"
     "  throttle --fault=ID --deadline-ms=N --lease-ms=N --throttle=DEVICE,BEFORE,OURS\n"
+    "  standby --deadline-ms=N --throttle=…    lifts those limits if their helper is killed\n"
     "  clean --fault=ID [--throttle=…]    removes what a killed helper left\n"
     "  probe               prints what this kernel supports\n";
 
@@ -86,6 +88,21 @@ int hold(const std::string& mode, Options& options) {
   Holder holder{milliseconds{deadline}, milliseconds{lease}};
   auto held = read_held(mode, options);
   return held ? holder.run(std::move(held).value()) : complain(held.error());
+}
+
+/// Says "done" as soon as it is ready, because chaosd starts the holder only then.
+int stand_by(Options& options) {
+  const auto throttle = chaos::read_throttle(options["throttle"]);
+  auto standby = throttle ? Standby::create(*throttle, Places{}.cgroup) : throttle.error();
+  if (!standby) {
+    const int code = complain(standby.error());
+    stay_readable();
+    return code;
+  }
+  say("done");
+  const milliseconds deadline{chaos::whole_number(options["deadline-ms"]).value_or(0)};
+  const auto lifted = standby.value().run(deadline);
+  return lifted ? 0 : complain(lifted.error());
 }
 
 /// Beside the holder, which is process 1 of this container.
@@ -184,6 +201,7 @@ int main(int argc, char** argv) {
     options.emplace(argument.substr(2, equals - 2), argument.substr(equals + 1));
   }
   if (mode == "hold" || mode == "fill" || mode == "throttle") return hold(mode, options);
+  if (mode == "standby") return stand_by(options);
   if (mode == "replace") return replace(options);
   if (mode == "look") {
     look(options);

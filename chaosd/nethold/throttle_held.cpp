@@ -5,6 +5,7 @@
 #include "chaosd/nethold/disks.hpp"
 #include "chaosd/nethold/holder.hpp"
 #include "chaosd/nethold/io_trial.hpp"
+#include "chaosd/nethold/standby.hpp"
 
 namespace faultline::nethold {
 
@@ -42,6 +43,7 @@ class ThrottleHeld final : public Held {
   [[nodiscard]] Status install() override {
     const auto cgroup = IoCgroup::open(places_.cgroup);
     if (!cgroup) return cgroup.error();
+    if (auto met_standby = meet_standby(); !met_standby) return met_standby;
     auto trial = IoTrial::create(places_.volume);
     if (!trial) return trial.error();
     trial_ = std::move(trial).value();
@@ -57,7 +59,14 @@ class ThrottleHeld final : public Held {
     if (auto back = put_back(throttle_, places_); !back) return back;
     if (trial_) (void)trial_->ended(kLetOut);
     trial_.reset();
+    presence_.reset();
     return kDone;
+  }
+
+  /// Fails if the limits need a standby and it is gone.
+  [[nodiscard]] Status tend() override {
+    if (!presence_ || presence_->sees_other()) return kDone;
+    return Error{ErrorCode::upstream, "the helper that stood by to lift the limits is gone"};
   }
 
   /// How many limits are lowered.
@@ -88,6 +97,14 @@ class ThrottleHeld final : public Held {
     std::int64_t allowed = 0;  ///< So often, and a little more.
     bool gets_on = false;      ///< Without the limits it is done more often than that.
   };
+
+  [[nodiscard]] Status meet_standby() {
+    if (throttle_.shared_with == chaos::DiskUser::nobody) return kDone;
+    auto presence = Presence::create(places_.cgroup, Presence::Role::holder);
+    if (!presence) return presence.error();
+    presence_ = std::move(presence).value();
+    return tend();
+  }
 
   /// Our limit; 0 if it is none of ours.
   [[nodiscard]] std::int64_t lowered(IoLimit which) const {
@@ -161,7 +178,8 @@ class ThrottleHeld final : public Held {
 
   const chaos::DiskThrottle throttle_;
   const Places places_;
-  std::unique_ptr<IoTrial> trial_;  ///< Its file is closed only when the limits are gone.
+  std::unique_ptr<IoTrial> trial_;    ///< Its file is closed only when the limits are gone.
+  std::optional<Presence> presence_;  ///< Only on a disk that an undo needs.
   std::vector<Way> ways_;
   std::int64_t shown_ = 0;
 };
@@ -175,13 +193,11 @@ std::unique_ptr<Held> hold_limits(chaos::DiskThrottle throttle, Places places) {
 Result<chaos::DiskThrottle> look_at_disk(const Places& places) {
   const auto device = disk_of_store(places);
   if (!device) return device.error();
-  if (const auto needed = needed_by_undo(places, *device); !needed.empty())
-    return chaos::could_block_undo(needed);
   const auto cgroup = IoCgroup::open(places.cgroup);
   if (!cgroup) return cgroup.error();
   const auto limits = cgroup->read(*device);
   if (!limits) return limits.error();
-  return chaos::DiskThrottle{*device, *limits, *limits};
+  return chaos::DiskThrottle{*device, *limits, *limits, needed_by_undo(places, *device)};
 }
 
 Status put_back(const chaos::DiskThrottle& throttle, const Places& places) {

@@ -1,7 +1,8 @@
 #include "chaosd/planning/rehearsal.hpp"
 
-#include <utility>
+#include <variant>
 
+#include "chaosd/runtime/engine_disk.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::chaos {
@@ -37,14 +38,19 @@ Status weigh_ending(const TargetInfo& target, std::vector<api::PlannedRisk>& ris
   return kDone;
 }
 
-/// Adds what a fault of the disk does to the machine. The helper checks whether the Engine or the
-/// journal is on that disk, as only it can see that.
+/// Adds what a fault of the disk does to its other users. A full or stalled disk needs consent for
+/// that. A slow disk limits only the node, so the others wait only if they sync the whole disk.
 Status weigh_disk(const TargetInfo& target, const FaultRow& row, Rehearsal& found) {
   const auto disk = target.stores ? target.stores->front().disk : StoreDisk::not_touched;
-  const bool fills = row.share == Share::disk;
-  if (!fills && disk == StoreDisk::of_system) return could_block_undo("the machine's system");
+  const bool stalls = row.effect == NodeEffect::stalls;
+  if (stalls && disk == StoreDisk::of_system) return stall_could_block_undo("the machine's system");
   const std::string its_disk = "the disk of " + target.name;
-  const std::string harm = fills ? ", which would be as full" : ", which may have to wait too";
+  const auto waits = "`sync` and a shutdown of the machine would wait for " + its_disk;
+  if (!stalls && row.share == Share::io) {
+    if (disk != StoreDisk::not_touched) found.caveats.push_back(waits);
+    return kDone;
+  }
+  const std::string harm = stalls ? ", which may have to wait too" : ", which would be as full";
   if (!target.on_disk.empty()) {
     found.risks.push_back(
         {api::Risk::other_containers,
@@ -56,13 +62,16 @@ Status weigh_disk(const TargetInfo& target, const FaultRow& row, Rehearsal& foun
     found.risks.push_back(
         {api::Risk::machine, {}, its_disk + " also holds other folders of its machine" + harm});
   }
-  const auto waits = "`sync` and a shutdown of the machine would wait for " + its_disk;
-  if (row.effect == NodeEffect::stalls) {
-    found.risks.push_back({api::Risk::machine, {}, waits + " until the fault ends"});
-  } else if (!fills) {
-    found.caveats.push_back(waits);
-  }
+  if (stalls) found.risks.push_back({api::Risk::machine, {}, waits + " until the fault ends"});
   return kDone;
+}
+
+/// Adds what only the order for the helper shows, such as whether the Engine is on a limited disk.
+void weigh_held(const HoldWhat& held, const std::string& target_name, Rehearsal& found) {
+  if (const auto* const manifests = std::get_if<Manifests>(&held)) found.manifests = *manifests;
+  const auto* const throttle = std::get_if<DiskThrottle>(&held);
+  const std::string harm = throttle != nullptr ? harm_to_engine(*throttle) : "";
+  if (!harm.empty()) found.risks.push_back({api::Risk::machine, {}, target_name + " " + harm});
 }
 
 /// Refuses a network that others use too. For a pod, the fault checks its peers as well.
@@ -104,7 +113,7 @@ std::vector<std::string> network_caveats(const TargetInfo& target, FaultKind kin
 }
 
 Result<Rehearsal> rehearse_on(Runtime& runtime, FaultKind kind, const FaultOrder& order,
-                              Deadline deadline) {
+                              const std::string& target_name, Deadline deadline) {
   const FaultRow& row = row_of(kind);
   const bool in_network = row.family == FaultFamily::network || row.family == FaultFamily::clients;
   Rehearsal found;
@@ -116,9 +125,9 @@ Result<Rehearsal> rehearse_on(Runtime& runtime, FaultKind kind, const FaultOrder
     if (!possible) return possible.error();
     if (in_network) found.caveats = network_caveats(*target, kind, order.params);
   }
-  auto manifests = runtime.fault(kind).rehearse(runtime, order, deadline);
-  if (!manifests) return manifests.error();
-  found.manifests = std::move(manifests).value();
+  const auto held = runtime.fault(kind).rehearse(runtime, order, deadline);
+  if (!held) return held.error();
+  if (const auto& what = *held) weigh_held(*what, target_name, found);
   return found;
 }
 
@@ -127,7 +136,8 @@ Result<Rehearsal> rehearse_on(Runtime& runtime, FaultKind kind, const FaultOrder
 Result<Rehearsal> rehearse(FaultKind kind, const FaultOrder& order, const std::string& target_name,
                            Deadline deadline) {
   const auto runtime = order.hosts->of(order.target_id, deadline);
-  auto found = runtime ? rehearse_on(**runtime, kind, order, deadline) : runtime.error();
+  auto found =
+      runtime ? rehearse_on(**runtime, kind, order, target_name, deadline) : runtime.error();
   if (found) return found;
   Error error = found.error();
   const bool lasts = error.code == ErrorCode::unsupported || error.code == ErrorCode::conflict;

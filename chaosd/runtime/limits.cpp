@@ -11,6 +11,15 @@
 
 namespace faultline::chaos {
 
+namespace {
+
+const char* suffix_of(DiskUser user) {
+  if (user == DiskUser::nobody) return "";
+  return user == DiskUser::engine ? ",engine" : ",journal";
+}
+
+}  // namespace
+
 std::string to_text(const Limits& limits) {
   return joined<5>({limits.cpu_period_us, limits.cpu_quota_us, limits.nano_cpus, limits.memory,
                     limits.memory_swap});
@@ -25,17 +34,25 @@ Result<Limits> read_limits(const std::string& text) {
   return Error{ErrorCode::malformed, "\"" + text + "\" cannot be read as limits"};
 }
 
+std::string data_of(DiskUser user) {
+  return user == DiskUser::engine ? "the Engine's data" : "chaosd's journal";
+}
+
 std::string to_text(const DiskThrottle& throttle) {
   return throttle.device + "," + joined(throttle.before.per_second) + "," +
-         joined(throttle.ours.per_second);
+         joined(throttle.ours.per_second) + suffix_of(throttle.shared_with);
 }
 
 Result<DiskThrottle> read_throttle(std::string_view text) {
   const auto parts = split(text, ',');
-  if (parts.size() == 3 && read_numbers<2>(parts[0], ':')) {
+  auto user = DiskUser::nobody;
+  for (const auto one : {DiskUser::engine, DiskUser::journal}) {
+    if (text.ends_with(suffix_of(one))) user = one;
+  }
+  if (parts.size() == (user == DiskUser::nobody ? 3U : 4U) && read_numbers<2>(parts[0], ':')) {
     const auto before = read_numbers<kIoLimits.size()>(parts[1]);
     const auto ours = read_numbers<kIoLimits.size()>(parts[2]);
-    if (before && ours) return DiskThrottle{std::string{parts[0]}, {*before}, {*ours}};
+    if (before && ours) return DiskThrottle{std::string{parts[0]}, {*before}, {*ours}, user};
   }
   return Error{ErrorCode::malformed,
                "\"" + std::string{text} + "\" cannot be read as limits of a disk"};
@@ -46,13 +63,6 @@ Result<std::string> device_of(const std::string& path) {
   if (::stat(path.c_str(), &found) != 0)
     return Error{ErrorCode::upstream, path + " cannot be read: " + std::strerror(errno)};
   return std::to_string(major(found.st_dev)) + ":" + std::to_string(minor(found.st_dev));
-}
-
-Error could_block_undo(const std::string& what) {
-  return {ErrorCode::unsupported,
-          "its store shares a disk with " + what +
-              ", so the fault could hang the machine and block its own undo; give the store a disk "
-              "of its own, such as a file that you format with mkfs.ext4 and mount with -o loop"};
 }
 
 }  // namespace faultline::chaos

@@ -61,9 +61,6 @@ inline constexpr std::int64_t kSharedDiskFloorMb = 10 * 1024;
 
 /// Returns the number of the device that a path is on, such as "8:1".
 [[nodiscard]] Result<std::string> device_of(const std::string& path);
-/// Returns the refusal to limit a disk that also holds `what`. The Engine syncs its whole file
-/// system for each new container, so it could not start the helper that lifts the limits.
-[[nodiscard]] Error could_block_undo(const std::string& what);
 
 enum class IoLimit : std::uint8_t { read_bytes, write_bytes, read_ops, write_ops };
 inline constexpr std::array kIoLimits{IoLimit::read_bytes, IoLimit::write_bytes, IoLimit::read_ops,
@@ -83,15 +80,22 @@ struct IoLimits {
 /// The lowest limit: cgroup v2 refuses 0 and 1.
 inline constexpr std::int64_t kLeastIo = 2;
 
+/// Says which part that an undo needs keeps its data on the disk of a store.
+enum class DiskUser : std::uint8_t { nobody, engine, journal };
+/// Returns "the Engine's data" or "chaosd's journal".
+[[nodiscard]] std::string data_of(DiskUser user);
+
 /// Lower limits of a target on one disk, and those before.
 struct DiskThrottle {
   std::string device;  ///< "8:0", the whole disk.
   IoLimits before;
   IoLimits ours;
+  DiskUser shared_with = DiskUser::nobody;
   bool operator==(const DiskThrottle&) const = default;
 };
 
-/// As one word for the journal, labels and arguments, and back: "8:0,0/0/0/0,0/2/0/0".
+/// As one word for the journal, labels and arguments, and back: "8:0,0/0/0/0,0/2/0/0". On a shared
+/// disk, ",engine" or ",journal" follows.
 [[nodiscard]] std::string to_text(const DiskThrottle& throttle);
 [[nodiscard]] Result<DiskThrottle> read_throttle(std::string_view text);
 

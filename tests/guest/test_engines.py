@@ -23,9 +23,10 @@ def test_a_disk_that_an_undo_needs_is_refused(disks):
     with contextlib.closing(UsersBench(ENGINE, disks["xfs"])) as bench:
         for name, volume in (("system", "/data"), ("journal", f"{disks['xfs']}:/data")):
             target = bench.container(name, "-v", volume)
-            for kind, more in (("disk.stall", {}), ("disk.slow", {"iops": 10})):
-                refusal = bench.plan(kind, target, **more).json["detail"]
-                assert f"'s {name}, so" in refusal and "a disk of its own" in refusal
+            refusal = bench.plan("disk.stall", target).json["detail"]
+            assert f"'s {name}, so" in refusal and "a disk of its own" in refusal
+            assert "use iops of 4 or more" in bench.plan("disk.slow", target, iops=2).json["detail"]
+            assert "iops of 256 or more would avoid" in bench.plan("disk.slow", target, iops=10).text
 
 
 @pytest.mark.parametrize("option", ["--privileged", "--security-opt=apparmor=unconfined"])

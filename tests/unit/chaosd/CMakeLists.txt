@@ -28,6 +28,6 @@ faultline_test(unit_chaosd_runtime LABEL unit
     docker/docker_marks_test.cpp docker/docker_runtime_test.cpp docker/docker_stream_test.cpp docker/docker_tls_test.cpp
     docker/holder_json_test.cpp docker/host_gate_test.cpp docker/node_description_test.cpp kubernetes/kubernetes_login_test.cpp
     kubernetes/kubernetes_pods_test.cpp nethold/disk_held_test.cpp nethold/io_trial_test.cpp nethold/nethold_test.cpp
-    nethold/sockets_test.cpp nethold/throttle_held_test.cpp process/process_entry_test.cpp process/process_file_test.cpp process/process_runtime_test.cpp
+    nethold/sockets_test.cpp nethold/standby_test.cpp nethold/throttle_held_test.cpp process/process_entry_test.cpp process/process_file_test.cpp process/process_runtime_test.cpp
     process/process_unknown_test.cpp runtime/disk_throttle_test.cpp
   LINKS faultline_chaosd chaosd_nethold chaosd_fault_points_none)

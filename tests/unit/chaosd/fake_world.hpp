@@ -81,7 +81,8 @@ struct FakeWorld {
   std::map<std::string, Mark> marks;     ///< By fault id.
   std::map<std::string, Limits> limits;  ///< By target id; none: unlimited.
   Machine machine{4, std::int64_t{16} << 30};
-  std::map<std::string, IoLimits> io;         ///< The same of its disk, gone with its run.
+  std::map<std::string, IoLimits> io;  ///< The same of its disk, gone with its run.
+  DiskUser disk_shared_with = DiskUser::nobody;
   MissingAbilities missing;                   ///< What the probe answers.
   std::map<std::string, TargetInfo> targets;  ///< By id.
   std::vector<std::string> calls;             ///< Acting ones: "stop id-n1", in order.
@@ -264,7 +265,7 @@ class FakeRuntime final : public Runtime,
     if (!world_.targets.contains(id)) return gone(id);
     const auto found = world_.io.find(id);
     const IoLimits now = found == world_.io.end() ? IoLimits{} : found->second;
-    return DiskThrottle{"8:0", now, now};
+    return DiskThrottle{"8:0", now, now, world_.disk_shared_with};
   }
   Result<std::vector<std::string>> addresses(bool only_ours, Deadline) override {
     count_down();

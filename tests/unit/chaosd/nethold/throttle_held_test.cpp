@@ -14,6 +14,7 @@ namespace faultline::nethold {
 namespace {
 
 namespace fs = std::filesystem;
+using chaos::DiskUser;
 using chaos::IoLimit;
 using chaos::IoLimits;
 using ::testing::HasSubstr;
@@ -111,7 +112,7 @@ TEST_F(StoreDisk, IsTheWholeOneOfAPartition) {
   EXPECT_EQ(*found, (chaos::DiskThrottle{"8:0", {{0, 500, 0, 0}}, {{0, 500, 0, 0}}}));
 }
 
-TEST_F(StoreDisk, ThatAnUndoNeedsIsRefused) {
+TEST_F(StoreDisk, ThatAnUndoNeedsIsRecognized) {
   device("sda", "8:0");
   fs::create_directories(sys / "sda/queue");
   for (const std::string name : {"sda/sda1", "sda/sda2"}) {
@@ -126,11 +127,11 @@ TEST_F(StoreDisk, ThatAnUndoNeedsIsRefused) {
   const auto with_journal = [&](const std::string& journal) {
     return disk({.shared = "/proc", .layers = "/proc", .journal = journal});
   };
-  EXPECT_TRUE(with_journal("999:1"));
-  EXPECT_THAT(with_journal(number).error().message, HasSubstr("chaosd's journal"));
-  EXPECT_THAT(with_journal("999:0").error().message, HasSubstr("chaosd's journal"));
-  EXPECT_THAT(disk({.shared = sys, .layers = "/proc"}).error().message, HasSubstr("Engine's"));
-  EXPECT_THAT(disk({.shared = "/proc", .layers = sys}).error().message, HasSubstr("-o loop"));
+  EXPECT_EQ(with_journal("999:1")->shared_with, DiskUser::nobody);
+  EXPECT_EQ(with_journal(number)->shared_with, DiskUser::journal);
+  EXPECT_EQ(with_journal("999:0")->shared_with, DiskUser::journal);
+  EXPECT_EQ(disk({.shared = sys, .layers = "/proc"})->shared_with, DiskUser::engine);
+  EXPECT_EQ(disk({.shared = "/proc", .layers = sys})->shared_with, DiskUser::engine);
 }
 
 TEST_F(StoreDisk, WithoutAQueueOrWithoutADeviceIsRefusedWithTheReason) {

@@ -110,11 +110,68 @@ TEST_F(Rehearsals, HarmToTheMachineNeedsConsent) {
   EXPECT_THAT(risks_of(FaultKind::disk_stall, Risk::machine), HasSubstr("`sync`"));
   EXPECT_EQ(risks_of(FaultKind::disk_fill, Risk::machine), "");
   disk = StoreDisk::shared;
-  EXPECT_THAT(risks_of(FaultKind::disk_slow, Risk::machine), HasSubstr("other folders"));
+  EXPECT_THAT(risks_of(FaultKind::disk_stall, Risk::machine), HasSubstr("other folders"));
   disk = StoreDisk::of_system;
   EXPECT_THAT(risks_of(FaultKind::disk_fill, Risk::machine), HasSubstr("as full"));
-  const auto limits_io = [](const FaultRow& row) { return row.share == Share::io; };
-  expect_refused_where(limits_io, ErrorCode::unsupported, "give the store a disk of its own");
+  const auto stalls = [](const FaultRow& row) {
+    return row.effect == NodeEffect::stalls && row.share == Share::io;
+  };
+  expect_refused_where(stalls, ErrorCode::unsupported, "give the store a disk of its own");
+}
+
+/// The store of n1 is on one of Docker's default volumes.
+class DefaultVolume : public Rehearsals {
+ protected:
+  DefaultVolume() {
+    world.at("n1").stores->front().disk = StoreDisk::of_system;
+    world.at("n1").on_disk = {"n2", "n3"};
+    world.disk_shared_with = DiskUser::engine;
+  }
+  FaultRequest slow(decltype(ParamRequest::numbers) limits) {
+    auto request = request_for(FaultKind::disk_slow, "n1");
+    request.params.numbers = std::move(limits);
+    return request;
+  }
+  /// Returns what the plan asks consent for, apart from what it cannot tell about the ranges.
+  std::string consent_for(const FaultRequest& request) {
+    const auto planned = plan(request);
+    if (!planned) return "refused: " + planned.error().message;
+    std::string text;
+    for (const auto& risk : planned->risks) {
+      if (risk.kind != Risk::unknown_impact && risk.needs_acceptance) text += risk.sentence;
+    }
+    return text;
+  }
+};
+
+TEST_F(DefaultVolume, LimitsThatCannotHoldUpTheEngineNeedNoConsent) {
+  EXPECT_EQ(consent_for(slow({{"read_kb_s", 8}})), "");
+  EXPECT_EQ(consent_for(slow({{"write_kb_s", 4096}, {"iops", 256}})), "");
+  world.io["id-n1"] = {{0, 8192, 0, 0}};
+  EXPECT_EQ(consent_for(slow({{"read_kb_s", 8}})), "") << "its own limit is not of our making";
+}
+
+TEST_F(DefaultVolume, LowerLimitsNeedConsentAndThePlanNamesThoseThatDoNot) {
+  EXPECT_THAT(consent_for(slow({{"write_kb_s", 4095}})),
+              HasSubstr("4096 or more would avoid that"));
+  EXPECT_EQ(consent_for(slow({{"write_kb_s", 64}, {"iops", 4}})),
+            "n1 shares a disk with the Engine's data, so starting or removing any container may "
+            "have to wait for its writes until the fault ends; write_kb_s of 4096 or more and "
+            "iops of 256 or more would avoid that");
+}
+
+TEST_F(DefaultVolume, LimitsThatCouldBlockTheirUndoAreRefusedWithTheLimitThatWouldDo) {
+  const auto code = ErrorCode::unsupported;
+  expect_refused(slow({{"write_kb_s", 63}, {"iops", 4}}), code, "use write_kb_s of 64 or more, or");
+  expect_refused(slow({{"iops", 3}}), code, "use iops of 4 or more, or");
+  world.at("n1").stores->front().disk = StoreDisk::shared;
+  expect_refused(request_for(FaultKind::disk_stall, "n1"), code,
+                 "use disk.slow with write_kb_s of 64");
+}
+
+TEST_F(DefaultVolume, EveryLimitIsAllowedIfTheEngineIsOnAnotherDisk) {
+  world.disk_shared_with = DiskUser::nobody;
+  EXPECT_EQ(consent_for(slow({{"write_kb_s", 8}, {"iops", 2}})), "");
 }
 
 TEST_F(Rehearsals, ClientsThatAFaultCannotReachAreNamed) {

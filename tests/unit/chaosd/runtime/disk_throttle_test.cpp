@@ -12,6 +12,14 @@ TEST(DiskThrottle, IsOneWordAndReadAsItWasWritten) {
   EXPECT_EQ(*read_throttle(to_text(throttle)), throttle);
 }
 
+TEST(DiskThrottle, KeepsWhoSharesTheDisk) {
+  for (const auto user : {DiskUser::engine, DiskUser::journal}) {
+    const DiskThrottle throttle{"8:0", {}, {{0, 65536, 0, 0}}, user};
+    EXPECT_EQ(*read_throttle(to_text(throttle)), throttle);
+  }
+  EXPECT_FALSE(read_throttle("8:0,1/2/3/4,engine"));
+}
+
 TEST(DiskThrottle, WhatCouldNotHaveBeenWrittenIsRefused) {
   for (const char* text :
        {"", "8:0", "8:0,1/2/3/4", "8:0,1/2/3,1/2/3/4", "8:0,1/2/3/4/5,1/2/3/4", "8,1/2/3/4,1/2/3/4",
