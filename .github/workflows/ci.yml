@@ -33,9 +33,10 @@ jobs:
     container:
       image: debian:bookworm
       options: --privileged --init
-    env:
-      # Not the runner's Engine, whose containers are outside of this one: the tests start their own.
-      DOCKER_HOST: unix:///run/none.sock
+      # Not the runner's Engine, whose containers are outside of this one: the tests start their own. In the `env` of a job or a step,
+      # the variable would also reach the runner's own `docker exec`, and no step could start (tests/tools/test_workflow.py).
+      env:
+        DOCKER_HOST: unix:///run/none.sock
     steps:
       # First, because without Git the next step does not create a repository.
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make zstd
@@ -75,16 +76,31 @@ jobs:
           name: ${{ matrix.tier }}-logs
           path: build/test-logs
 
-  # The same Docker tests on a current Engine with Compose v2. Debian 12 has Engine 20.10 and docker-compose 1.29.
+  # The same Docker tests on Engine 29 with Compose v5, and a first `docker compose up`, which builds the images from source.
+  # Debian 12 has Engine 20.10 and docker-compose 1.29.
   current-docker:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: tools/in_debian sh -c 'docker version && docker compose version'
-      - run: tools/in_debian tools/test --only docker
+      # Without the data of the runner's older Engine, so that this one uses containerd's image store, as a new installation does.
+      - name: Install Engine 29 and Compose v5
+        run: |
+          sudo systemctl stop docker.socket docker
+          sudo rm -rf /var/lib/docker
+          sudo curl -fsSL --create-dirs -o /etc/apt/keyrings/docker.asc https://download.docker.com/linux/ubuntu/gpg
+          echo "deb [signed-by=/etc/apt/keyrings/docker.asc] https://download.docker.com/linux/ubuntu noble stable" |
+            sudo tee /etc/apt/sources.list.d/docker.list
+          sudo apt-get update
+          sudo apt-get install -y --allow-downgrades 'docker-ce=5:29.*' 'docker-ce-cli=5:29.*' 'docker-compose-plugin=5.*' containerd.io docker-buildx-plugin
+          sudo systemctl restart docker
+      - name: Check that the tests get those versions
+        run: |
+          tools/in_debian docker version --format '{{.Server.Version}}' | grep '^29\.'
+          tools/in_debian docker compose version --short | grep -E '^v?5\.'
+      - run: tools/in_debian tools/test --only docker compose-from-source
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:
@@ -112,8 +128,8 @@ jobs:
     container:
       image: debian:bookworm
       options: --privileged --init
-    env:
-      DOCKER_HOST: unix:///run/none.sock
+      env:
+        DOCKER_HOST: unix:///run/none.sock
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -129,8 +145,8 @@ jobs:
       - run: make current-linux
         if: github.event_name != 'pull_request'
 
-  # The official image: the oldest and the newest release line that we claim, and compose's default. It takes hours, so it
-  # does not run for pull requests.
+  # The official image: the oldest and the newest release line that we claim, and compose's default. The part `compose`
+  # includes the scenario lose-node-for-good on six nodes. It takes hours, so it does not run for pull requests.
   cockroachdb:
     if: github.event_name != 'pull_request'
     strategy:
@@ -143,8 +159,8 @@ jobs:
     container:
       image: debian:bookworm
       options: --privileged --init
-    env:
-      DOCKER_HOST: unix:///run/none.sock
+      env:
+        DOCKER_HOST: unix:///run/none.sock
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make zstd
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -169,8 +185,8 @@ jobs:
     container:
       image: debian:bookworm
       options: --privileged --init
-    env:
-      DOCKER_HOST: unix:///run/none.sock
+      env:
+        DOCKER_HOST: unix:///run/none.sock
     steps:
       # With upgrades, because the artefacts take their libraries from this container.
       - run: apt-get update && apt-get upgrade -y && apt-get install -y --no-install-recommends ca-certificates git make python3
