@@ -3,6 +3,7 @@
 #
 #   docker compose -f compose/docker-compose.yml up -d           then http://localhost:8088
 #   … --profile five --profile observability up -d               five nodes; Prometheus, Alertmanager, Grafana
+#   … --profile six up -d                                        six nodes in three regions; a node is dead after 45 s
 #   … --profile secure up -d                                     a secure cluster as well, at http://localhost:8089
 #   … --profile wal-failover up -d                               one more node, with a second disk
 
@@ -15,7 +16,7 @@ x-node: &node
   labels:
     io.faultline.target: "true"  # chaosd only injects faults into containers with this label.
   security_opt: ["no-new-privileges:true"]
-  mem_limit: 2g
+  mem_limit: 2g  # CockroachDB derives its limits for SQL and for Go from it.
   pids_limit: 1024
   healthcheck:
     # Without ready=1, which is only 200 after `init`. With bash, because not every CockroachDB image has curl.
@@ -55,7 +56,7 @@ services:
     hostname: crdb-1
     command: [start, --insecure, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
               "--advertise-addr=crdb-1:26257", "--join=crdb-1:26257,crdb-2:26257,crdb-3:26257",
-              "--locality=region=eu,zone=a", --cache=128MiB, --max-sql-memory=128MiB]
+              "--locality=region=eu,zone=a"]
     volumes: ["${FAULTLINE_DISKS:-}crdb-1-v25.4:/cockroach/cockroach-data"]
 
   crdb-2:
@@ -64,7 +65,7 @@ services:
     hostname: crdb-2
     command: [start, --insecure, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
               "--advertise-addr=crdb-2:26257", "--join=crdb-1:26257,crdb-2:26257,crdb-3:26257",
-              "--locality=region=eu,zone=b", --cache=128MiB, --max-sql-memory=128MiB]
+              "--locality=region=eu,zone=b"]
     volumes: ["${FAULTLINE_DISKS:-}crdb-2-v25.4:/cockroach/cockroach-data"]
 
   crdb-3:
@@ -73,29 +74,43 @@ services:
     hostname: crdb-3
     command: [start, --insecure, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
               "--advertise-addr=crdb-3:26257", "--join=crdb-1:26257,crdb-2:26257,crdb-3:26257",
-              "--locality=region=eu,zone=c", --cache=128MiB, --max-sql-memory=128MiB]
+              "--locality=region=eu,zone=c"]
     volumes: ["${FAULTLINE_DISKS:-}crdb-3-v25.4:/cockroach/cockroach-data"]
 
-  # With five nodes, CockroachDB can replace the replicas of a dead node.
+  # With five nodes, CockroachDB can replace the replicas of a dead node, except those of its system ranges, which have five.
   crdb-4:
     <<: *node
-    profiles: [five]
+    profiles: [five, six]
     container_name: ${FAULTLINE_NAME_PREFIX:-}crdb-4
     hostname: crdb-4
     command: [start, --insecure, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
               "--advertise-addr=crdb-4:26257", "--join=crdb-1:26257,crdb-2:26257,crdb-3:26257",
-              "--locality=region=us,zone=a", --cache=128MiB, --max-sql-memory=128MiB]
+              "--locality=region=us,zone=a"]
     volumes: ["${FAULTLINE_DISKS:-}crdb-4-v25.4:/cockroach/cockroach-data"]
 
   crdb-5:
     <<: *node
-    profiles: [five]
+    profiles: [five, six]
     container_name: ${FAULTLINE_NAME_PREFIX:-}crdb-5
     hostname: crdb-5
     command: [start, --insecure, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
               "--advertise-addr=crdb-5:26257", "--join=crdb-1:26257,crdb-2:26257,crdb-3:26257",
-              "--locality=region=us,zone=b", --cache=128MiB, --max-sql-memory=128MiB]
+              "--locality=region=us,zone=b"]
     volumes: ["${FAULTLINE_DISKS:-}crdb-5-v25.4:/cockroach/cockroach-data"]
+
+  # With six nodes, it can replace all replicas.
+  crdb-6:
+    <<: *node
+    profiles: [six]
+    container_name: ${FAULTLINE_NAME_PREFIX:-}crdb-6
+    hostname: crdb-6
+    command: [start, --insecure, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
+              "--advertise-addr=crdb-6:26257", "--join=crdb-1:26257,crdb-2:26257,crdb-3:26257",
+              "--locality=region=ap,zone=a"]
+    volumes: ["${FAULTLINE_DISKS:-}crdb-6-v25.4:/cockroach/cockroach-data"]
+    depends_on:
+      # So that `up -d` fails if the time could not be set.
+      time-until-store-dead: {condition: service_completed_successfully}
 
   # With a second disk, where it writes its log while the first one hangs: compare a stall of this node with one of crdb-2.
   crdb-wal:
@@ -107,7 +122,7 @@ services:
               --log-dir=, --logtostderr=INFO,  # No log files: a node that waits for one on its stalled disk blocks in spite of the failover.
               "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
               "--advertise-addr=crdb-wal:26257", "--join=crdb-1:26257,crdb-2:26257,crdb-3:26257",
-              "--locality=region=eu,zone=d", --cache=128MiB, --max-sql-memory=128MiB]
+              "--locality=region=eu,zone=d"]
     environment: {COCKROACH_ENGINE_MAX_SYNC_DURATION_DEFAULT: 40s}  # As CockroachDB's documentation recommends with WAL failover.
     volumes:
       - ${FAULTLINE_DISKS:-}crdb-wal-v25.4:/cockroach/cockroach-data
@@ -133,6 +148,34 @@ services:
       crdb-1: {condition: service_healthy}
       crdb-2: {condition: service_healthy}
       crdb-3: {condition: service_healthy}
+
+  # Runs once. Shortens the time after which the cluster declares a node dead and rebuilds its replicas; the default is 5 minutes.
+  # Current releases allow 25 s or more. Older ones, such as v23.1, refuse less than 1m15s, and then get that.
+  time-until-store-dead:
+    image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}
+    profiles: [six]
+    restart: "no"
+    networks: [cluster]
+    entrypoint: [bash, -c]
+    command:
+      - |
+        setting=server.time_until_store_dead value=45s
+        while ((SECONDS < 60)); do
+          if said=$$(timeout 20 /cockroach/cockroach sql --insecure --host=crdb-1:26257 -e "SET CLUSTER SETTING $$setting = '$$value'" 2>&1); then
+            echo "$$setting is $$value."
+            exit 0
+          fi
+          if [[ $$value == 45s && $$said == *1m15s* ]]; then
+            echo "This release refuses $$value for $$setting, so it gets its minimum."
+            value=1m15s
+          fi
+          sleep 1
+        done
+        echo "$$setting could not be set to $$value: $${said:-crdb-1 did not answer}" >&2
+        exit 1
+    labels: {io.faultline.role: init}
+    depends_on:
+      init: {condition: service_completed_successfully}
 
   # Runs once. Creates the tokens of the services below, unless they exist. It also builds chaosd's image: two services that build
   # one tag collide in containerd's image store.
@@ -205,6 +248,7 @@ services:
     <<: *ours
     image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.5.0}
     user: ${FAULTLINE_CHAOSD_USER:-0:0}
+    security_opt: ["no-new-privileges:true", "label=disable"]  # SELinux denies the socket to a container with a label.
     networks: [control]
     environment: &chaosd-flags
       FAULTLINE_WEB_LISTEN_ADDRESS: "0.0.0.0:8096"
@@ -234,6 +278,7 @@ services:
       dockerfile: compose/images/page.Dockerfile
       args:
         CADDY_IMAGE: ${CADDY_IMAGE:-caddy:2.11}
+        NODE_IMAGE: ${NODE_IMAGE:-node:22-bookworm-slim}
     user: "10001:10001"
     # The Caddy binary of this image does not start without it.
     cap_add: [NET_BIND_SERVICE]
@@ -294,8 +339,7 @@ services:
     container_name: ${FAULTLINE_NAME_PREFIX:-}secure-1
     hostname: secure-1
     command: [start, --certs-dir=/certs, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
-              "--advertise-addr=secure-1:26257", "--join=secure-1:26257,secure-2:26257,secure-3:26257",
-              --cache=128MiB, --max-sql-memory=128MiB]
+              "--advertise-addr=secure-1:26257", "--join=secure-1:26257,secure-2:26257,secure-3:26257"]
     labels:
       io.faultline.secure-target: "true"
     volumes: ["secure-1-v25.4:/cockroach/cockroach-data", "secure-certs:/certs:ro"]
@@ -308,8 +352,7 @@ services:
     container_name: ${FAULTLINE_NAME_PREFIX:-}secure-2
     hostname: secure-2
     command: [start, --certs-dir=/certs, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
-              "--advertise-addr=secure-2:26257", "--join=secure-1:26257,secure-2:26257,secure-3:26257",
-              --cache=128MiB, --max-sql-memory=128MiB]
+              "--advertise-addr=secure-2:26257", "--join=secure-1:26257,secure-2:26257,secure-3:26257"]
     volumes: ["secure-2-v25.4:/cockroach/cockroach-data", "secure-certs:/certs:ro"]
 
   secure-3:
@@ -317,8 +360,7 @@ services:
     container_name: ${FAULTLINE_NAME_PREFIX:-}secure-3
     hostname: secure-3
     command: [start, --certs-dir=/certs, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
-              "--advertise-addr=secure-3:26257", "--join=secure-1:26257,secure-2:26257,secure-3:26257",
-              --cache=128MiB, --max-sql-memory=128MiB]
+              "--advertise-addr=secure-3:26257", "--join=secure-1:26257,secure-2:26257,secure-3:26257"]
     volumes: ["secure-3-v25.4:/cockroach/cockroach-data", "secure-certs:/certs:ro"]
 
   # Runs once. The grants are those of docs/PRODUCTION.md; CREATEDB is for the probe.
@@ -447,6 +489,7 @@ volumes:
   crdb-3-v25.4:
   crdb-4-v25.4:
   crdb-5-v25.4:
+  crdb-6-v25.4:
   crdb-wal-v25.4:
   secure-1-v25.4:
   secure-2-v25.4:

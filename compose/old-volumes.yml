@@ -15,6 +15,8 @@ services:
     volumes: ["crdb-4:/cockroach/cockroach-data"]
   crdb-5:
     volumes: ["crdb-5:/cockroach/cockroach-data"]
+  crdb-6:
+    volumes: ["crdb-6:/cockroach/cockroach-data"]
   crdb-wal:
     volumes:
       - crdb-wal:/cockroach/cockroach-data
@@ -32,6 +34,7 @@ volumes:
   crdb-3:
   crdb-4:
   crdb-5:
+  crdb-6:
   crdb-wal:
   secure-1:
   secure-2:

@@ -56,6 +56,8 @@ foreach(share 1 2 3 4)
     COMMAND env FAULTLINE_MATRIX=sample FAULTLINE_MATRIX_SHARE=${share}/4 ${pytest} tests/integration/docker/test_crash_matrix.py)
 endforeach()
 pytest_steps(OPTIONS STARTS release COMPUTES LOAD 11 ENGINE NEEDS engine FILES integration/docker/test_container.py)
+pytest_steps(OPTIONS GROUP compose-from-source STARTS release COMPUTES LOAD 11 ENGINE NEEDS engine
+  FILES integration/docker/test_compose_from_source.py)
 # Its cgroup comes before other programs, so only steps without deadlines run meanwhile.
 step(pods STARTS release COMPUTES LOAD 12 ENGINE NEEDS engine conda-tools IF "tools/kubernetes check"
   COMMAND setpriv --pdeathsig TERM tools/kubernetes test tests/pods)
@@ -72,6 +74,8 @@ step(rules-together COMPUTES IDLE NEEDS packages npm conda-tools AFTER release-b
 compile_step(asan-common-build asan "unit_common unit_input unit_fuzz_corpus" NEEDS packages AFTER release-build)
 step(asan-common COMPUTES LOAD 3 NEEDS asan-common-build COMMAND ${ctest} build/asan --parallel 1 -L "^unit_(common|input|fuzz_corpus)$")
 step(tools COMPUTES IDLE NEEDS packages npm AFTER release-build COMMAND ${pytest} tests/tools)
+# The chaosd of each stack takes the nodes of every stack for its targets, so only one stack runs at a time.
+pytest_steps(OPTIONS ${docker} AFTER tests/integration/docker/test_compose.py FILES integration/docker/test_compose_rebuilding.py)
 # The longest files are named, so that they begin first.
 pytest_steps(OPTIONS ${docker} FILES
   integration/docker/test_node_containers.py integration/docker/test_disk_throttle.py integration/docker/test_compose.py

@@ -70,7 +70,8 @@ class Node:
             "--insecure", *map(store_flag, self.stores), f"--listen-addr={self.address}",
             f"--advertise-addr={self.address}", f"--http-addr={self.http_address}",
             f"--join={','.join(self.join)}", f"--locality={self.locality}", f"--pid-file={self.pid_file}",
-            "--cache=64MiB", "--max-sql-memory=64MiB",
+            # Go's memory limit follows as 2.25 times that of SQL. v22.2 has no --max-go-memory.
+            "--cache=256MiB", "--max-sql-memory=512MiB",
         ]
         if self.time_scale is not None:
             flags.append(f"--time-scale={self.time_scale}")

@@ -12,7 +12,7 @@ import pytest
 import websockets
 
 from support import wire
-from support.cluster import ROOT, free_ports, until
+from support.cluster import BIN, ROOT, free_ports, until
 
 PREFIX = "faultline-test-"
 PROJECT = "faultline-test"
@@ -77,6 +77,27 @@ class Stack:
 
     def down(self):
         remove_project(PROJECT)
+
+    @contextlib.contextmanager
+    def from_nothing(self):
+        """Removes the project before and after, and prints its logs if the test fails."""
+        self.down()
+        try:
+            yield self
+        except BaseException:
+            print(self.compose("--profile", "six", "ps", check=False))
+            print(self.compose("--profile", "six", "logs", "--no-color", "--tail=25", check=False))
+            raise
+        finally:
+            self.down()
+
+    def run_scenario(self, name, home, *flags):
+        """Runs a shipped scenario through the page's address."""
+        addresses = {"FAULTLINE_EXPORTER": self.url, "FAULTLINE_CHAOSD": self.url}
+        return subprocess.run(
+            [BIN / "faultline", "run", ROOT / f"scenarios/{name}.yaml", "--output=json", *flags],
+            env={**os.environ, "HOME": str(home), **addresses},
+            stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=1800)
 
     def chaos(self, path, **options):
         return wire.call(self.url + "/api/chaos/" + path, **options)

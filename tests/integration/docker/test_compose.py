@@ -12,7 +12,7 @@ import pytest
 from bench import docker, look
 from compose_stack import PREFIX, PROJECT, Stack
 from support import wire
-from support.cluster import BUILD, ROOT, until
+from support.cluster import ROOT, until
 from support.licence_checks import COMPILED_IN, IN_THE_PAGE, check_licences, unpacked
 from test_disk_faults import SmallDisk
 
@@ -32,8 +32,7 @@ def disks(tmp_path_factory):
 def stack(engine, images, disks):
     stack = Stack(engine, images)
     stack.environment["FAULTLINE_DISKS"] = disks
-    stack.down()
-    try:
+    with stack.from_nothing():
         stack.up()
         until(lambda: status(stack.url + "/api/v1/state") == 200, 60, "the exporter answers through Caddy")
         # A real cluster needs its time to replicate the system ranges.
@@ -42,12 +41,6 @@ def stack(engine, images, disks):
             and s["verdict"]["can_lose_nodes"],
             120, "three live nodes in running containers")
         yield stack
-    except BaseException:
-        print(stack.compose("ps", check=False))
-        print(stack.compose("logs", "--no-color", "--tail=25", check=False))
-        raise
-    finally:
-        stack.down()
 
 
 def status(url):
@@ -136,6 +129,19 @@ def test_a_killed_node_is_seen_to_go_and_comes_back_at_its_deadline(stack):
     assert ended["ended_at_ms"] - fault.json["created_at_ms"] < 30_000
 
 
+def test_a_node_on_a_default_volume_can_have_a_slow_disk(stack):
+    # A limit of reads, because one of writes could hold up the Engine that other tests use.
+    slow = {"kind": "disk.slow", "target": PREFIX + "crdb-2", "duration_s": 300, "read_kb_s": 64}
+    fault = wire.Chaos(stack.url).post_accepting(slow)
+    if fault.status == 501 and "cgroup" in fault.text:
+        pytest.skip(f"this kernel cannot limit I/O: {fault.json['detail']}")
+    assert fault.status == 202, fault
+    path = f"v1/faults/{fault.json['id']}"
+    until(lambda: stack.chaos(path).json["state"] == "active", 60, "its disk is slow")
+    assert stack.chaos(path, method="DELETE").status == 202
+    until(lambda: stack.chaos(path).json["state"] == "reverted", 60, "the fault is undone")
+
+
 def test_init_and_secrets_ran_once_and_a_second_up_changes_nothing(stack):
     def containers():
         done = subprocess.run(["docker", "ps", "-q", "--no-trunc", "--filter",
@@ -209,9 +215,7 @@ def test_the_keys_of_the_secure_cluster_are_only_their_owners_and_in_no_log(stac
 @pytest.mark.parametrize("name", ["isolate-one-node", "cut-off-minority", "slow-node", "stalled-disk", "adversity"])
 def test_a_scenario_that_needs_docker_runs_to_its_end(stack, name, tmp_path):
     stack.up("five")
-    done = subprocess.run([BUILD / "bin/faultline", "run", ROOT / f"scenarios/{name}.yaml", "--steady-timeout=3m", "--output=json", "--yes"],
-                          env={**os.environ, "HOME": str(tmp_path), "FAULTLINE_EXPORTER": stack.url, "FAULTLINE_CHAOSD": stack.url},
-                          stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=1800)
+    done = stack.run_scenario(name, tmp_path, "--steady-timeout=3m", "--yes")
     # What such a fault costs depends on where the replicas are; what was acknowledged must be there.
     assert done.returncode in (0, 1), done.stderr
     [run] = json.loads(done.stdout)["runs"]

@@ -18,7 +18,7 @@ def with_dependencies(name):
 
 
 def test_every_node_advertises_its_name():
-    assert len(NODES) == 9
+    assert len(NODES) == 10
     for name, node in NODES.items():
         assert f"--advertise-addr={name}:26257" in node["command"], (
             "0.0.0.0 would be advertised as written"
@@ -27,6 +27,24 @@ def test_every_node_advertises_its_name():
 
 def test_the_node_with_wal_failover_has_no_log_files():
     assert {"--log-dir=", "--logtostderr=INFO"} <= set(NODES["crdb-wal"]["command"])
+
+
+def test_the_memory_of_a_node_follows_the_limit_of_its_container():
+    for node in NODES.values():
+        assert node["mem_limit"] == "2g"
+        assert not [flag for flag in node["command"] if re.match("--cache|--max-.*-memory", flag)]
+
+
+def test_the_profile_six_has_six_nodes_in_three_regions():
+    nodes = [node for node in NODES.values() if "six" in node.get("profiles", ["six"])]
+    regions = [re.findall(r"region=(\w+)", " ".join(node["command"]))[0] for node in nodes]
+    assert (len(regions), len(set(regions))) == (6, 3)
+
+
+def test_exactly_the_services_with_the_engines_socket_have_no_selinux_label():
+    for name, service in SERVICES.items():
+        has_socket = any("docker.sock" in volume for volume in service.get("volumes", ()))
+        assert ("label=disable" in service.get("security_opt", ())) == has_socket, name
 
 
 def test_no_tag_is_built_twice():
