@@ -60,10 +60,12 @@ test('the tab is in the address, and Escape leads back to Cluster', async () => 
   expect(location.search).toBe('?tab=operate');
   button('Can I stop n2?').click();
   await tick();
-  expect(location.search).toBe('?tab=operate&nodes=2');
-  document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape', bubbles: true }));
-  await tick();
-  expect(location.search).toBe('');
+  expect(location.search).toBe('?tab=operate&panel=ask&nodes=2');
+  for (const address of ['?tab=operate', '']) {
+    document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape', bubbles: true }));
+    await tick();
+    expect(location.search).toBe(address);
+  }
 });
 
 test.each(['scenarios', 'reports'])(

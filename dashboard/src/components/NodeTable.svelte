@@ -63,7 +63,7 @@
         <td class="number num wide">{count(node.leader_ranges)}</td>
         <td class="number">
           {#if !desk.isPast && !gone}
-            <button class="chip" type="button" onclick={() => desk.open('story', [id])}
+            <button class="chip" type="button" onclick={() => desk.open('ask', [id])}
               >Can I stop n{id}?</button
             >
           {/if}

@@ -263,7 +263,7 @@
     background: var(--lead);
   }
   .key .replica {
-    background: var(--faint);
+    background: var(--edge);
   }
   .key .short {
     height: 0.3em;

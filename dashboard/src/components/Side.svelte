@@ -25,6 +25,10 @@
     void panel;
     return () => details?.scrollTo(0, 0);
   });
+  // In one column, a panel opens above the part of the page that may be in view.
+  $effect(() => {
+    if (panel !== 'story' && scrollY > 0) details?.scrollIntoView();
+  });
   // A button that closes its own panel leaves the focus in the new one.
   $effect.pre(() => {
     void panel;
