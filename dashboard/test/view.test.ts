@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { Headline } from '../src/stream/types';
+import type { Headline, StoryLine } from '../src/stream/types';
 import { barsOf, namePlaces } from '../src/view/bars';
 import { headlineOf } from '../src/view/headline';
 import { sceneOf as sceneAt } from '../src/view/scene';
-import { storyOf } from '../src/view/story';
+import { briefOf, storyOf } from '../src/view/story';
 import { at, incident, kill, kZero, line, outage, sceneOf } from './scenes';
 
 /** A replay of second 3, in which n2 is known to be back at second 60. */
@@ -49,6 +49,19 @@ describe('the story', () => {
     expect(told(sceneOf([outage(3)]))).toEqual([
       ['Kill n2', false, 1],
       ['n2 starts again', true, 0],
+    ]);
+  });
+
+  test('in brief keeps the death and the checked writes, and tells the rebuilding once', () => {
+    const codes = [
+      ...['fault_began', 'replicas_missing', 'clients_fail', 'clients_back', 'node_dead'],
+      ...['copying', 'rebuilt', 'writes_proven', 'replicas_back'],
+    ] as StoryLine['code'][];
+    const story = codes.map((code, second) => line(second, code, code));
+    const scene = sceneOf([outage(30, (it) => (it.judgement.incident = incident({ story })))]);
+    expect(briefOf(storyOf(scene)).map(({ code }) => code)).toEqual([
+      ...codes.filter((code) => code !== 'copying' && code !== 'replicas_back'),
+      'fault_ended',
     ]);
   });
 

@@ -21,7 +21,7 @@ export interface Lane {
   peak: Peak | null;
 }
 
-/** The highest value that a lane shows, and the time around it in which it was over half of that. */
+/** The highest value that a lane shows, and the time from its rise to its fall. */
 export interface Peak extends Span {
   value: number;
   text: string;
@@ -88,7 +88,7 @@ function laneOf({ least, ...plan }: Plan, column: string, scene: Scene, span: Sp
 
   let [first, last] = [top, top];
   while ((values[first - 1] ?? 0) > value / 2) first -= 1;
-  while ((values[last + 1] ?? 0) > value / 2) last += 1;
+  while ((values[last + 1] ?? 0) > value / 5) last += 1;
   const [from, to] = [Math.max(span.from, at[first] ?? 0), at[last + 1] ?? at[last] ?? 0];
   const max = Math.max(least, value, plan.tone === 'none' ? lowest * kHeadroom : 0);
   const isCalm = plan.tone === 'none' && value <= max * 0.6;

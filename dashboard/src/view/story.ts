@@ -114,8 +114,12 @@ export function briefOf(lines: Line[], causesMax = 3): Line[] {
         !(line.code === 'node_gone' && line.nodes.every((id) => cause?.nodes.includes(id))),
     );
     const alarms = effects.filter(isAlarm);
+    // "All 55 copies are rebuilt" also says that the copying began, and that no replica is missing.
+    const said = effects.some((line) => line.code === 'rebuilt' && line.tone === 'none')
+      ? ['copying', 'replicas_back']
+      : [];
     if (age >= causesMax) return alarms;
-    const others = heaviest(effects.filter((line) => !isAlarm(line)));
+    const others = heaviest(effects.filter((line) => !isAlarm(line) && !said.includes(line.code)));
     return [...(cause ? [cause] : []), ...alarms, ...others.slice(0, age > 0 ? 1 : undefined)];
   });
   const expected = lines.filter((line) => line.next).slice(0, 1);
