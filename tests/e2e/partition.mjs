@@ -16,9 +16,14 @@ try {
   await page.untilHeadline(/^All is well/, kSettleMs);
   await page.act("Partition", 2);
   await page.untilWord(2, "Cut off", kSettleMs);
+  await page.tab.getByTestId("cut").waitFor({ timeout: kSettleMs });
+  await page.untilText(page.tab.getByTestId("clients-n2"), /fail/, kSettleMs);
+  assert.deepEqual(await page.axeFindings("partition-map"), []);
+  await page.openTab("Operate");
   const cuts = page.tab.getByTestId("mesh").locator(".cut");
   const isAlone = async () => (await cuts.count()) === 8;
   await page.until("n2 reaches none of the four others", isAlone, kSettleMs);
+  await page.openTab("Cluster");
   await page.wholeStory();
   await page.untilText(page.story, /Partition n2.*n2 is connected again/);
   assert.deepEqual(await page.axeFindings("partition"), []);

@@ -1,10 +1,10 @@
-// Pictures of the page in every state, from the running product: for a wall, a desk and a phone.
+// Pictures of the page in every state, from the running product: for a wall, a desk, a laptop and a phone.
 //   make pictures, or npm run pictures -- [BUILD [PATTERN]]     build/release, or FAULTLINE_BUILD; only matching parts
-// They are in build/e2e/pictures; the README's moving picture is docs/outage.webp.
+// They are in build/e2e/pictures; the README's moving picture is docs/rebuilding.webp.
+// The page uses the machine's fonts. With Debian's fonts-inter it looks much as on a Mac or on Windows.
 import { mkdir, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { lessonNext, lessonSays } from "./lesson.mjs";
 import { movingPicture } from "./lib/moving_picture.mjs";
 import { Page } from "./lib/page.mjs";
 import { Stage } from "./lib/stage.mjs";
@@ -19,6 +19,7 @@ const pattern = new RegExp(process.argv[3] ?? ".");
 const folder = join(root, "build/e2e/pictures");
 const kSizes = [
   { name: "desk", width: 1440, height: 900, colorScheme: "light" },
+  { name: "laptop", width: 1280, height: 720, colorScheme: "dark" },
   { name: "wall", width: 1920, height: 1080, colorScheme: "dark", wall: true },
   { name: "phone", width: 390, height: 844, colorScheme: "light" },
 ];
@@ -59,50 +60,88 @@ function withMenu(page, state, button) {
   return pictures(page, state, { open, close: () => page.tab.keyboard.press("Escape") });
 }
 
-/** The five steps. The README shows them as one moving picture. */
-async function lesson(page, stage) {
+const stageOf = (page) => page.tab.getByTestId("rebuild").getAttribute("data-stage");
+const untilStage = (page, wanted) =>
+  page.until(`the stage is ${wanted}`, async () => (await stageOf(page)) === wanted, 2 * kSettleMs);
+
+/** Films a node that is left dead, until its copies are rebuilt, for the README. */
+async function filmRebuilding(page) {
   const frames = [];
   const film = async (ms) => frames.push({ png: await page.tab.screenshot(), ms });
-  const step = async (state, says, next, ms = 3_500) => {
-    await lessonSays(page, says);
-    await pause(4_000);
-    await film(ms);
-    await pictures(page, state);
-    await lessonNext(page, next);
+  /** Takes a picture at every step for as long as a stage lasts, and shows each for less time. */
+  const filmStage = async (stage, stepMs) => {
+    const end = Date.now() + 2 * kSettleMs;
+    while ((await stageOf(page)) === stage && Date.now() < end)
+      await Promise.all([film(300), pause(stepMs)]);
   };
-  const began = Date.now();
-  await step("first-visit", /it is the leaseholder/, "Next: kill");
-  await lessonSays(page, /was the leaseholder|has taken over/);
+  await page.tab.setViewportSize({ width: 1280, height: 720 });
+  await page.tab.emulateMedia({ reducedMotion: "reduce" }); // No square is caught half grown.
+  await pause(1_000);
   await film(1_500);
-  await step("one-down", /has taken over, and/, "Next: kill");
-  await step("quorum-lost", /no majority/i, "Next: restart both");
-  await lessonSays(page, /rather than answer/);
-  await pause(8_000);
-  await step("partition", /rather than answer/, "Next: heal", 7_000);
-  await page.tab.getByTestId("outcome").waitFor({ timeout: kSettleMs });
-  await step("healed", /through every node/, "Finish");
-  // Where pictures do not move, the first one is shown: the partition.
-  const inOrder = [...frames.slice(-2), ...frames.slice(0, -2)];
-  const webp = await movingPicture(page.tab, inOrder, { width: 1200 });
-  await writeFile(join(root, "docs/outage.webp"), webp);
-  console.log(`docs/outage.webp: ${frames.length} pictures, ${(webp.length / 1e6).toFixed(2)} MB`);
-  await stage.closedIncident(kSettleMs);
+  await page.row(2).click();
+  await page.tab.getByRole("radio", { name: "Leave it dead" }).click();
+  await page.untilText(page.tab.getByTestId("plan"), /No table would.*dead/);
+  await film(2_000);
+  await page.tab.getByRole("button", { name: "Leave n2 dead for" }).click();
+  await page.row(2).blur();
+  await untilStage(page, "waiting");
+  await filmStage("waiting", 4_000);
+  await filmStage("copying", 1_500);
+  await page.untilText(page.tab.getByTestId("rebuild"), /writes were lost/, kSettleMs);
+  await pause(4_000); // The headline and the story follow.
+  await film(5_000);
+  const webp = await movingPicture(page.tab, frames);
+  await writeFile(join(root, "docs/rebuilding.webp"), webp);
+  console.log(`docs/rebuilding.webp: ${frames.length} pictures, ${(webp.length / 1e6).toFixed(2)} MB`);
+  await page.tab.emulateMedia({ reducedMotion: null });
+}
+
+async function heal(page) {
+  await page.button("Heal everything").click();
+  await page.untilHeadline(/^All is well/, kSettleMs);
+}
+
+/** The film, and then its earlier stages in a replay, where they stand still. */
+async function rebuilding(page, stage) {
+  await filmRebuilding(page);
+  await pictures(page, "rebuilt");
+  const deadAt = (await stage.state()).judgement.rebuild.dead_at_ms;
+  await heal(page);
+  await stage.closedIncident(2 * kSettleMs);
   await report(page, stage.url);
-  await page.tab.goto(`${stage.url}/?at=${began + 40_000}`);
-  await page.untilText(page.tab.getByTestId("mode"), /Replay/, kSettleMs);
-  await pictures(page, "replay");
+  for (const [state, at] of Object.entries({ waiting: deadAt - 18_000, copying: deadAt + 12_000 })) {
+    await page.tab.goto(`${stage.url}/?at=${at}`);
+    await page.untilText(page.tab.getByTestId("mode"), /Replay/, kSettleMs);
+    await pictures(page, `replay-${state}`);
+  }
   await page.button("Back to live").click();
+}
+
+/** The path of a write: with one node down, with two, across a cut, and over a slow link. */
+async function outages(page) {
+  const kFaults = [
+    ["one-down", "Kill", [2]],
+    ["quorum-lost", "Kill", [2, 3]],
+    ["partition", "Partition", [5, 6]],
+    ["slow-link", "Latency", [3, 4]],
+  ];
+  for (const [state, action, nodes] of kFaults) {
+    await page.act(action, nodes, "30 s");
+    await pause(12_000);
+    await pictures(page, state);
+    await page.untilHeadline(/^All is well/, kSettleMs);
+  }
 }
 
 async function panels(page) {
   await withMenu(page, "region-menu", page.button("Region us"));
   await page.plan("Kill", [2, 3], "30 s");
   await pictures(page, "plan");
-  for (const [key, state] of Object.entries({ 3: "node", r: "reports", s: "scenarios" })) {
+  for (const [key, state] of Object.entries({ 3: "node", o: "operate", s: "tests" })) {
     await page.tab.keyboard.press(key);
     await pictures(page, state);
   }
-  await page.tab.keyboard.press("Escape");
+  await page.openTab("Cluster");
   await page.button("Ranges").click();
   await pictures(page, "ranges");
   await page.button("Map").click();
@@ -145,28 +184,23 @@ async function lostContact(page, stage) {
 }
 
 async function threeNodes(page) {
-  await page.button("Close the lesson").click();
   await withMenu(page, "three-nodes", page.row(3));
+  await page.leaveDead(2);
+  await page.untilWord(2, "Dead", kSettleMs);
+  await pictures(page, "nowhere");
+}
+
+/** On five nodes, the system ranges have no free node. */
+async function fiveNodes(page) {
+  await page.leaveDead(2);
+  await untilStage(page, "partly");
+  await pictures(page, "partly");
 }
 
 async function twelveNodes(page) {
-  await page.button("Close the lesson").click();
   await page.act("Pause", 6);
   await page.untilText(page.tab.getByTestId("count"), /2 of 3 .*commits/, kSettleMs);
   await pictures(page, "twelve-nodes");
-}
-
-/** A node counts as dead, and its ranges are copied to the others. */
-async function healing(page, stage) {
-  await stage.sql("SET CLUSTER SETTING server.time_until_store_dead = '1m15s'");
-  await stage.restart("exporter"); // It reads the setting at its start, and then rarely.
-  await page.untilHeadline(/^All is well/, kSettleMs);
-  await page.act("Kill", 2);
-  await page.until("n2 is dead", async () => (await stage.state()).nodes[1].liveness.state === "dead", 2 * kSettleMs);
-  await pause(15_000);
-  await pictures(page, "healing");
-  await page.button("Heal everything").click();
-  await page.untilHeadline(/^All is well/, kSettleMs);
 }
 
 /** The exporter alone: beside the demo's cluster, and beside a large one. */
@@ -199,7 +233,8 @@ async function report(page, url) {
 }
 
 const kParts = [
-  [5, [lesson, panels, verdicts, lostContact, healing, watching]],
+  [6, [rebuilding, outages, panels, verdicts, lostContact, watching]],
+  [5, [fiveNodes]],
   [3, [threeNodes]],
   [12, [twelveNodes]],
 ];
@@ -214,6 +249,8 @@ for (const [nodes, parts] of kParts) {
   try {
     await page.untilHeadline(/^All is well/, kSettleMs);
     await pause(30_000); // For the charts, and for the replicas to spread.
+    if (nodes === 6) await pictures(page, "first-visit");
+    await page.button("Close the lesson").click();
     for (const part of wanted) await part(page, stage);
   } finally {
     await page.close();

@@ -36,7 +36,7 @@
     ),
   );
   const layout = $derived(layoutOf(sizes, squares ?? { room: 1, most: 0 }, room));
-  const isWrapped = $derived(layout.shape === 'wrapped');
+  const { isWrapped, isDense } = $derived(layout);
   /** The empty place belongs under the name of a region only if the cluster has no other. */
   const spare = $derived(empty && regions.length > 1 ? layout.cardWidth + layout.cardGap : 0);
 
@@ -68,8 +68,7 @@
 
 <section class={['map', { old: desk.isOld }]} aria-label="Map of the cluster" data-testid="map">
   <div
-    class="stage"
-    data-shape={layout.shape}
+    class={['stage', { wrapped: isWrapped }]}
     style:--card-width="{layout.cardWidth}px"
     style:--card-padding="{layout.cardPadding}px"
     style:--card-gap="{layout.cardGap}px"
@@ -77,11 +76,13 @@
     style:--squares-height="{layout.squaresHeight}px"
     style:--foot-height="{layout.footHeight}px"
     style:--pitch="{layout.pitch}px"
+    style:--stride="{layout.stride}px"
+    style:--square="{layout.square}px"
     style:--columns={layout.columns}
     style:--across={layout.across}
     bind:this={stage}
-    bind:clientWidth={width}
-    bind:clientHeight={height}
+    bind:offsetWidth={width}
+    bind:offsetHeight={height}
   >
     <div class="regions">
       {#each regions as region, index (region.name)}
@@ -109,13 +110,13 @@
                     <MapClients
                       {id}
                       clients={clientsAt(node, snapshot, writes, clients.get(id))}
-                      isShort={layout.shape === 'dense'}
+                      isShort={isDense}
                     />
                     <MapNode
                       {node}
                       {snapshot}
                       zone={zone.name}
-                      shape={layout.shape}
+                      {layout}
                       expanded={expanded(`n${id}`)}
                       onclick={(event) => press({ name: `n${id}`, nodes: [id] }, event)}
                     />
@@ -126,7 +127,7 @@
             {#if empty && isLast && (empty.isNeeded || !isWrapped)}
               <p class={['place', { needed: empty.isNeeded }]} data-testid="empty-place">
                 <b>{empty.title}</b>
-                <span class={['quiet', { 'sr-only': layout.shape === 'dense' }]}>{empty.text}</span>
+                <span class={['quiet', { 'sr-only': isDense }]}>{empty.text}</span>
               </p>
             {/if}
           </div>
@@ -267,37 +268,36 @@
   }
 
   /* On a phone each region has its own rows, and the count or the bar comes first. */
-  .stage[data-shape='wrapped'] {
+  .stage.wrapped {
     justify-content: flex-start;
     min-height: 0;
     contain: inline-size;
   }
   @media (min-width: 1101px) {
-    .stage[data-shape='wrapped'] {
+    .stage.wrapped {
       overflow: hidden auto;
-      scrollbar-gutter: stable;
     }
   }
-  [data-shape='wrapped'] .regions {
+  .wrapped .regions {
     flex-direction: column;
     align-items: stretch;
   }
-  [data-shape='wrapped'] h2 {
+  .wrapped h2 {
     margin-bottom: 0.15em;
   }
-  [data-shape='wrapped'] .nodes {
+  .wrapped .nodes {
     grid-auto-flow: row;
     grid-template-columns: repeat(var(--across), minmax(0, 1fr));
   }
-  [data-shape='wrapped'] .column {
+  .wrapped .column {
     flex-direction: column-reverse;
     justify-content: flex-end;
   }
-  [data-shape='wrapped'] .place {
+  .wrapped .place {
     margin: 0;
     font-size: var(--tiny);
   }
-  [data-shape='wrapped'] .foot {
+  .wrapped .foot {
     order: -1;
     height: auto;
     padding-block: 0.875rem 0.5rem;

@@ -52,10 +52,10 @@
     height: 1em;
   }
   /* A wrapped map has room only for clients that are in trouble. */
-  :global([data-shape='wrapped']) .clients {
+  :global(.stage.wrapped) .clients {
     height: 1.6em;
   }
-  :global([data-shape='wrapped']) :is(.good, .plain) {
+  :global(.stage.wrapped) :is(.good, .plain) {
     display: none;
   }
 </style>

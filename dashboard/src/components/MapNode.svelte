@@ -13,12 +13,12 @@
     node: Node;
     snapshot: Snapshot;
     zone: string;
-    shape: Layout['shape'];
+    layout: Layout;
     /** Whether the node's menu is open; null if the node has no menu. */
     expanded: boolean | null;
     onclick: (event: MouseEvent) => void;
   }
-  const { node, snapshot, zone, shape, expanded, onclick }: Props = $props();
+  const { node, snapshot, zone, layout, expanded, onclick }: Props = $props();
   const { followed } = useDesk();
   const kShortWords: Record<string, string> = { 'Catching up': 'Behind', Restarted: 'Done' };
 
@@ -28,7 +28,7 @@
   const holding = $derived(followed.squares?.nodes.get(id));
   const sum = $derived(holding && sumOf(holding));
   const hindrance = $derived(hindranceOf(node, snapshot));
-  const isDense = $derived(shape === 'dense');
+  const { isDense } = $derived(layout);
   const isLive = $derived(status.word === 'Live');
   const isOff = $derived(tone !== 'good' && (status.gone || status.unsure));
   const version = $derived(versionsDiffer(snapshot) ? node.version.split('-')[0] : '');
@@ -51,6 +51,8 @@
   class={[
     tone,
     {
+      dense: isDense,
+      wrapped: layout.isWrapped,
       off: isOff,
       hindered: hindrance,
       unsure: status.unsure && tone !== 'did',
@@ -58,7 +60,6 @@
     },
   ]}
   title="n{id}{zone && ` in ${zone}`}. {status.word}: {status.meaning}."
-  data-shape={shape}
   data-node={id}
   data-testid="row-n{id}"
   aria-haspopup={expanded === null ? undefined : 'dialog'}
@@ -67,7 +68,7 @@
 >
   <span class="top">
     <b>n{id}</b>
-    {#if !isDense}<span class={['zone', { spare: status.word.length > 4 }]}>{zone}</span>{/if}
+    {#if !isDense}<span class={['zone', { spare: !isLive }]}>{zone}</span>{/if}
     <span class="say end">
       {#if isOff}<Icon
           name={status.unsure ? 'unsure' : status.code === 'paused' ? 'pause' : 'no'}
@@ -83,7 +84,9 @@
   </span>
   <span class="sum">
     {#if isDense}<b class={['t', { 'sr-only': isLive }]}>{@render word()}</b>{/if}
-    <span class={['amount', { t: isOff }]} data-testid="replicas"
+    <span
+      class={['amount', { t: isOff, 'sr-only': isDense && isLive && hindrance }]}
+      data-testid="replicas"
       >{isDense || (extra && extra[0].length > 4) ? sum?.short : sum?.text}</span
     >
     {#if extra && (isLive || !isDense)}<b class={['extra t', extra[1]]}>{extra[0]}</b>{/if}
@@ -147,11 +150,11 @@
     overflow: hidden;
     text-overflow: ellipsis;
   }
-  /* In a narrow card, a long word needs the room of the zone. */
+  /* In a narrow card, a state other than Live needs the room of the zone. */
   .top {
     container-type: inline-size;
   }
-  @container (max-width: 10.5em) {
+  @container (max-width: 9.8em) {
     .spare {
       display: none;
     }
@@ -165,12 +168,12 @@
     stroke-width: 2.2;
   }
   .squares {
-    --square: calc(var(--pitch) * 0.82);
     display: grid;
-    grid-template-columns: repeat(var(--columns), var(--square));
+    grid-template-columns: repeat(var(--columns), var(--stride));
     grid-auto-rows: var(--pitch);
-    justify-content: space-between;
+    justify-content: center;
     height: var(--squares-height);
+    margin-right: calc(var(--square) - var(--stride));
   }
   .extra {
     flex: none;
@@ -179,26 +182,29 @@
   .extra.plain {
     font-weight: 400;
   }
-  [data-shape='dense'] {
+  .dense {
     gap: 0.5em;
     border-radius: 0.75em;
   }
-  [data-shape='dense'] .top {
+  .dense .top {
     gap: 0;
   }
-  [data-shape='dense'] .sum {
+  .dense .sum {
     flex-direction: column;
     align-items: flex-start;
     gap: 0;
     height: 2.8em;
   }
-  [data-shape='dense'] .sum > b {
+  .dense .sum > b {
     max-width: 100%;
     margin-left: 0;
     overflow: hidden;
     text-overflow: ellipsis;
   }
-  [data-shape='wrapped'] {
+  .dense.hindered .extra {
+    white-space: normal;
+  }
+  .wrapped {
     gap: 0.3em;
     padding-block: 0.45em;
     border-radius: 0.8em;

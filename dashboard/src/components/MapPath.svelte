@@ -22,7 +22,7 @@
   const isApart = $derived(cuts.length !== 1);
   const middle = (id: number) => layout.middles[order.indexOf(id)] ?? 0;
   const wires = $derived.by(() => {
-    if (!snapshot || layout.shape === 'wrapped') return [];
+    if (!snapshot || layout.isWrapped) return [];
     const beyond = cuts.length === 1 ? writes.flatMap((write) => write.reach) : [];
     const hops = writes.flatMap((write) => hopsOf(write, beyond, snapshot));
     const [top, floor] = [2.15 * em, layout.footHeight - 3.1 * em];
@@ -50,7 +50,7 @@
 </script>
 
 {#if range && table}
-  {#if layout.shape !== 'wrapped'}
+  {#if !layout.isWrapped}
     <svg aria-hidden="true" data-testid="wires">
       {#each wires as { d, tip, hop }, index (index)}
         <g class={{ slowed: hop.delay, silent: hop.answer === 'none' }}>
@@ -59,7 +59,7 @@
       {/each}
     </svg>
     {#each order as id (id)}
-      {@const role = roleOf(id, range, writes)[layout.shape === 'dense' ? 1 : 0]}
+      {@const role = roleOf(id, range, writes)[layout.isDense ? 1 : 0]}
       {#if role}
         <p class="role" style:left="{middle(id)}px" data-testid="role-n{id}">
           <span class="sr-only">n{id}:</span>
@@ -79,12 +79,12 @@
       {/if}
     {/each}
   {/if}
-  <div class={['counts', { wrapped: layout.shape === 'wrapped' }]}>
+  <div class={['counts', { wrapped: layout.isWrapped }]}>
     {#if partition?.evidence}
       <p class={['evidence', partition.stale_reads ? 'hurt t' : 'quiet']} data-testid="stale-reads">
         {partition.evidence}
       </p>
-    {:else if layout.shape !== 'wrapped'}
+    {:else if !layout.isWrapped}
       <p class="caveat quiet" title={caveat}>Diagram only</p>
     {/if}
     {#each writes as write, index (index)}<MapCount {write} table={table.short} {isApart} />{/each}

@@ -35,6 +35,7 @@
     display: grid;
     gap: 0.5em;
     margin-block: auto;
+    padding-top: 0.6em;
   }
   .line {
     display: flex;
@@ -91,6 +92,9 @@
     }
   }
   @media (max-width: 700px) {
+    .rebuild {
+      padding-top: 0;
+    }
     .line {
       font-size: var(--text);
     }

@@ -1,10 +1,12 @@
 /** The height of the path or the bar under the cards. */
 const kFootEm = { least: 8.3, most: 11.5 };
 /** The region's name, the clients, and a card's padding and two lines of words. */
-const kAroundSquaresEm = { wide: 10, dense: 11.2 };
+const kAroundSquaresEm = { wide: 10.4, dense: 11.8 };
 const kPhoneEm = 42;
 const kWideCardEm = 9.2;
 const kWideNodesMax = 6;
+const kPitchMin = 2;
+const kSpreadFromPitch = 11;
 
 /** The room that the map has, in pixels. */
 export interface Room {
@@ -15,8 +17,10 @@ export interface Room {
 
 /** Where the cards are, and how their squares are arranged. Lengths are in pixels. */
 export interface Layout {
-  /** dense: the words are shortened. wrapped: each region has its own rows, as on a phone. */
-  shape: 'wide' | 'dense' | 'wrapped';
+  /** Each region has its own rows, as on a phone. */
+  isWrapped: boolean;
+  /** The cards are too narrow for whole words. */
+  isDense: boolean;
   cardWidth: number;
   cardPadding: number;
   cardGap: number;
@@ -26,8 +30,10 @@ export interface Layout {
   /** How many cards a row of a wrapped map has. */
   across: number;
   columns: number;
-  /** The distance from one square to the next. */
+  /** The distance from one row of squares to the next, and from one column to the next. */
   pitch: number;
+  stride: number;
+  square: number;
   squaresHeight: number;
   footHeight: number;
 }
@@ -39,16 +45,20 @@ interface Amounts {
 }
 
 /**
- * Arranges the squares in the fewest columns, and so as large as the area allows. If a card gets
- * more than it has room for, the squares shrink and the height stays.
+ * Makes the squares as large as the area allows, in whole pixels. If a card gets more than it has
+ * room for, the squares shrink and the height stays.
  */
 function gridOf({ room, most }: Amounts, width: number, heightMax: number, pitchMax: number) {
-  let columns = Math.max(1, Math.ceil(width / pitchMax));
-  const heightOf = (squares: number) => Math.ceil(squares / columns) * (width / columns);
-  while (columns < room && heightOf(room) > heightMax) columns += 1;
+  let pitch = Math.max(kPitchMin, Math.floor(pitchMax));
+  const square = () => pitch - Math.max(1, Math.round(pitch * 0.17));
+  const columns = () => Math.max(1, Math.floor((width + pitch - square()) / pitch));
+  const heightOf = (squares: number) => Math.ceil(squares / columns()) * pitch;
+  while (pitch > kPitchMin && heightOf(room) > heightMax) pitch -= 1;
   const squaresHeight = heightOf(room);
-  while (heightOf(most) > squaresHeight) columns += 1;
-  return { columns, pitch: width / columns, squaresHeight };
+  while (pitch > kPitchMin && heightOf(most) > squaresHeight) pitch -= 1;
+  // Large squares spread over the whole width. Between small ones, an uneven pixel would show.
+  const stride = pitch < kSpreadFromPitch ? pitch : (width - square()) / Math.max(1, columns() - 1);
+  return { columns: columns(), pitch, stride, square: square(), squaresHeight };
 }
 
 function wrappedLayout(regions: number[], squares: Amounts, { width, em }: Room): Layout {
@@ -59,7 +69,15 @@ function wrappedLayout(regions: number[], squares: Amounts, { width, em }: Room)
   const heightMax = (across === 2 ? 4.4 : 6.2) * em;
   const grid = gridOf(squares, cardWidth - 2 * cardPadding, heightMax, 1.1 * em);
   const sizes = { cardWidth, cardPadding, cardGap, regionGap: 0.6 * em };
-  return { shape: 'wrapped', ...sizes, ...grid, across, middles: [], footHeight: 0 };
+  return {
+    isWrapped: true,
+    isDense: cardWidth < 8 * em,
+    ...sizes,
+    ...grid,
+    across,
+    middles: [],
+    footHeight: 0,
+  };
 }
 
 /**
@@ -77,10 +95,9 @@ export function layoutOf(regions: number[], squares: Amounts, room: Room): Layou
   const cardWidth = Math.min(widthWith(cardGap, regionGap), Math.max(17 * em, 0.55 * height));
   if (width < kPhoneEm * em || cardWidth < 3.4 * em) return wrappedLayout(regions, squares, room);
 
-  const shape = isWide ? 'wide' : 'dense';
   const cardPadding = Math.min(em, (isWide ? 0.08 : 0.1) * cardWidth);
   const footHeight = Math.min(kFootEm.most * em, Math.max(kFootEm.least * em, 0.3 * height));
-  const spare = height - footHeight - kAroundSquaresEm[shape] * em;
+  const spare = height - footHeight - kAroundSquaresEm[isWide ? 'wide' : 'dense'] * em;
   const heightMax = Math.max(3 * em, Math.min(spare, 0.36 * height));
   const grid = gridOf(
     squares,
@@ -95,5 +112,5 @@ export function layoutOf(regions: number[], squares: Amounts, room: Room): Layou
     return Array.from({ length: size }, (_, index) => first + index * (cardWidth + cardGap));
   });
   const sizes = { cardWidth, cardPadding, cardGap, regionGap, footHeight };
-  return { shape, ...sizes, ...grid, middles, across: cards };
+  return { isWrapped: false, isDense: !isWide, ...sizes, ...grid, middles, across: cards };
 }

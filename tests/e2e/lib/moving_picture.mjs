@@ -1,29 +1,30 @@
 // An animated WebP from screenshots. Chromium encodes the frames; this puts them into one file
 // (https://developers.google.com/speed/webp/docs/riff_container).
 
-/** Encodes PNGs at this width, in a tab of the browser. */
-async function encode(tab, png, width, quality) {
+/** Encodes a PNG without loss, in a tab of the browser. What is as in `before` becomes transparent. */
+async function encode(tab, png, before) {
   const base64 = await tab.evaluate(
-    async ([data, w, q]) => {
-      const bytes = Uint8Array.from(atob(data), (one) => one.charCodeAt(0));
-      const image = await createImageBitmap(new Blob([bytes]));
-      const canvas = new OffscreenCanvas(
-        w,
-        Math.round((image.height * w) / image.width),
+    async (pictures) => {
+      const [now, earlier] = await Promise.all(
+        pictures.map(async (data) => {
+          const bytes = Uint8Array.from(atob(data), (one) => one.charCodeAt(0));
+          const image = await createImageBitmap(new Blob([bytes]));
+          const context = new OffscreenCanvas(image.width, image.height).getContext("2d");
+          context.drawImage(image, 0, 0);
+          const pixels = context.getImageData(0, 0, image.width, image.height);
+          return { context, pixels, colours: new Uint32Array(pixels.data.buffer) };
+        }),
       );
-      const context = canvas.getContext("2d");
-      context.imageSmoothingQuality = "high";
-      context.drawImage(image, 0, 0, canvas.width, canvas.height);
-      const blob = await canvas.convertToBlob({
-        type: "image/webp",
-        quality: q,
+      earlier?.colours.forEach((colour, at) => {
+        if (now.colours[at] === colour) now.colours[at] = 0;
       });
-      const out = new Uint8Array(await blob.arrayBuffer());
+      now.context.putImageData(now.pixels, 0, 0);
+      const blob = await now.context.canvas.convertToBlob({ type: "image/webp", quality: 1 });
       let text = "";
-      for (const one of out) text += String.fromCharCode(one);
+      for (const one of new Uint8Array(await blob.arrayBuffer())) text += String.fromCharCode(one);
       return btoa(text);
     },
-    [png.toString("base64"), width, quality],
+    [png, before].flatMap((one) => one?.toString("base64") ?? []),
   );
   return Buffer.from(base64, "base64");
 }
@@ -51,28 +52,26 @@ function partsOf(webp) {
       chunks.push({ name, data: webp.subarray(at + 8, at + 8 + length) });
     at += 8 + length + (length % 2);
   }
-  const frame = chunks.find(({ name }) => name === "VP8 ");
-  if (!frame) throw new Error("Chromium did not write a lossy WebP");
+  const frame = chunks.find(({ name }) => name === "VP8L");
+  if (!frame) throw new Error("Chromium did not write a lossless WebP");
+  const size = frame.data.readUInt32LE(1);
   return {
-    width: frame.data.readUInt16LE(6) & 0x3fff,
-    height: frame.data.readUInt16LE(8) & 0x3fff,
-    image: chunk("VP8 ", frame.data),
+    width: (size & 0x3fff) + 1,
+    height: ((size >>> 14) & 0x3fff) + 1,
+    image: chunk("VP8L", frame.data),
   };
 }
 
-/** frames: { png, ms }. It is shown again and again. */
-export async function movingPicture(
-  tab,
-  frames,
-  { width = 960, quality = 0.8 } = {},
-) {
+/** frames: { png, ms }, all of one size. It is shown again and again. */
+export async function movingPicture(tab, frames) {
   const parts = [];
-  for (const { png, ms } of frames)
-    parts.push({ ...partsOf(await encode(tab, png, width, quality)), ms });
+  for (const [at, { png, ms }] of frames.entries())
+    parts.push({ ...partsOf(await encode(tab, png, frames[at - 1]?.png)), ms });
   const [{ width: w, height: h }] = parts;
-  const kAnimated = 0x02;
+  const kAnimatedWithAlpha = 0x12;
+  const kBlendOverTheLast = 0x00;
   const canvas = Buffer.concat([
-    Buffer.from([kAnimated, 0, 0, 0]),
+    Buffer.from([kAnimatedWithAlpha, 0, 0, 0]),
     uint24(w - 1, h - 1),
   ]);
   const body = Buffer.concat([
@@ -84,7 +83,7 @@ export async function movingPicture(
         "ANMF",
         Buffer.concat([
           uint24(0, 0, w - 1, h - 1, ms),
-          Buffer.from([0x02]),
+          Buffer.from([kBlendOverTheLast]),
           image,
         ]),
       ),

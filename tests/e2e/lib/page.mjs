@@ -223,6 +223,13 @@ export class Page {
     await this.button(`Details of n${id}`).click();
   }
 
+  /** Kills a node for good, with three clicks on the map. */
+  async leaveDead(id) {
+    await this.row(id).click();
+    await this.tab.getByRole("radio", { name: "Leave it dead" }).click();
+    await this.tab.getByRole("button", { name: `Leave n${id} dead for` }).click();
+  }
+
   /** Unfolds the story, if it has more lines than are shown. */
   async wholeStory() {
     const more = this.tab.getByRole("button", { name: "Show all", exact: true });
