@@ -3,6 +3,7 @@ import type { Ranges, Snapshot } from '../src/stream/types';
 import { layoutOf } from '../src/view/map_layout';
 import { kNoMarks } from '../src/view/marks';
 import { hindranceOf, toneOf } from '../src/view/node_card';
+import { stateOf } from '../src/view/node_state';
 import { keyOf, squaresOf, type Squares } from '../src/view/squares';
 import { node } from './fixtures';
 import { five, rebuilding, split } from './map_scenes';
@@ -116,6 +117,16 @@ describe('a card', () => {
     snapshot.faults = [{ ...kill(1, 0, 60), kind: 'net.partition' }];
     Object.assign(node(snapshot, 4).status ?? {}, { ours: false });
     expect(toneOf(node(snapshot, 4), snapshot)).toBe('did');
+  });
+
+  test('says Dead, and no longer Down, once the cluster has declared its node dead', () => {
+    const one = node(
+      five((it) => down(it, 2)),
+      2,
+    );
+    expect(stateOf(one).word).toBe('Down');
+    one.liveness.state = 'dead';
+    expect(stateOf(one).word).toBe('Dead');
   });
 
   test('names a delay, or without one the fault', () => {

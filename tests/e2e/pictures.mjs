@@ -109,7 +109,7 @@ async function rebuilding(page, stage) {
   await heal(page);
   await stage.closedIncident(2 * kSettleMs);
   await report(page, stage.url);
-  for (const [state, at] of Object.entries({ waiting: deadAt - 18_000, copying: deadAt + 12_000 })) {
+  for (const [state, at] of Object.entries({ waiting: deadAt - 18_000, copying: deadAt + 5_000 })) {
     await page.tab.goto(`${stage.url}/?at=${at}`);
     await page.untilText(page.tab.getByTestId("mode"), /Replay/, kSettleMs);
     await pictures(page, `replay-${state}`);

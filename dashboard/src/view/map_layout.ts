@@ -1,7 +1,7 @@
 /** The height of the path or the bar under the cards. */
 const kFootEm = { least: 8.3, most: 11.5 };
 /** The region's name, the clients, and a card's padding and two lines of words. */
-const kAroundSquaresEm = { wide: 10.4, dense: 11.8 };
+const kAroundSquaresEm = { wide: 11, dense: 12 };
 const kPhoneEm = 42;
 const kWideCardEm = 9.2;
 const kWideNodesMax = 6;

@@ -1,7 +1,7 @@
 // An animated WebP from screenshots. Chromium encodes the frames; this puts them into one file
 // (https://developers.google.com/speed/webp/docs/riff_container).
 
-/** Encodes a PNG without loss, in a tab of the browser. What is as in `before` becomes transparent. */
+/** Encodes a PNG in a tab of the browser. Each block that is as in `before` becomes transparent. */
 async function encode(tab, png, before) {
   const base64 = await tab.evaluate(
     async (pictures) => {
@@ -9,17 +9,18 @@ async function encode(tab, png, before) {
         pictures.map(async (data) => {
           const bytes = Uint8Array.from(atob(data), (one) => one.charCodeAt(0));
           const image = await createImageBitmap(new Blob([bytes]));
-          const context = new OffscreenCanvas(image.width, image.height).getContext("2d");
+          const context = new OffscreenCanvas(image.width, image.height).getContext("2d", { willReadFrequently: true });
           context.drawImage(image, 0, 0);
-          const pixels = context.getImageData(0, 0, image.width, image.height);
-          return { context, pixels, colours: new Uint32Array(pixels.data.buffer) };
+          return context;
         }),
       );
-      earlier?.colours.forEach((colour, at) => {
-        if (now.colours[at] === colour) now.colours[at] = 0;
-      });
-      now.context.putImageData(now.pixels, 0, 0);
-      const blob = await now.context.canvas.convertToBlob({ type: "image/webp", quality: 1 });
+      const kBlock = 16; // WebP compresses blocks of this size.
+      for (let y = 0; earlier && y < now.canvas.height; y += kBlock)
+        for (let x = 0; x < now.canvas.width; x += kBlock) {
+          const [own, old] = [now, earlier].map((one) => one.getImageData(x, y, kBlock, kBlock).data);
+          if (own.every((value, at) => value === old[at])) now.clearRect(x, y, kBlock, kBlock);
+        }
+      const blob = await now.canvas.convertToBlob({ type: "image/webp", quality: 0.85 });
       let text = "";
       for (const one of new Uint8Array(await blob.arrayBuffer())) text += String.fromCharCode(one);
       return btoa(text);
@@ -52,13 +53,13 @@ function partsOf(webp) {
       chunks.push({ name, data: webp.subarray(at + 8, at + 8 + length) });
     at += 8 + length + (length % 2);
   }
-  const frame = chunks.find(({ name }) => name === "VP8L");
-  if (!frame) throw new Error("Chromium did not write a lossless WebP");
-  const size = frame.data.readUInt32LE(1);
+  const frame = chunks.find(({ name }) => name === "VP8 ");
+  if (!frame) throw new Error("Chromium did not write a lossy WebP");
+  const alpha = chunks.filter(({ name }) => name === "ALPH");
   return {
-    width: (size & 0x3fff) + 1,
-    height: ((size >>> 14) & 0x3fff) + 1,
-    image: chunk("VP8L", frame.data),
+    width: frame.data.readUInt16LE(6) & 0x3fff,
+    height: frame.data.readUInt16LE(8) & 0x3fff,
+    image: Buffer.concat([...alpha, frame].map(({ name, data }) => chunk(name, data))),
   };
 }
 
