@@ -47,7 +47,7 @@ faultline_library(faultline_chaosd
     docker/docker_holds.cpp docker/docker_limits.cpp docker/docker_marks.cpp docker/docker_runtime.cpp docker/holder_json.cpp
     http/api.cpp http/chunked_body.cpp http/documents.cpp http/experiment_routes.cpp http/fault_routes.cpp http/idempotency.cpp
     http/reply.cpp http/request.cpp http/request_bodies.cpp http/request_reader.cpp http/router.cpp http/server.cpp http/service_routes.cpp
-    http/target_routes.cpp
+    http/lesson_store.cpp http/target_routes.cpp
     kubernetes/chaos_objects.cpp kubernetes/kubernetes_runtime.cpp kubernetes/node_container.cpp kubernetes/opt_in.cpp
     kubernetes/pod_json.cpp
     metrics/page.cpp

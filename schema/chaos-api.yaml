@@ -680,6 +680,48 @@ paths:
         "415": {$ref: "#/components/responses/WrongType"}
         "422": {$ref: "#/components/responses/Invalid"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /api/chaos/v1/lesson:
+    get:
+      operationId: getLesson
+      tags: [looking]
+      summary: The step of the web UI's lesson
+      x-faultline-role: viewer
+      responses:
+        "200":
+          description: The step that all browsers show.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Lesson"}
+              example: {revision: 1795423330800, step: 2, table: bank.accounts, nodes: [2], changed_at_ms: 1795423330800}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+    put:
+      operationId: changeLesson
+      tags: [faults]
+      summary: Move the web UI's lesson to a step
+      description: |
+        This injects and reverts nothing. 409: `revision` is not the current one, because somebody else has moved the lesson.
+        After `duration_s`, and after a restart of chaosd, the lesson is at its first step again.
+      x-faultline-role: operator
+      parameters:
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/LessonOrder"}
+            example: {revision: 0, step: 2, table: bank.accounts, nodes: [2], duration_s: 900}
+      responses:
+        "200":
+          description: The lesson was moved.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Lesson"}}}
+        "400": {$ref: "#/components/responses/Malformed"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/WrongType"}
+        "422": {$ref: "#/components/responses/Invalid"}
   /api/chaos/v1/events:
     get:
       operationId: pollEvents
@@ -937,6 +979,24 @@ components:
         engaged: {type: boolean}
         reason: {type: string}
         since_ms: {type: integer}
+    LessonOrder:
+      type: object
+      required: [revision, step, duration_s]
+      properties:
+        revision: {type: integer, minimum: 0, description: The revision that the caller has read.}
+        step: {type: integer, minimum: 1, maximum: 6}
+        table: {type: string, maxLength: 1000}
+        nodes: {type: array, maxItems: 64, items: {type: integer, minimum: 1, maximum: 2147483647}}
+        duration_s: {type: integer, minimum: 1, maximum: 86400}
+    Lesson:
+      type: object
+      required: [revision, step, table, nodes, changed_at_ms]
+      properties:
+        revision: {type: integer, description: It grows with each change.}
+        step: {type: integer, description: "From 1 to 5, and 6 once the lesson is over."}
+        table: {type: string, description: "The table that the lesson follows, or an empty text."}
+        nodes: {type: array, items: {type: integer}, description: The nodes whose faults belong to this step.}
+        changed_at_ms: {type: [integer, "null"]}
     FaultKind:
       type: string
       enum: [stop, kill, pause, restart, net.partition, net.isolate, net.loss, net.latency, net.bandwidth, cpu.throttle, memory.pressure, disk.fill, disk.slow, disk.stall, client.reset, client.silence, client.ambiguous]

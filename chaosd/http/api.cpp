@@ -149,7 +149,7 @@ std::optional<Reply> Api::dispatch(const HttpRequestIn& request, const Responder
   const auto id = percent_decode(match->id, false);
   if (!id) return error_reply(id.error());
   const Route& route = routes_.at(match->route);
-  Call call{parts_, counts_, request, *id};
+  Call call{parts_, counts_, lesson_, request, *id};
   if (route.needs != Role::anyone) {
     const auto who = access_.identify(request);
     if (!who) return error_reply(who.error());

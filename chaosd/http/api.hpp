@@ -11,6 +11,7 @@
 
 #include "chaosd/experiments/experiment_service.hpp"
 #include "chaosd/http/idempotency.hpp"
+#include "chaosd/http/lesson_store.hpp"
 #include "chaosd/http/request.hpp"
 #include "chaosd/http/router.hpp"
 #include "chaosd/lifecycle/chaos_service.hpp"
@@ -64,8 +65,9 @@ struct ApiParts {
 
 /// What a handler is given: everything decoded, the caller let through.
 struct Call {
-  const ApiParts& parts;  ///< Outlives the call, as does `counts`.
+  const ApiParts& parts;  ///< Outlives the call, as do `counts` and `lesson`.
   const RequestCounts& counts;
+  LessonStore& lesson;
   const HttpRequestIn& request;
   std::string id = {};                            ///< What stands for "{id}" in the path.
   std::map<std::string, std::string> query = {};  ///< Percent-decoded.
@@ -138,6 +140,7 @@ class Api {
   const AccessRules access_;
   mutable IdempotencyBook book_;
   mutable RequestCounts counts_;
+  mutable LessonStore lesson_;
   mutable std::atomic<std::int64_t> next_request_ = 1;
   std::vector<Route> routes_;
   Router router_;

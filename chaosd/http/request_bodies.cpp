@@ -268,6 +268,13 @@ Result<api::LeverOrder> read_lever_order(std::string_view body) {
   return field<api::LeverOrder>(*document, "");
 }
 
+Result<LessonOrder> read_lesson_order(std::string_view body) {
+  const auto document = parse_body(body, R"({"revision": …, "step": …, "duration_s": …})");
+  if (!document) return document.error();
+  if (auto valid = check_body(*document, "LessonOrder"); !valid) return valid.error();
+  return field<LessonOrder>(*document, "");
+}
+
 Result<std::string> read_original_name(const std::map<std::string, std::string>& query) {
   const auto name = query.find("name");
   if (name != query.end() && !name->second.empty()) return name->second;

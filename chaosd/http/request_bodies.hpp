@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "chaosd/experiments/experiment.hpp"
+#include "chaosd/http/lesson_store.hpp"
 #include "common/api/chaos_status.hpp"
 
 namespace faultline::chaos {
@@ -21,6 +22,7 @@ namespace faultline::chaos {
 /// watched.
 [[nodiscard]] Result<ExperimentSpec> read_experiment(std::string_view body);
 [[nodiscard]] Result<api::LeverOrder> read_lever_order(std::string_view body);
+[[nodiscard]] Result<LessonOrder> read_lesson_order(std::string_view body);
 
 /// Reads `name` of the original calls POST /api/chaos/node/{stop,start}.
 [[nodiscard]] Result<std::string> read_original_name(

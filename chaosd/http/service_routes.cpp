@@ -4,6 +4,7 @@
 #include "chaosd/http/request_bodies.hpp"
 #include "chaosd/metrics/page.hpp"
 #include "common/api/codec.hpp"
+#include "common/wire/json_write.hpp"
 
 namespace faultline::chaos {
 
@@ -26,6 +27,19 @@ Reply move_lever(const Call& call) {
   }
   return json_reply(200, api::encode(service.lever()),
                     std::string{"the emergency stop is "} + (engaged ? "engaged" : "released"));
+}
+
+Reply get_lesson(const Call& call) {
+  return json_reply(200, wire::to_json(call.lesson.get(call.parts.clock.now())));
+}
+
+Reply change_lesson(const Call& call) {
+  const auto order = read_lesson_order(call.request.body);
+  if (!order) return error_reply(order.error());
+  const auto lesson = call.lesson.change(*order, call.parts.clock.now());
+  if (!lesson) return error_reply(lesson.error());
+  return json_reply(200, wire::to_json(*lesson),
+                    "the lesson is at step " + std::to_string(lesson->step));
 }
 
 Reply say_healthy(const Call& /*call*/) { return {200, "healthy\n", "text/plain"}; }
@@ -65,9 +79,12 @@ Reply get_metrics(const Call& call) {
 
 std::vector<Route> service_routes() {
   constexpr const char* kLever = "/api/chaos/v1/lever";
+  constexpr const char* kLesson = "/api/chaos/v1/lesson";
   return {
       {"GET", kLever, Role::viewer, at_once<get_lever>},
       {"PUT", kLever, Role::fault_operator, at_once<move_lever>, Effect::heals},
+      {"GET", kLesson, Role::viewer, at_once<get_lesson>},
+      {"PUT", kLesson, Role::fault_operator, at_once<change_lesson>, Effect::heals},
       // Without a token, as the exporter's: it tells counts only, and Caddy does not pass it on.
       {"GET", "/metrics", Role::anyone, at_once<get_metrics>},
       {"GET", "/-/healthy", Role::anyone, at_once<say_healthy>},

@@ -24,6 +24,8 @@ const kChaosDocuments = [
   'Capabilities',
   'ExperimentList',
   'ExperimentRecord',
+  'Lesson',
+  'LessonOrder',
   'PlanNotAccepted',
 ];
 

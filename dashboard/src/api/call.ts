@@ -12,7 +12,7 @@ export interface Failure {
 export type Outcome<T> = { ok: true; value: T } | Failure;
 
 export interface Request {
-  method?: 'GET' | 'POST' | 'DELETE';
+  method?: 'GET' | 'POST' | 'PUT' | 'DELETE';
   url: string;
   /** Sent as JSON, unless it is a file. */
   body?: unknown;

@@ -9,12 +9,15 @@ import type {
   ExperimentStep,
   FaultKind,
   FaultRequest,
+  Lesson,
+  LessonOrder,
   Plan,
   PlanNotAccepted,
   Selector,
 } from './chaos_types';
 
 export type { Capabilities, ExperimentOrder, ExperimentRecord, FaultKind, Plan, Selector };
+export type LessonRecord = Lesson;
 export type FaultOrder = FaultRequest & Acceptance;
 /** As it was written, or as it runs. */
 export type StepOrder = ExperimentStep;
@@ -100,6 +103,16 @@ export class ChaosApi {
       method: 'DELETE',
       url: `${kRoot}/experiments/${encodeURIComponent(id)}`,
     });
+  }
+
+  lesson(): Promise<Outcome<Lesson>> {
+    return this.#call({ url: `${kRoot}/lesson` }, json(hasList('nodes')));
+  }
+
+  /** Fails with status 409 if the lesson has changed since the revision in `order`. */
+  changeLesson(order: LessonOrder): Promise<Outcome<Lesson>> {
+    const request = { method: 'PUT', url: `${kRoot}/lesson`, body: order } as const;
+    return this.#call(request, json(hasList('nodes')));
   }
 
   #call<T = unknown>(

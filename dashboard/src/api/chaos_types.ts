@@ -1,7 +1,13 @@
 // Generated from schema/chaos-api.yaml by `npm run types`. Do not edit.
 
 export type ChaosDocument =
-  Acceptance | Capabilities | ExperimentList | ExperimentRecord | PlanNotAccepted;
+  | Acceptance
+  | Capabilities
+  | ExperimentList
+  | ExperimentRecord
+  | Lesson
+  | LessonOrder
+  | PlanNotAccepted;
 /**
  * net.*: affects the ports that the running nodes listen on, advertise and join, in the target's own network, but not loopback, the console
  * or Faultline's own containers. Rules follow containers that get another address. partition: blocks traffic between the
@@ -610,6 +616,38 @@ export interface FaultForecast {
   quorum_lost: number;
   lease_lost: number | null;
   under_replicated: number | null;
+}
+export interface Lesson {
+  /**
+   * It grows with each change.
+   */
+  revision: number;
+  /**
+   * From 1 to 5, and 6 once the lesson is over.
+   */
+  step: number;
+  /**
+   * The table that the lesson follows, or an empty text.
+   */
+  table: string;
+  /**
+   * The nodes whose faults belong to this step.
+   */
+  nodes: number[];
+  changed_at_ms: number | null;
+}
+export interface LessonOrder {
+  /**
+   * The revision that the caller has read.
+   */
+  revision: number;
+  step: number;
+  table?: string;
+  /**
+   * @maxItems 64
+   */
+  nodes?: number[];
+  duration_s: number;
 }
 /**
  * RFC 9457.

@@ -1,7 +1,8 @@
 faultline_test(unit_chaosd LABEL unit
   SOURCES
     fault_point_throw.cpp http/access_test.cpp http/api_test.cpp http/experiment_api_test.cpp http/http_server_test.cpp
-    http/request_reader_test.cpp http/router_test.cpp lifecycle/chaos_service_test.cpp lifecycle/fault_worker_test.cpp
+    http/lesson_store_test.cpp http/request_reader_test.cpp http/router_test.cpp
+    lifecycle/chaos_service_test.cpp lifecycle/fault_worker_test.cpp
     metrics/metrics_test.cpp planning/exporter_client_test.cpp sanitizer_options.cpp store/event_feed_test.cpp
   LINKS faultline_chaosd)
 
