@@ -81,7 +81,7 @@
   ondrop={drop}
 />
 
-<div class={['page', { watching: desk.watchOnly }]}>
+<div class={['page', { watching: desk.monitors }]}>
   <TopBar retry={() => feed?.retryNow()} />
   <Banner />
   <main>

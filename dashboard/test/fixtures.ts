@@ -128,11 +128,14 @@ export interface Call {
   body: unknown;
 }
 
-/** Stands in for fetch: answers in order, records the calls. There is no recording. */
+export const kFirstStep = { revision: 0, step: 1, table: '', nodes: [], changed_at_ms: null };
+
+/** Stands in for fetch: answers in order, records the calls. There is no recording or lesson. */
 export function fakeFetch(...answers: (Response | Error)[]) {
   const calls: Call[] = [];
   const fetcher = (async (url: string, init: RequestInit) => {
     if (url.startsWith('/api/v1/recording')) return new Response('');
+    if (url.endsWith('/lesson')) return json(200, kFirstStep);
     calls.push({
       method: init.method ?? 'GET',
       url,

@@ -301,7 +301,8 @@ test.each(['story', 'break', 'node', 'help', 'ask', 'operate', 'tests'] as const
 test('the first screen explains its words, and every mark after one click', async () => {
   open(healthySnapshot());
   await tick();
-  const meaning = (name: string) => screen.getByText(name, { selector: 'dl:not(.numbers) > dt' }).nextElementSibling?.textContent;
+  const meaning = (name: string) =>
+    screen.getByText(name, { selector: 'dl:not(.numbers) > dt' }).nextElementSibling?.textContent;
   expect(meaning('Leaseholder')).toBe('the replica that leads');
   button('All words').click();
   await tick();

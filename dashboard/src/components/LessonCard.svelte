@@ -1,110 +1,146 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
-  import { kSteps } from '../view/lesson';
+  import { kStep, kStepsCount, type Action } from '../view/lesson_steps';
+  import WatchLink from './WatchLink.svelte';
 
-  /** Shows the lesson's current step, which explains the map. The button starts the next step. */
+  /** Shows the lesson's current step, which explains the map. The buttons change the step. */
   const { onclose }: { onclose: () => void } = $props();
   const desk = useDesk();
   const { lesson, faults } = desk;
-  const { page, step } = $derived(lesson);
-  const isReady = $derived(page.action !== null && desk.whyNoFaults === null && !faults.busy);
+  const { page, step, back } = $derived(lesson);
+  const [before, point, after] = $derived(page.text);
+  const isIdle = $derived(!lesson.busy && !faults.busy && !desk.isOld);
+  let isShared = $state.raw(false);
+
+  $effect(() => lesson.show());
+
+  function allows(action: Action | null): action is Action {
+    if (action === null || !isIdle) return false;
+    const breaks = action.does === 'kill' || action.does === 'cut';
+    return action.does === 'follow' || (!desk.watchOnly && (!breaks || desk.whyNoFaults === null));
+  }
 
   function close(): void {
     onclose();
     desk.closeLesson();
   }
 
-  function next(): void {
-    if (!isReady || !page.action) return;
-    if (page.action.does === 'finish') close();
-    else void lesson.act(page.action);
+  async function press(action: Action | null): Promise<void> {
+    if (allows(action) && (await lesson.act(action)) && action.does === 'finish') close();
   }
 </script>
 
-<section class="lesson card" aria-label="Lesson">
-  <div class="head">
-    <h2>Lesson, step {step + 1} of {kSteps.length}</h2>
-    <button type="button" aria-label="Close the lesson" onclick={close}>Close ✕</button>
+<section class="lesson" aria-label="Lesson">
+  <div class="cap">
+    <h2>{step === kStep.healed ? 'Lesson, the end' : `Lesson, step ${step} of ${kStepsCount}`}</h2>
+    <button
+      class="bare"
+      type="button"
+      aria-label="Share a link for watching only"
+      aria-expanded={isShared}
+      onclick={() => (isShared = !isShared)}>Share</button
+    >
+    <button class="bare" type="button" aria-label="Close the lesson" onclick={close}>Close</button>
   </div>
-  <ol>
-    {#each kSteps as { short }, index (short)}
-      <li class={{ done: index <= step }} aria-current={index === step ? 'step' : undefined}>
-        {short}
-      </li>
-    {/each}
-  </ol>
-  <h3>{kSteps[step]?.name}</h3>
-  <p data-testid="lesson">{desk.isOld ? 'The lesson waits for current data.' : page.text}</p>
-  {#if lesson.problem}
-    <p class="risk" role="alert">{lesson.problem}</p>
+  {#if isShared}<WatchLink />{/if}
+  <div class="steps" aria-hidden="true">
+    {#each { length: kStepsCount }, index (index)}<i class={{ on: index < step }}></i>{/each}
+  </div>
+  <h3>{page.title}</h3>
+  <!-- The last page has a count that changes every second, which is not read aloud. -->
+  <p class="text" data-testid="lesson" aria-live={step === kStep.healed ? 'off' : 'polite'}>
+    {#if desk.isOld}The lesson waits for current data.{:else}{before}<b>{point}</b>{after}{/if}
+  </p>
+  {#if lesson.problem}<p class="problem" role="alert">{lesson.problem}</p>{/if}
+  {#if desk.watchOnly && page.action?.does !== 'follow'}
+    <p class="quiet small">You are watching. Somebody else leads the lesson.</p>
   {:else}
-    <p class="quiet" data-testid="watch"><b>Watch:</b> {page.watch}</p>
+    <div class="moves">
+      <button type="button" aria-disabled={!allows(back)} onclick={() => press(back)}>Back</button>
+      <button
+        class="go"
+        type="button"
+        aria-disabled={!allows(page.action)}
+        data-testid="lesson-next"
+        onclick={() => press(page.action)}>{lesson.busy ? 'Wait a moment…' : page.button}</button
+      >
+    </div>
   {/if}
-  <!-- Screen readers get the text without the counts that change every second. -->
-  <p class="sr-only" role="status">{step < 4 ? page.text : page.button}</p>
-  <button class="go" type="button" aria-disabled={!isReady} data-testid="lesson-next" onclick={next}
-    >{page.button}</button
-  >
 </section>
 
 <style>
-  /* The card is high enough for every step, so that the button keeps its place. */
-  .lesson {
-    position: relative;
-    flex: none;
-    display: flex;
-    flex-direction: column;
-    gap: 0.35rem;
-    min-height: 19rem;
-    padding: 0.4rem var(--pad) 0.7rem;
-    border-color: var(--lead);
+  .cap {
+    gap: 1rem;
   }
-  .head {
-    display: flex;
-    align-items: center;
-    justify-content: space-between;
+  h2 {
+    flex: 1;
   }
-  .head button {
-    min-height: 24px;
-    padding: 0;
-    border: 0;
-    color: var(--quiet);
-    font-size: var(--small);
-    font-weight: 400;
-  }
-  ol {
+  .steps {
     display: flex;
     gap: 0.25rem;
+    margin: 0.5rem 0 clamp(0.75rem, 2vh, 1.125rem);
   }
-  li {
+  i {
     flex: 1;
-    padding-top: 0.2rem;
-    border-top: 0.25rem solid var(--line);
+    height: 0.1875rem;
+    border-radius: 0.125rem;
+    background: var(--edge);
+  }
+  .on {
+    background: var(--ink);
+  }
+  /* Four lines hold the text of most steps, so that the buttons keep their place. */
+  .text {
+    min-height: 6em;
+    margin: 0.375rem 0 0.75rem;
     color: var(--quiet);
-    font-size: var(--small);
-    overflow: hidden;
-    white-space: nowrap;
+    line-height: 1.5;
+    overflow-wrap: anywhere;
   }
-  .done {
-    border-color: var(--ink);
-  }
-  [aria-current] {
+  b {
     color: var(--ink);
-    font-weight: 700;
+    font-weight: 500;
   }
-  h3 {
-    color: var(--ink);
-    font-size: var(--text);
-    font-weight: 700;
+  .problem {
+    margin-bottom: 0.75rem;
+    color: var(--hurt);
+  }
+  .moves {
+    display: flex;
+    gap: 0.5rem;
+  }
+  .moves button {
+    height: 2.25rem;
   }
   .go {
-    margin-top: auto;
-    white-space: normal;
+    flex: 1;
+    padding: 0;
+    font-size: var(--text);
   }
-  /* At these widths the card is as wide as the page, so its text takes fewer lines. */
-  @media (min-width: 600px) and (max-width: 900px) {
-    .lesson {
-      min-height: 15rem;
+  /* On a phone the card replaces the two main buttons, so that it is seen together with the nodes. */
+  @media (max-width: 700px) {
+    section.lesson {
+      position: fixed;
+      inset: auto 0 0;
+      z-index: 5;
+      padding-block: 0.625rem 0.75rem;
+      border-top: 1px solid var(--edge);
+      border-radius: 0.875rem 0.875rem 0 0;
+      background: var(--card);
+      box-shadow: 0 -6px 20px #0002;
+    }
+    :global(body:has(section.lesson) header .acts),
+    .steps,
+    h3 {
+      display: none;
+    }
+    .text {
+      min-height: 0;
+      margin: 0.125rem 0 0.625rem;
+      line-height: 1.4;
+    }
+    .moves button {
+      height: 2.75rem;
     }
   }
 </style>

@@ -69,7 +69,7 @@
     const [target, root] = [canvas, section];
     if (!target || !root || width < 20 || height < 20) return;
     void [rows, desk.view.wall];
-    const mark = desk.watchOnly ? 'risk' : 'did';
+    const mark = desk.monitors ? 'risk' : 'did';
     const size = { width, height, narrow: width < 500 };
     const picture = { columns, mark, palette: desk.preferences.palette, ...size } as const;
     frame.ask(() => {
@@ -112,7 +112,7 @@
 </script>
 
 <section
-  class={['grid', { tall: rows.length > 7, watching: desk.watchOnly, old: desk.isOld }]}
+  class={['grid', { tall: rows.length > 7, watching: desk.monitors, old: desk.isOld }]}
   aria-labelledby="grid-title"
   bind:this={section}
 >

@@ -43,7 +43,7 @@
   }
   /** The lesson would invite somebody to kill another node. */
   const isMaintained = $derived(
-    desk.scene?.maintenance?.ended_at_ms === null && desk.lesson.step === 0,
+    desk.scene?.maintenance?.ended_at_ms === null && !desk.lesson.hasBegun,
   );
   const isTaught = $derived(
     desk.hasLesson &&

@@ -47,7 +47,7 @@ export class Desk {
   readonly #hasSnapshot = $derived.by(() => this.cluster.snapshot !== null);
   #onRanges = () => {};
   view = $state.raw<View>(kStartView);
-  readonly #follow: string | null = $derived(this.view.follow);
+  readonly #follow: string | null = $derived.by(() => this.view.follow ?? this.lesson.table);
   /** The ranges that would lose their quorum if what is being planned happened. */
   marked = $state.raw<Marks>(kNoMarks);
 
@@ -97,11 +97,12 @@ export class Desk {
   /** The page offers nothing that changes the cluster: it monitors, or its address says so. */
   readonly watchOnly: boolean = $derived(isWatchLink(location.search) || this.monitors);
   /** Why nothing can be broken now; null if it can. */
-  readonly whyNoFaults: string | null = $derived.by(() =>
-    !this.cluster.live || this.cluster.stale
+  readonly whyNoFaults: string | null = $derived.by(() => {
+    if (this.watchOnly && !this.monitors) return 'This link is for watching only.';
+    return !this.cluster.live || this.cluster.stale
       ? 'Nothing can be broken now: the web UI would not see what it does.'
-      : whyNoFaults(this.cluster.snapshot, this.faults.capabilities),
-  );
+      : whyNoFaults(this.cluster.snapshot, this.faults.capabilities);
+  });
 
   readonly isPast: boolean = $derived(this.scene?.past ?? false);
   /** What is shown as live may be out of date. */
@@ -173,8 +174,8 @@ export class Desk {
     this.show({ tab: 'cluster', panel: 'story', nodes: [], grid: false });
   }
 
+  /** Only hides the card, because other browsers may follow the lesson and its faults. */
   closeLesson(): void {
-    this.lesson.leave();
     this.preferences.showLesson(false);
   }
 

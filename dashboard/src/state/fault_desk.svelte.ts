@@ -30,6 +30,14 @@ export interface Question {
 /** Sends an order, with the hash of its plan if that was accepted. */
 type Send = (acceptedHash?: string) => Promise<Outcome<unknown>>;
 
+interface PlanOptions {
+  /** Shows the plan and waits for a click; otherwise the plan is accepted. */
+  asks: boolean;
+  isWanted: () => boolean;
+  /** Wraps each attempt to inject the fault. */
+  around: (inject: Send) => ReturnType<Send>;
+}
+
 const kFirstDraft: Draft = {
   kind: 'kill',
   nodes: [],
@@ -122,12 +130,10 @@ export class FaultDesk {
     else await this.order(title, send, done);
   }
 
-  /** `asks`: shows the plan and waits for a click; otherwise the plan is accepted. */
   async planAndInject(
     title: string,
     order: FaultOrder,
-    { asks, isWanted }: { asks: boolean; isWanted: () => boolean },
-    done: () => void,
+    { asks, isWanted, around }: PlanOptions,
   ): Promise<void> {
     this.busy = true;
     const outcome = await this.api.plan(order, !asks);
@@ -138,12 +144,12 @@ export class FaultDesk {
     // A plan that is still checking has the risk of an unknown impact, which nobody means to accept.
     const shown = checking ? undefined : hash;
     const send = (accepted = shown) =>
-      this.api.inject(accepted ? { ...order, accept_plan: accepted } : order);
+      around(() => this.api.inject(accepted ? { ...order, accept_plan: accepted } : order));
     const reverted = `reverted after ${duration(order.duration_s * 1_000)}`;
     const risks = checking ? [kChecking] : guard.reasons;
     const plan = [forecast?.sentence ?? 'its effect is not known', ...risks, reverted];
-    if (asks) this.#ask(title, [...new Set(plan)], shown, send, done);
-    else await this.order(title, send, done);
+    if (asks) this.#ask(title, [...new Set(plan)], shown, send, () => {});
+    else await this.order(title, send);
   }
 
   /** Sends an order; if chaosd wants its plan to be accepted, asks and sends it again. */

@@ -1,18 +1,25 @@
-import type { FaultOrder } from '../api/chaos_api';
+import { untrack } from 'svelte';
+import type { Outcome } from '../api/call';
+import type { FaultOrder, LessonRecord } from '../api/chaos_api';
 import type { ExporterApi } from '../api/exporter_api';
-import type { Fault } from '../stream/types';
-import { pageOf, type Action, type Page } from '../view/lesson';
+import type { Snapshot } from '../stream/types';
+import { nodeNames } from '../view/format';
+import { leaveDeadOf } from '../view/leave_dead';
+import { pageOf, type Page } from '../view/lesson';
+import { backOf, kStep, progressOf, type Action, type Progress } from '../view/lesson_steps';
 import type { Place } from '../view/places';
 import { votersOf, worstRange } from '../view/tables';
 import { isOpen } from '../view/words';
 import type { FaultDesk } from './fault_desk.svelte';
 import type { Followed } from './followed.svelte';
+import { SharedStep, type Position } from './shared_step.svelte';
 
-/** Gives time to read. A node that is down longer counts as dead, and its replicas are replaced. */
+/** The faults of the later steps last long enough to read and discuss them. */
 const kFaultS = 300;
-const kWaitMsMax = 120_000;
-const kEndTriesMax = 5;
-const kLookEveryMs = 200;
+/** chaosd keeps a step this much longer than its fault, and then begins the lesson anew. */
+const kKeepS = 600;
+const kKeepSMax = 86_400;
+const kConflict = 409;
 
 interface Parts {
   faults: FaultDesk;
@@ -22,119 +29,157 @@ interface Parts {
 }
 
 /**
- * Runs the five-step lesson for a first visit. Each step picks its nodes and tables from the
- * current placement. On a cluster that is not simulated, each fault shows its plan and asks first.
+ * Runs the lesson for a first visit. chaosd keeps the step and the stream has the faults, so a
+ * browser holds no state that a reload could lose. Each click first changes chaosd's record, which
+ * only one of several clicks can do, and then injects or ends faults. On a cluster that is not
+ * simulated, each fault shows its plan and asks first.
  */
 export class Lesson {
   readonly #parts: Parts;
-  step = $state.raw(0);
-  #hit = $state.raw<number[]>([]);
-  #subject = $state.raw<string | null>(null);
-  #busy = $state.raw<string | null>(null);
+  readonly #shared: SharedStep;
+  #isShown = $state.raw(false);
+  /** A click of this browser is being carried out. */
+  busy = $state.raw(false);
   problem = $state.raw<string | null>(null);
-  /** Counts how often the lesson was left, so that work from an earlier visit knows to stop. */
-  #visit = 0;
 
   constructor(parts: Parts) {
     this.#parts = parts;
+    this.#shared = new SharedStep(parts.faults.api);
   }
 
-  readonly #open: Fault[] = $derived.by(
-    () => this.#parts.followed.snapshot?.faults.filter(isOpen) ?? [],
-  );
-  readonly #own: Fault[] = $derived(
-    this.#open.filter((one) => this.#hit.includes(one.node_id ?? 0)),
-  );
-  readonly #isWhole: boolean = $derived.by(() => {
-    const { snapshot } = this.#parts.followed;
-    return this.#open.length === 0 && snapshot?.verdict.state === 'available';
+  readonly #progress: Progress | null = $derived.by(() => {
+    const [{ record }, { snapshot }] = [this.#shared, this.#parts.followed];
+    return record && snapshot && progressOf(record, snapshot);
   });
+  readonly #openCount: number = $derived.by(
+    () => this.#parts.followed.snapshot?.faults.filter(isOpen).length ?? 0,
+  );
 
+  /** One of `kStep`. */
+  readonly step: number = $derived(this.#progress?.step ?? kStep.write);
+  readonly hasBegun: boolean = $derived(this.step > kStep.write);
+  /** The table that the lesson is about; null before it has begun and while it is not shown. */
+  readonly table: string | null = $derived.by(
+    () => (this.#isShown && this.#shared.record?.table) || null,
+  );
   /** What the lesson wants under the nodes: a write's path or the rebuilding. null: no wish. */
-  readonly picture: 'path' | 'bar' | null = $derived(this.step > 0 ? 'path' : null);
+  readonly picture: 'path' | 'bar' | null = $derived.by(() => {
+    if (!this.#isShown || !this.hasBegun) return null;
+    return this.step === kStep.dead ? 'bar' : 'path';
+  });
+  readonly back: Action | null = $derived.by(() => {
+    const { snapshot } = this.#parts.followed;
+    return this.#progress && snapshot && backOf(this.#progress, snapshot);
+  });
 
   readonly page: Page = $derived.by(() => {
     const { followed, faults } = this.#parts;
     const { snapshot, table, tables, writes } = followed;
-    if (this.#busy !== null)
-      return { text: this.#busy, watch: 'the map.', button: 'Wait a moment…', action: null };
+    const [progress, { failure }] = [this.#progress, this.#shared];
+    if (failure !== null) return pageOf(this.step, `Its step cannot be read: ${failure}.`);
+    if (!progress || !snapshot) return pageOf(this.step, '');
+    const [write] = writes;
+    if (!table || !write) return pageOf(this.step, 'It is not known where the replicas are.');
     const facts = {
-      hit: this.#hit,
-      subject: this.step > 0 ? this.#subject : null,
-      isOver: this.#own.length < this.#hit.length,
-      isWhole: this.#isWhole,
+      subject: tables.find(({ name }) => name === this.table) ?? null,
+      isWhole: this.#openCount === 0 && snapshot.verdict.state === 'available',
       canCut: faults.supports('net.partition'),
+      leaveDead: this.#leaveDead(snapshot, progress.nodes),
     };
-    return pageOf(this.step, snapshot && table && { snapshot, table, tables, writes, ...facts });
+    return pageOf(this.step, { ...progress, ...facts, snapshot, table, write, writes });
   });
 
-  async act(action: Action): Promise<void> {
-    const { followed, follow } = this.#parts;
+  /** Follows chaosd's step while the card is shown. Call it in an effect. */
+  show(): () => void {
+    // A fault that begins or ends often means a new step, so the effect reads again at once.
+    void this.#openCount;
+    this.#isShown = true;
+    const stop = untrack(() => this.#shared.poll());
+    return () => {
+      stop();
+      this.#isShown = false;
+    };
+  }
+
+  /** Returns whether the lesson has done what `action` says, or asks for consent to do it. */
+  async act(action: Action): Promise<boolean> {
+    const { record } = this.#shared;
+    if (action.does === 'follow') this.#parts.follow(null);
+    if (action.does === 'follow' || this.busy || !record) return false;
     this.problem = null;
-    if (action.does === 'finish' || action.does === 'restart') return this.leave();
-    if (action.does === 'return') return follow(this.#subject);
-    this.#follow(followed.table?.name ?? null);
-    if (action.does === 'kill') {
-      const place = { name: `n${action.node}`, nodes: [action.node] };
-      return this.#order(`Kill ${place.name}`, place, { kind: 'kill' }, this.step + 1);
+    this.busy = true;
+    try {
+      if (action.does === 'kill') await this.#kill(record, action.step, action.nodes);
+      else if (action.does === 'cut') await this.#cut(record);
+      else if (action.does === 'keep') await this.#move(record, { ...record, step: action.step });
+      else await this.#endFaults(record, action.does === 'end' ? action.step : kStep.write);
+    } finally {
+      this.busy = false;
     }
-    this.step = action.does === 'heal' ? 4 : 3;
-    this.#undo();
-    if (action.does === 'cut') await this.#cut();
+    return this.problem === null;
   }
 
-  /** Ends the lesson's faults and goes back to the first step. */
-  leave(): void {
-    this.#undo();
-    this.#follow(null);
-    this.#visit += 1;
-    this.step = 0;
-    this.#busy = this.problem = null;
+  #leaveDead(snapshot: Snapshot, nodes: number[]) {
+    return leaveDeadOf(snapshot, nodes, this.#parts.faults.capabilities?.max_duration_s);
   }
 
-  #follow(table: string | null): void {
-    this.#subject = table;
-    this.#parts.follow(table);
+  /** Returns the new record, or null. That another browser was faster is no problem. */
+  async #move({ revision }: LessonRecord, to: Position): Promise<LessonRecord | null> {
+    const { snapshot } = this.#parts.followed;
+    const faultS = snapshot ? this.#leaveDead(snapshot, to.nodes).durationS : kFaultS;
+    const outcome = await this.#shared.move(revision, to, Math.min(faultS + kKeepS, kKeepSMax));
+    if (outcome.ok) return outcome.value;
+    if (outcome.status !== kConflict)
+      this.problem = `The lesson cannot go on: ${outcome.sentence}.`;
+    return null;
   }
 
-  #undo(): void {
-    for (const fault of this.#own) void this.#end(fault);
-    this.#hit = [];
+  /** Ends the step's faults and goes to `step`. The record names their nodes until they end. */
+  async #endFaults(record: LessonRecord, step: number): Promise<void> {
+    const own = this.#progress?.faults ?? [];
+    const claimed = own.length > 0 ? await this.#move(record, record) : record;
+    if (!claimed) return;
+    const ended = await Promise.all(own.map((fault) => this.#parts.faults.undo(fault)));
+    if (ended.includes(false)) this.problem = 'A fault of the lesson has not ended. Try again.';
+    else
+      await this.#move(claimed, { step, table: step > kStep.write ? record.table : '', nodes: [] });
   }
 
-  /** Ends a fault. The next step waits for that, so a failed request is sent again. */
-  async #end(fault: Fault): Promise<void> {
-    for (let tries = 0; tries < kEndTriesMax; tries += 1) {
-      if (await this.#parts.faults.undo(fault)) return;
-      await new Promise((resolve) => setTimeout(resolve, kLookEveryMs * 2 ** tries));
-    }
+  async #kill(record: LessonRecord, step: number, nodes: number[]): Promise<void> {
+    const { snapshot, table } = this.#parts.followed;
+    if (!snapshot || !table) return;
+    const seconds = step <= kStep.dead ? this.#leaveDead(snapshot, nodes).durationS : kFaultS;
+    const to = { step, table: table.name, nodes };
+    await this.#inject(
+      `Kill ${nodeNames(nodes)}`,
+      { kind: 'kill', duration_s: seconds },
+      record,
+      to,
+    );
   }
 
-  async #cut(): Promise<void> {
-    const visit = this.#visit;
-    const text = 'First all nodes run again and catch up. Then the network is cut.';
-    if (!(await this.#until(text, () => this.#isWhole))) return;
-    this.#busy = text;
+  async #cut(record: LessonRecord): Promise<void> {
     const place = await this.#pickCut();
-    if (visit !== this.#visit) return;
     if (!place) {
-      this.#busy = null;
       this.problem = 'No part of this cluster can be cut off while a table goes on in the rest.';
       return;
     }
-    const peers = this.#parts.followed.order.filter((id) => !place.nodes.includes(id));
-    await this.#order(`Cut off ${place.name}`, place, { kind: 'net.partition', peers }, 3);
+    const { name, nodes, table } = place;
+    const peers = this.#parts.followed.order.filter((id) => !nodes.includes(id));
+    const fault = { kind: 'net.partition', peers, duration_s: kFaultS } as const;
+    await this.#inject(`Cut off ${name}`, fault, record, { step: kStep.cut, table, nodes });
   }
 
   /**
    * Picks what to cut off: the smallest region, or else a node, with a replica of a table that the
    * exporter predicts will stay available without it. Prefers the followed table.
    */
-  async #pickCut(): Promise<Place | null> {
+  async #pickCut(): Promise<(Place & { table: string }) | null> {
     const { followed, exporter } = this.#parts;
     const places: Place[] = [
       ...followed.regions
-        .filter(({ nodes }) => nodes.length < followed.order.length)
+        .filter(({ nodes }) => 2 * nodes.length < followed.order.length)
+        .reverse()
         .sort((a, b) => a.nodes.length - b.nodes.length)
         .map(({ name, nodes }) => ({ name: `region ${name}`, nodes })),
       ...(followed.writes[0]?.voters ?? []).map((id) => ({ name: `n${id}`, nodes: [id] })),
@@ -147,50 +192,40 @@ export class Lesson {
         const isThere = range && votersOf(range).some((id) => place.nodes.includes(id));
         return isThere && !outcome.value.tables.includes(range.table);
       });
-      if (!table) continue;
-      this.#follow(table.name);
-      return place;
+      if (table) return { ...place, table: table.name };
     }
     return null;
   }
 
-  async #order(
+  /**
+   * Plans a fault on the nodes of `to`, moves the lesson there, and only then injects the fault.
+   * If chaosd refuses the fault, the lesson moves back. Without an answer it stays, because the
+   * fault may have begun.
+   */
+  async #inject(
     title: string,
-    { nodes }: Place,
-    fault: Pick<FaultOrder, 'kind'> & { peers?: number[] },
-    step: number,
+    fault: Pick<FaultOrder, 'kind' | 'duration_s' | 'peers'>,
+    record: LessonRecord,
+    to: Position,
   ): Promise<void> {
-    const { faults, followed } = this.#parts;
-    const visit = this.#visit;
+    const { faults, followed, follow } = this.#parts;
     const order: FaultOrder = {
       ...fault,
-      select: { node_ids: nodes, mode: 'all' },
-      duration_s: Math.min(kFaultS, faults.capabilities?.max_duration_s ?? kFaultS),
+      select: { node_ids: to.nodes, mode: 'all' },
+      duration_s: Math.min(fault.duration_s, faults.capabilities?.max_duration_s ?? Infinity),
     };
-    const isWanted = () => visit === this.#visit;
+    let from = record;
+    const around = async (inject: () => Promise<Outcome<unknown>>): Promise<Outcome<unknown>> => {
+      const moved = await this.#move(from, to);
+      if (!moved) return { ok: true, value: null };
+      follow(null);
+      const outcome = await inject();
+      const isRefused = !outcome.ok && outcome.status !== null && outcome.status < 500;
+      if (isRefused) from = (await this.#move(moved, from)) ?? from;
+      return outcome;
+    };
+    const isWanted = () => this.#shared.record?.revision === record.revision;
     const asks = followed.snapshot?.cluster.simulated !== true;
-    // The plan can take some seconds: it waits for nodes that have just returned.
-    const planning = (this.#busy ??= `${title}: first its effect is worked out.`);
-    await faults.planAndInject(title, order, { asks, isWanted }, () => {
-      if (!isWanted()) return;
-      this.step = step;
-      this.#hit = [...this.#hit, ...nodes];
-      void this.#until(`${title}…`, () => this.#own.length >= this.#hit.length);
-    });
-    if (isWanted() && this.#busy === planning) this.#busy = null;
-  }
-
-  /** Shows `text` until `isDone`. Returns false if that takes too long or the lesson is left. */
-  async #until(text: string, isDone: () => boolean): Promise<boolean> {
-    const visit = this.#visit;
-    this.#busy = text;
-    for (let waited = 0; !isDone() && waited < kWaitMsMax; waited += kLookEveryMs) {
-      await new Promise((resolve) => setTimeout(resolve, kLookEveryMs));
-      if (visit !== this.#visit) return false;
-    }
-    this.#busy = null;
-    if (!isDone())
-      this.problem = 'The cluster did not get there within two minutes. Try “Heal everything”.';
-    return isDone();
+    await faults.planAndInject(title, order, { asks, isWanted, around });
   }
 }

@@ -1,4 +1,5 @@
 import { readPalette, type Palette } from '../components/palette';
+import { isWatchLink } from '../view/watch_link';
 
 export type Theme = 'auto' | 'light' | 'dark';
 
@@ -7,8 +8,8 @@ const kThemes: Theme[] = ['auto', 'light', 'dark'];
 /** Settings that are kept in the browser's local storage, if it has any. */
 export class Preferences {
   theme = $state.raw<Theme>('auto');
-  /** It is shown until it has been closed once. */
-  lesson = $state.raw(read('lesson') !== 'closed');
+  /** It is shown until it has been closed once, and always at first under the link for watching. */
+  lesson = $state.raw(read('lesson') !== 'closed' || isWatchLink(location.search));
   #systemChanges = $state.raw(0);
 
   constructor() {
