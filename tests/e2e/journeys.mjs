@@ -3,7 +3,7 @@ import { strict as assert } from "node:assert";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pauseByKeys } from "./keyboard.mjs";
-import { lesson } from "./lesson.mjs";
+import { closeLesson } from "./lesson.mjs";
 import {
   beginsWithVerdict,
   figuresApart,
@@ -59,10 +59,9 @@ journey("the page shows a healthy cluster without errors", async (page) => {
   assert.deepEqual(page.complaints, []);
 });
 
-journey("what the lesson says is true of writes to its table", async (page, stage) => {
+journey("a lesson that was closed stays closed", async (page) => {
   await healthy(page);
-  await lesson(page, stage);
-  await healthy(page);
+  await closeLesson(page);
 });
 
 journey(

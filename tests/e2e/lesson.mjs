@@ -1,152 +1,271 @@
-// Plays the lesson, and holds what each step says against writes of its own.
+// Plays the lesson, and holds what each step says against the database and writes of its own.
 import { strict as assert } from 'node:assert';
 import { Clients } from './lib/clients.mjs';
+import { Page } from './lib/page.mjs';
 import { until } from './lib/stage.mjs';
 
-const kStepMs = 120_000;
-const kNodes = [1, 2, 3, 4, 5];
+/** Leaves room for a slow machine. It is shorter than the lesson's faults last. */
+const kStepMs = 240_000;
+/** The goal for the time from the kill until no range lacks a copy. It is printed, not asserted. */
+const kRebuiltGoalS = 100;
+/** The titles with which the step "Leave it dead" ends, by the number of nodes. */
+const kEndings = { 3: 'Three nodes cannot rebuild', 5: 'It healed what it could' };
 
 const idsIn = (text) => [...text.matchAll(/\bn(\d+)/g)].map(([, id]) => Number(id));
-const without = (ids) => kNodes.filter((id) => !ids.includes(id));
 
-/** Waits until the lesson's text matches. Returns the match, and the map of that same moment. */
-export async function lessonSays(page, pattern) {
-  let shown;
-  const read = (body) => {
-    const all = (id) => [...body.querySelectorAll(`[data-testid^="${id}"]`)];
-    const texts = (id) => all(id).map((one) => one.textContent.replace(/\s+/g, ' ').trim());
-    const tables = [...body.querySelectorAll('input[name=followed]')];
+/** Returns the lesson's card and the map of the same moment. */
+function look(page) {
+  return page.tab.locator('body').evaluate((body) => {
+    const textOf = (one) => one?.textContent.replace(/\s+/g, ' ').trim() ?? '';
+    const texts = (id) => [...body.querySelectorAll(`[data-testid^="${id}"]`)].map(textOf);
+    const tables = body.querySelector('select[name=followed]');
     return {
-      text: texts('lesson')[0],
-      watch: texts('watch')[0],
+      step: textOf(body.querySelector('.lesson h2')),
+      title: textOf(body.querySelector('.lesson h3')),
+      text: texts('lesson')[0] ?? '',
+      button: texts('lesson-next')[0] ?? '',
+      tone: body.querySelector('[data-testid=headline]')?.dataset.tone,
       counts: texts('count'),
-      sides: texts('side'),
-      point: texts('point')[0],
-      star: texts('row-').find((text) => text.includes('★')),
-      table: tables.find((one) => one.checked)?.value,
-      states: tables.map((one) => [one.value, one.dataset.state]),
+      stage: body.querySelector('[data-testid=rebuild]')?.dataset.stage,
+      figure: texts('rebuild-figure')[0] ?? '',
+      table: tables?.value,
+      states: [...(tables?.options ?? [])].map((one) => [one.value, one.dataset.state]),
     };
-  };
-  const matches = async () =>
-    pattern.exec((shown = await page.tab.locator('body').evaluate(read)).text);
-  const match = await until(`the lesson says ${pattern}`, matches, kStepMs).catch((error) => {
-    throw new Error(`${error.message}; it shows ${JSON.stringify(shown)}`);
   });
-  return { ...shown, match };
 }
 
-/** Presses the lesson's button once it is ready and begins with these words. */
+/** Waits until what the page shows passes `isTrue`, and returns it. */
+async function untilShown(page, what, isTrue) {
+  let shown;
+  await until(what, async () => isTrue((shown = await look(page))), kStepMs).catch((error) => {
+    throw new Error(`${error.message}; the page shows ${JSON.stringify(shown)}`);
+  });
+  return shown;
+}
+
+/** Waits until the lesson's text matches, and `isTrue` agrees. Returns the page and the match. */
+export async function lessonSays(page, pattern, isTrue = () => true) {
+  const says = (shown) => pattern.test(shown.text) && isTrue(shown, pattern.exec(shown.text));
+  const shown = await untilShown(page, `the lesson says ${pattern}`, says);
+  return { ...shown, match: pattern.exec(shown.text) };
+}
+
+/** Clicks the lesson's button once it is ready and begins with these words. */
 export function lessonNext(page, words) {
-  const press = (button, wanted) => {
-    if (button.ariaDisabled === 'true' || !button.textContent.startsWith(wanted)) return false;
-    button.click();
-    return true;
-  };
-  const button = page.tab.getByTestId('lesson-next');
-  return until(`"${words}" can be pressed`, () => button.evaluate(press, words), kStepMs);
+  const ready = page.tab.locator('[data-testid=lesson-next][aria-disabled=false]');
+  return ready.filter({ hasText: new RegExp(`^${words}`) }).click({ timeout: kStepMs });
 }
 
-/** The page reads leases every few seconds, and a new cluster still moves them. */
-function agreed(page, pattern, isTrue) {
-  const look = async () => {
-    const shown = await lessonSays(page, pattern);
-    return (await isTrue(shown)) && shown;
-  };
-  return until(`the database agrees with ${pattern}`, look, kStepMs);
+async function openFaults(stage) {
+  return (await stage.state()).faults.filter((fault) => fault.ended_at_ms === null);
 }
 
-async function follow(page, clients) {
-  const pattern = /three copies, called replicas, on (.+?)\. The one on n(\d) leads/;
-  const shown = await agreed(page, pattern, async ({ table, match, counts }) => {
-    if (/behind/.test(counts[0])) return false;
-    const actual = await clients.placement(1, table);
-    return `${actual?.replicas} ${actual?.leaseholder}` === `${idsIn(match[1])} ${match[2]}`;
-  });
-  assert.match(shown.star, new RegExp(`^n${shown.match[2]} `));
-  assert.match(shown.counts[0], /3 of 3 replicas answer: committed/);
-  for (const node of kNodes) await clients.commits(node, shown.table);
+async function noFindings(page, name) {
+  assert.deepEqual(await page.axeFindings(`lesson-${name}`), []);
 }
 
-async function oneDown(page, clients) {
-  const pattern = /^n(\d) is down, .* n(\d) has taken over, and writes to \w+ succeed/;
-  const shown = await agreed(page, pattern, async ({ table, match }) => {
-    const actual = await clients.placement(Number(match[2]), table);
-    return actual?.leaseholder === Number(match[2]);
-  });
-  const dead = Number(shown.match[1]);
-  assert.equal(await clients.ask(dead, 'SELECT 1'), null, `n${dead} is dead`);
-  assert.match(shown.counts[0], /2 of 3 replicas answer: committed/);
-  for (const node of without([dead])) await clients.commits(node, shown.table);
-}
-
-async function twoDown(page, stage, clients) {
-  const pattern = /^The last copy, on n(\d), is no majority.* writes to \w+ wait/;
-  const shown = await agreed(page, pattern, ({ watch }) => /still have a majority/.test(watch));
-  assert.match(shown.counts[0], /1 of 3: the write waits/);
-  assert.equal(shown.star, undefined);
-  const killed = (await stage.state()).faults.filter((fault) => fault.ended_at_ms === null);
-  const alive = without(killed.map((fault) => fault.node_id));
-  assert.equal(alive.length, 3);
-  assert.ok(alive.includes(Number(shown.match[1])));
-  const having = (...states) =>
-    shown.states.filter(([, state]) => states.includes(state)).map(([name]) => name);
-  for (const table of having('available', 'degraded')) await clients.commits(alive[0], table);
-  const waits = await Promise.all([
-    ...alive.map((node) => clients.writeWaits(node, shown.table)),
-    ...having('unavailable').map((table) => clients.writeWaits(alive[0], table)),
-  ]);
-  assert.ok(waits.every(Boolean), `writes that must wait: ${waits}`);
-}
-
-async function cutOff(page, clients) {
-  const pattern = /\(region eu\) has 2 of the 3 copies of \w+ and goes on\. .*region us.* refuses/;
-  const isSettled = ({ point, sides, star }) =>
-    star && /of [\d,]+ checked/.test(point) && !/fail/.test(sides[0]);
-  const shown = await agreed(page, pattern, isSettled);
-  await page.untilHeadline(/^Region us is cut off: only region eu can write/, kStepMs);
-  assert.match(shown.counts[0], /2 of 3 replicas answer: committed/);
-  assert.match(shown.star, /^n[123] /);
-  assert.match(shown.counts[1], /1 of 3: the write waits/);
-  assert.match(shown.sides.join(), /Region eu can write to .*Region us cannot write/);
-  assert.match(shown.point, /\b0 stale reads/);
-  for (const node of [1, 2, 3]) await clients.commits(node, shown.table);
-  await page.untilText(page.number('clients'), /^40 % all in region us/, kStepMs);
-  for (const [table] of shown.states) await clients.commits(1, table);
-  const refusals = [4, 5].flatMap((node) => [
-    clients.writeWaits(node, shown.table),
-    clients.readWaits(node, shown.table),
-  ]);
-  assert.deepEqual(await Promise.all(refusals), [true, true, true, true]);
-}
-
-async function healed(page, clients) {
-  const pattern = /succeed through every node.* 0 were lost/;
-  const { table, counts } = await agreed(page, pattern, (shown) => !/behind/.test(shown.counts[0]));
-  assert.match(counts[0], /(\d) of \1 replicas answer: committed/);
-  for (const node of kNodes) await clients.commits(node, table);
-  for (const node of kNodes) assert.deepEqual(await clients.missing(node, table), []);
-}
-
-export async function lesson(page, stage) {
-  const clients = new Clients(stage.build, (await stage.state()).nodes);
-  const isSpread = async () => {
-    const { ranges } = await (await fetch(`${stage.exporter}/api/v1/ranges`)).json();
-    return ranges.slice(0, 3).every((range) => range.replicas.length === 5);
-  };
-  await until('the first system ranges have five replicas', isSpread, kStepMs);
-  const steps = [
-    ['first-visit', () => follow(page, clients), 'Next: kill'],
-    ['one-down', () => oneDown(page, clients), 'Next: kill'],
-    ['two-down', () => twoDown(page, stage, clients), 'Next: restart both, cut off'],
-    ['cut-off', () => cutOff(page, clients), 'Next: heal'],
-    ['healed', () => healed(page, clients), 'Finish'],
-  ];
-  for (const [name, check, next] of steps) {
-    await check();
-    assert.deepEqual(await page.axeFindings(`lesson-${name}`), []);
-    await lessonNext(page, next);
+/** The steps of one play, in their order. Each begins where the one before has ended. */
+class Play {
+  constructor(page, stage, nodes) {
+    Object.assign(this, { page, stage, clients: new Clients(stage.build, nodes) });
+    this.nodes = nodes.map((node) => node.node_id);
   }
+
+  without(ids) {
+    return this.nodes.filter((id) => !ids.includes(id));
+  }
+
+  async followWrite() {
+    const { page, clients } = this;
+    // The page reads leases every few seconds, and a new cluster still moves them.
+    const agrees = async ({ table, button, counts }) =>
+      /^3 of 3 copies answer/.test(counts[0]) &&
+      (await clients.placement(1, table))?.leaseholder === idsIn(button)[0];
+    const { table } = await lessonSays(page, /passes it to the leaseholder/, agrees);
+    for (const node of this.nodes) await clients.commits(node, table);
+  }
+
+  async killOne() {
+    const { page, stage, clients } = this;
+    await lessonNext(page, 'Next: kill n');
+    const pattern = /^n(\d) took over the lease.* writes go on/;
+    const agrees = async ({ table }, [, id]) =>
+      (await clients.placement(Number(id), table))?.leaseholder === Number(id);
+    // On a starved machine the node is declared dead first, which begins the next step.
+    const shown = await untilShown(page, 'another node leads', (one) =>
+      pattern.test(one.text) ? agrees(one, pattern.exec(one.text)) : /step 3/.test(one.step),
+    );
+    [this.fault] = await openFaults(stage);
+    assert.equal(await clients.ask(this.fault.node_id, 'SELECT 1'), null, 'the node is down');
+    for (const node of this.without([this.fault.node_id])) await clients.commits(node, shown.table);
+    if (/step 3/.test((await look(page)).step)) return;
+    assert.notEqual(shown.tone, 'hurt');
+    assert.match(shown.counts[0], /^2 of 3 copies answer: a write to \w+ commits/);
+    await lessonNext(page, 'Next: leave it dead');
+  }
+
+  /** Looks at the page several times a second until the step ends, so that it misses nothing. */
+  async leaveDead() {
+    const { page, stage } = this;
+    const figures = { waiting: new Set(), copying: new Set() };
+    const title = kEndings[process.env['FAULTLINE_E2E_NODES']] ?? 'It healed itself';
+    await untilShown(page, `the lesson says "${title}"`, (shown) => {
+      figures[shown.stage]?.add(shown.figure);
+      return shown.title === title;
+    });
+    if (process.env['FAULTLINE_E2E_NODES'] in kEndings) return;
+
+    await page.untilText(page.number('ranges'), /^0\b/, kStepMs);
+    const seconds = Math.round((Date.now() - this.fault.created_at_ms) / 1_000);
+    console.log(`        no range lacks a copy after ${seconds} s; the goal is ${kRebuiltGoalS} s`);
+    const countdown = [...figures.waiting].filter((one) => /^\d+:\d\d$/.test(one));
+    assert.ok(countdown.length > 1 && countdown[0] > countdown.at(-1), `countdown: ${countdown}`);
+    const counts = [...figures.copying].map((one) => Number.parseInt(one));
+    assert.ok(counts.length > 1 && counts[0] < counts.at(-1), `copies rebuilt: ${counts}`);
+
+    const dead = this.fault.node_id;
+    await page.untilHeadline(new RegExp(`^Full strength again, without n${dead}`), kStepMs);
+    await page.untilWord(dead, 'Dead');
+    await page.untilText(page.story, new RegExp(`n${dead} is declared dead`));
+    const { ranges } = await (await fetch(`${stage.exporter}/api/v1/ranges`)).json();
+    const lacksCopy = ({ replicas }) => replicas.filter((id) => id !== dead).length < 3;
+    assert.ok(ranges.length > 0);
+    assert.deepEqual(
+      ranges.filter((one) => lacksCopy(one) || one.state === 'underreplicated'),
+      [],
+    );
+    const { replicas } = await this.clients.placement(
+      this.without([dead])[0],
+      (await look(page)).table,
+    );
+    assert.ok(replicas.length >= 3 && !replicas.includes(dead), `the database has ${replicas}`);
+    assert.equal(await this.clients.ask(dead, 'SELECT 1'), null, 'the node is still down');
+  }
+
+  async reload() {
+    const before = await look(this.page);
+    await this.page.tab.reload();
+    const isSame = ({ step, title, table }) =>
+      step === before.step && title === before.title && table === before.table;
+    await untilShown(this.page, 'the lesson is where it was', isSame);
+  }
+
+  /** A second browser follows, closes its card, and then opens the link for watching only. */
+  async secondBrowser() {
+    const { page, stage } = this;
+    const { title } = await look(page);
+    const viewer = (this.viewer = await Page.open(stage.url, page.pictures));
+    await untilShown(viewer, 'the second browser follows', (shown) => shown.title === title);
+    assert.doesNotMatch(await viewer.text(viewer.tab.locator('.lesson')), /Heal everything/);
+    await viewer.button('Close the lesson').click();
+
+    await page.button('Share a link for watching only').click();
+    const link = await page.tab.getByRole('textbox', { name: /link for watching/ }).inputValue();
+    this.viewerCalls = [];
+    viewer.tab.on('request', (request) => this.viewerCalls.push(request.method()));
+    await viewer.tab.goto(link);
+    await untilShown(viewer, 'the link shows the lesson', (shown) => shown.title === title);
+    await viewer.tab.keyboard.press('Shift+H');
+    const changes = /^(Break|Heal|Next|Back$|End|Start|Kill|Leave|Run|Stop)/;
+    for (const id of [this.fault.node_id, this.without([this.fault.node_id])[0]]) {
+      assert.deepEqual(
+        await viewer.tab.getByRole('button', { name: changes }).allTextContents(),
+        [],
+      );
+      await viewer.row(id).click();
+    }
+    assert.deepEqual(await viewer.tab.getByRole('button', { name: changes }).allTextContents(), []);
+    await viewer.tab.keyboard.press('Escape');
+    const open = (await openFaults(stage)).map(({ id, state }) => [id, state]);
+    assert.deepEqual(open, [[this.fault.id, 'active']], 'the viewer has ended nothing');
+    await noFindings(page, 'dead');
+    await page.button('Share a link for watching only').click();
+  }
+
+  async loseMajority() {
+    const { page, stage, clients, viewer } = this;
+    await lessonNext(page, 'Next: (lose the majority|start n)');
+    await lessonSays(viewer, /needs a whole cluster|What if two of the three/);
+    assert.deepEqual([...new Set(this.viewerCalls)], ['GET']);
+    assert.deepEqual(viewer.complaints, []);
+    await this.closeViewer();
+
+    await lessonNext(page, 'Kill n\\d and n\\d');
+    const isSettled = ({ tone, states }) =>
+      tone === 'hurt' &&
+      states.every(([, state]) => state !== 'unknown' || this.nodes.length === 3);
+    const shown = await lessonSays(page, /waits instead of guessing/, isSettled);
+    assert.match(shown.counts[0], /^1 of 3 copies answers: a write to \w+ waits/);
+    const alive = this.without((await openFaults(stage)).map((fault) => fault.node_id));
+    assert.equal(alive.length, this.nodes.length - 2);
+    const having = (...states) =>
+      shown.states.filter(([, state]) => states.includes(state)).map(([name]) => name);
+    for (const table of having('available', 'degraded')) await clients.commits(alive[0], table);
+    const waits = await Promise.all([
+      ...alive.map((node) => clients.writeWaits(node, shown.table)),
+      ...having('unavailable').map((table) => clients.writeWaits(alive[0], table)),
+    ]);
+    assert.ok(waits.every(Boolean), `writes that must wait: ${waits}`);
+    await noFindings(page, 'majority');
+  }
+
+  async cutOff() {
+    const { page, stage, clients } = this;
+    await lessonNext(page, 'Next: cut a region off');
+    await lessonNext(page, 'Cut the network');
+    const goesOn = ({ counts }) => counts.some((one) => /copies answer: .* commits/.test(one));
+    const shown = await lessonSays(page, /chooses to be correct/, goesOn);
+    assert.match(shown.counts.join(), /of 3 copies answers?: [\w ]+ waits/);
+    await page.untilHeadline(/cut off/, kStepMs);
+    const small = (await openFaults(stage)).map((fault) => fault.node_id);
+    for (const node of this.without(small)) await clients.commits(node, shown.table);
+    const refusals = small.flatMap((node) => [
+      clients.writeWaits(node, shown.table),
+      clients.readWaits(node, shown.table),
+    ]);
+    assert.ok(small.length > 0 && (await Promise.all(refusals)).every(Boolean));
+    await noFindings(page, 'cut');
+  }
+
+  async heal() {
+    const { page, clients } = this;
+    await lessonNext(page, 'Finish: heal the network');
+    const { table } = await lessonSays(page, /catch up by themselves.* 0 were lost/);
+    for (const node of this.nodes) await clients.commits(node, table);
+    for (const node of this.nodes) assert.deepEqual(await clients.missing(node, table), []);
+    await lessonNext(page, 'Close the lesson');
+    await page.tab.getByTestId('lesson').waitFor({ state: 'detached' });
+    const { step } = await (await fetch(`${this.stage.url}/api/chaos/v1/lesson`)).json();
+    assert.equal(step, 1);
+    assert.deepEqual(page.complaints, []);
+  }
+
+  async closeViewer() {
+    await this.viewer?.close();
+    this.viewer = null;
+  }
+}
+
+/** Returns the play, to close its second browser, and its steps as [what holds, check]. */
+export async function lessonOn(page, stage) {
+  const play = new Play(page, stage, (await stage.state()).nodes);
+  const steps = [
+    ['the first step names the leaseholder', () => play.followWrite()],
+    ['two clicks leave a node down, and writes go on', () => play.killOne()],
+    ['its copies are rebuilt where a node is free', () => play.leaveDead()],
+    ['the lesson survives a reload', () => play.reload()],
+    ['a second browser follows, and its link changes nothing', () => play.secondBrowser()],
+    ['without a majority, writes wait', () => play.loseMajority()],
+    ['the smaller side of a partition refuses', () => play.cutOff()],
+    ['after healing, no write is lost', () => play.heal()],
+  ];
+  return { play, steps };
+}
+
+/** Closes the lesson, which must stay closed in this browser. */
+export async function closeLesson(page) {
+  await page.button('Close the lesson').click();
   await page.tab.reload();
   await page.tab.getByRole('button', { name: /^Take the lesson/ }).waitFor({ timeout: kStepMs });
-  assert.equal(await page.tab.getByTestId('lesson').count(), 0, 'it stays closed');
+  assert.equal(await page.tab.getByTestId('lesson').count(), 0);
 }

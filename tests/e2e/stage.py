@@ -4,7 +4,8 @@
 Commands, one a line, answered by one line of JSON each: `pid NAME`, `kill NAME`, `start NAME` (exporter or chaosd), `sql STATEMENT`, and
 `watch WHAT`, which starts the exporter anew: `alone` without chaosd and probe, `fleet` for 60 nodes with 24,000 ranges, `demo` as at first.
 `watch fleet NODES RANGES` chooses another size. `watch FOLDER` is the demo's exporter with the recording in that folder. `proxy PATH` starts a second Caddy, as in docs/SECURITY.md.
-The end of stdin ends everything. FAULTLINE_E2E_NODES says how many nodes there are (5)."""
+The end of stdin ends everything. FAULTLINE_E2E_NODES says how many nodes there are (5);
+with `as-make-demo`, tools/demo starts the demo and chooses their number."""
 
 import json
 import os
@@ -21,6 +22,8 @@ from cluster import BIN, HOST, free_ports, ports_in_a_row  # noqa: E402
 from launched import Launched  # noqa: E402
 from local.processes import Failed, Process, command_line, kill_pid, port_is_free, wait_until  # noqa: E402
 
+# Ports are set aside for this many nodes if tools/demo chooses their number.
+NODES_MAX = 9
 PROXY = """{{
 	admin off
 }}
@@ -42,8 +45,12 @@ class Stage:
     def __init__(self, directory):
         self.dir = pathlib.Path(directory).resolve()
         simulator = {name: value for name, value in os.environ.items() if name.startswith("CRDBSIM_")}
+        nodes = os.environ.get("FAULTLINE_E2E_NODES", "5")
+        program = [ROOT / "tools/demo", f"--build={BIN.parent}"] if nodes == "as-make-demo" else None
         self.demo = Launched(self.dir, "demo", f"--dir={self.dir}", page=ROOT / "dashboard/dist",
-                             nodes=int(os.environ.get("FAULTLINE_E2E_NODES", 5)), **simulator)
+                             nodes=NODES_MAX if program else int(nodes), program=program, **simulator)
+        if program:
+            self.demo.argv.remove(f"--nodes={NODES_MAX}")
         self.own = []
 
     def start(self):
