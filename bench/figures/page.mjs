@@ -115,7 +115,7 @@ async function coreOf(tab) {
 
 async function rest(page, stage) {
   await page.untilHeadline(/^All is well/, 90_000);
-  await page.untilText(page.tab.getByTestId('count'), /committed/);
+  await page.untilText(page.tab.getByTestId('count'), /commits/);
   await stage.closedIncident(90_000);
   await pause(5_000);
   return coreOf(page.tab);

@@ -179,6 +179,7 @@ test('many nodes are named by their zones', () => {
 
 test('the address keeps the view, and ignores what makes no sense', () => {
   const view = {
+    tab: 'operate' as const,
     panel: 'node' as const,
     nodes: [3],
     at: 1_795_423_340_000,
@@ -189,5 +190,5 @@ test('the address keeps the view, and ignores what makes no sense', () => {
   };
   expect(readAddress(writeAddress(view, ''))).toEqual(view);
   expect(writeAddress(kStartView, '?theme=x')).toBe('?theme=x');
-  expect(readAddress('?panel=node&at=x&from=5&to=3')).toEqual(kStartView);
+  expect(readAddress('?tab=x&panel=node&at=x&from=5&to=3')).toEqual(kStartView);
 });

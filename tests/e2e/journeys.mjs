@@ -86,7 +86,7 @@ journey(
     );
     const story = await page.text(page.story);
     assert.match(story, /^0:00 End now Kill n2/);
-    assert.match(story, /Expected: n2 /);
+    assert.match(story, /Expected: n2 starts again/);
     await page.untilText(page.tab.getByTestId("bars"), /Kill n2.* ends in \d/);
     await fitsLaptop(page);
     await noFindings(page, "one-killed");

@@ -24,6 +24,9 @@ let stage;
 let page;
 try {
   stage = await Stage.start(build, resolve(pictures, "demo"));
+  // With the demo's short time, the machine's speed would decide whether a killed node is declared
+  // dead in a journey. run_lesson.mjs tests the rebuilding.
+  await stage.sql("SET CLUSTER SETTING server.time_until_store_dead = '30m'");
   page = await Page.open(stage.url, pictures);
   for (const { name, run } of journeys.filter((one) =>
     pattern.test(one.name),
