@@ -79,7 +79,7 @@
   </span>
   <span class="squares" data-testid="squares">
     {#each holding?.squares ?? [] as square, index (index)}
-      <Square fill={square.fill} followed={square.followed} leads={square.leads} />
+      <Square {...square} />
     {/each}
   </span>
   <span class="sum">
