@@ -123,7 +123,6 @@ async function outages(page) {
     ["one-down", "Kill", [2]],
     ["quorum-lost", "Kill", [2, 3]],
     ["partition", "Partition", [5, 6]],
-    ["slow-link", "Latency", [3, 4]],
   ];
   for (const [state, action, nodes] of kFaults) {
     await page.act(action, nodes, "30 s");
@@ -131,6 +130,13 @@ async function outages(page) {
     await pictures(page, state);
     await page.untilHeadline(/^All is well/, kSettleMs);
   }
+  for (const name of ["Break…", "Latency"]) await page.button(name).click();
+  for (const name of ["n3", "n4"]) await page.button(name).click();
+  await page.tab.getByRole("button", { name: /^Add \d+ ms to / }).click();
+  await page.untilText(page.row(3), /\+\d+ ms/);
+  await pause(8_000);
+  await pictures(page, "slow-link");
+  await heal(page);
 }
 
 async function panels(page) {

@@ -107,11 +107,11 @@
                 {@const node = snapshot?.nodes.find((one) => one.node_id === id)}
                 {#if node && snapshot}
                   <div class="column">
-                    <MapClients
-                      {id}
-                      clients={clientsAt(node, snapshot, writes, clients.get(id))}
-                      isShort={isDense}
-                    />
+                    {#if !isWrapped}<MapClients
+                        {id}
+                        clients={clientsAt(node, snapshot, writes, clients.get(id))}
+                        isShort={isDense}
+                      />{/if}
                     <MapNode
                       {node}
                       {snapshot}
@@ -288,10 +288,6 @@
   .wrapped .nodes {
     grid-auto-flow: row;
     grid-template-columns: repeat(var(--across), minmax(0, 1fr));
-  }
-  .wrapped .column {
-    flex-direction: column-reverse;
-    justify-content: flex-end;
   }
   .wrapped .place {
     margin: 0;

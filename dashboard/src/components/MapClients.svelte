@@ -51,11 +51,4 @@
     width: 1em;
     height: 1em;
   }
-  /* A wrapped map has room only for clients that are in trouble. */
-  :global(.stage.wrapped) .clients {
-    height: 1.6em;
-  }
-  :global(.stage.wrapped) :is(.good, .plain) {
-    display: none;
-  }
 </style>

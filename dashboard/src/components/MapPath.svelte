@@ -53,7 +53,7 @@
   {#if !layout.isWrapped}
     <svg aria-hidden="true" data-testid="wires">
       {#each wires as { d, tip, hop }, index (index)}
-        <g class={{ slowed: hop.delay, silent: hop.answer === 'none' }}>
+        <g class={{ slowed: hop.delay }}>
           <path {d} class={{ dashed: hop.answer !== 'yes' }} /><path d={tip} />
         </g>
       {/each}

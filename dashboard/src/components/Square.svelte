@@ -35,7 +35,7 @@
     background: none;
   }
   .hollow.followed {
-    border: calc(var(--square) * 0.19) solid var(--ink);
+    border: max(2px, var(--square) * 0.19) solid var(--ink);
   }
   .gone {
     background: radial-gradient(circle, var(--lead) 0.07em, #0000 0.11em);

@@ -116,7 +116,9 @@ export function roleOf(id: number, range: Range, writes: Write[]): [text: string
   const write = writes.find((one) => one.reach.includes(id));
   const isGateway = write?.gateway === id;
   if (!range.replicas.includes(id)) return isGateway ? ['gateway', 'gateway'] : ['', ''];
-  if (!write) return ['no answer', 'silent'];
+  // A leaseholder has an arrow to this node, which says that it gets no answer.
+  const hasArrow = writes.some((one) => one.leaseholder !== null);
+  if (!write) return hasArrow ? ['replica', 'silent'] : ['no answer', 'silent'];
   if (write.leaseholder === id) return ['★ leaseholder', '★ leads'];
   if (!write.voters.includes(id)) return ['non-voter', 'no vote'];
   if (write.outcome === 'waits' && write.answering.length === 1) return ['replica, alone', 'alone'];
