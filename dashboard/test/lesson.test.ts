@@ -203,6 +203,19 @@ test('it ends only its own fault, and offers two kills once the cluster is whole
   expect(lesson.page.action).toEqual({ does: 'kill', step: 4, nodes: [3, 4] });
 });
 
+test('if its table has kept its majority, it explains one that has not', async () => {
+  const own = accounts({ replicas: [1, 2, 5], voters: [1, 2, 5], state: 'underreplicated' });
+  const other = JSON.stringify(accounts({ id: 99, state: 'unavailable' }));
+  const { tables, ranges } = JSON.parse(other.replaceAll('accounts', 'cards')) as typeof own;
+  const both = { ...own, tables: [...own.tables, ...tables], ranges: [...own.ranges, ...ranges] };
+  const twoKilled = n2Killed('no_quorum', (it) => {
+    it.faults.push(kill(3, 0, 300));
+    down(it, 3);
+  });
+  const { lesson } = await browser(new Chaosd({ step: 4, nodes: [2, 3] }), twoKilled, both);
+  expect(textOf(lesson)).toContain('So cards waits instead of guessing');
+});
+
 test('it stays at its step if its fault cannot be ended', async () => {
   const { chaosd, lesson } = await atStep(3, n2Killed('rebuilt'));
   chaosd.refusals['DELETE faults'] = 503;

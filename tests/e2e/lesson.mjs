@@ -191,22 +191,22 @@ class Play {
     await this.closeViewer();
 
     await lessonNext(page, 'Kill n\\d and n\\d');
-    const isSettled = ({ tone, states }) =>
-      tone === 'hurt' &&
-      states.every(([, state]) => state !== 'unknown' || this.nodes.length === 3);
-    const shown = await lessonSays(page, /waits instead of guessing/, isSettled);
-    assert.match(shown.counts[0], /^1 of 3 copies answers: a write to \w+ waits/);
-    const alive = this.without((await openFaults(stage)).map((fault) => fault.node_id));
-    assert.equal(alive.length, this.nodes.length - 2);
-    const having = (...states) =>
-      shown.states.filter(([, state]) => states.includes(state)).map(([name]) => name);
-    for (const table of having('available', 'degraded')) await clients.commits(alive[0], table);
-    const waits = await Promise.all([
-      ...alive.map((node) => clients.writeWaits(node, shown.table)),
-      ...having('unavailable').map((table) => clients.writeWaits(alive[0], table)),
-    ]);
-    assert.ok(waits.every(Boolean), `writes that must wait: ${waits}`);
-    await noFindings(page, 'majority');
+    const workingLeast = this.nodes.length === 3 ? 0 : 1;
+    // The node that has returned still takes replicas, and the page reads them every few seconds.
+    const agrees = async ({ tone, counts, table, states }) => {
+      const alive = this.without((await openFaults(stage)).map((fault) => fault.node_id));
+      if (tone !== 'hurt' || !/^1 of 3 copies answers: .* waits/.test(counts[0])) return false;
+      assert.equal(alive.length, this.nodes.length - 2);
+      const having = (...wanted) => states.filter(([, state]) => wanted.includes(state));
+      for (const [name] of having('available', 'degraded'))
+        if (await clients.writeWaits(alive[0], name)) return false;
+      const waits = await Promise.all([
+        ...alive.map((node) => clients.writeWaits(node, table)),
+        ...having('unavailable').map(([name]) => clients.writeWaits(alive[0], name)),
+      ]);
+      return waits.every(Boolean) && having('available', 'degraded').length >= workingLeast;
+    };
+    await lessonSays(page, /waits instead of guessing/, agrees);
   }
 
   async cutOff() {

@@ -59,9 +59,14 @@ export class Lesson {
   readonly step: number = $derived(this.#progress?.step ?? kStep.write);
   readonly hasBegun: boolean = $derived(this.step > kStep.write);
   /** The table that the lesson is about; null before it has begun and while it is not shown. */
-  readonly table: string | null = $derived.by(
-    () => (this.#isShown && this.#shared.record?.table) || null,
-  );
+  readonly table: string | null = $derived.by(() => {
+    const name = this.#isShown && this.#shared.record?.table;
+    if (!name || this.step !== kStep.majority || this.#progress?.phase !== 'held')
+      return name || null;
+    // The cluster may have moved a copy just before the kills. Then another table shows the point.
+    const stopped = this.#parts.followed.tables.filter(({ state }) => state === 'unavailable');
+    return (stopped.find((one) => one.name === name) ?? stopped[0])?.name ?? name;
+  });
   /** What the lesson wants under the nodes: a write's path or the rebuilding. null: no wish. */
   readonly picture: 'path' | 'bar' | null = $derived.by(() => {
     if (!this.#isShown || !this.hasBegun) return null;

@@ -221,7 +221,7 @@ function loseMajority(seen: Seen): Said {
     : { button: 'Finish: start both nodes', action: kToHealed };
   if (write.voters.filter((id) => !nodes.includes(id)).length >= 2)
     return {
-      text: [`The cluster moved a copy of ${table.short} just before, so only one was hit.`],
+      text: [`Most copies of ${table.short} are on other nodes, so it keeps its majority.`],
       ...next,
     };
   if (write.outcome !== 'waits')
