@@ -15,18 +15,19 @@
   const { lanes, scale, now, hovered, values }: Props = $props();
   const { x, width, em } = $derived(scale);
 
-  /** Returns the first place with room: inside the peak, after it, before it, or right of now. */
+  /** Returns the first place with room: inside the peak, after it, right of now, or before it. */
   function placeOf(lane: PlacedLane, peak: Peak): { left: number; top: number } {
     const [from, to, size] = [x(peak.from), x(peak.to), textWidth(peak.text, em)];
     const y = heightOf(lane, peak.value);
     if (peak.isCalm) return { left: -em * 0.6, top: Math.max(lane.top - em * 0.6, y - em * 1.35) };
-    if (to - from > size && lane.base - y > em * 1.7) return { left: from, top: y + em * 0.3 };
+    const flat = x(peak.plateau.from);
+    if (x(peak.plateau.to) - flat > size && lane.base - y > em * 1.7)
+      return { left: flat, top: y + em * 0.3 };
     const top = Math.min(y, lane.base - em * 1.45);
     const edge = x(now) >= to ? x(now) : width;
     if (to + size <= edge) return { left: to, top };
-    if (from >= size) return { left: from - size, top };
-    const fitsAfterNow = edge + size <= width;
-    return { left: fitsAfterNow ? edge : Math.max(0, Math.min(to, width - size)), top };
+    if (edge + size <= width) return { left: edge, top };
+    return { left: from >= size ? from - size : Math.max(0, Math.min(to, width - size)), top };
   }
 </script>
 

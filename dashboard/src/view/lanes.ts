@@ -24,6 +24,8 @@ export interface Lane {
 /** The highest value that a lane shows, and the time from its rise to its fall. */
 export interface Peak extends Span {
   value: number;
+  /** The part of that time in which the lane stays near the peak. */
+  plateau: Span;
   text: string;
   /** The lane never left its usual level. */
   isCalm: boolean;
@@ -86,15 +88,18 @@ function laneOf({ least, ...plan }: Plan, column: string, scene: Scene, span: Sp
   const value = values[top] ?? 0;
   if (value === 0) return { ...plan, column, max: least, peak: null };
 
-  let [first, last] = [top, top];
-  while ((values[first - 1] ?? 0) > value / 2) first -= 1;
-  while ((values[last + 1] ?? 0) > value / 5) last += 1;
-  const [from, to] = [Math.max(span.from, at[first] ?? 0), at[last + 1] ?? at[last] ?? 0];
+  const timeAbove = (share: number): Span => {
+    let [first, last] = [top, top];
+    while ((values[first - 1] ?? 0) > value * share) first -= 1;
+    while ((values[last + 1] ?? 0) > value * share) last += 1;
+    return { from: Math.max(span.from, at[first] ?? 0), to: at[last + 1] ?? at[last] ?? 0 };
+  };
+  const [{ from, to }, plateau] = [timeAbove(0.2), timeAbove(0.9)];
   const max = Math.max(least, value, plan.tone === 'none' ? lowest * kHeadroom : 0);
   const isCalm = plan.tone === 'none' && value <= max * 0.6;
   const lasted = column === 'failing' ? failedFor(scene.whole, to) : '';
   const text = `${isCalm || lasted ? 'Up to ' : ''}${plan.format(value)}${lasted}`;
-  return { ...plan, column, max, peak: { from, to, value, text, isCalm } };
+  return { ...plan, column, max, peak: { from, to, plateau, value, text, isCalm } };
 }
 
 /** Returns how long clients failed, as the judge counts it, if `at` belongs to the incident. */
