@@ -31,13 +31,21 @@ bool will_be_dead(const LostNode& lost, const NodeView& node, const ClusterSnaps
   return !is_reserved && snapshot.at - lost.down_since >= timings::kRecordExpiredAfter;
 }
 
-/// Returns the stage. `awaits_death` says whether a lost node has not been declared dead yet.
+/// Returns whether the cluster has declared the node dead. Its liveness may show that some seconds
+/// after the copying has begun, and shows another state if the node is being decommissioned.
+bool is_given_up(const LostNode& lost, const NodeView& node, WallTime now) {
+  const bool has_begun = lost.left < lost.replicas;
+  return node.liveness.state == Liveness::dead ||
+         (has_begun && lost.dead_at && *lost.dead_at <= now);
+}
+
+/// Returns the stage. `awaits_death` says whether the copying waits for a node to be declared dead.
 RebuildStage stage_of(const Replacement& counts, bool any_down, bool awaits_death,
                       const ClusterSnapshot& snapshot) {
   if (!any_down) return RebuildStage::returned;
   if (!snapshot.verdict.computed.valid) return RebuildStage::unknown;
   if (counts.to_come() > 0 || !counts.confirmed) {
-    return counts.rebuilt == 0 && awaits_death ? RebuildStage::waiting : RebuildStage::copying;
+    return awaits_death ? RebuildStage::waiting : RebuildStage::copying;
   }
   if (counts.without_quorum > 0) return RebuildStage::no_quorum;
   if (counts.rebuilt > 0) {
@@ -57,15 +65,15 @@ RebuildSample sample_from(const Replacement& counts, const ClusterSnapshot& snap
     const auto node = std::ranges::find(snapshot.nodes, lost.node_id, &NodeView::id);
     if (lost.back_at || node == snapshot.nodes.end()) continue;
     rebuild.nodes.push_back(lost.node_id);
-    const bool is_dead = node->liveness.state == Liveness::dead;
+    const bool is_dead = is_given_up(lost, *node, snapshot.at);
     if (is_dead) sample.dead.insert(lost.node_id);
-    rebuild.stays_down =
-        rebuild.stays_down || is_dead || counts.rebuilt > 0 || will_be_dead(lost, *node, snapshot);
+    rebuild.stays_down = rebuild.stays_down || is_dead || will_be_dead(lost, *node, snapshot);
     if (!lost.dead_at) continue;
     rebuild.dead_at = std::min(rebuild.dead_at.value_or(*lost.dead_at), *lost.dead_at);
     if (!is_dead) next_dead_at = std::min(next_dead_at.value_or(*lost.dead_at), *lost.dead_at);
   }
-  const bool awaits_death = sample.dead.size() < rebuild.nodes.size();
+  const bool awaits_death =
+      sample.dead.size() < rebuild.nodes.size() && (sample.dead.empty() || counts.rebuilt == 0);
   rebuild.stage = stage_of(counts, !rebuild.nodes.empty(), awaits_death, snapshot);
   if (rebuild.stage == RebuildStage::waiting) rebuild.dead_at = next_dead_at;
   // Nodes that are cut off still run, and the sides of their partition are the story.

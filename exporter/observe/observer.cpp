@@ -88,7 +88,8 @@ SteadyTime Observer::step() {
     next_publish_ = now + leeway + (at_rest(snapshot, fast) ? kPublishAtRest : kPublishEvery);
     publish(std::move(snapshot), std::move(events));
   }
-  return copying ? std::min(next_publish_, follow_copies(readings)) : next_publish_;
+  if (!copying && !may_begin_to_copy(memory_.replacement, wall)) return next_publish_;
+  return std::min(next_publish_, follow_copies(readings));
 }
 
 /// Has the descriptors read every second while somebody watches replicas being copied in a cluster

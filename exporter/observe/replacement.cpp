@@ -151,6 +151,16 @@ void begin_new_count(ReplacementMemory& memory) {
   }
 }
 
+/// Sets when the node is declared dead: at `by_liveness`, or when the copying began shortly before.
+void set_dead_at(LostNode& node, WallTime by_liveness, WallTime now) {
+  const auto is_shortly_before = [&](WallTime at) {
+    return at < by_liveness && by_liveness - at <= kCopiesBeforeDeadMax;
+  };
+  const bool has_begun = rebuilt_of(node) > 0;
+  if (has_begun && node.dead_at && is_shortly_before(*node.dead_at)) return;
+  node.dead_at = has_begun && is_shortly_before(now) ? now : by_liveness;
+}
+
 /// Adds the nodes that have just gone down, and sets when each lost node is declared dead.
 void follow_losses(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
                    const ImpactBasis& basis, const std::set<NodeId>& up) {
@@ -166,7 +176,7 @@ void follow_losses(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
       memory.lost[view.id] = {view.id, held, held, {}, snapshot.at, {}};
     }
     if (liveness.expires_at && dead_after)
-      memory.lost.at(view.id).dead_at = *liveness.expires_at + *dead_after;
+      set_dead_at(memory.lost.at(view.id), *liveness.expires_at + *dead_after, snapshot.at);
   }
 }
 
@@ -239,6 +249,14 @@ ReplacementMemory follow_replacement(ReplacementMemory memory, const ClusterSnap
   if (is_large(*basis.placement)) count_gauges(memory, snapshot, readings);
   memory.ahead = std::min(memory.ahead, copies_to_come(memory));
   return memory;
+}
+
+bool may_begin_to_copy(const ReplacementMemory& memory, WallTime now) {
+  return copies_to_come(memory) > 0 && std::ranges::any_of(memory.lost, [&](const auto& entry) {
+           const LostNode& node = entry.second;
+           return !node.back_at && node.dead_at > now &&
+                  *node.dead_at - now <= kCopiesBeforeDeadMax;
+         });
 }
 
 std::optional<Replacement> replacement_of(const ReplacementMemory& memory,

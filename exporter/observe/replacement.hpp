@@ -7,10 +7,16 @@
 #include <set>
 
 #include "common/cluster/snapshot.hpp"
+#include "common/cluster/timings.hpp"
 #include "exporter/observe/impact_basis.hpp"
 #include "exporter/observe/readings.hpp"
 
 namespace faultline::observe {
+
+/// CockroachDB counts the time until a store is dead from the last gossip of that store, which can
+/// be this much older than the end of its node's liveness record.
+inline constexpr milliseconds kCopiesBeforeDeadMax =
+    timings::kRecordHoldsMax + timings::kGaugesCountedEvery;
 
 /// Holds what has been counted since nodes that held replicas went down. It is empty otherwise.
 struct ReplacementMemory {
@@ -42,6 +48,9 @@ struct ReplacementMemory {
                                                    const ClusterSnapshot& snapshot,
                                                    const ImpactBasis& basis,
                                                    const Readings& readings);
+
+/// Returns whether a node is so close to being declared dead that the copying may begin. Pure.
+[[nodiscard]] bool may_begin_to_copy(const ReplacementMemory& memory, WallTime now);
 
 /// Returns the counts for the snapshot, without what follows from the pace of the copying. Returns
 /// nothing if no node is lost, or if the descriptors are of no use now. Pure.

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "judge/judge.hpp"
 #include "tests/unit/judge/judged.hpp"
 
 namespace faultline::judge {
@@ -56,7 +57,18 @@ class NodeLeftDead : public ::testing::Test {
     script.experiments[0]["ended_at_ms"] = Script::at(second);
   }
 
-  Judgement at(int second) { return judged(script.run(second).text).back().judgement; }
+  /// Returns the judgement of that second. The judge sees each snapshot once.
+  Judgement at(int second) {
+    const std::string_view text = script.run(second).text;
+    recording::each_line(text.substr(std::exchange(read_, text.size())),
+                         [&](std::string_view line) {
+                           if (!replay_.feed(line) || !replay_.has_new_snapshot()) return;
+                           auto snapshot = wire::read_snapshot(replay_.snapshot());
+                           judge_.see(snapshot);
+                           latest_ = snapshot.judgement;
+                         });
+    return latest_;
+  }
   Rebuild rebuild_at(int second) { return at(second).rebuild.value_or(Rebuild{}); }
   std::vector<std::string> story_at(int second) {
     std::vector<std::string> lines;
@@ -67,6 +79,12 @@ class NodeLeftDead : public ::testing::Test {
   report::Report report_at(int second) { return make_report(script.run(second).text).value(); }
 
   Script script;
+
+ private:
+  recording::Replay replay_;
+  Judge judge_;
+  std::size_t read_ = 0;
+  Judgement latest_;
 };
 
 TEST_F(NodeLeftDead, IsAwaitedThenRebuiltUntilTheClusterHasFullStrength) {
@@ -192,7 +210,7 @@ TEST(SlowLink, HasItsDelayAndItsEffectInTheStory) {
   const auto story = judgement.incident.value_or(IncidentView{}).story;
   ASSERT_EQ(story.size(), 2U);
   EXPECT_EQ(story.front().sentence, "Latency on n2 and n3: 100 ms");
-  EXPECT_EQ(story.back().sentence, "The p99 of the probe's writes rises from 3 ms to 195 ms");
+  EXPECT_EQ(story.back().sentence, "The p99 of the probe's writes rises from 3.0 ms to 195 ms");
   EXPECT_THAT(judgement.headline.title, HasSubstr("(100 ms)"));
 }
 

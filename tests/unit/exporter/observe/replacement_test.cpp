@@ -89,6 +89,20 @@ TEST_F(ReplacementTest, CountsAReplicaWhenANewOneHasTakenItsPlace) {
   EXPECT_THAT(*memory.rebuilt_on, ElementsAre(Pair(1, ElementsAre(NodeId{5}))));
 }
 
+TEST_F(ReplacementTest, TakesTheFirstCopyAsTheDeathOnlyShortlyBeforeThatIsDue) {
+  add_nodes(5);
+  snapshot.cluster.time_until_store_dead = seconds{45};
+  read({{{1, 2, 3}}, {{1, 2, 3}}});
+  set_up(2, false);
+  look();
+  EXPECT_FALSE(may_begin_to_copy(memory, snapshot.at));
+  snapshot.at += seconds{34};
+  EXPECT_TRUE(may_begin_to_copy(memory, snapshot.at));
+  read({{{1, 4, 3}}, {{1, 2, 3}}});
+  EXPECT_EQ(look().lost.at(0).dead_at, WallTime{} + seconds{36});
+  EXPECT_EQ(look().lost.at(0).dead_at, WallTime{} + seconds{36});
+}
+
 TEST_F(ReplacementTest, HasNoCountdownWithoutTheClustersSetting) {
   add_nodes(4);
   read({{{1, 2, 3}}});
