@@ -44,7 +44,8 @@ Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultI
     const std::string obstacle = draft.free ? "" : draft.free.error().message;
     input.targets.push_back({view.kind, view.target, draft.record.target_id, view.node_id,
                              draft.target.state, obstacle, view.detail,
-                             board_.nodes_of(draft.record.params.peers), draft.rehearsal});
+                             board_.nodes_of(draft.record.params.peers), draft.rehearsal,
+                             draft.record.params.number("latency_ms")});
   }
   const auto unknown = [&](const std::string& why) {
     return make_plan(input, Error{ErrorCode::unavailable, why});

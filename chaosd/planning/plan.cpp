@@ -1,6 +1,7 @@
 #include "chaosd/planning/plan.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "chaosd/store/digest.hpp"
 #include "common/base/text.hpp"
@@ -17,7 +18,10 @@ api::Forecast forecast_of(const Impact& impact) {
            .quorum_lost_already = impact.quorum_lost_already,
            .can_lose_nodes_after = impact.can_lose_nodes_after},
           impact.ranges_total,
-          impact.system_ranges};
+          impact.system_ranges,
+          impact.without_free_node,
+          impact.time_until_store_dead,
+          impact.rebuild};
 }
 
 std::string quorum_sentence(const Impact& impact) {
@@ -67,14 +71,46 @@ ImpactFault as_judged(const PlannedTarget& target) {
   return no_peers ? ImpactFault::kill : closest;
 }
 
-/// A fault that only hinders a node is planned as its loss, and the forecast says so.
-std::string condition_of(const PlanInput& input) {
-  const auto hindered = std::ranges::count_if(input.targets, [](const PlannedTarget& one) {
-    return !spares_node(one.kind) && row_of(one.kind).effect != NodeEffect::stops &&
-           row_of(one.kind).effect != NodeEffect::cuts;
-  });
-  if (hindered == 0) return "";
-  return hindered == 1 ? "If the node fails because of it: " : "If the nodes fail because of it: ";
+bool only_hinders(const PlannedTarget& target) {
+  const NodeEffect effect = row_of(target.kind).effect;
+  return !spares_node(target.kind) && effect != NodeEffect::stops && effect != NodeEffect::cuts;
+}
+
+/// Says what the faults do, as "Adds 100 ms to n4 and n5. Throttling the CPU of n1. "
+std::string actions_of(const std::vector<PlannedTarget>& targets) {
+  std::map<std::string, std::vector<std::string>> nodes_by_action;
+  for (const auto& one : targets) {
+    const auto action = one.kind == FaultKind::net_latency
+                            ? "Adds " + std::to_string(one.latency_ms) + " ms to"
+                            : std::string{row_of(one.kind).words.subject};
+    nodes_by_action[action].push_back(one.node_id ? node_name(*one.node_id) : one.name);
+  }
+  std::string text;
+  for (const auto& [action, nodes] : nodes_by_action) text += action + " " + listed(nodes) + ". ";
+  return text;
+}
+
+/// A fault that only hinders a node is planned as the loss of that node. The forecast then says
+/// first what the fault does, and then what that worst case would cost.
+std::string forecast_sentence(const PlanInput& input, const Impact& impact) {
+  if (std::ranges::none_of(input.targets, only_hinders)) return impact.sentence;
+  std::set<NodeId> nodes;
+  for (const auto& one : input.targets) {
+    if (one.node_id && !spares_node(one.kind)) nodes.insert(*one.node_id);
+  }
+  const std::string drop_out = nodes.size() == 1   ? "it drops out"
+                               : nodes.size() == 2 ? "both drop out"
+                                                   : "they all drop out";
+  const std::string actions = actions_of(input.targets);
+  if (impact.quorum_lost > 0) {
+    return actions + "If " + drop_out + ", " + counted(*impact.quorum_lost, "range") +
+           " would lose quorum.";
+  }
+  if (impact.quorum_lost_already > 0)
+    return actions + "If " + drop_out + ", no further range loses quorum.";
+  if (impact.answer == ImpactAnswer::yes)
+    return actions + "Even if " + drop_out + ", every range keeps quorum.";
+  return actions + "It is not certain that every range keeps quorum if " + drop_out + ".";
 }
 
 /// What must stay the same for an acceptance to hold, in a fixed order.
@@ -158,7 +194,7 @@ Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
         api::Forecast{{0, 0, 0, "Only SQL clients are hit, so no range is affected."}, {}, {}};
   } else if (all_nodes_known && impact && impact->valid) {
     plan.forecast = forecast_of(*impact);
-    plan.forecast->sentence.insert(0, condition_of(input));
+    plan.forecast->sentence = forecast_sentence(input, *impact);
     plan.awaits_raft_gauges = awaits_raft_gauges(*impact);
     add_ranges(plan.risks, *impact);
   }

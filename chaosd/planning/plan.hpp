@@ -29,6 +29,7 @@ struct PlannedTarget {
   std::string details = {};        ///< The fault's parameters; part of the hash.
   std::set<NodeId> cut_from = {};  ///< Of a partition; empty when one of them is not known.
   Rehearsal rehearsal = {};
+  std::int64_t latency_ms = 0;  ///< The delay that net.latency adds.
 };
 
 /// What is known when a plan is made.

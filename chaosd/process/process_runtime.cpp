@@ -289,11 +289,10 @@ Status ProcessRuntime::start(const std::string& id, Deadline deadline) {
 MissingAbilities ProcessRuntime::probe(Deadline) {
   const auto disk = needs_containers("local processes share this machine's disk");
   const auto limits = needs_containers("local processes have no limits of their own");
-  MissingAbilities missing{
-      {Ability::relay, "simulated nodes only delay their messages to each other"},
-      {Ability::fill, disk},
-      {Ability::cpu_quota, limits},
-      {Ability::memory_limit, limits}};
+  MissingAbilities missing{{Ability::relay, "simulated nodes delay only traffic between nodes"},
+                           {Ability::fill, disk},
+                           {Ability::cpu_quota, limits},
+                           {Ability::memory_limit, limits}};
   if (!holds_.empty()) return missing;
   missing[Ability::nft] = needs_containers("local processes share this machine's network");
   missing[Ability::throttle] = disk;

@@ -43,7 +43,11 @@ struct Forecast : KeptForecast {
   using Extends = KeptForecast;
   std::optional<std::int64_t> ranges_total;
   std::vector<std::string> system_ranges;
-  FAULTLINE_FIELDS(ranges_total, system_ranges);
+  // These three say what happens if the nodes stay down, as in Impact.
+  std::optional<std::int64_t> without_free_node = {};
+  std::optional<milliseconds> time_until_store_dead = {};
+  std::string rebuild = {};
+  FAULTLINE_FIELDS(ranges_total, system_ranges, without_free_node, time_until_store_dead, rebuild);
 };
 
 struct PlannedTarget {

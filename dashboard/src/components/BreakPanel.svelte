@@ -72,7 +72,13 @@
   const words = $derived(planWords(faults.planned, draft, watch.impact?.tables ?? []));
   const name = $derived(orderName(draft, placeNames(nodes, targets) || 'a node'));
   const chosen = $derived(support.get(draft.kind));
-  const limited = $derived(chosen?.support === 'degraded' ? chosen.reason : '');
+  const remark = $derived.by(() => {
+    const isLimited = chosen?.support === 'degraded';
+    if (!chosen?.simulated) return isLimited ? `Here, ${chosen.reason}.` : '';
+    if (isLimited && draft.kind === 'net.latency')
+      return 'The demo delays only traffic between nodes.';
+    return 'The demo simulates this fault.';
+  });
   const change = (part: Partial<Draft>) => faults.change(part);
 
   function choose(kind: Draft['kind']): void {
@@ -146,8 +152,8 @@
   </select>
   <p class="does">
     <b>{entry.name}:</b>
-    {entry.does}{limited ? ` Here, ${limited}.` : ''}
-    {chosen?.simulated ? 'Simulated: the nodes act as if it were so.' : ''}
+    {entry.does}
+    {remark}
   </p>
 </div>
 <Conditions conditions={plan?.conditions} />

@@ -41,7 +41,36 @@ TEST(Plan, OfAFaultThatOnlyHindersANodeSaysThatItIsTheWorstCase) {
   EXPECT_EQ(make_plan(input, impact).forecast.value_or(api::Forecast{}).sentence, impact.sentence);
   input.targets.front().kind = FaultKind::net_loss;
   EXPECT_EQ(make_plan(input, impact).forecast.value_or(api::Forecast{}).sentence,
-            "If the node fails because of it: " + impact.sentence);
+            "Packet loss on n2. Even if it drops out, every range keeps quorum.");
+}
+
+TEST(Plan, OfLatencySaysFirstWhatItAddsAndPromisesQuorumOnlyWithAYes) {
+  auto input = kill_of_n2();
+  input.targets.front().kind = FaultKind::net_latency;
+  input.targets.front().latency_ms = 100;
+  input.targets.push_back(input.targets.front());
+  input.targets.back().node_id = NodeId{3};
+  const auto sentence = [&](const Impact& impact) {
+    return make_plan(input, impact).forecast.value_or(api::Forecast{}).sentence;
+  };
+  auto impact = FakeExporter::harmless();
+  EXPECT_EQ(sentence(impact),
+            "Adds 100 ms to n2 and n3. Even if both drop out, every range keeps quorum.");
+  EXPECT_EQ(sentence(FakeExporter::losing_quorum(14)),
+            "Adds 100 ms to n2 and n3. If both drop out, 14 ranges would lose quorum.");
+  impact.answer = ImpactAnswer::cannot_tell;
+  EXPECT_THAT(sentence(impact), HasSubstr("It is not certain that every range keeps quorum"));
+}
+
+TEST(Plan, PassesOnWhatHappensIfTheNodesStayDown) {
+  auto impact = FakeExporter::harmless();
+  impact.without_free_node = 43;
+  impact.time_until_store_dead = milliseconds{45'000};
+  impact.rebuild = "43 replicas have no free node.";
+  const auto forecast = make_plan(kill_of_n2(), impact).forecast.value_or(api::Forecast{});
+  EXPECT_EQ(forecast.without_free_node, 43);
+  EXPECT_EQ(forecast.time_until_store_dead, milliseconds{45'000});
+  EXPECT_EQ(forecast.rebuild, impact.rebuild);
 }
 
 TEST(Plan, LosingQuorumNeedsAcceptanceAndSaysHowMuch) {
