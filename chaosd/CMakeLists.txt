@@ -28,7 +28,7 @@ faultline_library(chaosd_core
   SOURCES
     experiments/conditions.cpp experiments/experiment.cpp experiments/experiment_book.cpp experiments/experiment_lines.cpp
     experiments/experiment_runner.cpp experiments/experiment_service.cpp experiments/metric_query.cpp experiments/schedule.cpp
-    experiments/steps.cpp
+    experiments/rebuilding.cpp experiments/steps.cpp
     faults/catalogue.cpp faults/disk_faults.cpp faults/fault_params.cpp faults/held_fault.cpp faults/limits_faults.cpp faults/net_change.cpp
     faults/net_faults.cpp faults/overlap.cpp faults/state_faults.cpp
     kubernetes/chaos_mesh.cpp kubernetes/pod_faults.cpp

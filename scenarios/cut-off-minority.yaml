@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
-# Nodes 4 and 5 of five lose the connection to nodes 1, 2 and 3 for 30 s.
+# Nodes 4 and 5 lose the connection to all other nodes for 30 s.
 #
-# Watch: both sides run. Ranges with two replicas on the small side (the demo has none) stop for the clients of the large one. No read returns old data.
+# Watch: both sides run. Ranges with two replicas on the small side (the demo of five nodes has none) stop for the clients of the large one. No read returns old data.
 # Learn: after a split only the side with the majority of the nodes goes on. Clients must be able to reach that side.
 title: Cut off a minority of the nodes
 accept: [quorum_loss]
@@ -12,7 +12,7 @@ steady-state:
 
 method:
   - faults:
-      - {kind: net.partition, select: {node_ids: [4, 5], mode: all}, peers: [1, 2, 3], duration_s: 30}
+      - {kind: net.partition, select: {node_ids: [4, 5], mode: all}, duration_s: 30}
 
 expect:
   writes_lost: 0

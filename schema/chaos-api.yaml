@@ -1058,8 +1058,8 @@ components:
           type: [array, "null"]
           items: {type: [string, integer]}
           description: |
-            Names of targets, or node ids. Required for net.partition. net.loss, net.latency and net.bandwidth affect all peers by
-            default. Not for other kinds.
+            Names of targets, or node ids. net.partition requires them, except with `select`, where the default is all targets that
+            are not selected. net.loss, net.latency and net.bandwidth affect all peers by default. Not for other kinds.
         direction:
           type: [string, "null"]
           enum: [both, in, out, null]
@@ -1386,6 +1386,7 @@ components:
         stale_reads: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: The number of the probe's reads that may miss a write which another node had acknowledged.}
         clients_back_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The time from the first fault until clients are back at 80 percent of their earlier rate."}
         healed_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "After the last fault has ended, all ranges have all replicas and the cluster is called available. That includes the 30 s in which a node that has returned is suspect."}
+        rebuilt_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The time from the first fault until the replicas of the dead nodes are rebuilt on other nodes. It includes the time until the cluster declares them dead."}
         p99_ms: {type: [integer, "null"], minimum: 1, maximum: 3600000, description: "The p99 latency of the probe's successful writes, in the worst second from the first fault to the end of the report."}
         writes_failed_percent: {type: [number, "null"], minimum: 0, maximum: 100, description: "The share of the probe's writes that may fail from the first fault to the end of the report. Only nodes that a load balancer would use count."}
     ExperimentStep:
@@ -1398,6 +1399,10 @@ components:
           enum: [node, zone, null]
           description: "Repeats the step for every node or zone of the cluster, one after the other. Its faults then name no target. Needs the exporter."
         faults: {type: [array, "null"], minItems: 1, maxItems: 16, items: {$ref: "#/components/schemas/FaultRequest"}}
+        revert_when:
+          type: [string, "null"]
+          enum: [rebuilt, null]
+          description: "Reverts the step's faults 5 s after the replicas of its nodes are rebuilt on other nodes, or at the latest after duration_s. Needs the exporter."
         wait_s:
           type: [integer, "null"]
           minimum: 0
@@ -1420,6 +1425,7 @@ components:
         written_as: {type: integer, description: "The step of the request that it comes from, from 1."}
         turn: {type: string, description: "The node (n3) or the zone (region=eu,zone=a) of for_each; else empty."}
         faults: {type: array, items: {$ref: "#/components/schemas/FaultRequest"}, description: With their targets. Empty if the step only waits.}
+        revert_when: {type: string, enum: [rebuilt], description: Omitted if the faults last until their deadline.}
         wait_s: {type: integer}
         until: {type: [string, "null"], enum: [healed, null]}
         timeout_s: {type: [integer, "null"]}

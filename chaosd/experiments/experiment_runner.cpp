@@ -1,6 +1,7 @@
 #include "chaosd/experiments/experiment_runner.hpp"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -21,17 +22,21 @@ void say_waits_for(Experiment& experiment, const std::string& reason) {
   experiment.reason = experiment.runs.back().reason = reason;
 }
 
-/// A fault that failed, or that was undone before its deadline.
+bool is_of_current_step(const FaultView& fault, const ExperimentRun& run) {
+  return fault.experiment && fault.experiment->step == static_cast<std::int64_t>(run.step) + 1;
+}
+
+/// A fault that failed, or that was undone before its deadline. `is_step_reverted` says that the
+/// current step has reverted its own faults.
 std::string ended_early(const std::vector<FaultRecord>& faults, const ExperimentRun& run,
-                        const Now& now) {
+                        bool is_step_reverted, const Now& now) {
   for (const auto& record : faults) {
     const FaultView& view = record.view;
     if (view.has_lost_node()) return view.id.value + ": " + view.unconfirmed;
     if (is_open(view.state)) continue;
     if (view.state == FaultState::failed) return view.id.value + " failed: " + view.reason;
-    const bool of_this_step =
-        view.experiment && view.experiment->step == static_cast<std::int64_t>(run.step) + 1;
-    if (!of_this_step || row_of(view.kind).ends_at_once || deadline_passed(record, now)) {
+    if (!is_of_current_step(view, run) || is_step_reverted || row_of(view.kind).ends_at_once ||
+        deadline_passed(record, now)) {
       continue;
     }
     return view.id.value + " ended before its deadline: " + view.reason;
@@ -131,12 +136,13 @@ std::string ExperimentRunner::why_not_begin(Experiment& experiment) {
     }
   }
   const SteadyTime until = clock_.now().steady + kPlanAheadMost;
-  std::optional<Plan> before;
+  std::vector<std::optional<Plan>> plans(experiment.steps.size());
+  const Plan* before = nullptr;
   for (std::size_t i = 0; i < experiment.steps.size() && clock_.now().steady <= until; ++i) {
     if (experiment.steps[i].faults.empty()) continue;
-    const auto plan = guard_.plan(order_of(experiment.steps[i]), before ? &*before : nullptr);
+    const auto plan = guard_.plan(order_of(experiment.steps[i]), before);
     if (!plan) return at_step(experiment, i) + plan.error().message;
-    before = *plan;
+    before = &plans[i].emplace(*plan);
     const std::string& accepted = experiment.accepted[i];
     if (plan->guard.verdict == GuardVerdict::refuse) {
       return at_step(experiment, i) + joined(plan->guard.reasons);
@@ -148,7 +154,8 @@ std::string ExperimentRunner::why_not_begin(Experiment& experiment) {
              joined(plan->guard.reasons);
     }
   }
-  return "";
+  const auto rebuilds = check_rebuilding(spec.expect, experiment.steps, plans, sources_.exporter);
+  return rebuilds ? "" : rebuilds.error().message;
 }
 
 void ExperimentRunner::begin(Experiment experiment) {
@@ -207,6 +214,7 @@ void ExperimentRunner::inject(Experiment& experiment) {
   const auto done = guard_.inject(order);
   if (done && done->faults.empty() && rest && waits_for_evidence(experiment, *rest, done->plan))
     return;
+  progress_of(experiment).rebuild = {};
   std::string why_not;
   if (!done) {
     why_not = done.error().message;
@@ -243,10 +251,10 @@ std::string ExperimentRunner::why_abort(const Experiment& experiment) {
   if (const auto begin = service_.may_begin(); !begin) return begin.error().message;
   const Now now = clock_.now();
   const ExperimentRun& run = experiment.runs.back();
-  const std::string early =
-      ended_early(ledger_.records_of_run(experiment.id, run.number), run, now);
-  if (!early.empty()) return early;
   Progress& progress = progress_of(experiment);
+  const std::string early = ended_early(ledger_.records_of_run(experiment.id, run.number), run,
+                                        progress.rebuild.is_done(), now);
+  if (!early.empty()) return early;
   if (experiment.spec.abort.empty() ||
       (progress.looked_at && now.steady - *progress.looked_at < kLookEvery)) {
     return "";
@@ -264,7 +272,8 @@ void ExperimentRunner::advance(Experiment experiment) {
   }
   const std::string why = why_abort(experiment);
   if (!why.empty()) return stop(experiment, ExperimentState::aborted, why);
-  if (!all_over(run) || !has_rested(experiment)) return;
+  if (!all_over(run)) return revert_if_rebuilt(experiment);
+  if (!has_rested(experiment)) return;
   if (run.step + 1 == experiment.steps.size()) {
     say_waits_for(experiment, "");
     run.ending = ExperimentState::done;
@@ -272,6 +281,25 @@ void ExperimentRunner::advance(Experiment experiment) {
   }
   run.step += 1;
   inject(experiment);
+}
+
+/// This only ever shortens a fault. Its deadline in the journal holds whatever the exporter says.
+void ExperimentRunner::revert_if_rebuilt(const Experiment& experiment) {
+  const ExperimentRun& run = experiment.runs.back();
+  Progress& progress = progress_of(experiment);
+  if (!experiment.steps[run.step].revert_when || progress.rebuild.is_done()) return;
+  std::set<NodeId> nodes;
+  for (const FaultView& fault : run.records) {
+    if (!is_of_current_step(fault, run) || !keeps_node_down(fault.kind)) continue;
+    if (fault.state != FaultState::active || !fault.node_id) return;
+    nodes.insert(*fault.node_id);
+  }
+  const SteadyTime now = clock_.now().steady;
+  if (progress.rebuild_looked_at && now - *progress.rebuild_looked_at < kLookEvery) return;
+  progress.rebuild_looked_at = now;
+  progress.rebuild.observe(nodes, cluster(), now);
+  if (!progress.rebuild.is_done()) return;
+  (void)ledger_.request_undo_of(experiment.id, "the replicas are rebuilt on other nodes");
 }
 
 bool ExperimentRunner::has_rested(Experiment& experiment) {

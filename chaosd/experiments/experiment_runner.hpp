@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "chaosd/experiments/experiment_book.hpp"
+#include "chaosd/experiments/rebuilding.hpp"
 #include "chaosd/lifecycle/guard.hpp"
 #include "chaosd/lifecycle/ledger.hpp"
 #include "chaosd/planning/exporter_client.hpp"
@@ -73,11 +74,14 @@ class ExperimentRunner {
     std::optional<SteadyTime> looked_at;
     std::optional<Rest> rest;
     std::optional<SteadyTime> lost_since;  ///< An open fault is missing in the ledger.
+    RebuildWatch rebuild = {};             ///< Of the current step.
+    std::optional<SteadyTime> rebuild_looked_at = {};
   };
 
   void begin(Experiment experiment);
   void advance(Experiment experiment);
   void inject(Experiment& experiment);
+  void revert_if_rebuilt(const Experiment& experiment);
   [[nodiscard]] bool waits_for_evidence(Experiment& experiment, Rest rest, const Plan& plan);
   /// Whether the step's pause is over, and the cluster has healed if it waits for that.
   [[nodiscard]] bool has_rested(Experiment& experiment);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "chaosd/experiments/rebuilding.hpp"
 #include "chaosd/store/digest.hpp"
 #include "common/cluster/measured.hpp"
 
@@ -200,6 +201,8 @@ Result<ExperimentAdmission> ExperimentService::plan_steps(const ExperimentSpec& 
   auto plans = plans_of(steps, with_forecast);
   if (!plans) return plans.error();
   if (auto times = check_times(spec.schedule, steps); !times) return times.error();
+  const auto rebuilds = check_rebuilding(spec.expect, steps, *plans, sources_.exporter);
+  if (!rebuilds) return rebuilds.error();
   std::string hash = hash_of(*plans);
   return ExperimentAdmission{std::move(turns).value(), std::move(steps), std::move(plans).value(),
                              std::move(hash)};

@@ -12,6 +12,8 @@
 namespace faultline::chaos {
 
 FAULTLINE_ENUM(ForEach, node, zone);
+/// What ends the faults of a step before their deadline.
+FAULTLINE_ENUM(RevertWhen, rebuilt);
 
 /// Describes one step of an experiment: faults that are injected together, a pause after the last
 /// fault has ended, and a wait for the cluster to heal. Any of the three may be missing.
@@ -20,6 +22,7 @@ struct ExperimentStep {
   std::chrono::seconds wait{0};
   std::optional<std::chrono::seconds> heal_timeout = {};  ///< Empty: no wait for healing.
   std::optional<ForEach> for_each = {};
+  std::optional<RevertWhen> revert_when = {};
   // expand() sets these two fields.
   std::size_t written_as = 0;  ///< The index of the step in the request, from 0.
   std::string turn = {};       ///< The node or zone of `for_each`.

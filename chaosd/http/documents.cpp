@@ -53,6 +53,7 @@ std::vector<api::ExpandedStep> expanded_steps(const std::vector<ExperimentStep>&
     auto& one = all.emplace_back();
     one.written_as = static_cast<std::int64_t>(step.written_as) + 1;
     one.turn = step.turn;
+    if (step.revert_when) one.revert_when = to_string(*step.revert_when);
     one.wait = step.wait;
     if (step.heal_timeout) one.until = "healed";
     one.timeout = step.heal_timeout;

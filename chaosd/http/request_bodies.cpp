@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "chaosd/experiments/rebuilding.hpp"
 #include "chaosd/http/openapi.hpp"
 #include "common/base/text.hpp"
 #include "common/input/text.hpp"
@@ -146,7 +147,8 @@ Result<FaultRequest> read_fault(const json& object, const std::string& path) {
 Result<ExperimentStep> read_step(const json& object, const std::string& path) {
   ExperimentStep step{.faults = {},
                       .wait = field<seconds>(object, "wait_s"),
-                      .for_each = maybe<ForEach>(object, "for_each")};
+                      .for_each = maybe<ForEach>(object, "for_each"),
+                      .revert_when = maybe<RevertWhen>(object, "revert_when")};
   if (has(object, "until")) {
     step.heal_timeout = maybe<seconds>(object, "timeout_s").value_or(kHealTimeoutDefault);
   } else if (has(object, "timeout_s")) {
@@ -162,6 +164,8 @@ Result<ExperimentStep> read_step(const json& object, const std::string& path) {
   };
   if (auto read = read_each(object, path, "faults", step.faults, read_one); !read)
     return read.error();
+  if (step.revert_when && std::ranges::none_of(step.faults, keeps_node_down, &FaultRequest::kind))
+    return wrong(path, "revert_when", std::string{kNeedsNodeDown});
   if (!step.faults.empty()) return step;
   if (step.for_each)
     return wrong(path, "for_each", "has no faults to repeat; add faults, or leave it out");

@@ -36,6 +36,18 @@ Status check_support(const FaultRequest& request, const FaultSupport& support,
       "/path");
 }
 
+/// A partition of selected targets that names no peers cuts them off from all other targets, so
+/// that one scenario fits clusters of any size.
+void add_default_peers(FaultRequest& request, const std::vector<TargetInfo>& selected,
+                       const TargetBoard& board) {
+  auto& peers = request.params.peers;
+  if (!request.select || row_of(request.kind).peers != PeerRule::required || !peers.empty()) return;
+  for (const auto& other : board.targets()) {
+    if (std::ranges::count(selected, other.name, &TargetInfo::name) == 0)
+      peers.emplace_back(other.name);
+  }
+}
+
 }  // namespace
 
 std::string_view to_string(ServiceMode mode) {
@@ -211,12 +223,13 @@ Result<std::vector<Draft>> ChaosService::resolve(const InjectOrder& order) const
       if (!error.field.empty()) error.field = at + error.field;
       return error;
     };
-    const FaultRequest& request = order.faults[i];
+    FaultRequest request = order.faults[i];
     const auto here = check_support(request, board_.support_of(request.kind), "here");
     if (!here) return in_place(here.error());
     if (auto times = check_times(request); !times) return in_place(times.error());
     const auto targets = select(request);
     if (!targets) return in_place(targets.error());
+    add_default_peers(request, *targets, board_);
     for (const auto& target : *targets) {
       const auto there =
           check_support(request, board_.support_of(request.kind, target.host), "on " + target.name);

@@ -104,6 +104,10 @@ Result<ClusterState> state_of(const client::Received<ClusterSnapshot>& snapshot)
   state.measured = measured_in(snapshot);
   state.healed = snapshot.judgement.healed;
   state.not_healed = snapshot.judgement.not_healed;
+  if (const auto& rebuild = snapshot.judgement.rebuild;
+      rebuild && rebuild->stage == RebuildStage::rebuilt) {
+    state.rebuilt = {rebuild->nodes.begin(), rebuild->nodes.end()};
+  }
   const auto gateway = gateway_among(snapshot.nodes);
   for (const auto& node : snapshot.nodes) take_node(state, node, node.id == gateway);
   for (const auto& cut : snapshot.connectivity.cuts) {

@@ -69,6 +69,9 @@ Status start_demo(launch::Supervisor& supervisor, launch::DemoCluster& cluster,
 
 std::string demo_tour(const launch::DemoCluster& cluster, const launch::Wiring& wiring,
                       const std::string& command, const std::string& enter) {
+  constexpr int kNodesToRebuild = 6;  // The system ranges have five replicas.
+  const char* const scenario =
+      cluster.nodes_count >= kNodesToRebuild ? "lose-node-for-good" : "lose-one-node";
   return "  " + std::to_string(cluster.nodes_count) +
          " SIMULATED CockroachDB nodes; n1 is crdb-1, and so on. The database bank has " +
          std::to_string(launch::bank_tables_count()) +
@@ -77,7 +80,7 @@ std::string demo_tour(const launch::DemoCluster& cluster, const launch::Wiring& 
          std::to_string(cluster.dead_after.count()) +
          " s is declared dead here;\n"
          "  CockroachDB's default is 5 minutes (server.time_until_store_dead).\n  Try:      " +
-         command + " run lose-one-node --report report.html" + "\n  psql:     " + enter +
+         command + " run " + scenario + " --report report.html" + "\n  psql:     " + enter +
          "psql postgresql://root@" + launch::on_loopback(cluster.sql_port) +
          "/bank\n  Metrics:  " + (enter.empty() ? "" : enter + "curl -s ") + "http://" +
          launch::on_loopback(wiring.exporter_port) + "/metrics\n  Logs:     " + wiring.folder +

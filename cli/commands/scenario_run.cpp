@@ -241,7 +241,7 @@ Result<client::Received<api::ExperimentRecord>> ScenarioRunner::begin(
     const auto& field = created.error().field;
     const bool not_steady = error.code == ErrorCode::conflict &&
                             (field.starts_with("/steady_state") || field.starts_with("/expect/") ||
-                             field.ends_with("/select/role"));
+                             field.ends_with("/select/role") || field.ends_with("/revert_when"));
     if (!to_accept && !not_steady) return error;
     if (is_past(deadline) && (not_steady || has_accepted)) return error;
     if (to_accept && !may_become_safe) {

@@ -47,6 +47,7 @@ std::string step_title(const api::ExpandedStep& step, std::size_t number) {
   for (const auto& fault : step.faults) {
     append_part(parts, " and ", fault.kind.spelling + " for " + duration_text(fault.duration));
   }
+  if (step.revert_when) parts += ", or until the replicas are " + *step.revert_when;
   if (step.wait.count() > 0) append_part(parts, ", then ", "wait " + duration_text(step.wait));
   if (step.until) append_part(parts, ", then ", "wait until " + *step.until);
   if (step.until && step.timeout) parts += ", at most " + duration_text(*step.timeout);

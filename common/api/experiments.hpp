@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -54,7 +55,9 @@ struct ExpandedStep {
   std::optional<std::string> until;
   std::optional<std::chrono::seconds> timeout;
   std::chrono::seconds longest{0};
-  FAULTLINE_FIELDS(written_as, turn, faults, wait, until, timeout, longest);
+  std::optional<std::string> revert_when = {};
+  static constexpr std::array kLeftOutIfEmpty{"revert_when"};
+  FAULTLINE_FIELDS(written_as, turn, faults, wait, until, timeout, longest, revert_when);
 };
 
 struct PlannedStep : ExpandedStep {

@@ -189,6 +189,10 @@ export interface Expectations {
    */
   healed_within_s?: number | null;
   /**
+   * The time from the first fault until the replicas of the dead nodes are rebuilt on other nodes. It includes the time until the cluster declares them dead.
+   */
+  rebuilt_within_s?: number | null;
+  /**
    * The p99 latency of the probe's successful writes, in the worst second from the first fault to the end of the report.
    */
   p99_ms?: number | null;
@@ -258,6 +262,10 @@ export interface ExperimentStep {
    */
   faults?: FaultRequest[] | null;
   /**
+   * Reverts the step's faults 5 s after the replicas of its nodes are rebuilt on other nodes, or at the latest after duration_s. Needs the exporter.
+   */
+  revert_when?: 'rebuilt' | null;
+  /**
    * The pause after the last fault of the step has ended. Abort conditions still apply. The default is 0.
    */
   wait_s?: number | null;
@@ -297,8 +305,8 @@ export interface FaultRequest {
    */
   grace_s?: number | null;
   /**
-   * Names of targets, or node ids. Required for net.partition. net.loss, net.latency and net.bandwidth affect all peers by
-   * default. Not for other kinds.
+   * Names of targets, or node ids. net.partition requires them, except with `select`, where the default is all targets that
+   * are not selected. net.loss, net.latency and net.bandwidth affect all peers by default. Not for other kinds.
    *
    */
   peers?: (string | number)[] | null;
@@ -517,6 +525,10 @@ export interface ExpandedStep {
    * With their targets. Empty if the step only waits.
    */
   faults: FaultRequest[];
+  /**
+   * Omitted if the faults last until their deadline.
+   */
+  revert_when?: 'rebuilt';
   wait_s: number;
   until: 'healed' | null;
   timeout_s: number | null;

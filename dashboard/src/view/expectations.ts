@@ -34,6 +34,7 @@ export const kShortNames: Record<keyof Expectations, (limit: number) => string> 
   stale_reads: (most) => (most === 0 ? 'no stale read' : plural(most, 'stale read')),
   clients_back_within_s: (seconds) => `clients back within ${duration(seconds * 1_000)}`,
   healed_within_s: (seconds) => `healed within ${duration(seconds * 1_000)}`,
+  rebuilt_within_s: (seconds) => `replicas rebuilt within ${duration(seconds * 1_000)}`,
   p99_ms: (most) => `p99 at most ${most} ms`,
   writes_failed_percent: (most) =>
     most === 0 ? 'no write fails' : `at most ${most} % of writes fail`,
@@ -57,13 +58,15 @@ export function lengthOf(steps: StepOrder[]): number {
 
 /** Its length depends on the cluster. */
 export function isOpenEnded(steps: StepOrder[]): boolean {
-  return steps.some((step) => step.for_each ?? step.until);
+  return steps.some((step) => step.for_each ?? step.until ?? step.revert_when);
 }
 
 /** "4 steps, 2 min" of a scenario. */
 export function sizeOf(steps: StepOrder[]): string {
   const each = steps.find((step) => step.for_each)?.for_each;
   if (each) return `one ${each} after the other`;
+  if (steps.some((step) => step.revert_when))
+    return `${plural(steps.length, 'step')}, until the replicas are rebuilt`;
   if (isOpenEnded(steps)) return `${plural(steps.length, 'step')}, until it has healed`;
   return `${plural(steps.length, 'step')}, ${duration(lengthOf(steps) * 1_000)}`;
 }

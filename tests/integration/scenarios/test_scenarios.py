@@ -22,6 +22,7 @@ from watched import Watched
 LOCAL = {"lose-one-node": 0, "lose-two": 1, "drain-and-return": 0, "rolling-restart": 0, "flapping-node": 0, "lose-zone": 0,
          "lose-region": 1, "isolate-one-node": 0, "cut-off-minority": 0, "stalled-disk": 0, "adversity": 0}
 DOCKER = {"slow-node"}
+OWN_TEST = {"lose-node-for-good"}  # test_lose_node_for_good.py
 QUICK = ["lose-two", "cut-off-minority"]
 
 
@@ -81,7 +82,7 @@ def cli(stand, tmp_path):
 
 
 def test_every_scenario_is_tested():
-    assert {path.stem for path in (ROOT / "scenarios").glob("*.yaml")} == LOCAL.keys() | DOCKER
+    assert {path.stem for path in (ROOT / "scenarios").glob("*.yaml")} == LOCAL.keys() | DOCKER | OWN_TEST
 
 
 def test_they_end_as_they_say(cli, tmp_path):

@@ -1,0 +1,22 @@
+# yaml-language-server: $schema=../schema/scenario.schema.json
+# The node with the most leases dies, and stays down until its replicas are rebuilt on the other nodes.
+#
+# Watch: nothing is copied until the cluster declares the node dead, after 5 minutes by default and 45 s in the demo. Then the
+# under-replicated ranges fall to zero while the node is still down.
+# Learn: a cluster repairs itself only if each replica has a free node to go to. The system ranges have five replicas, so five nodes are too few.
+title: Lose a node for good
+
+steady-state:
+  can_lose_nodes: 1
+  ranges_underreplicated: 0
+
+method:
+  - faults:
+      - {kind: kill, select: {role: most_leases, mode: one}, duration_s: 900}
+    revert_when: rebuilt
+
+expect:
+  ranges_without_quorum: 0
+  writes_lost: 0
+  rebuilt_within_s: 600
+  healed_within_s: 180
