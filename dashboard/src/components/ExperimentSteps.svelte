@@ -39,7 +39,7 @@
     {#each steps as step (step.number)}
       <li class={step.state}>
         <span>{stopwatch(step.from - start)}</span>
-        <span><b>{step.number}. {step.name}</b> {stateText(step)}</span>
+        <span><b>{step.number}. {step.name}</b> <span class="quiet">{stateText(step)}</span></span>
       </li>
     {/each}
   </ol>
