@@ -87,7 +87,6 @@ export class Lesson {
     if (!table || !write) return pageOf(this.step, 'It is not known where the replicas are.');
     const facts = {
       subject: tables.find(({ name }) => name === this.table) ?? null,
-      isWhole: this.#openCount === 0 && snapshot.verdict.state === 'available',
       canCut: faults.supports('net.partition'),
       leaveDead: this.#leaveDead(snapshot, progress.nodes),
     };

@@ -14,8 +14,6 @@ export interface Seen extends Progress {
   /** One write for each side of a partition, and the first of them. */
   writes: Write[];
   write: Write;
-  /** No fault is open, and no node or replica is missing. */
-  isWhole: boolean;
   canCut: boolean;
   leaveDead: LeaveDead;
   /** The table that the lesson is about; null before its first click. */
@@ -52,11 +50,19 @@ function isCalm({ judgement }: Snapshot): boolean {
   return judgement !== undefined && judgement?.headline.tone !== 'hurt';
 }
 
+/** Says that a fault is open, a replica is missing or clients suffer; null if none of it is so. */
+function whyNotWhole({ snapshot, step }: Seen): Text | null {
+  const isAvailable = snapshot.verdict.state === 'available';
+  if (isAvailable && isCalm(snapshot) && !snapshot.faults.some(isOpen)) return null;
+  return step === kStep.write
+    ? ['The lesson begins when all is well.']
+    : ['This step needs a whole cluster. So first ', 'every node returns', ' and catches up.'];
+}
+
 /** Says why the lesson cannot kill a copy of the followed table now; null if it can. */
-function whyNotReady({ isWhole, table, write, step }: Seen): Text | null {
-  if (!isWhole && step === kStep.write) return ['The lesson begins when all is well.'];
-  if (!isWhole)
-    return ['This step needs a whole cluster. So first ', 'every node returns', ' and catches up.'];
+function whyNotReady(seen: Seen): Text | null {
+  const [{ table, write }, why] = [seen, whyNotWhole(seen)];
+  if (why) return why;
   const copies = write.voters.length;
   if (copies !== 3)
     return [`The lesson needs a table with three copies, and ${table.short} has ${copies} now.`];
@@ -272,7 +278,8 @@ function offerCut(seen: Seen): Said {
   if (!seen.canCut)
     return { text: ['The network cannot be cut here.'], button: 'Finish', action: kToHealed };
   const button = 'Cut the network';
-  if (!seen.isWhole) return { text: whyNotReady(seen) ?? [''], button };
+  const why = whyNotWhole(seen);
+  if (why) return { text: why, button };
   const text: Text = [
     'Every node is up again. What if all keep running, but some ',
     'cannot reach the others',
