@@ -29,7 +29,8 @@ struct ExperimentStep {
   std::chrono::seconds wait{0};
   std::optional<std::string> until;
   std::optional<std::chrono::seconds> timeout;
-  FAULTLINE_FIELDS(for_each, faults, wait, until, timeout);
+  std::optional<std::string> revert_when;
+  FAULTLINE_FIELDS(for_each, faults, wait, until, timeout, revert_when);
 };
 
 /// The request to create an experiment. This struct is only for reading: the request is sent as the
