@@ -3,8 +3,8 @@
   import type { Node, Snapshot } from '../stream/types';
   import { count } from '../view/format';
   import type { Layout } from '../view/map_layout';
-  import { hindranceOf, sumOf, toneOf } from '../view/node_card';
-  import { stateOf, versionsDiffer } from '../view/node_state';
+  import { cardStateOf, hindranceOf, sumOf, toneOf } from '../view/node_card';
+  import { versionsDiffer } from '../view/node_state';
   import Icon from './Icon.svelte';
   import Square from './Square.svelte';
 
@@ -23,9 +23,9 @@
   const kShortWords: Record<string, string> = { 'Catching up': 'Behind', Restarted: 'Done' };
 
   const id = $derived(node.node_id);
-  const status = $derived(stateOf(node));
   const tone = $derived(toneOf(node, snapshot));
   const holding = $derived(followed.squares?.nodes.get(id));
+  const status = $derived(cardStateOf(node, holding));
   const sum = $derived(holding && sumOf(holding));
   const hindrance = $derived(hindranceOf(node, snapshot));
   const { isDense } = $derived(layout);

@@ -1,7 +1,7 @@
 import type { Fault, Node, Snapshot } from '../stream/types';
 import { entryOf } from './catalogue';
 import { count, plural } from './format';
-import { openFaultsOf, stateOf } from './node_state';
+import { kNodeWords, openFaultsOf, stateOf } from './node_state';
 import type { Holding } from './squares';
 import { isOpen, type Colour } from './words';
 
@@ -16,6 +16,13 @@ function isOurDoing(node: Node, { faults, timestamp }: Snapshot): boolean {
   const explains = (fault: Fault) =>
     fault.node_id === node.node_id || (code === 'cut_off' && cuts(fault));
   return ours || faults.some((fault) => isRecent(fault) && explains(fault));
+}
+
+/** Returns a card's state. Replicas are replaced some seconds before the liveness says dead. */
+export function cardStateOf(node: Node, holding?: Holding): ReturnType<typeof stateOf> {
+  const state = stateOf(node);
+  const [sign, word, meaning] = kNodeWords.dead;
+  return state.code === 'down' && holding?.replaced ? { ...state, sign, word, meaning } : state;
 }
 
 /** Returns a card's colour: violet if we did it, red if it failed by itself, amber if in doubt. */
