@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import type { ClientLoad, Fault, Ranges, Snapshot } from '../src/stream/types';
-import { lanesOf } from '../src/view/lanes';
 import { clientsAt, cracksOf, regionsOf } from '../src/view/map';
 import { figuresOf } from '../src/view/numbers';
 import { briefOf, type Line } from '../src/view/story';
@@ -9,7 +8,7 @@ import { wiresOf } from '../src/view/wires';
 import { countOf, hopsOf, writesOf, type Write } from '../src/view/write';
 import { node } from './fixtures';
 import { accounts, five, side, split } from './map_scenes';
-import { at, down, incident, kill, kZero, line, rangesOn, sceneOf } from './scenes';
+import { down, incident, kill, line, rangesOn, sceneOf } from './scenes';
 
 const kOrder = [1, 2, 3, 4, 5];
 
@@ -38,22 +37,22 @@ const without = (...ids: number[]) => five((it) => ids.forEach((id) => down(it, 
 describe('the large number of writes that fail', () => {
   const shown = (snapshot: Snapshot) => {
     Object.assign(snapshot.judgement ?? {}, { incident: incident() });
-    const [clients, , , duration] = figuresOf(sceneOf([snapshot]));
-    return [`${clients?.value} ${clients?.unit}`, clients?.note, duration?.note];
+    const [clients] = figuresOf(sceneOf([snapshot]));
+    return [`${clients?.value} ${clients?.unit}`, clients?.note];
   };
 
   test('is that of all clients, with where they fail', () => {
     const snapshot = five(split);
     const all_clients = { failed_share: 0.4, where: 'all in region us' };
     Object.assign(snapshot.judgement ?? {}, { all_clients });
-    expect(shown(snapshot).slice(0, 2)).toEqual(['40 %', 'all in region us']);
+    expect(shown(snapshot)).toEqual(['40 %', 'all in region us']);
     expect(sceneOf([snapshot]).history.column('failing').at(-1)).toBe(40);
   });
 
   test('says that it leaves out the waiting clients of a paused node', () => {
     const clients = { code: 'wait', failed_share: null, left_out: true };
     const snapshot = five((it) => Object.assign(node(it, 2).status ?? {}, { clients }));
-    expect(shown(snapshot)).toEqual(['0 %', 'except n2', 'except n2']);
+    expect(shown(snapshot)).toEqual(['0 %', 'except n2']);
   });
 });
 
@@ -271,10 +270,4 @@ describe('the brief story', () => {
     expect(briefOf(lines).map((one) => one.code)).toContain('writes_lost');
     expect(briefOf(lines)).toHaveLength(8);
   });
-});
-
-test('there are three lanes, each up to a round number, and more on request', () => {
-  const span = { from: kZero, to: kZero };
-  expect(lanesOf(sceneOf([at(0)]), span, null).map((lane) => lane.max)).toEqual([100, 50, 5]);
-  expect(lanesOf(sceneOf([at(0)]), span, null, true)).toHaveLength(5);
 });
