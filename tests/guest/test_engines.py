@@ -26,7 +26,9 @@ def test_a_disk_that_an_undo_needs_is_refused(disks):
             refusal = bench.plan("disk.stall", target).json["detail"]
             assert f"'s {name}, so" in refusal and "a disk of its own" in refusal
             assert "use iops of 4 or more" in bench.plan("disk.slow", target, iops=2).json["detail"]
-            assert "iops of 256 or more would avoid" in bench.plan("disk.slow", target, iops=10).text
+            assert (
+                "iops of 256 or more would avoid" in bench.plan("disk.slow", target, iops=10).text
+            )
 
 
 @pytest.mark.parametrize("option", ["--privileged", "--security-opt=apparmor=unconfined"])
