@@ -20,11 +20,11 @@ std::string plan_text(const api::Plan& plan, bool asks_first, Paint paint) {
     text += one.kind.spelling + " " + target_name(one.node_id, one.target) + ", which is " +
             one.state.spelling + "\n";
   }
-  for (const auto& risk : plan.risks) {
-    text += "  " + paint(risk.needs_acceptance ? Tone::bad : Tone::plain, risk.sentence) + "\n";
-  }
   if (plan.forecast && !plan.forecast->sentence.empty()) {
     text += "  " + plan.forecast->sentence + "\n";
+  }
+  for (const auto& risk : plan.risks) {
+    text += "  " + paint(risk.needs_acceptance ? Tone::bad : Tone::plain, risk.sentence) + "\n";
   }
   for (const auto& caveat : plan.caveats) text += "  " + caveat_text(caveat) + "\n";
   const auto& verdict = plan.guard.verdict;

@@ -44,10 +44,10 @@ test("the answer is chaosd's, with the risks that need acceptance as its reasons
   expect(words).toMatchObject({ title: 'Not safe now', brief: '3 of 5 nodes.', tone: 'risk' });
 });
 
-test('the plan of a slow link does not speak of killing nodes', () => {
+test("the plan of a slow link says what it does, and then chaosd's forecast", () => {
   expect(wordsWith('yes', [], 'net.latency')).toMatchObject({
     title: 'Every round trip takes longer',
-    text: 'Even if that takes the nodes out, every range keeps its quorum. Reverted after 30 s.',
+    text: 'Every range keeps its quorum. Reverted after 30 s.',
   });
 });
 

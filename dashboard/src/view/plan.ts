@@ -11,9 +11,6 @@ export type Planned =
 
 export const kChecking = 'checking that the other nodes are live';
 
-/** chaosd's forecast speaks of killing the nodes, which a fault that only slows them does not do. */
-const kKeepsQuorum = 'Even if that takes the nodes out, every range keeps its quorum';
-
 export interface PlanWords {
   title: string;
   text: string;
@@ -84,12 +81,12 @@ export function planWords(
   // chaosd plans a slow node as a lost one.
   const worst = entryOf(kind).onlyHinders ? 'At worst: ' : '';
   const harms = risks.filter((risk) => ['other_containers', 'machine'].includes(risk.kind));
-  const [title, outcome] =
-    worst && !loses
-      ? [entryOf(kind).does.replace(/\.$/, ''), kKeepsQuorum]
-      : [loses ? worst + lost : 'No table would lose its majority', forecast.sentence];
+  const outcome = forecast.sentence;
+  const harmless = worst
+    ? entryOf(kind).does.replace(/\.$/, '')
+    : 'No table would lose its majority';
   return {
-    title,
+    title: loses ? worst + lost : harmless,
     text: [...[outcome, ...harms.map((one) => one.sentence)].map(stop), reverted].join(' '),
     brief:
       kind === 'net.partition' ? 'Every node runs, but the network is cut.' : entryOf(kind).does,

@@ -96,8 +96,8 @@ def test_the_tour_works_without_flags_and_ctrl_c_leaves_nothing(launch):
 @pytest.mark.parametrize(
     ("variables", "regions", "seconds", "shown"),
     [
-        ({}, "eu eu us us ap ap", 45, "00:00:45"),
-        ({"FAULTLINE_DEMO_NODES": 3, "CRDBSIM_PROFILE": "23.1"}, "eu eu us", 75, "00:01:15"),
+        ({}, "eu eu us us ap ap", 45, "45s"),
+        ({"FAULTLINE_DEMO_NODES": 3, "CRDBSIM_PROFILE": "23.1"}, "eu eu us", 75, "1m15s"),
     ],
 )
 def test_make_demo_has_six_nodes_and_says_when_one_is_dead(
