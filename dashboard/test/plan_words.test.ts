@@ -47,7 +47,7 @@ test("the answer is chaosd's, with the risks that need acceptance as its reasons
 test("the plan of a slow link says what it does, and then chaosd's forecast", () => {
   expect(wordsWith('yes', [], 'net.latency')).toMatchObject({
     title: 'Every round trip takes longer',
-    text: 'Every range keeps its quorum. Reverted after 30 s.',
+    text: 'every range keeps its quorum. Reverted after 30 s.',
   });
 });
 
