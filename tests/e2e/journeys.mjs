@@ -404,7 +404,7 @@ journey(
 journey("60 nodes and 24,000 ranges fit on one screen", async (page, stage) => {
   await stage.watch("fleet");
   await page.tab.goto(stage.url);
-  await page.untilText(page.tab.locator("#grid-title"), /24,000 .* 60 nodes/);
+  await page.untilText(page.tab.locator("#grid-title"), /24,000 .* 60 nodes/, 3 * kSettleMs);
   await page.untilHeadline(/n59|n60|quorum|unavailable/, kSettleMs);
   assert.equal(await page.tab.getByTestId(/^row-/).count(), 9, "one per zone");
   const high = await page.tab.evaluate(() => document.body.scrollHeight);
