@@ -35,7 +35,7 @@
   dl {
     flex: none;
     display: grid;
-    grid-template-columns: 7.25rem 7.25rem 9.25rem 6.5rem;
+    grid-template-columns: 7.25rem 7.25rem minmax(9.25rem, max-content) 6.5rem;
     margin-right: -0.75rem;
     padding-top: 0.5rem;
     color: var(--quiet);
@@ -46,6 +46,7 @@
     min-width: 0;
   }
   dd {
+    padding-right: 0.25rem;
     line-height: 1.15;
   }
   b {
@@ -65,7 +66,7 @@
     width: 0;
     min-width: 100%;
     height: 1.2em;
-    padding-right: 0.25rem;
+    white-space: nowrap;
     overflow: hidden;
     font-size: var(--tiny);
     text-overflow: ellipsis;
@@ -79,6 +80,9 @@
     dl {
       grid-template-columns: 1fr 1fr 1.27fr 1fr;
       font-size: min(var(--tiny), 3.4vw);
+    }
+    dd {
+      white-space: normal;
     }
   }
 </style>
