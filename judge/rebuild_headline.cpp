@@ -19,6 +19,10 @@ std::string margin_sentence(const ClusterSnapshot& snapshot) {
   return "The cluster can lose another node.";
 }
 
+std::string no_free_node_words(std::int64_t copies) {
+  return report::count(copies, "copy has", "copies have") + " no free node";
+}
+
 }  // namespace
 
 std::optional<Headline> rebuild_headline(const RebuildSample& sample,
@@ -28,24 +32,22 @@ std::optional<Headline> rebuild_headline(const RebuildSample& sample,
   if (!rebuild.stays_down) return std::nullopt;
   const auto nodes = named_nodes(rebuild.nodes, snapshot.nodes);
   const auto headline = [&](Tone tone, std::string title, const std::string& state) {
-    std::string text = state;
-    for (const auto& more :
-         {margin_sentence(snapshot), rebuild.advice, sentence(rebuild.evidence)}) {
-      if (!more.empty()) text += (text.empty() ? "" : " ") + more;
-    }
-    return Headline{HeadlineCode::node_down, tone, false, std::move(title), std::move(text), {}};
+    const auto text = state + " " + margin_sentence(snapshot) + " " + sentence(rebuild.evidence);
+    return Headline{HeadlineCode::node_down,    tone, false, std::move(title),
+                    std::string{trimmed(text)}, {}};
   };
   const std::string tables_work = "Every table is available.";
   const auto is_down = capital(who) + "; every table is available";
+  const auto ranges = snapshot.ranges_underreplicated.value_or(0);
   const auto lacking =
-      report::count(snapshot.ranges_underreplicated.value_or(0), "range lacks", "ranges lack") +
-      " a copy.";
+      ranges > 0 ? report::count(ranges, "range lacks", "ranges lack") + " a copy." : "";
+  const auto placeless =
+      counts.without_free_node > 0 ? " " + no_free_node_words(counts.without_free_node) + "." : "";
   switch (rebuild.stage) {
-    case RebuildStage::waiting:
-      return headline(Tone::risk, is_down, snapshot.ranges_underreplicated > 0 ? lacking : "");
+    case RebuildStage::waiting: return headline(Tone::risk, is_down, lacking + placeless);
     case RebuildStage::copying:
       return headline(Tone::risk, "The cluster is rebuilding the copies of " + nodes.name,
-                      tables_work);
+                      tables_work + placeless);
     case RebuildStage::rebuilt:
       if (snapshot.ranges_underreplicated != 0) return std::nullopt;
       return headline(Tone::none, "Full strength again, without " + nodes.name, "");
@@ -56,7 +58,11 @@ std::optional<Headline> rebuild_headline(const RebuildSample& sample,
                           " another node",
                       tables_work);
     case RebuildStage::nowhere:
-      if (sample.dead.size() < rebuild.nodes.size()) return headline(Tone::risk, is_down, "");
+      if (sample.dead.size() < rebuild.nodes.size()) {
+        const auto* help = counts.nodes_needed > 1 ? " Rebuilding takes more nodes."
+                                                   : " Rebuilding takes another node.";
+        return headline(Tone::risk, is_down, placeless + help);
+      }
       return headline(Tone::risk,
                       capital(nodes.with("is", "are")) + " dead, and there is nowhere to rebuild",
                       tables_work);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
 #include "judge/words.hpp"
@@ -77,8 +78,9 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
   }
   for (const auto& group : groups_of(begun)) {
     auto line = line_of(group, LineCode::fault_began, group.front()->created_at, nodes);
-    if (const auto delay = delay_of(group); !delay.empty() && group.size() > 1) {
-      line.sentence += ": " + delay;
+    if (const auto delay = delay_of(group); !delay.empty()) {
+      const auto& peers = group.front()->peers;
+      line.sentence += ": " + delay + (peers ? " to " + listed(*peers) : "");
     } else if (group.size() == 1 && !group.front()->detail.empty()) {
       line.sentence += ": " + group.front()->detail;
     }

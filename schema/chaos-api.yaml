@@ -1129,7 +1129,7 @@ components:
         overdue: {type: boolean, description: More than two seconds past its deadline and not reverted.}
         degraded: {type: string, description: "What this machine cannot do of it. Omitted if it is done in full."}
         peers: {type: array, items: {type: string}, description: "The targets that a network fault names. Omitted if it names none."}
-        delay_ms: {type: integer, description: "The delay that a net.latency adds. Omitted for other kinds."}
+        delay_ms: {type: integer, description: "The delay that a net.latency adds between nodes. Omitted for the path sql, and for other kinds."}
         simulated: {type: boolean, description: "True: the simulator acts as if it had this fault. Otherwise omitted."}
         killed: {type: boolean, description: "True: the node should have drained, and was killed. `degraded` says why. Otherwise omitted."}
         unconfirmed: {type: string, description: "What the database has not confirmed of its end, and why. With the state revert_failed or failed, the node has not come back. Omitted if nothing is in doubt."}

@@ -192,7 +192,7 @@ Result<Draft> ChaosService::draft(const FaultRequest& request, const TargetInfo&
   record.view.target = target.name;
   record.params = std::move(params).value();
   record.view.detail = describe(record.params, request.kind);
-  if (request.kind == FaultKind::net_latency)
+  if (request.kind == FaultKind::net_latency && record.params.path == NetPath::all)
     record.view.delay = milliseconds{record.params.number("latency_ms")};
   record.view.node_id = board_.node_of_target(target.name);
   // A latency fault that lacks only the other path is done in full.

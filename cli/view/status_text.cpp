@@ -81,7 +81,7 @@ std::string rebuild_text(const ClusterSnapshot& state) {
   std::string text;
   for (const auto& part : parts)
     text += (text.empty() ? node_names(rebuild->nodes) + ": " : "; ") + part;
-  return text + "\n";
+  return text + "\n" + (rebuild->advice.empty() ? "" : printable(rebuild->advice) + "\n");
 }
 
 /// Live is not caught up.

@@ -149,7 +149,7 @@ journey("a slow link shows its delay before and after the click", async (page) =
   await until("it is planned", async () => (await order.getAttribute("aria-disabled")) === "false");
   await order.click();
   await page.untilText(page.tab.getByTestId("bars"), /120 ms/);
-  await page.untilText(page.story, /n4.*\b120\b/);
+  await page.untilText(page.story, /n4: 120 ms/);
   await page.button("Heal everything").click();
   await page.tab.setViewportSize(kDesk);
   await healthy(page);

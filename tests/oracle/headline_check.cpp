@@ -40,7 +40,6 @@ const std::vector<Phrase>& known_phrases() {
       {"rebuilt; # need", {lost_copies}},
       {"# copy", {lost_copies}},
       {"# copies", {lost_copies}},
-      {"add # nodes", {nodes_in_doubt}},
       {"# of # acknowledged write", {no_writes_lost, writes}},
       {"report # range", {gauge_unavailable}},
       {"reports # range", {gauge_unavailable}},

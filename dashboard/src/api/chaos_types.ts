@@ -570,7 +570,7 @@ export interface Fault {
    */
   peers?: string[];
   /**
-   * The delay that a net.latency adds. Omitted for other kinds.
+   * The delay that a net.latency adds between nodes. Omitted for the path sql, and for other kinds.
    */
   delay_ms?: number;
   /**

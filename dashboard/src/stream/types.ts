@@ -654,7 +654,7 @@ export interface Fault {
    */
   peers?: string[];
   /**
-   * The delay that a net.latency adds; left out for other kinds.
+   * The delay that a net.latency adds between nodes; left out for the path sql, and for other kinds.
    */
   delay_ms?: number;
   /**

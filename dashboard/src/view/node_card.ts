@@ -44,18 +44,13 @@ export function hindranceOf(node: Node, { faults }: Snapshot): string {
   return entryOf(fault.kind).word.replace(/ (on|for)$/, '');
 }
 
-/** A latency with the path `sql` spares the other nodes. Only its detail says so. */
-function delaysOnlyClients({ detail = '' }: Fault): boolean {
-  return detail.includes('SQL clients');
-}
-
 /** Returns the milliseconds that our faults add to a round trip between two nodes. */
 export function delayBetween({ faults, nodes }: Snapshot, one: number, other: number): number {
   const added = (from: number, to: number) => {
     const target = nodes.find((node) => node.node_id === to)?.container.name ?? '';
     return faults
       .filter((fault) => isOpen(fault) && fault.node_id === from)
-      .filter((fault) => !delaysOnlyClients(fault) && (fault.peers?.includes(target) ?? true))
+      .filter((fault) => fault.peers?.includes(target) ?? true)
       .reduce((sum, fault) => sum + (fault.delay_ms ?? 0), 0);
   };
   return added(one, other) + added(other, one);

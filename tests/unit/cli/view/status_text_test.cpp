@@ -33,6 +33,27 @@ TEST(StatusText, HeadlineNodesAndFaultsOfTheFixture) {
   EXPECT_THAT(text, Not(HasSubstr("\x1b")));
 }
 
+TEST(StatusText, CountsDownToANodesDeathAndThenCountsItsCopies) {
+  auto state = killed_state();
+  auto& counts = state.healing.replacement.emplace();
+  counts.total = 65;
+  auto& rebuild = state.judgement.rebuild.emplace();
+  rebuild.stage = RebuildStage::waiting;
+  rebuild.nodes = {NodeId{2}};
+  rebuild.stays_down = true;
+  EXPECT_THAT(status_text(state, Paint{}),
+              HasSubstr("n2: declared dead after 5 minutes by default"));
+  rebuild.dead_at = state.at + std::chrono::seconds{18};
+  rebuild.advice = "Add a node.";
+  EXPECT_THAT(status_text(state, Paint{}), HasSubstr("n2: declared dead in 18 s\nAdd a node.\n"));
+  rebuild.stage = RebuildStage::copying;
+  rebuild.dead_at = state.at;
+  counts.rebuilt = 38;
+  counts.done_at = state.at + std::chrono::seconds{20};
+  EXPECT_THAT(status_text(state, Paint{}),
+              HasSubstr("n2: 38 of 65 copies rebuilt; about 20 s left"));
+}
+
 TEST(StatusText, UnknownIsNotZeroAndALowerBoundSaysSo) {
   auto state = killed_state();
   state.judgement.ranges_without_quorum.reset();
