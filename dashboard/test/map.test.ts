@@ -125,7 +125,7 @@ describe('a write', () => {
     };
     expect(slowed({ node_id: 4 })).toBe('1 pass on 2, 2 copy 3, 2 copy +100 ms 4');
     expect(slowed({ peers: ['crdb-3'] })).toBe('1 pass on 2, 2 copy +100 ms 3, 2 copy 4');
-    expect(slowed({ delay_ms: undefined })).not.toContain('ms');
+    expect(slowed({ delay_ms: 0 })).not.toContain('ms');
     expect(slowed({ state: 'reverted' })).not.toContain('ms');
   });
 
