@@ -16,9 +16,11 @@ from manual_pages import commands
 
 README, TUTORIAL = ROOT / "README.md", ROOT / "docs/TUTORIAL.md"
 CONTAINERS = "tests/integration/docker/test_up_containers.py"
+REBUILDING = "tests/integration/docker/test_compose_rebuilding.py"
 OTHER_TESTS = {
     "docker compose -f compose/tutorial.yml up -d": CONTAINERS,
     "docker compose -f compose/tutorial.yml down -v": CONTAINERS,
+    "docker compose -f compose/docker-compose.yml --profile six up -d": REBUILDING,
     "faultline up --containers 'roach*'": CONTAINERS,
     "tar -xzf faultline-*-linux-amd64.tar.gz": "tests/integration/packaging/test_archive.py",
 }
