@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import secrets
+import select
 import shutil
 import ssl
 import threading
@@ -89,6 +90,9 @@ class ApiServer:
 
     def handle(self, method, target, body=None):
         with self.lock:
+            # The server closes a connection that was idle for 90 s, which makes its socket readable.
+            if self.connection.sock and select.select([self.connection.sock], [], [], 0)[0]:
+                self.connection.close()
             try:
                 self.connection.request(method, target, None if body is None else json.dumps(body),
                                         {"Authorization": f"Bearer {self.token}", "Content-Type": "application/json"})
