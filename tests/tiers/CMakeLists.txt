@@ -63,7 +63,7 @@ step(pods STARTS release COMPUTES LOAD 12 ENGINE NEEDS engine conda-tools IF "to
   COMMAND setpriv --pdeathsig TERM tools/kubernetes test tests/pods)
 
 set(tier submission)
-step(e2e-lesson GROUP e2e STARTS demo LOAD 3 COMMAND tools/with_node node tests/e2e/run_lesson.mjs)
+step(e2e-lesson GROUP e2e STARTS demo LOAD 3 COMMAND tools/with_node npm --prefix tests/e2e run lesson)
 step(e2e-rest GROUP e2e STARTS demo LOAD 3 AFTER e2e-main COMMAND env "FAULTLINE_E2E_JOURNEYS=^(?!.*(${main_in_browser}))" ${browser})
 pytest_steps(OPTIONS ${journey} FILES
   contract/simulator integration/scenarios/test_steps.py integration/reports/test_reports.py integration/exporter/test_healthy.py
