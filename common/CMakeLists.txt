@@ -8,7 +8,7 @@ faultline_library(faultline_common
     base/clock.cpp base/descriptor.cpp base/files.cpp base/gzip.cpp base/log.cpp base/printable.cpp base/process_id.cpp base/renewed.cpp
     base/result.cpp base/standard_output.cpp base/startup_pages.cpp base/text.cpp base/url_secrets.cpp base/utf8.cpp
     cluster/fault_kinds.cpp cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp
-    cluster/steady_state.cpp
+    cluster/membership.cpp cluster/steady_state.cpp
     config/man_page.cpp config/options.cpp
     input/secret.cpp input/text.cpp input/token_book.cpp
     net/address_book.cpp net/allowed_host.cpp net/names_file.cpp net/tcp_socket.cpp

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/cluster/membership.hpp"
 #include "common/cluster/node_names.hpp"
 #include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
@@ -218,16 +219,42 @@ Found clients_have_errors(const Facts& facts) {
                   facts.nodes};
 }
 
-/// Applies while nodes stay down, every table is available, and nothing else needs to be said.
+/// Names the nodes that await their removal, except those that one of our faults keeps down.
+std::string removal_sentence(const ClusterSnapshot& snapshot) {
+  std::vector<NodeView> nodes;
+  for (const auto& node : snapshot.nodes) {
+    if (awaits_removal(node) && !node.status.ours) nodes.push_back(node);
+  }
+  return nodes.empty() ? "" : " " + why_no_members(nodes) + "; " + how_to_remove(nodes) + ".";
+}
+
+/// Returns whether nothing is wrong with any member, and no fault is open on one.
+bool are_members_well(const Facts& facts) {
+  const auto is_well = [](const NodeView& node) {
+    const auto code = node.status.code;
+    return !is_member(node) ||
+           (!node.status.ours && (code == NodeCode::live || code == NodeCode::back));
+  };
+  return facts.sample.available && !facts.sample.catch_up.is_awaited() &&
+         std::ranges::all_of(facts.snapshot.nodes, is_well);
+}
+
+/// Applies while nodes stay down, every table is available, and nothing else needs to be said. A
+/// node stops being a member with its last replica, but it stays the story that we have watched.
 Found replicas_are_rebuilt(const Facts& facts) {
   const auto& snapshot = facts.snapshot;
+  const auto& rebuild = facts.sample.rebuild;
   const bool is_all = snapshot.judgement.tables_with_quorum == Availability::available &&
                       snapshot.cluster.missing_stores.empty() &&
                       snapshot.connectivity.sentence.empty();
-  if (facts.nodes.empty() || !facts.sample.without_quorum || !facts.sample.rebuild || !is_all)
+  if (!facts.sample.without_quorum || !rebuild || !is_all) return std::nullopt;
+  const bool is_over = facts.nodes.empty();
+  if (is_over && (rebuild->rebuild.stage != RebuildStage::rebuilt || !are_members_well(facts)))
     return std::nullopt;
-  auto headline = rebuild_headline(*facts.sample.rebuild, snapshot, facts.who);
-  if (headline) headline->nodes = facts.nodes;
+  auto headline = rebuild_headline(*rebuild, snapshot, facts.who);
+  if (!headline) return std::nullopt;
+  headline->nodes = is_over ? rebuild->rebuild.nodes : facts.nodes;
+  if (is_over) headline->text += removal_sentence(snapshot);
   return headline;
 }
 
@@ -353,7 +380,7 @@ std::string spread_words(const std::vector<NodeView>& nodes) {
   std::set<std::string> regions;
   std::set<std::string> zones;
   for (const auto& node : nodes) {
-    if (node.liveness.state == Liveness::decommissioned) continue;
+    if (!is_member(node)) continue;
     regions.insert(region_of(node.locality));
     zones.insert(zone_of(node.locality));
   }
@@ -398,6 +425,7 @@ Headline all_is_well(const Facts& facts) {
   std::string text = description_of(facts.snapshot);
   // Without a remark, the verdict only repeats the title.
   if (contains(facts.snapshot.verdict.sentence, ";")) text += " " + facts.verdict();
+  text += removal_sentence(facts.snapshot);
   return Headline{
       Code::all_well,
       Tone::none,
@@ -432,7 +460,7 @@ void name_nodes(Facts& facts) {
   for (const auto& node : facts.snapshot.nodes) {
     const auto& status = node.status;
     const bool silent = status.code == NodeCode::silent || status.code == NodeCode::cut_off;
-    if (status.code == NodeCode::decommissioned || (!status.gone && !silent)) continue;
+    if (!is_member(node) || (!status.gone && !silent)) continue;
     (status.code == NodeCode::suspect ? suspect : missing)[node.id] = status.code;
     facts.leases_held |= is_live(node) && status.code != NodeCode::starting;
   }

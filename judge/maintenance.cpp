@@ -8,6 +8,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/membership.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/words.hpp"
@@ -392,8 +393,7 @@ void MaintenanceStory::follow_turns(const ClusterSnapshot& snapshot) {
     const bool is_given_back = turn.claim < TurnClaim::let_go && code != NodeCode::draining &&
                                turn.shown.stage <= NodeStage::waiting && node.up.has_value();
     if (is_given_back) turn.shown.began_at.reset();
-    if (code == NodeCode::decommissioned || (is_given_back && turn.claim == TurnClaim::none))
-      turns_.erase(node.id);
+    if (!is_member(node) || (is_given_back && turn.claim == TurnClaim::none)) turns_.erase(node.id);
   }
   std::erase_if(turns_, [&](const auto& each) {
     return !std::ranges::binary_search(snapshot.nodes, each.first, {}, &NodeView::id);

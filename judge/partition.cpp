@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "common/cluster/membership.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/clients.hpp"
@@ -83,9 +84,8 @@ std::string sentence_of_side(const Side& side, const NamedNodes& subject, bool a
 /// Returns whether a range that is listed with quorum really has it. That list also counts nodes
 /// that are in doubt, and nodes that cannot reach each other but form no sides.
 bool quorum_is_certain(const ClusterSnapshot& snapshot) {
-  const bool in_doubt = std::ranges::any_of(snapshot.nodes, [](const NodeView& node) {
-    return node.status.unsure && node.status.code != NodeCode::decommissioned;
-  });
+  const bool in_doubt = std::ranges::any_of(
+      snapshot.nodes, [](const NodeView& node) { return node.status.unsure && is_member(node); });
   const bool is_cut = !snapshot.connectivity.cuts.empty() ||
                       std::ranges::any_of(snapshot.faults, [](const FaultView& fault) {
                         return is_open(fault.state) && cuts_connections(fault);
@@ -98,10 +98,7 @@ bool quorum_is_certain(const ClusterSnapshot& snapshot) {
 }  // namespace
 
 bool is_majority(const std::vector<NodeId>& side, const ClusterSnapshot& snapshot) {
-  const auto members = std::ranges::count_if(snapshot.nodes, [](const NodeView& node) {
-    return node.status.code != NodeCode::decommissioned;
-  });
-  return std::ssize(side) * 2 > members;
+  return std::ssize(side) * 2 > std::ranges::count_if(snapshot.nodes, is_member);
 }
 
 Sides sides_of(const ClusterSnapshot& snapshot) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "common/cluster/membership.hpp"
 #include "common/cluster/node_history.hpp"
 #include "judge/node_status.hpp"
 #include "judge/words.hpp"
@@ -140,7 +141,7 @@ bool Reconnection::commits_after_cut(const ClusterSnapshot& snapshot, const Samp
   const auto is_in_doubt = [&](const NodeView& node) {
     if (is_one_of(node.id, cut_.awaited))
       return lost != cut_.lost && !(cut_.lost && node.up.has_value());
-    return node.status.unsure && node.status.code != NodeCode::decommissioned;
+    return node.status.unsure && is_member(node);
   };
   const bool is_no_worse =
       lost && (cut_.lost ? lost <= cut_.lost : sample.without_quorum.has_value());
@@ -162,9 +163,8 @@ std::vector<NodeId> Reconnection::back_from_stop(const ClusterSnapshot& snapshot
   for (const auto& node : snapshot.nodes) {
     const auto& status = node.status;
     // A range can regain quorum only through a node that returned, so that node must be surely up.
-    const bool is_explained =
-        status.code == NodeCode::decommissioned ||
-        (certain_gone_.contains(node.id) && (status.gone || lost == certain_lost_));
+    const bool is_explained = !is_member(node) || (certain_gone_.contains(node.id) &&
+                                                   (status.gone || lost == certain_lost_));
     if ((status.gone || status.unsure) && !is_explained) return {};
     if (histories.at(node.id).stopped_at <= snapshot.at - kGaugesShowCutFor) continue;
     stopped.insert(node.id);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/cluster/membership.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/timings.hpp"
 #include "judge/node_status.hpp"
@@ -94,7 +95,7 @@ bool faults_may_cost_quorum(const ClusterSnapshot& snapshot, bool has_sides) {
     };
     const bool is_hindered = node.up != false && std::ranges::any_of(snapshot.faults, hinders);
     hindered += is_hindered ? 1 : 0;
-    const bool is_gone = node.status.gone && node.status.code != NodeCode::decommissioned;
+    const bool is_gone = node.status.gone && is_member(node);
     if (is_hindered || is_gone) all_planned &= std::ranges::any_of(snapshot.faults, is_safe);
   }
   return !all_planned && hindered > snapshot.verdict.can_lose_nodes.value_or(0);
@@ -180,6 +181,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
   sample.ranges = snapshot.ranges_total;
   sample.underreplicated = snapshot.ranges_underreplicated;
   for (const auto& node : snapshot.nodes) {
+    if (!is_member(node)) continue;
     sample.not_live += is_not_live(node) ? 1 : 0;
     sample.has_stray = sample.has_stray || is_stray(node, snapshot);
     const auto& status = node.status;
@@ -187,7 +189,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
     if (status.gone || node.started_at > snapshot.at - timings::kRecordExpiredAfter)
       sample.stopped.insert(node.id);
     if (is_not_live(node) && !is_live(node)) sample.out_of_service[node.id] = status.code;
-    if (status.gone && status.code != NodeCode::decommissioned) sample.gone[node.id] = status.code;
+    if (status.gone) sample.gone[node.id] = status.code;
     if (!status.gone && !status.unsure) sample.up.push_back(node.id);
   }
   sample.none_live = std::ranges::none_of(snapshot.nodes, is_live);

@@ -66,7 +66,7 @@ struct Sample {
   Count ranges;
   Count underreplicated;
   std::int64_t not_live = 0;        ///< Nodes that the cluster does not call live.
-  std::map<NodeId, NodeCode> gone;  ///< Nodes that are gone, except decommissioned nodes.
+  std::map<NodeId, NodeCode> gone;  ///< The members that are gone.
   std::vector<NodeId> up;           ///< Nodes that are up beyond doubt.
   bool has_stray = false;           ///< A node may run but is not live, and no fault explains that.
   std::map<NodeId, NodeCode> out_of_service;  ///< The `not_live` nodes that are not back yet.

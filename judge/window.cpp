@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/cluster/membership.hpp"
 #include "common/report/sentences.hpp"
 
 namespace faultline::judge {
@@ -45,7 +46,7 @@ std::string why_not_healed(const Sample& sample, const ClusterSnapshot& snapshot
   if (auto trouble = trouble_of(sample, false); !trouble.empty()) return trouble;
   for (const auto& node : snapshot.nodes) {
     const auto& status = node.status;
-    if (status.code == NodeCode::decommissioned || (!status.gone && !status.unsure)) continue;
+    if (!is_member(node) || (!status.gone && !status.unsure)) continue;
     return "n" + std::to_string(node.id.value) + " is not known to be up";
   }
   if (sample.cuts && !sample.cuts->empty()) return *sample.cuts;

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "common/base/text.hpp"
+#include "common/cluster/membership.hpp"
 #include "common/report/sentences.hpp"
 
 namespace faultline::judge {
@@ -16,7 +17,7 @@ std::string place_of(const std::set<NodeId>& nodes, const std::vector<NodeView>&
   std::map<std::string, std::set<NodeId>> places;
   std::size_t members = 0;
   for (const auto& node : all) {
-    if (node.liveness.state == Liveness::decommissioned) continue;
+    if (!is_member(node) && !nodes.contains(node.id)) continue;
     ++members;
     std::string values;
     for (const auto tier : split(node.locality, ',')) {

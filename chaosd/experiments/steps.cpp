@@ -58,7 +58,7 @@ Result<ForEachTargets> turns_of(const std::vector<ExperimentStep>& written,
   std::map<NodeId, std::string> localities;
   for (std::size_t i = 0; state && i < state->nodes.size(); ++i) {
     const NodeAddress& node = state->nodes[i];
-    if (!node.decommissioned) localities[node.id] = node.locality;
+    if (node.is_member()) localities[node.id] = node.locality;
   }
   ForEachTargets turns;
   for (std::size_t i = 0; i < written.size(); ++i) {

@@ -48,9 +48,9 @@ struct ForEachTargets {
 
 /// Returns whether any step has `for_each` or waits until the cluster has healed.
 [[nodiscard]] bool needs_cluster(const std::vector<ExperimentStep>& written);
-/// Returns the nodes and zones to visit. Only decommissioned nodes are left out: if a step goes
-/// through the zones, a node without a zone is the error `unsupported`. Also fails if a step waits
-/// until the cluster has healed, and the exporter does not report healing.
+/// Returns the nodes and zones to visit. Only nodes that are no members are left out: if a step
+/// goes through the zones, a node without a zone is the error `unsupported`. Also fails if a step
+/// waits until the cluster has healed, and the exporter does not report healing.
 [[nodiscard]] Result<ForEachTargets> turns_of(const std::vector<ExperimentStep>& written,
                                               const Result<ClusterState>& state);
 /// Returns the steps as they run: a `for_each` step is repeated with each node or zone as target.

@@ -7,6 +7,7 @@
 
 #include "common/base/log.hpp"
 #include "common/cluster/judgement.hpp"
+#include "common/cluster/membership.hpp"
 #include "common/poll/wakeup.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/snapshot_read.hpp"
@@ -73,7 +74,8 @@ void take_node(ClusterState& state, const NodeView& node, bool is_gateway) {
                                     node.http_address.value_or("")},
                          .up = node.up == true,
                          .sql_address = node.sql_address,
-                         .started_at = node.started_at});
+                         .started_at = node.started_at,
+                         .awaits_removal = awaits_removal(node)});
 }
 
 Error unusable(const std::string& why) {

@@ -296,8 +296,7 @@ std::vector<Candidate> TargetBoard::candidates() const {
 
 std::size_t TargetBoard::nodes_known() const {
   const std::lock_guard lock(mutex_);
-  return static_cast<std::size_t>(
-      std::ranges::count_if(known_nodes_, [](const auto& node) { return !node.decommissioned; }));
+  return static_cast<std::size_t>(std::ranges::count_if(known_nodes_, &NodeAddress::is_member));
 }
 
 RuntimeHealth TargetBoard::runtime_health() const {

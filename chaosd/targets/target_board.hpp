@@ -27,6 +27,9 @@ struct NodeAddress {
   bool up = false;
   std::string sql_address = {};
   std::optional<WallTime> started_at = {};
+  bool awaits_removal = false;  ///< It is dead and holds no replicas, or has never joined.
+
+  [[nodiscard]] bool is_member() const { return !decommissioned && !awaits_removal; }
 };
 
 struct RuntimeHealth {
@@ -69,7 +72,7 @@ class TargetBoard {
   [[nodiscard]] std::string nodes_failure() const;
   /// Every target with what is known of its node, to select among.
   [[nodiscard]] std::vector<Candidate> candidates() const;
-  /// How many nodes the cluster has, those decommissioned left out; 0: unknown.
+  /// How many members the cluster has; 0: unknown.
   [[nodiscard]] std::size_t nodes_known() const;
   /// Of several hosts: ok while one of them answers; the detail is of each.
   [[nodiscard]] RuntimeHealth runtime_health() const;

@@ -11,6 +11,7 @@
 #include "cli/workload/trial.hpp"
 #include "common/base/printable.hpp"
 #include "common/cluster/measured.hpp"
+#include "common/cluster/membership.hpp"
 #include "common/cluster/steady_state.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
@@ -74,7 +75,7 @@ std::string why_not_caught_up(Session& session) {
 bool may_be_new(Session& session) {
   constexpr std::size_t kNodesForQuorum = 3;
   const auto state = session.exporter().state();
-  return state && state->cluster.nodes_up == std::ssize(state->nodes) &&
+  return state && state->cluster.nodes_up == std::ranges::count_if(state->nodes, is_member) &&
          std::max(state->nodes.size(), state->targets.size()) >= kNodesForQuorum &&
          state->verdict.can_lose_nodes.value_or(0) == 0;
 }

@@ -119,7 +119,7 @@ Tested test_range_counts(const Answers& answers) {
   std::int64_t replicas = 0;
   std::optional<std::int64_t> ranges = 0;  // Exactly one node counts each range in its metrics.
   for (const auto& node : snapshot->nodes) {
-    if (!observe::is_expected(node)) continue;
+    if (!is_member(node)) continue;
     const auto& own = node.replication;
     ranges = ranges && own.valid && own.ranges_counted ? *ranges + *own.ranges_counted
                                                        : std::optional<std::int64_t>{};
@@ -228,7 +228,7 @@ Tested test_breakers(const Answers& answers) {
   std::vector<NodeId> tripped;
   std::vector<NodeId> unread;
   for (const auto& node : snapshot->nodes) {
-    if (!observe::is_expected(node)) continue;
+    if (!is_member(node)) continue;
     if (!observe::is_up(node))
       return {Outcome::cannot_be_tested, node_name(node.id) + " is not up"};
     const auto gauges = observe::gauges_of(node.id, readings, snapshot->at);

@@ -10,6 +10,7 @@
 #include "cli/view/status_text.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
+#include "common/cluster/membership.hpp"
 #include "common/cluster/node_names.hpp"
 #include "exporter/sources/placement.hpp"
 #include "exporter/sql/dialect.hpp"
@@ -55,7 +56,9 @@ std::string remedy_for(NodeCode status, const std::string& name) {
 Check check_node(const ClusterSnapshot& state, const NodeView& node, const SetupAdvice& advice) {
   const auto name = node_name(node.id);
   const auto status = node.status.code;
-  if (status == NodeCode::decommissioned) return {Finding::ok, name + " is decommissioned", ""};
+  if (awaits_removal(node))
+    return {Finding::warning, why_no_members({node}), how_to_remove({node})};
+  if (!is_member(node)) return {Finding::ok, name + " is decommissioned", ""};
   const auto& address = node.address;
   const std::string process{to_string(node.process.state)};
   const std::string word{to_string(status)};
@@ -99,7 +102,7 @@ Check check_node(const ClusterSnapshot& state, const NodeView& node, const Setup
 std::vector<Check> check_versions(const ClusterSnapshot& state) {
   std::set<std::string> versions;
   for (const auto& node : state.nodes) {
-    if (!node.version.empty()) versions.insert(node.version);
+    if (!node.version.empty() && is_member(node)) versions.insert(node.version);
   }
   if (versions.size() < 2) return {};
   return {{Finding::warning,
@@ -232,7 +235,7 @@ std::vector<Check> check_targets_are_nodes(const ClusterSnapshot& state,
   }
   std::vector<NodeId> without;
   for (const auto& node : state.nodes) {
-    if (!matched.contains(node.id) && node.status.code != NodeCode::decommissioned) {
+    if (!matched.contains(node.id) && is_member(node)) {
       without.push_back(node.id);
     }
   }

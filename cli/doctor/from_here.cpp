@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "cli/view/words.hpp"
+#include "common/cluster/membership.hpp"
 #include "exporter/sources/node_http.hpp"
 #include "exporter/sql/access.hpp"
 #include "exporter/sql/dialect.hpp"
@@ -73,7 +74,7 @@ FromHere look_from_here(const ClusterSnapshot& state, net::AddressBook& book,
   std::vector<net::HttpRequest> greetings;
   for (const auto& node : state.nodes) {
     const auto address = node.http_address.value_or("");
-    if (address.empty() || node.liveness.state == Liveness::decommissioned) continue;
+    if (address.empty() || !is_member(node)) continue;
     ids.push_back(node.id.value);
     // Any reaction will do, as it is not known whether the port wants TLS.
     greetings.push_back({.endpoint = address, .greeting = "GET /health HTTP/1.0\r\n\r\n"});

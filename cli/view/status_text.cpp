@@ -6,6 +6,7 @@
 #include "cli/view/report_text.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
+#include "common/cluster/membership.hpp"
 #include "common/report/sentences.hpp"
 
 namespace faultline::cli {
@@ -85,7 +86,9 @@ std::string rebuild_text(const ClusterSnapshot& state) {
 }
 
 /// Live is not caught up.
-std::string status_word(const NodeStatus& status) {
+std::string status_word(const NodeView& node) {
+  if (awaits_removal(node)) return spelled(node.membership);
+  const auto& status = node.status;
   const bool serves = status.code == NodeCode::live || status.code == NodeCode::back;
   return serves && status.stage == NodeStage::catching_up ? spelled(status.stage)
                                                           : spelled(status.code);
@@ -94,8 +97,7 @@ std::string status_word(const NodeStatus& status) {
 bool versions_differ(const ClusterSnapshot& state) {
   std::set<std::string> versions;
   for (const auto& node : state.nodes) {
-    if (!node.version.empty() && node.status.code != NodeCode::decommissioned)
-      versions.insert(node.version);
+    if (!node.version.empty() && is_member(node)) versions.insert(node.version);
   }
   return versions.size() > 1;
 }
@@ -111,10 +113,11 @@ std::string nodes_text(const ClusterSnapshot& state, Paint paint) {
   for (const auto& node : state.nodes) {
     const bool is_well =
         node.status.code == NodeCode::live && node.status.stage != NodeStage::catching_up;
-    const Tone other = node.status.gone ? Tone::bad : Tone::warning;
+    Tone other = node.status.gone ? Tone::bad : Tone::warning;
+    if (awaits_removal(node)) other = Tone::faint;
     rows.push_back({{node_name(node.id), Tone::strong},
                     {node.container.name.value_or("")},
-                    {status_word(node.status), is_well ? Tone::good : other},
+                    {status_word(node), is_well ? Tone::good : other},
                     {spelled(node.liveness.state)},
                     {spelled(node.process.state)},
                     {spelled(node.container.state)},

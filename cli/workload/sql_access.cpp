@@ -6,6 +6,7 @@
 #include "cli/launch/folders.hpp"
 #include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/membership.hpp"
 #include "common/net/names_file.hpp"
 #include "exporter/config/cluster_config.hpp"
 #include "exporter/sql/connection_url.hpp"
@@ -77,7 +78,7 @@ void SqlAccess::find_nodes(const ClusterSnapshot& state) {
   for (const bool up : {true, false}) {
     for (const auto& node : state.nodes) {
       if (node.up.value_or(false) != up) continue;
-      if (node.liveness.state == Liveness::decommissioned) continue;
+      if (!is_member(node)) continue;
       const auto address = node.sql_dial_address.value_or(node.sql_address);
       if (net::parse_endpoint(address)) found.push_back(address);
     }

@@ -129,6 +129,7 @@ void visit_fields(const NodeView&, const Visit& field) {
   field("locality", &NodeView::locality);
   field("version", &NodeView::version);
   field("started_at_ms", &NodeView::started_at);
+  field("membership", &NodeView::membership);
   field("up", &NodeView::up);
   field("is_live", &NodeView::is_live);
   field("ranges", &NodeView::ranges);
@@ -182,6 +183,7 @@ void visit_fields(const Verdict&, const Visit& field) {
   field("probe", &Verdict::probe);
   field("ranges_may_stall", &Verdict::ranges_may_stall);
   field("stuck_nodes", &Verdict::stuck_nodes);
+  field("cannot_serve", &Verdict::cannot_serve);
 }
 
 template <class Visit>

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/cluster/membership.hpp"
+
 namespace faultline {
 
 NodeHistory follow_node(NodeHistory history, const NodeView& node, WallTime now) {
@@ -34,7 +36,7 @@ bool may_be_running(const NodeView& node) {
   const auto code = node.status.code;
   const auto process = node.process.state;
   return code != NodeCode::down && code != NodeCode::paused && code != NodeCode::restarting &&
-         code != NodeCode::decommissioned && process != ProcessState::unreachable &&
+         is_member(node) && process != ProcessState::unreachable &&
          process != ProcessState::unresponsive;
 }
 

@@ -199,8 +199,9 @@ struct NodeView {
   ClientLoad traffic = {};                   ///< What the node itself counts of all its clients.
   bool serving = true;                       ///< A load balancer would send clients to it.
   std::optional<WallTime> ready_since = {};  ///< What `serving` follows from; not in the stream.
-  std::optional<std::string> sql_dial_address = {};  ///< If it differs from `sql_address`.
-  NodeStatus status = {};                            ///< Written by judge.
+  std::optional<std::string> sql_dial_address = {};    ///< If it differs from `sql_address`.
+  NodeStatus status = {};                              ///< Written by judge.
+  NodeMembership membership = NodeMembership::member;  ///< Read it with `is_member`.
 };
 
 /// One of the three ways to count ranges without quorum.
@@ -222,6 +223,7 @@ struct Verdict {
   /// They have quorum only with a node that is behind. An upper bound.
   std::optional<std::int64_t> ranges_may_stall = {};
   std::vector<NodeId> stuck_nodes = {};  ///< They report writes that are not replicated.
+  bool cannot_serve = false;  ///< Some ranges serve no requests although their voters are live.
 };
 
 /// Nodes that are live, and may not have the writes that they missed yet.

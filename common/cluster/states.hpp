@@ -16,6 +16,10 @@ namespace faultline {
 /// record: `suspect` is its "unavailable liveness".
 FAULTLINE_ENUM(Liveness, live, suspect, draining, dead, decommissioning, decommissioned, unknown);
 
+/// Says whether a node that gossip lists belongs to the cluster, and if not, why. `dead` and
+/// `never_joined` hold no replicas. `decommissioning` is dead too, and its removal is unfinished.
+FAULTLINE_ENUM(NodeMembership, member, dead, never_joined, decommissioning, decommissioned);
+
 /// A container or local process as its runtime sees it.
 FAULTLINE_ENUM(ContainerState, created, running, paused, restarting, exited, removed, unknown);
 

@@ -195,7 +195,7 @@ std::optional<EvictionGate::Finding> EvictionGate::look_at_pod(Case& one) {
 std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one,
                                                                 const DatabasePod& found) {
   const auto& [pod, node, has_labels] = found;
-  if (node && !observe::is_expected(*node)) return Finding{passed};
+  if (node && !is_member(*node)) return Finding{passed};
   if (auto why = why_it_cannot_decide(); !why.empty()) return Finding{denied, why, kRepairHelps};
   auto nodes = running_nodes_in(found, one);
   if (!node && node.error().code == ErrorCode::conflict)

@@ -128,7 +128,7 @@ DatabasePods find_database(const PodList& list, const ClusterSnapshot& snapshot,
     // A node that advertises a pod's name runs in no other pod. But if no node was matched at all,
     // the settings may be wrong.
     const bool is_elsewhere = !placed.empty() && !pod_name_of(node).space.empty();
-    if (observe::is_expected(node) && !placed.contains(node.id) && !is_elsewhere)
+    if (is_member(node) && !placed.contains(node.id) && !is_elsewhere)
       database.unplaced.push_back(node.id);
   }
   return database;

@@ -94,7 +94,7 @@ std::optional<std::int64_t> without_lease(const ClusterSnapshot& snapshot) {
   bool leases_expired = true;
   std::int64_t held = 0;
   for (const auto& node : snapshot.nodes) {
-    if (node.liveness.state == Liveness::decommissioned) continue;
+    if (!is_member(node)) continue;
     const bool up = node.up.value_or(node.is_live.value_or(true));
     all_up = all_up && up;
     leases_expired = leases_expired && (up || !judge::is_live(node));

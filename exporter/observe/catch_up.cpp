@@ -70,7 +70,7 @@ CatchUpFindings read_raft_gauges(CatchUpMemory& memory, const Nodes& nodes,
     const auto& away = memory.histories.at(node.id).away;
     if (away && away->goes_on) {
       found.any_down = found.any_down || node.ranges != 0;
-    } else if (is_expected(node)) {
+    } else if (is_member(node)) {
       found.present.insert(node.id);
       if (away && away->needs_proof) memory.returned_at = std::max(memory.returned_at, away->until);
     }

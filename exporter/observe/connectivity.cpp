@@ -1,7 +1,6 @@
 #include "exporter/observe/connectivity.hpp"
 
 #include <algorithm>
-#include <cmath>
 
 #include "common/base/text.hpp"
 #include "exporter/observe/node_fields.hpp"
@@ -14,7 +13,7 @@ namespace {
 constexpr auto kUnclear = "the counts of lost connections do not show which nodes are cut off";
 constexpr std::size_t kWholeRowsMax = 16;  ///< Nodes; beyond, a row lists its problems only.
 
-bool is_gone(const NodeView& node) { return is_expected(node) && !may_be_up(node); }
+bool is_gone(const NodeView& node) { return is_member(node) && !may_be_up(node); }
 
 using NodeStatuses = std::map<NodeId, const sources::NodeStatus*>;
 
@@ -26,12 +25,12 @@ struct Reports {
 };
 
 /// Takes what each node reports into its row, and all of it together without nodes that are down.
-Reports read_reports(std::vector<NodeView>& nodes, const Readings& readings, WallTime now) {
+Reports read_reports(std::vector<NodeView>& nodes, const PeerCounter& counter,
+                     const Readings& readings, WallTime now) {
   Reports reports;
-  const auto peers = std::count_if(nodes.begin(), nodes.end(), is_expected) - 1;
   const auto gone = std::count_if(nodes.begin(), nodes.end(), is_gone);
   for (auto& node : nodes) {
-    if (!is_expected(node) || is_gone(node)) continue;  // Its peers do not dial one that has left.
+    if (!is_member(node) || is_gone(node)) continue;
     const auto* page = page_of(node.id, readings, now);
     if (page == nullptr || !page->vars->connections_good || !page->vars->connections_bad) {
       if (reports.missing.empty()) {
@@ -40,10 +39,14 @@ Reports read_reports(std::vector<NodeView>& nodes, const Readings& readings, Wal
       continue;
     }
     const auto& vars = *page->vars;
-    const auto lost = vars.bad_by_peer.empty()
-                          ? peers_lost(*vars.connections_good, *vars.connections_bad, peers)
-                          : std::count_if(vars.bad_by_peer.begin(), vars.bad_by_peer.end(),
-                                          [](const auto& item) { return item.second > 0; });
+    const auto counted = counter.members_lost(node, vars, page->read_at);
+    const auto is_lost_member = [&](const auto& item) {
+      const auto* peer = find_node(nodes, item.first);
+      return item.second > 0 && (peer == nullptr || is_member(*peer));
+    };
+    const std::int64_t lost = vars.bad_by_peer.empty()
+                                  ? counted.least
+                                  : std::ranges::count_if(vars.bad_by_peer, is_lost_member);
     node.connectivity.peers_lost = lost;
     node.connectivity.source = page->http.empty() ? "node_metrics" : "/_status/vars";
     node.connectivity.read_at = page->read_at;
@@ -51,12 +54,13 @@ Reports read_reports(std::vector<NodeView>& nodes, const Readings& readings, Wal
     // counted its dead peer), so it may be in the count or not.
     reports.lost[node.id] = std::max<std::int64_t>(lost - gone, 0);
     // The time of connections to a node that is down would be in the average.
-    if (gone == 0 && vars.connections_bad_nanos && *vars.connections_bad > 0) {
+    if (gone + counted.non_members == 0 && vars.connections_bad_nanos &&
+        *vars.connections_bad > 0) {
       const std::chrono::nanoseconds each{*vars.connections_bad_nanos / *vars.connections_bad};
       reports.bad_since[node.id] = page->read_at - std::chrono::floor<milliseconds>(each);
     }
     for (const auto& [peer, bad] : vars.bad_by_peer) {
-      if (bad > 0) reports.named.insert(std::minmax(node.id, peer));
+      if (is_lost_member(std::pair{peer, bad})) reports.named.insert(std::minmax(node.id, peer));
     }
   }
   return reports;
@@ -99,7 +103,7 @@ void fill_row(NodeView& node, const std::vector<NodeView>& nodes, const NodeStat
               const std::vector<LinkPair>& cuts, bool clear) {
   const bool whole = nodes.size() <= kWholeRowsMax;
   for (const auto& peer : nodes) {
-    if (peer.id == node.id || !is_expected(peer)) continue;
+    if (peer.id == node.id || !is_member(peer)) continue;
     const LinkPair pair = std::minmax(node.id, peer.id);
     PeerLink link{peer.id, LinkState::unknown, {}};
     if (is_gone(peer)) {
@@ -144,9 +148,9 @@ auto settled(const std::map<NodeId, std::int64_t>& lost) {
 
 }  // namespace
 
-Connectivity fill_connectivity(std::vector<NodeView>& nodes, const Readings& readings,
-                               const Connectivity* before, WallTime now) {
-  const auto reports = read_reports(nodes, readings, now);
+Connectivity fill_connectivity(std::vector<NodeView>& nodes, const PeerCounter& counter,
+                               const Readings& readings, const Connectivity* before, WallTime now) {
+  const auto reports = read_reports(nodes, counter, readings, now);
   std::vector<LinkPair> cuts(reports.named.begin(), reports.named.end());
   std::erase_if(cuts, [&](const LinkPair& pair) {
     const auto* a = find_node(nodes, pair.first);
@@ -175,28 +179,6 @@ Connectivity fill_connectivity(std::vector<NodeView>& nodes, const Readings& rea
   for (auto& node : nodes) fill_row(node, nodes, statuses, cuts, clear);
   connectivity.sentence = words_of_cuts(connectivity.cuts, nodes, now);
   return connectivity;
-}
-
-std::int64_t peers_lost(std::int64_t good, std::int64_t bad, std::int64_t peers) {
-  if (bad <= 0 || peers <= 0) return 0;
-  if (good <= 0) return peers;
-  // One failed connection may be a peer that is just being dialled.
-  if (bad == 1) return 0;
-  constexpr std::int64_t kOwnMax = 3;
-  if (good <= kOwnMax && bad >= 2 * peers) return peers;
-  // If it has as many connections to one peer as to another, the counts fit exactly.
-  for (const std::int64_t each : {3, 2}) {
-    const auto lost = bad / each;
-    const auto gossip_bad = bad % each;
-    const auto others = good - each * (peers - lost);  // Its own, and perhaps that of gossip.
-    const bool fits = gossip_bad <= 1 && others >= 1 && others + gossip_bad <= kOwnMax + 1;
-    if (lost >= 1 && lost < peers && fits) return lost;
-  }
-  // A connection is only made when it is first needed, and releases add classes.
-  const auto own = std::clamp<std::int64_t>(good + bad - 3 * peers, 0, kOwnMax);
-  const auto share = static_cast<double>(bad) / static_cast<double>(good + bad - own);
-  const auto lost = std::llround(share * static_cast<double>(peers));
-  return std::clamp<std::int64_t>(lost, 1, peers);
 }
 
 std::optional<std::vector<LinkPair>> only_explanation(std::map<NodeId, std::int64_t> lost) {

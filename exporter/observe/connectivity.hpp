@@ -9,6 +9,7 @@
 
 #include "common/cluster/snapshot.hpp"
 #include "common/cluster/timings.hpp"
+#include "exporter/observe/lost_peers.hpp"
 #include "exporter/observe/readings.hpp"
 
 namespace faultline::observe {
@@ -19,16 +20,13 @@ inline constexpr milliseconds kCutHold = timings::kRecordExpiredAfter;
 
 /// Which nodes can connect to each other. Fills the row of each node, which has its process,
 /// liveness and standing already. `before` may be null.
-[[nodiscard]] Connectivity fill_connectivity(std::vector<NodeView>& nodes, const Readings& readings,
+[[nodiscard]] Connectivity fill_connectivity(std::vector<NodeView>& nodes,
+                                             const PeerCounter& counter, const Readings& readings,
                                              const Connectivity* before, WallTime now);
 
 // The arithmetic behind it. All pure.
 
 using LinkPair = std::pair<NodeId, NodeId>;  ///< The smaller id first.
-
-/// How many of `peers` a node has lost, from its count of good and bad connections: there are two
-/// or three for each peer, one to three to itself, and perhaps one more to some peer for gossip.
-[[nodiscard]] std::int64_t peers_lost(std::int64_t good, std::int64_t bad, std::int64_t peers);
 
 /// The pairs that explain how many peers each node has lost, if only one set of pairs does (as for
 /// one pair, or for one node that lost all): the gauges count peers and do not name them.

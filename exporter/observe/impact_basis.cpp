@@ -84,18 +84,19 @@ Footing footing_of(const NodeView& node, const NodeHistory& history, const Nodes
       !lacks_store(node.id, placement, opinions.owners) &&
       std::ranges::none_of(opinions.kept.lost_stores, may_miss);
   const bool in_doubt = !is_sound && may_be_up(node) && (up || !is_lost(node.liveness));
-  return {node.id,  is_expected(node),
+  return {node.id,  is_member(node),
           up,       node.leader_ranges,
           in_doubt, nodes.kept.contacts.at(node.id).alive_at};
 }
 
 void add_absences(std::vector<Absence>& all, const NodeView& node, const Readings& readings) {
+  if (!is_member(node)) return;
   const auto* chaos = last_good(readings.containers);
   const auto state = node.liveness.state;
   if (state == Liveness::draining) all.push_back({node.id, ReasonCode::draining});
   if (is_being_decommissioned(node, readings))
     all.push_back({node.id, ReasonCode::decommissioning});
-  if (chaos == nullptr || !is_expected(node)) return;
+  if (chaos == nullptr) return;
   for (const auto& fault : chaos->faults) {
     if (!is_open(fault.state) || !judge::is_on(fault, node)) continue;
     all.push_back({node.id, ReasonCode::fault_open, fault.kind, fault.expires_at});
@@ -173,7 +174,9 @@ ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories, const L
   for (const auto& node : nodes.views) {
     const auto& history = histories.at(node.id);
     auto& footing = basis.nodes.emplace_back(footing_of(node, history, nodes, opinions, readings));
-    footing.is_mute = node.process.state == ProcessState::unresponsive && !is_up(node);
+    footing.is_mute =
+        node.process.state == ProcessState::unresponsive && !is_up(node) && is_member(node);
+    footing.membership = node.membership;
     footing.renewed_at = nodes.kept.contacts.at(node.id).renewed_at;
     footing.is_out_of_reach = node.process.state != ProcessState::reachable && is_up(node);
     footing.is_surely_down = nodes.kept.contacts.at(node.id).is_surely_down;

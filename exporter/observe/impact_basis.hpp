@@ -23,7 +23,7 @@ struct Readings;
 /// Holds what the safety checks need to know about one node.
 struct Footing {
   NodeId id;
-  bool expected = true;  ///< Not decommissioned.
+  bool expected = true;  ///< The node is a member.
   bool up = false;       ///< The node counts as up in the cluster's verdict.
   std::optional<std::int64_t> leases;
   bool in_doubt = false;     ///< The node may be up, but no answer may rely on it.
@@ -39,6 +39,7 @@ struct Footing {
   bool is_readiness_read = false;
   bool are_stores_read = false;  ///< Its page or its status has listed its stores.
   LinkEvidence links = {};
+  NodeMembership membership = NodeMembership::member;
 };
 
 /// A node that counts as gone, even if it still serves.

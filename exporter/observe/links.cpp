@@ -15,19 +15,6 @@ namespace {
 
 using Link = LinkEvidence::State;
 
-/// Returns the node's page or its status: the one that counts connections, or else the newer.
-std::optional<StoreGauges> latest_count(NodeId id, const Readings& readings, WallTime now) {
-  const auto page = gauges_on_page(id, readings, now);
-  const auto status = gauges_in_status(id, readings, now);
-  if (!page || !status) return page ? page : status;
-  // A page that names the peers is preferred until its next read is overdue.
-  return std::ranges::max(*page, *status, {}, [](const StoreGauges& one) {
-    const auto lead =
-        one.values->bad_by_peer.empty() ? milliseconds{0} : timings::kStatusWrittenEvery;
-    return std::pair{one.values->connections_bad.has_value(), one.counted_after + lead};
-  });
-}
-
 /// Returns how old a count may be: a status is written, waits for its turn, and is read.
 milliseconds count_age_max(std::size_t nodes, const Readings& readings) {
   constexpr milliseconds kReadTakes{5'000};
@@ -47,7 +34,7 @@ WallTime shows_as_down_from(const NodeView& node, const Nodes& nodes, const Read
   auto silent_since = now;
   if (offset && node.liveness.expires_at)
     silent_since = *node.liveness.expires_at + *offset - (record_holds(node.version) / 2);
-  if (const auto own = latest_count(node.id, readings, now))
+  if (const auto own = latest_connections(node.id, readings, now))
     silent_since = std::max(silent_since, own->reported_at());
   const auto from = silent_since + timings::kCutShowsWithin;
   const auto& contact = nodes.kept.contacts.at(node.id);
@@ -70,7 +57,7 @@ bool is_on_larger_side(NodeId node, const Nodes& nodes) {
   }
   if (beyond.empty() || !nodes.connectivity.valid) return false;
   const auto here = std::ranges::count_if(nodes.views, [&](const NodeView& one) {
-    return is_expected(one) && may_be_up(one) && !beyond.contains(one.id);
+    return is_member(one) && may_be_up(one) && !beyond.contains(one.id);
   });
   const auto across = std::ranges::count_if(
       cuts, [&](const Cut& cut) { return beyond.contains(cut.a) != beyond.contains(cut.b); });
@@ -95,12 +82,13 @@ std::optional<Link> interpret(const NodeView& node, const StoreGauges& count, co
     });
     return has_lost_one ? Link::broken : Link::whole;
   }
-  const auto lost =
-      peers_lost(*vars.connections_good, *vars.connections_bad, nodes.counts.expected - 1);
-  if (lost == 0) return Link::whole;
-  if (lost > std::ssize(down)) return Link::broken;
-  const auto shows = [&](WallTime from) { return from <= count.reported_at(); };
-  return lost <= std::ranges::count_if(down, shows) ? std::optional{Link::explained} : std::nullopt;
+  const auto lost = nodes.kept.peers.members_lost(node, vars, count.reported_at());
+  if (lost.most + lost.non_members == 0) return Link::whole;
+  if (lost.least > std::ssize(down)) return Link::broken;
+  const auto shown =
+      std::ranges::count_if(down, [&](auto at) { return at <= count.reported_at(); });
+  if (lost.least > shown) return std::nullopt;
+  return lost.most > shown ? Link::may_be_explained : Link::explained;
 }
 
 /// Returns whether the node's status, written between these two times, shows a cut.
@@ -139,7 +127,7 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
   std::vector<WallTime> down;
   WallTime settled_at;
   for (const auto& node : nodes.views) {
-    if (!is_expected(node)) continue;
+    if (!is_member(node)) continue;
     if (!may_be_up(node)) {
       settled_at =
           std::max(settled_at, down.emplace_back(shows_as_down_from(node, nodes, readings, now)));
@@ -161,7 +149,7 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     if (!may_be_up(node)) continue;
     auto& evidence = links.of_node[node.id];
     if (before.of_node.contains(node.id)) evidence = before.of_node.at(node.id);
-    if (const auto count = latest_count(node.id, readings, now)) {
+    if (const auto count = latest_connections(node.id, readings, now)) {
       if (const auto state = interpret(node, *count, nodes, down)) {
         const auto at = count->reported_at();
         evidence = {*state, at, state == evidence.state ? evidence.since : at,

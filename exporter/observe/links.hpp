@@ -17,12 +17,13 @@ struct Readings;
 /// possible.
 struct LinkEvidence {
   enum class State : std::uint8_t {
-    unread,        ///< There is no recent count that can be interpreted.
-    broken,        ///< It has lost more peers than are down.
-    whole,         ///< It reaches every node that could be part of a quorum with it.
-    explained,     ///< It has lost no more peers than are down, so they are taken for those.
-    not_counted,   ///< Its release has no such count.
-    out_of_reach,  ///< Its metrics cannot be reached, and the status tables are not read.
+    unread,            ///< There is no recent count that can be interpreted.
+    broken,            ///< It has lost more peers than are down.
+    whole,             ///< It reaches every node that could be part of a quorum with it.
+    explained,         ///< It has lost no more peers than are down, so they are taken for those.
+    may_be_explained,  ///< The same by one reading of its counts, but they also fit more peers.
+    not_counted,       ///< Its release has no such count.
+    out_of_reach,      ///< Its metrics cannot be reached, and the status tables are not read.
   };
   State state = State::unread;
   std::optional<WallTime> counted_at = {};

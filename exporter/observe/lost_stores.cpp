@@ -31,7 +31,9 @@ std::optional<NodeId> deduce_owner(StoreId store, const sources::VoterGroups& gr
                                    const std::vector<NodeView>& nodes,
                                    const std::map<StoreId, NodeId>& owners) {
   std::set<NodeId> left;
-  for (const auto& node : nodes) left.insert(node.id);
+  for (const auto& node : nodes) {
+    if (!awaits_removal(node)) left.insert(node.id);
+  }
   const auto id_of = [&](sources::Slot slot) { return groups.stores()[slot].id; };
   for (std::size_t i = 0; i < groups.size(); ++i) {
     const auto voters = groups[i].voters;
@@ -52,7 +54,7 @@ std::optional<WallTime> stores_fixed_since(const std::vector<NodeView>& nodes,
   for (const auto& [store, node] : owners) told.insert(node);
   std::optional<WallTime> since;
   for (const auto& node : nodes) {
-    if (!is_expected(node)) continue;
+    if (!is_member(node)) continue;
     if (!told.contains(node.id) || !node.started_at) return std::nullopt;
     since = std::max(since, std::optional{std::min(*node.started_at, now)});
   }

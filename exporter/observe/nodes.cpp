@@ -5,6 +5,7 @@
 
 #include "common/base/text.hpp"
 #include "exporter/observe/connectivity.hpp"
+#include "exporter/observe/membership.hpp"
 #include "exporter/observe/node_fields.hpp"
 #include "exporter/observe/store_gauges.hpp"
 #include "exporter/observe/verdict.hpp"
@@ -195,13 +196,16 @@ NodeCounts count_nodes(const std::vector<NodeView>& nodes, const std::set<NodeId
   NodeCounts counts;
   counts.processes_known = fresh(readings.process, now, kProcessAgeMax) != nullptr;
   for (const auto& node : nodes) {
-    if (!is_expected(node)) continue;
+    if (!is_member(node)) continue;
     ++counts.expected;
     const bool answers = node.process.state == ProcessState::reachable || heard.contains(node.id);
     if (answers && may_be_up(node)) ++counts.answering;
     if (node.process.state == ProcessState::unresponsive) ++counts.silent;
-    // Not probed yet is not gone: a node that joined a moment ago raises no alarm.
-    if (node.process.state == ProcessState::unknown) counts.processes_known = false;
+    // Not probed yet is not gone: a node that joined a moment ago raises no alarm. But gossip
+    // forgets the address of a dead node, which then cannot be probed at all.
+    const bool can_be_probed = !node.address.empty() || is_counted_on(node.liveness);
+    if (node.process.state == ProcessState::unknown && can_be_probed)
+      counts.processes_known = false;
     if (is_up(node)) ++counts.up;
     if (may_be_up(node)) ++counts.may_be_up;
   }
@@ -294,6 +298,7 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
     auto contact = last_contact(node, before, inventory.directory, witnesses);
     fill_liveness(node, old, report, contact, witnesses, inventory, readings, now);
     if (!trusted && !node.is_live) node.is_live = last_is_live(node, old, settling);
+    node.membership = decide_membership(node, old, inventory.directory, readings);
     node.container = std::move(containers[node.id]);
     // Another run of chaosd may match other containers: a difference is no change then.
     if (kept.chaosd != before.chaosd) contact.container = ContainerState::unknown;
@@ -310,7 +315,7 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
     node.up = trusted ? judge_up(node, contact, now)
                       : judge_up_without_witness(node, old, contact, doubts, now);
     const bool is_proven = is_proven_down(node, contact, now);
-    any_proven_down = any_proven_down || is_proven;
+    any_proven_down = any_proven_down || (is_proven && is_member(node));
     contact.is_surely_down =
         !may_be_up(node) && (is_proven || (trusted && !is_counted_on(node.liveness)));
     if (is_mismatched(node, contact, now)) {
@@ -325,8 +330,11 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
     node.leader_ranges = counts.leases;
     node.probe = probe_of(node.id, readings, now);
   }
-  nodes.connectivity = fill_connectivity(
-      nodes.views, readings, previous == nullptr ? nullptr : &previous->connectivity, now);
+  kept.peers = before.peers;
+  kept.peers.follow(nodes.views, readings, now);
+  nodes.connectivity =
+      fill_connectivity(nodes.views, kept.peers, readings,
+                        previous == nullptr ? nullptr : &previous->connectivity, now);
   nodes.counts = inventory.named ? count_nodes(nodes.views, heard, readings, now)
                                  : count_seeds(readings, seeds, nodes.views.size(), now);
   nodes.counts.unseen = count_unseen(nodes);

@@ -7,6 +7,7 @@
 #include "common/cluster/snapshot.hpp"
 #include "exporter/observe/inventory.hpp"
 #include "exporter/observe/liveness.hpp"
+#include "exporter/observe/lost_peers.hpp"
 #include "exporter/observe/standing.hpp"
 
 namespace faultline::observe {
@@ -16,12 +17,13 @@ struct NodeMemory {
   std::map<NodeId, Contact> contacts;
   std::string chaosd;                    ///< Which run of chaosd reported the containers.
   std::optional<WallTime> witnessed_at;  ///< When gossip could last be trusted.
+  PeerCounter peers;
 };
 
 /// How many nodes there are, and how many of them count as what.
 struct NodeCounts {
   bool anything_read = false;    ///< Some source has been read.
-  std::int64_t expected = 0;     ///< Not decommissioned.
+  std::int64_t expected = 0;     ///< The members.
   std::int64_t answering = 0;    ///< Of these, whose process answers.
   std::int64_t silent = 0;       ///< Of these, that accept connections and do not respond.
   std::int64_t up = 0;           ///< Of these, that count as up.

@@ -148,7 +148,7 @@ bool gauges_miss_a_loss(const std::vector<NodeView>& nodes) {
   constexpr milliseconds kClocksDiffer = 2 * timings::kClockOffsetMax;
   std::optional<WallTime> lost_at;
   for (const auto& node : nodes) {
-    if (is_up(node) || !is_expected(node)) continue;
+    if (is_up(node) || !is_member(node)) continue;
     if (!node.liveness.expires_at) return true;
     lost_at = std::max(lost_at, node.liveness.expires_at);
   }

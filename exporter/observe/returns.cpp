@@ -109,7 +109,7 @@ NodeHistories follow_returns(NodeHistories histories, const Nodes& nodes, const 
   }
   for (auto& [id, history] : histories) {
     const auto* node = find_node(nodes.views, id);
-    if (node == nullptr || !is_expected(*node)) history.away.reset();
+    if (node == nullptr || !is_member(*node)) history.away.reset();
   }
   return histories;
 }

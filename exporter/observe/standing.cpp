@@ -108,7 +108,7 @@ bool is_proven_down(const NodeView& node, const Contact& contact, WallTime now) 
 }
 
 std::optional<bool> judge_up(const NodeView& node, const Contact& contact, WallTime now) {
-  if (!is_expected(node)) return false;
+  if (!is_member(node)) return false;
   if (has_ended(contact.container) && !is_mismatched(node, contact, now)) return false;
   const bool dead = node.liveness.state == Liveness::dead;
   const bool counted_on = is_counted_on(node.liveness);
@@ -119,6 +119,7 @@ std::optional<bool> judge_up(const NodeView& node, const Contact& contact, WallT
     return refuses || !counted_on ? std::optional{false} : std::nullopt;
   }
   const bool answers = node.process.state == ProcessState::reachable;
+  if (dead && !answers) return false;
   if (is_lost(node.liveness) || (!answers && !counted_on)) return std::nullopt;
   return true;
 }
@@ -127,7 +128,7 @@ std::optional<bool> judge_up_without_witness(const NodeView& node, const NodeVie
                                              const Contact& contact, Doubts doubts, WallTime now) {
   const auto up = judge_up(node, contact, now);
   if (up != false) return doubts.is_left_out ? std::nullopt : up;
-  if (!is_expected(node) || is_proven_down(node, contact, now)) return false;
+  if (!is_member(node) || is_proven_down(node, contact, now)) return false;
   const bool is_newly_down = before == nullptr || may_be_up(*before);
   return is_newly_down && !contact.answered && doubts.is_gateway_silent ? std::nullopt : up;
 }

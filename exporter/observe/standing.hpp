@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "common/cluster/membership.hpp"
 #include "common/cluster/snapshot.hpp"
 #include "exporter/observe/readings.hpp"
 
@@ -83,11 +84,6 @@ struct Doubts {
 [[nodiscard]] inline bool is_up(const NodeView& node) { return node.up == true; }
 /// Up, or in doubt.
 [[nodiscard]] inline bool may_be_up(const NodeView& node) { return node.up != false; }
-
-/// Not decommissioned.
-[[nodiscard]] inline bool is_expected(const NodeView& node) {
-  return node.liveness.state != Liveness::decommissioned;
-}
 
 /// Its process is known not to answer.
 [[nodiscard]] inline bool is_silent(const NodeProcess& process) {

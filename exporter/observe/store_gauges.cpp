@@ -35,6 +35,18 @@ std::optional<StoreGauges> gauges_of(NodeId id, const Readings& readings, WallTi
   return status && !status->values->stores.empty() ? status : std::nullopt;
 }
 
+std::optional<StoreGauges> latest_connections(NodeId id, const Readings& readings, WallTime now) {
+  const auto page = gauges_on_page(id, readings, now);
+  const auto status = gauges_in_status(id, readings, now);
+  if (!page || !status) return page ? page : status;
+  // A page that names the peers is preferred until its next read is overdue.
+  return std::ranges::max(*page, *status, {}, [](const StoreGauges& one) {
+    const auto lead =
+        one.values->bad_by_peer.empty() ? milliseconds{0} : timings::kStatusWrittenEvery;
+    return std::pair{one.values->connections_bad.has_value(), one.counted_after + lead};
+  });
+}
+
 WantedReplicas follow_wanted_replicas(WantedReplicas wanted, std::int64_t computed,
                                       const std::vector<NodeView>& nodes, const Readings& readings,
                                       WallTime now) {

@@ -40,6 +40,10 @@ struct StoreGauges {
 [[nodiscard]] std::optional<StoreGauges> gauges_in_status(NodeId id, const Readings& readings,
                                                           WallTime now);
 
+/// Returns the node's page or its status: the one that counts connections, or else the newer.
+[[nodiscard]] std::optional<StoreGauges> latest_connections(NodeId id, const Readings& readings,
+                                                            WallTime now);
+
 /// Tracks the ranges that have fewer replicas than their zone configuration wants. Descriptors list
 /// only existing replicas; only the gauge `ranges_underreplicated` knows the wanted ones.
 struct WantedReplicas {

@@ -234,6 +234,9 @@ std::optional<Checked> voters_are_connected(Inquiry& in) {
                    "The links of " + few_node_names(some) + " are assumed to work, because " + why);
   };
   assume(Link::explained, "the nodes that are down explain their failed connections");
+  assume(Link::may_be_explained,
+         "the nodes that are down explain their failed connections, although the counts also fit "
+         "one more lost peer (with server.child_metrics.enabled, the nodes name their peers)");
   assume(Link::not_counted,
          "a count of failed connections could not be read, which releases before v23.2 may lack");
   assume(Link::out_of_reach, "their metrics could not be read and the collector kv_status is off");

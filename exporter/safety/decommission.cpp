@@ -65,7 +65,10 @@ class MoveCounter {
         taker_at_(up_.size()),
         replica_bytes_(up_.size()),
         staying_(std::ranges::count_if(basis.nodes, [&](const observe::Footing& node) {
-          return node.expected && !leaving.contains(node.id);
+          // CockroachDB counts a dead node until its decommissioning has begun.
+          const bool is_counted = node.expected || node.membership == NodeMembership::dead ||
+                                  node.membership == NodeMembership::never_joined;
+          return is_counted && !leaving.contains(node.id);
         })) {
     for (const auto id : takers) add_taker(id, basis.stores);
     for (std::size_t slot = 0; slot < up_.size(); ++slot) {

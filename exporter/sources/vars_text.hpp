@@ -92,10 +92,11 @@ inline constexpr auto kCatchUpGauges = std::to_array<CatchUpGauge>({
     {"distsender.rpc.err.replicaunavailableerrtype", {25, 4}, true},
 });
 
-/// The metrics that count a node's good and failed connections, before and from v23.2.
-inline constexpr std::array<std::string_view, 4> kConnectionGauges{
+/// The metrics that count a node's good and failed connections, before and from v23.2, and say for
+/// how long those have failed.
+inline constexpr std::array<std::string_view, 5> kConnectionGauges{
     "rpc.heartbeats.nominal", "rpc.heartbeats.initializing", "rpc.connection.healthy",
-    "rpc.connection.unhealthy"};
+    "rpc.connection.unhealthy", "rpc.connection.unhealthy_nanos"};
 /// Every release from this one on has both counts. v23.1 counts only its good connections.
 inline constexpr sql::ServerVersion kCountsConnectionsSince{23, 2};
 

@@ -135,7 +135,7 @@ const std::vector<MetricName>& raft_gauges(const Profile& profile) {
 
 std::vector<const char*> connection_gauges(const Profile& profile) {
   if (profile.rpc_connection_gauges())
-    return {"rpc.connection.healthy", "rpc.connection.unhealthy"};
+    return {"rpc.connection.healthy", "rpc.connection.unhealthy", "rpc.connection.unhealthy_nanos"};
   return {"rpc.heartbeats.nominal", "rpc.heartbeats.initializing"};
 }
 

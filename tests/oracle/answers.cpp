@@ -1,9 +1,8 @@
 #include "tests/oracle/answers.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
-#include <ctime>
+#include <cmath>
 #include <memory>
 #include <optional>
 #include <span>
@@ -19,6 +18,7 @@
 #include "exporter/sources/placement.hpp"
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/report.hpp"
+#include "tests/oracle/past.hpp"
 #include "tests/unit/exporter/sql/sql_error.hpp"
 
 namespace faultline::oracle {
@@ -33,20 +33,14 @@ std::string decimal_seconds(model::Time time) {
          std::to_string(model::kSecond + time % model::kSecond).substr(1);
 }
 
-std::string timestamp_text(model::Time time) {
-  const std::time_t whole = time / model::kSecond;
-  std::tm parts{};
-  std::array<char, 32> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), "%F %T", gmtime_r(&whole, &parts))};
-}
-
 std::string comma_list(const std::vector<model::StoreNumber>& stores) {
   std::string text;
   for (const auto store : stores) text += (text.empty() ? "" : ",") + std::to_string(store);
   return text;
 }
 
-sql::Rows gossip_rows(const model::Node& node, model::Time now) {
+sql::Rows gossip_rows(const model::Node& node, const World& world) {
+  const auto now = world.now();
   sql::Rows rows;
   const auto nodes = node.nodes();
   for (const auto& [id, record] : node.livenesses()) {
@@ -56,11 +50,13 @@ sql::Rows gossip_rows(const model::Node& node, model::Time now) {
     const auto known = std::ranges::find(nodes, id, &model::NodeDescriptor::node);
     if (known == nodes.end()) continue;
     const auto sum = node.gossiped_sum(id, now);
-    row.insert(row.end(),
-               {model::shown_live(node, id, now) ? "t" : "f", known->address, known->sql_address,
-                known->locality, known->build_tag, timestamp_text(known->started_at),
-                std::to_string(sum.ranges), std::to_string(sum.leases)});
+    row.insert(row.end(), {model::shown_live(node, id, now) ? "t" : "f", known->address,
+                           known->sql_address, known->locality, known->build_tag,
+                           timestamp_text(shown_start(world, known->started_at)),
+                           std::to_string(sum.ranges), std::to_string(sum.leases)});
   }
+  if (auto former = gossip_of_former_node(world); former && !rows.empty())
+    rows.push_back(*std::move(former));
   return rows;
 }
 
@@ -88,6 +84,14 @@ std::optional<std::string> number_before(const std::string& json, std::string_vi
   if (key == std::string::npos) return std::nullopt;
   const auto at = json.find(':', key) + 1;
   return json.substr(at, json.find_first_of(",}", at) - at);
+}
+
+/// Describes the process that wrote this row of the status range.
+Counting counting_in(const std::string& key, const std::string& json) {
+  const auto number = [&](const char* name) {
+    return std::stoll(number_before(json, name, json.size()).value_or("0"));
+  };
+  return {std::stoi(key.substr(key.find('/') + 1)), number("started_at"), number("updated_at")};
 }
 
 /// The simulator has no learners. This is what one adds to a gauge of a store at that time.
@@ -120,12 +124,12 @@ sql::Rows store_rows(const World& world, const model::KvReply& status,
       row.insert(row.end(), 3, "0");
       for (const auto* count : {"replicas", "replicas.leaseholders"})
         row.emplace_back(std::to_string(std::stoll(number_before(json, count, at).value_or("0"))));
-      const auto written = std::stoll(number_before(json, "updated_at", json.size()).value_or("0"));
+      const auto counting = counting_in(key, json);
       for (const auto name : metrics) {
         auto& value = row.emplace_back(number_before(json, name, at));
-        if (value)
-          value =
-              std::to_string(std::stoll(*value) + share_of_learner(world, name, store, written));
+        if (!value) continue;
+        value = std::to_string(std::stoll(*value) + share_of_past(world, name, counting) +
+                               share_of_learner(world, name, store, counting.at));
       }
     }
   }
@@ -146,12 +150,17 @@ std::optional<sql::Rows> status_rows(const std::string& statement, const model::
   if (statement != StatusTables::kNodesStatement) return std::nullopt;
   sql::Rows rows;
   for (const auto& [key, json] : status.rows) {
-    const auto at = std::stoll(number_before(json, "updated_at", json.size()).value_or("0"));
+    const auto counting = counting_in(key, json);
+    const auto at = counting.at;
     const auto fraction = decimal_seconds(at % model::kSecond).substr(1, 7);
     rows.push_back({key.substr(key.find('/') + 1), timestamp_text(at) + fraction, std::nullopt,
                     decimal_seconds(world.now())});
-    for (const auto name : of_node)
-      rows.back().push_back(number_before(json, name, json.find("\"stores\":")));
+    for (const auto name : of_node) {
+      auto& value = rows.back().emplace_back(number_before(json, name, json.find("\"stores\":")));
+      if (!value) continue;
+      value =
+          std::to_string(std::llround(std::stod(*value)) + share_of_past(world, name, counting));
+    }
   }
   return rows;
 }
@@ -186,7 +195,7 @@ class NodeSession final : public sql::Session {
     const auto& world = way_.world();
     if (statement == GossipSource::kStatement) {
       way_.gossip_host = connection_.host;
-      return gossip_rows(node, world.now());
+      return gossip_rows(node, world);
     }
     if (statement == GossipSource::kIdentityStatement) {
       const auto id = std::to_string(node.self());
@@ -263,11 +272,13 @@ sources::NodeVars gauges_of(const Way& way, const model::Node& node) {
   for (const char* name : model::connection_gauges(node.profile())) add(name, 0);
   sources::NodeVars vars;
   vars.node_id = NodeId{node.self()};
+  const Counting counting{node.self(), node.started_at(), way.world().now()};
   for (std::size_t i = 0; i < lines.size(); ++i) {
     if (way.blinding.hides_metric(i, lines.size())) continue;
     const auto& [name, store] = lines[i];
     const auto value = static_cast<std::int64_t>(model::metric_value(node, name, store)) +
-                       share_of_learner(way.world(), name, store, way.world().now());
+                       share_of_learner(way.world(), name, store, counting.at) +
+                       share_of_past(way.world(), name, counting);
     add_gauge(vars, name, store == 0 ? std::nullopt : std::optional{StoreId{store}},
               std::to_string(value));
   }

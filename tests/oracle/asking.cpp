@@ -52,6 +52,8 @@ void Asking::check(const Result<Impact>& impact, Findings& findings) const {
   const auto said = "asked at " + time_text(question_.at) + ", answered at " +
                     time_text(stage_.now()) + ": " +
                     (impact ? impact->answer_sentence : impact.error().message);
+  findings.answers.push_back(time_text(question_.at) + " " + answer + " at " +
+                             time_text(stage_.now()) + (ever_safe_ ? ", safe" : ", unsafe"));
   if (!ever_safe_) ++findings.counts[has(Mishap::cut) ? "unsafe beside a cut" : "unsafe"];
   if (answer == "yes" && !ever_safe_) {
     if (names_what_it_missed(impact->conditions, findings)) return;
@@ -136,6 +138,11 @@ bool Asking::names_what_it_missed(const std::vector<SafetyCondition>& conditions
   };
   // Behind one address, a node that cuts keep from being live looks like one that has stopped.
   if (history_.one_address && has(Mishap::cut) && some_node_runs_without_liveness(stage_.world()) &&
+      assumes("voters_connected", "the nodes that are down explain"))
+    return true;
+  // Without the age of its failures, a new exporter cannot tell a cut from the former node.
+  if (history_.past && has(Mishap::cut) && has(Mishap::exporter_killed) &&
+      !model::profile(history_.release).rpc_connection_gauges() &&
       assumes("voters_connected", "the nodes that are down explain"))
     return true;
   if (!history_.blindness) return false;

@@ -10,6 +10,7 @@ namespace faultline::oracle {
 struct Findings {
   std::vector<std::string> broken;    ///< One sentence for each invariant that was violated.
   std::map<std::string, int> counts;  ///< How often each kind of event and answer occurred.
+  std::vector<std::string> answers;   ///< Each answer of can-i, with its time and the truth.
 };
 
 }  // namespace faultline::oracle

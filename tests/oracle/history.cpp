@@ -285,6 +285,27 @@ History make_history_of_two_operators(std::uint64_t seed) {
   return history;
 }
 
+History make_history_with_a_past(std::uint64_t seed) {
+  using enum FormerNode;
+  Dice dice{seed ^ 0x9a57U};
+  const auto make = dice.one_of({make_history, make_history, make_history, make_history,
+                                 make_cut_history, make_cut_history, make_loaded_history});
+  auto history = make(seed + 0x9a57'0000U);
+  history.seed = seed;
+  const auto node = dice.one_of({dead, replaced, half_decommissioned, never_joined});
+  const std::chrono::minutes dead_for{dice.one_of({6, 60, 10'000})};
+  history.past = Past{node, dead_for, dice.one_of({0, 63, dice.between(0, 63)})};
+  // Behind one address, the exporter needs some time to read its first gauges.
+  if (history.one_address && !history.expect) {
+    constexpr milliseconds kWarmUp{25'000};
+    for (auto& each : history.happenings) each.at += kWarmUp;
+    for (auto& each : history.questions) each.at += kWarmUp;
+  }
+  // Its single node holds every replica, and no other has ever been there.
+  if (history.hosts == 1) history.past.reset();
+  return history;
+}
+
 milliseconds end_of(const Happening& happening) {
   const bool jumps = happening.what == clock_back || happening.what == clock_forward;
   return jumps ? happening.at : happening.at + happening.lasts;
@@ -305,6 +326,11 @@ std::string describe(const History& history) {
     text += ", under load with snapshots of " + time_text(takes).substr(1) + ", " +
             std::to_string(history.entries_per_second) + " entries a second and followers " +
             std::to_string(history.follower_delay.count()) + " ms behind";
+  }
+  if (const auto& past = history.past) {
+    text += ", beside a node that is " + std::string{to_string(past->node)} + " for " +
+            time_text(past->dead_for).substr(1) + " and dialled by the nodes of the bits " +
+            std::to_string(past->dialled_by);
   }
   if (history.rebalances) text += ", rebalancing";
   if (history.wants_more) text += ", with a zone that wants more replicas";

@@ -61,6 +61,16 @@ struct Blindness {
   std::size_t position = 0;  ///< Chooses the column, the metric, or the end of the answer.
 };
 
+FAULTLINE_ENUM(FormerNode, dead, replaced, half_decommissioned, never_joined);
+
+/// Describes what is left of a cluster's past: a node without replicas, and noise in the gauges.
+struct Past {
+  FormerNode node = FormerNode::dead;
+  milliseconds dead_for{0};
+  int dialled_by = 0;                ///< Has a bit for each node that still dials the former node.
+  bool has_probed_follower = false;  ///< Now and then a leader probes one follower.
+};
+
 /// Describes a cluster and what happens to it. Everything is derived from the seed.
 struct History {
   std::uint64_t seed = 0;
@@ -80,6 +90,7 @@ struct History {
   bool wants_more = false;     ///< The zone of one range asks for replicas that no node may take.
   milliseconds scan_takes{0};  ///< How long a read of the range descriptors takes.
   std::optional<Blindness> blindness;
+  std::optional<Past> past;
   std::vector<Happening> happenings;
   std::vector<Question> questions;
   std::vector<Restart> restarts;
@@ -104,6 +115,8 @@ struct History {
 /// Returns a history in which two operators, unaware of each other, each restart a node while the
 /// exporter has mishaps.
 [[nodiscard]] History make_history_of_two_operators(std::uint64_t seed);
+/// Returns one of the other kinds of history, in a cluster with a past.
+[[nodiscard]] History make_history_with_a_past(std::uint64_t seed);
 [[nodiscard]] std::string describe(const History& history);
 /// Formats a time of the history, such as "+3 s" or "+3.50 s".
 [[nodiscard]] std::string time_text(milliseconds time);

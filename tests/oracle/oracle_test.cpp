@@ -92,6 +92,7 @@ Findings play(const History& history) {
   }
   findings.counts["slow scan"] += history.scan_takes.count() > 0 ? 1 : 0;
   findings.counts["rebalancing"] += stage.world().learner() != 0 ? 1 : 0;
+  if (history.past) ++findings.counts["beside " + std::string{to_string(history.past->node)}];
   findings.counts["non-voters"] += history.non_voters ? 1 : 0;
   findings.counts["behind one address"] += history.one_address ? 1 : 0;
   if (!findings.broken.empty()) findings.broken.push_back("what happened:\n" + course_of(stage));
@@ -126,6 +127,11 @@ std::vector<std::string> must_occur() {
 void play_and_report(const History& history, std::map<std::string, int>& counts) {
   const auto findings = play(history);
   for (const auto& [what, count] : findings.counts) counts[what] += count;
+  if (number_from("FAULTLINE_ORACLE_ANSWERS", 0) > 0) {
+    const auto name = describe(history);
+    for (const auto& answer : findings.answers)
+      std::printf("%s: %s\n", name.substr(0, name.find('\n')).c_str(), answer.c_str());
+  }
   if (findings.broken.empty()) return;
   auto text = describe(history);
   for (const auto& line : findings.broken) text += line + "\n";
@@ -153,6 +159,35 @@ TEST(Oracle, NoFalseYesBesideAnySetOfCuts) {
   if (histories < kUsual) return;
   for (const auto* what : {"unsafe beside a cut", "can-i yes", "behind one address"})
     EXPECT_GT(counts[what], 0) << what;
+}
+
+TEST(Oracle, ThePastOfAClusterChangesNoAnswerAndNoRun) {
+  constexpr std::uint64_t kUsual = 80;
+  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
+  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
+  std::map<std::string, int> counts;
+  for (auto seed = first; seed < first + histories; ++seed)
+    play_and_report(make_history_with_a_past(seed), counts);
+  for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());
+  if (histories < kUsual) return;
+  for (const auto node : kNames<FormerNode>) EXPECT_GT(counts["beside " + std::string{node}], 0);
+  for (const auto* what : {"unsafe beside a cut", "can-i yes, in a calm", "run passed"})
+    EXPECT_GT(counts[what], 0) << what;
+}
+
+TEST(Oracle, ARunPassesBesideEveryKindOfFormerNodeWhicheverNodeIsKilled) {
+  using namespace std::chrono_literals;
+  for (const auto node : {FormerNode::dead, FormerNode::replaced, FormerNode::half_decommissioned,
+                          FormerNode::never_joined}) {
+    for (int host = 1; host <= 3; ++host) {
+      History history;
+      history.past = Past{node, host == 1 ? 10min : 600min, 63};
+      history.happenings = {{Mishap::kill, 5s, 10s, host, true}};
+      history.expect = Expectations{0, 0, 40s, 40s};
+      history.harmless = true;
+      EXPECT_EQ(play(history).broken, std::vector<std::string>{}) << describe(history);
+    }
+  }
 }
 
 TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {

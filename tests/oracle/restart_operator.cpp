@@ -106,7 +106,8 @@ std::optional<RestartSummary> RestartOperator::run_once(cli::RestartOptions& opt
 }
 
 void RestartOperator::check_end(const RestartSummary& summary, const std::string& user) {
-  auto& [broken, counts] = around_.findings;
+  auto& broken = around_.findings.broken;
+  auto& counts = around_.findings.counts;
   say("ends: " + summary.reason);
   ++counts["run " + std::string{to_string(summary.result)}];
   if (contains(summary.reason, "another rolling restart")) ++counts["a run gives way to another"];

@@ -7,6 +7,7 @@
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 #include "simulator/cluster/report.hpp"
+#include "tests/oracle/past.hpp"
 #include "tests/oracle/truth.hpp"
 
 namespace faultline::oracle {
@@ -197,8 +198,14 @@ std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t sa
   // Each node's gauge is read at another time, so any sum up to that of their peaks can occur.
   if (said > 0 && said <= reported) return {said};
   switch (quantity) {
-    // A node that was replaced is a member until it is decommissioned.
-    case Quantity::nodes: return from_to(history.hosts, ids_max);
+    case Quantity::node_id:
+      if (history.past) values.insert(kFormerNode);
+      return values;
+    // A node that was replaced is a member until it is decommissioned, or is known to hold nothing.
+    case Quantity::nodes: {
+      const bool may_count = history.past && !stage.published().back().snapshot->ranges_total;
+      return from_to(history.hosts, ids_max + (may_count ? 1 : 0));
+    }
     // Its liveness record outlasts it, so for some seconds it counts beside its successor.
     case Quantity::nodes_up: {
       const auto ran_lately = [&](const auto& id) {

@@ -11,7 +11,7 @@ Result<model::Node*> Way::reach(Connection& connection) {
   }
   if (connection.host == 0) {
     const int host = one_address_ ? next_behind_balancer() : World::host_at(connection.address);
-    if (host == 0 || !world_.hosts().at(host).node) {
+    if (!world_.hosts().contains(host) || !world_.hosts().at(host).node) {
       return Error{ErrorCode::unavailable, "connection refused"};
     }
     connection.host = host;

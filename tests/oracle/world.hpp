@@ -34,6 +34,7 @@ inline constexpr std::int64_t kFirstUserTable = 106;
 inline constexpr std::int64_t kProbeTable = 112;
 inline constexpr model::RangeNumber kFirstProbeRange = 48;
 inline constexpr int kProbeRanges = 4;
+inline constexpr model::Time kFoundedAt = 1'795'000'000 * model::kSecond;
 
 /// Maps each range to the stores of its voters.
 using Voters = std::map<model::RangeNumber, std::set<model::StoreNumber>>;
@@ -119,7 +120,7 @@ class World {
   void follow_descriptors();
 
   const History& history_;
-  model::Time now_ = 1'795'000'000 * model::kSecond;
+  model::Time now_ = kFoundedAt;
   int clusters_ = 0;
   std::map<std::pair<int, int>, Store> stores_;  ///< By host and store index (from 0).
   std::map<int, Host> hosts_;

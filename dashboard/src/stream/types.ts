@@ -126,7 +126,7 @@ export interface Cluster {
    */
   nodes_known?: boolean;
   /**
-   * Nodes known and not decommissioned.
+   * The nodes that are members.
    */
   nodes_expected: number;
   /**
@@ -208,6 +208,10 @@ export interface Verdict {
    * Nodes that report writes stuck in Raft, or tripped circuit breakers, although every range has quorum.
    */
   stuck_nodes?: number[];
+  /**
+   * The nodes' metrics show ranges that serve no requests although their voters are live, for example because they have no Raft leader. The state is then unavailable, and ranges_unavailable does not count these ranges.
+   */
+  cannot_serve?: boolean;
 }
 /**
  * One way of counting ranges without quorum. native: sum of the gauge ranges_unavailable over the nodes that report themselves live; computed: cached range descriptors x nodes that are up; probe: whether the range that the probe writes to answers (off by default); it reports 0 only if computed agrees.
@@ -271,6 +275,10 @@ export interface Node {
    * By store_id, from crdb_internal.kv_store_status (source kv_status); null when unknown, as while the key-value layer does not answer or the node has stopped writing.
    */
   stores: Store[] | null;
+  /**
+   * Only a member counts in the cluster's figures, verdict and answers. dead and never_joined: the node holds no replicas, and was not decommissioned. decommissioning: it is dead, and its decommissioning was not finished. Older recordings lack this field; there, every node is a member whose liveness is not decommissioned.
+   */
+  membership?: 'member' | 'dead' | 'never_joined' | 'decommissioning' | 'decommissioned';
   /**
    * Stores that hold replicas and that the running node does not have; null when unknown.
    */

@@ -279,6 +279,7 @@ TEST_F(MaintenanceOfThree, ARestartIsNoTroubleButANodeThatWasDeadBeforeStillIs) 
 TEST_F(MaintenanceOfThree, ADecommissionedNodeIsNotWaitedFor) {
   restart(1);
   node(3).status.code = NodeCode::decommissioned;
+  node(3).membership = NodeMembership::decommissioned;
   restart(2);
   EXPECT_EQ(line(), "Rolling restart by ops: 2 of 2 nodes restarted. It is done.");
 }

@@ -1,0 +1,30 @@
+#include "common/cluster/membership.hpp"
+
+#include "common/base/text.hpp"
+
+namespace faultline {
+
+std::string why_no_members(const std::vector<NodeView>& nodes) {
+  std::string text;
+  const auto add = [&](NodeMembership membership, const char* of_one, const char* of_many) {
+    std::vector<NodeId> ids;
+    for (const auto& node : nodes) {
+      if (node.membership == membership) ids.push_back(node.id);
+    }
+    if (!ids.empty()) text += (text.empty() ? "" : "; ") + nodes_with_verb(ids, of_one, of_many);
+  };
+  add(NodeMembership::dead, "is dead and holds no replicas", "are dead and hold no replicas");
+  add(NodeMembership::never_joined, "has never joined the cluster",
+      "have never joined the cluster");
+  add(NodeMembership::decommissioning, "is dead, and its decommissioning was not finished",
+      "are dead, and their decommissioning was not finished");
+  return text;
+}
+
+std::string how_to_remove(const std::vector<NodeView>& nodes) {
+  std::string command = "`cockroach node decommission";
+  for (const auto& node : nodes) command += " " + std::to_string(node.id.value);
+  return command + (nodes.size() == 1 ? "` removes it" : "` removes them");
+}
+
+}  // namespace faultline

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/cluster/snapshot.hpp"
+
+namespace faultline {
+
+/// Returns whether the node counts in figures, verdicts and answers. The exporter decides that in
+/// observe/membership.cpp. A recording of an older release has only the node's liveness.
+[[nodiscard]] inline bool is_member(const NodeView& node) {
+  return node.membership == NodeMembership::member &&
+         node.liveness.state != Liveness::decommissioned;
+}
+
+/// Returns whether the node is no member, but stays listed until somebody decommissions it.
+[[nodiscard]] inline bool awaits_removal(const NodeView& node) {
+  return node.membership != NodeMembership::member &&
+         node.membership != NodeMembership::decommissioned;
+}
+
+/// Returns why these nodes are no members, such as "n4 is dead and holds no replicas".
+[[nodiscard]] std::string why_no_members(const std::vector<NodeView>& nodes);
+
+/// Returns advice such as "`cockroach node decommission 4` removes it".
+[[nodiscard]] std::string how_to_remove(const std::vector<NodeView>& nodes);
+
+}  // namespace faultline
