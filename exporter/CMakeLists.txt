@@ -8,8 +8,9 @@ faultline_library(faultline_exporter_observe
     observe/healing.cpp observe/impact_basis.cpp observe/inventory.cpp observe/liveness.cpp observe/log_events.cpp observe/lost_stores.cpp
     observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp observe/opinions.cpp observe/outage.cpp observe/quorum.cpp
     observe/raft_backlog.cpp observe/ranges.cpp observe/snapshot_board.cpp observe/standing.cpp observe/store_gauges.cpp
-    observe/catch_up_words.cpp observe/earlier_return.cpp observe/links.cpp observe/returns.cpp observe/stuck_writes.cpp observe/verdict.cpp
-    observe/lost_peers.cpp observe/membership.cpp observe/free_nodes.cpp observe/replacement.cpp
+    observe/catch_up_words.cpp observe/first_look.cpp observe/links.cpp observe/returns.cpp observe/stuck_writes.cpp observe/verdict.cpp
+    observe/crash_loops.cpp observe/node_health.cpp observe/node_record.cpp observe/observer_clock.cpp observe/range_service.cpp
+    observe/records.cpp observe/lost_peers.cpp observe/membership.cpp observe/free_nodes.cpp observe/replacement.cpp
     probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp
     questions/ask.cpp
     reservations/reservation_store.cpp reservations/reservation_table.cpp reservations/reservations.cpp

@@ -9,6 +9,7 @@
 
 #include "common/poll/poller.hpp"
 #include "exporter/cadences.hpp"
+#include "exporter/observe/observer_clock.hpp"
 #include "exporter/sources/containers.hpp"
 #include "exporter/sources/drains.hpp"
 #include "exporter/sources/kv_tier.hpp"
@@ -29,6 +30,7 @@ inline constexpr milliseconds kPatientStatement = kPlacement.budget - millisecon
 /// What the collectors of one cluster share.
 struct CollectorLinks {
   const Shared& shared;
+  const Clock& clock;                         ///< Dates the readings.
   poll::Wakeup& news;                         ///< Rung after each read.
   std::string logs;                           ///< Begins the names of the loggers.
   std::function<bool()> is_unwatched;         ///< Whether the cluster is calm and unobserved.
@@ -57,7 +59,7 @@ class Collector final : public AnyCollector {
       : is_on_(is_possible && links.shared.collect.is_on(name)),
         name_(thread.empty() ? name : thread),
         poller_(
-            name_, source, links.shared.clock, cadence, [&news = links.news] { news.ring(); },
+            name_, source, links.clock, cadence, [&news = links.news] { news.ring(); },
             make_logger(links.logs + "." + name), links.is_unwatched) {
     links.all.push_back(this);
     if (auto* transport = links.shared.transport)
@@ -94,10 +96,11 @@ struct Collectors {
   const std::string logs;
 
   const Clock& clock = shared.clock;
+  observe::ObserverClock observer_clock{clock};
   const CollectorConfig& collect = shared.collect;
   sources::Audience audience{clock.steady()};
   std::atomic<bool> is_calm{false};
-  CollectorLinks links{shared, news, logs,
+  CollectorLinks links{shared, observer_clock, news, logs,
                        [this] { return is_calm && !audience.is_there(clock.steady()); }};
   poll::Wakeup stop{};  ///< Ends SQL statements and the long poll.
   sql::SystemCluster system_cluster{};
@@ -154,13 +157,15 @@ struct Collectors {
   sources::NodeHttp nodes{shared.book, cluster.login.http_trust(), clock,
                           &system_cluster.is_needed(), shared.transport};
   sources::StatusTables status_tables{
-      roster, clock, {collect.is_on("kv_status"), collect.is_examination, collect.watchers}};
+      roster,
+      observer_clock,
+      {collect.is_on("kv_status"), collect.is_examination, collect.watchers}};
 
   std::atomic<SteadyTime> hurried_at{};
   std::atomic<SteadyTime> next_gauges{};
   sources::MetricsSource metrics_source{roster, nodes,
-                                        dial("metrics", kQuickStatement, sql::kSmallAnswers), clock,
-                                        links.is_unwatched};
+                                        dial("metrics", kQuickStatement, sql::kSmallAnswers),
+                                        observer_clock, links.is_unwatched};
   Collector<sources::MetricsPart> metrics{links, "metrics", metrics_source, kMetrics};
 
   sources::GatewaySession gossip_session = session("gossip", kQuickStatement, kQuickAttempt, true);
@@ -234,7 +239,8 @@ struct Collectors {
             containers.reading(),
             cluster_log.reading(),
             kv_status.reading(),
-            cluster.collect_probe ? std::optional{probe.latest()} : std::nullopt};
+            cluster.collect_probe ? std::optional{probe.latest()} : std::nullopt,
+            observer_clock.set_by()};
   }
 };
 

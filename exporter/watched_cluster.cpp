@@ -61,7 +61,8 @@ WatchedCluster::WatchedCluster(const std::string& name, ClusterConfig config, co
       reservations_(replaced != nullptr ? replaced->reservations_
                                         : load_reservations(name, shared)),
       observer_(boot_, {config_.sql, config_.http}, wiring_of(*collectors_, *reservations_), news_,
-                roster_, board_, shared.clock, make_logger(logs_of(name) + ".observer")) {}
+                roster_, board_, collectors_->observer_clock,
+                make_logger(logs_of(name) + ".observer")) {}
 
 WatchedCluster::~WatchedCluster() { stop(); }
 

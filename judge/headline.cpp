@@ -101,9 +101,11 @@ Found quorum_is_lost(const Facts& facts) {
 
 Found quorum_is_suspected(const Facts& facts) {
   if (facts.sample.quorum != Quorum::suspected) return std::nullopt;
-  return Headline{
-      Code::quorum_suspected, Tone::hurt, true, "At least one range seems to have no quorum",
-      facts.verdict(),        facts.nodes};
+  const bool is_sure = facts.snapshot.verdict.cannot_serve;
+  const auto* title =
+      is_sure ? "Some ranges cannot serve requests" : "At least one range seems to have no quorum";
+  return Headline{Code::quorum_suspected, Tone::hurt, !is_sure, title,
+                  facts.verdict(),        facts.nodes};
 }
 
 Found reads_were_stale(const Facts& facts) {

@@ -103,6 +103,7 @@ bool faults_may_cost_quorum(const ClusterSnapshot& snapshot, bool has_sides) {
 
 Quorum quorum_of(const ClusterSnapshot& snapshot, bool quorum_computed, bool has_sides) {
   const auto& verdict = snapshot.verdict;
+  if (verdict.cannot_serve) return Quorum::suspected;
   if (snapshot.ranges_unavailable <= 0 && faults_may_cost_quorum(snapshot, has_sides))
     return Quorum::unseen;
   if (verdict.state == VerdictState::settling) {

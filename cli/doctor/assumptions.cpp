@@ -13,6 +13,7 @@
 #include "common/report/sentences.hpp"
 #include "exporter/observe/liveness.hpp"
 #include "exporter/observe/node_fields.hpp"
+#include "exporter/observe/range_service.hpp"
 #include "exporter/observe/standing.hpp"
 #include "exporter/observe/store_gauges.hpp"
 
@@ -152,7 +153,7 @@ Tested test_gauges_on_pages(const Answers& answers) {
   std::vector<NodeId> unread;
   for (const auto& node : snapshot->nodes) {
     if (!observe::may_be_up(node)) continue;
-    const auto* page = observe::page_of(node.id, readings, snapshot->at);
+    const auto* page = observe::page_of(node.id, readings, snapshot->at - readings.clock_set_by);
     if (page == nullptr || page->http.empty()) {
       unread.push_back(node.id);
     } else if (auto why = lacks(node_name(node.id), *page->vars, node.version); !why.empty()) {
@@ -163,7 +164,7 @@ Tested test_gauges_on_pages(const Answers& answers) {
     return {Outcome::holds, ""};
   return {Outcome::cannot_be_tested,
           "no page was read" + (unread.empty() ? "" : " of " + node_names(unread)),
-          basis->looks.pages_missing || basis->followers.first_pages_due};
+          basis->looks.pages_missing || basis->gauges.first_pages_due};
 }
 
 Tested test_gauges_in_sql(const Answers& answers) {
@@ -231,7 +232,7 @@ Tested test_breakers(const Answers& answers) {
     if (!is_member(node)) continue;
     if (!observe::is_up(node))
       return {Outcome::cannot_be_tested, node_name(node.id) + " is not up"};
-    const auto gauges = observe::gauges_of(node.id, readings, snapshot->at);
+    const auto gauges = observe::gauges_of(node.id, readings, snapshot->at - readings.clock_set_by);
     const auto count = gauges ? gauges->values->breakers_tripped : std::nullopt;
     if (count != 0) (count ? tripped : unread).push_back(node.id);
   }
@@ -240,6 +241,19 @@ Tested test_breakers(const Answers& answers) {
             nodes_with_verb(tripped, "counts", "count") + " a tripped breaker"};
   if (unread.empty()) return {Outcome::holds, ""};
   return {Outcome::cannot_be_tested, "that gauge was not read of " + node_names(unread)};
+}
+
+Tested test_leaders(const Answers& answers) {
+  const auto& [snapshot, basis, readings] = answers.now;
+  const auto count =
+      observe::count_leaders(snapshot->nodes, readings, snapshot->at - readings.clock_set_by);
+  if (!count) {
+    return {Outcome::cannot_be_tested,
+            "that needs leader leases, which came with v25.2, and the metrics of every node"};
+  }
+  const auto detail = counted(count->leaders, "leader") + " in " + counted(count->ranges, "range");
+  return {count->lacks_leaders() ? Outcome::does_not_hold : Outcome::holds, detail,
+          count->lacks_leaders()};
 }
 
 Tested test_finalization_settings(const Answers& answers) {
@@ -275,6 +289,7 @@ constexpr auto kAssumptionTests = std::to_array<AssumptionTest>({
     {"liveness_pace", "every node renews its liveness record at the assumed pace",
      test_liveness_pace},
     {"breakers", "no replica's circuit breaker is tripped at rest", test_breakers},
+    {"raft_leaders", "every range has a Raft leader at rest", test_leaders},
     {"finalization_settings", "the settings that finalize an upgrade can be read",
      test_finalization_settings},
 });

@@ -1,9 +1,11 @@
 #include "exporter/observe/assemble.hpp"
 
 #include <algorithm>
-#include <memory>
+#include <optional>
+#include <string_view>
 #include <utility>
 
+#include "exporter/observe/observer_clock.hpp"
 #include "exporter/observe/outage.hpp"
 #include "exporter/observe/verdict.hpp"
 #include "judge/node_status.hpp"
@@ -17,7 +19,8 @@ std::vector<SourceHealth> sources_of(const Readings& readings, WallTime now) {
   visit_sources(readings, [&](const char* name, const auto& reading, milliseconds age_max) {
     if (!reading) return;
     const auto& health = reading->health;
-    const bool stale = !health.read_at || now - *health.read_at > age_max;
+    const auto at = std::string_view{name} == "probe" ? now + readings.clock_set_by : now;
+    const bool stale = !health.read_at || at - *health.read_at > age_max;
     sources.push_back({name, health.ok, health.error, health.gateway, health.read_at,
                        health.took_ms, stale, health.off, health.cause});
   });
@@ -62,7 +65,8 @@ void add_faults(ClusterSnapshot& snapshot, const Readings& readings,
                 const ClusterSnapshot* previous) {
   if (!readings.containers || !readings.containers->part) return;
   const auto& view = *readings.containers->part;
-  const bool heard = fresh(readings.containers, snapshot.at, kContainersAgeMax) != nullptr;
+  const bool heard =
+      fresh(readings.containers, snapshot.at - readings.clock_set_by, kContainersAgeMax) != nullptr;
   const auto node_of = [&](const std::optional<NodeId>& known, const std::string& target) {
     auto found = known;
     for (const auto& node : snapshot.nodes) {
@@ -129,8 +133,7 @@ UpgradeSettings upgrade_of(const Readings& readings, WallTime now) {
 
 /// The snapshot from the stages before.
 ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Opinions& opinions,
-                        Verdict verdict, const Readings& readings, const ClusterSnapshot* previous,
-                        WallTime now) {
+                        Verdict verdict, const Readings& readings, WallTime now) {
   ClusterSnapshot snapshot;
   snapshot.at = now;
   snapshot.cluster = inventory.cluster;
@@ -157,102 +160,87 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Op
   snapshot.ranges_without_lease = without_lease(snapshot);
   snapshot.connectivity = nodes.connectivity;
   snapshot.sources = sources_of(readings, now);
-  add_faults(snapshot, readings, previous);
   if (readings.probe && readings.probe->part) snapshot.ledger = readings.probe->part->ledger;
   return snapshot;
 }
 
+CopyPace moved(CopyPace pace, milliseconds by) {
+  for (auto* time : {&pace.began_at, &pace.moved_at, &pace.read_at}) *time += by;
+  if (pace.first_move) pace.first_move->first += by;
+  return pace;
+}
+
+/// Adds the forecast to a snapshot with wall times, because the ends of faults and the deaths of
+/// nodes are wall times. `before` and the result are by the observer's clock.
+CopyPace add_healing(ClusterSnapshot& snapshot, const ImpactBasis& basis,
+                     const Inventory& inventory, const ReplacementMemory& replacement,
+                     const CopyPace& before, milliseconds clock_set_by) {
+  const auto plan = with_copies_made(
+      plan_healing(snapshot, basis, inventory.time_until_store_dead()), replacement.ahead);
+  if (snapshot.ranges_underreplicated) *snapshot.ranges_underreplicated -= plan.copied_by_gauges;
+  const auto pace = follow_pace(moved(before, clock_set_by), plan, basis, snapshot.at);
+  snapshot.healing = forecast_healing(snapshot, plan, pace);
+  if (auto counts = replacement_of(replacement, snapshot)) {
+    for (auto& node : counts->lost) {
+      node.down_since += clock_set_by;
+      if (node.back_at) *node.back_at += clock_set_by;
+    }
+    snapshot.healing.replacement = with_pace(std::move(*counts), plan, pace, snapshot.at);
+  }
+  return moved(pace, -clock_set_by);
+}
+
 }  // namespace
 
-// The stages. Each takes values and returns a new one; none changes what it was given.
-//
-//  1 inventory  Which nodes there are, and at which address. inventory.cpp
-//  2 nodes      Each node: process, container, liveness, gauges. node_fields.cpp, liveness.cpp
-//               Does it count as up? standing.cpp. Can it reach its peers? connectivity.cpp
-//  3 opinions   How many ranges have lost their quorum, by gauges, descriptors and probe; what is
-//               in doubt. opinions.cpp, with descriptors.cpp and quorum.cpp
-//               Have the nodes that were away caught up? catch_up.cpp
-//  4 verdict    State and sentence of the headline. verdict.cpp
-//  5 snapshot   All of it together, with sources and faults. Above
-//  6 load       What clients do and experience. client_load.cpp
-//  7 outage     Which tables are unavailable, now and when faults have ended. outage.cpp
-//               How many there are. impact_basis.cpp
-//  8 healing    How many replicas of the nodes that are down were rebuilt. replacement.cpp
-//               When all ranges will have all replicas again. healing.cpp
-
+// README.md lists the stages. Each takes values and returns a new one.
 Assembled assemble(const Readings& readings, const Memory& before, const Seeds& seeds, WallTime now,
                    milliseconds catch_up_limit) {
   const auto* previous = before.previous.get();
+  std::optional<ClusterSnapshot> in_own_time;
+  if (previous != nullptr && before.clock_set_by.count() != 0) {
+    move_own_times(in_own_time.emplace(*previous), -before.clock_set_by);
+    previous = &*in_own_time;
+  }
   const auto* last_verdict = previous == nullptr ? nullptr : &previous->verdict;
 
-  auto inventory = take_inventory(before.inventory, readings, now);
+  auto inventory = take_inventory(before.inventory, readings);
   auto nodes = observe_nodes(inventory, readings, seeds, before.nodes, previous, now);
   auto opinions = weigh_opinions(inventory, nodes, readings, before.opinions, last_verdict, now);
+
   auto caught_up = follow_catch_up(before.catch_up, nodes, opinions, readings, catch_up_limit, now);
-  opinions.stalls = std::move(caught_up.stalls);
+  auto detectors = follow_detectors(before.detectors, nodes, caught_up, readings, now);
+  auto records = make_records(nodes, opinions, caught_up, detectors, readings, now);
+
+  opinions.stalls = with_lasting_trouble(std::move(caught_up.stalls), records, detectors.service);
   opinions.catch_up = caught_up.followers.catch_up;
   auto verdict =
       judge(nodes.counts, opinions, nodes.connectivity.sentence, nodes.remarks, last_verdict, now);
-  auto load = measure_load(readings, before.load, now);
-  auto snapshot =
-      with_load(compose(inventory, nodes, opinions, std::move(verdict), readings, previous, now),
-                load, previous);
+  overrule_lasting_trouble(records, catch_up_limit);
+  auto basis = basis_of(std::move(records), caught_up.times, nodes, opinions, readings, now);
 
-  auto basis = basis_of(nodes, caught_up.kept.histories, caught_up.kept.links, opinions, readings);
-  basis.take_followers(std::move(caught_up.followers), readings, now);
+  auto load = measure_load(readings, before.load, now);
+  auto snapshot = with_load(compose(inventory, nodes, opinions, std::move(verdict), readings, now),
+                            load, previous);
   auto contents =
       count_contents(before.contents, snapshot.ranges_total ? basis.placement : nullptr);
   snapshot.cluster.contents = contents.contents;
   snapshot.outage = outage_of(snapshot, basis);
-  snapshot.outlook = outlook_of(snapshot, basis);
   auto replacement = follow_replacement(before.replacement, snapshot, basis, readings);
   basis.rebuilt_on = replacement.rebuilt_on;
   basis.time_until_store_dead = snapshot.cluster.time_until_store_dead;
-  auto plan = with_copies_made(plan_healing(snapshot, basis, inventory.time_until_store_dead()),
-                               replacement.ahead);
-  if (snapshot.ranges_underreplicated) *snapshot.ranges_underreplicated -= plan.copied_by_gauges;
-  auto pace = follow_pace(before.pace, plan, basis, now);
-  snapshot.healing = with_catch_up(forecast_healing(snapshot, plan, pace), opinions.catch_up);
-  if (auto counts = replacement_of(replacement, snapshot))
-    snapshot.healing.replacement = with_pace(std::move(*counts), plan, pace, now);
+
+  move_own_times(snapshot, readings.clock_set_by);
+  add_faults(snapshot, readings, previous);
+  snapshot.outlook = outlook_of(snapshot, basis);
+  auto pace =
+      add_healing(snapshot, basis, inventory, replacement, before.pace, readings.clock_set_by);
+  snapshot.healing = with_catch_up(std::move(snapshot.healing), opinions.catch_up);
   return {std::move(snapshot),
           {before.previous, std::move(inventory), std::move(nodes.kept), std::move(opinions.kept),
            std::move(load), std::move(pace), std::move(caught_up.kept), std::move(contents),
-           std::move(replacement)},
+           std::move(replacement), std::move(detectors), readings.clock_set_by},
           std::move(basis),
           opinions.descriptors_wanted};
-}
-
-Memory after_clock_step(Memory memory, milliseconds step) {
-  const auto shift = [step](std::optional<WallTime>& time) {
-    if (time) *time += step;
-  };
-  for (auto& [id, at] : memory.inventory.directory.moved_at) at += step;
-  shift(memory.nodes.witnessed_at);
-  for (auto& [id, contact] : memory.nodes.contacts) {
-    shift(contact.silent_since);
-    shift(contact.container_ended_at);
-  }
-  memory.catch_up.links.cut_since += step;
-  for (auto& [id, evidence] : memory.catch_up.links.of_node) {
-    shift(evidence.counted_at);
-    evidence.since += step;
-  }
-  auto& opinions = memory.opinions;
-  shift(opinions.doubted_since);
-  shift(opinions.native_more_since);
-  shift(opinions.early_loss.since);
-  for (auto& [id, store] : opinions.lost_stores) store.since += step;
-  for (auto& [id, node] : memory.replacement.lost) {
-    node.down_since += step;
-    shift(node.back_at);
-  }
-  if (!memory.previous) return memory;
-  auto previous = std::make_shared<ClusterSnapshot>(*memory.previous);
-  previous->verdict.since += step;
-  for (auto& cut : previous->connectivity.cuts) cut.since += step;
-  memory.previous = std::move(previous);
-  return memory;
 }
 
 }  // namespace faultline::observe

@@ -8,6 +8,7 @@
 #include "exporter/observe/inventory.hpp"
 #include "exporter/observe/nodes.hpp"
 #include "exporter/observe/opinions.hpp"
+#include "exporter/observe/records.hpp"
 #include "exporter/observe/replacement.hpp"
 
 namespace faultline::observe {
@@ -23,6 +24,8 @@ struct Memory {
   CatchUpMemory catch_up = {};
   CountedContents contents = {};
   ReplacementMemory replacement = {};
+  Detectors detectors = {};
+  milliseconds clock_set_by{0};  ///< As it was when `previous` was made.
 };
 
 struct Assembled {
@@ -33,12 +36,9 @@ struct Assembled {
 };
 
 /// Readings -> snapshot. Pure: the same readings, memory and time give the same. What is too old,
-/// or comes from a node that is not live, becomes unknown, never 0.
+/// or comes from a node that is not live, becomes unknown, never 0. `now` is by the observer's
+/// clock, and the snapshot's times are by the wall clock.
 [[nodiscard]] Assembled assemble(const Readings& readings, const Memory& before, const Seeds& seeds,
                                  WallTime now, milliseconds catch_up_limit = {});
-
-/// Our clock was set by `step`. Moves the times from which alarms wait, so that none comes early
-/// after a step forward, or late after a step back. Pure.
-[[nodiscard]] Memory after_clock_step(Memory memory, milliseconds step);
 
 }  // namespace faultline::observe

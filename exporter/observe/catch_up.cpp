@@ -9,9 +9,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
-#include "common/report/sentences.hpp"
 #include "exporter/observe/catch_up_words.hpp"
-#include "exporter/observe/earlier_return.hpp"
 #include "exporter/observe/node_fields.hpp"
 #include "exporter/observe/returns.hpp"
 #include "exporter/observe/store_gauges.hpp"
@@ -23,8 +21,7 @@ namespace faultline::observe {
 // its result: no answer relies on a "doubted" node.
 //
 // 1. A node is doubted when it returns, or gets a snapshot because it is behind. All are doubted
-//    when a leader counts a large backlog that no return explains, or when one seems to have
-//    returned before our first look (earlier_return.cpp).
+//    when a leader counts a large backlog, or holds many writes back, and no return explains that.
 // 2. The doubt ends when gauges that were counted after the return show that the node is quiet,
 //    that all followers replicate, and that they lack no more entries than usual.
 // 3. What is usual is learnt while nobody is doubted. More entries become usual if they stay level,
@@ -41,19 +38,20 @@ namespace {
 /// A backlog is blamed on a returned node for this long, so that a series of restarts cannot raise
 /// the backlog that counts as usual.
 constexpr std::chrono::minutes kReturnShowsFor{5};
-/// Within this time the gauges are updated and reach us, even by way of the node's status record.
-constexpr milliseconds kCountArrives = timings::kGaugesCountedEvery + timings::kStatusWrittenEvery;
 constexpr milliseconds kFirstPageTakes{10'000};
 
-/// Restarts the timers after a clock step or a gap in watching, when durations are unknown.
-void restart_after_gap(CatchUpMemory& memory, bool sees_nodes, WallTime now) {
+/// Begins to watch anew after a gap, in which any node may have left and returned. While a machine
+/// sleeps, only its wall clock goes on.
+void restart_after_gap(CatchUpMemory& memory, bool sees_nodes, milliseconds clock_set_by,
+                       WallTime now) {
   constexpr milliseconds kBetweenLooksMax{15'000};
   const auto before = std::exchange(memory.looked_at, now);
-  if (sees_nodes && before && *before <= now && now - *before <= kBetweenLooksMax) return;
+  const auto slept = clock_set_by - std::exchange(memory.clock_set_by, clock_set_by);
+  if (sees_nodes && before && std::max(now - *before, slept) <= kBetweenLooksMax) return;
+  memory.first_look = {};
   memory.watched_since = memory.all_read_at = memory.wait.since = memory.wait.stuck_at = now;
   for (auto* time : {&memory.returned_at, &memory.outage_at, &memory.wait.behind_at})
     *time += now - before.value_or(now);
-  memory.replicas_came_at = std::min(memory.replicas_came_at, now);
   memory.counts = {};
   memory.progress.clear();
   memory.stuck.restart_waits(now);
@@ -72,7 +70,9 @@ CatchUpFindings read_raft_gauges(CatchUpMemory& memory, const Nodes& nodes,
       found.any_down = found.any_down || node.ranges != 0;
     } else if (is_member(node)) {
       found.present.insert(node.id);
-      if (away && away->needs_proof) memory.returned_at = std::max(memory.returned_at, away->until);
+      if (!away || !away->needs_proof) continue;
+      memory.returned_at = std::max(memory.returned_at, away->until);
+      memory.last_returns[node.id] = away->until;
     }
   }
   memory.progress = update_follower_progress(memory.progress, found.present, readings, now);
@@ -117,6 +117,8 @@ void compare_with_usual(CatchUpFindings& found, const CatchUpMemory& memory) {
   found.lags = sum.entries > usual.entries + std::max(found.in_flight, usual.entries / 2);
   found.probes = sum.probed > usual.probed;
   found.holds_back = found.backlog.held_bytes >= kHeldBytesMax;
+  if (found.holds_back)
+    found.alarmed.insert(found.backlog.holding.begin(), found.backlog.holding.end());
   for (const auto& [id, stores, leases, own] : found.backlog.leaders) {
     const bool is_far_behind = found.lags && sum.entries > 2 * usual.entries &&
                                own.entries > (kManyEntries * stores) + (2 * leases);
@@ -217,7 +219,11 @@ DoubtedFollowers judge_followers(CatchUpMemory& memory, CatchUpFindings& found, 
       away.reset();
     }
   }
-  if (followers.doubted.empty() && found.earlier_return.is_likely)
+  // Old signs in a status may have given way to new ones that have yet to arrive. So a first look
+  // that has seen any does not call the cluster healed.
+  const auto& look = memory.first_look;
+  if (followers.doubted.empty() && !look.is_over && look.saw_signs && found.backlog.uses_status &&
+      found.underreplicated <= 0)
     followers.doubted = found.present;
   wait.behind = std::move(are_behind);
   auto& state = followers.catch_up.state;
@@ -309,8 +315,8 @@ void follow_stuck_writes(CatchUpMemory& memory, const CatchUpFindings& found,
 /// Applies step 6: returns a result that doubts no node, and says that the limit ended the wait.
 DoubtedFollowers without_waiting(const CatchUp& awaited, milliseconds limit) {
   DoubtedFollowers followers;
-  followers.rests_on = "This answer rests on --catch-up.limit, which ends the wait after " +
-                       report::duration(limit) + ", although " + awaited.sentence;
+  followers.is_overruled = true;
+  followers.rests_on = rests_on_limit(limit, awaited.sentence);
   followers.unstuck_rests_on = followers.rests_on;
   return followers;
 }
@@ -331,41 +337,48 @@ std::optional<WallTime> next_useful_status(const CatchUpMemory& memory,
                                            const Readings& readings, WallTime now) {
   if (!found.backlog.uses_status) return std::nullopt;
   std::optional<WallTime> due;
-  if (catch_up.is_awaited() || !memory.links.cut.empty()) due = now;
+  const bool is_first_look = !memory.first_look.is_over;
+  if (catch_up.is_awaited() || !memory.links.cut.empty() || is_first_look) due = now;
+  const auto needed_after =
+      is_first_look ? std::max(memory.returned_at, memory.watched_since) : memory.returned_at;
   for (const auto id : found.present) {
     const auto gauges = gauges_of(id, readings, now);
-    if (!gauges || !gauges->is_from_status || gauges->counted_after >= memory.returned_at) continue;
-    // The second status after the return is the first whose gauges were surely counted after it.
-    const bool is_first = gauges->reported_at() >= memory.returned_at;
+    if (!gauges || !gauges->is_from_status || gauges->counted_after >= needed_after) continue;
+    // The second status after that time is the first whose gauges were surely counted after it.
+    const bool is_first = gauges->reported_at() >= needed_after;
     const auto second = is_first ? gauges->reported_at() + timings::kStatusWrittenEvery
-                                 : memory.returned_at + kCountArrives;
+                                 : needed_after + kCountArrives;
     due = std::max(due, std::optional{second + timings::kClockOffsetMax});
   }
   return due;
 }
 
-void date_gauges(DoubtedFollowers& followers, const RaftBacklog& backlog, const Nodes& nodes,
-                 const Readings& readings, milliseconds watched, WallTime now) {
-  if (backlog.counted_after != WallTime::max()) followers.counted_after = backlog.counted_after;
-  followers.pages_until = serves_until(readings.metrics);
+GaugeTimes gauge_times(const CatchUpMemory& memory, const RaftBacklog& backlog, const Nodes& nodes,
+                       const Readings& readings, WallTime now) {
+  const auto lacks_its_page = [&](const NodeView& node) {
+    return is_up(node) && node.process.state == ProcessState::reachable &&
+           page_of(node.id, readings, now) == nullptr;
+  };
+  GaugeTimes times;
+  times.pages_until = serves_until(readings.metrics);
   if (backlog.uses_status || !backlog.unread.empty())
-    followers.status_until = serves_until(readings.kv_status);
-  followers.first_pages_due = readings.metrics && watched < kFirstPageTakes &&
-                              std::ranges::any_of(nodes.views, [&](const NodeView& node) {
-                                return is_up(node) &&
-                                       node.process.state == ProcessState::reachable &&
-                                       page_of(node.id, readings, now) == nullptr;
-                              });
+    times.status_until = serves_until(readings.kv_status);
+  times.first_pages_due = readings.metrics && now - memory.watched_since < kFirstPageTakes &&
+                          std::ranges::any_of(nodes.views, lacks_its_page);
+  times.link_may_break = std::ranges::any_of(
+      memory.links.of_node, [](const auto& each) { return each.second.may_be_breaking; });
+  times.returned_at = memory.returned_at;
+  return times;
 }
 
 }  // namespace
 
 CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinions& opinions,
                          const Readings& readings, milliseconds limit, WallTime now) {
-  restart_after_gap(memory, !nodes.views.empty() && !nodes.counts.cut_off, now);
+  restart_after_gap(memory, !nodes.views.empty() && !nodes.counts.cut_off, readings.clock_set_by,
+                    now);
   memory.histories = follow_returns(std::move(memory.histories), nodes, opinions, readings, now);
-  memory.links =
-      follow_links(memory.links, nodes, memory.histories, readings, memory.watched_since, now);
+  memory.links = follow_links(memory.links, nodes, memory.histories, readings, now);
   for (const auto id : memory.links.mended) {
     auto& away = memory.histories.at(id).away;
     const auto at = std::max(memory.links.mended_by, away.value_or(TimeAway{}).until);
@@ -373,7 +386,12 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
   }
   auto found = read_raft_gauges(memory, nodes, opinions, readings, now);
   compare_with_usual(found, memory);
-  found.earlier_return = follow_earlier_return(memory, found, readings, now);
+  // Only the descriptors show whether a node that is down explains anything.
+  if (!found.present.empty()) {
+    memory.first_look =
+        follow_first_look(memory.first_look, found.backlog, found.any_down && opinions.quorum,
+                          memory.watched_since, now);
+  }
   follow_stuck_writes(memory, found, readings, now);
   const auto& stuck = memory.stuck.nodes();
   begin_doubts(memory, found, now);
@@ -401,11 +419,12 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
              now - std::max({wait.since, wait.stuck_at, memory.returned_at}) >= limit) {
     followers = without_waiting(catch_up, limit);
   }
-  followers.returned_at = memory.returned_at;
-  date_gauges(followers, found.backlog, nodes, readings, now - memory.watched_since, now);
-  followers.second_pages_due = found.earlier_return.may_not_show && !found.backlog.uses_status;
-  followers.status_due = next_useful_status(memory, found, catch_up, readings, now);
-  return {std::move(followers), std::move(stalls), std::move(memory)};
+  if (const auto at = found.backlog.counted_after; at != WallTime::max())
+    followers.counted_after = at;
+  auto times = gauge_times(memory, found.backlog, nodes, readings, now);
+  times.status_due = next_useful_status(memory, found, catch_up, readings, now);
+  return {std::move(followers), std::move(stalls), times, std::move(found.present),
+          std::move(memory)};
 }
 
 }  // namespace faultline::observe

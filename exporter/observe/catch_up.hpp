@@ -1,11 +1,15 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
+#include "exporter/observe/first_look.hpp"
 #include "exporter/observe/impact_basis.hpp"
+#include "exporter/observe/links.hpp"
 #include "exporter/observe/opinions.hpp"
 #include "exporter/observe/raft_backlog.hpp"
 #include "exporter/observe/stuck_writes.hpp"
@@ -32,30 +36,34 @@ struct CatchUpMemory {
   Links links;
   ProgressByFollower progress;
   std::optional<WallTime> looked_at;
-  WallTime watched_since;  ///< Since when the cluster has been watched without a gap.
-  WallTime all_read_at;    ///< When the gauges of all nodes were last available.
-  WallTime returned_at;    ///< The last return of any node.
-  WallTime outage_at;      ///< When a range was last without quorum.
+  milliseconds clock_set_by{0};  ///< As it was then.
+  WallTime watched_since;        ///< Since when the cluster has been watched without a gap.
+  WallTime all_read_at;          ///< When the gauges of all nodes were last available.
+  WallTime returned_at;          ///< The last return of any node.
+  WallTime outage_at;            ///< When a range was last without quorum.
   BacklogCounts counts;
   bool counts_in_doubt = false;  ///< `counts` were taken while some node was doubted.
   bool counts_by_status = false;
   std::optional<BacklogCount> usual;
   std::int64_t underreplicated_at_first = 0;  ///< Such ranges, when `usual` was first learnt.
   WallTime replicas_came_at;                  ///< When most of those had got their replicas.
-  /// Ranges were under-replicated with no node down, and some gauges still predate our first look.
-  bool lacked_replicas = false;
+  FirstLook first_look;
+  std::map<NodeId, WallTime> last_returns;  ///< Of each node that may have missed writes.
   CatchUpWait wait;
   StuckWrites stuck;
   QuorumCounts quorums;
 };
 
-/// Says whether a node may have returned before our first look, and still lack writes.
-struct EarlierReturn {
-  /// The reports are too early to tell. A yes says so, unless newer pages come in time.
-  bool may_not_show = false;
-  /// No node is relied on until newer gauges come. If a node that is doubted anyway may explain the
-  /// signs, the others are relied on, and a yes says so.
-  bool is_likely = false;
+/// Says which nodes are up but may be unable to acknowledge writes.
+struct DoubtedFollowers {
+  CatchUp catch_up;
+  std::set<NodeId> doubted;               ///< These nodes may lack writes.
+  std::set<NodeId> stuck;                 ///< These nodes report stuck writes.
+  std::optional<WallTime> counted_after;  ///< Of the oldest gauges; empty if none were read.
+  std::string rests_on;          ///< What a yes rests on, if the evidence is weaker than usual.
+  std::string unstuck_rests_on;  ///< The same for the evidence that no writes are stuck.
+  std::string wait_for;          ///< The advice to the user while some nodes are doubted.
+  bool is_overruled = false;     ///< --catch-up.limit has ended the wait.
 };
 
 /// Holds what the catch-up rule has found in one run, before it is put into words.
@@ -73,13 +81,14 @@ struct CatchUpFindings {
   /// Set if only the entries are too many: they become usual after staying level for this long.
   std::optional<milliseconds> level_for = {};
   std::optional<std::int64_t> underreplicated = {};
-  EarlierReturn earlier_return = {};
 };
 
 /// Holds the result of `follow_catch_up`, and the memory for its next run.
 struct CaughtUp {
   DoubtedFollowers followers;
   Stalls stalls;
+  GaugeTimes times;
+  std::set<NodeId> present;  ///< The members that are not away.
   CatchUpMemory kept;
 };
 

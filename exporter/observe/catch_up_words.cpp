@@ -28,10 +28,12 @@ std::string backlog_words(const CatchUp& catch_up, const CatchUpFindings& found,
       "replicas take no writes");
   add(found.lags ? catch_up.entries_behind.value_or(0) : 0, wait.entries_most,
       "Raft log entry is outstanding", "Raft log entries are outstanding");
-  if (found.holds_back) parts.emplace_back("flow control holds writes back");
+  if (found.holds_back)
+    parts.push_back("flow control holds writes back (kvflowcontrol.send_queue.bytes on " +
+                    few_node_names(backlog.holding) + ")");
   if (const auto& nodes = backlog.overloaded; !nodes.empty())
     parts.push_back("the storage of " + few_node_names({nodes.begin(), nodes.end()}) +
-                    " is overloaded");
+                    " is overloaded (admission.io.overload)");
   return parts.empty() ? "the Raft metrics showed that before another node went down"
                        : listed(parts);
 }
@@ -110,13 +112,6 @@ std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
     add("That replicas have caught up rests on raftlog_behind and the snapshot queue, because "
         "this release has no raft_flows metrics");
   }
-  if (found.earlier_return.is_likely) {
-    add("This answer assumes that only the nodes that are known to have returned lack writes, "
-        "although Faultline has watched for less than a minute");
-  } else if (found.earlier_return.may_not_show) {
-    add("This answer assumes that no node returned just before Faultline began to watch, although "
-        "ranges were under-replicated then; newer metrics would show that");
-  }
   if (is_awaited) return text;
   if (backlog.sum.snapshots > 0)
     add("This answer takes " + counted(backlog.sum.snapshots, "pending snapshot") +
@@ -133,9 +128,9 @@ std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
 
 }  // namespace
 
-std::string few_node_names(const std::vector<NodeId>& nodes) {
-  constexpr std::size_t kNamedMax = 5;
-  return nodes.size() > kNamedMax ? counted(std::ssize(nodes), "node") : node_names(nodes);
+std::string rests_on_limit(milliseconds limit, const std::string& overruled) {
+  return "This answer rests on --catch-up.limit, which ends the wait after " +
+         report::duration(limit) + ", although " + overruled;
 }
 
 void describe_catch_up(DoubtedFollowers& followers, const CatchUpFindings& found,

@@ -4,8 +4,8 @@
 
 namespace faultline::observe {
 
-/// Returns "n1 and n2", or "12 nodes" if they are too many to name.
-[[nodiscard]] std::string few_node_names(const std::vector<NodeId>& nodes);
+/// Returns the sentence by which a yes names --catch-up.limit, and what that has overruled.
+[[nodiscard]] std::string rests_on_limit(milliseconds limit, const std::string& overruled);
 
 /// Adds the sentences that say what an answer waits for, or what a yes rests on.
 void describe_catch_up(DoubtedFollowers& followers, const CatchUpFindings& found,

@@ -162,7 +162,8 @@ ClientLoad balanced(const ClientLoad& all, const std::vector<NodeView>& nodes) {
 }  // namespace
 
 LoadMemory measure_load(const Readings& readings, const LoadMemory& before, WallTime now) {
-  return {follow(readings.probe, before.clients, "the probe is off", kProbeAgeMax, now),
+  return {follow(readings.probe, before.clients, "the probe is off", kProbeAgeMax,
+                 now + readings.clock_set_by),
           follow(readings.metrics, before.traffic, "the metrics collector is off", kMetricsAgeMax,
                  now)};
 }

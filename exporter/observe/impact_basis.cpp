@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 #include <string>
+#include <utility>
 
-#include "common/cluster/identity.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/opinions.hpp"
 #include "exporter/observe/verdict.hpp"
@@ -20,73 +20,6 @@ bool is_final_refusal(const poll::ReadHealth& health) {
   return !health.ok &&
          (health.code == ErrorCode::unauthorized || health.code == ErrorCode::forbidden ||
           health.code == ErrorCode::too_large || health.cause == ErrorCause::virtual_cluster);
-}
-
-/// Returns whether a newer node has taken this node's address, so answers from it prove nothing.
-bool has_lost_address(const NodeView& node, const Nodes& nodes) {
-  const auto advertised = [](const NodeView& one) {
-    return AddressClaim{one.id, one.address, one.started_at};
-  };
-  const auto dialled = [](const NodeView& one) {
-    return AddressClaim{one.id, one.sql_dial_address ? *one.sql_dial_address : one.sql_address,
-                        one.started_at};
-  };
-  return std::ranges::any_of(nodes.views, [&](const NodeView& other) {
-    return has_replaced(advertised(other), advertised(node)) ||
-           has_replaced(dialled(other), dialled(node));
-  });
-}
-
-bool lists_stores(NodeId node, const sources::PlacementPart* placement) {
-  return placement != nullptr && std::ranges::any_of(placement->stores, [&](const auto& one) {
-           return one.second == node;
-         });
-}
-
-/// Returns whether the node's status, which is read with the descriptors, lacks a store that has
-/// voters. The node's metrics page may be older than its last start, or out of reach.
-bool lacks_store(NodeId node, const sources::PlacementPart* placement, const StoreOwners& owners) {
-  return lists_stores(node, placement) && std::ranges::any_of(owners, [&](const auto& store) {
-           return store.second == node && !placement->stores.contains(store.first) &&
-                  placement->groups.replicas_on(store.first).voters > 0;
-         });
-}
-
-/// Returns whether the node may have just restarted, possibly without one of its stores. Its
-/// metrics page shows that, and so does its status once that has been written and read again.
-bool may_have_just_restarted(NodeId node, const Contact& contact, const NodeHistory& history,
-                             const Readings& readings) {
-  const auto& seen_at = history.restart_suspected_at;
-  const auto* status = last_good(readings.kv_status);
-  const auto status_shows_after =
-      timings::kStatusWrittenEvery +
-      std::max(sources::StatusTables::kReadEvery,
-               status != nullptr ? status->read_every : milliseconds{0});
-  if (!seen_at || contact.alive_at > *seen_at + status_shows_after) return false;
-  const auto& metrics = readings.metrics;
-  return !metrics || metrics->health.began <= *seen_at || metrics->part->in_turns ||
-         std::ranges::none_of(metrics->part->pages, [&](const sources::NodeMetrics& page) {
-           return page.vars && page.vars->node_id == node;
-         });
-}
-
-Footing footing_of(const NodeView& node, const NodeHistory& history, const Nodes& nodes,
-                   const Opinions& opinions, const Readings& readings) {
-  const auto* placement = last_good(readings.placement);
-  const bool up = (opinions.on_hold ? may_be_up : is_up)(node) || opinions.moved.contains(node.id);
-  // A store that is known to be lost has no owner any more.
-  const auto may_miss = [&](const auto& lost) {
-    return node_of(lost.first, opinions.owners) == node.id;
-  };
-  const bool is_sound =
-      is_up(node) && node.process.ready != false && !has_lost_address(node, nodes) &&
-      !may_have_just_restarted(node.id, nodes.kept.contacts.at(node.id), history, readings) &&
-      !lacks_store(node.id, placement, opinions.owners) &&
-      std::ranges::none_of(opinions.kept.lost_stores, may_miss);
-  const bool in_doubt = !is_sound && may_be_up(node) && (up || !is_lost(node.liveness));
-  return {node.id,  is_member(node),
-          up,       node.leader_ranges,
-          in_doubt, nodes.kept.contacts.at(node.id).alive_at};
 }
 
 void add_absences(std::vector<Absence>& all, const NodeView& node, const Readings& readings) {
@@ -148,11 +81,37 @@ ReadingTimes looks_of(const Readings& readings, bool is_whole) {
   return looks;
 }
 
+/// Replicas move to a node that returns, so once it has had time for that, descriptors from before
+/// serve no later question.
+bool predate_a_return(const poll::ReadHealth& placement, WallTime returned_at, WallTime now) {
+  const auto settled_at = returned_at + (timings::kGaugesCountedEvery / 2);
+  return placement.read_at && now >= settled_at &&
+         *placement.read_at - time_taken(placement) < settled_at;
+}
+
+void move_times(ImpactBasis& basis, milliseconds by) {
+  const auto shift = [by](std::optional<WallTime>& time) {
+    if (time) *time += by;
+  };
+  shift(basis.placement_read_at);
+  shift(basis.looks.chaosd_read_at);
+  for (auto& node : basis.nodes) {
+    shift(node.disturbed_at);
+    for (auto* seen :
+         {&node.ready, &node.stores, &node.caught_up, &node.writes, &node.links, &node.health}) {
+      shift(seen->at);
+      shift(seen->fails_since);
+    }
+  }
+}
+
 }  // namespace
 
-ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories, const Links& links,
-                     const Opinions& opinions, const Readings& readings) {
+ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, const Nodes& nodes,
+                     const Opinions& opinions, const Readings& readings, WallTime now) {
   ImpactBasis basis;
+  basis.nodes = std::move(records);
+  basis.gauges = gauges;
   basis.anything_read = nodes.counts.anything_read;
   basis.liveness_known = nodes.counts.confirmed;
   basis.placement_on = readings.placement.has_value();
@@ -172,45 +131,24 @@ ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories, const L
   basis.looks = looks_of(
       readings, basis.underreplicated == 0 && !lacks_a_store && !opinions.kept.descriptors.expired);
   for (const auto& node : nodes.views) {
-    const auto& history = histories.at(node.id);
-    auto& footing = basis.nodes.emplace_back(footing_of(node, history, nodes, opinions, readings));
-    footing.is_mute =
-        node.process.state == ProcessState::unresponsive && !is_up(node) && is_member(node);
-    footing.membership = node.membership;
-    footing.renewed_at = nodes.kept.contacts.at(node.id).renewed_at;
-    footing.is_out_of_reach = node.process.state != ProcessState::reachable && is_up(node);
-    footing.is_surely_down = nodes.kept.contacts.at(node.id).is_surely_down;
-    footing.address = node.address;
-    footing.locality = node.locality;
-    footing.started_at = history.started_at;
-    footing.was_leaving = history.leaving_at.has_value();
-    footing.is_readiness_read = node.process.ready.has_value();
-    footing.are_stores_read = lists_stores(node.id, basis.placement.get()) ||
-                              (node.replication.valid && node.replication.ranges_counted);
-    if (links.of_node.contains(node.id)) footing.links = links.of_node.at(node.id);
-    // The ends of several cuts catch up together, once the last cut has ended.
-    if (links.cut.contains(node.id)) footing.links.state = LinkEvidence::State::broken;
     add_absences(basis.absences, node, readings);
     const bool answers = node.process.state == ProcessState::reachable;
     const bool is_unread = !node.replication.read_at || (node.http_address && !node.process.ready);
     if (readings.metrics && answers && is_unread) basis.looks.pages_missing = true;
   }
+  if (basis.looks.ranges != SteadyTime::max() &&
+      predate_a_return(readings.placement->health, gauges.returned_at, now))
+    basis.looks.ranges = readings.placement->health.began;
+  move_times(basis, readings.clock_set_by);
   return basis;
 }
 
-void ImpactBasis::take_followers(DoubtedFollowers found, const Readings& readings, WallTime now) {
-  followers = std::move(found);
-  if (looks.ranges == SteadyTime::max() || !readings.placement || !placement_read_at) return;
-  const auto& health = readings.placement->health;
-  const auto settled_at = followers.returned_at + (timings::kGaugesCountedEvery / 2);
-  if (now >= settled_at && *placement_read_at - time_taken(health) < settled_at)
-    looks.ranges = health.began;
-}
-
-bool ImpactBasis::lacks_links() const {
-  return std::ranges::any_of(nodes, [](const Footing& node) {
-    return node.up && (node.links.is_in_doubt() || node.links.may_be_breaking);
-  });
+bool ImpactBasis::awaits_gauges() const {
+  return gauges.link_may_break || std::ranges::any_of(nodes, [](const NodeRecord& node) {
+           return node.up &&
+                  (!node.links.allows_yes() || node.caught_up.state == ConditionState::unknown ||
+                   node.writes.state == ConditionState::unknown);
+         });
 }
 
 std::string doubt(const ImpactBasis& basis, bool stores_known, WallTime now) {

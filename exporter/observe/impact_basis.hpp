@@ -10,7 +10,7 @@
 #include "common/cluster/impact.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/links.hpp"
+#include "exporter/observe/node_record.hpp"
 #include "exporter/observe/quorum.hpp"
 #include "exporter/sources/placement.hpp"
 
@@ -19,28 +19,6 @@ namespace faultline::observe {
 struct Nodes;
 struct Opinions;
 struct Readings;
-
-/// Holds what the safety checks need to know about one node.
-struct Footing {
-  NodeId id;
-  bool expected = true;  ///< The node is a member.
-  bool up = false;       ///< The node counts as up in the cluster's verdict.
-  std::optional<std::int64_t> leases;
-  bool in_doubt = false;     ///< The node may be up, but no answer may rely on it.
-  SteadyTime alive_at = {};  ///< The node was surely alive at this time or later.
-  bool is_mute = false;  ///< It accepts connections, but does not answer and is not known to be up.
-  SteadyTime renewed_at = {};    ///< It renewed its liveness record then or later.
-  bool was_leaving = false;      ///< It was being decommissioned in the last minutes.
-  bool is_out_of_reach = false;  ///< It is up, and only its liveness record shows that.
-  std::string address = {};
-  std::string locality = {};
-  std::optional<WallTime> started_at = {};  ///< By the node's own clock.
-  bool is_surely_down = false;              ///< It is known to be down, not just unreachable.
-  bool is_readiness_read = false;
-  bool are_stores_read = false;  ///< Its page or its status has listed its stores.
-  LinkEvidence links = {};
-  NodeMembership membership = NodeMembership::member;
-};
 
 /// A node that counts as gone, even if it still serves.
 struct Absence {
@@ -79,20 +57,13 @@ struct ReadingTimes {
   }
 };
 
-/// Says which nodes are up but may be unable to acknowledge writes. catch_up.cpp has the rule.
-struct DoubtedFollowers {
-  CatchUp catch_up;
-  std::set<NodeId> doubted;               ///< These nodes may lack writes.
-  std::set<NodeId> stuck;                 ///< These nodes report stuck writes.
-  std::optional<WallTime> counted_after;  ///< Of the oldest gauges; empty if none were read.
-  std::string rests_on;          ///< What a yes rests on, if the evidence is weaker than usual.
-  std::string unstuck_rests_on;  ///< The same for the evidence that no writes are stuck.
-  std::string wait_for;          ///< The advice to the user while some nodes are doubted.
-  /// The two sources of Raft gauges are good for questions that were asked up to these times.
+/// Says when the nodes' gauges are worth reading again.
+struct GaugeTimes {
+  /// The two sources of gauges are good for questions that were asked up to these times.
   SteadyTime pages_until = SteadyTime::max();
   SteadyTime status_until = SteadyTime::max();
   bool first_pages_due = false;
-  bool second_pages_due = false;  ///< The first ones may have come too early to show snapshots.
+  bool link_may_break = false;  ///< Some node has counted its first failed connection.
   /// Set while a doubt waits for the nodes' status. By this time, they will have written it.
   std::optional<WallTime> status_due = {};
   WallTime returned_at = {};  ///< The last return of any node.
@@ -115,12 +86,12 @@ struct ImpactBasis {
   /// Ranges of one or two replicas that seem lost may have more by now: see EarlyLoss.
   bool lost_early = false;
   StoreOwners stores;
-  std::vector<Footing> nodes;  ///< By id.
+  std::vector<NodeRecord> nodes;  ///< By id.
   std::vector<Absence> absences = {};
   Verdict verdict = {};
   std::int64_t underreplicated = 0;
   ReadingTimes looks = {};
-  DoubtedFollowers followers = {};
+  GaugeTimes gauges = {};
   std::string reservations_unknown = {};  ///< If not empty: why the reservations are unknown.
   std::optional<milliseconds> time_until_store_dead = {};  ///< Empty: the setting was not read.
   /// The replicas that were made in place of a node that is still down. It may be null.
@@ -128,29 +99,25 @@ struct ImpactBasis {
 
   /// Returns whether a question needs the nodes' pages to be read again.
   [[nodiscard]] bool lacks_pages(SteadyTime asked) const {
-    return followers.pages_until < asked || followers.second_pages_due || lacks_links();
+    return gauges.pages_until < asked || awaits_gauges();
   }
   /// Returns the same for their status. A question that waits for the next gauges needs that
   /// repeatedly, even if the last read has failed.
   [[nodiscard]] bool lacks_status(SteadyTime asked, SteadyTime now) const {
-    const bool waits = followers.catch_up.state == CatchUpState::checking || lacks_links();
-    return followers.status_due || followers.status_until < (waits ? now : asked);
+    return gauges.status_due || gauges.status_until < (awaits_gauges() ? now : asked);
   }
-  /// Takes the result of the catch-up rule. Replicas move to a node that returns, so once it has
-  /// had time for that, descriptors from before serve no later question.
-  void take_followers(DoubtedFollowers found, const Readings& readings, WallTime now);
-  /// Returns whether a newer count of some node's connections could change an answer.
-  [[nodiscard]] bool lacks_links() const;
+  /// Returns whether the next gauges of some node are likely to change an answer.
+  [[nodiscard]] bool awaits_gauges() const;
 };
 
 /// Returns the nodes that count as up in the cluster's verdict.
 [[nodiscard]] std::set<NodeId> up_nodes(const ImpactBasis& basis);
 
-/// Builds the basis from one run of the observer. It agrees with the cluster's verdict: while
-/// doubts are on hold, a node that may be up counts as up in both. Pure.
-[[nodiscard]] ImpactBasis basis_of(const Nodes& nodes, const NodeHistories& histories,
-                                   const Links& links, const Opinions& opinions,
-                                   const Readings& readings);
+/// Builds the basis from one run of the observer, at `now` by its clock. The times in the basis are
+/// by the wall clock, except those of `gauges`. Pure.
+[[nodiscard]] ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges,
+                                   const Nodes& nodes, const Opinions& opinions,
+                                   const Readings& readings, WallTime now);
 
 /// Returns why answers computed from `basis` cannot be trusted, or an empty string if they can.
 /// `stores_known` says whether every replica is on a store whose node is known.

@@ -24,12 +24,6 @@ struct Book {
   std::map<NodeId, NodeId>& replaced_by;
   const std::map<NodeId, std::string>& advertised;
   std::set<std::string>& shared;
-  WallTime now;
-
-  /// A time in the future is from before our clock was set back, so it is older than any other.
-  [[nodiscard]] WallTime dated(WallTime at) const {
-    return at - kReadMeanwhile > now ? WallTime{} : at;
-  }
 
   /// Whether the address leads to `id` as well as to the node that answered there before.
   [[nodiscard]] bool proves_shared(const std::string& address, NodeId id) const {
@@ -74,7 +68,7 @@ struct Book {
     if (proves_shared(address, id)) share(address);
     if (shared.contains(address)) return;
     const auto [owner, is_new] = owners.try_emplace(address, Owner{id, at});
-    if (dated(owner->second.at) > dated(at)) return;  // An older reading.
+    if (owner->second.at > at) return;  // An older reading.
     const bool changed = is_new || owner->second.id != id;
     owner->second = {id, at};
     if (changed) take(address, id);
@@ -87,7 +81,7 @@ struct Book {
   void claim(const std::string& address, NodeId id, WallTime at) {
     if (shared.contains(address)) return;
     if (const auto owner = owners.find(address); owner != owners.end() && owner->second.id != id) {
-      if (dated(owner->second.at) >= dated(at)) {
+      if (owner->second.at >= at) {
         replaced_by.insert_or_assign(id, owner->second.id);
         return;
       }
@@ -220,10 +214,9 @@ bool has_left(const NodeView& node) {
 
 }  // namespace
 
-Directory learn(Directory known, const Readings& readings, WallTime now) {
-  Book sql{known.sql_owner, known.sql_dial, known.replaced_by, known.advertised, known.shared, now};
-  Book http{known.http_owner, known.http_dial, known.replaced_by,
-            known.advertised, known.shared,    now};
+Directory learn(Directory known, const Readings& readings) {
+  Book sql{known.sql_owner, known.sql_dial, known.replaced_by, known.advertised, known.shared};
+  Book http{known.http_owner, known.http_dial, known.replaced_by, known.advertised, known.shared};
   const auto* older = &readings.gossip;
   const auto* younger = &readings.second_gossip;
   if (time_of(*older) > time_of(*younger)) std::swap(older, younger);
@@ -247,8 +240,8 @@ Directory learn(Directory known, const Readings& readings, WallTime now) {
   return known;
 }
 
-Inventory take_inventory(Inventory known, const Readings& readings, WallTime now) {
-  known.directory = learn(std::move(known.directory), readings, now);
+Inventory take_inventory(Inventory known, const Readings& readings) {
+  known.directory = learn(std::move(known.directory), readings);
   std::set<NodeId> listed;
   for (const auto* reading : {&readings.second_gossip, &readings.gossip}) {
     const auto* view = last_good(*reading);

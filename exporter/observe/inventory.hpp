@@ -45,8 +45,7 @@ struct Directory {
 };
 
 /// Adds what the readings say.
-[[nodiscard]] Directory learn(Directory known, const Readings& readings,
-                              WallTime now = WallTime::max());
+[[nodiscard]] Directory learn(Directory known, const Readings& readings);
 
 /// Stage 1: which nodes there are, and what is known of the cluster as a whole. The last inventory
 /// is the memory of the next.
@@ -62,7 +61,7 @@ struct Inventory {
     return cluster.time_until_store_dead.value_or(timings::kStoreDeadAfter);
   }
 };
-[[nodiscard]] Inventory take_inventory(Inventory known, const Readings& readings, WallTime now);
+[[nodiscard]] Inventory take_inventory(Inventory known, const Readings& readings);
 
 /// The nodes that the sources may ask, without those that have left the cluster and do not answer;
 /// then the seeds that are not yet known to be one of them.

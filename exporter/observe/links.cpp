@@ -91,20 +91,13 @@ std::optional<Link> interpret(const NodeView& node, const StoreGauges& count, co
   return lost.most > shown ? Link::may_be_explained : Link::explained;
 }
 
-/// Returns whether the node's status, written between these two times, shows a cut.
-bool was_cut_between(WallTime from, WallTime until, const std::optional<StoreGauges>& status,
-                     const NodeView& node, const Nodes& nodes, const std::vector<WallTime>& down) {
-  return status && from <= status->reported_at() && status->reported_at() < until &&
-         interpret(node, *status, nodes, down) == Link::broken;
-}
-
 /// Finds the cuts that have ended. Counts from before `settled_at` may only show a node that came
 /// or went, which returns.cpp follows by itself.
 void follow_cuts(Links& links, const Links& before, WallTime settled_at, WallTime now) {
   const bool continues = !before.cut.empty() && settled_at <= before.cut_since;
   if (continues) links.cut.insert(before.cut.begin(), before.cut.end());
   links.cut_since = continues ? before.cut_since : now;
-  links.mended_by = std::min(before.mended_by, now);
+  links.mended_by = before.mended_by;
   bool goes_on = false;
   for (const auto& [id, evidence] : links.of_node) {
     if (evidence.state == Link::broken && evidence.counted_at >= settled_at) links.cut.insert(id);
@@ -122,7 +115,7 @@ void follow_cuts(Links& links, const Links& before, WallTime settled_at, WallTim
 }  // namespace
 
 Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories& histories,
-                   const Readings& readings, WallTime watched_since, WallTime now) {
+                   const Readings& readings, WallTime now) {
   const auto offset = clock_offset(readings).value_or(milliseconds{0});
   std::vector<WallTime> down;
   WallTime settled_at;
@@ -144,7 +137,6 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
   const bool reads_status =
       readings.kv_status && nodes.views.size() <= sources::StatusTables::kTooManyNodes;
   Links links;
-  bool was_cut = false;
   for (const auto& node : nodes.views) {
     if (!may_be_up(node)) continue;
     auto& evidence = links.of_node[node.id];
@@ -156,19 +148,9 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
                     count->values->connections_bad == 1};
       }
     }
-    // A cut that ended just before our first look shows only in the status, which is older.
-    if (evidence.state == Link::whole &&
-        was_cut_between(std::max(settled_at, before.mended_by), watched_since,
-                        gauges_in_status(node.id, readings, now), node, nodes, down))
-      was_cut = true;
-    if (evidence.counted_at >= now - age_max && evidence.counted_at <= now + kReadMeanwhile)
-      continue;
+    if (evidence.counted_at >= now - age_max) continue;
     const bool has_source = reads_status || (readings.metrics && !is_silent(node.process));
     evidence = {has_source ? Link::unread : Link::out_of_reach};
-  }
-  // The node at its other end may have written its status later, so it can be any of them.
-  if (was_cut) {
-    for (const auto& [id, evidence] : links.of_node) links.cut.insert(id);
   }
   follow_cuts(links, before, settled_at, now);
   return links;

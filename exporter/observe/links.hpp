@@ -30,10 +30,6 @@ struct LinkEvidence {
   WallTime since = {};  ///< The time of the first count that showed this state.
   /// One connection has failed. That is no lost peer, but it is how the loss of one begins.
   bool may_be_breaking = false;
-
-  [[nodiscard]] bool is_in_doubt() const {
-    return state == State::unread || state == State::broken;
-  }
 };
 
 /// Holds the evidence about the links of all nodes that may be up, and is kept for the next run.
@@ -50,6 +46,6 @@ struct Links {
 /// Returns the links after one run of the observer. Pure.
 [[nodiscard]] Links follow_links(const Links& before, const Nodes& nodes,
                                  const NodeHistories& histories, const Readings& readings,
-                                 WallTime watched_since, WallTime now);
+                                 WallTime now);
 
 }  // namespace faultline::observe

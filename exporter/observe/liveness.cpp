@@ -241,8 +241,7 @@ NodeLiveness with_return(NodeLiveness liveness, const NodeLiveness* before,
   if (!is_lost(*before) && !still) return liveness;
   liveness.state = Liveness::suspect;
   liveness.next_state = Liveness::live;
-  // Our clock may have been set back since.
-  liveness.next_at = std::min(still ? *before->next_at : WallTime::max(), now + suspect_for);
+  liveness.next_at = still ? *before->next_at : now + suspect_for;
   liveness.reason = "it is back, and gets no leases for " + seconds_text(suspect_for);
   return liveness;
 }

@@ -79,12 +79,12 @@ LostStores find_lost_stores(const std::vector<NodeView>& nodes, const Readings& 
         continue;
       const auto since = known == before.end() ? now : known->second.since;
       lost[store.id] = {since, owner->second, has->second.reported_at() <= since};
-    } else if (const auto since = stores_fixed_since(nodes, owners, now)) {
+    } else if (const auto since = stores_fixed_since(nodes, owners, now + readings.clock_set_by)) {
       // Later on, an unknown store may be that of a node that gossip has not listed yet.
       const bool is_first_look = readings.placement->reads <= 1;
       lost[store.id] = known != before.end()
                            ? known->second
-                           : LostStore{is_first_look ? *since : now,
+                           : LostStore{is_first_look ? *since - readings.clock_set_by : now,
                                        deduce_owner(store.id, groups, nodes, owners)};
     }
   }
@@ -119,6 +119,19 @@ StoreOwners owners_left(const std::map<StoreId, NodeId>& owners,
   StoreOwners left{owners.begin(), owners.end()};
   for (const auto& store : missing) left[store.id].reset();
   return left;
+}
+
+bool lists_stores(NodeId node, const sources::PlacementPart* placement) {
+  return placement != nullptr && std::ranges::any_of(placement->stores, [&](const auto& one) {
+           return one.second == node;
+         });
+}
+
+bool lacks_store(NodeId node, const sources::PlacementPart* placement, const StoreOwners& owners) {
+  return lists_stores(node, placement) && std::ranges::any_of(owners, [&](const auto& store) {
+           return store.second == node && !placement->stores.contains(store.first) &&
+                  placement->groups.replicas_on(store.first).voters > 0;
+         });
 }
 
 std::string words_of_lost(const std::vector<MissingStore>& missing) {

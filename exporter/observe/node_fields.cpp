@@ -209,7 +209,8 @@ ReplicaCounts counts_of(const NodeView& node, const Readings& readings,
   ReplicaCounts counts;
   const bool lost = is_lost(node.liveness);
   // What others remember of its leases is out of date once its record has expired.
-  const bool expired = lost && node.liveness.expires_at && *node.liveness.expires_at <= now;
+  const bool expired =
+      lost && node.liveness.expires_at && *node.liveness.expires_at <= now + readings.clock_set_by;
   // The node's own gauges first: gossip is up to a minute behind them.
   if (const auto* page = page_of(node.id, readings, now);
       page != nullptr && node.replication.valid) {
@@ -248,7 +249,7 @@ NodeProbe probe_of(NodeId id, const Readings& readings, WallTime now) {
   const auto found = readings.probe->part->nodes.find(id);
   if (found == readings.probe->part->nodes.end()) return unknown;
   auto probe = found->second;
-  if (!probe.read_at || now - *probe.read_at > kProbeAgeMax) {
+  if (!probe.read_at || now + readings.clock_set_by - *probe.read_at > kProbeAgeMax) {
     probe.valid = false;
     probe.reason = "its last probe is too old";
   }

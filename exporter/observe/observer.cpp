@@ -37,10 +37,8 @@ void Observer::stop() {
 
 SteadyTime Observer::step() {
   const auto readings = wiring_.read();
-  const auto wall = follow_clock();
-  if (clock_.steady() < resumes_at_) return resumes_at_;
   auto [snapshot, memory, basis, descriptors_wanted] =
-      assemble(readings, memory_, seeds_, wall, wiring_.catch_up_limit);
+      assemble(readings, memory_, seeds_, clock_.wall(), wiring_.catch_up_limit);
   const auto previous = memory.previous;
   memory_ = std::move(memory);
 
@@ -48,7 +46,7 @@ SteadyTime Observer::step() {
   if (roster_.set(members_of(memory_.inventory.directory, seeds_, snapshot.nodes))) {
     for (auto* poller : wiring_.on_news_of_nodes) poller->hurry();
   }
-  roster_.set_status_due(basis.followers.status_due);
+  roster_.set_status_due(basis.gauges.status_due);
   if (descriptors_wanted) {
     for (auto* poller : wiring_.of_replicas) poller->hurry();
   }
@@ -61,7 +59,7 @@ SteadyTime Observer::step() {
   // The headline comes last: it follows from them.
   const auto headline = std::ranges::find(events, EventKind::verdict, &ClusterEvent::kind);
   events.insert(headline, ranges.begin(), ranges.end());
-  if (!events.empty()) last_event_at_ = snapshot.at;
+  if (!events.empty()) last_event_at_ = clock_.steady();
   // After that: old entries of the cluster's log are no reason to look faster.
   const auto log = read_log(readings, snapshot);
   events.insert(events.end(), log.begin(), log.end());
@@ -71,7 +69,7 @@ SteadyTime Observer::step() {
   const bool copying = is_copying(memory_.pace);
   for (auto* poller : wiring_.pollers) {
     const bool follows = std::count(of_replicas.begin(), of_replicas.end(), poller) > 0;
-    const bool is_awaited = poller == wiring_.of_status && basis.followers.status_due;
+    const bool is_awaited = poller == wiring_.of_status && basis.gauges.status_due;
     poller->set_fast(fast || (copying && follows) || is_awaited);
   }
 
@@ -112,21 +110,6 @@ SteadyTime Observer::follow_copies(const Readings& readings) {
   copies_asked_at_ = now;
   for (auto* poller : wiring_.of_replicas) poller->hurry();
   return now + pause;
-}
-
-/// The time. If the clock was set since the last look, the age of no reading is known. The sources
-/// get a moment to read again, or the first to do so would be believed alone.
-WallTime Observer::follow_clock() {
-  constexpr milliseconds kStepLeast{1'000};
-  constexpr milliseconds kReadAgainTakes{500};
-  const auto wall = clock_.wall();
-  const auto origin = wall - std::chrono::floor<milliseconds>(clock_.steady().time_since_epoch());
-  const auto set_by = origin - std::exchange(steady_origin_, origin).value_or(origin);
-  if (std::chrono::abs(set_by) < kStepLeast) return wall;
-  memory_ = after_clock_step(std::move(memory_), set_by);
-  for (auto* poller : wiring_.pollers) poller->hurry();
-  resumes_at_ = clock_.steady() + kReadAgainTakes;
-  return wall;
 }
 
 void Observer::publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> events) {
@@ -173,8 +156,8 @@ bool Observer::unsettled(const ClusterSnapshot& snapshot) const {
   const bool cut_lately = std::any_of(
       cuts.begin(), cuts.end(), [&](const Cut& cut) { return snapshot.at - cut.since < kCutHold; });
   const bool is_back = snapshot.healing.catch_up.state == CatchUpState::checking;
-  const bool event_lately =
-      cut_lately || is_back || (last_event_at_ && snapshot.at - *last_event_at_ < kUnsettledFor);
+  const bool event_lately = cut_lately || is_back ||
+                            (last_event_at_ && clock_.steady() - *last_event_at_ < kUnsettledFor);
   switch (snapshot.verdict.state) {
     case VerdictState::settling: return true;
     case VerdictState::unavailable:

@@ -41,7 +41,7 @@ class Observer {
   };
 
   /// References outlive this. `boot` names this run of the exporter; `news` wakes the thread when
-  /// something was read.
+  /// something was read. `clock` is the ObserverClock by which the readings are dated.
   Observer(std::string boot, Seeds seeds, Wiring wiring, poll::Wakeup& news,
            sources::Roster& roster, SnapshotBoard& board, const Clock& clock, Logger log);
 
@@ -69,7 +69,6 @@ class Observer {
   static constexpr milliseconds kUnsettledFor{30'000};  ///< After the last event.
   static constexpr milliseconds kOutageWatch{600'000};  ///< Fast that long, then at rest.
 
-  [[nodiscard]] WallTime follow_clock();
   void publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> events);
   [[nodiscard]] std::vector<ClusterEvent> read_log(const Readings& readings,
                                                    const ClusterSnapshot& snapshot);
@@ -92,11 +91,9 @@ class Observer {
   std::int64_t last_event_id_ = 0;
   SteadyTime next_publish_;
   SteadyTime copies_asked_at_;  ///< When `follow_copies` last had the descriptors read.
-  std::optional<WallTime> last_event_at_;
+  std::optional<SteadyTime> last_event_at_;
   ContainerEvents container_events_;
   NodeHistories last_known_;
-  std::optional<WallTime> steady_origin_;  ///< It moves only when the clock is set.
-  SteadyTime resumes_at_;                  ///< After that has happened.
   RangeCounts range_counts_;
   std::int64_t last_log_serial_ = 0;  ///< Of the cluster's own log.
   mutable std::mutex mutex_;          // Guards counts_ and delayed_stops_.

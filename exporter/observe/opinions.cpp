@@ -144,7 +144,7 @@ Writes check_writes(const sources::ProbePart& part, WallTime now) {
 
 /// Nodes count their ranges every 10 s. What they counted before the liveness record of a lost node
 /// expired does not show that loss: an exporter that starts then would report a false zero.
-bool gauges_miss_a_loss(const std::vector<NodeView>& nodes) {
+bool gauges_miss_a_loss(const std::vector<NodeView>& nodes, const Readings& readings) {
   constexpr milliseconds kClocksDiffer = 2 * timings::kClockOffsetMax;
   std::optional<WallTime> lost_at;
   for (const auto& node : nodes) {
@@ -154,8 +154,8 @@ bool gauges_miss_a_loss(const std::vector<NodeView>& nodes) {
   }
   return lost_at && std::any_of(nodes.begin(), nodes.end(), [&](const NodeView& node) {
            const auto& gauges = node.replication;
-           return gauges.valid &&
-                  gauges.read_at < *lost_at + timings::kGaugesCountedEvery + kClocksDiffer;
+           return gauges.valid && gauges.read_at < *lost_at - readings.clock_set_by +
+                                                       timings::kGaugesCountedEvery + kClocksDiffer;
          });
 }
 
@@ -188,12 +188,12 @@ Opinion native_opinion(const Nodes& nodes) {
 /// Gauges that count less than the descriptors are out of date, or cannot know: a range without any
 /// live replica is counted by no node. Those that count more may be left over from a moment when
 /// the survivors did not trust each other, and one node alone may be wrong for long.
-void weigh_gauges(Opinions& opinions, const Nodes& nodes, const OpinionMemory& before,
-                  const Verdict* previous, WallTime now) {
+void weigh_gauges(Opinions& opinions, const Nodes& nodes, const Readings& readings,
+                  const OpinionMemory& before, const Verdict* previous, WallTime now) {
   auto& native = opinions.native;
   const auto computed = opinions.computed.ranges_unavailable.value_or(0);
   const bool in_doubt = opinions.on_hold || opinions.lost_early + opinions.perhaps_moved > 0 ||
-                        (!opinions.computed.valid && gauges_miss_a_loss(nodes.views));
+                        (!opinions.computed.valid && gauges_miss_a_loss(nodes.views, readings));
   const auto count = native.ranges_unavailable.value_or(0);
   if (native.valid && (count < computed || (count == 0 && in_doubt))) {
     native = invalid("gauges are up to 10 s old, and miss ranges without a live replica",
@@ -231,7 +231,8 @@ void weigh_gauges(Opinions& opinions, const Nodes& nodes, const OpinionMemory& b
 
 /// Empty: unknown.
 std::optional<std::int64_t> underreplicated(const Opinions& opinions, bool known,
-                                            const std::vector<NodeView>& nodes) {
+                                            const std::vector<NodeView>& nodes,
+                                            const Readings& readings) {
   if (opinions.quorum) {
     // Nodes that are surely down account for at least so many; but a zero must be sure.
     const bool sure = opinions.computed.valid && known;
@@ -241,7 +242,7 @@ std::optional<std::int64_t> underreplicated(const Opinions& opinions, bool known
     if (sure || count > 0) return count;
     return std::nullopt;
   }
-  if (!opinions.native.valid || gauges_miss_a_loss(nodes)) return std::nullopt;
+  if (!opinions.native.valid || gauges_miss_a_loss(nodes, readings)) return std::nullopt;
   std::int64_t sum = 0;
   for (const auto& node : nodes) {
     if (!node.replication.valid) continue;
@@ -302,13 +303,13 @@ Opinions weigh_opinions(const Inventory& inventory, const Nodes& nodes, const Re
 
   opinions.computed = computed_opinion(opinions, quorum, counts, readings);
   if (quorum && quorum->stores_known && !counts.cut_off) opinions.quorum = quorum;
-  opinions.probe = probe_opinion(readings, opinions.computed, now);
+  opinions.probe = probe_opinion(readings, opinions.computed, now + readings.clock_set_by);
   if (readings.probe && readings.probe->part) {
     opinions.writes_lost = readings.probe->part->ledger.lost;
     opinions.lost_lately = readings.probe->part->lost_lately;
   }
   opinions.native = native_opinion(nodes);
-  weigh_gauges(opinions, nodes, before, previous, now);
+  weigh_gauges(opinions, nodes, readings, before, previous, now);
 
   const bool known =
       opinions.lost_early == 0 && opinions.perhaps_moved == 0 &&
@@ -317,7 +318,7 @@ Opinions weigh_opinions(const Inventory& inventory, const Nodes& nodes, const Re
       opinions.quorum ? follow_wanted_replicas(before.wanted, opinions.quorum->underreplicated,
                                                nodes.views, readings, now)
                       : before.wanted;
-  opinions.underreplicated = underreplicated(opinions, known, nodes.views);
+  opinions.underreplicated = underreplicated(opinions, known, nodes.views, readings);
   // The gauges count replicas on a store that is gone as well, so their zero shows nothing then.
   if (surely && !usable && opinions.underreplicated == 0) opinions.underreplicated.reset();
   return opinions;

@@ -27,6 +27,8 @@ struct Stalls {
   std::optional<std::int64_t> ranges;
   std::vector<NodeId> stuck_nodes;
   std::string sentence = {};  ///< Who is behind or stuck, also when nobody waits for that any more.
+  std::vector<NodeId> failing_nodes = {};  ///< They are overloaded, or about to fail.
+  std::string outage = {};  ///< The signs of ranges that cannot serve; empty if there are none.
 };
 
 /// Stage 3: how many ranges have lost their quorum, counted in three ways, and what is in doubt.
@@ -67,7 +69,7 @@ struct Opinions {
 
 /// Whether the probe's own ranges answer, which alone says little about the others: none is called
 /// unavailable only if the descriptors agree, and one only after it took no write for `kHold`,
-/// through any node.
+/// through any node. `now` is by the wall clock, as the probe's times are.
 [[nodiscard]] Opinion probe_opinion(const Readings& readings, const Opinion& computed,
                                     WallTime now);
 

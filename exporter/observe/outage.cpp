@@ -45,12 +45,13 @@ Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis) {
   const auto& groups = placement.groups;
   // The nodes in doubt are up, unless the verdict's count has needed them to be down.
   const auto may_run = [&](NodeId id) {
-    return std::ranges::any_of(
-        basis.nodes, [&](const Footing& one) { return one.id == id && (one.up || one.in_doubt); });
+    return std::ranges::any_of(basis.nodes, [&](const NodeRecord& one) {
+      return one.id == id && (one.up || one.in_doubt);
+    });
   };
   const Seating seating{groups, basis.stores};
   const bool spares_them =
-      std::ranges::any_of(basis.nodes, &Footing::in_doubt) &&
+      std::ranges::any_of(basis.nodes, &NodeRecord::in_doubt) &&
       count_quorum(placement, basis.stores, may_run).without_quorum == computed.ranges_unavailable;
   const auto up = spares_them ? seating.attendance(may_run) : seating.attendance(up_nodes(basis));
   const auto is_lost = [&](const auto& some) { return !has_quorum(groups[some.group], up); };

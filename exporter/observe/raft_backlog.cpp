@@ -20,11 +20,8 @@ std::int64_t bounded(const std::optional<std::int64_t>& gauge) {
 
 /// Returns a follower's progress after new gauges. `before` is null at the first reading.
 FollowerProgress next_progress(const FollowerProgress* before, const StoreGauges& gauges) {
-  // The time of a status is an estimate, which differs a little from one read to the next.
-  const auto apart_min =
-      gauges.is_from_status ? timings::kStatusWrittenEvery / 2 : milliseconds{1000};
   const auto at = gauges.counted_after;
-  if (before != nullptr && at < before->counted_after + apart_min) return *before;
+  if (before != nullptr && at < before->counted_after + gauges.apart_least()) return *before;
   const auto& vars = *gauges.values;
   FollowerProgress follower{at, true, vars.commands_applied.value_or(0),
                             vars.snapshot_bytes.value_or(0), vars.recovery_bytes.value_or(0)};
@@ -59,6 +56,8 @@ void add_leader(RaftBacklog& backlog, NodeId id, const sources::NodeVars& vars) 
   backlog.sum.probed += own.probed;
   backlog.sum.paused += own.paused;
   backlog.held_bytes += bounded(vars.bytes_held_back);
+  if (vars.bytes_held_back > 0) backlog.holding.push_back(id);
+  backlog.underreplicated += bounded(vars.ranges_underreplicated);
   backlog.has_flow_states = backlog.has_flow_states && vars.followers_in_snapshot;
 }
 
@@ -119,6 +118,7 @@ RaftBacklog measure_backlog(const std::vector<NodeView>& nodes, const std::set<N
     const auto gauges = gauges_of(id, readings, now);
     if (!gauges) {
       backlog.unread.push_back(id);
+      backlog.has_every_node = false;
       continue;
     }
     // A node that lacks a gauge counts as unread. Its other gauges can still show a backlog.

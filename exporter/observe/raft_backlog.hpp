@@ -58,8 +58,11 @@ struct RaftBacklog {
   std::set<NodeId> receivers;   ///< Nodes that receive a snapshot not known to be for a learner.
   std::set<NodeId> queueing;    ///< Nodes with queued snapshots, whose purpose is not known yet.
   std::set<NodeId> overloaded;
+  std::vector<NodeId> holding;         ///< Leaders whose send queues are not empty.
   std::vector<NodeId> unread;          ///< Nodes with some or all Raft gauges unknown.
   std::set<std::string_view> missing;  ///< Gauges that a node lacks although it reports others.
+  bool has_every_node = true;          ///< False if some node has given no gauges at all.
+  std::int64_t underreplicated = 0;
   bool has_flow_states = true;  ///< False if a release does not count followers by their state.
   bool uses_status = false;
   bool lacks_rates = false;   ///< Only the next reading can show how busy the nodes are.

@@ -167,7 +167,7 @@ sources::FollowedRanges followed_ranges(const sources::RangeIds& wanted,
 }
 
 bool same_ranges(const ImpactBasis& a, const ImpactBasis& b) {
-  const auto same_node = [](const Footing& one, const Footing& other) {
+  const auto same_node = [](const NodeRecord& one, const NodeRecord& other) {
     return one.id == other.id && one.up == other.up;
   };
   return a.placement == b.placement && a.placement_on == b.placement_on &&

@@ -26,10 +26,10 @@ struct Readings {
   std::optional<poll::Reading<sources::ClusterLogPart>> cluster_log;
   std::optional<poll::Reading<sources::KvStatusPart>> kv_status;
   std::optional<poll::Reading<sources::ProbePart>> probe = std::nullopt;
+  /// The readings are dated by the observer's clock, except the probe's. This is what to add to its
+  /// time to get the wall clock's. See observer_clock.hpp.
+  milliseconds clock_set_by{0};
 };
-
-/// A reading from further in the future was made before the clock was set back: its age is unknown.
-inline constexpr milliseconds kReadMeanwhile{2'000};
 
 // How old a part may be and still count as current. Placement is kept past its limit through an
 // outage, where it is all there is: see descriptors.hpp.

@@ -12,7 +12,7 @@ namespace faultline::observe {
 
 std::optional<StoreGauges> gauges_on_page(NodeId id, const Readings& readings, WallTime now) {
   const auto* page = page_of(id, readings, now);
-  if (page != nullptr && page->vars && page->read_at <= now + kReadMeanwhile) {
+  if (page != nullptr && page->vars) {
     return StoreGauges{&*page->vars, page->read_at - timings::kGaugesCountedEvery};
   }
   return std::nullopt;
@@ -24,7 +24,7 @@ std::optional<StoreGauges> gauges_in_status(NodeId id, const Readings& readings,
   const auto node = std::ranges::find(status->nodes, id, &sources::NodeStatus::node);
   const auto& health = readings.kv_status->health;
   const auto asked_at = health.read_at.value_or(now) - time_taken(health);
-  if (node == status->nodes.end() || asked_at > now) return std::nullopt;
+  if (node == status->nodes.end()) return std::nullopt;
   return StoreGauges{&node->gauges, asked_at - node->age - timings::kGaugesCountedEvery, true,
                      node->updated_at};
 }
@@ -56,7 +56,7 @@ WantedReplicas follow_wanted_replicas(WantedReplicas wanted, std::int64_t comput
   }
   const bool were_replaced = !not_live.empty() && computed < wanted.computed;
   const bool came_or_went = wanted.not_live && wanted.not_live != not_live;
-  if (were_replaced || came_or_went || now < wanted.changed_at) wanted.changed_at = now;
+  if (were_replaced || came_or_went) wanted.changed_at = now;
 
   std::int64_t sum = 0;
   bool is_outdated = false;

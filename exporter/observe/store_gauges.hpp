@@ -16,6 +16,10 @@ namespace faultline::observe {
 /// enough for three snapshots of a full range at the default rate, and the next gauge update.
 inline constexpr std::chrono::minutes kCatchUpWithoutEvidence{1};
 
+/// Within this time the gauges are updated and reach us, even by way of the node's status record.
+inline constexpr milliseconds kCountArrives =
+    timings::kGaugesCountedEvery + timings::kStatusWrittenEvery;
+
 /// Holds the gauges of a node's stores. `values` points into the readings.
 struct StoreGauges {
   const sources::NodeVars* values = nullptr;
@@ -27,6 +31,11 @@ struct StoreGauges {
   /// are from that moment, unlike the gauges of the stores.
   [[nodiscard]] WallTime reported_at() const {
     return counted_after + timings::kGaugesCountedEvery;
+  }
+  /// Returns how much newer these gauges must be than others, to be another reading. The time of a
+  /// status is an estimate, which differs a little from one read to the next.
+  [[nodiscard]] milliseconds apart_least() const {
+    return is_from_status ? timings::kStatusWrittenEvery / 2 : milliseconds{1000};
   }
 };
 

@@ -15,6 +15,7 @@ namespace {
 struct Finding {
   VerdictState state = VerdictState::unknown;
   std::string sentence;
+  bool cannot_serve = false;
 
   /// Adds a remark; with `state` one that makes it worse.
   void add(const std::string& remark, std::optional<VerdictState> worse = {}) {
@@ -122,6 +123,7 @@ std::int64_t nodes_to_spare(const Opinions& opinions) {
   if (opinions.stalls.sentence.empty()) return spare;
   std::set<NodeId> behind{opinions.catch_up.nodes.begin(), opinions.catch_up.nodes.end()};
   behind.insert(opinions.stalls.stuck_nodes.begin(), opinions.stalls.stuck_nodes.end());
+  behind.insert(opinions.stalls.failing_nodes.begin(), opinions.stalls.failing_nodes.end());
   return std::max<std::int64_t>(0, spare - std::max<std::int64_t>(1, std::ssize(behind)));
 }
 
@@ -176,6 +178,10 @@ Finding find(const NodeCounts& nodes, const Opinions& opinions, const std::strin
   if (!nodes.confirmed) {
     return {VerdictState::unknown, "Cluster status unknown: " + answer_text(nodes)};
   }
+  if (const auto& signs = opinions.stalls.outage; !signs.empty()) {
+    return {VerdictState::unavailable,
+            "Ranges cannot serve although their voters are live: " + signs, true};
+  }
   auto finding = from_health(nodes, opinions);
   if (finding.state == VerdictState::unknown) return finding;
   // With a cut every gauge is green, and clients of both nodes get errors.
@@ -206,6 +212,7 @@ Verdict judge(const NodeCounts& nodes, const Opinions& opinions, const std::stri
   }
   Verdict verdict;
   verdict.state = finding.state;
+  verdict.cannot_serve = finding.cannot_serve;
   verdict.sentence = std::move(finding.sentence);
   verdict.since = previous != nullptr && previous->state == verdict.state ? previous->since : now;
   const bool quorum_everywhere =

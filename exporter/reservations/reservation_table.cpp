@@ -20,7 +20,7 @@ ReservationRecord new_record(const ImpactBasis& basis, const api::ReserveRequest
   record.pod_uid = request.pod_uid;
   record.reservation.run = request.run;
   for (const auto id : request.nodes) {
-    const auto node = std::ranges::find(basis.nodes, id, &observe::Footing::id);
+    const auto node = std::ranges::find(basis.nodes, id, &observe::NodeRecord::id);
     // Gossip forgets the start of a node that has been down for long.
     record.started.push_back(node == basis.nodes.end() ? now : node->started_at.value_or(now));
   }
@@ -30,12 +30,10 @@ ReservationRecord new_record(const ImpactBasis& basis, const api::ReserveRequest
 /// Returns whether the node has restarted and answers may rely on it, or has left the cluster. The
 /// end of a pause or a partition is no restart: the holder is still about to stop the node.
 bool needs_no_reservation(const ImpactBasis& basis, NodeId id, WallTime started) {
-  const auto node = std::ranges::find(basis.nodes, id, &observe::Footing::id);
+  const auto node = std::ranges::find(basis.nodes, id, &observe::NodeRecord::id);
   if (!basis.liveness_known || node == basis.nodes.end()) return false;
-  return !node->expected ||
-         (has_restarted(started, node->started_at) && node->up && !node->in_doubt &&
-          !basis.followers.doubted.contains(id) && !basis.followers.stuck.contains(id) &&
-          !node->links.is_in_doubt() && absence_of(basis, {}, id) == nullptr);
+  return !node->expected || (has_restarted(started, node->started_at) && node->is_working() &&
+                             absence_of(basis, {}, id) == nullptr);
 }
 
 Impact refused_for(const Reservation& other, Impact impact) {

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "exporter/observe/catch_up_words.hpp"
 
 namespace faultline::questions {
 
@@ -13,7 +12,8 @@ namespace {
 
 using enum ConditionState;
 using observe::few_node_names;
-using observe::Footing;
+using observe::NodeRecord;
+using observe::Observation;
 
 /// Holds what one check has found. The fields from `code` on matter only if it prevents a yes.
 struct Checked {
@@ -49,7 +49,7 @@ struct Inquiry {
 
   /// Returns the nodes that remain, are still relied on, and match.
   [[nodiscard]] std::vector<NodeId> those(
-      const std::function<bool(const Footing&)>& matches) const {
+      const std::function<bool(const NodeRecord&)>& matches) const {
     std::vector<NodeId> found;
     for (const auto& node : basis.nodes) {
       if (trusted.contains(node.id) && remains(node.id) && matches(node)) found.push_back(node.id);
@@ -76,7 +76,7 @@ struct Inquiry {
   /// unless something has to be `assumed`.
   [[nodiscard]] Checked of_trusted(const std::string& seen, const std::string& assumption,
                                    std::optional<milliseconds> age) const {
-    const auto all = those([](const Footing&) { return true; });
+    const auto all = those([](const NodeRecord&) { return true; });
     if (all.empty()) return {holds, "no voter remains"};
     if (!assumption.empty()) return {assumed, assumption, age};
     return {holds, seen + few_node_names(all), age};
@@ -87,13 +87,20 @@ void add_sentence(std::string& text, const std::string& more) {
   if (!contains(text, more)) text += (text.empty() ? "" : ". ") + more;
 }
 
+/// Adds what is assumed, in place of this observation, of the nodes that are still relied on.
+void add_assumptions(std::string& text, const Inquiry& in, Observation NodeRecord::*observation) {
+  const auto nodes =
+      in.those([&](const NodeRecord& node) { return (node.*observation).state == assumed; });
+  for (const auto& reason : reasons_of(in.basis.nodes, nodes, observation))
+    add_sentence(text, reason);
+}
+
 /// Returns whether a newer reading of the Raft gauges is on its way, and worth waiting for.
 bool awaits_gauges(const Inquiry& in) {
   constexpr milliseconds kGaugesTake{5000};
-  const auto& followers = in.basis.followers;
-  const bool are_old = std::min(followers.pages_until, followers.status_until) < in.question.asked;
-  return (are_old || followers.first_pages_due || followers.second_pages_due) &&
-         in.question.waited < kGaugesTake;
+  const auto& gauges = in.basis.gauges;
+  const bool are_old = std::min(gauges.pages_until, gauges.status_until) < in.question.asked;
+  return (are_old || gauges.first_pages_due) && in.question.waited < kGaugesTake;
 }
 
 std::optional<Checked> placement_is_known(Inquiry& in) {
@@ -108,9 +115,10 @@ std::optional<Checked> placement_is_known(Inquiry& in) {
   found.pending = state != VerdictState::unavailable && state != VerdictState::unreachable &&
                   !basis.looks.ranges_refused;
   // If nodes hang and at most half would be left, the descriptors are not worth waiting for.
-  const auto left = in.those([&](const Footing& node) { return nodes.awaited.contains(node.id); });
+  const auto left =
+      in.those([&](const NodeRecord& node) { return nodes.awaited.contains(node.id); });
   if (nodes.hanging.empty() ||
-      2 * std::ssize(left) > std::ranges::count(basis.nodes, true, &Footing::expected))
+      2 * std::ssize(left) > std::ranges::count(basis.nodes, true, &NodeRecord::expected))
     return found;
   return Checked{
       unknown,
@@ -141,7 +149,7 @@ std::optional<Checked> voters_are_live(Inquiry& in) {
   const auto& nodes = in.nodes;
   Checked found{.evidence = {}, .code = ReasonCode::not_heard};
   if (!nodes.hanging.empty()) {
-    const auto hangs = [&](const Footing& node) { return !nodes.awaited.contains(node.id); };
+    const auto hangs = [&](const NodeRecord& node) { return !nodes.awaited.contains(node.id); };
     found.pending =
         in.counts_ranges() ? in.reliance.ranges_lost(nodes.awaited) == 0 : in.those(hangs).empty();
   }
@@ -154,12 +162,8 @@ std::optional<Checked> voters_are_live(Inquiry& in) {
   std::string assumption;
   const bool must_renew = needs_renewal(in.basis, in.question);
   if (!must_renew) assumption = "During a fault, a node that answers counts as live";
-  if (const auto unread = in.those(std::not_fn(&Footing::is_readiness_read)); !unread.empty())
-    add_sentence(assumption, "A drain may not show yet, because the readiness of " +
-                                 few_node_names(unread) + " could not be read");
-  if (const auto unread = in.those(std::not_fn(&Footing::are_stores_read)); !unread.empty())
-    add_sentence(assumption, "A missing store would not show, because the stores of " +
-                                 few_node_names(unread) + " could not be read");
+  add_assumptions(assumption, in, &NodeRecord::ready);
+  add_assumptions(assumption, in, &NodeRecord::stores);
   const auto now = in.question.asked + in.question.waited;
   auto oldest = now;
   for (const auto& node : in.basis.nodes) {
@@ -170,77 +174,75 @@ std::optional<Checked> voters_are_live(Inquiry& in) {
                        assumption, std::chrono::ceil<milliseconds>(now - oldest));
 }
 
-/// Checks one of the two findings of the Raft gauges. observe/catch_up.cpp has their rule.
-Checked by_raft_gauges(Inquiry& in, const std::set<NodeId>& doubted, const std::string& seen,
-                       const std::string& assumption) {
-  const auto& followers = in.basis.followers;
-  const auto& catch_up = followers.catch_up;
-  const auto age = in.age_of(followers.counted_after);
-  Checked found{catch_up.state == CatchUpState::behind ? fails : unknown, catch_up.sentence, age,
-                ReasonCode::catching_up, catch_up.nodes};
-  if (in.needs({doubted.begin(), doubted.end()}, found)) {
-    // Once more nodes have shown life, the ranges may not need the nodes that are behind.
-    auto awaited = in.nodes.awaited;
-    std::erase_if(awaited, [&](NodeId id) {
-      return followers.doubted.contains(id) || followers.stuck.contains(id);
-    });
-    found.pending = catch_up.state == CatchUpState::checking || awaits_gauges(in) ||
-                    (in.counts_ranges() && in.reliance.ranges_lost(awaited) == 0);
-    found.wait_for = followers.wait_for;
+/// Returns the objection of the nodes whose observation is in `state`.
+Checked objection_of(const Inquiry& in, const std::vector<NodeId>& nodes, ConditionState state,
+                     Observation NodeRecord::*observation) {
+  Checked found{state, ""};
+  for (const auto& reason : reasons_of(in.basis.nodes, nodes, observation))
+    found.evidence += (found.evidence.empty() ? "" : "; ") + reason;
+  for (const auto& node : in.basis.nodes) {
+    if (!std::ranges::binary_search(nodes, node.id)) continue;
+    const auto& seen = node.*observation;
+    if (!seen.is_of_cluster) found.nodes.push_back(node.id);
+    if (!seen.advice.empty()) found.wait_for = seen.advice;
+  }
+  return found;
+}
+
+/// Returns whether the ranges can do without the objecting nodes, once all others have shown life.
+bool others_may_suffice(const Inquiry& in, Observation NodeRecord::*observation) {
+  auto awaited = in.nodes.awaited;
+  for (const auto& node : in.basis.nodes) {
+    if (!node.caught_up.allows_yes() || !(node.*observation).allows_yes()) awaited.erase(node.id);
+  }
+  return in.counts_ranges() && in.reliance.ranges_lost(awaited) == 0;
+}
+
+/// Checks one observation of the nodes that are still relied on. It stops relying on those for
+/// which the observation fails or is unknown, and objects with `code` if the ranges need them.
+Checked by_records(Inquiry& in, Observation NodeRecord::*observation, ReasonCode code,
+                   const std::string& seen) {
+  std::optional<milliseconds> age;
+  for (const auto& node : in.basis.nodes) {
+    if (in.trusted.contains(node.id) && in.remains(node.id))
+      age = std::max(age, in.age_of((node.*observation).at));
+  }
+  for (const auto state : {fails, unknown}) {
+    const auto nodes =
+        in.those([&](const NodeRecord& node) { return (node.*observation).state == state; });
+    auto found = objection_of(in, nodes, state, observation);
+    found.age = age;
+    if (state == fails || code == ReasonCode::catching_up) found.code = code;
+    if (!in.needs(nodes, found)) continue;
+    // The counts of connections also fail for some seconds when a node comes or goes.
+    found.pending = state == unknown || observation == &NodeRecord::links || awaits_gauges(in) ||
+                    others_may_suffice(in, observation);
     return found;
   }
-  if (!age && assumption.empty()) return {unknown, "the Raft metrics have not been read"};
+  std::string assumption;
+  add_assumptions(assumption, in, observation);
   return in.of_trusted(seen, assumption, age);
 }
 
 std::optional<Checked> voters_have_caught_up(Inquiry& in) {
-  const auto& followers = in.basis.followers;
-  return by_raft_gauges(in, followers.doubted, "the Raft metrics show no missing writes on ",
-                        followers.rests_on);
+  return by_records(in, &NodeRecord::caught_up, ReasonCode::catching_up,
+                    "the Raft metrics show no missing writes on ");
 }
 
 std::optional<Checked> no_writes_are_stuck(Inquiry& in) {
-  const auto& followers = in.basis.followers;
-  return by_raft_gauges(in, followers.stuck,
-                        "no Raft request is slow and no circuit breaker is tripped on ",
-                        followers.unstuck_rests_on);
+  return by_records(in, &NodeRecord::writes, ReasonCode::catching_up,
+                    "no Raft request is slow and no circuit breaker is tripped on ");
 }
 
 /// A renewed liveness record does not show this: it needs only one path to one leaseholder.
 std::optional<Checked> voters_are_connected(Inquiry& in) {
-  using Link = observe::LinkEvidence::State;
-  const auto those = [&](Link state) {
-    return in.those([&](const Footing& node) { return node.links.state == state; });
-  };
-  std::optional<milliseconds> age;
-  for (const auto& node : in.basis.nodes) {
-    if (in.trusted.contains(node.id) && in.remains(node.id))
-      age = std::max(age, in.age_of(node.links.counted_at));
-  }
-  Checked broken{fails, "", age, ReasonCode::not_heard, those(Link::broken)};
-  broken.evidence = few_node_names(broken.nodes) + " cannot connect to every node that is up";
-  broken.wait_for =
-      "Ask again when the nodes reach each other; the DB Console's page Network shows which do not";
-  if (in.needs(broken.nodes, broken)) return broken;
-  Checked unread{unknown, "", age, ReasonCode::not_known, those(Link::unread)};
-  unread.evidence = "no recent count of connections shows that " + few_node_names(unread.nodes) +
-                    " can reach the other nodes";
-  if (in.needs(unread.nodes, unread)) return unread;
+  return by_records(in, &NodeRecord::links, ReasonCode::not_heard,
+                    "no connection that a quorum could need has failed on ");
+}
 
-  std::string assumption;
-  const auto assume = [&](Link state, const char* why) {
-    if (const auto some = those(state); !some.empty())
-      add_sentence(assumption,
-                   "The links of " + few_node_names(some) + " are assumed to work, because " + why);
-  };
-  assume(Link::explained, "the nodes that are down explain their failed connections");
-  assume(Link::may_be_explained,
-         "the nodes that are down explain their failed connections, although the counts also fit "
-         "one more lost peer (with server.child_metrics.enabled, the nodes name their peers)");
-  assume(Link::not_counted,
-         "a count of failed connections could not be read, which releases before v23.2 may lack");
-  assume(Link::out_of_reach, "their metrics could not be read and the collector kv_status is off");
-  return in.of_trusted("no connection that a quorum could need has failed on ", assumption, age);
+std::optional<Checked> voters_are_healthy(Inquiry& in) {
+  return by_records(in, &NodeRecord::health, ReasonCode::not_heard,
+                    "no overload, full disk, clock offset or crash loop shows on ");
 }
 
 std::optional<Checked> cluster_is_settled(Inquiry& in) {
@@ -311,7 +313,7 @@ std::optional<Checked> no_voter_is_arriving(Inquiry& in) {
     if (absence.code == ReasonCode::decommissioning) replaced.insert(absence.node);
   }
   for (const auto& node : basis.nodes) {
-    if (node.up && !node.in_doubt && !node.links.is_in_doubt()) replaced.erase(node.id);
+    if (node.up && !node.in_doubt && node.links.allows_yes()) replaced.erase(node.id);
   }
   if (replaced.empty()) return Checked{holds, "no node that is down is being decommissioned"};
   const auto& groups = basis.placement->groups;
@@ -368,6 +370,8 @@ constexpr auto kRequirements = std::to_array<Requirement>({
     {"voters_caught_up", "they have caught up", voters_have_caught_up, Needed::for_yes},
     {"no_stuck_writes", "they have no stuck writes", no_writes_are_stuck, Needed::for_yes},
     {"voters_connected", "they reach each other", voters_are_connected, Needed::for_yes},
+    {"voters_healthy", "no remaining node is overloaded or about to fail", voters_are_healthy,
+     Needed::for_yes},
     {kNotReserved, "they are not reserved", voters_are_not_reserved, Needed::unless_outage},
     {"cluster_settled", "nothing shows an outage", cluster_is_settled, Needed::unless_outage},
     {"faults_known", "chaosd's faults and scenarios are known", faults_are_known,

@@ -64,7 +64,7 @@ class MoveCounter {
         leaves_(seating_.attendance(leaving)),
         taker_at_(up_.size()),
         replica_bytes_(up_.size()),
-        staying_(std::ranges::count_if(basis.nodes, [&](const observe::Footing& node) {
+        staying_(std::ranges::count_if(basis.nodes, [&](const observe::NodeRecord& node) {
           // CockroachDB counts a dead node until its decommissioning has begun.
           const bool is_counted = node.expected || node.membership == NodeMembership::dead ||
                                   node.membership == NodeMembership::never_joined;
@@ -251,7 +251,7 @@ std::vector<std::string> what_cannot_be_known(const ImpactBasis& basis,
                                               const std::set<NodeId>& leaving,
                                               const std::vector<NodeId>& takers) {
   std::set<std::string> emptied;
-  const auto zone_or_region = [](const observe::Footing& node) {
+  const auto zone_or_region = [](const observe::NodeRecord& node) {
     const auto zone = zone_of(node.locality);
     return zone.empty() ? region_of(node.locality) : zone;
   };

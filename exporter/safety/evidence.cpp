@@ -26,7 +26,8 @@ std::string holders_of(const std::vector<NodeId>& nodes, const ImpactBasis& basi
 /// A node that has just been cut off still answers us, and is live until its record expires. But it
 /// cannot renew that record, because that takes a majority of the liveness range. We learn of
 /// renewals from gossip, which costs that range nothing.
-bool has_shown_life(const observe::Footing& node, const ImpactQuestion& question, bool must_renew) {
+bool has_shown_life(const observe::NodeRecord& node, const ImpactQuestion& question,
+                    bool must_renew) {
   if (node.renewed_at >= question.asked) return true;
   const bool has_answered = node.alive_at >= question.asked;
   if (!must_renew) return has_answered;

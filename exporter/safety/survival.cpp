@@ -39,7 +39,7 @@ std::map<std::string, Holdings> holdings_of(const sources::PlacementPart& placem
 
 /// Returns the node's place at `level`, and whether its locality names that place. If not, the next
 /// smaller place stands in: a range that cannot survive its loss cannot survive a larger loss.
-std::pair<std::string, bool> place_of(const observe::Footing& node, SurvivalLevel level) {
+std::pair<std::string, bool> place_of(const observe::NodeRecord& node, SurvivalLevel level) {
   const auto region = level == SurvivalLevel::region ? region_of(node.locality) : "";
   if (!region.empty()) return {region, true};
   const auto zone = level != SurvivalLevel::node ? zone_of(node.locality) : "";
@@ -60,7 +60,7 @@ class Losses {
         is_vague_(up.size()) {
     for (std::size_t slot = 0; slot < up.size(); ++slot) {
       const auto node = std::ranges::find(basis.nodes, seating.nodes()[slot].value_or(NodeId{}),
-                                          &observe::Footing::id);
+                                          &observe::NodeRecord::id);
       const auto [name, is_named] =
           node == basis.nodes.end() ? std::pair{std::string{}, true} : place_of(*node, level);
       const auto place = std::ranges::find(names_, name);
@@ -344,7 +344,7 @@ std::vector<DatabaseSurvival> SurvivalGauges::now(const ImpactBasis* basis, Wall
   std::map<NodeId, std::string> localities;
   for (const auto& node : basis->nodes) {
     if (!nodes.proven.contains(node.id)) continue;
-    if (node.links.state == observe::LinkEvidence::State::broken) return {};
+    if (node.links.state == ConditionState::fails) return {};
     localities[node.id] = node.locality;
   }
   const std::scoped_lock lock{mutex_};

@@ -14,26 +14,17 @@ constexpr std::string_view kStoreColumns =
     "SELECT node_id, store_id, capacity, available, used, range_count, lease_count";
 constexpr std::size_t kFirstGaugeColumn = 7;
 
-/// Returns the names of the gauges that are read of a node, or else of a store.
-std::vector<std::string_view> gauge_names(bool of_node) {
-  std::vector<std::string_view> names;
-  for (const auto& gauge : kCatchUpGauges) {
-    if (gauge.is_of_node == of_node) names.push_back(gauge.name);
-  }
-  if (of_node) names.insert(names.end(), kConnectionGauges.begin(), kConnectionGauges.end());
-  return names;
-}
-
 std::string gauge_columns(bool of_node) {
   std::string columns;
-  for (const auto name : gauge_names(of_node)) columns.append(", metrics->>'").append(name) += "'";
+  for (const auto name : status_gauges(of_node))
+    columns.append(", metrics->>'").append(name) += "'";
   return columns;
 }
 
 /// Adds the `gauge_columns` of a store, or else of the node, which begin at `column`.
 void add_gauge_columns(NodeVars& vars, std::optional<StoreId> store, CellReader& cells,
                        std::size_t column) {
-  for (const auto name : gauge_names(!store))
+  for (const auto name : status_gauges(!store))
     add_gauge(vars, name, store, cells.maybe_text(column++).value_or(""));
 }
 

@@ -30,10 +30,11 @@ const std::string MetricsSource::kRuntimeStatement =
 const std::string MetricsSource::kGaugesStatement = [] {
   std::string statement =
       "SELECT store_id, name, value FROM crdb_internal.node_metrics WHERE name IN"
-      " ('ranges', 'replicas', 'leases.leader', 'liveness.livenodes',"
+      " ('replicas', 'leases.leader', 'liveness.livenodes',"
       " 'sql.query.started.count', 'sql.failure.count'";
-  for (const auto name : kConnectionGauges) statement.append(", '").append(name).append("'");
-  for (const auto& gauge : kCatchUpGauges) statement.append(", '").append(gauge.name).append("'");
+  for (const bool of_node : {true, false}) {
+    for (const auto name : status_gauges(of_node)) statement.append(", '").append(name) += "'";
+  }
   return statement + ")";
 }();
 

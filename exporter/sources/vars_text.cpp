@@ -28,7 +28,7 @@ struct Wanted {
   bool of_all_tenants = false;
 };
 
-constexpr std::array<Wanted, 31> kWanted{{
+constexpr std::array<Wanted, 37> kWanted{{
     {"liveness_livenodes", &NodeVars::live_nodes},
     {"ranges", &NodeVars::ranges},
     {"ranges_unavailable", &NodeVars::ranges_unavailable},
@@ -36,6 +36,12 @@ constexpr std::array<Wanted, 31> kWanted{{
     {"replicas", &NodeVars::replicas},
     {"replicas_leaseholders", &NodeVars::leaseholders},
     {"leases_leader", &NodeVars::leader_leases},
+    {"replicas_leaders", &NodeVars::leaders},
+    {"leases_epoch", &NodeVars::epoch_leases},
+    {"storage_disk_slow", &NodeVars::slow_disk_operations},
+    {"clock_offset_meannanos", &NodeVars::clock_offset_nanos},
+    {"sys_fd_open", &NodeVars::files_open},
+    {"sys_fd_softlimit", &NodeVars::files_max},
     {"raftlog_behind", &NodeVars::entries_behind},
     {"queue_raftsnapshot_pending", &NodeVars::snapshots_queued},
     {"raft_flows_state_snapshot", &NodeVars::followers_in_snapshot},
@@ -87,9 +93,10 @@ bool may_be_wanted(const char* line, std::size_t size) {
   };
   switch (size == 0 ? '#' : *line) {
     case 'a': return begins("admission_raft_p", 16) || begins("admission_io_o", 14);
+    case 'c': return begins("clock_offset_me", 15);
     case 'd': return begins("distsender_rpc_err_replicau", 27);
     case 'k': return begins("kv_replica_c", 12) || begins("kvflowcontrol_send_queue_b", 26);
-    case 'l': return begins("liveness_l", 10) || begins("leases_le", 9);
+    case 'l': return begins("liveness_l", 10) || begins("leases_le", 9) || begins("leases_ep", 9);
     case 'n': return begins("node_id", 7);
     case 'q': return begins("queue_raftsnapshot_pe", 21);
     case 'r':
@@ -99,7 +106,8 @@ bool may_be_wanted(const char* line, std::size_t size) {
              begins("requests_slow_", 14);
     case 's':
       return begins("sql_query_s", 11) || begins("sql_fai", 7) ||
-             begins("sql_service_latency_b", 21);
+             begins("sql_service_latency_b", 21) || begins("sys_fd_", 7) ||
+             begins("storage_disk_sl", 15);
     default: return false;
   }
 }
@@ -146,8 +154,9 @@ std::optional<Series> parse_series(std::string_view rest) {
 std::optional<std::int64_t> count_of(std::string_view text, const Wanted* wanted = nullptr) {
   const std::string owned{text};
   char* end = nullptr;
-  const double value = std::strtod(owned.c_str(), &end);
+  double value = std::strtod(owned.c_str(), &end);
   if (end == owned.c_str() || *end != '\0' || !std::isfinite(value)) return std::nullopt;
+  if (wanted != nullptr && wanted->field == &NodeVars::clock_offset_nanos) value = std::abs(value);
   if (value < 0 || value > 9e15) return std::nullopt;
   // A store's score is a fraction, and means overload from 1 on.
   if (wanted != nullptr && wanted->field == &NodeVars::stores_overloaded) return value >= 1 ? 1 : 0;
@@ -174,6 +183,17 @@ void add_wanted(NodeVars& vars, const Wanted& wanted, std::optional<StoreId> sto
 bool is_system_tenant(std::string_view tenant) { return tenant.empty() || tenant == "system"; }
 
 }  // namespace
+
+std::vector<std::string_view> status_gauges(bool of_node) {
+  std::vector<std::string_view> names;
+  const auto add = [&](const CatchUpGauge& gauge) {
+    if (gauge.is_of_node == of_node) names.push_back(gauge.name);
+  };
+  std::ranges::for_each(kCatchUpGauges, add);
+  if (of_node) names.insert(names.end(), kConnectionGauges.begin(), kConnectionGauges.end());
+  std::ranges::for_each(kTroubleGauges, add);
+  return names;
+}
 
 bool is_read_from_page(std::string_view name) {
   return find_wanted(name) != nullptr || name == kLatency || name == "node_id";

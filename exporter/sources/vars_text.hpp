@@ -60,6 +60,13 @@ struct NodeVars {
   std::optional<std::int64_t> commands_applied;
   std::optional<std::int64_t> snapshot_bytes;
   std::optional<std::int64_t> recovery_bytes;
+  /// The `kTroubleGauges`.
+  std::optional<std::int64_t> leaders;
+  std::optional<std::int64_t> epoch_leases;
+  std::optional<std::int64_t> slow_disk_operations;  ///< Since the node's start.
+  std::optional<std::int64_t> clock_offset_nanos;    ///< The mean to its peers, without its sign.
+  std::optional<std::int64_t> files_open;
+  std::optional<std::int64_t> files_max;
 };
 
 /// A metric that the rule for catching up reads.
@@ -91,6 +98,20 @@ inline constexpr auto kCatchUpGauges = std::to_array<CatchUpGauge>({
     {"kvflowcontrol.send_queue.bytes", {24, 3}, true},
     {"distsender.rpc.err.replicaunavailableerrtype", {25, 4}, true},
 });
+
+/// Further metrics that can show trouble. Each prevents a yes only where it is read.
+inline constexpr auto kTroubleGauges = std::to_array<CatchUpGauge>({
+    {"ranges", {22, 1}},
+    {"replicas.leaders", {22, 1}},
+    {"leases.epoch", {22, 1}},
+    {"storage.disk-slow", {22, 1}},
+    {"clock-offset.meannanos", {22, 1}, true},
+    {"sys.fd.open", {22, 1}, true},
+    {"sys.fd.softlimit", {22, 1}, true},
+});
+
+/// Returns the metrics that are read from a node's status, or else from a store's, in their order.
+[[nodiscard]] std::vector<std::string_view> status_gauges(bool of_node);
 
 /// The metrics that count a node's good and failed connections, before and from v23.2, and say for
 /// how long those have failed.

@@ -38,7 +38,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: some or all data is unavailable.'
           description: >-
-            Reads and writes hang on ranges without quorum.
+            Reads and writes hang on ranges without quorum or a leader.
             {{- with printf "max(faultline_ranges_without_quorum{cluster=%q}) > 0" $labels.cluster | query }} Ranges without quorum: {{ . | first | value | humanize }}.{{ end }}
             {{- with printf "max by (node_id, address) (faultline_node_info{cluster=%q}) and on (node_id) max by (node_id) (faultline_node_process{cluster=%q,state=~\"unreachable|unresponsive\"}) == 1" $labels.cluster $labels.cluster | query }} Nodes that do not answer:{{ range sortByLabel "node_id" . }} n{{ .Labels.node_id }} ({{ .Labels.address }}){{ end }}.{{ end }}
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineClusterUnavailable.md'

@@ -336,6 +336,9 @@ std::map<StoreNumber, StoreCount> Allocator::count() {
     const auto needed = this->needed(*replica, host_.zone(range));
     const auto size = static_cast<std::int64_t>(replicas.size());
     if (live * 2 <= size) ++found.unavailable;
+    // With leader leases an idle range elects a leader too (#138834). Here it does so on first use.
+    const bool is_idle = !replica->leads() && !replica->waiting();
+    if (host_.timing().profile().leader_leases() && is_idle && live * 2 > size) ++found.leaders;
     if (live < needed) ++found.underreplicated;
     if (size > needed) ++found.overreplicated;
   }

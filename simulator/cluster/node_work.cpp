@@ -229,8 +229,8 @@ void Node::write_status() {
     if (own.id == 0) continue;
     nlohmann::json metrics = nlohmann::json::object();
     for (const char* name : {"ranges", "ranges.unavailable", "ranges.underreplicated", "replicas",
-                             "replicas.leaseholders", "livebytes", "capacity", "capacity.available",
-                             "capacity.used"}) {
+                             "replicas.leaseholders", "replicas.leaders", "leases.epoch",
+                             "livebytes", "capacity", "capacity.available", "capacity.used"}) {
       metrics[name] = gauges_.value(name, own.id);
     }
     for (const MetricName& each : raft_gauges(profile())) {

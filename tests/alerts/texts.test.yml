@@ -70,7 +70,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "out", severity: "critical"}
             exp_annotations:
-              description: 'Reads and writes hang on ranges without quorum. Ranges without quorum: 40. Nodes that do not answer: n2 (crdb-2:26257) n3 (crdb-3:26257).'
+              description: 'Reads and writes hang on ranges without quorum or a leader. Ranges without quorum: 40. Nodes that do not answer: n2 (crdb-2:26257) n3 (crdb-3:26257).'
               runbook_url: 'https://runbooks.example/FaultlineClusterUnavailable.md'
               summary: 'out: some or all data is unavailable.'
       - eval_time: 20m

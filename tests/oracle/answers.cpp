@@ -140,12 +140,8 @@ std::optional<sql::Rows> status_rows(const std::string& statement, const model::
                                      const World& world) {
   using sources::StatusTables;
   if (statement == StatusTables::kStoresStatement) return store_rows(world, status);
-  std::vector<std::string_view> of_node;
-  std::vector<std::string_view> of_store;
-  for (const auto& gauge : sources::kCatchUpGauges)
-    (gauge.is_of_node ? of_node : of_store).push_back(gauge.name);
-  of_node.insert(of_node.end(), sources::kConnectionGauges.begin(),
-                 sources::kConnectionGauges.end());
+  static const auto of_node = sources::status_gauges(true);
+  static const auto of_store = sources::status_gauges(false);
   if (statement == StatusTables::kGaugesStatement) return store_rows(world, status, of_store);
   if (statement != StatusTables::kNodesStatement) return std::nullopt;
   sql::Rows rows;
@@ -257,7 +253,7 @@ sources::NodeVars gauges_of(const Way& way, const model::Node& node) {
   };
   for (const auto store : node.store_ids()) {
     for (const char* name : {"ranges", "ranges.unavailable", "ranges.underreplicated", "replicas",
-                             "replicas.leaseholders"}) {
+                             "replicas.leaseholders", "replicas.leaders", "leases.epoch"}) {
       add(name, store);
     }
     for (const auto& each : model::raft_gauges(node.profile())) {

@@ -61,7 +61,10 @@ void Asking::check(const Result<Impact>& impact, Findings& findings) const {
     for (const auto& one : impact->conditions)
       finding +=
           "\n  " + one.name + ": " + one.evidence + (one.age ? " " + time_text(*one.age) : "");
+  } else if (ever_safe_ && impact && awaits_first_gauges(*impact)) {
+    ++findings.counts["asked before the first gauges"];
   } else if (calm && answer != (ever_safe_ ? "yes" : "no")) {
+    ++findings.refusals;
     findings.broken.push_back("no clear answer in a calm cluster; " + said);
   }
 }
@@ -113,6 +116,13 @@ void Asking::check_plan(Findings& findings) const {
                               node_names(batch.nodes) + " loses a quorum; " + plan.reason + "; " +
                               plan.note);
   }
+}
+
+bool Asking::awaits_first_gauges(const Impact& impact) const {
+  constexpr milliseconds kFirstGaugesTake{25'000};
+  const bool may_wait = history_.one_address || history_.wants_more || history_.rebalances ||
+                        (history_.past && history_.past->has_probed_follower);
+  return may_wait && impact.answer == ImpactAnswer::cannot_tell && stage_.now() < kFirstGaugesTake;
 }
 
 bool Asking::has(Mishap what) const {

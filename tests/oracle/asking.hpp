@@ -31,6 +31,8 @@ class Asking {
   /// Checks that no batch of a restart plan, made from the same evidence, would cost a quorum.
   void check_plan(Findings& findings) const;
   [[nodiscard]] bool is_calm() const;
+  /// Returns whether the exporter may still wait, because its first reading was not enough.
+  [[nodiscard]] bool awaits_first_gauges(const Impact& impact) const;
   [[nodiscard]] bool has(Mishap what) const;
   /// Returns how young a cut must be to show in no metric that the exporter can have.
   [[nodiscard]] milliseconds cut_shows_within() const;

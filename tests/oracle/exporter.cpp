@@ -6,6 +6,7 @@
 
 #include "exporter/cadences.hpp"
 #include "exporter/observe/observer.hpp"
+#include "exporter/observe/observer_clock.hpp"
 #include "exporter/safety/restart_plan.hpp"
 #include "exporter/sources/containers.hpp"
 #include "exporter/sources/kv_tier.hpp"
@@ -84,6 +85,7 @@ struct Exporter::Parts {
   const std::string boot;
   const Surroundings around;
   bool news = true;
+  observe::ObserverClock observer_clock{around.clock};
   sources::Roster roster{around.seeds.sql, around.seeds.http};
 
   sources::GatewaySession session(const char* owner, ReadTime& time, milliseconds patience,
@@ -111,7 +113,7 @@ struct Exporter::Parts {
   Turns<sources::GossipView> witness{witness_source, witness_time, exporter::kWitness, news};
 
   ReadTime placement_time{around.clock};
-  sources::StatusTables status_tables{roster, around.clock, {.watchers = around.watchers}};
+  sources::StatusTables status_tables{roster, observer_clock, {.watchers = around.watchers}};
   sources::GatewaySession placement_session =
       session("placement", placement_time, sources::kKvCheckBudget, false);
   sources::PlacementSource placement_source{placement_session, status_tables, placement_time.clock};
@@ -140,6 +142,7 @@ struct Exporter::Parts {
     if (around.chaosd != nullptr) all.containers = containers.reading();
     all.kv_status = kv_status.reading();
     if (probe) all.probe = probe->latest();
+    all.clock_set_by = observer_clock.set_by();
     return all;
   }
 
@@ -160,7 +163,7 @@ struct Exporter::Parts {
       unused,
       roster,
       board,
-      around.clock,
+      observer_clock,
       silent_logger()};
   SteadyTime look_due{};
   SteadyTime pages_due{};
@@ -182,7 +185,9 @@ Exporter::~Exporter() = default;
 
 void Exporter::step() {
   auto& parts = *parts_;
-  const auto& clock = parts.around.clock;
+  // Each source needs a copy of its own, which tells the observer's time.
+  auto clock = parts.around.clock;
+  clock.jumped -= clock.wall() - parts.observer_clock.wall();
   parts.process.step(clock);
   parts.metrics.step(clock);
   parts.gossip.step(clock);

@@ -205,7 +205,7 @@ export interface Verdict {
    */
   ranges_may_stall?: number | null;
   /**
-   * Nodes that report writes stuck in Raft, or tripped circuit breakers, although every range has quorum.
+   * Nodes that report stuck writes, tripped circuit breakers, or requests that wait for a lease or are refused, although every range has quorum.
    */
   stuck_nodes?: number[];
   /**

@@ -124,6 +124,7 @@ BREAKS = {
         "breakers",
         "counts a tripped breaker",
     ),
+    "ranges lack leaders": (on_pages(ranges=500), "raft_leaders", "leaders in"),
     "a setting is gone": (
         in_rows("cluster_settings", lambda cells: None if "auto_upgrade" in cells[0] else cells),
         "finalization_settings",

@@ -51,57 +51,25 @@ TEST_P(CatchUpAfter, NoYesNoPlanAndNotHealedUntilTheLastSnapshotHasArrived) {
   EXPECT_EQ(cluster.snapshot().healing.state, HealingState::healed);
 }
 
-TEST(CatchUpAtAFirstLook, AYesSaysThatItsSecondPagesNeverCame) {
-  for (const bool do_come : {true, false}) {
+TEST(CatchUpAtAFirstLook, CleanMetricsOfEveryNodeGiveAYesAtOnce) {
+  LoadedCluster cluster;
+  cluster.read();
+  EXPECT_TRUE(cluster.toy.memory.catch_up.first_look.is_over);
+  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+}
+
+TEST(CatchUpAtAFirstLook, AnySignOfAnAbsenceWaitsForGaugesThatWereCountedSince) {
+  for (const auto sign : {&Vars::ranges_underreplicated, &Vars::followers_in_snapshot}) {
     LoadedCluster cluster;
-    cluster.show([](auto, Vars& vars) { vars.ranges_underreplicated = 2; });
+    cluster.show([=](auto node, Vars& vars) {
+      if (node == 1) vars.*sign = 1;
+    });
     cluster.read();
-    const auto first = cluster.toy.readings.metrics;
-    if (!do_come) cluster.bend = [&](Readings& all) { all.metrics = first; };
-    const auto answer = cluster.stop(3);
-    ASSERT_EQ(answer.answer, ImpactAnswer::yes);
-    const auto caught_up =
-        std::ranges::find(answer.conditions, "voters_caught_up", &SafetyCondition::name);
-    ASSERT_NE(caught_up, answer.conditions.end());
-    EXPECT_EQ(::testing::Value(caught_up->evidence, HasSubstr("assumes that no node returned")),
-              !do_come);
-  }
-}
-
-TEST(CatchUpAtAFirstLook, AYesSaysThatItBlamesTheSnapshotsOnTheReturnThatItSaw) {
-  LoadedCluster cluster{5};
-  cluster.restart_n2();
-  cluster.show([](auto node, Vars& vars) {
-    if (node == 1) vars.followers_in_snapshot = 2;
-    if (node == 4) vars.entries_behind = vars.followers_in_snapshot = std::nullopt;
-  });
-  cluster.watch(15s);
-  const auto early = cluster.stop(3);
-  EXPECT_EQ(early.answer, ImpactAnswer::yes);
-  EXPECT_THAT(early.note, HasSubstr("known to have returned"));
-  cluster.watch(30s);
-  const auto later = cluster.stop(3);
-  EXPECT_EQ(later.answer, ImpactAnswer::yes);
-  EXPECT_THAT(later.note, ::testing::Not(HasSubstr("known to have returned")));
-}
-
-TEST(CatchUpAtAFirstLook, ANodeWithoutLeasesIsASignOfAReturnWhateverTheClustersClockSays) {
-  for (const auto ahead : {0min, 5min, -5min}) {
-    LoadedCluster cluster;
-    cluster.bend_gossip([=](sources::GossipView& view) {
-      view.database_now += ahead;
-      for (auto& row : view.rows) {
-        row.expires_at += ahead;
-        row.started_at = row.started_at.value_or(WallTime{}) + ahead;
-      }
-    });
-    cluster.show([](auto node, Vars& vars) {
-      vars.ranges_underreplicated = 2;
-      if (node == 1) vars.entries_behind = vars.followers_in_snapshot = std::nullopt;
-      if (node == 2) vars.leaseholders = 0;
-    });
-    cluster.watch(1s);
-    EXPECT_EQ(cluster.snapshot().healing.catch_up.state, CatchUpState::checking) << ahead.count();
+    const auto early = cluster.stop(3);
+    EXPECT_EQ(early.answer, ImpactAnswer::cannot_tell);
+    EXPECT_THAT(early.answer_sentence, HasSubstr("has just begun to watch"));
+    cluster.watch(3s);
+    EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
   }
 }
 
@@ -127,7 +95,7 @@ TEST_P(CatchUpAfter, GaugesThatMayBeOlderThanTheReturnProveNothing) {
 TEST(CatchingUp, LoadAndRebalancingGetAYes) {
   LoadedCluster cluster;
   cluster.leader_shows(2, 8'000);
-  cluster.read();
+  cluster.watch(11s);
   EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
   EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::available);
   EXPECT_THAT(cluster.stop(3).note, HasSubstr("2 pending snapshots for rebalancing"));

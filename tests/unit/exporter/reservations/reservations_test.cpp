@@ -107,7 +107,7 @@ TEST_F(Reserving, ItEndsWhenTheNodeHasRestartedAndCaughtUp) {
   auto back = cluster.toy.basis;
   *back.nodes[2].started_at += 1min;
   auto behind = back;
-  behind.followers.doubted = {NodeId{3}};
+  behind.nodes[2].caught_up = {};
   auto down_again = back;
   down_again.nodes[2].up = false;
   EXPECT_EQ(all->follow(behind).size(), 1U);

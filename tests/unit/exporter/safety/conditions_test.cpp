@@ -49,7 +49,9 @@ TEST(Conditions, WhatWasNeverReadPreventsEveryKindOfYes) {
     }
   };
   expect_no_yes("voters_connected", [](LaidOut& one) { one.node(2).links = {}; });
-  expect_no_yes("voters_caught_up", [](LaidOut& one) { one.known.followers = {}; });
+  expect_no_yes("voters_caught_up", [](LaidOut& one) { one.node(2).caught_up = {}; });
+  expect_no_yes("no_stuck_writes", [](LaidOut& one) { one.node(2).writes = {}; });
+  expect_no_yes("voters_healthy", [](LaidOut& one) { one.node(2).health = {}; });
   expect_no_yes("faults_known", [](LaidOut& one) { one.known.looks.has_chaosd = true; });
 }
 

@@ -116,7 +116,7 @@ TEST(ImpactAnswer, ThroughOneAddressItNeedsARenewalAfterTheQuestionAtAnyPhase) {
     for (const bool freezes : {false, true}) {
       AskedCluster cluster;
       cluster.toy.reachable = {NodeId{1}};
-      cluster.watch(6s + phase);
+      cluster.watch(24s + phase);
       cluster.pass(2s);  // A renewal in this time is first seen after the question.
       if (freezes) cluster.toy.set(2, ToyCluster::State::paused);
       // As where the cluster takes long to notice.

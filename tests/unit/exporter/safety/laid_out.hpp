@@ -26,13 +26,14 @@ struct LaidOut {
 
   explicit LaidOut(const std::vector<std::string>& localities) {
     known.anything_read = known.liveness_known = known.placement_on = true;
-    known.placement_read_at = known.followers.counted_after = kNow;
+    known.placement_read_at = kNow;
     known.verdict.state = VerdictState::available;
     for (const auto& locality : localities) {
       const NodeId id{std::ssize(known.nodes) + 1};
-      auto& node = known.nodes.emplace_back(observe::Footing{id, true, true, 0});
+      auto& node = known.nodes.emplace_back(observe::NodeRecord{id, true, true, 0});
       node.renewed_at = SteadyTime::max();
-      node.links = {observe::LinkEvidence::State::whole, kNow};
+      node.ready = node.stores = node.caught_up = {ConditionState::holds, kNow};
+      node.writes = node.links = node.health = {ConditionState::holds, kNow};
       node.address = "db" + std::to_string(id.value) + ":26257";
       node.locality = locality;
       known.stores[StoreId{id.value}] = part.stores[StoreId{id.value}] = id;
@@ -71,7 +72,7 @@ struct LaidOut {
     all.resize(std::min(all.size(), lot == 0 ? 1 : wanted));
     add(key, all);
   }
-  observe::Footing& node(int number) {
+  observe::NodeRecord& node(int number) {
     return known.nodes.at(static_cast<std::size_t>(number) - 1);
   }
   const observe::ImpactBasis& basis() {

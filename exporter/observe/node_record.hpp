@@ -1,0 +1,79 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/cluster/impact.hpp"
+#include "common/cluster/states.hpp"
+
+namespace faultline::observe {
+
+/// Stands in a reason for the names of all nodes that have this reason.
+inline constexpr auto kTheseNodes = "{nodes}";
+
+/// Holds one thing that was seen of a node.
+struct Observation {
+  ConditionState state = ConditionState::unknown;
+  std::optional<WallTime> at = {};  ///< The evidence is no older. Empty: there is none to date.
+  std::string reason = {};          ///< Why it does not hold, or what is assumed in its place.
+  std::string advice = {};          ///< What the user can do while it does not hold.
+  bool is_of_cluster = false;       ///< The evidence does not say which node is at fault.
+  std::optional<WallTime> fails_since = {};  ///< The `at` of the first evidence against it.
+
+  [[nodiscard]] bool allows_yes() const {
+    return state == ConditionState::holds || state == ConditionState::assumed;
+  }
+  /// Returns whether evidence that is so much newer than the first still speaks against it.
+  [[nodiscard]] bool has_failed_for(milliseconds time) const {
+    return state == ConditionState::fails && at && fails_since && *at - *fails_since >= time;
+  }
+};
+
+/// Holds all evidence about one node. Answers, plans and reservations read nothing else of a node.
+///
+/// A yes relies on a node that is up, has shown life since the question, and whose observations all
+/// allow it. None of the last four allows it with evidence from before `disturbed_at`.
+struct NodeRecord {
+  NodeId id;
+  bool expected = true;  ///< The node is a member.
+  bool up = false;       ///< The node counts as up in the cluster's verdict.
+  std::optional<std::int64_t> leases = {};
+  bool in_doubt = false;     ///< The node may be up, but `ready` or `stores` allows no yes.
+  SteadyTime alive_at = {};  ///< The node was surely alive at this time or later.
+  bool is_mute = false;  ///< It accepts connections, but does not answer and is not known to be up.
+  SteadyTime renewed_at = {};    ///< It renewed its liveness record then or later.
+  bool was_leaving = false;      ///< It was being decommissioned in the last minutes.
+  bool is_out_of_reach = false;  ///< It is up, and only its liveness record shows that.
+  std::string address = {};
+  std::string locality = {};
+  std::optional<WallTime> started_at = {};  ///< By the node's own clock.
+  bool is_surely_down = false;              ///< It is known to be down, not just unreachable.
+  NodeMembership membership = NodeMembership::member;
+
+  /// When the node last started or returned, or a cut of it ended. While Faultline may have missed
+  /// one of these before it began to watch, this is the present.
+  std::optional<WallTime> disturbed_at = {};
+  Observation ready = {};      ///< It is up, serves clients, and still has its address.
+  Observation stores = {};     ///< It runs with every store that holds replicas.
+  Observation caught_up = {};  ///< It lacks no writes.
+  Observation writes = {};     ///< Its replicas take requests.
+  Observation links = {};      ///< It reaches the nodes with which it may form a quorum.
+  Observation health = {};     ///< Nothing shows that it is overloaded, or about to fail.
+
+  /// Returns whether the node does its part in a quorum now, whatever its `health` says.
+  [[nodiscard]] bool is_working() const {
+    return up && !in_doubt && caught_up.allows_yes() && writes.allows_yes() && links.allows_yes();
+  }
+};
+
+/// Returns the reasons of one observation of these nodes, each once, and with the names filled in.
+[[nodiscard]] std::vector<std::string> reasons_of(const std::vector<NodeRecord>& records,
+                                                  const std::vector<NodeId>& nodes,
+                                                  Observation NodeRecord::*observation);
+
+/// Returns "n1 and n2", or "12 nodes" if they are too many to name.
+[[nodiscard]] std::string few_node_names(const std::vector<NodeId>& nodes);
+
+}  // namespace faultline::observe

@@ -1,0 +1,184 @@
+// Trouble that the nodes report although all are live, and nobody has just returned.
+#include "exporter/observe/records.hpp"
+
+#include <string>
+
+#include <gmock/gmock.h>
+
+#include "exporter/observe/observer_clock.hpp"
+#include "judge/judge.hpp"
+#include "tests/unit/exporter/observe/loaded_cluster.hpp"
+
+namespace faultline::test::records {
+namespace {
+
+using testing::HasSubstr;
+
+class Trouble : public testing::Test {
+ protected:
+  Trouble() { watch(4s); }
+
+  void watch(milliseconds time) {
+    for (; time > 0ms; time -= 2s) {
+      cluster.pass(2s);
+      cluster.read();
+    }
+  }
+  [[nodiscard]] Headline headline() const {
+    auto judged = cluster.snapshot();
+    judge::Judge{}.see(judged);
+    return judged.judgement.headline;
+  }
+  /// Makes all nodes run a release with leader leases. Each counts 10 ranges and `leaders` leaders.
+  void lead(std::int64_t leaders, std::int64_t epoch_leases = 0) {
+    cluster.run_current_release("");
+    cluster.toy.bend_gauges = [=, release = cluster.toy.bend_gauges](Vars& vars) {
+      release(vars);
+      vars.ranges = 10;
+      vars.leaders = leaders;
+      vars.epoch_leases = epoch_leases;
+    };
+  }
+  void crash_n2() {
+    cluster.toy.set(2, ToyCluster::State::killed);
+    watch(6s);
+    cluster.toy.set(2, ToyCluster::State::up);
+    watch(30s);
+  }
+
+  LoadedCluster cluster;
+};
+
+TEST_F(Trouble, EachGaugeOfANodePreventsAYesAtOnceAndReachesTheHeadlineLater) {
+  struct Sign {
+    const char* gauge;
+    const char* value;
+    const char* words;
+  };
+  for (const auto& sign : {Sign{"admission.io.overload", "1.2", "the storage of n2 is overloaded"},
+                           Sign{"clock-offset.meannanos", "-3e+08", "the clock of n2 is far off"},
+                           Sign{"sys.fd.open", "990", "n2 can open hardly any more files"},
+                           Sign{"requests.slow.lease", "4", "requests on n2 wait for a lease"}}) {
+    cluster.show([&](auto node, Vars& vars) {
+      vars.files_max = 1000;
+      if (node == 2) add_gauge(vars, sign.gauge, {}, sign.value);
+    });
+    watch(2s);
+    EXPECT_NE(cluster.at_once({NodeId{3}}).answer, ImpactAnswer::yes) << sign.gauge;
+    EXPECT_EQ(headline().code, HeadlineCode::all_well) << sign.gauge;
+    EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr(sign.words));
+    watch(20s);
+    EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::degraded) << sign.gauge;
+    EXPECT_THAT(headline().text, HasSubstr(std::string{sign.words}.substr(1)));
+    EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes) << "no range relies on it";
+    cluster.toy.bend_gauges = {};
+    watch(2s);
+    EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes) << sign.gauge;
+  }
+}
+
+TEST_F(Trouble, ADiskThatHasStalledCountsForAMinute) {
+  for (const std::int64_t stalls : {7, 8}) {
+    cluster.show(
+        [=](auto node, Vars& vars) { vars.slow_disk_operations = node == 2 ? stalls : 0; });
+    watch(2s);
+    EXPECT_EQ(cluster.stop(3).answer == ImpactAnswer::yes, stalls == 7);
+  }
+  watch(1min);
+  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+}
+
+TEST_F(Trouble, ADiskThatIsAlmostFullPreventsAYesUntilTheOperatorsLimit) {
+  cluster.toy.catch_up_limit = 2min;
+  cluster.bend = [](observe::Readings& all) {
+    auto part = *all.placement->part;
+    part.stores[StoreId{12}] = NodeId{2};
+    part.space[StoreId{12}] = {1000, 20, 980};
+    all.placement->part = std::make_shared<const sources::PlacementPart>(std::move(part));
+  };
+  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("a disk of n2 is almost full"));
+  watch(2min);
+  EXPECT_THAT(cluster.stop(3).note, HasSubstr("rests on --catch-up.limit"));
+}
+
+TEST_F(Trouble, WritesThatAreHeldBackFromAFollowerPreventAYes) {
+  cluster.show([](auto node, Vars& vars) {
+    if (node == 1) vars.bytes_held_back = std::int64_t{3} << 30U;
+  });
+  watch(30s);
+  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("flow control holds writes back"));
+  EXPECT_NE(headline().code, HeadlineCode::all_well);
+}
+
+TEST_F(Trouble, RangesWithoutALeaderAreAnOutage) {
+  lead(10);
+  watch(20s);
+  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  lead(5);
+  watch(2s);
+  EXPECT_NE(cluster.snapshot().verdict.state, VerdictState::unavailable) << "elections take time";
+  EXPECT_THAT(cluster.stop(3).answer_sentence,
+              HasSubstr("only 15 of 30 ranges have a Raft leader"));
+  watch(16s);
+  EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::unavailable);
+  EXPECT_EQ(headline().title, "Some ranges cannot serve requests");
+  lead(10);
+  watch(30s);
+  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+}
+
+TEST_F(Trouble, IdleRangesWithEpochLeasesNeedNoLeader) {
+  lead(5, 3);
+  watch(30s);
+  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+}
+
+TEST_F(Trouble, RequestsThatWaitForLeasesOnSeveralNodesAreAnOutage) {
+  cluster.show([](auto, Vars& vars) { vars.leases_stuck = 40; });
+  watch(20s);
+  EXPECT_TRUE(cluster.snapshot().verdict.cannot_serve);
+  EXPECT_NE(cluster.stop(3).answer, ImpactAnswer::yes);
+}
+
+TEST_F(Trouble, OnlyRefusalsThatGoOnPreventAYes) {
+  for (const bool go_on : {false, true}) {
+    cluster.show([&](auto, Vars& vars) { vars.requests_refused = go_on ? cluster.second() : 9; });
+    watch(4s);
+    EXPECT_EQ(cluster.stop(3).answer == ImpactAnswer::yes, !go_on);
+  }
+}
+
+TEST_F(Trouble, ANodeInACrashLoopIsNotReliedOnUntilItHasStayedUp) {
+  crash_n2();
+  crash_n2();
+  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  crash_n2();
+  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("n2 went down repeatedly"));
+  EXPECT_NE(headline().code, HeadlineCode::all_well);
+  EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes);
+  watch(2min);
+  EXPECT_THAT(cluster.stop(3).note, HasSubstr("assumes that n2 will stay up"));
+}
+
+struct SettableClock final : Clock {
+  [[nodiscard]] WallTime wall() const override { return from_ms(1'000'000'000) + elapsed + set_by; }
+  [[nodiscard]] SteadyTime steady() const override { return SteadyTime{} + elapsed; }
+
+  milliseconds elapsed{0};
+  milliseconds set_by{0};
+};
+
+TEST(ObserversClock, GoesOnEvenlyWhenTheMachinesClockIsSet) {
+  SettableClock machine;
+  const observe::ObserverClock clock{machine};
+  const auto began = clock.wall();
+  for (const milliseconds set_by : {0h, 1h, -2h}) {
+    machine.elapsed += 1s;
+    machine.set_by = set_by;
+    EXPECT_EQ(clock.wall(), began + machine.elapsed);
+    EXPECT_EQ(clock.set_by(), set_by);
+  }
+}
+
+}  // namespace
+}  // namespace faultline::test::records
