@@ -4,13 +4,18 @@ add_compile_options($<$<CONFIG:Release>:-O2>)
 # What reads and judges a cluster.
 faultline_library(faultline_exporter_observe
   SOURCES
-    observe/assemble.cpp observe/catch_up.cpp observe/client_load.cpp observe/connectivity.cpp observe/descriptors.cpp observe/diff.cpp
-    observe/healing.cpp observe/impact_basis.cpp observe/inventory.cpp observe/liveness.cpp observe/log_events.cpp observe/lost_stores.cpp
-    observe/node_fields.cpp observe/nodes.cpp observe/observer.cpp observe/opinions.cpp observe/outage.cpp observe/quorum.cpp
-    observe/raft_backlog.cpp observe/ranges.cpp observe/snapshot_board.cpp observe/standing.cpp observe/store_gauges.cpp
-    observe/catch_up_words.cpp observe/first_look.cpp observe/links.cpp observe/returns.cpp observe/stuck_writes.cpp observe/verdict.cpp
-    observe/crash_loops.cpp observe/node_health.cpp observe/node_record.cpp observe/observer_clock.cpp observe/range_service.cpp
-    observe/records.cpp observe/lost_peers.cpp observe/membership.cpp observe/free_nodes.cpp observe/replacement.cpp
+    observe/assemble.cpp observe/client_load.cpp observe/impact_basis.cpp observe/observer.cpp observe/observer_clock.cpp observe/ranges.cpp
+    observe/snapshot_board.cpp
+    observe/events/diff.cpp observe/events/log_events.cpp
+    observe/evidence/catch_up.cpp observe/evidence/catch_up_words.cpp observe/evidence/crash_loops.cpp observe/evidence/first_look.cpp
+    observe/evidence/links.cpp observe/evidence/node_health.cpp observe/evidence/node_record.cpp observe/evidence/raft_backlog.cpp
+    observe/evidence/range_service.cpp observe/evidence/records.cpp observe/evidence/returns.cpp observe/evidence/store_gauges.cpp
+    observe/evidence/stuck_writes.cpp
+    observe/healing/free_nodes.cpp observe/healing/healing.cpp observe/healing/replacement.cpp
+    observe/nodes/connectivity.cpp observe/nodes/inventory.cpp observe/nodes/liveness.cpp observe/nodes/lost_peers.cpp
+    observe/nodes/membership.cpp observe/nodes/node_fields.cpp observe/nodes/nodes.cpp observe/nodes/standing.cpp
+    observe/quorum/descriptors.cpp observe/quorum/lost_stores.cpp observe/quorum/opinions.cpp observe/quorum/quorum.cpp
+    observe/verdict/outage.cpp observe/verdict/verdict.cpp
     probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp
     questions/ask.cpp
     reservations/reservation_store.cpp reservations/reservation_table.cpp reservations/reservations.cpp

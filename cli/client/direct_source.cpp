@@ -5,7 +5,7 @@
 
 #include "cli/view/words.hpp"
 #include "common/api/codec.hpp"
-#include "exporter/observe/standing.hpp"
+#include "exporter/observe/nodes/standing.hpp"
 #include "exporter/questions/ask.hpp"
 #include "exporter/sources/gateway_session.hpp"
 #include "exporter/sources/table_names.hpp"

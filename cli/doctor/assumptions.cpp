@@ -11,11 +11,11 @@
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
 #include "common/report/sentences.hpp"
-#include "exporter/observe/liveness.hpp"
-#include "exporter/observe/node_fields.hpp"
-#include "exporter/observe/range_service.hpp"
-#include "exporter/observe/standing.hpp"
-#include "exporter/observe/store_gauges.hpp"
+#include "exporter/observe/evidence/range_service.hpp"
+#include "exporter/observe/evidence/store_gauges.hpp"
+#include "exporter/observe/nodes/liveness.hpp"
+#include "exporter/observe/nodes/node_fields.hpp"
+#include "exporter/observe/nodes/standing.hpp"
 
 namespace faultline::cli {
 

@@ -8,7 +8,7 @@
 namespace faultline {
 
 /// Returns whether the node counts in figures, verdicts and answers. The exporter decides that in
-/// observe/membership.cpp. A recording of an older release has only the node's liveness.
+/// observe/nodes/membership.cpp. A recording of an older release has only the node's liveness.
 [[nodiscard]] inline bool is_member(const NodeView& node) {
   return node.membership == NodeMembership::member &&
          node.liveness.state != Liveness::decommissioned;

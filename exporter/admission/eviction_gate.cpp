@@ -9,7 +9,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
-#include "exporter/observe/standing.hpp"
+#include "exporter/observe/nodes/standing.hpp"
 #include "exporter/safety/evidence.hpp"
 
 namespace faultline::exporter {

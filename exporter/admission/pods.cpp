@@ -8,7 +8,7 @@
 #include "common/cluster/identity.hpp"
 #include "common/cluster/node_names.hpp"
 #include "common/wire/json_read.hpp"
-#include "exporter/observe/standing.hpp"
+#include "exporter/observe/nodes/standing.hpp"
 
 namespace faultline::exporter {
 

@@ -12,7 +12,7 @@
 
 #include "common/base/utf8.hpp"
 #include "exporter/metrics/catalogue.hpp"
-#include "exporter/observe/standing.hpp"
+#include "exporter/observe/nodes/standing.hpp"
 #include "exporter/safety/survival.hpp"
 
 namespace faultline::metrics {

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "exporter/observe/observer_clock.hpp"
-#include "exporter/observe/outage.hpp"
-#include "exporter/observe/verdict.hpp"
+#include "exporter/observe/verdict/outage.hpp"
+#include "exporter/observe/verdict/verdict.hpp"
 #include "judge/node_status.hpp"
 
 namespace faultline::observe {

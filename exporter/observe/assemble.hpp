@@ -1,15 +1,15 @@
 #pragma once
 
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/catch_up.hpp"
 #include "exporter/observe/client_load.hpp"
-#include "exporter/observe/healing.hpp"
+#include "exporter/observe/evidence/catch_up.hpp"
+#include "exporter/observe/evidence/records.hpp"
+#include "exporter/observe/healing/healing.hpp"
+#include "exporter/observe/healing/replacement.hpp"
 #include "exporter/observe/impact_basis.hpp"
-#include "exporter/observe/inventory.hpp"
-#include "exporter/observe/nodes.hpp"
-#include "exporter/observe/opinions.hpp"
-#include "exporter/observe/records.hpp"
-#include "exporter/observe/replacement.hpp"
+#include "exporter/observe/nodes/inventory.hpp"
+#include "exporter/observe/nodes/nodes.hpp"
+#include "exporter/observe/quorum/opinions.hpp"
 
 namespace faultline::observe {
 

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "exporter/observe/standing.hpp"
+#include "exporter/observe/nodes/standing.hpp"
 
 namespace faultline::observe {
 

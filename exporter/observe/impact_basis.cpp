@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "common/cluster/timings.hpp"
-#include "exporter/observe/opinions.hpp"
-#include "exporter/observe/verdict.hpp"
+#include "exporter/observe/quorum/opinions.hpp"
+#include "exporter/observe/verdict/verdict.hpp"
 #include "exporter/sql/keys.hpp"
 #include "judge/node_status.hpp"
 

@@ -10,8 +10,8 @@
 #include "common/cluster/impact.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/node_record.hpp"
-#include "exporter/observe/quorum.hpp"
+#include "exporter/observe/evidence/node_record.hpp"
+#include "exporter/observe/quorum/quorum.hpp"
 #include "exporter/sources/placement.hpp"
 
 namespace faultline::observe {

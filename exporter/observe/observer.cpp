@@ -5,8 +5,8 @@
 
 #include "common/base/result.hpp"
 #include "common/cluster/fields.hpp"
-#include "exporter/observe/connectivity.hpp"
-#include "exporter/observe/log_events.hpp"
+#include "exporter/observe/events/log_events.hpp"
+#include "exporter/observe/nodes/connectivity.hpp"
 #include "exporter/observe/ranges.hpp"
 #include "judge/node_status.hpp"
 

@@ -11,7 +11,7 @@
 #include "common/base/log.hpp"
 #include "common/poll/poller.hpp"
 #include "exporter/observe/assemble.hpp"
-#include "exporter/observe/diff.hpp"
+#include "exporter/observe/events/diff.hpp"
 #include "exporter/observe/snapshot_board.hpp"
 #include "judge/judge.hpp"
 

@@ -3,7 +3,7 @@
 #include <chrono>
 #include <optional>
 
-#include "exporter/observe/liveness.hpp"
+#include "exporter/observe/nodes/liveness.hpp"
 
 namespace faultline::observe {
 

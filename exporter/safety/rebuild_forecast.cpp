@@ -4,7 +4,7 @@
 
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
-#include "exporter/observe/free_nodes.hpp"
+#include "exporter/observe/healing/free_nodes.hpp"
 #include "judge/rebuild.hpp"
 
 namespace faultline::questions {

@@ -6,7 +6,7 @@
 #include "common/cluster/advice.hpp"
 #include "common/cluster/fault.hpp"
 #include "common/cluster/impact.hpp"
-#include "exporter/observe/inventory.hpp"
+#include "exporter/observe/nodes/inventory.hpp"
 #include "exporter/observe/snapshot_board.hpp"
 #include "exporter/questions/ask.hpp"
 #include "judge/judge.hpp"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "exporter/observe/assemble.hpp"
-#include "exporter/observe/diff.hpp"
+#include "exporter/observe/events/diff.hpp"
 
 namespace faultline::test {
 

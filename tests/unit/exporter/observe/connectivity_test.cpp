@@ -1,4 +1,4 @@
-#include "exporter/observe/connectivity.hpp"
+#include "exporter/observe/nodes/connectivity.hpp"
 
 #include <random>
 

@@ -1,4 +1,4 @@
-#include "exporter/observe/descriptors.hpp"
+#include "exporter/observe/quorum/descriptors.hpp"
 
 #include <gmock/gmock.h>
 

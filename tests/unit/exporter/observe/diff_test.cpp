@@ -1,4 +1,4 @@
-#include "exporter/observe/diff.hpp"
+#include "exporter/observe/events/diff.hpp"
 
 #include <gmock/gmock.h>
 

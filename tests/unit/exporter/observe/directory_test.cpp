@@ -1,8 +1,8 @@
-#include "exporter/observe/inventory.hpp"
+#include "exporter/observe/nodes/inventory.hpp"
 
 #include <gmock/gmock.h>
 
-#include "exporter/observe/node_fields.hpp"
+#include "exporter/observe/nodes/node_fields.hpp"
 #include "tests/unit/exporter/good_reading.hpp"
 
 namespace faultline::observe {

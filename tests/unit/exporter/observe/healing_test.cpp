@@ -1,4 +1,4 @@
-#include "exporter/observe/healing.hpp"
+#include "exporter/observe/healing/healing.hpp"
 
 #include <gmock/gmock.h>
 

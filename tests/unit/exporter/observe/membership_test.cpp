@@ -1,5 +1,5 @@
 // Three healthy nodes, beside a fourth that gossip still lists although no range needs it.
-#include "exporter/observe/membership.hpp"
+#include "exporter/observe/nodes/membership.hpp"
 
 #include <chrono>
 #include <set>

@@ -1,4 +1,4 @@
-#include "exporter/observe/quorum.hpp"
+#include "exporter/observe/quorum/quorum.hpp"
 
 #include <set>
 

@@ -1,5 +1,5 @@
 // Trouble that the nodes report although all are live, and nobody has just returned.
-#include "exporter/observe/records.hpp"
+#include "exporter/observe/evidence/records.hpp"
 
 #include <string>
 

@@ -1,8 +1,8 @@
-#include "exporter/observe/replacement.hpp"
+#include "exporter/observe/healing/replacement.hpp"
 
 #include <gmock/gmock.h>
 
-#include "exporter/observe/free_nodes.hpp"
+#include "exporter/observe/healing/free_nodes.hpp"
 #include "exporter/observe/ranges.hpp"
 #include "exporter/safety/rebuild_forecast.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"

@@ -1,4 +1,4 @@
-#include "exporter/observe/standing.hpp"
+#include "exporter/observe/nodes/standing.hpp"
 
 #include <gmock/gmock.h>
 

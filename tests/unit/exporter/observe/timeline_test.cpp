@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/observe/diff.hpp"
+#include "exporter/observe/events/diff.hpp"
 
 namespace faultline::observe {
 namespace {

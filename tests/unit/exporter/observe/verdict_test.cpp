@@ -1,8 +1,8 @@
-#include "exporter/observe/verdict.hpp"
+#include "exporter/observe/verdict/verdict.hpp"
 
 #include <gtest/gtest.h>
 
-#include "exporter/observe/opinions.hpp"
+#include "exporter/observe/quorum/opinions.hpp"
 
 namespace faultline::observe {
 namespace {

@@ -1,4 +1,4 @@
-#include "exporter/observe/liveness.hpp"
+#include "exporter/observe/nodes/liveness.hpp"
 
 #include <gmock/gmock.h>
 

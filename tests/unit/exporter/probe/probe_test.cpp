@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/observe/opinions.hpp"
+#include "exporter/observe/quorum/opinions.hpp"
 #include "tests/unit/exporter/probe/probe_under_test.hpp"
 #include "tests/unit/exporter/sql/sql_error.hpp"
 

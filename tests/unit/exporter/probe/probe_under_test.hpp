@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "exporter/observe/opinions.hpp"
+#include "exporter/observe/quorum/opinions.hpp"
 #include "exporter/probe/probe.hpp"
 #include "tests/unit/exporter/probe/probed_database.hpp"
 

@@ -5,8 +5,8 @@
 #include <gmock/gmock.h>
 
 #include "exporter/observe/impact_basis.hpp"
-#include "exporter/observe/outage.hpp"
 #include "exporter/observe/ranges.hpp"
+#include "exporter/observe/verdict/outage.hpp"
 #include "exporter/safety/survival.hpp"
 #include "tests/unit/exporter/safety/laid_out.hpp"
 #include "tests/unit/exporter/sources/fake_sources.hpp"

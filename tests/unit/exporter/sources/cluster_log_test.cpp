@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/observe/log_events.hpp"
+#include "exporter/observe/events/log_events.hpp"
 
 namespace faultline::sources {
 namespace {

@@ -1,0 +1,342 @@
+#include "exporter/observe/events/diff.hpp"
+
+#include <algorithm>
+#include <string>
+
+#include "common/base/result.hpp"
+#include "common/base/text.hpp"
+#include "common/cluster/fault_kinds.hpp"
+#include "exporter/observe/nodes/liveness.hpp"
+#include "exporter/observe/nodes/standing.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+std::string with_reason(std::string sentence, const std::string& reason) {
+  return reason.empty() ? sentence : sentence + ": " + reason;
+}
+
+constexpr milliseconds kComingBackTakes{60'000};
+
+/// Whether a container's state may explain an event of this kind.
+bool is_of_node(EventKind kind) {
+  return kind == EventKind::process_state || kind == EventKind::liveness_state ||
+         kind == EventKind::leases_moved || kind == EventKind::disagreement;
+}
+
+bool is_bad(const ClusterEvent& event) {
+  return event.severity != Severity::info || event.kind == EventKind::leases_moved;
+}
+
+bool explains(const ClusterEvent& before, const ClusterEvent& event) {
+  if (is_bad(before) != is_bad(event) || event.at < before.at) return false;
+  return is_bad(event) || event.at - before.at <= kComingBackTakes;
+}
+
+bool lasting(const FaultView& fault, WallTime now) {
+  constexpr milliseconds kEffectsLast{15'000};
+  return is_open(fault.state) || (fault.ended_at && now - *fault.ended_at <= kEffectsLast);
+}
+
+/// Collects the events of one step.
+class EventList {
+ public:
+  explicit EventList(const ClusterSnapshot& after) : after_(after) {}
+
+  /// `fault` explains it; null: none does.
+  void add(EventKind kind, Severity severity, std::optional<NodeId> node, const FaultView* fault,
+           std::string_view code, std::string sentence) {
+    ClusterEvent event{0, after_.at, kind, severity, node, {}, std::move(sentence)};
+    event.code = code;
+    if (fault != nullptr) event.fault_id = fault->id;
+    if (fault != nullptr && kind != EventKind::fault) event.cause = words_of(*fault);
+    events.push_back(std::move(event));
+  }
+  void add_of_node(EventKind kind, Severity severity, NodeId node, std::string_view code,
+                   std::string sentence) {
+    add(kind, severity, node, fault_behind(after_, node), code, std::move(sentence));
+  }
+  void add_of_cluster(EventKind kind, Severity severity, std::string_view code,
+                      std::string sentence) {
+    add(kind, severity, {}, only_fault(after_, severity), code, std::move(sentence));
+  }
+
+  std::vector<ClusterEvent> events;
+
+ private:
+  const ClusterSnapshot& after_;
+};
+
+/// A pod that goes on waiting is no news, even if the reason changes.
+void add_delays(EventList& list, const ClusterSnapshot& before, const ClusterSnapshot& after) {
+  for (const auto& stop : after.delayed_stops) {
+    if (std::ranges::count(before.delayed_stops, stop.pod, &DelayedStop::pod) > 0) continue;
+    list.add(EventKind::delayed_stop, stop.enforced ? Severity::info : Severity::warning,
+             stop.node_id, nullptr, stop.enforced ? "delayed" : "would_delay",
+             with_reason(judge::delay_words(stop), stop.reason));
+    list.events.back().cause = stop.holder;
+  }
+}
+
+/// Calls `compare` with each node that both snapshots have, as it was and as it is.
+template <class Compare>
+void compare_nodes(const ClusterSnapshot& before, const ClusterSnapshot& after, Compare compare) {
+  for (const auto& node : after.nodes) {
+    if (const auto* old = find_node(before.nodes, node.id)) compare(*old, node);
+  }
+}
+
+Severity severity_of(ContainerState state) {
+  return state == ContainerState::running || state == ContainerState::created ? Severity::info
+                                                                              : Severity::warning;
+}
+
+Severity severity_of(Liveness state) {
+  if (state == Liveness::dead) return Severity::critical;
+  return state == Liveness::suspect ? Severity::warning : Severity::info;
+}
+
+Severity severity_of(VerdictState state) {
+  switch (state) {
+    case VerdictState::unavailable:
+    case VerdictState::unreachable: return Severity::critical;
+    case VerdictState::degraded:
+    case VerdictState::settling: return Severity::warning;
+    case VerdictState::available:
+    case VerdictState::unknown: return Severity::info;
+  }
+  FAULTLINE_ENSURE(false, "the switch covers every verdict");
+}
+
+void add_node(EventList& list, const NodeView& before, const NodeView& after, NodeHistory& known) {
+  const auto name = node_name(after.id);
+  // What answered there has turned out to be a load balancer.
+  if (before.sql_dial_address && !after.sql_dial_address && !before.process.ready)
+    known.process = ProcessState::unknown;
+  // A change to or from unknown is about the source, which has an event of its own.
+  const auto is_change = [](auto old, auto now) {
+    using State = decltype(now);
+    return old != now && old != State::unknown && now != State::unknown;
+  };
+  if (is_change(before.container.state, after.container.state)) {
+    list.add_of_node(EventKind::container_state, severity_of(after.container.state), after.id,
+                     to_string(after.container.state),
+                     name + " container " + std::string{to_string(after.container.state)});
+  }
+  if (is_change(known.process, after.process.state)) {
+    const bool answers = after.process.state == ProcessState::reachable;
+    list.add_of_node(EventKind::process_state, answers ? Severity::info : Severity::warning,
+                     after.id, to_string(after.process.state),
+                     with_reason(name + " process " + std::string{to_string(after.process.state)},
+                                 after.process.reason));
+  }
+  const bool comes_back = is_back(after.liveness) && !is_back(before.liveness);
+  if (comes_back || is_change(known.liveness, after.liveness.state)) {
+    list.add_of_node(EventKind::liveness_state,
+                     comes_back ? Severity::info : severity_of(after.liveness.state), after.id,
+                     comes_back ? "back" : to_string(after.liveness.state),
+                     with_reason(name + " is " + std::string{to_string(after.liveness.state)},
+                                 after.liveness.reason));
+  }
+}
+
+void add_connectivity(EventList& list, const ClusterSnapshot& before,
+                      const ClusterSnapshot& after) {
+  const auto& cuts = after.connectivity.sentence;
+  if (before.connectivity.sentence == cuts) return;
+  // What is no longer known for sure is not mended.
+  const bool mended = after.connectivity.valid && after.connectivity.cuts.empty();
+  if (cuts.empty() && !mended) return;
+  const auto severity = cuts.empty() ? Severity::info : Severity::warning;
+  list.add_of_cluster(EventKind::connectivity, severity, cuts.empty() ? "mended" : "cut",
+                      cuts.empty() ? "All nodes can see each other again" : cuts);
+}
+
+/// Two gateways have reported different states for longer than it takes to read both.
+bool disagree(const NodeView& node, WallTime at) {
+  constexpr milliseconds kPassing{3'000};
+  return node.liveness.disagreement_since && at - *node.liveness.disagreement_since >= kPassing;
+}
+
+void add_disagreement(EventList& list, const ClusterSnapshot& before,
+                      const ClusterSnapshot& after) {
+  compare_nodes(before, after, [&](const NodeView& old, const NodeView& node) {
+    const bool now = disagree(node, after.at);
+    // Without a witness there is no agreement either.
+    if (now == disagree(old, before.at) || (!now && !node.liveness.witness)) return;
+    const auto name = node_name(node.id);
+    list.add_of_node(EventKind::disagreement, now ? Severity::warning : Severity::info, node.id,
+                     now ? "disagree" : "agree",
+                     now ? "The gateways disagree on " + name + ": " + node.liveness.disagreement
+                         : "The gateways agree on " + name + " again");
+  });
+}
+
+/// A node that has lost all of its leases.
+void add_leases(EventList& list, const NodeView& before, const NodeView& after) {
+  const auto had = before.leader_ranges.value_or(0);
+  // The gauge of a node that has just come back replaces what gossip remembered of it.
+  const bool just_back = after.ready_since && !after.serving;
+  if (had <= 0 || after.leader_ranges != 0 || just_back) return;
+  list.add_of_node(EventKind::leases_moved, Severity::info, after.id, "",
+                   node_name(after.id) + " lost all of its leases; it had " + std::to_string(had));
+  list.events.back().count = had;
+}
+
+void add_membership(EventList& list, const ClusterSnapshot& before, const ClusterSnapshot& after) {
+  if (before.nodes.empty()) return;  // The first inventory is no change.
+  for (const auto& node : after.nodes) {
+    if (find_node(before.nodes, node.id) != nullptr) continue;
+    list.add(EventKind::node_joined, Severity::info, node.id, nullptr, "",
+             node_name(node.id) + " joined" + (node.address.empty() ? "" : " at " + node.address));
+  }
+  for (const auto& node : before.nodes) {
+    if (find_node(after.nodes, node.id) != nullptr) continue;
+    list.add(EventKind::node_removed, Severity::info, node.id, nullptr, "",
+             node_name(node.id) + " left the cluster");
+  }
+}
+
+std::string fault_name(const FaultView& fault) {
+  return words_of(fault) + (fault.node_id ? " (" + node_name(*fault.node_id) + ")" : "");
+}
+
+void add_faults(EventList& list, const ClusterSnapshot& before, const ClusterSnapshot& after) {
+  for (const auto& fault : after.faults) {
+    const auto old = std::ranges::find(before.faults, fault.id, &FaultView::id);
+    const bool is_new = old == before.faults.end();
+    if (is_new || old->state != fault.state) {
+      const bool bad =
+          fault.state == FaultState::failed || fault.state == FaultState::revert_failed;
+      list.add(
+          EventKind::fault, bad ? Severity::critical : Severity::info, fault.node_id, &fault,
+          to_string(fault.state),
+          with_reason("Fault " + fault_name(fault) + " is " + std::string{to_string(fault.state)},
+                      fault.reason));
+    }
+    if (fault.overdue && (is_new || !old->overdue)) {
+      list.add(EventKind::fault, Severity::critical, fault.node_id, &fault, "overdue",
+               "Fault " + fault_name(fault) + " is past its deadline and has not been reverted");
+    }
+  }
+}
+
+void add_sources(EventList& list, const ClusterSnapshot& before, const ClusterSnapshot& after) {
+  for (const auto& source : after.sources) {
+    const auto old = std::ranges::find(before.sources, source.name, &SourceHealth::name);
+    if (old == before.sources.end() || old->stale == source.stale) continue;
+    // Not every failed read: only when the last good one is too old.
+    if (source.stale) {
+      list.add(EventKind::source, Severity::warning, {}, nullptr, "stale",
+               with_reason("Source " + source.name + " has no recent data", source.error));
+    } else if (old->read_at) {  // The first read is no change.
+      list.add(EventKind::source, Severity::info, {}, nullptr, "fresh",
+               "Source " + source.name + " is up to date");
+    }
+  }
+}
+
+}  // namespace
+
+const FaultView* fault_behind(const ClusterSnapshot& snapshot, NodeId id) {
+  const FaultView* found = nullptr;
+  for (const auto& fault : snapshot.faults) {
+    if (fault.node_id != id || spares_node(fault.kind) || !lasting(fault, snapshot.at)) continue;
+    if (found == nullptr || found->created_at < fault.created_at) found = &fault;
+  }
+  return found;
+}
+
+const FaultView* only_fault(const ClusterSnapshot& snapshot, Severity severity) {
+  const FaultView* found = nullptr;
+  for (const auto& fault : snapshot.faults) {
+    const bool may_explain =
+        severity == Severity::info ? lasting(fault, snapshot.at) : is_open(fault.state);
+    if (!may_explain || spares_node(fault.kind)) continue;
+    if (found != nullptr) return nullptr;
+    found = &fault;
+  }
+  return found;
+}
+
+std::string words_of(const FaultView& fault) {
+  return std::string{to_string(fault.kind)} + " of " + fault.target;
+}
+
+void link_causes(std::vector<ClusterEvent>& events, ContainerEvents& containers) {
+  for (auto& event : events) {
+    if (!event.node_id) continue;
+    if (event.kind == EventKind::container_state) {
+      containers.insert_or_assign(*event.node_id, event);
+      continue;
+    }
+    const auto before = containers.find(*event.node_id);
+    if (before == containers.end() || !is_of_node(event.kind) || !explains(before->second, event)) {
+      continue;
+    }
+    event.cause_id = before->second.id;
+    // The fault behind both says more than the container.
+    if (event.cause.empty()) event.cause = before->second.sentence;
+    if (!event.fault_id) event.fault_id = before->second.fault_id;
+  }
+}
+
+std::vector<ClusterEvent> diff(const ClusterSnapshot* before, const ClusterSnapshot& after,
+                               NodeHistories& known) {
+  if (before == nullptr) return {};
+  EventList list{after};
+  add_faults(list, *before, after);
+  add_delays(list, *before, after);
+  add_membership(list, *before, after);
+  compare_nodes(*before, after, [&](const auto& old, const auto& node) {
+    auto& history = known[node.id];
+    history = follow_node(history, old, before->at);
+    add_node(list, old, node, history);
+  });
+  add_disagreement(list, *before, after);
+  compare_nodes(*before, after,
+                [&](const auto& old, const auto& node) { add_leases(list, old, node); });
+  add_connectivity(list, *before, after);
+  if (before->verdict.state != after.verdict.state) {
+    list.add_of_cluster(EventKind::verdict, severity_of(after.verdict.state),
+                        to_string(after.verdict.state), after.verdict.sentence);
+  }
+  add_sources(list, *before, after);
+  return std::move(list.events);
+}
+
+std::vector<ClusterEvent> range_events(RangeCounts& last, const ClusterSnapshot& snapshot) {
+  EventList list{snapshot};
+  const auto add = [&](Severity severity, const char* code, std::optional<std::int64_t> count,
+                       std::string sentence) {
+    list.add_of_cluster(EventKind::range_change, severity, code, std::move(sentence));
+    list.events.back().count = count;
+  };
+  // Gauges and the probe count late, or only one range.
+  const auto& computed = snapshot.verdict.computed;
+  const auto lost = computed.valid ? computed.ranges_unavailable : std::nullopt;
+  const auto missing = computed.valid ? snapshot.ranges_underreplicated : std::nullopt;
+  const auto had_lost = last.unavailable.value_or(lost.value_or(0));
+  const auto had_missing = last.underreplicated.value_or(missing.value_or(0));
+  if (missing > 0 && had_missing == 0) {
+    add(Severity::warning, "replicas_missing", missing,
+        counted(*missing, "range") + (missing == 1 ? " misses" : " miss") + " a replica");
+  }
+  if (lost > had_lost) {
+    const auto more = *lost - had_lost;
+    add(Severity::critical, "quorum_lost", more,
+        counted(more, had_lost > 0 ? "more range" : "range") +
+            (more == 1 ? " loses quorum: its" : " lose quorum: their") + " writes fail");
+  }
+  if (lost == 0 && had_lost > 0)
+    add(Severity::info, "quorum_back", {}, "All ranges have quorum again");
+  if (missing == 0 && had_missing > 0)
+    add(Severity::info, "replicas_back", {}, "All ranges have all replicas again");
+  if (lost) last.unavailable = lost;
+  if (missing) last.underreplicated = missing;
+  return std::move(list.events);
+}
+
+}  // namespace faultline::observe

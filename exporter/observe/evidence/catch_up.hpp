@@ -1,0 +1,101 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "exporter/observe/evidence/first_look.hpp"
+#include "exporter/observe/evidence/links.hpp"
+#include "exporter/observe/evidence/raft_backlog.hpp"
+#include "exporter/observe/evidence/stuck_writes.hpp"
+#include "exporter/observe/impact_basis.hpp"
+#include "exporter/observe/quorum/opinions.hpp"
+
+namespace faultline::observe {
+
+/// Tracks one period in which some node is doubted, which means that it may still lack writes.
+struct CatchUpWait {
+  WallTime since;
+  bool is_unnamed = false;  ///< There is a backlog that no returned node explains.
+  WallTime behind_at = {};  ///< When the gauges last showed that a node is behind.
+  /// The only evidence was log entries or probed followers, which a down node also causes.
+  bool is_in_logs = false;
+  std::set<NodeId> behind = {};  ///< The nodes that were behind at the last run.
+  std::int64_t snapshots_most = 0;
+  std::int64_t entries_most = 0;
+  std::set<NodeId> stuck = {};  ///< The nodes that had stuck writes in this period.
+  WallTime stuck_at = {};       ///< When a node was last added to `stuck`.
+};
+
+/// Holds what the catch-up rule keeps from one run of the observer to the next.
+struct CatchUpMemory {
+  NodeHistories histories;
+  Links links;
+  ProgressByFollower progress;
+  std::optional<WallTime> looked_at;
+  milliseconds clock_set_by{0};  ///< As it was then.
+  WallTime watched_since;        ///< Since when the cluster has been watched without a gap.
+  WallTime all_read_at;          ///< When the gauges of all nodes were last available.
+  WallTime returned_at;          ///< The last return of any node.
+  WallTime outage_at;            ///< When a range was last without quorum.
+  BacklogCounts counts;
+  bool counts_in_doubt = false;  ///< `counts` were taken while some node was doubted.
+  bool counts_by_status = false;
+  std::optional<BacklogCount> usual;
+  std::int64_t underreplicated_at_first = 0;  ///< Such ranges, when `usual` was first learnt.
+  WallTime replicas_came_at;                  ///< When most of those had got their replicas.
+  FirstLook first_look;
+  std::map<NodeId, WallTime> last_returns;  ///< Of each node that may have missed writes.
+  CatchUpWait wait;
+  StuckWrites stuck;
+  QuorumCounts quorums;
+};
+
+/// Says which nodes are up but may be unable to acknowledge writes.
+struct DoubtedFollowers {
+  CatchUp catch_up;
+  std::set<NodeId> doubted;               ///< These nodes may lack writes.
+  std::set<NodeId> stuck;                 ///< These nodes report stuck writes.
+  std::optional<WallTime> counted_after;  ///< Of the oldest gauges; empty if none were read.
+  std::string rests_on;          ///< What a yes rests on, if the evidence is weaker than usual.
+  std::string unstuck_rests_on;  ///< The same for the evidence that no writes are stuck.
+  std::string wait_for;          ///< The advice to the user while some nodes are doubted.
+  bool is_overruled = false;     ///< --catch-up.limit has ended the wait.
+};
+
+/// Holds what the catch-up rule has found in one run, before it is put into words.
+struct CatchUpFindings {
+  RaftBacklog backlog;
+  std::set<NodeId> present = {};
+  bool any_down = false;
+  std::int64_t in_flight = 0;     ///< Up to this many entries are normal at this load.
+  bool lags = false;              ///< There are more entries than usual.
+  bool probes = false;            ///< More followers are probed than usual.
+  bool holds_back = false;        ///< The send queues are long.
+  bool is_masked = false;         ///< Replicas that are down may explain what the gauges show.
+  bool stays_unread = false;      ///< The missing gauges are overdue.
+  std::set<NodeId> alarmed = {};  ///< Leaders whose backlog alone is enough for a doubt.
+  /// Set if only the entries are too many: they become usual after staying level for this long.
+  std::optional<milliseconds> level_for = {};
+  std::optional<std::int64_t> underreplicated = {};
+};
+
+/// Holds the result of `follow_catch_up`, and the memory for its next run.
+struct CaughtUp {
+  DoubtedFollowers followers;
+  Stalls stalls;
+  GaugeTimes times;
+  std::set<NodeId> present;  ///< The members that are not away.
+  CatchUpMemory kept;
+};
+
+/// Finds the nodes that are up but may be unable to acknowledge writes, by the rule at the top of
+/// catch_up.cpp. `limit` is the value of --catch-up.limit. Pure.
+[[nodiscard]] CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes,
+                                       const Opinions& opinions, const Readings& readings,
+                                       milliseconds limit, WallTime now);
+
+}  // namespace faultline::observe

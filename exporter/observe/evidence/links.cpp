@@ -1,0 +1,159 @@
+#include "exporter/observe/evidence/links.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "exporter/observe/evidence/store_gauges.hpp"
+#include "exporter/observe/nodes/connectivity.hpp"
+#include "exporter/observe/nodes/liveness.hpp"
+#include "exporter/observe/nodes/nodes.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+using Link = LinkEvidence::State;
+
+/// Returns how old a count may be: a status is written, waits for its turn, and is read.
+milliseconds count_age_max(std::size_t nodes, const Readings& readings) {
+  constexpr milliseconds kReadTakes{5'000};
+  auto every = sources::StatusTables::kReadEvery;
+  if (const auto* status = last_good(readings.kv_status))
+    every = std::max(every, status->read_every);
+  if (nodes > sources::KvStatusSource::kManyNodes) every = sources::KvStatusSource::kPauseOfMany;
+  return timings::kStatusWrittenEvery + every + kReadTakes;
+}
+
+/// Returns from when on the counts of its peers show a node that is down. In an earlier count, a
+/// lost peer may be another one.
+WallTime shows_as_down_from(const NodeView& node, const Nodes& nodes, const Readings& readings,
+                            WallTime now) {
+  constexpr milliseconds kClosedShowsWithin{2'000};
+  const auto offset = clock_offset(readings);
+  auto silent_since = now;
+  if (offset && node.liveness.expires_at)
+    silent_since = *node.liveness.expires_at + *offset - (record_holds(node.version) / 2);
+  if (const auto own = latest_connections(node.id, readings, now))
+    silent_since = std::max(silent_since, own->reported_at());
+  const auto from = silent_since + timings::kCutShowsWithin;
+  const auto& contact = nodes.kept.contacts.at(node.id);
+  // Behind a forwarded port, the addresses of nodes that run may refuse us too.
+  const bool has_ended = contact.refused && contact.silent_since && !contact.out_of_reach &&
+                         std::ranges::none_of(nodes.views, [](const NodeView& other) {
+                           return is_up(other) && is_silent(other.process);
+                         });
+  return has_ended ? std::min(from, *contact.silent_since + kClosedShowsWithin) : from;
+}
+
+/// Returns whether the node is on the larger side of a complete split. Its lost peers are no
+/// concern then, because they cannot commit to a range whose majority is on this side. If any node
+/// still reaches both sides, they can.
+bool is_on_larger_side(NodeId node, const Nodes& nodes) {
+  const auto& cuts = nodes.connectivity.cuts;
+  std::set<NodeId> beyond;
+  for (const auto& cut : cuts) {
+    if (cut.a == node || cut.b == node) beyond.insert(cut.a == node ? cut.b : cut.a);
+  }
+  if (beyond.empty() || !nodes.connectivity.valid) return false;
+  const auto here = std::ranges::count_if(nodes.views, [&](const NodeView& one) {
+    return is_member(one) && may_be_up(one) && !beyond.contains(one.id);
+  });
+  const auto across = std::ranges::count_if(
+      cuts, [&](const Cut& cut) { return beyond.contains(cut.a) != beyond.contains(cut.b); });
+  return here > std::ssize(beyond) && across == here * std::ssize(beyond);
+}
+
+/// Interprets a node's count. `down` has a result of `shows_as_down_from` for each node that is
+/// down. Returns nothing if the count fits both a cut and a node that has just gone down.
+std::optional<Link> interpret(const NodeView& node, const StoreGauges& count, const Nodes& nodes,
+                              const std::vector<WallTime>& down) {
+  const auto& vars = *count.values;
+  if (!vars.connections_good || !vars.connections_bad) {
+    const auto release = sql::parse_build_tag(node.version);
+    return release && *release < sources::kCountsConnectionsSince ? Link::not_counted
+                                                                  : Link::unread;
+  }
+  if (vars.connections_bad == 0 || is_on_larger_side(node.id, nodes)) return Link::whole;
+  if (!vars.bad_by_peer.empty()) {
+    const bool has_lost_one = std::ranges::any_of(vars.bad_by_peer, [&](const auto& each) {
+      const auto* peer = find_node(nodes.views, each.first);
+      return each.second > 0 && (peer == nullptr || may_be_up(*peer));
+    });
+    return has_lost_one ? Link::broken : Link::whole;
+  }
+  const auto lost = nodes.kept.peers.members_lost(node, vars, count.reported_at());
+  if (lost.most + lost.non_members == 0) return Link::whole;
+  if (lost.least > std::ssize(down)) return Link::broken;
+  const auto shown =
+      std::ranges::count_if(down, [&](auto at) { return at <= count.reported_at(); });
+  if (lost.least > shown) return std::nullopt;
+  return lost.most > shown ? Link::may_be_explained : Link::explained;
+}
+
+/// Finds the cuts that have ended. Counts from before `settled_at` may only show a node that came
+/// or went, which returns.cpp follows by itself.
+void follow_cuts(Links& links, const Links& before, WallTime settled_at, WallTime now) {
+  const bool continues = !before.cut.empty() && settled_at <= before.cut_since;
+  if (continues) links.cut.insert(before.cut.begin(), before.cut.end());
+  links.cut_since = continues ? before.cut_since : now;
+  links.mended_by = before.mended_by;
+  bool goes_on = false;
+  for (const auto& [id, evidence] : links.of_node) {
+    if (evidence.state == Link::broken && evidence.counted_at >= settled_at) links.cut.insert(id);
+    goes_on = goes_on || (links.cut.contains(id) && evidence.state == Link::broken);
+  }
+  if (goes_on) return;
+  links.mended = std::exchange(links.cut, {});
+  for (const auto id : links.mended) {
+    const auto one = links.of_node.contains(id) ? links.of_node.at(id) : LinkEvidence{};
+    links.mended_by =
+        std::max(links.mended_by, one.state == Link::whole ? std::min(one.since, now) : now);
+  }
+}
+
+}  // namespace
+
+Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories& histories,
+                   const Readings& readings, WallTime now) {
+  const auto offset = clock_offset(readings).value_or(milliseconds{0});
+  std::vector<WallTime> down;
+  WallTime settled_at;
+  for (const auto& node : nodes.views) {
+    if (!is_member(node)) continue;
+    if (!may_be_up(node)) {
+      settled_at =
+          std::max(settled_at, down.emplace_back(shows_as_down_from(node, nodes, readings, now)));
+      continue;
+    }
+    // Its peers may notice that a node has gone before we are sure of it.
+    if (!is_up(node) && is_silent(node.process)) down.push_back(WallTime::max());
+    auto came_at = node.started_at ? *node.started_at + offset : now;
+    if (histories.contains(node.id) && histories.at(node.id).away)
+      came_at = std::max(came_at, histories.at(node.id).away->until);
+    settled_at = std::max(settled_at, came_at + kCutHold);
+  }
+  const auto age_max = count_age_max(nodes.views.size(), readings);
+  const bool reads_status =
+      readings.kv_status && nodes.views.size() <= sources::StatusTables::kTooManyNodes;
+  Links links;
+  for (const auto& node : nodes.views) {
+    if (!may_be_up(node)) continue;
+    auto& evidence = links.of_node[node.id];
+    if (before.of_node.contains(node.id)) evidence = before.of_node.at(node.id);
+    if (const auto count = latest_connections(node.id, readings, now)) {
+      if (const auto state = interpret(node, *count, nodes, down)) {
+        const auto at = count->reported_at();
+        evidence = {*state, at, state == evidence.state ? evidence.since : at,
+                    count->values->connections_bad == 1};
+      }
+    }
+    if (evidence.counted_at >= now - age_max) continue;
+    const bool has_source = reads_status || (readings.metrics && !is_silent(node.process));
+    evidence = {has_source ? Link::unread : Link::out_of_reach};
+  }
+  follow_cuts(links, before, settled_at, now);
+  return links;
+}
+
+}  // namespace faultline::observe

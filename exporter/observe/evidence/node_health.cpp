@@ -1,0 +1,89 @@
+#include "exporter/observe/evidence/node_health.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "exporter/observe/evidence/store_gauges.hpp"
+#include "exporter/observe/nodes/standing.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+/// CockroachDB calls a store full when a twentieth is left, and the node stops when nothing is. The
+/// same share of its files is left to a node that is about to run out of them.
+constexpr std::int64_t kLastShare = 20;
+/// A node stops itself at 80 % of --max-offset, for which the documentation goes as low as 250 ms.
+constexpr std::chrono::nanoseconds kClockOffsetTooLarge = milliseconds{200};
+/// A node stops itself when a write to its disk takes 20 s, and counts one of 5 s as slow.
+constexpr std::chrono::minutes kSlowDiskCountsFor{1};
+
+bool has_full_store(const NodeView& node, const Readings& readings) {
+  const auto is_full = [](std::int64_t available, std::int64_t capacity) {
+    return capacity > 0 && available < capacity / kLastShare;
+  };
+  if (node.stores) {
+    return std::ranges::any_of(*node.stores, [&](const StoreView& store) {
+      return is_full(store.available_bytes, store.capacity_bytes);
+    });
+  }
+  const auto* placement = last_good(readings.placement);
+  return placement != nullptr && std::ranges::any_of(placement->stores, [&](const auto& store) {
+           if (store.second != node.id) return false;
+           const auto space = placement->space.find(store.first);
+           return space != placement->space.end() &&
+                  is_full(space->second.available, space->second.capacity);
+         });
+}
+
+std::vector<std::string> signs_in(const sources::NodeVars& vars) {
+  std::vector<std::string> signs;
+  if (vars.stores_overloaded > 0)
+    signs.emplace_back("the storage of {nodes} is overloaded (admission.io.overload)");
+  if (vars.clock_offset_nanos >= kClockOffsetTooLarge.count())
+    signs.emplace_back("the clock of {nodes} is far off (clock-offset.meannanos)");
+  if (vars.files_max > 0 && vars.files_open > *vars.files_max - (*vars.files_max / kLastShare))
+    signs.emplace_back("{nodes} can open hardly any more files (sys.fd.open)");
+  return signs;
+}
+
+}  // namespace
+
+void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& readings,
+                        WallTime now) {
+  auto before = std::exchange(watches_, {});
+  for (const auto& node : nodes) {
+    if (!may_be_up(node)) continue;
+    auto& watch = watches_[node.id] = std::move(before[node.id]);
+    const auto gauges = gauges_of(node.id, readings, now);
+    auto signs = gauges ? signs_in(*gauges->values) : std::vector<std::string>{};
+    if (const auto count = gauges ? gauges->values->slow_disk_operations : std::nullopt) {
+      if (*count > watch.slow_disk_operations.value_or(*count)) watch.disk_was_slow_at = now;
+      watch.slow_disk_operations = count;
+    }
+    if (watch.disk_was_slow_at > now - kSlowDiskCountsFor)
+      signs.emplace_back("a disk of {nodes} has just stalled for seconds (storage.disk-slow)");
+    if (has_full_store(node, readings))
+      signs.emplace_back("a disk of {nodes} is almost full (capacity.available)");
+    const auto at = gauges ? gauges->counted_after : now;
+    const auto since = watch.seen.fails_since.value_or(at);
+    watch.seen = {ConditionState::holds, at};
+    if (signs.empty()) continue;
+    watch.seen = {ConditionState::fails,
+                  at,
+                  listed(signs),
+                  "Ask again when that is mended; if it is harmless, see --catch-up.limit",
+                  false,
+                  since};
+  }
+}
+
+Observation NodeHealth::observation_of(NodeId id) const {
+  const auto watch = watches_.find(id);
+  return watch == watches_.end() ? Observation{ConditionState::holds} : watch->second.seen;
+}
+
+}  // namespace faultline::observe

@@ -1,0 +1,138 @@
+#include "exporter/observe/evidence/range_service.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "exporter/observe/evidence/store_gauges.hpp"
+#include "exporter/observe/nodes/standing.hpp"
+#include "exporter/observe/verdict/verdict.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+constexpr sql::ServerVersion kLeaderLeasesSince{25, 2};
+constexpr auto kSeeProblemRanges =
+    "Ask again when all ranges serve requests; the DB Console's page Problem Ranges shows which do "
+    "not";
+
+std::string slow_leases_on(const std::string& nodes) {
+  return "requests on " + nodes + " wait for a lease (requests.slow.lease)";
+}
+
+std::string refusals_of(const std::vector<NodeId>& nodes) {
+  return "replicas refuse the requests of " + few_node_names(nodes) +
+         " (distsender.rpc.err.replicaunavailableerrtype)";
+}
+
+}  // namespace
+
+std::optional<LeaderCount> count_leaders(const std::vector<NodeView>& nodes,
+                                         const Readings& readings, WallTime now) {
+  LeaderCount count;
+  for (const auto& node : nodes) {
+    if (!may_be_up(node)) continue;
+    const auto gauges = gauges_of(node.id, readings, now);
+    if (!gauges) return std::nullopt;
+    const auto& vars = *gauges->values;
+    if (!vars.ranges || !vars.leaders || vars.epoch_leases != 0 ||
+        sql::parse_build_tag(node.version) < kLeaderLeasesSince)
+      return std::nullopt;
+    count.ranges += std::min(*vars.ranges, sources::VoterGroups::kRangesMax);
+    count.leaders += std::min(*vars.leaders, sources::VoterGroups::kRangesMax);
+    count.counted_after = std::min(count.counted_after, gauges->counted_after);
+  }
+  return count.ranges > 0 ? std::optional{count} : std::nullopt;
+}
+
+void RangeService::follow(const std::vector<NodeView>& nodes, const Context& context,
+                          const Readings& readings, WallTime now) {
+  has_cuts_ = context.has_cuts;
+  auto before = std::exchange(watches_, {});
+  for (const auto id : context.present) {
+    const auto gauges = gauges_of(id, readings, now);
+    if (!gauges) continue;
+    auto& watch = watches_[id] = before[id];
+    const auto& vars = *gauges->values;
+    const auto at = gauges->counted_after;
+    watch.has_tripped = vars.breakers_tripped > 0;
+    follow_sign(watch.slow_leases, vars.leases_stuck > 0 && at >= context.explained_until, at);
+    if (watch.refused && at < watch.refused_at + gauges->apart_least()) continue;
+    const bool has_grown = watch.refused && vars.requests_refused > watch.refused &&
+                           watch.refused_at >= context.explained_until;
+    // Clients that retry leave pauses between the refusals.
+    if (has_grown || !watch.refusals || at - watch.refusals->last >= timings::kGaugesCountedEvery)
+      follow_sign(watch.refusals, has_grown, at);
+    watch.is_read_once = !watch.refused && vars.requests_refused > 0;
+    watch.refused = vars.requests_refused;
+    watch.refused_at = at;
+  }
+  count_ = count_leaders(nodes, readings, now).value_or(LeaderCount{});
+  follow_sign(leaderless_,
+              count_.lacks_leaders() && count_.counted_after >= context.explained_until,
+              count_.counted_after);
+
+  of_cluster_.reset();
+  const auto blame_all = [&](const std::string& reason, const Sign& sign) {
+    of_cluster_ = {ConditionState::fails, sign.last, reason, kSeeProblemRanges, true, sign.first};
+  };
+  const auto any = [&](bool Watch::*flag) {
+    return std::ranges::any_of(watches_, [&](const auto& each) { return each.second.*flag; });
+  };
+  // A refusal does not name its replica. A tripped breaker does, and is trouble of that node.
+  const auto refused = nodes_with(&Watch::refusals, {});
+  if (leaderless_) {
+    blame_all(leaders_sentence(), *leaderless_);
+  } else if (!refused.empty() && !any(&Watch::has_tripped)) {
+    blame_all(refusals_of(refused), *watches_.at(refused.front()).refusals);
+  } else if (any(&Watch::is_read_once)) {
+    of_cluster_ = {ConditionState::unknown, now,
+                   "only the next reading can show whether replicas still refuse requests", "",
+                   true};
+  }
+}
+
+std::optional<Observation> RangeService::observation_of(NodeId id) const {
+  const auto watch = watches_.find(id);
+  if (watch == watches_.end() || !watch->second.slow_leases) return of_cluster_;
+  const auto [first, last] = *watch->second.slow_leases;
+  return Observation{ConditionState::fails, last,  slow_leases_on(kTheseNodes),
+                     kSeeProblemRanges,     false, first};
+}
+
+// One node's requests may wait for reasons of its own, and a refused request may succeed on another
+// replica. So each of those two signs needs a second one.
+std::string RangeService::outage() const {
+  if (has_cuts_) return "";
+  const auto slow = nodes_with(&Watch::slow_leases, kHold);
+  const auto refused = nodes_with(&Watch::refusals, kHold);
+  const bool lacks_leaders = leaderless_ && leaderless_->last - leaderless_->first >= kHold;
+  if (!lacks_leaders && slow.size() < 2 && (slow.empty() || refused.empty())) return "";
+  std::vector<std::string> signs;
+  if (lacks_leaders) signs.push_back(leaders_sentence());
+  if (!slow.empty()) signs.push_back(slow_leases_on(few_node_names(slow)));
+  if (!refused.empty()) signs.push_back(refusals_of(refused));
+  return listed(signs);
+}
+
+void RangeService::follow_sign(std::optional<Sign>& sign, bool shows, WallTime at) {
+  sign = shows ? std::optional{Sign{sign ? sign->first : at, at}} : std::nullopt;
+}
+
+std::vector<NodeId> RangeService::nodes_with(std::optional<Sign> Watch::*sign,
+                                             milliseconds least) const {
+  std::vector<NodeId> nodes;
+  for (const auto& [id, watch] : watches_) {
+    const auto& one = watch.*sign;
+    if (one && std::chrono::abs(one->last - one->first) >= least) nodes.push_back(id);
+  }
+  return nodes;
+}
+
+std::string RangeService::leaders_sentence() const {
+  return "only " + std::to_string(count_.leaders) + " of " + counted(count_.ranges, "range") +
+         " have a Raft leader (replicas.leaders)";
+}
+
+}  // namespace faultline::observe

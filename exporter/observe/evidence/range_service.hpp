@@ -1,0 +1,83 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/cluster/snapshot.hpp"
+#include "exporter/observe/evidence/node_record.hpp"
+#include "exporter/observe/readings.hpp"
+
+namespace faultline::observe {
+
+/// Holds the ranges and the Raft leaders that the nodes count, added up.
+struct LeaderCount {
+  std::int64_t ranges = 0;
+  std::int64_t leaders = 0;
+  WallTime counted_after = WallTime::max();
+
+  /// Returns whether more leaders are missing than counts from different moments explain.
+  [[nodiscard]] bool lacks_leaders() const { return ranges - leaders > 2 + (ranges / 10); }
+};
+
+/// Counts the leaders, if every range should have one and every node that may be up was read.
+///
+/// A range with an epoch-based lease sleeps while it is idle, and does not replace a lost leader
+/// (recorded: 34 leaders in 50 ranges). With leader leases, the default from v25.2 on, a range
+/// never sleeps without one (cockroach#136232, #138834). Pure.
+[[nodiscard]] std::optional<LeaderCount> count_leaders(const std::vector<NodeView>& nodes,
+                                                       const Readings& readings, WallTime now);
+
+/// Finds ranges that serve no requests although their voters are live. `ranges_unavailable` misses
+/// those, because it only follows liveness (cockroach#173236). They show as ranges without a
+/// leader, as requests that wait for a lease, and as requests that a replica refuses.
+///
+/// It is a plain value, which the observer keeps between its runs.
+class RangeService {
+ public:
+  struct Context {
+    std::set<NodeId> present;  ///< The nodes whose gauges count.
+    WallTime explained_until;  ///< An outage or an absence explains gauges that are older.
+    bool has_cuts = false;  ///< A cut between nodes may explain the signs, and has its own alarm.
+  };
+
+  void follow(const std::vector<NodeView>& nodes, const Context& context, const Readings& readings,
+              WallTime now);
+
+  /// Returns what speaks against relying on the node, or nothing.
+  [[nodiscard]] std::optional<Observation> observation_of(NodeId id) const;
+  /// Returns the signs that have lasted and show an outage, or an empty string.
+  [[nodiscard]] std::string outage() const;
+  [[nodiscard]] bool has_cuts() const { return has_cuts_; }
+
+ private:
+  /// Says from which gauges to which a sign has shown without a pause.
+  struct Sign {
+    WallTime first;
+    WallTime last;
+  };
+  struct Watch {
+    std::optional<Sign> slow_leases;
+    std::optional<Sign> refusals;
+    std::optional<std::int64_t> refused;  ///< The counter, as it was read at `refused_at`.
+    WallTime refused_at;
+    bool is_read_once = false;  ///< The counter is above zero, and may or may not be growing.
+    bool has_tripped = false;
+  };
+
+  static void follow_sign(std::optional<Sign>& sign, bool shows, WallTime at);
+  [[nodiscard]] std::vector<NodeId> nodes_with(std::optional<Sign> Watch::*sign,
+                                               milliseconds least) const;
+  [[nodiscard]] std::string leaders_sentence() const;
+
+  std::map<NodeId, Watch> watches_;
+  std::optional<Sign> leaderless_;
+  LeaderCount count_;
+  std::optional<Observation> of_cluster_;  ///< What speaks against relying on any node.
+  bool has_cuts_ = false;
+};
+
+}  // namespace faultline::observe

@@ -1,0 +1,246 @@
+#include "exporter/observe/evidence/records.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "common/cluster/identity.hpp"
+#include "common/cluster/timings.hpp"
+#include "exporter/observe/evidence/catch_up_words.hpp"
+#include "exporter/observe/verdict/verdict.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+/// Returns whether a newer node has taken this node's address, so answers from it prove nothing.
+bool has_lost_address(const NodeView& node, const Nodes& nodes) {
+  const auto advertised = [](const NodeView& one) {
+    return AddressClaim{one.id, one.address, one.started_at};
+  };
+  const auto dialled = [](const NodeView& one) {
+    return AddressClaim{one.id, one.sql_dial_address ? *one.sql_dial_address : one.sql_address,
+                        one.started_at};
+  };
+  return std::ranges::any_of(nodes.views, [&](const NodeView& other) {
+    return has_replaced(advertised(other), advertised(node)) ||
+           has_replaced(dialled(other), dialled(node));
+  });
+}
+
+/// Returns whether the node may have just restarted, possibly without one of its stores. Its
+/// metrics page shows that, and so does its status once that has been written and read again.
+bool may_have_just_restarted(NodeId node, const Contact& contact, const NodeHistory& history,
+                             const Readings& readings) {
+  const auto& seen_at = history.restart_suspected_at;
+  const auto* status = last_good(readings.kv_status);
+  const auto status_shows_after =
+      timings::kStatusWrittenEvery +
+      std::max(sources::StatusTables::kReadEvery,
+               status != nullptr ? status->read_every : milliseconds{0});
+  if (!seen_at || contact.alive_at > *seen_at + status_shows_after) return false;
+  const auto& metrics = readings.metrics;
+  return !metrics || metrics->health.began <= *seen_at || metrics->part->in_turns ||
+         std::ranges::none_of(metrics->part->pages, [&](const sources::NodeMetrics& page) {
+           return page.vars && page.vars->node_id == node;
+         });
+}
+
+Observation observe_readiness(const NodeView& node, const Nodes& nodes) {
+  if (!is_up(node) || node.process.ready == false || has_lost_address(node, nodes)) return {};
+  if (node.process.ready) return {ConditionState::holds, node.process.read_at};
+  return {ConditionState::assumed, node.liveness.read_at,
+          "A drain may not show yet, because the readiness of {nodes} could not be read"};
+}
+
+Observation observe_stores(const NodeView& node, const Contact& contact, const NodeHistory& history,
+                           const Opinions& opinions, const Readings& readings) {
+  const auto* placement = last_good(readings.placement);
+  // A store that is known to be lost has no owner any more.
+  const auto may_miss = [&](const auto& lost) {
+    return node_of(lost.first, opinions.owners) == node.id;
+  };
+  if (may_have_just_restarted(node.id, contact, history, readings) ||
+      lacks_store(node.id, placement, opinions.owners) ||
+      std::ranges::any_of(opinions.kept.lost_stores, may_miss))
+    return {};
+  if (lists_stores(node.id, placement) ||
+      (node.replication.valid && node.replication.ranges_counted))
+    return {ConditionState::holds, node.replication.read_at};
+  return {ConditionState::assumed, std::nullopt,
+          "A missing store would not show, because the stores of {nodes} could not be read"};
+}
+
+/// Returns one of the two findings of the Raft gauges, whose rule is in catch_up.cpp.
+Observation observe_raft(bool is_doubted, bool is_named, const std::string& assumption,
+                         const DoubtedFollowers& followers) {
+  const auto& catch_up = followers.catch_up;
+  if (is_doubted) {
+    const bool is_behind = catch_up.state == CatchUpState::behind;
+    return {is_behind ? ConditionState::fails : ConditionState::unknown, followers.counted_after,
+            catch_up.sentence, followers.wait_for, !is_named};
+  }
+  if (!assumption.empty()) return {ConditionState::assumed, followers.counted_after, assumption};
+  if (followers.counted_after) return {ConditionState::holds, followers.counted_after};
+  return {ConditionState::unknown, std::nullopt, "the Raft metrics have not been read"};
+}
+
+Observation observe_writes(const NodeView& node, const Opinions& opinions,
+                           const DoubtedFollowers& followers, const RangeService& service) {
+  auto stuck =
+      observe_raft(followers.stuck.contains(node.id), true, followers.unstuck_rests_on, followers);
+  if (!stuck.allows_yes()) return stuck;
+  if (auto refusal = service.observation_of(node.id)) return *std::move(refusal);
+  if (opinions.claim != GaugeClaim::unconfirmed || !node.replication.valid ||
+      node.replication.ranges_unavailable <= 0)
+    return stuck;
+  return {ConditionState::fails, node.replication.read_at,
+          "{nodes} reports ranges without quorum (ranges.unavailable)",
+          "Look at the DB Console's page Problem Ranges, or restart that node first"};
+}
+
+Observation observe_links(NodeId id, const Links& links, const Nodes& nodes) {
+  using State = LinkEvidence::State;
+  const auto found = links.of_node.find(id);
+  const auto evidence = found == links.of_node.end() ? LinkEvidence{} : found->second;
+  const auto assume = [&](const std::string& why) {
+    return Observation{ConditionState::assumed, evidence.counted_at,
+                       "The links of {nodes} are assumed to work, because " + why};
+  };
+  constexpr auto kExplained = "the nodes that are down explain their failed connections";
+  // The ends of several cuts catch up together, once the last cut has ended.
+  switch (links.cut.contains(id) ? State::broken : evidence.state) {
+    case State::whole: return {ConditionState::holds, evidence.counted_at};
+    case State::explained: return assume(kExplained);
+    case State::may_be_explained:
+      return assume(std::string{kExplained} +
+                    ", although the counts also fit one more lost peer (with "
+                    "server.child_metrics.enabled, the nodes name their peers)");
+    case State::not_counted:
+      return assume(
+          "a count of failed connections could not be read, which releases before v23.2 may lack");
+    case State::out_of_reach:
+      return assume("their metrics could not be read and the collector kv_status is off");
+    case State::unread:
+      return {ConditionState::unknown, evidence.counted_at,
+              "no recent count of connections shows that {nodes} can reach the other nodes"};
+    case State::broken: break;
+  }
+  std::string advice =
+      "Ask again when the nodes reach each other; the DB Console's page Network shows which do not";
+  if (std::ranges::any_of(nodes.views, awaits_removal))
+    advice += ". If only dead nodes are missing there, decommission them";
+  return {ConditionState::fails, evidence.counted_at,
+          "{nodes} cannot connect to every node that is up", advice};
+}
+
+/// Applies the rule that evidence from before a node's last disturbance allows no yes.
+void discard_old_evidence(NodeRecord& record, const CatchUpMemory& memory, WallTime now) {
+  const bool is_first_look = !memory.first_look.is_over;
+  const auto returned = memory.last_returns.find(record.id);
+  if (!is_first_look && returned == memory.last_returns.end()) return;
+  record.disturbed_at = is_first_look ? now : returned->second;
+  for (auto* seen : {&record.caught_up, &record.writes, &record.links, &record.health}) {
+    if (!seen->allows_yes() || (!is_first_look && seen->at.value_or(now) >= record.disturbed_at))
+      continue;
+    *seen = {ConditionState::unknown, seen->at,
+             is_first_look ? memory.first_look.reason
+                           : "the metrics of {nodes} are from before the last return",
+             "Ask again in half a minute", is_first_look};
+  }
+}
+
+NodeRecord record_of(const NodeView& node, const Contact& contact, const NodeHistory& history,
+                     const Opinions& opinions) {
+  NodeRecord record{node.id, is_member(node)};
+  // While the verdict holds a doubt back, no answer may be a no because of it.
+  record.up = (opinions.on_hold ? may_be_up : is_up)(node) || opinions.moved.contains(node.id);
+  record.leases = node.leader_ranges;
+  record.alive_at = contact.alive_at;
+  record.is_mute =
+      node.process.state == ProcessState::unresponsive && !is_up(node) && is_member(node);
+  record.renewed_at = contact.renewed_at;
+  record.was_leaving = history.leaving_at.has_value();
+  record.is_out_of_reach = node.process.state != ProcessState::reachable && is_up(node);
+  record.address = node.address;
+  record.locality = node.locality;
+  record.started_at = history.started_at;
+  record.is_surely_down = contact.is_surely_down;
+  record.membership = node.membership;
+  return record;
+}
+
+}  // namespace
+
+Detectors follow_detectors(Detectors detectors, const Nodes& nodes, const CaughtUp& caught_up,
+                           const Readings& readings, WallTime now) {
+  const auto& memory = caught_up.kept;
+  const RangeService::Context context{
+      .present = caught_up.present,
+      .explained_until = std::max(memory.outage_at, memory.returned_at),
+      .has_cuts = !memory.links.cut.empty() || !nodes.connectivity.cuts.empty()};
+  detectors.service.follow(nodes.views, context, readings, now);
+  detectors.health.follow(nodes.views, readings, now);
+  detectors.crashes.follow(nodes, readings, now);
+  return detectors;
+}
+
+std::vector<NodeRecord> make_records(const Nodes& nodes, const Opinions& opinions,
+                                     const CaughtUp& caught_up, const Detectors& detectors,
+                                     const Readings& readings, WallTime now) {
+  const auto& followers = caught_up.followers;
+  const auto& named = followers.catch_up.nodes;
+  std::vector<NodeRecord> records;
+  records.reserve(nodes.views.size());
+  for (const auto& node : nodes.views) {
+    const auto& contact = nodes.kept.contacts.at(node.id);
+    const auto& history = caught_up.kept.histories.at(node.id);
+    auto& record = records.emplace_back(record_of(node, contact, history, opinions));
+    if (!may_be_up(node) && !record.up) continue;
+    record.ready = observe_readiness(node, nodes);
+    record.stores = observe_stores(node, contact, history, opinions, readings);
+    record.in_doubt = !(record.ready.allows_yes() && record.stores.allows_yes()) &&
+                      may_be_up(node) && (record.up || !is_lost(node.liveness));
+    record.caught_up =
+        observe_raft(followers.doubted.contains(node.id), std::ranges::count(named, node.id) > 0,
+                     followers.rests_on, followers);
+    record.writes = observe_writes(node, opinions, followers, detectors.service);
+    record.links = observe_links(node.id, caught_up.kept.links, nodes);
+    record.health = detectors.health.observation_of(node.id);
+    if (auto loop = detectors.crashes.observation_of(node.id, now);
+        loop && record.health.allows_yes())
+      record.health = *std::move(loop);
+    if (!followers.is_overruled) discard_old_evidence(record, caught_up.kept, now);
+  }
+  return records;
+}
+
+Stalls with_lasting_trouble(Stalls stalls, const std::vector<NodeRecord>& records,
+                            const RangeService& service) {
+  std::vector<NodeId> stuck;
+  for (const auto& record : records) {
+    if (record.writes.has_failed_for(kHold) && !service.has_cuts()) stuck.push_back(record.id);
+    if (record.health.has_failed_for(kHold)) stalls.failing_nodes.push_back(record.id);
+  }
+  auto reasons = reasons_of(records, stuck, &NodeRecord::writes);
+  for (auto& reason : reasons_of(records, stalls.failing_nodes, &NodeRecord::health))
+    reasons.push_back(std::move(reason));
+  for (const auto& reason : reasons)
+    stalls.sentence += (stalls.sentence.empty() ? "" : "; ") + reason;
+  stalls.stuck_nodes.insert(stalls.stuck_nodes.end(), stuck.begin(), stuck.end());
+  std::ranges::sort(stalls.stuck_nodes);
+  stalls.outage = service.outage();
+  return stalls;
+}
+
+void overrule_lasting_trouble(std::vector<NodeRecord>& records, milliseconds limit) {
+  if (limit.count() == 0) return;
+  for (auto& record : records) {
+    for (auto* seen : {&record.writes, &record.health}) {
+      if (seen->has_failed_for(limit))
+        *seen = {ConditionState::assumed, seen->at, rests_on_limit(limit, seen->reason)};
+    }
+  }
+}
+
+}  // namespace faultline::observe

@@ -1,0 +1,117 @@
+#include "exporter/observe/evidence/returns.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "exporter/observe/evidence/store_gauges.hpp"
+#include "exporter/observe/nodes/connectivity.hpp"
+#include "exporter/observe/nodes/liveness.hpp"
+#include "exporter/observe/nodes/node_fields.hpp"
+#include "judge/node_status.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+/// A shorter absence is no reason to expect a backlog: a busy node may miss one of our probes.
+constexpr milliseconds kBriefAbsence{2'000};
+
+/// Returns the end of each broken link that has lost more peers, or both ends in a tie.
+std::set<NodeId> cut_off_nodes(const Connectivity& connectivity) {
+  std::map<NodeId, int> cuts;
+  for (const auto& cut : connectivity.cuts) {
+    ++cuts[cut.a];
+    ++cuts[cut.b];
+  }
+  std::set<NodeId> nodes;
+  for (const auto& cut : connectivity.cuts) {
+    if (cuts[cut.a] >= cuts[cut.b]) nodes.insert(cut.a);
+    if (cuts[cut.b] >= cuts[cut.a]) nodes.insert(cut.b);
+  }
+  return nodes;
+}
+
+bool is_blocked_by_fault(const NodeView& node, const Readings& readings, WallTime now) {
+  const auto* chaos = fresh(readings.containers, now, kContainersAgeMax);
+  return chaos != nullptr && std::ranges::any_of(chaos->faults, [&](const FaultView& fault) {
+           const bool blocks =
+               judge::cuts_connections(fault) || row_of(fault.kind).effect == NodeEffect::stalls;
+           return blocks && is_open(fault.state) && judge::is_on(fault, node);
+         });
+}
+
+bool is_gone_or_silent(const NodeView& node, const Nodes& nodes, const Opinions& opinions) {
+  if (node.up) return !*node.up;
+  if (is_silent(node.process) && nodes.kept.contacts.at(node.id).answered) return true;
+  // When one node dies, the records of the others may expire for some seconds too.
+  return is_lost(node.liveness) && nodes.counts.confirmed && !opinions.on_hold;
+}
+
+/// Returns how long ago the node restarted while others kept running; empty if not recently.
+std::optional<milliseconds> age_of_restart(NodeId id, const Readings& readings) {
+  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
+    const auto* view = last_good(*reading);
+    const auto* row = view == nullptr ? nullptr : row_of(*view, id);
+    // Each start but the first raises the epoch.
+    if (row == nullptr || !row->started_at || row->epoch <= 1) continue;
+    const auto started_at = *row->started_at;
+    const auto ran_before = [&](const sources::GossipRow& other) {
+      return other.started_at && *other.started_at + kBriefAbsence < started_at;
+    };
+    const auto age = std::max(milliseconds{0}, view->database_now - started_at);
+    if (age < kReturnIsRecentFor && std::ranges::any_of(view->rows, ran_before)) return age;
+  }
+  return std::nullopt;
+}
+
+NodeHistory follow_gossip(NodeHistory history, NodeId id, const Readings& readings, WallTime now) {
+  if (const auto age = history.started_at ? std::nullopt : age_of_restart(id, readings))
+    history.away = TimeAway{.since = now - *age, .until = now - *age, .needs_proof = true};
+  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
+    const auto* row = *reading && (*reading)->part ? row_of(*(*reading)->part, id) : nullptr;
+    if (row == nullptr) continue;
+    if (may_have_restarted(history, row->started_at, row->epoch))
+      history.restart_suspected_at = (*reading)->health.began;
+    history = follow_start(history, row->started_at, row->epoch, now);
+  }
+  return history;
+}
+
+}  // namespace
+
+NodeHistories follow_returns(NodeHistories histories, const Nodes& nodes, const Opinions& opinions,
+                             const Readings& readings, WallTime now) {
+  const auto cut_off = cut_off_nodes(nodes.connectivity);
+  // Connections to a node that is back stay broken for some seconds, which looks like new cuts.
+  const bool reconnects = std::ranges::any_of(histories, [&](const auto& each) {
+    const auto& away = each.second.away;
+    return away && now - away->until < kCutHold && !cut_off.contains(each.first);
+  });
+  for (const auto& node : nodes.views) {
+    auto& history = histories[node.id];
+    history = follow_gossip(history, node.id, readings, now);
+    if (is_being_decommissioned(node, readings)) history.leaving_at = now;
+    if (history.leaving_at < now - kReturnIsRecentFor) history.leaving_at.reset();
+    const bool is_cut_off = cut_off.contains(node.id) && (!reconnects || history.away);
+    const bool is_away = is_gone_or_silent(node, nodes, opinions) || is_cut_off ||
+                         is_blocked_by_fault(node, readings, now);
+    auto time = history.away.value_or(TimeAway{});
+    const bool was_away = std::exchange(time.goes_on, is_away);
+    if (!is_away && !was_away) continue;
+    if (!was_away) time.since = now;
+    time.until = now;
+    const bool was_down =
+        node.up == false && (is_lost(node.liveness) || nodes.kept.contacts.at(node.id).refused);
+    time.needs_proof = time.needs_proof || was_down || now - time.since >= kBriefAbsence;
+    history.away = time;
+  }
+  for (auto& [id, history] : histories) {
+    const auto* node = find_node(nodes.views, id);
+    if (node == nullptr || !is_member(*node)) history.away.reset();
+  }
+  return histories;
+}
+
+}  // namespace faultline::observe

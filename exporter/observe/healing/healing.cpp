@@ -1,0 +1,374 @@
+#include "exporter/observe/healing/healing.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <string_view>
+#include <utility>
+
+#include <spdlog/fmt/fmt.h>
+
+#include "common/base/text.hpp"
+#include "common/cluster/timings.hpp"
+#include "exporter/observe/events/diff.hpp"
+#include "exporter/observe/healing/free_nodes.hpp"
+#include "judge/node_status.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+/// From the end of a fault until the node serves again.
+constexpr milliseconds kReturnTakes{5'000};
+/// CockroachDB counts from the last news of a store, and the node as dead from the end of its
+/// liveness record. Recorded: the first range was tried 74 s after a kill, with a limit of 75 s.
+constexpr milliseconds kBeginsBefore = timings::kRecordHoldsMax;
+/// Recorded: one range every 1 to 3 s on each node.
+constexpr milliseconds kPerRangeAndNode{2'000};
+/// Without progress for so long, the ranges left have no place to go.
+constexpr milliseconds kStalledAfter{90'000};
+/// A rate counts as measured when the copying has been followed for this long.
+constexpr milliseconds kMeasuredAfter{4'000};
+
+/// A node that is not up, and when that changes; empty: not by itself, or unknown.
+struct Vacancy {
+  std::optional<WallTime> back_at;
+  std::optional<WallTime> dead_at;
+};
+
+std::optional<WallTime> return_of(const ClusterSnapshot& snapshot, NodeId id) {
+  const auto* fault = fault_behind(snapshot, id);
+  if (fault == nullptr) return {};
+  if (is_open(fault->state) && !judge::ends_as_planned(*fault, snapshot)) return {};
+  const auto ends = fault->ended_at.value_or(fault->expires_at);
+  if (snapshot.at - ends > timings::kReturnTakesMax) return std::nullopt;
+  return ends + kReturnTakes;
+}
+
+/// The latest of that time; empty if any is.
+std::optional<WallTime> latest(const std::vector<Vacancy>& absences,
+                               std::optional<WallTime> Vacancy::*time) {
+  std::optional<WallTime> last;
+  for (const auto& absence : absences) {
+    if (!(absence.*time)) return std::nullopt;
+    last = std::max(last, absence.*time);
+  }
+  return last;
+}
+
+/// Also when it is, if that is known.
+std::pair<Remedy, std::optional<WallTime>> remedy_of(const std::vector<Vacancy>& absences,
+                                                     bool has_majority, bool is_room) {
+  const auto back_at = latest(absences, &Vacancy::back_at);
+  const auto dead_at = latest(absences, &Vacancy::dead_at);
+  const bool can_copy = has_majority && is_room;
+  if (back_at && (!can_copy || !dead_at || *back_at <= *dead_at)) {
+    return {Remedy::node_returns, back_at};
+  }
+  if (!has_majority) return {Remedy::no_quorum, {}};
+  if (!is_room) return {Remedy::no_room, {}};
+  return {dead_at ? Remedy::copy : Remedy::unknown, dead_at};
+}
+
+void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, Vacancy>& absent) {
+  const auto& groups = basis.placement->groups;
+  const Seating seating{groups, basis.stores};
+  const auto up = seating.attendance(up_nodes(basis));
+  const FreeNodes free_nodes{basis, seating, {plan.takers.begin(), plan.takers.end()}};
+  std::vector<Remedied*> remedied_in(groups.size());
+  std::vector<Vacancy> absences;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto group = groups[i];
+    absences.clear();
+    for (const auto slot : group.voters) {
+      const auto& node = seating.node(slot);
+      if (up[slot] == 0) absences.push_back(node ? absent[*node] : Vacancy{});
+    }
+    if (absences.empty()) continue;
+    // A non-voter can be promoted in place of a voter.
+    const auto promoted = std::ranges::count_if(
+        group.others, [&](sources::Slot slot) { return !group.moving && up[slot] != 0; });
+    const bool is_room = free_nodes.count(group) + promoted >= std::ssize(absences);
+    const auto [remedy, at] = remedy_of(absences, has_quorum(group, up), is_room);
+    auto& remedied = *(remedied_in[i] = &plan.remedies[remedy]);
+    remedied.ranges += group.ranges;
+    remedied.at = std::max(remedied.at, at);
+    for (const auto slot : group.voters) {
+      if (const auto& node = seating.node(slot); node && up[slot] == 0)
+        remedied.nodes.insert(*node);
+    }
+  }
+  for (const auto& range : groups.named()) {
+    auto* remedied = remedied_in[range.group];
+    if (remedied == nullptr || remedied->range) continue;
+    remedied->range = range.id;
+    for (const auto slot : groups[range.group].voters) {
+      if (const auto& node = seating.node(slot)) remedied->replicas.insert(*node);
+    }
+  }
+}
+
+/// At the default of kv.snapshot_rebalance.max_rate. A store's files are compressed, so this is
+/// rather too short.
+milliseconds time_of_snapshot(const sources::PlacementPart& placement) {
+  constexpr double kBytesPerMs = 32.0 * 1024 * 1024 / 1000;
+  constexpr double kLongestMs = 600'000;
+  double bytes = 0;
+  std::int64_t replicas = 0;
+  for (const auto& [store, space] : placement.space) {
+    const auto here = placement.groups.replicas_on(store);
+    bytes += static_cast<double>(space.used);
+    replicas += here.voters + here.others;
+  }
+  if (replicas == 0) return milliseconds{0};
+  return milliseconds{
+      std::llround(std::min(bytes / static_cast<double>(replicas) / kBytesPerMs, kLongestMs))};
+}
+
+/// Whether new replicas are being made for `copied`, whose remedy is `copy`.
+bool has_begun(const Remedied& copied, WallTime now) { return *copied.at - kBeginsBefore <= now; }
+
+const Remedied* copied_now(const HealingPlan& plan, WallTime now) {
+  const auto copied = plan.remedies.find(Remedy::copy);
+  const bool any = copied != plan.remedies.end() && has_begun(copied->second, now);
+  return any ? &copied->second : nullptr;
+}
+
+/// Returns when the ranges of `copied` will have their new replicas.
+WallTime copies_done_at(const Remedied& copied, const HealingPlan& plan, const CopyPace& pace,
+                        WallTime now) {
+  const auto nodes = static_cast<std::int64_t>(std::max<std::size_t>(1, plan.takers.size()));
+  const auto per_range =
+      pace.per_range.value_or(std::max(kPerRangeAndNode, plan.snapshot_takes) / nodes);
+  const auto from = has_begun(copied, now) ? pace.moved_at : *copied.at - kBeginsBefore;
+  return std::max(from + copied.ranges * per_range, now + per_range);
+}
+
+/// Notes that only `left` ranges were still to be copied at `at`.
+void note_move(CopyPace& pace, std::int64_t left, WallTime at) {
+  pace.left = left;
+  pace.moved_at = at;
+  if (!pace.first_move) pace.first_move = {at, left};
+  pace.is_measured = at - pace.first_move->first >= kMeasuredAfter;
+  const auto [since, before] =
+      pace.is_measured ? *pace.first_move : std::pair{pace.began_at, pace.began_with};
+  pace.per_range =
+      std::max((at - since) / std::max<std::int64_t>(1, before - left), milliseconds{1});
+}
+
+/// "3:10", "1:02:10".
+std::string clock_text(milliseconds left) {
+  const auto seconds = std::max<std::int64_t>(0, left.count() / 1000);
+  if (seconds < 3600) return fmt::format("{}:{:02}", seconds / 60, seconds % 60);
+  return fmt::format("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60);
+}
+
+std::set<std::string> tiers_of(const ClusterSnapshot& snapshot, NodeId id) {
+  std::set<std::string> tiers;
+  for (const auto& node : snapshot.nodes) {
+    if (node.id != id) continue;
+    std::string_view left = node.locality;
+    while (!left.empty()) {
+      const auto comma = std::min(left.find(','), left.size());
+      tiers.emplace(left.substr(0, comma));
+      left.remove_prefix(std::min(comma + 1, left.size()));
+    }
+  }
+  return tiers;
+}
+
+/// What all replicas of the range have in common and no free node has, such as "zone b"; empty:
+/// nothing.
+std::string missing_tier(const HealingPlan& plan, const Remedied& waiting,
+                         const ClusterSnapshot& snapshot) {
+  std::set<std::string> shared;
+  for (const auto id : waiting.replicas) {
+    const auto tiers = tiers_of(snapshot, id);
+    if (id == *waiting.replicas.begin()) shared = tiers;
+    std::erase_if(shared, [&](const std::string& tier) { return !tiers.contains(tier); });
+  }
+  for (const auto id : plan.takers) {
+    if (waiting.replicas.contains(id)) continue;
+    for (const auto& tier : tiers_of(snapshot, id)) shared.erase(tier);
+  }
+  if (shared.empty()) return {};
+  auto tier = *shared.begin();
+  std::replace(tier.begin(), tier.end(), '=', ' ');
+  return tier;
+}
+
+/// By a fault that is still open.
+bool is_held_down(const Remedied& some, const ClusterSnapshot& snapshot) {
+  return std::any_of(some.nodes.begin(), some.nodes.end(), [&](NodeId id) {
+    const auto* fault = fault_behind(snapshot, id);
+    return fault != nullptr && is_open(fault->state);
+  });
+}
+
+/// Returns one remedy in words, such as "n2 counts as dead in 3:10, then 53 ranges are copied".
+std::string clause(Remedy remedy, const Remedied& some, const HealingPlan& plan,
+                   const ClusterSnapshot& snapshot, const std::optional<WallTime>& done_at) {
+  const auto now = snapshot.at;
+  const bool one = some.ranges == 1;
+  const bool one_node = some.nodes.size() == 1;
+  const auto ranges =
+      one && some.range ? "r" + std::to_string(*some.range) : counted(some.ranges, "range");
+  const auto nodes = node_names({some.nodes.begin(), some.nodes.end()});
+  const auto in = [&] { return *some.at > now ? " in " + clock_text(*some.at - now) : ""; };
+  switch (remedy) {
+    case Remedy::node_returns:
+      if (!is_held_down(some, snapshot)) return nodes + (one_node ? " is" : " are") + " starting";
+      return one_node ? nodes + " returns" + in() + ", when its fault ends"
+                      : nodes + " return" + in() + ", when their faults end";
+    case Remedy::copy:
+      if (!has_begun(some, now)) {
+        return nodes + (one_node ? " counts" : " count") + " as dead" + in() + ", then " + ranges +
+               (one ? " is" : " are") + " copied";
+      }
+      return ranges + (one ? " is" : " are") + " being copied" +
+             (done_at ? ", about " + clock_text(*done_at - now) + " left" : "");
+    case Remedy::unknown:
+      return "it is not known when " + ranges + (one ? " gets" : " get") + " new replicas";
+    case Remedy::wants_more:
+      return ranges + (one ? " has" : " have") +
+             " fewer live replicas than the zone configuration asks for";
+    case Remedy::no_room:
+      return ranges + (one ? " waits" : " wait") + " for " + nodes + ": no other node is free";
+    case Remedy::not_taken: {
+      const auto tier = missing_tier(plan, some, snapshot);
+      return ranges + (one ? " waits" : " wait") + ": no free node " +
+             (tier.empty() ? "that its zone configuration allows" : "in " + tier);
+    }
+    case Remedy::no_quorum:
+      return ranges + (one ? " has" : " have") + " no quorum until " +
+             (one_node ? nodes : "one of " + nodes) + " returns";
+  }
+  return {};
+}
+
+}  // namespace
+
+HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& basis,
+                         milliseconds time_until_store_dead) {
+  HealingPlan plan;
+  if (basis.placement == nullptr || snapshot.ranges_underreplicated == 0) return plan;
+  const auto up = up_nodes(basis);
+  const auto takers = nodes_that_take_replicas(basis);
+  plan.takers.assign(takers.begin(), takers.end());
+  std::map<NodeId, Vacancy> absent;
+  for (const auto& node : snapshot.nodes) {
+    if (up.contains(node.id)) continue;
+    auto& absence = absent[node.id];
+    absence.back_at = return_of(snapshot, node.id);
+    if (node.liveness.expires_at) {
+      absence.dead_at = *node.liveness.expires_at + time_until_store_dead;
+    }
+  }
+  add_remedies(plan, basis, absent);
+  plan.snapshot_takes = time_of_snapshot(*basis.placement);
+  return plan;
+}
+
+HealingPlan with_copies_made(HealingPlan plan, std::int64_t copies) {
+  const auto copied = plan.remedies.find(Remedy::copy);
+  if (copied == plan.remedies.end()) return plan;
+  plan.copied_by_gauges = std::min(copies, copied->second.ranges - 1);
+  copied->second.ranges -= plan.copied_by_gauges;
+  return plan;
+}
+
+CopyPace follow_pace(CopyPace pace, const HealingPlan& plan, const ImpactBasis& basis,
+                     WallTime now) {
+  const auto* copied = copied_now(plan, now);
+  const auto left = copied == nullptr ? 0 : copied->ranges;
+  if (left > pace.left) {
+    pace = {basis.placement, left, left, now, now, pace.per_range};
+  } else if (left < pace.left && plan.copied_by_gauges > 0) {
+    note_move(pace, left, now);
+  } else if (left < pace.left && basis.placement != pace.placement.lock()) {
+    note_move(pace, left, basis.placement_read_at.value_or(now));
+    pace.placement = basis.placement;
+  } else if (left < pace.left) {
+    pace = {pace.placement, left, left, now, now, pace.per_range};  // A node has returned.
+  }
+  pace.read_at = basis.placement_read_at.value_or(now);
+  return pace;
+}
+
+bool is_copying(const CopyPace& pace) {
+  return pace.left > 0 && pace.read_at - pace.moved_at < kStalledAfter;
+}
+
+Replacement with_pace(Replacement counts, const HealingPlan& plan, const CopyPace& pace,
+                      WallTime now) {
+  const auto* copied = copied_now(plan, now);
+  if (copied == nullptr || counts.to_come() == 0) return counts;
+  if (!is_copying(pace)) {
+    counts.not_taken = counts.to_come();
+  } else if (pace.is_measured) {
+    counts.done_at =
+        std::chrono::ceil<std::chrono::seconds>(copies_done_at(*copied, plan, pace, now));
+  }
+  return counts;
+}
+
+Healing with_catch_up(Healing healing, const CatchUp& catch_up) {
+  healing.catch_up = catch_up;
+  if (catch_up.is_awaited() && healing.state == HealingState::healed) {
+    healing.state = HealingState::waiting;
+    healing.sentence = catch_up.sentence;
+  }
+  return healing;
+}
+
+Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, const CopyPace& pace) {
+  const auto now = snapshot.at;
+  const auto missing = snapshot.ranges_underreplicated;
+  Healing healing;
+  healing.ranges = missing;
+  std::int64_t planned = 0;
+  for (const auto& each : plan.remedies) planned += each.second.ranges;
+  if (missing > planned && snapshot.verdict.computed.valid) {
+    plan.remedies[Remedy::wants_more].ranges = *missing - planned;
+  } else if (!missing || *missing != planned) {
+    const auto& reason = snapshot.verdict.computed.reason;
+    healing.sentence = "It is not known which ranges miss a replica";
+    if (!reason.empty()) healing.sentence += ": " + reason;
+    return healing;
+  }
+  if (*missing == 0) {
+    healing.state = HealingState::healed;
+    return healing;
+  }
+  const bool copies = copied_now(plan, now) != nullptr;
+  if (copies && !is_copying(pace)) {
+    // A zone configuration does not allow the nodes that are free.
+    auto stalled = plan.remedies.extract(Remedy::copy);
+    stalled.key() = Remedy::not_taken;
+    plan.remedies.insert(std::move(stalled));
+  }
+  const auto has = [&](Remedy remedy) { return plan.remedies.contains(remedy); };
+  std::optional<WallTime> done_at;
+  for (const auto& [remedy, remedied] : plan.remedies) {
+    auto at = remedied.at;
+    if (remedy == Remedy::copy) at = copies_done_at(remedied, plan, pace, now);
+    done_at = std::max(done_at, at);
+  }
+  if (has(Remedy::no_room) || has(Remedy::not_taken) || has(Remedy::no_quorum)) {
+    healing.state = HealingState::blocked;
+    done_at.reset();
+  } else if (has(Remedy::unknown) || has(Remedy::wants_more)) {
+    done_at.reset();
+  } else {
+    healing.state = copies ? HealingState::copying : HealingState::waiting;
+    done_at = std::chrono::ceil<std::chrono::seconds>(std::max(*done_at, now));
+  }
+  healing.done_at = done_at;
+  for (const auto& [remedy, some] : plan.remedies) {
+    if (!healing.sentence.empty()) healing.sentence += "; ";
+    healing.sentence += clause(remedy, some, plan, snapshot, done_at);
+  }
+  return healing;
+}
+
+}  // namespace faultline::observe

@@ -1,0 +1,290 @@
+#include "exporter/observe/healing/replacement.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "common/cluster/timings.hpp"
+#include "exporter/observe/evidence/store_gauges.hpp"
+#include "exporter/observe/healing/free_nodes.hpp"
+#include "exporter/observe/ranges.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+/// The counts stay this long after the last node has returned, so that they can be read.
+constexpr milliseconds kKeptAfterReturn{15'000};
+
+std::int64_t rebuilt_of(const LostNode& node) { return node.replicas - node.left; }
+
+std::int64_t rebuilt_by_descriptors(const ReplacementMemory& memory) {
+  std::int64_t sum = 0;
+  for (const auto& [id, node] : memory.lost) sum += rebuilt_of(node);
+  return sum;
+}
+
+std::set<NodeId> still_down(const ReplacementMemory& memory) {
+  std::set<NodeId> down;
+  for (const auto& [id, node] : memory.lost) {
+    if (!node.back_at) down.insert(id);
+  }
+  return down;
+}
+
+/// Returns how many replicas of the lost nodes have a place, by the range descriptors.
+std::int64_t copies_to_come(const ReplacementMemory& memory) { return memory.places.to_come(); }
+
+bool is_large(const sources::PlacementPart& placement) {
+  return placement.groups.ranges() > kRangesListed;
+}
+
+std::map<NodeId, std::int64_t> replicas_by_node(const ImpactBasis& basis) {
+  std::map<NodeId, std::int64_t> replicas;
+  for (const auto& store : basis.placement->groups.stores()) {
+    if (const auto node = node_of(store.id, basis.stores))
+      replicas[*node] += store.voters + store.others;
+  }
+  return replicas;
+}
+
+/// Returns the nodes of a range's replicas, the voters first.
+std::vector<NodeId> nodes_of(const sources::VoterGroup& group, const Seating& seating) {
+  std::vector<NodeId> nodes;
+  for (const auto slots : {group.voters, group.others}) {
+    for (const auto slot : slots) {
+      if (const auto& node = seating.node(slot)) nodes.push_back(*node);
+    }
+  }
+  return nodes;
+}
+
+/// Compares one range with its previous descriptor. CockroachDB adds the new replica before it
+/// removes the lost one, so the two changes can show in different reads.
+void compare_range(ReplacementMemory& memory, NodesByRange& rebuilt_on, std::int64_t range,
+                   const std::vector<NodeId>& before, const std::vector<NodeId>& now) {
+  const auto is_lost = [&](NodeId id) {
+    const auto found = memory.lost.find(id);
+    return found != memory.lost.end() && !found->second.back_at;
+  };
+  const auto has_left = [&](NodeId id) { return std::ranges::count(now, id) == 0; };
+  if (const auto marked = rebuilt_on.find(range); marked != rebuilt_on.end()) {
+    std::erase_if(marked->second, has_left);
+    if (marked->second.empty()) rebuilt_on.erase(marked);
+  }
+  if (std::ranges::none_of(before, is_lost)) return;
+  auto& arriving = memory.arriving[range];
+  std::erase_if(arriving, has_left);
+  std::ranges::copy_if(now, std::back_inserter(arriving),
+                       [&](NodeId id) { return std::ranges::count(before, id) == 0; });
+  for (const auto id : before) {
+    if (!is_lost(id) || !has_left(id) || arriving.empty()) continue;
+    ++memory.lost.at(id).replicas;
+    ++memory.gained[arriving.front()];
+    rebuilt_on[range].push_back(arriving.front());
+    std::ranges::sort(rebuilt_on[range]);
+    arriving.erase(arriving.begin());
+  }
+  if (arriving.empty() || std::ranges::none_of(now, is_lost)) memory.arriving.erase(range);
+}
+
+/// Adds the replicas that were rebuilt between `memory.counted` and the descriptors of `basis`.
+void compare_ranges(ReplacementMemory& memory, const ImpactBasis& basis) {
+  const auto& before = memory.counted->groups;
+  const auto& now = basis.placement->groups;
+  const Seating seating_before{before, basis.stores};
+  const Seating seating_now{now, basis.stores};
+  std::unordered_map<std::int64_t, std::size_t> group_before;
+  for (const auto& range : before.named()) group_before.emplace(range.id, range.group);
+  auto rebuilt_on = memory.rebuilt_on ? *memory.rebuilt_on : NodesByRange{};
+  for (const auto& range : now.named()) {
+    const auto known = group_before.find(range.id);
+    if (known == group_before.end()) continue;
+    compare_range(memory, rebuilt_on, range.id, nodes_of(before[known->second], seating_before),
+                  nodes_of(now[range.group], seating_now));
+  }
+  memory.rebuilt_on = std::make_shared<const NodesByRange>(std::move(rebuilt_on));
+}
+
+/// Takes the counts from descriptors that were just read.
+void count_descriptors(ReplacementMemory& memory, const ImpactBasis& basis) {
+  const bool by_range = !is_large(*basis.placement) && !is_large(*memory.counted);
+  if (by_range) compare_ranges(memory, basis);
+  auto replicas = replicas_by_node(basis);
+  for (auto& [id, node] : memory.lost) {
+    if (node.back_at) continue;
+    const auto removed = by_range ? 0 : std::max<std::int64_t>(0, node.left - replicas[id]);
+    const auto rebuilt = rebuilt_of(node) + removed;
+    node.left = replicas[id];
+    node.replicas = rebuilt + node.left;
+  }
+  memory.ahead = 0;
+}
+
+/// Notes which lost nodes are back, and forgets those of which there is nothing to tell.
+void follow_returns(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
+                    const std::set<NodeId>& up) {
+  for (auto& [id, node] : memory.lost) {
+    if (!node.back_at && up.contains(id)) node.back_at = snapshot.at;
+  }
+  const bool all_back = still_down(memory).empty();
+  std::erase_if(memory.lost, [&](const auto& entry) {
+    const LostNode& node = entry.second;
+    const auto view = std::ranges::find(snapshot.nodes, node.node_id, &NodeView::id);
+    if (view == snapshot.nodes.end()) return true;
+    if (view->liveness.state == Liveness::decommissioned && node.left == 0) return true;
+    return node.back_at && (rebuilt_of(node) + memory.ahead == 0 ||
+                            (all_back && snapshot.at - *node.back_at >= kKeptAfterReturn));
+  });
+  if (all_back) memory.rebuilt_on.reset();
+}
+
+/// Forgets what was rebuilt so far, and the nodes that have nothing left to replace.
+void begin_new_count(ReplacementMemory& memory) {
+  auto lost = std::exchange(memory, {}).lost;
+  for (auto& [id, node] : lost) {
+    if (node.back_at || node.left == 0) continue;
+    node.replicas = node.left;
+    memory.lost.emplace(id, node);
+  }
+}
+
+/// Sets when the node is declared dead: at `by_liveness`, or when the copying began shortly before.
+void set_dead_at(LostNode& node, WallTime by_liveness, WallTime now) {
+  const auto is_shortly_before = [&](WallTime at) {
+    return at < by_liveness && by_liveness - at <= kCopiesBeforeDeadMax;
+  };
+  const bool has_begun = rebuilt_of(node) > 0;
+  if (has_begun && node.dead_at && is_shortly_before(*node.dead_at)) return;
+  node.dead_at = has_begun && is_shortly_before(now) ? now : by_liveness;
+}
+
+/// Adds the nodes that have just gone down, and sets when each lost node is declared dead.
+void follow_losses(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
+                   const ImpactBasis& basis, const std::set<NodeId>& up) {
+  auto replicas = replicas_by_node(basis);
+  const auto& dead_after = snapshot.cluster.time_until_store_dead;
+  for (const auto& view : snapshot.nodes) {
+    if (up.contains(view.id)) continue;
+    const auto& liveness = view.liveness;
+    if (!still_down(memory).contains(view.id)) {
+      const auto held = replicas[view.id];
+      if (held == 0 || liveness.state == Liveness::decommissioned) continue;
+      if (copies_to_come(memory) == 0) begin_new_count(memory);
+      memory.lost[view.id] = {view.id, held, held, {}, snapshot.at, {}};
+    }
+    if (liveness.expires_at && dead_after)
+      set_dead_at(memory.lost.at(view.id), *liveness.expires_at + *dead_after, snapshot.at);
+  }
+}
+
+/// Returns the sum of the nodes' gauges of under-replicated ranges, if each node that is up has
+/// counted them after `since`.
+std::optional<std::int64_t> underreplicated_by_gauges(const std::set<NodeId>& up, WallTime since,
+                                                      const Readings& readings, WallTime now) {
+  std::int64_t sum = 0;
+  for (const auto id : up) {
+    const auto gauges = gauges_of(id, readings, now);
+    if (!gauges || gauges->counted_after < since) return std::nullopt;
+    const auto& count = gauges->values->ranges_underreplicated;
+    if (!count) return std::nullopt;
+    sum += std::clamp<std::int64_t>(*count, 0, sources::VoterGroups::kRangesMax);
+  }
+  return sum;
+}
+
+/// Counts the progress in a large cluster. Splits also add replicas, and a range whose lease moves
+/// may be counted by no node. So a replica counts as rebuilt only if the nodes have gained one, and
+/// also count one under-replicated range less.
+void count_gauges(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
+                  const Readings& readings) {
+  bool has_begun = rebuilt_by_descriptors(memory) > 0;
+  WallTime last_loss;
+  std::int64_t all_gained = 0;
+  for (const auto& view : snapshot.nodes) {
+    const auto lost = memory.lost.find(view.id);
+    if (lost == memory.lost.end() || lost->second.back_at) continue;
+    has_begun = has_begun || view.liveness.state == Liveness::dead;
+    last_loss = std::max(last_loss, lost->second.down_since);
+  }
+  for (const auto& view : snapshot.nodes) {
+    if (!memory.up.contains(view.id) || !view.ranges) continue;
+    const auto now = std::clamp<std::int64_t>(*view.ranges, 0, sources::VoterGroups::kRangesMax);
+    auto& before = memory.replicas_before.try_emplace(view.id, now).first->second;
+    if (!has_begun) before = now;
+    all_gained += now - before;
+    memory.gained[view.id] = now - before;
+  }
+  const auto missing = underreplicated_by_gauges(
+      memory.up, last_loss + timings::kRecordExpiredAfter, readings, snapshot.at);
+  if (!has_begun || !missing) return;
+  auto ahead = memory.places.total - *missing;
+  if (*missing > 0) ahead = std::min(ahead, all_gained - rebuilt_by_descriptors(memory));
+  memory.ahead = std::max(memory.ahead, ahead);
+}
+
+}  // namespace
+
+ReplacementMemory follow_replacement(ReplacementMemory memory, const ClusterSnapshot& snapshot,
+                                     const ImpactBasis& basis, const Readings& readings) {
+  if (!snapshot.ranges_total || basis.placement == nullptr) return memory;
+  auto up = up_nodes(basis);
+  if (memory.lost.empty() && up.size() == basis.nodes.size()) return {};
+  const bool is_new_read = memory.counted != basis.placement;
+  if (is_new_read && memory.counted != nullptr) count_descriptors(memory, basis);
+  follow_returns(memory, snapshot, up);
+  follow_losses(memory, snapshot, basis, up);
+  if (memory.lost.empty()) return {};
+  memory.counted = basis.placement;
+  const auto down = still_down(memory);
+  auto takers = nodes_that_take_replicas(basis);
+  if (is_new_read || up != memory.up || takers != memory.takers) {
+    memory.places = find_places(basis, down);
+    memory.up = std::move(up);
+    memory.takers = std::move(takers);
+  }
+  if (down.empty()) return memory;
+  if (is_large(*basis.placement)) count_gauges(memory, snapshot, readings);
+  memory.ahead = std::min(memory.ahead, copies_to_come(memory));
+  return memory;
+}
+
+bool may_begin_to_copy(const ReplacementMemory& memory, WallTime now) {
+  return copies_to_come(memory) > 0 && std::ranges::any_of(memory.lost, [&](const auto& entry) {
+           const LostNode& node = entry.second;
+           return !node.back_at && node.dead_at > now &&
+                  *node.dead_at - now <= kCopiesBeforeDeadMax;
+         });
+}
+
+std::optional<Replacement> replacement_of(const ReplacementMemory& memory,
+                                          const ClusterSnapshot& snapshot) {
+  if (memory.lost.empty() || !snapshot.ranges_total) return std::nullopt;
+  Replacement all = memory.places;
+  all.counted_by = is_large(*memory.counted) ? ReplicaCounter::gauges : ReplicaCounter::descriptors;
+  all.confirmed = memory.ahead == 0;
+  all.total = 0;
+  const bool any_down = !still_down(memory).empty();
+  for (const auto& [id, node] : memory.lost) all.lost.push_back(node);
+  // The gauges do not say whose replicas were rebuilt. Those of the first dead node come first.
+  std::ranges::stable_sort(all.lost, {}, &LostNode::down_since);
+  auto ahead = memory.ahead;
+  for (auto& node : all.lost) {
+    // What a node has brought back needs no replacement beside the replicas of the others.
+    if (node.back_at && any_down) node.replicas -= std::exchange(node.left, 0);
+    const auto share = std::min(ahead, node.left);
+    node.left -= share;
+    ahead -= share;
+    all.total += node.replicas;
+    all.rebuilt += rebuilt_of(node);
+  }
+  std::ranges::sort(all.lost, {}, &LostNode::node_id);
+  for (const auto& [id, replicas] : memory.gained) {
+    if (replicas > 0 && all.rebuilt > 0) all.gained.push_back({id, replicas});
+  }
+  return all;
+}
+
+}  // namespace faultline::observe

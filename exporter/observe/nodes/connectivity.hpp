@@ -1,0 +1,44 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/cluster/snapshot.hpp"
+#include "common/cluster/timings.hpp"
+#include "exporter/observe/nodes/lost_peers.hpp"
+#include "exporter/observe/readings.hpp"
+
+namespace faultline::observe {
+
+/// A cut is reported after this long: connections are made again after a restart, and those to a
+/// dead node fail before it is known to be dead.
+inline constexpr milliseconds kCutHold = timings::kRecordExpiredAfter;
+
+/// Which nodes can connect to each other. Fills the row of each node, which has its process,
+/// liveness and standing already. `before` may be null.
+[[nodiscard]] Connectivity fill_connectivity(std::vector<NodeView>& nodes,
+                                             const PeerCounter& counter, const Readings& readings,
+                                             const Connectivity* before, WallTime now);
+
+// The arithmetic behind it. All pure.
+
+using LinkPair = std::pair<NodeId, NodeId>;  ///< The smaller id first.
+
+/// The pairs that explain how many peers each node has lost, if only one set of pairs does (as for
+/// one pair, or for one node that lost all): the gauges count peers and do not name them.
+[[nodiscard]] std::optional<std::vector<LinkPair>> only_explanation(
+    std::map<NodeId, std::int64_t> lost);
+
+/// Each of `left` with each of `right`, if that is what they have lost.
+[[nodiscard]] std::optional<std::vector<LinkPair>> between(
+    const std::set<NodeId>& left, const std::set<NodeId>& right,
+    const std::map<NodeId, std::int64_t>& lost);
+
+/// "n2 and n4 cannot see each other", "n5 cannot see n1, n2 and n3". Empty for no pairs.
+[[nodiscard]] std::string words_for(const std::vector<LinkPair>& pairs);
+
+}  // namespace faultline::observe

@@ -1,0 +1,315 @@
+#include "exporter/observe/nodes/inventory.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+#include <set>
+#include <utility>
+
+#include "common/base/result.hpp"
+#include "common/cluster/identity.hpp"
+#include "exporter/sources/drains.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+WallTime time_of(const std::optional<poll::Reading<sources::GossipView>>& reading) {
+  return reading ? reading->health.read_at.value_or(WallTime{}) : WallTime{};
+}
+
+/// One kind of address, SQL or HTTP.
+struct Book {
+  std::map<std::string, Owner>& owners;
+  std::map<NodeId, std::string>& dials;
+  std::map<NodeId, NodeId>& replaced_by;
+  const std::map<NodeId, std::string>& advertised;
+  std::set<std::string>& shared;
+
+  /// Whether the address leads to `id` as well as to the node that answered there before.
+  [[nodiscard]] bool proves_shared(const std::string& address, NodeId id) const {
+    const auto owner = owners.find(address);
+    if (owner == owners.end()) return false;
+    const auto one = advertised.find(owner->second.id);
+    const auto other = advertised.find(id);
+    if (one == advertised.end() || other == advertised.end() || one->second == other->second) {
+      return false;
+    }
+    return std::none_of(advertised.begin(), advertised.end(),
+                        [&](const auto& item) { return item.second == address; });
+  }
+
+  [[nodiscard]] bool is_owner(NodeId id, const std::string& address) const {
+    const auto owner = owners.find(address);
+    return owner != owners.end() && owner->second.id == id;
+  }
+
+  /// No other node is dialled there any more.
+  void take(const std::string& address, NodeId id) {
+    std::erase_if(dials, [&](const auto& item) {
+      const bool other = item.first != id && item.second == address;
+      if (other) replaced_by.insert_or_assign(item.first, id);
+      return other;
+    });
+  }
+
+  void share(const std::string& address) {
+    shared.insert(address);
+    owners.erase(address);
+    std::erase_if(dials, [&](const auto& item) { return item.second == address; });
+  }
+
+  void forget(NodeId id) {
+    dials.erase(id);
+    std::erase_if(owners, [&](const auto& item) { return item.second.id == id; });
+  }
+
+  /// The node itself answered there.
+  void own(const std::string& address, NodeId id, WallTime at) {
+    if (proves_shared(address, id)) share(address);
+    if (shared.contains(address)) return;
+    const auto [owner, is_new] = owners.try_emplace(address, Owner{id, at});
+    if (owner->second.at > at) return;  // An older reading.
+    const bool changed = is_new || owner->second.id != id;
+    owner->second = {id, at};
+    if (changed) take(address, id);
+    // The first address that worked is kept, so that sessions stay where they are.
+    const auto dial = dials.find(id);
+    if (dial == dials.end() || !is_owner(id, dial->second)) dials.insert_or_assign(id, address);
+  }
+
+  /// The node advertises the address, since `at`. A node that answered there later keeps it.
+  void claim(const std::string& address, NodeId id, WallTime at) {
+    if (shared.contains(address)) return;
+    if (const auto owner = owners.find(address); owner != owners.end() && owner->second.id != id) {
+      if (owner->second.at >= at) {
+        replaced_by.insert_or_assign(id, owner->second.id);
+        return;
+      }
+      owner->second = {id, at};
+    }
+    const auto [dial, is_new] = dials.try_emplace(id, address);
+    if (is_new || dial->second != address) take(address, id);
+  }
+};
+
+sources::Answering answering_of(const NodeProcess& process) {
+  switch (process.state) {
+    case ProcessState::reachable:
+      return process.ready == true ? sources::Answering::ready : sources::Answering::answers;
+    case ProcessState::unresponsive:
+    case ProcessState::unreachable: return sources::Answering::silent;
+    case ProcessState::unknown: return sources::Answering::unknown;
+  }
+  FAULTLINE_ENSURE(false, "the switch covers every process state");
+}
+
+/// A node that advertises a load balancer is tried at its address for other nodes, which serves SQL
+/// too unless it was started with --sql-addr.
+const std::optional<std::string>& own_sql_address(const sources::GossipRow& row,
+                                                  const Directory& known) {
+  return row.sql_address && known.balancers.contains(*row.sql_address) ? row.address
+                                                                       : row.sql_address;
+}
+
+/// Of two witnesses, the one counts that knows the node's later start; else the last of `views`.
+void add_advertised(Directory& known, Book& sql, Book& http,
+                    std::initializer_list<const sources::GossipView*> views, WallTime read_at) {
+  std::map<NodeId, const sources::GossipRow*> newest;
+  for (const auto* view : views) {
+    if (view == nullptr) continue;
+    // They are kept, because after a restart of all nodes it takes seconds to tell them again.
+    known.balancers.merge(sources::advertised_balancers(*view));
+    for (const auto& row : view->rows) {
+      auto& kept = newest[row.id];
+      if (kept == nullptr || row.started_at >= kept->started_at) kept = &row;
+    }
+  }
+  for (const auto& address : known.balancers) sql.share(address);
+  for (const auto& [id, row] : newest) {
+    const auto& address = own_sql_address(*row, known);
+    if (!address) continue;
+    auto& before = known.advertised.try_emplace(id, *address).first->second;
+    if (before != *address && !known.balancers.contains(before)) {
+      known.moved_at[id] = read_at;
+      sql.forget(id);
+      http.forget(id);
+    }
+    before = *address;
+    known.shared.erase(*address);
+  }
+}
+
+bool has_moved_since(const Directory& known, NodeId id, WallTime at) {
+  const auto moved = known.moved_at.find(id);
+  return moved != known.moved_at.end() && at < moved->second;
+}
+
+/// Null if the row has no address, or one that the node has left.
+const std::string* current_address(const sources::GossipRow& row, const Directory& known) {
+  const auto found = known.advertised.find(row.id);
+  const bool holds =
+      found != known.advertised.end() && found->second == own_sql_address(row, known);
+  return holds ? &found->second : nullptr;
+}
+
+/// Takes the gateway's own address, and what the nodes advertise.
+void add_gossip(const Directory& known, Book& sql, const sources::GossipView& view,
+                WallTime read_at) {
+  if (!has_moved_since(known, view.witness, read_at)) sql.own(view.gateway, view.witness, read_at);
+  std::map<std::string, AddressClaim> latest;
+  for (const auto& row : view.rows) {
+    const auto* address = current_address(row, known);
+    if (address == nullptr) continue;
+    const AddressClaim claim{row.id, *address, row.started_at};
+    auto& last = latest.try_emplace(*address, claim).first->second;
+    if (has_replaced(claim, last)) last = claim;
+  }
+  // The database's clock may differ from ours.
+  const auto behind = read_at - view.database_now;
+  for (const auto& row : view.rows) {
+    const auto* address = current_address(row, known);
+    if (address == nullptr) continue;
+    if (const auto last = *latest.at(*address).id; last == row.id) {
+      sql.claim(*address, row.id, row.started_at ? *row.started_at + behind : WallTime{});
+    } else {
+      sql.replaced_by.insert_or_assign(row.id, last);
+    }
+  }
+}
+
+void add_metrics(Directory& known, Book& sql, Book& http, const sources::MetricsPart& metrics) {
+  const auto is_read = [&](const std::string& address) {
+    return std::ranges::any_of(metrics.pages,
+                               [&](const auto& page) { return page.http == address; });
+  };
+  for (const auto& page : metrics.pages) {
+    if (!page.vars || !page.vars->node_id) continue;
+    const auto id = *page.vars->node_id;
+    for (const auto store : page.vars->stores) known.stores.insert_or_assign(store, id);
+    if (page.http.empty() || has_moved_since(known, id, page.read_at)) continue;
+    http.own(page.http, id, page.read_at);
+    if (!http.is_owner(id, page.http)) continue;
+    // A page that the source has given up gives way to one that answers.
+    auto& dial = http.dials[id];
+    if (dial != page.http && !is_read(dial)) dial = page.http;
+  }
+  for (const auto& identity : metrics.identities) {
+    if (has_moved_since(known, identity.id, identity.told_at)) continue;
+    sql.own(identity.sql, identity.id, identity.told_at);
+    if (!identity.http) continue;
+    // Asked at its own address, a node names its own page, whoever had that address before.
+    const auto own = known.advertised.find(identity.id);
+    if (own != known.advertised.end() && own->second == identity.sql) {
+      known.shared.erase(*identity.http);
+    }
+    http.claim(*identity.http, identity.id, identity.told_at);
+  }
+}
+
+/// Decommissioned and stopped: it never comes back.
+bool has_left(const NodeView& node) {
+  return node.liveness.state == Liveness::decommissioned &&
+         answering_of(node.process) == sources::Answering::silent;
+}
+
+}  // namespace
+
+Directory learn(Directory known, const Readings& readings) {
+  Book sql{known.sql_owner, known.sql_dial, known.replaced_by, known.advertised, known.shared};
+  Book http{known.http_owner, known.http_dial, known.replaced_by, known.advertised, known.shared};
+  const auto* older = &readings.gossip;
+  const auto* younger = &readings.second_gossip;
+  if (time_of(*older) > time_of(*younger)) std::swap(older, younger);
+  add_advertised(known, sql, http, {last_good(*older), last_good(*younger)}, time_of(*younger));
+  if (const auto* metrics = last_good(readings.metrics)) {
+    add_metrics(known, sql, http, *metrics);
+  }
+  for (const auto* reading : {older, younger}) {
+    if (const auto* view = last_good(*reading)) add_gossip(known, sql, *view, time_of(*reading));
+  }
+  std::erase_if(known.replaced_by, [&](const auto& item) {
+    return known.sql_dial.contains(item.first) || known.http_dial.contains(item.first);
+  });
+  if (const auto* placement = last_good(readings.placement)) {
+    // Only to fill gaps: the nodes' own pages are newer.
+    for (const auto& [store, node] : placement->stores) known.stores.try_emplace(store, node);
+  }
+  if (const auto* status = last_good(readings.kv_status)) {
+    for (const auto& store : status->stores) known.stores.try_emplace(store.store, store.node);
+  }
+  return known;
+}
+
+Inventory take_inventory(Inventory known, const Readings& readings) {
+  known.directory = learn(std::move(known.directory), readings);
+  std::set<NodeId> listed;
+  for (const auto* reading : {&readings.second_gossip, &readings.gossip}) {
+    const auto* view = last_good(*reading);
+    if (view == nullptr) continue;
+    for (const auto& row : view->rows) listed.insert(row.id);
+    if (!view->cluster_id.empty()) known.cluster.cluster_id = view->cluster_id;
+    if (!view->version.empty()) known.cluster.version = view->version;
+  }
+  const auto& version = known.cluster.version;
+  known.cluster.simulated = version && version->find("crdbsim") != std::string::npos;
+  // A node leaves only when gossip no longer lists it, which is when the cluster deletes its
+  // record.
+  if (!listed.empty()) {
+    known.nodes = std::move(listed);
+    known.named = true;
+  } else if (const auto* metrics = last_good(readings.metrics)) {
+    for (const auto& page : metrics->pages) {
+      if (page.vars && page.vars->node_id) known.nodes.insert(*page.vars->node_id);
+    }
+  }
+  if (const auto* status = last_good(readings.kv_status)) {
+    if (status->time_until_store_dead)
+      known.cluster.time_until_store_dead = status->time_until_store_dead;
+    known.time_after_store_suspect =
+        status->time_after_store_suspect.value_or(known.time_after_store_suspect);
+  }
+  // Last, because a question has it read again.
+  if (const auto* placement = last_good(readings.placement)) {
+    if (placement->time_until_store_dead)
+      known.cluster.time_until_store_dead = placement->time_until_store_dead;
+  }
+  return known;
+}
+
+std::vector<sources::Member> members_of(const Directory& directory, const Seeds& seeds,
+                                        const std::vector<NodeView>& nodes) {
+  std::vector<sources::Member> members;
+  std::set<std::string> dialled;
+  std::set<NodeId> ids;
+  for (const auto& node : nodes) {
+    if (has_left(node)) continue;
+    sources::Member member{node.id, {}, {}, answering_of(node.process)};
+    if (const auto sql = directory.sql_dial.find(node.id); sql != directory.sql_dial.end()) {
+      member.sql = sql->second;
+    }
+    if (const auto http = directory.http_dial.find(node.id); http != directory.http_dial.end()) {
+      member.http = http->second;
+    }
+    if (member.sql.empty() && !member.http) continue;
+    dialled.insert(member.sql);
+    if (member.http) dialled.insert(*member.http);
+    ids.insert(node.id);
+    members.push_back(std::move(member));
+  }
+  // A seed whose node is gone may belong to another node by now.
+  const auto is_known = [&](const std::map<std::string, Owner>& owners, const std::string& seed) {
+    const auto owner = owners.find(seed);
+    return dialled.contains(seed) || (owner != owners.end() && ids.contains(owner->second.id));
+  };
+  for (const auto& seed : seeds.sql) {
+    if (is_known(directory.sql_owner, seed)) continue;
+    members.push_back({{}, seed, {}, sources::Answering::unknown});
+  }
+  for (const auto& seed : seeds.http) {
+    if (is_known(directory.http_owner, seed)) continue;
+    members.push_back({{}, {}, seed, sources::Answering::unknown});
+  }
+  return members;
+}
+
+}  // namespace faultline::observe

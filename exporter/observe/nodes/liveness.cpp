@@ -1,0 +1,266 @@
+#include "exporter/observe/nodes/liveness.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "common/base/result.hpp"
+#include "common/base/text.hpp"
+#include "common/cluster/timings.hpp"
+#include "exporter/sql/dialect.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+std::string why_not(const sources::GossipView& view, const std::map<NodeId, SelfReport>& reports) {
+  const std::string name = node_name(view.witness);
+  if (const auto found = reports.find(view.witness); found != reports.end()) {
+    // What it said before it fell silent is recent, and may be wrong already.
+    if (found->second.silent) return name + " does not answer";
+    if (found->second.not_live()) return name + " reports itself not live";
+  }
+  const auto* own = row_of(view, view.witness);
+  if (own == nullptr) return name + " has no liveness record of itself yet";
+  if (own->expires_at <= view.database_now)
+    return "the liveness record of " + name + " has expired";
+  return {};
+}
+
+std::string seconds_text(milliseconds duration) {
+  const auto seconds = duration.count() / 1000;
+  if (seconds < 120) return std::to_string(seconds) + " s";
+  return std::to_string(seconds / 60) + " min";
+}
+
+std::string expired_text(milliseconds ago) {
+  if (ago < milliseconds{1000}) return "its liveness record has just expired";
+  return "its liveness record expired " + seconds_text(ago) + " ago";
+}
+
+std::string expires_text(milliseconds left) {
+  if (left < milliseconds{1000}) return "its liveness record is about to expire";
+  return "its liveness record expires in " + seconds_text(left);
+}
+
+/// The higher, the more it needs attention.
+int badness(Liveness state) {
+  switch (state) {
+    case Liveness::live: return 0;
+    case Liveness::decommissioning: return 1;
+    case Liveness::draining: return 2;
+    case Liveness::decommissioned: return 3;
+    case Liveness::suspect: return 4;
+    case Liveness::dead: return 5;
+    case Liveness::unknown: return 6;
+  }
+  FAULTLINE_ENSURE(false, "the switch covers every liveness");
+}
+
+NodeLiveness unknown_because(std::string reason) {
+  NodeLiveness liveness;
+  liveness.reason = std::move(reason);
+  return liveness;
+}
+
+}  // namespace
+
+const sources::GossipRow* row_of(const sources::GossipView& view, NodeId id) {
+  const auto found = std::ranges::find(view.rows, id, &sources::GossipRow::id);
+  return found == view.rows.end() ? nullptr : &*found;
+}
+
+sources::Membership membership_of(NodeId id, const Readings& readings) {
+  auto membership = sources::Membership::active;
+  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
+    const auto* row = *reading && (*reading)->part ? row_of(*(*reading)->part, id) : nullptr;
+    if (row != nullptr) membership = std::max(membership, row->membership);
+  }
+  return membership;
+}
+
+std::vector<Witness> judge_witnesses(const Readings& readings,
+                                     const std::map<NodeId, SelfReport>& reports, WallTime now) {
+  std::vector<Witness> witnesses;
+  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
+    const auto* view = fresh(*reading, now, kGossipAgeMax);
+    if (view == nullptr) continue;
+    auto reason = why_not(*view, reports);
+    const bool valid = reason.empty();
+    witnesses.push_back({view, *(*reading)->health.read_at, valid, std::move(reason)});
+  }
+  return witnesses;
+}
+
+bool any_valid(const std::vector<Witness>& witnesses) {
+  return std::ranges::any_of(witnesses, &Witness::valid);
+}
+
+NodeLiveness liveness_of(const sources::GossipRow& row, const Witness& witness,
+                         milliseconds time_until_store_dead) {
+  const auto now = witness.view->database_now;
+  NodeLiveness liveness;
+  liveness.epoch = row.epoch;
+  liveness.expires_at = row.expires_at;
+  liveness.witness = witness.view->witness;
+  liveness.read_at = witness.read_at;
+  const auto ago = now - row.expires_at;
+  const bool alive = ago < milliseconds{0};
+  const bool dead = row.epoch > 0 && ago > time_until_store_dead;
+  if (row.membership == sources::Membership::decommissioned) {
+    liveness.state = alive ? Liveness::decommissioning : Liveness::decommissioned;
+  } else if (!alive && !dead) {
+    liveness.state = Liveness::suspect;
+    liveness.reason = expired_text(ago);
+    liveness.next_state = Liveness::dead;
+    liveness.next_at = row.expires_at + time_until_store_dead;
+  } else if (row.membership == sources::Membership::decommissioning) {
+    liveness.state = dead ? Liveness::decommissioned : Liveness::decommissioning;
+    if (!dead) {
+      liveness.reason = "its replicas are moving to other nodes";
+      liveness.next_state = Liveness::decommissioned;
+    }
+  } else if (dead) {
+    liveness.state = Liveness::dead;
+    liveness.reason = expired_text(ago);
+  } else if (row.is_live == false) {
+    liveness.state = Liveness::suspect;
+    liveness.reason =
+        node_name(witness.view->witness) + " reports it not live; " + expires_text(-ago);
+    liveness.next_state = Liveness::dead;
+    liveness.next_at = row.expires_at + time_until_store_dead;
+  } else if (row.draining) {
+    liveness.state = Liveness::draining;
+    liveness.reason = "its leases and clients are moving to other nodes";
+  } else {
+    liveness.state = Liveness::live;
+  }
+  return liveness;
+}
+
+NodeLiveness judge_liveness(NodeId id, const std::vector<Witness>& witnesses,
+                            const SelfReport& report, milliseconds time_until_store_dead) {
+  std::optional<NodeLiveness> worst;
+  std::set<Liveness> states;
+  std::string reports;
+  for (const auto& witness : witnesses) {
+    const auto* row = witness.valid ? row_of(*witness.view, id) : nullptr;
+    if (row == nullptr) continue;
+    auto liveness = liveness_of(*row, witness, time_until_store_dead);
+    states.insert(liveness.state);
+    reports += (reports.empty() ? "n" : ", n") + std::to_string(witness.view->witness.value) +
+               " reports " + std::string{to_string(liveness.state)};
+    if (!worst || badness(liveness.state) > badness(worst->state)) worst = std::move(liveness);
+  }
+  if (worst && states.size() > 1) worst->disagreement = std::move(reports);
+  if (worst) return *worst;
+  if (any_valid(witnesses)) return unknown_because("no node has a liveness record of it");
+  if (report.answers && report.not_live()) {
+    auto liveness = unknown_because("it reports itself not live");
+    liveness.state = Liveness::suspect;
+    return liveness;
+  }
+  for (const auto& witness : witnesses) {
+    const auto* row = row_of(*witness.view, id);
+    if (row == nullptr || !report.silent) continue;
+    auto liveness = liveness_of(*row, witness, time_until_store_dead);
+    if (liveness.state != Liveness::suspect && liveness.state != Liveness::dead) continue;
+    liveness.reason += ", and its process does not answer";
+    return liveness;
+  }
+  if (witnesses.empty()) return unknown_because("gossip was not read lately");
+  return unknown_because("gossip cannot be trusted: " + witnesses.front().reason);
+}
+
+milliseconds record_holds(const std::string& build_tag) {
+  const auto version = sql::parse_build_tag(build_tag);
+  return version && *version >= sql::ServerVersion{23, 1, 0} ? timings::kRecordHolds
+                                                             : timings::kRecordHoldsMax;
+}
+
+bool may_have_missed_renewal(const NodeView& node, const std::vector<Witness>& witnesses) {
+  WallTime expires_at;
+  for (const auto& witness : witnesses) {
+    if (const auto* row = row_of(*witness.view, node.id))
+      expires_at = std::max(expires_at, row->expires_at);
+  }
+  bool any_expired = false;
+  for (const auto& witness : witnesses) {
+    const auto& view = *witness.view;
+    const auto* row = witness.valid ? row_of(view, node.id) : nullptr;
+    if (row == nullptr || row->expires_at > view.database_now) continue;
+    any_expired = true;
+    const auto if_renewed = expires_at + (record_holds(node.version) / 2);
+    const auto is_later = [&](const sources::GossipRow& other) {
+      return other.expires_at > if_renewed;
+    };
+    // A node that leaves is never ready, so it cannot object while its renewal is on the way.
+    const bool leaves = row->membership != sources::Membership::active;
+    const auto overdue_at = expires_at + (leaves ? timings::kClockOffsetMax : milliseconds{0});
+    if (overdue_at <= view.database_now && std::ranges::any_of(view.rows, is_later)) return false;
+  }
+  return any_expired;
+}
+
+bool has_current_record(NodeId id, const std::vector<Witness>& witnesses, WallTime now) {
+  return std::ranges::any_of(witnesses, [&](const Witness& witness) {
+    const auto* row = row_of(*witness.view, id);
+    return row != nullptr && row->expires_at - witness.view->database_now >
+                                 std::chrono::abs(now - witness.read_at) + timings::kClockOffsetMax;
+  });
+}
+
+bool is_being_decommissioned(const NodeView& node, const Readings& readings) {
+  const auto state = node.liveness.state;
+  return state == Liveness::decommissioning ||
+         (state == Liveness::suspect &&
+          membership_of(node.id, readings) == sources::Membership::decommissioning);
+}
+
+bool is_back(const NodeLiveness& liveness) {
+  return liveness.state == Liveness::suspect && liveness.next_state == Liveness::live;
+}
+
+bool is_lost(const NodeLiveness& liveness) {
+  const bool suspect = liveness.state == Liveness::suspect && !is_back(liveness);
+  return liveness.witness && (suspect || liveness.state == Liveness::dead);
+}
+
+bool is_counted_on(const NodeLiveness& liveness) {
+  return liveness.witness && !is_lost(liveness) && liveness.state != Liveness::decommissioned;
+}
+
+NodeLiveness with_return(NodeLiveness liveness, const NodeLiveness* before,
+                         const std::string& build_tag, milliseconds suspect_for, WallTime now) {
+  const auto version = sql::parse_build_tag(build_tag);
+  const bool live = liveness.state == Liveness::live && liveness.witness;
+  if (!live || before == nullptr || !version || *version < sql::ServerVersion{23, 1, 0}) {
+    return liveness;
+  }
+  const bool still = is_back(*before) && before->next_at && now < *before->next_at;
+  // Only a node that the cluster has missed, not one that only we could not see.
+  if (!is_lost(*before) && !still) return liveness;
+  liveness.state = Liveness::suspect;
+  liveness.next_state = Liveness::live;
+  liveness.next_at = still ? *before->next_at : now + suspect_for;
+  liveness.reason = "it is back, and gets no leases for " + seconds_text(suspect_for);
+  return liveness;
+}
+
+std::optional<bool> is_live_of(NodeId id, const std::vector<Witness>& witnesses) {
+  std::optional<bool> is_live;
+  for (const auto& witness : witnesses) {
+    const auto* row = witness.valid ? row_of(*witness.view, id) : nullptr;
+    // A node without a gossip descriptor is not live.
+    if (row != nullptr) is_live = is_live.value_or(true) && row->is_live.value_or(false);
+  }
+  return is_live;
+}
+
+std::optional<milliseconds> clock_offset(const Readings& readings) {
+  const auto read_at = [](const auto* one) { return *one ? (*one)->health.read_at : std::nullopt; };
+  const auto* newer = std::ranges::max(&readings.gossip, &readings.second_gossip, {}, read_at);
+  if (last_good(*newer) == nullptr || !read_at(newer)) return std::nullopt;
+  return *read_at(newer) - (*newer)->part->database_now;
+}
+
+}  // namespace faultline::observe

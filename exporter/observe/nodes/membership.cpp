@@ -1,0 +1,60 @@
+#include "exporter/observe/nodes/membership.hpp"
+
+#include <optional>
+
+#include "exporter/observe/nodes/liveness.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+/// Returns whether the descriptors place a replica on the node. Returns nothing if they were not
+/// read, or if the node's stores are not known and some replica is on a store of an unknown node.
+std::optional<bool> holds_replicas(NodeId id, const Directory& directory,
+                                   const Readings& readings) {
+  const auto* placement = last_good(readings.placement);
+  if (placement == nullptr) return std::nullopt;
+  bool has_unknown_store = false;
+  for (const auto& store : placement->groups.stores()) {
+    if (store.voters + store.others == 0) continue;
+    const auto owner = directory.stores.find(store.id);
+    if (owner == directory.stores.end()) {
+      has_unknown_store = true;
+    } else if (owner->second == id) {
+      return true;
+    }
+  }
+  for (const auto& [store, owner] : directory.stores) {
+    if (owner == id) return false;
+  }
+  return has_unknown_store ? std::nullopt : std::optional{false};
+}
+
+/// A node may have got its first replicas after descriptors that were read while it was live.
+bool were_read_after_its_end(const NodeLiveness& liveness, const Readings& readings) {
+  const auto offset = clock_offset(readings);
+  return offset && liveness.expires_at && readings.placement &&
+         readings.placement->health.read_at > *liveness.expires_at + *offset;
+}
+
+}  // namespace
+
+NodeMembership decide_membership(const NodeView& node, const NodeView* before,
+                                 const Directory& directory, const Readings& readings) {
+  const auto& liveness = node.liveness;
+  if (is_counted_on(liveness)) return NodeMembership::member;
+  const bool is_marked = membership_of(node.id, readings) == sources::Membership::decommissioned;
+  if (liveness.state == Liveness::decommissioned)
+    return is_marked ? NodeMembership::decommissioned : NodeMembership::decommissioning;
+  const auto last = before == nullptr ? NodeMembership::member : before->membership;
+  if (last == NodeMembership::decommissioned) return last;
+  const auto holds = holds_replicas(node.id, directory, readings);
+  if (holds == true) return NodeMembership::member;
+  if (liveness.epoch == 0) return NodeMembership::never_joined;
+  const bool is_dead = liveness.state == Liveness::dead;
+  if (is_dead && holds == false && were_read_after_its_end(liveness, readings))
+    return NodeMembership::dead;
+  return is_dead || !liveness.witness ? last : NodeMembership::member;
+}
+
+}  // namespace faultline::observe

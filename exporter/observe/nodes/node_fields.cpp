@@ -1,0 +1,259 @@
+#include "exporter/observe/nodes/node_fields.hpp"
+
+#include <algorithm>
+
+#include "common/base/text.hpp"
+#include "common/cluster/identity.hpp"
+#include "exporter/observe/nodes/standing.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+/// The reason of a process or probe that is unknown because its node is new here.
+constexpr auto kNotProbed = "not probed yet";
+
+/// Replicas on the node's stores by the descriptors; empty: those are too old, or no store
+/// of the node is known.
+std::optional<std::int64_t> replicas_placed(NodeId id, const Readings& readings,
+                                            const Directory& directory, WallTime now) {
+  const auto* part = fresh(readings.placement, now, placement_age_max(readings));
+  if (part == nullptr) return std::nullopt;
+  std::optional<std::int64_t> replicas;
+  for (const auto& [store, owner] : directory.stores) {
+    if (owner != id) continue;
+    const auto here = part->groups.replicas_on(store);
+    replicas = replicas.value_or(0) + here.voters + here.others;
+  }
+  return replicas;
+}
+
+/// Some node reports a liveness record of it that holds.
+bool has_record(NodeId id, const Readings& readings) {
+  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
+    if (!*reading || !(*reading)->part) continue;
+    const auto& view = *(*reading)->part;
+    const auto* row = row_of(view, id);
+    if (row != nullptr && row->expires_at > view.database_now) return true;
+  }
+  return false;
+}
+
+/// Of a node that the sources do not dial.
+NodeProcess not_probed(NodeId id, const Readings& readings, const Directory& directory,
+                       const NodeView* before) {
+  NodeProcess process;
+  if (before != nullptr) process.since = before->process.since;
+  process.reason = kNotProbed;
+  if (const auto other = directory.replaced_by.find(id); other != directory.replaced_by.end()) {
+    process.reason = node_name(other->second) + " now uses its address";
+    // While its record holds it runs somewhere else, at an address that we do not know.
+    if (has_record(id, readings)) return process;
+    process.state = ProcessState::unreachable;
+    process.read_at = readings.process->health.read_at;
+  } else if (before != nullptr && before->liveness.state == Liveness::decommissioned &&
+             is_silent(before->process)) {
+    process = before->process;
+    process.reason = "decommissioned and stopped; not probed any more";
+  }
+  return process;
+}
+
+}  // namespace
+
+NodeView describe(NodeId id, const Inventory& inventory, const Readings& readings,
+                  const NodeView* before) {
+  NodeView node;
+  node.id = id;
+  if (before != nullptr) {
+    node.address = before->address;
+    node.sql_address = before->sql_address;
+    node.locality = before->locality;
+    node.version = before->version;
+    node.started_at = before->started_at;
+  }
+  if (readings.metrics && readings.metrics->part) {
+    for (const auto& page : readings.metrics->part->pages) {
+      if (!page.vars || page.vars->node_id != id) continue;
+      if (!page.vars->advertise_address.empty()) node.address = page.vars->advertise_address;
+      if (!page.vars->sql_address.empty()) node.sql_address = page.vars->sql_address;
+    }
+  }
+  for (const auto* reading : {&readings.second_gossip, &readings.gossip}) {
+    const auto* row = *reading && (*reading)->part ? row_of(*(*reading)->part, id) : nullptr;
+    if (row == nullptr) continue;
+    if (row->address) node.address = *row->address;
+    if (row->sql_address) node.sql_address = *row->sql_address;
+    if (row->locality) node.locality = *row->locality;
+    if (row->build_tag) node.version = *row->build_tag;
+    if (row->started_at) node.started_at = row->started_at;
+  }
+  const auto& dials = inventory.directory.http_dial;
+  if (const auto http = dials.find(id); http != dials.end()) node.http_address = http->second;
+  const auto& sql_dials = inventory.directory.sql_dial;
+  if (const auto sql = sql_dials.find(id);
+      sql != sql_dials.end() && sql->second != node.sql_address) {
+    node.sql_dial_address = sql->second;
+  }
+  return node;
+}
+
+const sources::ProcessProbe* process_probe_of(NodeId id, const Readings& readings,
+                                              const Directory& directory, WallTime now) {
+  const auto* part = fresh(readings.process, now, kProcessAgeMax);
+  if (part == nullptr) return nullptr;
+  const auto sql = directory.sql_dial.find(id);
+  const auto http = directory.http_dial.find(id);
+  for (const auto& probe : part->probes) {
+    const bool same_sql = sql != directory.sql_dial.end() && probe.sql == sql->second;
+    const bool same_http = http != directory.http_dial.end() && probe.http == http->second;
+    if (same_sql || (probe.sql.empty() && same_http)) return &probe;
+  }
+  return nullptr;
+}
+
+NodeProcess process_of(NodeId id, const Readings& readings, const Directory& directory,
+                       const NodeView* before, WallTime now) {
+  NodeProcess process;
+  if (before != nullptr) process.since = before->process.since;
+  if (fresh(readings.process, now, kProcessAgeMax) == nullptr) {
+    process.reason = readings.process ? "not probed lately" : "the process probe is off";
+  } else if (const auto* probe = process_probe_of(id, readings, directory, now)) {
+    process.state = probe->state;
+    process.reason = probe->reason;
+    process.ready = probe->ready;
+    process.read_at = readings.process->health.read_at;
+  } else {
+    process = not_probed(id, readings, directory, before);
+  }
+  if (before == nullptr || before->process.state != process.state) process.since = now;
+  return process;
+}
+
+std::map<NodeId, NodeContainer> containers_of(const std::vector<NodeView>& nodes,
+                                              const Readings& readings, WallTime now) {
+  std::map<NodeId, NodeContainer> containers;
+  if (!readings.containers || !readings.containers->part) return containers;
+  std::vector<AddressClaim> claims;
+  claims.reserve(nodes.size());
+  for (const auto& node : nodes) {
+    claims.push_back({node.id, node.address, node.started_at, false, node.sql_address});
+  }
+  const auto& targets = readings.containers->part->targets;
+  const auto ids = match_targets(named_nodes(targets), claims);
+  const bool is_fresh = fresh(readings.containers, now, kContainersAgeMax) != nullptr;
+  for (std::size_t i = 0; i < targets.size(); ++i) {
+    if (!ids[i]) continue;
+    const auto& target = targets[i];
+    const auto state = is_fresh ? target.state : ContainerState::unknown;
+    containers.emplace(*ids[i],
+                       NodeContainer{state, target.container_id, target.name, target.state_since,
+                                     readings.containers->health.read_at});
+  }
+  return containers;
+}
+
+const sources::NodeMetrics* page_of(NodeId id, const Readings& readings, WallTime now) {
+  const auto* part = fresh(readings.metrics, now, kMetricsAgeMax);
+  if (part == nullptr) return nullptr;
+  for (const auto& page : part->pages) {
+    const bool young = now - page.read_at <= kMetricsAgeMax;
+    if (page.vars && page.vars->node_id == id && young) return &page;
+  }
+  return nullptr;
+}
+
+NodeReplication replication_of(const NodeView& node, const SelfReport& report,
+                               const Readings& readings, const NodeView* before, WallTime now) {
+  NodeReplication replication;
+  if (before != nullptr) replication = before->replication;
+  replication.valid = false;
+  const auto* page = page_of(node.id, readings, now);
+  if (page != nullptr) {
+    replication.live_nodes = page->vars->live_nodes;
+    replication.ranges_counted = page->vars->ranges;
+    replication.ranges_unavailable = page->vars->ranges_unavailable;
+    replication.ranges_underreplicated = page->vars->ranges_underreplicated;
+    replication.read_at = page->read_at;
+  }
+  if (report.silent) {
+    replication.reason = "the node does not answer";
+  } else if (page == nullptr) {
+    replication.reason = replication.read_at ? "its metrics are too old" : "never read";
+  } else if (replication.live_nodes == 0 || report.not_live()) {
+    replication.reason = "it reports itself not live, so its gauges are zero or out of date";
+  } else {
+    replication.valid = true;
+    replication.reason.clear();
+  }
+  return replication;
+}
+
+std::optional<std::vector<StoreView>> stores_of(NodeId id, const Readings& readings, WallTime now) {
+  const auto* part = fresh(readings.kv_status, now, kKvStatusAgeMax);
+  if (part == nullptr) return std::nullopt;
+  std::vector<StoreView> stores;
+  for (const auto& store : part->stores) {
+    if (store.node != id) continue;
+    stores.push_back({store.store, store.ranges, store.leases, store.capacity_bytes,
+                      store.available_bytes, store.used_bytes});
+  }
+  if (stores.empty()) return std::nullopt;
+  std::ranges::sort(stores, {}, &StoreView::id);
+  return stores;
+}
+
+ReplicaCounts counts_of(const NodeView& node, const Readings& readings,
+                        const std::vector<Witness>& witnesses, const Directory& directory,
+                        WallTime now) {
+  ReplicaCounts counts;
+  const bool lost = is_lost(node.liveness);
+  // What others remember of its leases is out of date once its record has expired.
+  const bool expired =
+      lost && node.liveness.expires_at && *node.liveness.expires_at <= now + readings.clock_set_by;
+  // The node's own gauges first: gossip is up to a minute behind them.
+  if (const auto* page = page_of(node.id, readings, now);
+      page != nullptr && node.replication.valid) {
+    counts = {page->vars->replicas, page->vars->leaseholders};
+  }
+  // Gossip has only what a lost node sent last; the descriptors are still updated.
+  if (lost && !counts.replicas)
+    counts.replicas = replicas_placed(node.id, readings, directory, now);
+  for (const auto& witness : witnesses) {
+    const auto* row = witness.valid ? row_of(*witness.view, node.id) : nullptr;
+    if (row == nullptr) continue;
+    // Gossip forgets a dead node's stores after two minutes; its replicas are still there.
+    const bool forgotten = lost && row->ranges == 0;
+    if (!counts.replicas && !forgotten) counts.replicas = row->ranges;
+    if (!counts.leases && !expired) counts.leases = row->leases;
+  }
+  // A process that does not run holds no lease. One that runs may hold leases although its record
+  // has expired: leader leases do not depend on it.
+  if (expired && node.up == false) counts.leases = 0;
+  if (!node.stores || fresh(readings.kv_status, now, kMetricsAgeMax) == nullptr) return counts;
+  ReplicaCounts reported{0, 0};
+  for (const auto& store : *node.stores) {
+    *reported.replicas += store.ranges;
+    *reported.leases += store.leases;
+  }
+  if (!counts.replicas) counts.replicas = reported.replicas;
+  if (!counts.leases && !expired) counts.leases = reported.leases;
+  return counts;
+}
+
+NodeProbe probe_of(NodeId id, const Readings& readings, WallTime now) {
+  NodeProbe unknown;
+  if (!readings.probe) return unknown;
+  unknown.reason = kNotProbed;
+  if (!readings.probe->part) return unknown;
+  const auto found = readings.probe->part->nodes.find(id);
+  if (found == readings.probe->part->nodes.end()) return unknown;
+  auto probe = found->second;
+  if (!probe.read_at || now + readings.clock_set_by - *probe.read_at > kProbeAgeMax) {
+    probe.valid = false;
+    probe.reason = "its last probe is too old";
+  }
+  return probe;
+}
+
+}  // namespace faultline::observe

@@ -1,0 +1,56 @@
+#pragma once
+
+#include <map>
+
+#include "common/cluster/snapshot.hpp"
+#include "exporter/observe/nodes/inventory.hpp"
+#include "exporter/observe/nodes/liveness.hpp"
+
+namespace faultline::observe {
+
+// The fields of one node, each from its own source. All pure. `before` is the node in the previous
+// snapshot, or null.
+
+/// The youngest page of the node, if young enough.
+[[nodiscard]] const sources::NodeMetrics* page_of(NodeId id, const Readings& readings,
+                                                  WallTime now);
+
+/// Address, locality, version: from gossip, or as they were.
+[[nodiscard]] NodeView describe(NodeId id, const Inventory& inventory, const Readings& readings,
+                                const NodeView* before);
+
+/// What its process answered lately; null: it was not asked.
+[[nodiscard]] const sources::ProcessProbe* process_probe_of(NodeId id, const Readings& readings,
+                                                            const Directory& directory,
+                                                            WallTime now);
+
+[[nodiscard]] NodeProcess process_of(NodeId id, const Readings& readings,
+                                     const Directory& directory, const NodeView* before,
+                                     WallTime now);
+
+/// Of the nodes that are targets of chaosd. Needs their addresses.
+[[nodiscard]] std::map<NodeId, NodeContainer> containers_of(const std::vector<NodeView>& nodes,
+                                                            const Readings& readings, WallTime now);
+
+/// The node's own gauges.
+[[nodiscard]] NodeReplication replication_of(const NodeView& node, const SelfReport& report,
+                                             const Readings& readings, const NodeView* before,
+                                             WallTime now);
+
+/// Its stores as it last reported them; empty: unknown.
+[[nodiscard]] std::optional<std::vector<StoreView>> stores_of(NodeId id, const Readings& readings,
+                                                              WallTime now);
+
+struct ReplicaCounts {
+  std::optional<std::int64_t> replicas;
+  std::optional<std::int64_t> leases;
+};
+/// Needs every other field of `node`.
+[[nodiscard]] ReplicaCounts counts_of(const NodeView& node, const Readings& readings,
+                                      const std::vector<Witness>& witnesses,
+                                      const Directory& directory, WallTime now);
+
+/// What clients experience through the node, if it was probed lately.
+[[nodiscard]] NodeProbe probe_of(NodeId id, const Readings& readings, WallTime now);
+
+}  // namespace faultline::observe

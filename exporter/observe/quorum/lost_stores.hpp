@@ -1,0 +1,53 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/cluster/snapshot.hpp"
+#include "common/cluster/timings.hpp"
+#include "exporter/observe/quorum/quorum.hpp"
+#include "exporter/observe/readings.hpp"
+
+namespace faultline::observe {
+
+// Finds lost stores: stores that hold replicas, but that their node runs without. CockroachDB's
+// gauges only ask whether the node is live, so they count such replicas (cockroach#123561). Pure.
+
+/// A node that has just started may report its gauges before all of its stores are there.
+inline constexpr milliseconds kStoreHold = timings::kGaugesCountedEvery * 3 / 2;
+
+struct LostStore {
+  WallTime since;
+  std::optional<NodeId> node;  ///< Empty if the store's node is not known.
+  bool is_seen_once = false;   ///< The node has made no report after `since`.
+};
+using LostStores = std::map<StoreId, LostStore>;
+
+/// Returns the stores that their nodes run without. A store that was lost before our first look is
+/// not among `owners`: only the descriptors name it.
+[[nodiscard]] LostStores find_lost_stores(const std::vector<NodeView>& nodes,
+                                          const Readings& readings,
+                                          const std::map<StoreId, NodeId>& owners,
+                                          const LostStores& before, WallTime now);
+/// Returns the stores that have been lost for at least `kStoreHold`, by more than one report.
+[[nodiscard]] std::vector<MissingStore> surely_lost(const LostStores& lost, WallTime now);
+/// Returns how many stores each node has lost. Nodes for which that is not known are left out.
+[[nodiscard]] std::map<NodeId, std::int64_t> count_lost_stores(
+    const std::vector<NodeView>& nodes, const Readings& readings,
+    const std::vector<MissingStore>& missing, WallTime now);
+/// Returns the node of each store. A missing store has no node.
+[[nodiscard]] StoreOwners owners_left(const std::map<StoreId, NodeId>& owners,
+                                      const std::vector<MissingStore>& missing);
+/// Returns whether the node's status, which is read with the descriptors, lists any store.
+[[nodiscard]] bool lists_stores(NodeId node, const sources::PlacementPart* placement);
+/// Returns whether that status lacks a store that has voters. The node's metrics page may be older
+/// than its last start, or out of reach.
+[[nodiscard]] bool lacks_store(NodeId node, const sources::PlacementPart* placement,
+                               const StoreOwners& owners);
+/// Returns "store 6 of n2 is missing", "2 stores are missing: 6 of n2, 8 of n3", or "" for none.
+[[nodiscard]] std::string words_of_lost(const std::vector<MissingStore>& missing);
+
+}  // namespace faultline::observe

@@ -1,0 +1,140 @@
+#include "exporter/observe/quorum/quorum.hpp"
+
+#include <algorithm>
+#include <limits>
+
+namespace faultline::observe {
+
+namespace {
+
+/// The least that CockroachDB gives every range soon after it was created.
+constexpr std::int64_t kSettledVoters = 3;
+
+/// How many more nodes can be lost, whichever they are, without the voters losing the quorum that
+/// they have: take the fullest nodes until too few are left.
+std::int64_t losses_survived(const sources::VoterGroup& group, const Seating& seating,
+                             const Attendance& up) {
+  auto spare = voters_to_spare(group, up);
+  // CockroachDB puts two voters on one node only while it moves one between its stores.
+  const auto shares_node = [&](sources::Slot slot) {
+    return voters_beside(group, up, seating.nodes(), slot) > 1;
+  };
+  if (std::ranges::none_of(group.voters, shares_node)) return spare;
+  std::map<NodeId, std::int64_t> voters_of_node;
+  for (const auto slot : group.voters) {
+    if (up[slot] != 0) ++voters_of_node[*seating.node(slot)];
+  }
+  std::vector<std::int64_t> counts;
+  for (const auto& [node, count] : voters_of_node) counts.push_back(count);
+  std::sort(counts.rbegin(), counts.rend());
+  std::int64_t survived = 0;
+  for (const auto count : counts) {
+    spare -= count;
+    if (spare < 0) break;
+    ++survived;
+  }
+  return survived;
+}
+
+/// Adds the group's ranges to each node without which it has no quorum, at one of its slots.
+void add_dependence(const sources::VoterGroup& group, const Seating& seating, const Attendance& up,
+                    std::vector<std::int64_t>& ranges_by_slot) {
+  const auto spare = voters_to_spare(group, up);
+  const auto node_at = [&](sources::Slot slot) { return seating.node(slot); };
+  for (const auto slot : group.voters) {
+    const bool is_first = *std::ranges::find(group.voters, node_at(slot), node_at) == slot;
+    if (is_first && voters_beside(group, up, seating.nodes(), slot) > spare) {
+      ranges_by_slot[slot] += group.ranges;
+    }
+  }
+}
+
+std::int64_t most_on_one_node(const std::vector<std::int64_t>& by_slot, const Seating& seating) {
+  std::map<std::optional<NodeId>, std::int64_t> by_node;
+  std::int64_t most = 0;
+  for (std::size_t slot = 0; slot < by_slot.size(); ++slot) {
+    most = std::max(most, by_node[seating.nodes()[slot]] += by_slot[slot]);
+  }
+  return most;
+}
+
+Quorum count_seated(const sources::VoterGroups& groups, const Seating& seating,
+                    const Attendance& up) {
+  Quorum quorum;
+  quorum.ranges = groups.ranges();
+  quorum.stores_known = seating.is_known();
+  std::vector<std::int64_t> dependent(up.size());
+  auto can_lose = std::numeric_limits<std::int64_t>::max();
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto group = groups[i];
+    if (voters_up(group, up) < std::ssize(group.voters)) quorum.underreplicated += group.ranges;
+    if (!has_quorum(group, up)) {
+      quorum.without_quorum += group.ranges;
+      if (std::ssize(group.voters) < kSettledVoters) quorum.lost_when_small += group.ranges;
+      can_lose = 0;
+      continue;
+    }
+    const auto survived = losses_survived(group, seating, up);
+    if (survived == 0) {
+      quorum.at_risk += group.ranges;
+      add_dependence(group, seating, up, dependent);
+    }
+    can_lose = std::min(can_lose, survived);
+  }
+  quorum.lost_with_one_max = most_on_one_node(dependent, seating);
+  quorum.can_lose_nodes = groups.size() == 0 ? 0 : can_lose;
+  return quorum;
+}
+
+}  // namespace
+
+std::optional<NodeId> node_of(StoreId store, const StoreOwners& stores) {
+  const auto node = stores.find(store);
+  return node == stores.end() ? std::nullopt : node->second;
+}
+
+Seating::Seating(const sources::VoterGroups& groups, const StoreOwners& stores) {
+  for (const auto& store : groups.stores()) {
+    if (store.voters > 0 && !stores.contains(store.id)) {
+      unknown_.insert(static_cast<sources::Slot>(nodes_.size()));
+    }
+    nodes_.push_back(node_of(store.id, stores));
+  }
+}
+
+bool Seating::is_known(const sources::VoterGroup& group) const {
+  return std::ranges::none_of(group.voters, [&](auto slot) { return unknown_.contains(slot); });
+}
+
+Attendance Seating::attendance(const IsUp& is_up) const {
+  Attendance up;
+  up.reserve(nodes_.size());
+  for (const auto& node : nodes_) up.push_back(node && is_up(*node) ? 1 : 0);
+  return up;
+}
+
+Attendance Seating::attendance(const std::set<NodeId>& up) const {
+  return attendance([&](NodeId id) { return up.contains(id); });
+}
+
+Quorum count_quorum(const sources::PlacementPart& placement, const StoreOwners& stores,
+                    const IsUp& is_up) {
+  const Seating seating{placement.groups, stores};
+  return count_seated(placement.groups, seating, seating.attendance(is_up));
+}
+
+Quorum QuorumCounts::count(const std::shared_ptr<const sources::PlacementPart>& placement,
+                           const StoreOwners& stores, const IsUp& is_up) {
+  constexpr std::size_t kKeptMax = 8;
+  const Seating seating{placement->groups, stores};
+  if (placement_.lock() != placement || seating_ != seating || counted_.size() == kKeptMax) {
+    counted_.clear();
+    placement_ = placement;
+    seating_ = seating;
+  }
+  const auto [counted, is_new] = counted_.try_emplace(seating.attendance(is_up));
+  if (is_new) counted->second = count_seated(placement->groups, seating, counted->first);
+  return counted->second;
+}
+
+}  // namespace faultline::observe

@@ -1,0 +1,232 @@
+#include "exporter/observe/verdict/verdict.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "exporter/observe/quorum/opinions.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+struct Finding {
+  VerdictState state = VerdictState::unknown;
+  std::string sentence;
+  bool cannot_serve = false;
+
+  /// Adds a remark; with `state` one that makes it worse.
+  void add(const std::string& remark, std::optional<VerdictState> worse = {}) {
+    if (remark.empty()) return;
+    sentence += "; " + remark;
+    if (worse) state = *worse;
+  }
+};
+
+/// "1 of 3 nodes is", "2 of 3 nodes are": the verb follows the first number.
+std::string of_nodes(std::int64_t count, std::int64_t all, const char* one, const char* many) {
+  return std::to_string(count) + " of " + counted(all, "node") + " " + (count == 1 ? one : many);
+}
+std::string up_text(std::int64_t count, std::int64_t all) {
+  return of_nodes(count, all, "is up", "are up");
+}
+std::string answer_text(const NodeCounts& nodes) {
+  return of_nodes(nodes.answering, nodes.expected, "answers", "answer");
+}
+
+std::optional<Finding> from_processes(const NodeCounts& nodes, const Opinions& opinions) {
+  if (!nodes.processes_known || nodes.answering > 0 || nodes.expected == 0) return std::nullopt;
+  // The only nodes that we could connect to are silent: the others may be up all the same.
+  if (opinions.on_hold) return std::nullopt;
+  // That address may be a load balancer, with any number of nodes behind it.
+  std::string sentence =
+      "Cluster unreachable: " +
+      (nodes.expected == 1 ? "its only known address does not answer" : answer_text(nodes));
+  if (nodes.silent > 0) {
+    sentence += " (" + std::to_string(nodes.silent) +
+                (nodes.silent == 1 ? " accepts connections but does not respond)"
+                                   : " accept connections but do not respond)");
+  }
+  return Finding{VerdictState::unreachable, sentence};
+}
+
+/// Ranges that have lost their quorum, as far as a valid opinion or arithmetic shows.
+std::optional<Finding> from_quorum(const NodeCounts& nodes, const Opinions& opinions) {
+  if (opinions.computed.valid && opinions.computed.ranges_unavailable.value_or(0) > 0) {
+    Finding finding{VerdictState::unavailable,
+                    counted(worst_valid(opinions).value_or(0), "range") +
+                        " without quorum: " + up_text(opinions.up, nodes.expected)};
+    finding.add(opinions.lost_stores);
+    return finding;
+  }
+  if (opinions.probe.valid && opinions.probe.ranges_unavailable.value_or(0) > 0) {
+    return Finding{
+        VerdictState::unavailable,
+        "Writes of the probe are not answered: at least one range is suspected to have no quorum"};
+  }
+  // Without descriptors the number of ranges is unknown, but half of the nodes cannot hold a
+  // majority of every range.
+  const bool majority_gone =
+      nodes.expected > 0 && nodes.up * 2 <= nodes.expected && !opinions.on_hold;
+  if (nodes.processes_known && majority_gone && !opinions.computed.valid) {
+    return Finding{VerdictState::unavailable, "No quorum: " + up_text(nodes.up, nodes.expected)};
+  }
+  return std::nullopt;
+}
+
+/// What the nodes report does not fit together, and may pass.
+std::optional<Finding> from_doubts(const NodeCounts& nodes, const Opinions& opinions) {
+  if (nodes.denied) {
+    const auto sentence = answer_text(nodes) + ", but no node reports itself live";
+    if (nodes.on_leader_leases && !opinions.doubt_is_young) {
+      return Finding{VerdictState::degraded,
+                     "Degraded: " + sentence + "; ranges with leader leases still serve"};
+    }
+    if (!opinions.doubt_is_young) {
+      return Finding{VerdictState::unavailable, "Unavailable: " + sentence};
+    }
+    return Finding{VerdictState::settling, "Settling: " + sentence + " yet"};
+  }
+  if (opinions.on_hold) {
+    const auto in_doubt = nodes.may_be_up - nodes.up;
+    const auto sentence =
+        nodes.up == 0
+            ? of_nodes(in_doubt, nodes.expected, "may be up", "may be up")
+            : up_text(nodes.up, nodes.expected) + ", " + std::to_string(in_doubt) + " more may be";
+    return Finding{VerdictState::settling, "Settling: " + sentence};
+  }
+  if (opinions.perhaps_moved > 0) {
+    return Finding{VerdictState::settling, "Settling: reading again where " +
+                                               counted(opinions.perhaps_moved, "range") +
+                                               " moved when " + opinions.departed + " left"};
+  }
+  if (opinions.lost_early > 0) {
+    return Finding{VerdictState::settling, "Settling: reading again whether " +
+                                               counted(opinions.lost_early, "new range") +
+                                               " had replicas on other nodes"};
+  }
+  const auto claimed = counted(opinions.claimed, "range") + " without quorum";
+  if (opinions.claim == GaugeClaim::too_young) {
+    return Finding{VerdictState::settling, "Settling: nodes report " + claimed};
+  }
+  if (opinions.claim == GaugeClaim::confirmed) {
+    return Finding{VerdictState::unavailable, claimed + ", as the nodes report"};
+  }
+  return std::nullopt;
+}
+
+/// A node that is behind is as good as lost to some ranges. Needs `quorum`.
+std::int64_t nodes_to_spare(const Opinions& opinions) {
+  const auto spare = opinions.quorum->can_lose_nodes;
+  if (opinions.stalls.sentence.empty()) return spare;
+  std::set<NodeId> behind{opinions.catch_up.nodes.begin(), opinions.catch_up.nodes.end()};
+  behind.insert(opinions.stalls.stuck_nodes.begin(), opinions.stalls.stuck_nodes.end());
+  behind.insert(opinions.stalls.failing_nodes.begin(), opinions.stalls.failing_nodes.end());
+  return std::max<std::int64_t>(0, spare - std::max<std::int64_t>(1, std::ssize(behind)));
+}
+
+/// The ranges at risk need not all depend on the same node.
+std::string next_loss_text(const Quorum& quorum) {
+  const auto most = counted(quorum.lost_with_one_max, "range");
+  return quorum.lost_with_one_max == quorum.at_risk
+             ? most
+             : "at most " + most + " (" + std::to_string(quorum.at_risk) + " are at risk)";
+}
+
+/// Quorum everywhere: is anything missing?
+Finding from_health(const NodeCounts& nodes, const Opinions& opinions) {
+  const auto under = opinions.underreplicated.value_or(0);
+  const bool missing = nodes.up < nodes.expected || under > 0;
+  const auto state = missing ? VerdictState::degraded : VerdictState::available;
+  if (!opinions.quorum) {
+    // One lost node takes the quorum of no range with three voters; two may.
+    const bool may_be_lost = nodes.expected - nodes.up > 1 && !worst_valid(opinions);
+    const auto up = up_text(nodes.up, nodes.expected);
+    if (!may_be_lost) return {state, "Available: " + up};
+    return {VerdictState::unknown,
+            "Cluster status unknown: " + up + ", and it was not read yet which ranges have quorum"};
+  }
+  if (const auto ranges = opinions.stalls.ranges.value_or(0); ranges > 0) {
+    return {VerdictState::degraded,
+            "Degraded: writes may stall in up to " + counted(ranges, "range")};
+  }
+  if (!opinions.stalls.stuck_nodes.empty())
+    return {VerdictState::degraded, "Degraded, although every range has quorum"};
+  const auto can_lose = nodes_to_spare(opinions);
+  if (can_lose == 0 && opinions.quorum->can_lose_nodes > 0) {
+    return {VerdictState::degraded, "Available, but one more node lost may stall writes"};
+  }
+  if (can_lose == 0 && nodes.expected == 1) return {state, "Available, with a single node"};
+  if (can_lose == 0) {
+    // Also with all nodes up: ranges that are still being copied have too few voters.
+    return {VerdictState::degraded, "Available, but one more node lost would take quorum from " +
+                                        next_loss_text(*opinions.quorum)};
+  }
+  Finding finding{state, "Available, can lose " + counted(can_lose, "more node")};
+  if (under > 0) finding.add(counted(under, "range") + " under-replicated");
+  return finding;
+}
+
+Finding find(const NodeCounts& nodes, const Opinions& opinions, const std::string& cuts,
+             const std::string& remarks) {
+  if (!nodes.anything_read) return {VerdictState::unknown, "Nothing read yet"};
+  if (auto finding = from_processes(nodes, opinions)) return *finding;
+  if (auto finding = from_quorum(nodes, opinions)) return *finding;
+  if (auto finding = from_doubts(nodes, opinions)) return *finding;
+  if (!nodes.confirmed) {
+    return {VerdictState::unknown, "Cluster status unknown: " + answer_text(nodes)};
+  }
+  if (const auto& signs = opinions.stalls.outage; !signs.empty()) {
+    return {VerdictState::unavailable,
+            "Ranges cannot serve although their voters are live: " + signs, true};
+  }
+  auto finding = from_health(nodes, opinions);
+  if (finding.state == VerdictState::unknown) return finding;
+  // With a cut every gauge is green, and clients of both nodes get errors.
+  finding.add(cuts, VerdictState::degraded);
+  finding.add(opinions.lost_stores, VerdictState::degraded);
+  finding.add(opinions.stalls.sentence, VerdictState::degraded);
+  if (opinions.claim == GaugeClaim::unconfirmed) {
+    finding.add("only " + opinions.claimed_by + " reports " + counted(opinions.claimed, "range") +
+                    " without quorum",
+                VerdictState::degraded);
+  }
+  finding.add(remarks);
+  return finding;
+}
+
+}  // namespace
+
+Verdict judge(const NodeCounts& nodes, const Opinions& opinions, const std::string& cuts,
+              const std::string& remarks, const Verdict* previous, WallTime now) {
+  auto finding = find(nodes, opinions, cuts, remarks);
+  if (const auto lost = opinions.writes_lost; lost > 0) {
+    // The sentence keeps a loss. The state does not: it would hide what happens next, for good.
+    finding.add(counted(lost, "acknowledged write") + " of the probe " +
+                (lost == 1 ? "was lost" : "were lost"));
+    if (opinions.lost_lately && finding.state == VerdictState::available) {
+      finding.state = VerdictState::degraded;
+    }
+  }
+  Verdict verdict;
+  verdict.state = finding.state;
+  verdict.cannot_serve = finding.cannot_serve;
+  verdict.sentence = std::move(finding.sentence);
+  verdict.since = previous != nullptr && previous->state == verdict.state ? previous->since : now;
+  const bool quorum_everywhere =
+      verdict.state == VerdictState::available || verdict.state == VerdictState::degraded;
+  if (opinions.quorum && quorum_everywhere) {
+    verdict.can_lose_nodes = nodes_to_spare(opinions);
+    verdict.ranges_may_stall = opinions.stalls.ranges;
+  }
+  if (quorum_everywhere) verdict.stuck_nodes = opinions.stalls.stuck_nodes;
+  if (verdict.state == VerdictState::unavailable) verdict.can_lose_nodes = 0;
+  verdict.native = opinions.native;
+  verdict.computed = opinions.computed;
+  verdict.probe = opinions.probe;
+  return verdict;
+}
+
+}  // namespace faultline::observe
