@@ -6,7 +6,8 @@ configure_file(scenario/scenario_schema.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/scena
 faultline_library(faultline_cli
   SOURCES
     capture/capture.cpp capture/redactor.cpp
-    client/direct_source.cpp client/exporter_source.cpp client/interrupt.cpp client/node_choice.cpp client/watches.cpp
+    client/direct_source.cpp client/evidence_wait.cpp client/exporter_source.cpp client/interrupt.cpp client/node_choice.cpp
+    client/watches.cpp
     commands/advice.cpp commands/can_i.cpp commands/consent.cpp commands/demo.cpp commands/direct_flags.cpp commands/doctor.cpp
     commands/documentation.cpp commands/fault.cpp commands/flags.cpp commands/heal.cpp commands/launch_flags.cpp commands/plan.cpp
     commands/proxy.cpp commands/release.cpp commands/reports.cpp commands/rolling_restart.cpp commands/run.cpp commands/run_files.cpp
@@ -21,7 +22,7 @@ faultline_library(faultline_cli
     program/guide.cpp program/installation.cpp program/program.cpp program/session.cpp program/settings.cpp
     proxy/attempt.cpp proxy/control.cpp proxy/fault_request.cpp proxy/proxy.cpp proxy/sweep.cpp proxy/upstream.cpp
     restart/node_state.cpp restart/obstacles.cpp restart/placeholders.cpp restart/restart_process.cpp restart/restart_progress.cpp
-    restart/restart_tracker.cpp restart/rolling_restart.cpp restart/run_reservations.cpp
+    restart/batch_choice.cpp restart/restart_tracker.cpp restart/rolling_restart.cpp restart/run_reservations.cpp
     scenario/scenario_file.cpp
     view/advice_text.cpp view/plan_text.cpp view/report_text.cpp view/restart_text.cpp view/status_text.cpp view/table.cpp view/words.cpp
     workload/check_attempts.cpp workload/command.cpp workload/definition.cpp workload/history.cpp workload/keeper.cpp

@@ -9,8 +9,8 @@ faultline_library(faultline_exporter_observe
     observe/events/diff.cpp observe/events/log_events.cpp
     observe/evidence/catch_up.cpp observe/evidence/catch_up_words.cpp observe/evidence/crash_loops.cpp observe/evidence/first_look.cpp
     observe/evidence/links.cpp observe/evidence/node_health.cpp observe/evidence/node_record.cpp observe/evidence/raft_backlog.cpp
-    observe/evidence/range_service.cpp observe/evidence/records.cpp observe/evidence/returns.cpp observe/evidence/store_gauges.cpp
-    observe/evidence/stuck_writes.cpp
+    observe/evidence/range_service.cpp observe/evidence/records.cpp observe/evidence/disturbances.cpp observe/evidence/store_gauges.cpp
+    observe/evidence/gauge_times.cpp observe/evidence/stuck_writes.cpp observe/evidence/usual_backlog.cpp
     observe/healing/free_nodes.cpp observe/healing/healing.cpp observe/healing/replacement.cpp
     observe/nodes/connectivity.cpp observe/nodes/inventory.cpp observe/nodes/liveness.cpp observe/nodes/lost_peers.cpp
     observe/nodes/membership.cpp observe/nodes/node_fields.cpp observe/nodes/nodes.cpp observe/nodes/standing.cpp
@@ -20,7 +20,7 @@ faultline_library(faultline_exporter_observe
     questions/ask.cpp
     reservations/reservation_store.cpp reservations/reservation_table.cpp reservations/reservations.cpp
     safety/conditions.cpp safety/decommission.cpp safety/evidence.cpp safety/impact.cpp safety/restart_plan.cpp safety/survival.cpp
-    safety/rebuild_forecast.cpp
+    safety/rebuild_forecast.cpp safety/remedy.cpp
     sources/cluster_log.cpp sources/containers.cpp sources/drains.cpp sources/gateway_session.cpp sources/gossip.cpp sources/kv_status.cpp
     sources/lease_watch.cpp sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp
     sources/node_pages.cpp sources/placement.cpp sources/process.cpp sources/roster.cpp sources/statement_counts.cpp sources/table_names.cpp

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cli/client/evidence_wait.hpp"
 #include "cli/view/words.hpp"
 #include "common/api/codec.hpp"
 #include "exporter/observe/nodes/standing.hpp"
@@ -63,6 +64,7 @@ Result<ClusterSnapshot> DirectSource::state() {
   const SteadyTime deadline = asked_ + longest_;
   const auto is_listed = [&] { return snapshot_ && health_of(*snapshot_, "gossip").read_at; };
   observe::ReadingTimes looks;
+  bool was_said = false;
   for (;; published_.wait({}, std::min(deadline, clock_.steady() + kLookEvery))) {
     snapshot_ = cluster_.board().latest();
     const auto basis = cluster_.board().basis();
@@ -73,6 +75,9 @@ Result<ClusterSnapshot> DirectSource::state() {
     const bool is_over = is_listed() ? patience_.enough(*snapshot_, *basis)
                                      : is_hopeless && !obstacle_in(*snapshot_).error.empty();
     if (is_over || clock_.steady() >= deadline) break;
+    const auto waited = std::chrono::floor<milliseconds>(clock_.steady() - asked_);
+    if (waited >= kSilentWait && !std::exchange(was_said, true))
+      say(waiting_line(waited, "the cluster to list its nodes"));
   }
   if (is_listed()) return *snapshot_;
   const auto obstacle = snapshot_ ? obstacle_in(*snapshot_) : SourceHealth{};
@@ -156,15 +161,19 @@ milliseconds DirectSource::patience_now() {
   return longest_ + std::min(reading, sources::PlacementSource::kLongRead);
 }
 
+void DirectSource::say(const std::string& line) const {
+  if (patience_.say && !line.empty()) patience_.say(line);
+}
+
 template <class Request>
 ClusterSource::Reply<typename Request::Answer> DirectSource::await_answer(const Request& request) {
   if (!snapshot_) {
     if (const auto read = state(); !read) return read.error();
   }
+  EvidenceWait wait{patience_.awaits_due_evidence};
   for (;; published_.wait({}, clock_.steady() + kLookEvery)) {
-    auto attempt =
-        questions::ask(cluster_, request,
-                       {.asked = asked_, .wait_max = patience_now(), .sees_reservations = false});
+    // Without a `wait_max`, this returns the answer as it stands.
+    auto attempt = questions::ask(cluster_, request, {.asked = asked_, .sees_reservations = false});
     if (!attempt) continue;
     if (!attempt->has_value()) {
       const Error& error = attempt->error();
@@ -172,9 +181,18 @@ ClusterSource::Reply<typename Request::Answer> DirectSource::await_answer(const 
     }
     auto& answer = attempt->value();
     using Word = decltype(answer.answer);
-    if (answer.pending && answer.answer != Word::yes && answer.answer != Word::no) {
-      answer.wait_for = "Ask again with a longer --timeout, or run `faultline doctor`";
+    const bool is_open = answer.pending && answer.answer != Word::yes && answer.answer != Word::no;
+    const EvidenceWait::Pending pending{
+        answer.conditions,
+        cluster_.board().latest()->healing.catch_up.state == CatchUpState::checking,
+        std::chrono::floor<milliseconds>(clock_.steady() - asked_)};
+    const auto usual = patience_now();
+    if (answer.pending && pending.waited < (is_open ? wait.limit(pending, usual) : usual)) {
+      if (is_open) say(wait.news(pending));
+      cluster_.read_again({.nodes = {}, .from = {}, .asked = asked_});
+      continue;
     }
+    if (is_open) answer.wait_for = EvidenceWait::advice(pending).value_or(answer.wait_for);
     return client::Received<typename Request::Answer>{answer, api::encode(answer)};
   }
 }

@@ -22,7 +22,9 @@ class DirectSource final : public ClusterSource {
   struct Patience {
     milliseconds longest;
     Enough enough;
-    bool awaits_many_ranges = false;  ///< Longer while the descriptors are first read.
+    bool awaits_many_ranges = false;   ///< Longer while the descriptors are first read.
+    bool awaits_due_evidence = false;  ///< Longer for the evidence that `EvidenceWait` expects.
+    std::function<void(const std::string&)> say = {};  ///< Prints what is waited for; may be empty.
   };
 
   enum class Purpose : std::uint8_t { questions, examination };  ///< The second is `doctor`.
@@ -62,6 +64,7 @@ class DirectSource final : public ClusterSource {
   [[nodiscard]] Reply<typename Request::Answer> await_answer(const Request& request);
   /// How long the question may wait for evidence, as far as is known now.
   [[nodiscard]] milliseconds patience_now();
+  void say(const std::string& line) const;
   /// For statements that no source sends.
   [[nodiscard]] sql::SessionFactory sessions();
 

@@ -26,12 +26,13 @@ template <class Request>
 int print_advice(Session& session, const AdviceFlags& flags, const Request& request,
                  std::string (*text)(const typename Request::Answer&, Paint)) {
   const auto at_once = [](const auto&, const auto&) { return true; };
-  return flags.direct.ask(session, at_once, [&](ClusterSource& cluster) -> int {
-    const auto advice = cluster.ask(request);
-    if (!advice) return fail(advice.error());
-    session.print(text(*advice, session.paint()), advice->document);
-    return exit_code_of_answer(*advice);
-  });
+  return flags.direct.ask(session, DirectFlags::Asking::once, at_once,
+                          [&](ClusterSource& cluster) -> int {
+                            const auto advice = cluster.ask(request);
+                            if (!advice) return fail(advice.error());
+                            session.print(text(*advice, session.paint()), advice->document);
+                            return exit_code_of_answer(*advice);
+                          });
 }
 
 }  // namespace

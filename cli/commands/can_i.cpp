@@ -117,8 +117,8 @@ Status check_reserving(ClusterSource& cluster, Session& session, const Question&
 }
 
 int print_answer(const Session& session, const Question& question, const CanIAnswer& answer) {
-  const auto conditions = question.explains ? "\n" + conditions_text(answer, session.paint()) : "";
-  session.print(answer_text(answer, session.paint()) + conditions, answer_json(answer));
+  const auto text = question.explains ? explained_answer_text : answer_text;
+  session.print(text(answer, session.paint()), answer_json(answer));
   return exit_code_of_answer(answer);
 }
 
@@ -153,7 +153,9 @@ int can_i(Session& session, const Question& question) {
     return is_read(snapshot, basis) ||
            choose_nodes(snapshot, question.nodes, question.locality).has_value();
   };
-  return question.direct.ask(session, is_enough, [&](ClusterSource& cluster) {
+  using enum DirectFlags::Asking;
+  const auto asking = question.waits() ? repeatedly : once;
+  return question.direct.ask(session, asking, is_enough, [&](ClusterSource& cluster) {
     if (const auto can = check_reserving(cluster, session, question); !can)
       return fail(can.error());
     if (question.waits()) return wait_for_yes(cluster, session, question);

@@ -1,6 +1,7 @@
 #include "cli/commands/direct_flags.hpp"
 
 #include <algorithm>
+#include <cstdio>
 #include <cstdlib>
 #include <utility>
 
@@ -58,7 +59,8 @@ void DirectFlags::add_to(CLI::App& command) {
   command
       .add_option_function<std::string>(
           "--timeout", [this](const std::string& text) { timeout_text_ = text; },
-          "How long to wait for data from the cluster")
+          "How long to wait for data from the cluster; without this flag, an answer waits longer "
+          "for evidence that is on its way")
       ->group(heading)
       ->type_name("DURATION")
       ->default_str(kUsualTimeout);
@@ -75,7 +77,8 @@ Result<milliseconds> DirectFlags::timeout() const {
 Result<std::unique_ptr<DirectSource>> DirectFlags::source(const Session& session,
                                                           DirectSource::Enough enough,
                                                           DirectSource::Purpose purpose,
-                                                          sources::Transport* transport) const {
+                                                          sources::Transport* transport,
+                                                          Asking asking) const {
   const auto longest = timeout();
   if (!longest) return longest.error();
   const bool names_cluster = std::ranges::any_of(given_, [](const std::string& flag) {
@@ -112,16 +115,19 @@ Result<std::unique_ptr<DirectSource>> DirectFlags::source(const Session& session
   }
   // What a source cannot read is in the answer.
   if (auto quiet = configure_logging({"error", "logfmt"}); !quiet) return quiet.error();
-  return std::make_unique<DirectSource>(
-      std::move(cluster),
-      DirectSource::Patience{*longest, std::move(enough),
-                             !timeout_text_ && purpose == DirectSource::Purpose::questions},
-      purpose, transport);
+  DirectSource::Patience patience{*longest, std::move(enough),
+                                  !timeout_text_ && purpose == DirectSource::Purpose::questions,
+                                  !timeout_text_ && asking == Asking::once};
+  if (asking == Asking::once && !session.wants_json())
+    patience.say = [](const std::string& line) { std::fputs((line + "\n").c_str(), stderr); };
+  return std::make_unique<DirectSource>(std::move(cluster), std::move(patience), purpose,
+                                        transport);
 }
 
-int DirectFlags::ask(Session& session, DirectSource::Enough enough,
+int DirectFlags::ask(Session& session, Asking asking, DirectSource::Enough enough,
                      const std::function<int(ClusterSource&)>& command) const {
-  const auto direct = source(session, std::move(enough));
+  const auto direct =
+      source(session, std::move(enough), DirectSource::Purpose::questions, nullptr, asking);
   if (!direct) return fail(direct.error());
   if (!*direct) return command(session.cluster());
   std::_Exit(final_exit_code(command(**direct)));

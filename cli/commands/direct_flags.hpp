@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -16,6 +17,9 @@ namespace faultline::cli {
 /// The exporter's --cockroach.* flags, with which a command reads the cluster without an exporter.
 class DirectFlags {
  public:
+  /// Says how a command asks. One that asks repeatedly has its own limit, and reports its progress.
+  enum class Asking : std::uint8_t { once, repeatedly };
+
   /// This outlives the command.
   void add_to(CLI::App& command);
   /// Only those that name the cluster and the login, under that heading.
@@ -28,10 +32,10 @@ class DirectFlags {
   [[nodiscard]] Result<std::unique_ptr<DirectSource>> source(
       const Session& session, DirectSource::Enough enough,
       DirectSource::Purpose purpose = DirectSource::Purpose::questions,
-      sources::Transport* transport = nullptr) const;
+      sources::Transport* transport = nullptr, Asking asking = Asking::repeatedly) const;
   /// Runs `command` on that source or on the exporter, and returns its exit code. With a source of
   /// its own it ends the program instead: reads of a node that hangs would take seconds to end.
-  [[nodiscard]] int ask(Session& session, DirectSource::Enough enough,
+  [[nodiscard]] int ask(Session& session, Asking asking, DirectSource::Enough enough,
                         const std::function<int(ClusterSource&)>& command) const;
 
  private:

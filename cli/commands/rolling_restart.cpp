@@ -138,13 +138,21 @@ Result<RestartSummary> restart_nodes(Session& session, ClusterSource& cluster,
 
   auto options = flags.options;
   options.chosen = *nodes;
+  if (const auto named = choose_nodes(*state, flags.nodes, {})) options.named = *named;
   options.user = default_holder();
   options.must_reserve = session.exporter_is_flag();
   const Interrupt interrupt;
   Terminal terminal{session, interrupt};
   RollingRestart restart{cluster, *exporter, terminal, options, *state};
   if (const auto ready = restart.prepare(); !ready) return ready.error();
-  terminal.say(choice_text(*nodes, flags));
+  std::vector<NodeId> chosen;
+  for (const auto& node : restart.nodes()) chosen.push_back(node.node_id);
+  if (chosen.empty()) {
+    return Error{ErrorCode::invalid,
+                 nodes_with_verb(*nodes, "is down and holds", "are down and hold") +
+                     " no replicas; use `cockroach node decommission` instead of a restart"};
+  }
+  terminal.say(choice_text(chosen, flags));
   if (*exporter == nullptr) {
     terminal.say(
         "There is no exporter that answers for this cluster, so reservations are neither made nor "
@@ -197,7 +205,9 @@ int rolling_restart(Session& session, const RestartFlags& flags) {
     was_read = was_read || is_read(snapshot, basis);
     return was_read;
   };
-  return flags.direct.ask(session, is_enough, [&](ClusterSource& cluster) -> int {
+  using enum DirectFlags::Asking;
+  const auto asking = flags.is_dry ? once : repeatedly;
+  return flags.direct.ask(session, asking, is_enough, [&](ClusterSource& cluster) -> int {
     const auto summary = restart_nodes(session, cluster, flags);
     if (!summary) return fail(summary.error());
     const auto text = flags.is_dry ? restart_preview_text : restart_summary_text;

@@ -65,6 +65,14 @@ std::string answer_text(const CanIAnswer& answer, Paint paint) {
   return text + answer.loss_lines + closing_lines(answer) + answer.limit_lines;
 }
 
+std::string explained_answer_text(const CanIAnswer& answer, Paint paint) {
+  auto brief = answer;
+  for (const auto& one : answer.conditions) {
+    if (one.state == ConditionState::assumed) brief.note = without_part(brief.note, one.evidence);
+  }
+  return answer_text(brief, paint) + "\n" + conditions_text(answer, paint);
+}
+
 std::string why_nodes_are_unknown(const ClusterSnapshot& state) {
   for (const auto& source : state.sources) {
     if (source.name != "gossip") continue;

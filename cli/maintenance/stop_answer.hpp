@@ -31,6 +31,8 @@ struct CanIAnswer : Advice {
 /// {"answer": "yes"|"no"|"unknown", "reason", "wait_for", "note"}, and the details.
 [[nodiscard]] nlohmann::json answer_json(const CanIAnswer& answer);
 [[nodiscard]] std::string answer_text(const CanIAnswer& answer, Paint paint);
+/// Returns the answer and its conditions. What a condition assumes is said there, not in the note.
+[[nodiscard]] std::string explained_answer_text(const CanIAnswer& answer, Paint paint);
 
 /// Empty: gossip has listed the nodes of `state`.
 [[nodiscard]] std::string why_nodes_are_unknown(const ClusterSnapshot& state);

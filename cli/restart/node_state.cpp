@@ -30,7 +30,7 @@ void end_command(NodeState& node, const CommandEnded& ended, const RestartRules&
                    (is_disconnected ? kAddReboot : "");
     node.watch_until =
         now + (node.sign == RestartEvidence::none ? kNodeReactsWithin : kCommandActsWithin);
-  } else if (!rules.reboots && now - node.unchanged_at > kLongBeforeEnd) {
+  } else if (!rules.reboots && (!node.was_serving || now - node.unchanged_at > kLongBeforeEnd)) {
     node.watch_until = now + kNodeReactsWithin;
   }
 }
@@ -115,8 +115,11 @@ NodeState advance(NodeState node, const RestartEvent& event, const RestartRules&
   } else if (const auto* ended = std::get_if<CommandEnded>(&event)) {
     end_command(node, *ended, rules, now);
     node.state = ended->how == CommandEnd::not_started ? waiting : outcome_unknown;
-  } else if (std::holds_alternative<CommandStarted>(event)) {
-    node = {.id = node.id, .state = command_running, .unchanged_at = now};
+  } else if (const auto* started = std::get_if<CommandStarted>(&event)) {
+    node = {.id = node.id,
+            .state = command_running,
+            .was_serving = started->was_serving,
+            .unchanged_at = now};
   } else if (node.state == waiting) {
     node.state = restarted_earlier;
   }

@@ -50,7 +50,9 @@ struct RestartRules {
   milliseconds wait = std::chrono::minutes{10};  ///< Limits the wait for a yes or a catch-up.
 };
 
-struct CommandStarted {};
+struct CommandStarted {
+  bool was_serving = true;
+};
 struct CommandEnded {
   CommandEnd how = CommandEnd::succeeded;
   std::string words = {};  ///< Such as "ended with exit code 7".
@@ -75,6 +77,8 @@ struct NodeState {
   RestartEvidence sign = RestartEvidence::none;
   std::string failure = {};  ///< Why the run must stop. The state still says what the node may do.
 
+  /// If the node did not serve when its command started, it may also restart for another reason.
+  bool was_serving = true;
   CommandEnd end = CommandEnd::succeeded;
   SteadyTime ended_at = {};
   std::optional<WallTime> ran_at = {};  ///< The last snapshot before the command ended.

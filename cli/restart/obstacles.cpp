@@ -6,6 +6,7 @@
 #include <set>
 
 #include "cli/view/words.hpp"
+#include "common/base/printable.hpp"
 
 namespace faultline::cli {
 
@@ -83,24 +84,62 @@ std::optional<Obstacle> obstacle_to_return(const RestartTracker& tracker, const 
                   RestartResult::cannot_tell, Obstacle::Lasts::for_a_time};
 }
 
-Obstacle obstacle_in_plan(const RestartPlan& plan, const RestartTracker& tracker,
-                          bool others_have_reserved) {
-  const auto reason = with_note(plan.reason, plan.note);
-  if (plan.answer == AdviceAnswer::unknown) return {reason};
+Obstacle obstacle_from(const Impact& refusal) {
+  return {printable(refusal.answer_sentence),
+          refusal.answer == ImpactAnswer::no ? RestartResult::failed : RestartResult::cannot_tell,
+          Obstacle::Lasts::perhaps, printable(refusal.wait_for)};
+}
+
+Obstacle obstacle_to_asking(const RestartTracker& tracker, const std::vector<Reservation>& others,
+                            const std::vector<NodeId>& held, SteadyTime now) {
+  using Node = RestartTracker::Node;
+  using enum Obstacle::Lasts;
   const auto left = tracker.in_state(RestartState::waiting);
-  const bool are_left_out = nodes_in_both(left, plan.left_out) == left;
-  if (plan.answer == AdviceAnswer::no && !are_left_out) {
-    return {reason, RestartResult::failed, Obstacle::Lasts::perhaps, plan.wait_for};
+  const auto because = [](const std::vector<NodeId>& nodes, const char* one, const char* many) {
+    return node_names(nodes) + " cannot be restarted now, because " +
+           (nodes.size() == 1 ? one : many);
+  };
+  for (const auto& other : others) {
+    const auto reserved = nodes_in_both(left, other.nodes);
+    if (reserved.empty()) continue;
+    return {because(reserved, "it is", "they are") + " reserved by " + other.holder,
+            RestartResult::failed, perhaps,
+            "Go on when that reservation has ended, or end it with `faultline release " + other.id +
+                "`"};
   }
+  if (const auto reserved = nodes_in_both(left, held); !reserved.empty()) {
+    return {because(reserved, "its", "their") + " batch is not back from the earlier run",
+            RestartResult::failed, perhaps,
+            "Start the nodes that are down, or decommission those that have lost their stores"};
+  }
+  const auto watched = nodes_in_both(left, tracker.all_that([&](const Node& node) {
+    return node.can_restart() && !node.seen.is_serving && now < node.left_alone_until;
+  }));
+  if (!watched.empty()) {
+    return {nodes_with_verb(watched, "does not serve, and is", "do not serve, and are") +
+                " left alone for " + duration_text(kCommandActsWithin) +
+                " in case somebody else is at work there",
+            RestartResult::cannot_tell, for_a_time};
+  }
+  const auto down = nodes_in_both(left, tracker.all_that([](const Node& node) {
+    return node.seen.is_down && !node.can_restart();
+  }));
+  if (down.empty()) {
+    const auto unknown = nodes_in_both(left, tracker.all_that(std::not_fn(&Node::can_restart)));
+    return {.reason = "it is not known whether " + nodes_with_verb(unknown, "runs", "run"),
+            .advice = "`faultline doctor` says more"};
+  }
+  const bool naming_helps = std::ranges::all_of(down, [&](NodeId id) {
+    const auto& node = tracker.node(id);
+    return !node.is_named && node.history.started_at && !node.shown.command.empty();
+  });
   // A node that has been away during a whole batch is not about to return.
-  const bool stay_away =
-      are_left_out && tracker.batches() > 0 && !others_have_reserved &&
-      std::ranges::all_of(left, [&](NodeId id) {
-        const auto& node = tracker.node(id);
-        return !node.seen.is_serving || node.history.liveness == Liveness::decommissioning;
-      });
-  return {with_note(node_names(left) + " cannot be restarted now", plan.note),
-          RestartResult::failed, stay_away ? Obstacle::Lasts::for_good : Obstacle::Lasts::perhaps};
+  const bool stay_away = tracker.batches() > 0 && others.empty() && down == left;
+  const auto names = node_names(down);
+  return {because(down, "it is", "they are") + " down", RestartResult::failed,
+          stay_away ? for_good : perhaps,
+          "Start or decommission " + names +
+              (naming_helps ? ". A node that is down gets its command only if you name it" : "")};
 }
 
 std::string while_commands_run(const Obstacle& obstacle, const RestartTracker& tracker) {

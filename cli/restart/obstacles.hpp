@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cli/restart/restart_tracker.hpp"
-#include "common/cluster/advice.hpp"
+#include "common/cluster/impact.hpp"
 
 namespace faultline::cli {
 
@@ -31,9 +31,14 @@ struct Obstacle {
 [[nodiscard]] std::optional<Obstacle> obstacle_to_return(const RestartTracker& tracker,
                                                          const CatchUp& catch_up, SteadyTime now);
 
-/// Returns why the plan has no batch for the remaining nodes. The function is pure.
-[[nodiscard]] Obstacle obstacle_in_plan(const RestartPlan& plan, const RestartTracker& tracker,
-                                        bool others_have_reserved);
+/// Turns an answer that is no yes into an obstacle, which keeps the answer's advice.
+[[nodiscard]] Obstacle obstacle_from(const Impact& refusal);
+
+/// Returns why none of the remaining nodes can be asked about. `others` has the reservations of
+/// others, and `held` the nodes that the resumed run has left reserved. The function is pure.
+[[nodiscard]] Obstacle obstacle_to_asking(const RestartTracker& tracker,
+                                          const std::vector<Reservation>& others,
+                                          const std::vector<NodeId>& held, SteadyTime now);
 
 /// Returns the message for a run that must stop while commands are still running.
 [[nodiscard]] std::string while_commands_run(const Obstacle& obstacle,

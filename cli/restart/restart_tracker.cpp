@@ -5,6 +5,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
+#include "common/cluster/membership.hpp"
 #include "common/report/sentences.hpp"
 #include "exporter/sources/roster.hpp"
 
@@ -18,15 +19,36 @@ AddressClaim claim_in(const NodeView& node) {
           node.sql_address, node.up == true};
 }
 
+/// Returns whether the wait for nodes to catch up is over, or is known to be for other nodes.
+bool has_caught_up(NodeId id, const ClusterSnapshot& snapshot) {
+  const auto& catch_up = snapshot.healing.catch_up;
+  auto awaited = catch_up.nodes;
+  const auto& stuck = snapshot.verdict.stuck_nodes;
+  awaited.insert(awaited.end(), stuck.begin(), stuck.end());
+  return !catch_up.is_awaited() || (!awaited.empty() && std::ranges::count(awaited, id) == 0);
+}
+
+/// Returns whether the node's process is there, though it may hang or not be ready.
+bool is_running(const NodeView& node) {
+  return node.up == true || node.process.state == ProcessState::reachable ||
+         node.process.state == ProcessState::unresponsive;
+}
+
 void read_view(RestartTracker::Node& node, const NodeView& view, const ClusterSnapshot& snapshot) {
   auto& seen = node.seen;
   if (snapshot.verdict.state != VerdictState::unreachable) seen.at = snapshot.at;
-  seen.is_serving =
-      view.up == true && view.process.ready != false && view.liveness.state != Liveness::draining;
+  const auto liveness = view.liveness.state;
+  if (node.course.state == RestartState::waiting && view.up == true)
+    node.was_leaving = liveness == Liveness::decommissioning;
+  // A node that is being decommissioned is never ready, not even after its restart.
+  const bool is_ready =
+      view.process.ready != false || (node.was_leaving && liveness == Liveness::decommissioning);
+  seen.is_serving = view.up == true && is_ready && liveness != Liveness::draining;
+  node.runs = is_running(view);
   seen.is_down = seen.at && view.up == false;
   seen.is_reachable = view.process.state == ProcessState::reachable &&
                       snapshot.at - view.process.read_at.value_or(snapshot.at) < kChangeShowsWithin;
-  seen.has_caught_up = !snapshot.healing.catch_up.is_awaited();
+  seen.has_caught_up = has_caught_up(view.id, snapshot);
   if (has_restarted(node.history.started_at, view.started_at)) seen.new_start = view.started_at;
   node.history = follow_node(node.history, view, snapshot.at);
   node.shown.up = view.up;
@@ -69,13 +91,39 @@ std::vector<NodeView> members_of(const ClusterSnapshot& snapshot) {
   return nodes;
 }
 
-RestartTracker::RestartTracker(Goal goal, const ClusterSnapshot& first) : goal_(std::move(goal)) {
+std::vector<NodeId> nodes_in_doubt(const ClusterSnapshot& snapshot) {
+  auto nodes = snapshot.verdict.stuck_nodes;
+  const auto& behind = snapshot.healing.catch_up.nodes;
+  nodes.insert(nodes.end(), behind.begin(), behind.end());
+  for (const auto& cut : snapshot.connectivity.cuts) nodes.insert(nodes.end(), {cut.a, cut.b});
+  for (const auto& node : snapshot.nodes) {
+    if (!is_running(node)) continue;
+    const auto liveness = node.liveness.state;
+    const bool is_unready = node.process.ready == false && liveness != Liveness::decommissioning;
+    if (node.up != true || is_unready || liveness == Liveness::draining || node.stores_missing > 0)
+      nodes.push_back(node.id);
+  }
+  return nodes;
+}
+
+bool RestartTracker::Node::can_restart() const {
+  if (!is_chosen || !history.started_at || shown.command.empty() || shown.batch) return false;
+  // A node that was found drained needs its command even if it has restarted earlier.
+  if (is_drained() && !has_served) return true;
+  return course.state == RestartState::waiting && (runs || (is_named && seen.is_down));
+}
+
+RestartTracker::RestartTracker(Goal goal, const ClusterSnapshot& first, SteadyTime now)
+    : goal_(std::move(goal)) {
   auto& version = goal_.version;
   if (!version.empty() && !version.starts_with('v')) version.insert(0, 1, 'v');
   for (const auto& view : first.nodes) {
-    add(view.id).is_chosen = std::ranges::count(goal_.chosen, view.id) > 0;
+    auto& node = add(view.id);
+    node.is_chosen = std::ranges::count(goal_.chosen, view.id) > 0;
+    node.is_named = std::ranges::count(goal_.named, view.id) > 0;
+    if (goal_.done_since) node.left_alone_until = now + kCommandActsWithin;
   }
-  see(first, {}, {});
+  see(first, {}, now);
 }
 
 RestartTracker::Node& RestartTracker::add(NodeId id) {
@@ -94,6 +142,7 @@ void RestartTracker::see(const ClusterSnapshot& snapshot, const std::vector<Node
   catch_up_ = snapshot.healing.catch_up.state;
   for (auto& [id, node] : nodes_) {
     node.seen = {};
+    node.runs = false;
     node.shown.up.reset();
   }
   for (const auto& view : snapshot.nodes) {
@@ -106,6 +155,7 @@ void RestartTracker::see(const ClusterSnapshot& snapshot, const std::vector<Node
     const bool is_first_start = !node.history.started_at;
     const bool is_excused = std::ranges::count(excused, view.id) > 0;
     read_view(node, view, snapshot);
+    check_need(node, view);
     check_identity(node, view, snapshot);
     if (is_excused) node.must_stay_up = false;
     check_bystander(node);
@@ -114,7 +164,28 @@ void RestartTracker::see(const ClusterSnapshot& snapshot, const std::vector<Node
       apply(node, FoundRestarted{}, now);
     }
   }
-  for (auto& [id, node] : nodes_) apply(node, node.seen, now);
+  for (auto& [id, node] : nodes_) {
+    // While the cluster cannot be seen, a node that has served may still do so.
+    if (node.seen.is_serving || (!node.seen.at && node.left_alone_until > now))
+      node.left_alone_until = now + kCommandActsWithin;
+    apply(node, node.seen, now);
+  }
+}
+
+/// Takes a node out of the run if it no longer belongs to the cluster.
+void RestartTracker::check_need(Node& node, const NodeView& view) {
+  if (!node.is_chosen || must_stay_reserved(node.course.state) ||
+      node.course.state == RestartState::done)
+    return;
+  const auto name = node_name(view.id);
+  // In a list of hosts, a node that died long ago is a leftover. Named alone, it is meant.
+  const bool may_be_started =
+      node.is_named && goal_.chosen.size() == 1 && node.history.started_at && !view.address.empty();
+  if (is_member(view) || (view.liveness.state == Liveness::dead && may_be_started)) return;
+  node.is_chosen = false;
+  news_.push_back(awaits_removal(view) ? why_no_members({view}) + ", so it needs no restart; " +
+                                             how_to_remove({view})
+                                       : name + " has been decommissioned, and needs no restart");
 }
 
 void RestartTracker::check_identity(Node& node, const NodeView& view,
@@ -124,13 +195,8 @@ void RestartTracker::check_identity(Node& node, const NodeView& view,
   const bool has_left = liveness == Liveness::decommissioned;
   const bool is_leaving = has_left || liveness == Liveness::decommissioning;
   if (is_leaving) node.must_stay_up = false;
-  if (has_left && node.is_chosen && !must_stay_reserved(node.course.state) &&
-      node.course.state != RestartState::done) {
-    node.is_chosen = false;
-    news_.push_back(name + " has been decommissioned, and needs no restart");
-  }
   if (!node.is_chosen || node.seen.is_serving) return;
-  if (is_leaving && must_stay_reserved(node.course.state)) {
+  if ((has_left || (is_leaving && !node.was_leaving)) && must_stay_reserved(node.course.state)) {
     fail(name + (has_left ? " has been" : " is being") +
          " decommissioned during its restart; go on when its replicas have moved");
   }
@@ -223,7 +289,7 @@ void RestartTracker::begin_batch(const std::vector<NodeId>& nodes, SteadyTime no
     node.must_stay_up = false;
     node.shown.batch = batches_;
     node.served_at = now;
-    apply(node, CommandStarted{}, now);
+    apply(node, CommandStarted{node.seen.is_serving}, now);
   }
 }
 

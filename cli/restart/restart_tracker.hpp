@@ -19,6 +19,9 @@ namespace faultline::cli {
 /// Returns the nodes of the cluster, except those that have been decommissioned or replaced.
 [[nodiscard]] std::vector<NodeView> members_of(const ClusterSnapshot& snapshot);
 
+/// Returns the nodes that run, and that the snapshot shows in trouble.
+[[nodiscard]] std::vector<NodeId> nodes_in_doubt(const ClusterSnapshot& snapshot);
+
 /// Tracks every node during a rolling restart. It turns snapshots into events, and fails the run if
 /// another node stops or a node's identity changes. It has no clock of its own.
 class RestartTracker {
@@ -28,9 +31,10 @@ class RestartTracker {
     RestartRules rules;
     std::optional<WallTime> done_since;  ///< In a resumed run, a later start counts as a restart.
     std::string version;  ///< The version or prefix that restarted nodes must run; empty: any.
+    std::vector<NodeId> named = {};  ///< The chosen nodes that the user has named one by one.
   };
 
-  RestartTracker(Goal goal, const ClusterSnapshot& first);
+  RestartTracker(Goal goal, const ClusterSnapshot& first, SteadyTime now);
 
   /// Updates the nodes from a snapshot, which is empty if the cluster could not be read. `excused`
   /// lists the nodes that others have reserved.
@@ -54,10 +58,16 @@ class RestartTracker {
     NodeHistory history = {};
     NodeObservation seen = {};
     bool is_chosen = false;
+    bool is_named = false;
+    bool runs = false;         ///< Its process is there, though it may hang or not be ready.
     bool has_joined = false;   ///< The node joined the cluster during the run.
     bool has_served = false;   ///< It served when a batch began, so no earlier run drained it.
     bool is_replaced = false;  ///< Another node answers at its address.
+    bool was_leaving = false;  ///< It was being decommissioned before its turn came.
     bool must_stay_up = false;
+    /// Until this time, somebody else may be at work on the node if it does not serve: it has
+    /// stopped serving during this run, or may have got its command from the resumed run.
+    SteadyTime left_alone_until = SteadyTime::min();
     SteadyTime served_at = {};  ///< When the old process last served, then the new one first.
     std::optional<SteadyTime> caught_up_at = {};
 
@@ -66,6 +76,9 @@ class RestartTracker {
     [[nodiscard]] bool is_drained() const {
       return history.liveness == Liveness::draining && (seen.is_reachable || shown.up == true);
     }
+    /// Returns whether the node needs its command, and its restart could be verified. A node that
+    /// does not run may have been stopped on purpose, so it gets its command only if it is named.
+    [[nodiscard]] bool can_restart() const;
   };
   [[nodiscard]] const Node& node(NodeId id) const { return nodes_.at(id); }
   /// Returns the nodes for which `holds` is true, whether or not they are chosen for a restart.
@@ -86,6 +99,7 @@ class RestartTracker {
 
  private:
   Node& add(NodeId id);
+  void check_need(Node& node, const NodeView& view);
   void check_identity(Node& node, const NodeView& view, const ClusterSnapshot& snapshot);
   void check_bystander(const Node& node);
   void apply(Node& node, const RestartEvent& event, SteadyTime now);

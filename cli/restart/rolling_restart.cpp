@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <utility>
 
@@ -21,22 +22,8 @@ constexpr milliseconds kRestartLookEvery{500};
 constexpr milliseconds kRenewEvery{3'000};
 /// No command starts on a yes that is older than this, as it otherwise would after Ctrl-Z.
 constexpr milliseconds kYesServesFor{5'000};
-
-/// Returns batches of `wanted`, largest first. Any part of a planned batch can be down together.
-std::vector<std::vector<NodeId>> batches_among(const RestartPlan& plan,
-                                               const std::vector<NodeId>& wanted,
-                                               std::size_t most) {
-  std::vector<std::vector<NodeId>> batches;
-  for (const auto& batch : plan.batches) {
-    const auto nodes = nodes_in_both(batch.nodes, wanted);
-    for (std::size_t i = 0; i < nodes.size(); ++i) {
-      if (i % most == 0) batches.emplace_back();
-      batches.back().push_back(nodes[i]);
-    }
-  }
-  std::ranges::stable_sort(batches, std::greater{}, [](const auto& batch) { return batch.size(); });
-  return batches;
-}
+/// A new cluster may take this long to count its ranges with too few replicas as under-replicated.
+constexpr milliseconds kRefusalIsSureAfter = 3 * timings::kGaugesCountedEvery;
 
 RunReservations::Terms terms_of(const RestartOptions& options, WallTime started_before) {
   const auto& resumed = options.started_before;
@@ -48,12 +35,14 @@ RunReservations::Terms terms_of(const RestartOptions& options, WallTime started_
            std::min(options.pause + options.stable, api::ReserveRequest::kDurationMax)}};
 }
 
-/// Returns whether the node still needs its command, and its restart could be verified.
-bool can_restart(const TrackedNode& node) {
-  const auto state = node.course.state;
-  return node.is_chosen && node.history.started_at && !node.shown.command.empty() &&
-         (node.is_drained() ? !node.has_served && !node.shown.batch
-                            : state == RestartState::waiting && node.seen.is_serving);
+std::vector<NodeId> all_in(const std::vector<Batch>& batches) {
+  std::vector<NodeId> nodes;
+  for (const auto& batch : batches) nodes.insert(nodes.end(), batch.begin(), batch.end());
+  return nodes;
+}
+
+bool serves_or_is_drained(const TrackedNode& node) {
+  return node.seen.is_serving || (node.is_drained() && !node.has_served);
 }
 
 }  // namespace
@@ -69,8 +58,8 @@ RollingRestart::RollingRestart(ClusterSource& cluster, ClusterSource* exporter, 
           std::min(options_.started_before.value_or(WallTime::max()), after_last_start(seen_)))),
       tracker_({options_.chosen, options_.rules,
                 options_.started_before ? std::optional{started_before_} : std::nullopt,
-                options_.version},
-               seen_),
+                options_.version, options_.named},
+               seen_, host.now()),
       reservations_(exporter, terms_of(options_, started_before_)),
       can_reserve_(exporter != nullptr) {}
 
@@ -89,6 +78,7 @@ RestartSummary RollingRestart::run() {
   for (;;) {
     idle_since_ = host_.now();
     steady_.reset();
+    choice_ = BatchChoice{options_.max_parallel};
     if (auto obstacle = await(&RollingRestart::choose_batch)) return finish(*obstacle);
     if (planned_.empty()) break;
     run_commands();
@@ -106,22 +96,58 @@ RestartSummary RollingRestart::dry_run() {
   auto obstacle = look();
   if (!obstacle) obstacle = check_preconditions();
   if (!obstacle) obstacle = plan_batch();
-  auto found = summary(obstacle.value_or(Obstacle{
-      "nothing was restarted, and each batch will be planned again", RestartResult::planned}));
+  auto end = obstacle ? *obstacle : preview_batches();
+  end.reason = with_note(end.reason, end.advice);
+  auto found = summary(end);
   for (auto& node : found.nodes) {
     const auto batch = std::ranges::find_if(
         planned_, [&](const auto& each) { return std::ranges::count(each, node.node_id) > 0; });
-    if (batch != planned_.end()) {
-      node.batch = batch - planned_.begin() + 1;
-    } else if (!obstacle && !inherited().empty()) {
-      found.reason =
-          "nothing was restarted; the others are planned after " + node_names(inherited());
-    } else if (!obstacle && node.stage == RestartStage::not_restarted) {
-      found.result = RestartResult::failed;
-      found.reason = "the nodes without a batch would be left out";
-    }
+    if (batch != planned_.end()) node.batch = batch - planned_.begin() + 1;
   }
   return found;
+}
+
+/// Asks about each proposed batch that the plan does not vouch for, drops those that get no yes,
+/// and returns the result of a dry run. What follows the restart of a node in doubt is left open.
+Obstacle RollingRestart::preview_batches() {
+  const auto left = tracker_.in_state(RestartState::waiting);
+  const auto planned_after = [&](const Batch& first) {
+    return Obstacle{
+        "nothing was restarted" + (nodes_in_both(left, all_in(planned_)) == left
+                                       ? ", and each batch will be planned again"
+                                       : "; the others are planned after " + node_names(first)),
+        RestartResult::planned};
+  };
+  if (const auto first = inherited(); !first.empty()) return planned_after(first);
+  auto doubted = nodes_in_doubt(seen_);
+  Batch mended;
+  Step refusal;
+  for (const auto& batch : std::exchange(planned_, {})) {
+    if (is_in_plan(batch, plan_)) {
+      planned_.push_back(batch);
+      continue;
+    }
+    asked_.begin_question(milliseconds::max());
+    const auto answer = asked_.ask(api::ImpactRequest{
+        .nodes = batch, .fault = ImpactFault::stop, .renewed_within = timings::kRecordHoldsMax});
+    if (!answer) return obstacle_from(answer.error());
+    if (answer->answer == ImpactAnswer::yes) {
+      planned_.push_back(batch);
+    } else {
+      if (!refusal) refusal = obstacle_from(*answer);
+      // A reason that names no node holds for every batch.
+      if (answer->reasons.empty() || answer->reasons.front().nodes.empty()) break;
+      std::ranges::copy(nodes_blamed(*answer, batch), std::back_inserter(doubted));
+    }
+    if (plan_.batches.empty()) mended = nodes_in_both(all_in(planned_), doubted);
+    if (!mended.empty()) break;
+  }
+  if (planned_.empty() && refusal) return *refusal;
+  if (!mended.empty()) refusal.reset();
+  if (!refusal && nodes_in_both(left, candidates()) != left) refusal = obstacle_to_candidates();
+  if (!refusal) return planned_after(mended);
+  return {"the nodes without a batch would be left out: " + refusal->reason, RestartResult::failed,
+          Lasts::perhaps, refusal->advice};
 }
 
 RollingRestart::Step RollingRestart::await(Step (RollingRestart::*step)()) {
@@ -171,7 +197,7 @@ RollingRestart::Step RollingRestart::choose_batch() {
       tracker_.all_that([](const TrackedNode& node) { return !node.seen.is_serving; });
   if (inherited().empty() && nodes_in_both(reservations_.of_earlier_run(), away).empty())
     reservations_.release_earlier();
-  const auto asked_about = planned_.empty() ? std::vector<NodeId>{} : planned_.front();
+  const auto asked_about = planned_.empty() ? Batch{} : planned_.front();
   if (auto obstacle = plan_batch(); obstacle || planned_.empty()) return obstacle;
   const auto& batch = planned_.front();
   if (batch != asked_about) steady_.reset();
@@ -181,7 +207,9 @@ RollingRestart::Step RollingRestart::choose_batch() {
   const auto answered = host_.now();
   if (auto obstacle = look()) return obstacle;
   if (auto obstacle = check_preconditions()) return obstacle;
-  if (tracker_.running() == before && !reservations_.is_lost() &&
+  const bool can_restart =
+      std::ranges::all_of(batch, [this](NodeId id) { return tracker_.node(id).can_restart(); });
+  if (tracker_.running() == before && can_restart && !reservations_.is_lost() &&
       host_.now() - answered <= kYesServesFor)
     return std::nullopt;
   return Obstacle{"the cluster may have changed since the yes for " + node_names(batch)};
@@ -229,15 +257,33 @@ RollingRestart::Step RollingRestart::wait_for_turn() const {
 std::vector<NodeId> RollingRestart::inherited() const {
   const auto held = reservations_.of_earlier_run();
   const auto of_others = reservations_.of_others();
-  const auto away = tracker_.all_that(
-      [](const TrackedNode& node) { return !node.seen.is_serving && !can_restart(node); });
+  const auto away = tracker_.all_that([](const TrackedNode& node) {
+    return !node.seen.is_serving && !(node.can_restart() && serves_or_is_drained(node));
+  });
   const bool may_take_over = nodes_in_both(held, away).empty();
   return tracker_.all_that([&](const TrackedNode& node) {
     const bool is_held = std::ranges::count(held, node.course.id) > 0;
-    return options_.started_before && can_restart(node) &&
+    return options_.started_before && node.can_restart() && serves_or_is_drained(node) &&
            std::ranges::count(of_others, node.course.id) == 0 &&
            (is_held ? may_take_over : node.is_drained());
   });
+}
+
+/// Returns the nodes that get their command as soon as they have a yes. No two commands may be at
+/// work on one node, so a node is none of them while somebody else may be restarting it.
+std::vector<NodeId> RollingRestart::candidates() const {
+  const auto held = reservations_.of_earlier_run();
+  const auto of_others = reservations_.of_others();
+  return tracker_.all_that([&](const TrackedNode& node) {
+    const auto id = node.course.id;
+    return node.can_restart() && (node.seen.is_serving || host_.now() >= node.left_alone_until) &&
+           std::ranges::count(held, id) == 0 && std::ranges::count(of_others, id) == 0;
+  });
+}
+
+Obstacle RollingRestart::obstacle_to_candidates() const {
+  return obstacle_to_asking(tracker_, reservations_.others(), reservations_.of_earlier_run(),
+                            host_.now());
 }
 
 RollingRestart::Step RollingRestart::plan_batch() {
@@ -247,51 +293,57 @@ RollingRestart::Step RollingRestart::plan_batch() {
     planned_ = {first};
     return std::nullopt;
   }
-  const auto left = tracker_.in_state(RestartState::waiting);
-  if (left.empty()) return std::nullopt;
-  asked_.begin_question(milliseconds::max());
-  // The plan only proposes a batch, so it need not wait for renewed liveness records. The yes does.
-  const auto plan = asked_.ask(api::RestartPlanRequest{.renewed_within = timings::kRecordHoldsMax});
-  if (!plan) return obstacle_from(plan.error());
-  if (plan->answer != AdviceAnswer::unknown && nodes_in_both(plan->blocked, left).empty()) {
-    planned_ = batches_among(*plan, tracker_.all_that(can_restart), options_.max_parallel);
-    if (!planned_.empty()) return std::nullopt;
+  if (tracker_.in_state(RestartState::waiting).empty()) return std::nullopt;
+  const auto nodes = candidates();
+  if (nodes.empty()) return obstacle_to_candidates();
+  plan_ = {};
+  if (nodes.size() > 1) {
+    asked_.begin_question(milliseconds::max());
+    // The plan only proposes batches, so it need not wait for renewed liveness records.
+    auto plan = asked_.ask(api::RestartPlanRequest{.renewed_within = timings::kRecordHoldsMax});
+    if (!plan) return obstacle_from(plan.error());
+    plan_ = std::move(plan).value();
   }
-  return obstacle_in_plan(*plan, tracker_, !reservations_.of_others().empty());
+  planned_ = choice_.propose(plan_, nodes, nodes_in_doubt(seen_));
+  return std::nullopt;
 }
 
 RollingRestart::Step RollingRestart::get_yes() {
   const auto asked = host_.now();
   if (!steady_) steady_.emplace(milliseconds::max(), options_.stable, asked);
-  const auto answer = ask_about_batch(can_reserve_ && steady_->is_decisive(asked));
-  if (!answer) return obstacle_from(answer.error());
-  if (answer->answer != AdviceAnswer::yes) {
-    return Obstacle{answer->reason, answer->answer == AdviceAnswer::no
-                                        ? RestartResult::failed
-                                        : RestartResult::cannot_tell};
+  const auto impact = ask_about_batch(can_reserve_ && steady_->is_decisive(asked));
+  if (!impact) return obstacle_from(impact.error());
+  if (impact->answer != ImpactAnswer::yes) {
+    choice_.note_refusal(planned_.front(), *impact);
+    auto obstacle = obstacle_from(*impact);
+    if (host_.now() - idle_since_ >= kRefusalIsSureAfter &&
+        choice_.are_refused_for_good(tracker_.in_state(RestartState::waiting)))
+      obstacle.lasts = Lasts::for_good;
+    return obstacle;
   }
-  steady_->hear(*answer, asked, host_.now());
+  const auto answer = answer_of(client::Received<Impact>{*impact, {}});
+  steady_->hear(answer, asked, host_.now());
   if (!steady_->is_over()) {
     return Obstacle{.reason = "the yes for " + node_names(planned_.front()) + " has not held for " +
                               duration_text(options_.stable) + " yet (--stable)",
                     .is_yes = true};
   }
-  progress_.say("Yes: " + with_note(answer->reason, answer->note));
+  progress_.say("Yes: " + with_note(answer.reason, answer.note));
   return std::nullopt;
 }
 
-Result<CanIAnswer> RollingRestart::ask_about_batch(bool reserves) {
+Result<Impact> RollingRestart::ask_about_batch(bool reserves) {
   asked_.begin_question(milliseconds::max());
   if (!reserves) {
     const auto impact = asked_.ask(api::ImpactRequest{planned_.front(), ImpactFault::stop});
     if (!impact) return impact.error();
-    return answer_of(*impact);
+    return Impact{*impact};
   }
   const auto answer = reservations_.reserve(planned_.front());
   if (answer) {
     has_reserved_ = has_reserved_ || answer->reservation.has_value();
     progress_.warn(answer->note);
-    return answer_of(client::Received<Impact>{answer->impact, {}});
+    return answer->impact;
   }
   if (answer.error().code != ErrorCode::forbidden || options_.must_reserve) return answer.error();
   progress_.warn("Nothing is reserved, so stop no other node meanwhile: " + answer.error().message);
@@ -364,10 +416,12 @@ RestartSummary RollingRestart::finish(Obstacle end) {
 }
 
 RestartSummary RollingRestart::summary(const Obstacle& end) const {
-  const auto& behind = seen_.healing.catch_up.sentence;
+  auto cluster = seen_.verdict.sentence;
+  if (const auto& behind = seen_.healing.catch_up.sentence; !contains(cluster, behind))
+    cluster += "; " + behind;
   return {.result = end.result,
           .reason = end.reason,
-          .cluster = seen_.verdict.sentence + (behind.empty() ? "" : "; " + behind),
+          .cluster = cluster,
           .started_before = report::iso_time(started_before_),
           .reserved = has_reserved_,
           .nodes = nodes(),

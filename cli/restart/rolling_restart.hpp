@@ -7,6 +7,7 @@
 
 #include "cli/client/cluster_source.hpp"
 #include "cli/maintenance/steady_yes.hpp"
+#include "cli/restart/batch_choice.hpp"
 #include "cli/restart/obstacles.hpp"
 #include "cli/restart/restart_progress.hpp"
 #include "cli/restart/run_reservations.hpp"
@@ -25,10 +26,12 @@ struct RestartOptions {
   std::string version = {};
   std::optional<WallTime> started_before = {};  ///< Set when this run resumes an earlier run.
   bool must_reserve = false;
+  std::vector<NodeId> named = {};  ///< The chosen nodes that the user has named one by one.
 };
 
 /// Restarts the chosen nodes batch by batch. For each batch, it takes these steps:
-///  1. Plan from the cluster as it is now, and get a yes, which reserves the nodes exclusively.
+///  1. Ask about the batches that `BatchChoice` proposes until one gets a yes, which reserves its
+///     nodes exclusively.
 ///  2. Run the commands. From here on, the reservation is renewed whatever else happens.
 ///  3. Wait until the nodes have restarted and caught up, as `node_state` decides.
 ///  4. Release the reservation, and pause.
@@ -59,9 +62,12 @@ class RollingRestart {
   Step choose_batch();
   [[nodiscard]] Step wait_for_turn() const;
   Step check_preconditions();
+  [[nodiscard]] std::vector<NodeId> candidates() const;
+  [[nodiscard]] Obstacle obstacle_to_candidates() const;
   Step plan_batch();
+  [[nodiscard]] Obstacle preview_batches();
   Step get_yes();
-  Result<CanIAnswer> ask_about_batch(bool reserves);
+  Result<Impact> ask_about_batch(bool reserves);
   void run_commands();
   Step see_batch_back();
   void keep_reservation();
@@ -81,7 +87,9 @@ class RollingRestart {
   RestartProgress progress_{host_, tracker_};
   bool can_reserve_;
   bool has_reserved_ = false;
-  std::vector<std::vector<NodeId>> planned_;  ///< The batches that are left, the current one first.
+  BatchChoice choice_{options_.max_parallel};
+  RestartPlan plan_;            ///< The plan that `planned_` was made from.
+  std::vector<Batch> planned_;  ///< The batches that are left, the current one first.
   std::optional<StableYesWait> steady_;
   SteadyTime idle_since_;  ///< The start of the run, or the end of its last batch.
   SteadyTime renewed_at_;

@@ -42,6 +42,7 @@ class RunReservations {
   /// it is still running, and counts as another run.
   [[nodiscard]] std::vector<NodeId> of_earlier_run() const;
   [[nodiscard]] std::vector<NodeId> of_others() const;
+  [[nodiscard]] const std::vector<Reservation>& others() const { return others_; }
   /// Returns another rolling restart's reservation of one of `nodes`, or null if there is none.
   [[nodiscard]] const Reservation* of_another_run(const std::vector<NodeId>& nodes) const;
   /// Returns the ids of this run's and the resumed run's reservations that may still be in force.

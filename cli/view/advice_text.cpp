@@ -1,6 +1,8 @@
 #include "cli/view/advice_text.hpp"
 
 #include <algorithm>
+#include <span>
+#include <string_view>
 #include <vector>
 
 #include "cli/view/words.hpp"
@@ -60,6 +62,28 @@ std::string weak_range_lines(const DatabaseSurvival& database, SurvivalLevel lev
   return at_risk > shown ? text + "  and " + std::to_string(at_risk - shown) + " more\n" : text;
 }
 
+/// Begins the evidence of a condition that the answer has not waited for.
+constexpr std::string_view kNotChecked = "not checked, because ";
+
+Cell state_cell(const SafetyCondition& condition) {
+  const auto state = condition.state;
+  if (state == ConditionState::unknown && condition.evidence.starts_with(kNotChecked))
+    return {"not checked", Tone::faint};
+  const auto other = state == ConditionState::fails ? Tone::bad : Tone::warning;
+  return {std::string{to_string(state)}, state == ConditionState::holds ? Tone::good : other};
+}
+
+std::string evidence_line(const SafetyCondition& condition,
+                          std::span<const SafetyCondition> earlier, const std::string& reason) {
+  const auto& evidence = condition.evidence;
+  if (contains(reason, evidence)) return "see the answer above";
+  const auto same = std::ranges::find(earlier, evidence, &SafetyCondition::evidence);
+  if (same != earlier.end()) return "as for " + same->name;
+  const bool state_says_it =
+      condition.state == ConditionState::unknown && evidence.starts_with(kNotChecked);
+  return state_says_it ? evidence.substr(kNotChecked.size()) : evidence;
+}
+
 }  // namespace
 
 std::string answer_line(const Advice& answer, Paint paint) {
@@ -76,21 +100,32 @@ std::string closing_lines(const Advice& answer) {
     if (!more->empty()) text += printable(*more) + ".\n";
   }
   const auto age = answer.placement_age.value_or(milliseconds{0});
-  if (age < kWorthAWord) return text;
+  if (age < kWorthAWord || contains(answer.note, "range descriptors that were read")) return text;
   return text + "The range descriptors were read " + duration_text(age) + " ago.\n";
+}
+
+std::string without_part(std::string text, const std::string& part) {
+  if (text == part) return "";
+  for (const std::string joint : {". ", "; "}) {
+    if (text.starts_with(part + joint)) return text.substr(part.size() + joint.size());
+    const auto at = (text + joint).find(joint + part + joint);
+    if (at != std::string::npos) return text.erase(at, joint.size() + part.size());
+  }
+  return text;
 }
 
 std::string conditions_text(const Advice& answer, Paint paint) {
   if (answer.conditions.empty())
     return "No conditions came with this answer; an exporter sends them from 0.4.0 on.\n";
   std::vector<std::vector<Cell>> rows{{{"STATE"}, {"AGE"}, {"CONDITION AND EVIDENCE"}}};
-  for (const auto& one : answer.conditions) {
-    const auto other = one.state == ConditionState::fails ? Tone::bad : Tone::warning;
-    rows.push_back({{std::string{to_string(one.state)},
-                     one.state == ConditionState::holds ? Tone::good : other},
+  const std::span<const SafetyCondition> all{answer.conditions};
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const auto& one = all[i];
+    rows.push_back({state_cell(one),
                     {one.age ? duration_text(*one.age) : "-"},
-                    {printable(one.claim)}});
-    rows.push_back({{""}, {""}, {"  " + printable(one.evidence), Tone::faint}});
+                    {one.name + ": " + one.claim}});
+    rows.push_back(
+        {{""}, {""}, {"  " + evidence_line(one, all.first(i), answer.reason), Tone::faint}});
   }
   return table(rows, paint);
 }

@@ -14,7 +14,10 @@ namespace faultline::cli {
 [[nodiscard]] std::string answer_line(const Advice& answer, Paint paint);
 /// Returns what to do, the note, and the age of the range descriptors if that is a minute or more.
 [[nodiscard]] std::string closing_lines(const Advice& answer);
-/// Lists the conditions of a yes, each with its state, the age of its evidence, and that evidence.
+/// Returns `text` without `part`, and without the ". " or "; " that joins `part` to the rest.
+[[nodiscard]] std::string without_part(std::string text, const std::string& part);
+/// Lists the conditions of a yes, each with its name, its state, its evidence and the age of that.
+/// Evidence that the answer's reason or an earlier row has is referred to, and not repeated.
 [[nodiscard]] std::string conditions_text(const Advice& answer, Paint paint);
 /// Lists the tables and the first ranges that would lose quorum.
 [[nodiscard]] std::string quorum_loss_lines(const Impact& impact);

@@ -4,6 +4,7 @@
 #include <iomanip>
 #include <sstream>
 
+#include "cli/view/advice_text.hpp"
 #include "cli/view/words.hpp"
 
 namespace faultline::cli {
@@ -32,6 +33,17 @@ Cell stage_cell(const NodeRestart& node) {
 
 Cell time_cell(std::optional<milliseconds> time) {
   return {time ? duration_text(std::chrono::ceil<std::chrono::seconds>(*time)) : "-"};
+}
+
+/// Returns the cluster's state without the findings that the reason for the stop has already.
+std::string other_findings(const RestartSummary& summary) {
+  auto text = summary.cluster;
+  const auto findings = split(summary.cluster, ';');
+  for (std::size_t i = 1; i < findings.size(); ++i) {
+    const std::string finding{trimmed(findings[i])};
+    if (contains(summary.reason, finding)) text = without_part(text, finding);
+  }
+  return text;
 }
 
 }  // namespace
@@ -79,7 +91,7 @@ std::string restart_summary_text(const RestartSummary& summary, Paint paint) {
   if (summary.result == RestartResult::done)
     return text + paint(Tone::good, "Done: " + summary.reason + ".") + "\n";
   return text + paint(Tone::bad, "Stopped: " + summary.reason + ".") + "\n" +
-         paint(Tone::plain, "The cluster now: " + summary.cluster + ".") +
+         paint(Tone::plain, "The cluster now: " + other_findings(summary) + ".") +
          "\nTo go on, repeat the command with --started-before " + summary.started_before + "\n";
 }
 

@@ -10,7 +10,7 @@
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
 #include "exporter/observe/nodes/standing.hpp"
-#include "exporter/safety/evidence.hpp"
+#include "exporter/safety/remedy.hpp"
 
 namespace faultline::exporter {
 
@@ -278,7 +278,7 @@ EvictionGate::Finding EvictionGate::explain_denial(const Case& one, const Impact
   }
   const bool is_guess =
       answer.answer == ImpactAnswer::no && answer.nodes.size() > 1 && gone.empty();
-  if (is_guess || answer.wait_for == questions::kWaitingDoesNotHelp)
+  if (is_guess || questions::is_waiting_useless(answer.wait_for))
     found.outlook = "waiting does not help";
   return found;
 }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "exporter/safety/remedy.hpp"
 
 namespace faultline::questions {
 
@@ -26,6 +27,10 @@ struct Checked {
   bool pending = true;
   std::string wait_for = "Ask again in some seconds; if that does not help, run `faultline doctor`";
 };
+
+// `can-i --explain` recognises the first three words of these sentences.
+constexpr auto kNotAwaited = "not checked, because the answer was decided without this evidence";
+constexpr auto kNeedsPlacement = "not checked, because it is not known where the replicas are";
 
 /// Holds the inputs of the checks, and the nodes that the checks so far have left to rely on.
 struct Inquiry {
@@ -77,7 +82,7 @@ struct Inquiry {
   [[nodiscard]] Checked of_trusted(const std::string& seen, const std::string& assumption,
                                    std::optional<milliseconds> age) const {
     const auto all = those([](const NodeRecord&) { return true; });
-    if (all.empty()) return {holds, "no voter remains"};
+    if (all.empty()) return {holds, "no other node is left"};
     if (!assumption.empty()) return {assumed, assumption, age};
     return {holds, seen + few_node_names(all), age};
   }
@@ -108,17 +113,18 @@ std::optional<Checked> placement_is_known(Inquiry& in) {
   const auto& nodes = in.nodes;
   Checked found{unknown, in.placement_doubt, in.age_of(basis.placement_read_at)};
   if (found.evidence.empty())
-    return Checked{holds,
-                   "the descriptors list " + counted(basis.placement->groups.ranges(), "range"),
-                   found.age};
+    return Checked{
+        holds, "the range descriptors list " + counted(basis.placement->groups.ranges(), "range"),
+        found.age};
   const auto state = basis.verdict.state;
   found.pending = state != VerdictState::unavailable && state != VerdictState::unreachable &&
                   !basis.looks.ranges_refused;
+  if (basis.looks.ranges_refused) found.wait_for = "`faultline doctor` says what to change";
   // If nodes hang and at most half would be left, the descriptors are not worth waiting for.
   const auto left =
       in.those([&](const NodeRecord& node) { return nodes.awaited.contains(node.id); });
   if (nodes.hanging.empty() ||
-      2 * std::ssize(left) > std::ranges::count(basis.nodes, true, &NodeRecord::expected))
+      2 * std::ssize(left) > std::ranges::count(basis.nodes, true, &NodeRecord::is_member))
     return found;
   return Checked{
       unknown,
@@ -133,7 +139,7 @@ std::optional<Checked> placement_is_known(Inquiry& in) {
 /// This counts on every node that may be up, so its failure is a no.
 std::optional<Checked> quorum_remains(Inquiry& in) {
   if (!in.reliance.ranges_lost) return std::nullopt;
-  if (!in.counts_ranges()) return Checked{unknown, in.placement_doubt};
+  if (!in.counts_ranges()) return Checked{unknown, kNeedsPlacement};
   const auto lost = in.reliance.ranges_lost(in.nodes.possible);
   return Checked{lost == 0 ? holds : fails,
                  (lost == 0 ? "no range" : counted(lost, "range")) + " would lack a quorum" +
@@ -170,8 +176,9 @@ std::optional<Checked> voters_are_live(Inquiry& in) {
     if (in.trusted.contains(node.id) && in.remains(node.id))
       oldest = std::min(oldest, must_renew ? node.renewed_at : node.alive_at);
   }
-  return in.of_trusted("a renewed liveness record, readiness and all stores were seen of ",
-                       assumption, std::chrono::ceil<milliseconds>(now - oldest));
+  return in.of_trusted(
+      "these nodes have renewed their liveness records, are ready, and have all their stores: ",
+      assumption, std::chrono::ceil<milliseconds>(now - oldest));
 }
 
 /// Returns the objection of the nodes whose observation is in `state`.
@@ -261,7 +268,9 @@ std::optional<Checked> voters_are_not_reserved(Inquiry& in) {
   if (!in.basis.reservations_unknown.empty())
     return Checked{unknown, in.basis.reservations_unknown};
   if (!in.question.sees_reservations)
-    return Checked{assumed, "only an exporter knows reservations, and none was asked"};
+    return Checked{assumed,
+                   "not checked, because an exporter keeps the reservations that `can-i --reserve` "
+                   "makes, and this command asked the cluster itself"};
   const auto reserved = in.nodes.gone.find(ReasonCode::reserved);
   if (reserved == in.nodes.gone.end()) return Checked{holds, "no remaining node has a reservation"};
   auto with_them = in.nodes.possible;
@@ -277,9 +286,13 @@ std::optional<Checked> faults_are_known(Inquiry& in) {
   if (!looks.has_chaosd || in.question.ignores_chaosd) return std::nullopt;
   const auto age = in.age_of(looks.chaosd_read_at);
   // A chaosd that answers with an error runs, and may begin a fault.
-  if (!looks.chaosd_error.empty())
-    return Checked{looks.chaosd_answers ? unknown : assumed, chaosd_unknown(looks), age};
-  return age ? Checked{holds, "chaosd has listed them", age}
+  if (!looks.chaosd_error.empty()) {
+    return Checked{.state = looks.chaosd_answers ? unknown : assumed,
+                   .evidence = chaosd_unknown(looks),
+                   .age = age,
+                   .wait_for = "Check the exporter's address and token for chaosd"};
+  }
+  return age ? Checked{holds, "chaosd has listed its faults and scenarios", age}
              : Checked{unknown, "chaosd has not answered yet"};
 }
 
@@ -294,10 +307,10 @@ std::optional<Checked> readings_are_current(Inquiry& in) {
   if (looks.ranges == SteadyTime::max())
     return Checked{assumed,
                    "the range descriptors could not be read again, or are too many for that", age};
-  return Checked{
-      holds,
-      "the liveness records are newer than the question, and the descriptors too or still cached",
-      age};
+  return Checked{holds,
+                 "the liveness records were read after the question, and the range descriptors "
+                 "then or shortly before",
+                 age};
 }
 
 /// While a node that may be down is being decommissioned, its ranges may get a replacement voter at
@@ -307,7 +320,7 @@ std::optional<Checked> no_voter_is_arriving(Inquiry& in) {
   const auto& basis = in.basis;
   const auto& up = in.nodes.possible;
   if (in.reliance.batches.empty()) return std::nullopt;
-  if (!in.placement_doubt.empty()) return Checked{unknown, in.placement_doubt};
+  if (!in.placement_doubt.empty()) return Checked{unknown, kNeedsPlacement};
   std::set<NodeId> replaced;
   for (const auto& absence : basis.absences) {
     if (absence.code == ReasonCode::decommissioning) replaced.insert(absence.node);
@@ -342,7 +355,7 @@ std::optional<Checked> no_voter_is_arriving(Inquiry& in) {
                    batch,
                    ranges,
                    false,
-                   "Ask again when the decommissioning has ended"};
+                   advice_while_leaving({replaced.begin(), replaced.end()})};
   }
   return Checked{holds, "the ranges that replace a voter can spare the new one"};
 }
@@ -364,19 +377,23 @@ struct Requirement {
 /// The conditions of a yes. The first that fails or is unknown gives the answer its reason.
 constexpr auto kRequirements = std::to_array<Requirement>({
     {"placement_known", "it is known where the replicas are", placement_is_known, Needed::always},
-    {"quorum_remains", "every range keeps a majority of its voters", quorum_remains,
+    {"quorum_remains", "every range keeps a majority of its voting replicas", quorum_remains,
      Needed::always},
-    {"voters_live", "the remaining voters are live", voters_are_live, Needed::always},
-    {"voters_caught_up", "they have caught up", voters_have_caught_up, Needed::for_yes},
-    {"no_stuck_writes", "they have no stuck writes", no_writes_are_stuck, Needed::for_yes},
-    {"voters_connected", "they reach each other", voters_are_connected, Needed::for_yes},
+    {"voters_live", "the remaining nodes are live", voters_are_live, Needed::always},
+    {"voters_caught_up", "the remaining nodes have caught up", voters_have_caught_up,
+     Needed::for_yes},
+    {"no_stuck_writes", "the remaining nodes have no stuck writes", no_writes_are_stuck,
+     Needed::for_yes},
+    {"voters_connected", "the remaining nodes reach each other", voters_are_connected,
+     Needed::for_yes},
     {"voters_healthy", "no remaining node is overloaded or about to fail", voters_are_healthy,
      Needed::for_yes},
-    {kNotReserved, "they are not reserved", voters_are_not_reserved, Needed::unless_outage},
+    {kNotReserved, "nobody has reserved a remaining node for maintenance", voters_are_not_reserved,
+     Needed::unless_outage},
     {"cluster_settled", "nothing shows an outage", cluster_is_settled, Needed::unless_outage},
     {"faults_known", "chaosd's faults and scenarios are known", faults_are_known,
      Needed::unless_outage},
-    {"readings_current", "placement and liveness are current", readings_are_current,
+    {"readings_current", "the data behind this answer is current", readings_are_current,
      Needed::unless_outage},
     {"no_voter_arriving", "no range is about to need a node that stops", no_voter_is_arriving,
      Needed::for_yes},
@@ -403,6 +420,9 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     const auto found = check(in);
     if (!found) continue;
     list.conditions.push_back({name, claim, found->state, found->evidence, found->age});
+    // Evidence that is on its way is no sign of trouble, if the answer does not wait for it.
+    if (found->state == unknown && found->pending && list.obstacle && !list.pending)
+      list.conditions.back() = {name, claim, unknown, kNotAwaited};
     if (found->state == assumed && needed == Needed::for_yes)
       add_sentence(list.note, found->evidence);
     if (found->state == holds || found->state == assumed) continue;

@@ -66,7 +66,7 @@ class MoveCounter {
         replica_bytes_(up_.size()),
         staying_(std::ranges::count_if(basis.nodes, [&](const observe::NodeRecord& node) {
           // CockroachDB counts a dead node until its decommissioning has begun.
-          const bool is_counted = node.expected || node.membership == NodeMembership::dead ||
+          const bool is_counted = node.is_member || node.membership == NodeMembership::dead ||
                                   node.membership == NodeMembership::never_joined;
           return is_counted && !leaving.contains(node.id);
         })) {
@@ -208,7 +208,8 @@ std::optional<Conclusion> by_count(const Moves& moves, const std::string& names)
     return Conclusion{AdviceAnswer::unknown,
                       "only " + left + ", and the even number of voters of " +
                           counted(moves.in_change, "range") + " may or may not be meant to stay",
-                      "Ask again in a minute: replicas may be moving"};
+                      "If their num_replicas is even, add a node or lower it. Otherwise replicas "
+                      "are moving, so ask again in a minute"};
   }
   if (std::ssize(moves.takers) >= kVotersLeast) return std::nullopt;
   return Conclusion{AdviceAnswer::unknown,

@@ -49,7 +49,7 @@ NodesByEvidence witness_nodes(const ImpactBasis& basis, const ImpactQuestion& qu
     const auto* absence = absence_of(basis, question, node.id);
     if (absence != nullptr || (!node.up && !node.in_doubt)) {
       const auto why = absence != nullptr ? absence->code : ReasonCode::down;
-      if (node.expected && !is_asked) nodes.gone[why].push_back(node.id);
+      if (node.is_member && !is_asked) nodes.gone[why].push_back(node.id);
       continue;
     }
     nodes.possible.insert(node.id);

@@ -9,6 +9,7 @@
 #include "common/base/text.hpp"
 #include "exporter/safety/conditions.hpp"
 #include "exporter/safety/rebuild_forecast.hpp"
+#include "exporter/safety/remedy.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::questions {
@@ -230,7 +231,7 @@ Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
   const bool cut =
       question.fault == ImpactFault::partition || question.fault == ImpactFault::isolate;
   const bool no_other_node = std::ranges::none_of(
-      basis.nodes, [&](const auto& node) { return node.expected && !is_asked(node.id); });
+      basis.nodes, [&](const auto& node) { return node.is_member && !is_asked(node.id); });
   if (cut && no_other_node) {
     return Error{ErrorCode::invalid,
                  "names every node; leave at least one out for the others to be cut off from",
@@ -243,39 +244,13 @@ Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
 constexpr milliseconds kFirstLook{300};
 
 std::string advice_after_no(const NodesByEvidence& nodes, const ImpactBasis& basis,
-                            const Impact& impact) {
-  std::vector<std::string> events;
-  for (const auto& [code, gone] : nodes.gone) {
-    if (code == ReasonCode::next_in_scenario) {
-      events.emplace_back("the scenario has ended");
-    } else if (code == ReasonCode::reserved) {
-      events.push_back("the reservation of " + node_names(gone) + " has ended");
-    } else if (code == ReasonCode::decommissioning) {
-      events.push_back(nodes_with_verb(gone, "has", "have") + " no replicas left");
-    } else {
-      events.push_back(nodes_with_verb(gone, "is", "are") + " up again");
-    }
-    for (const auto& fault : basis.absences) {
-      if (code != ReasonCode::fault_open || fault.code != code || gone != std::vector{fault.node}) {
-        continue;
-      }
-      const auto left = std::chrono::ceil<std::chrono::seconds>(fault.until - impact.at).count();
-      events.back() += " (the " + std::string{to_string(fault.kind)} +
-                       (left > 0 ? " ends in " + std::to_string(left) + " s)" : " is overdue)");
-    }
-  }
-  if (!events.empty()) return "Ask again when " + listed(events);
-  if (impact.nodes.size() > 1) return "Stop them one after another, and ask before each one";
-  if (const auto under = basis.underreplicated; under > 0) {
-    return "Ask again when " + counted(under, "under-replicated range") +
-           (under == 1 ? " has" : " have") + " all replicas again";
-  }
-  // CockroachDB keeps one replica or an odd number of them, except while it copies a range.
-  const bool is_copying = std::ranges::any_of(impact.ranges, [](const RangeImpact& range) {
-    return range.loses == RangeLoss::quorum && range.voters % 2 == 0;
-  });
-  return is_copying ? "Ask again in a minute: some of these ranges are being copied"
-                    : kWaitingDoesNotHelp;
+                            const ImpactQuestion& question, WallTime now) {
+  const auto test_with = [&](const NodeSet& up) -> GroupTest {
+    return [after = Aftermath{basis, question, up, up}](const sources::VoterGroup& group) {
+      return !after.best(group).second;
+    };
+  };
+  return remedy_for({question.nodes, nodes.possible, nodes.gone, test_with}, basis, now);
 }
 
 std::string without_asked(const Impact& impact) {
@@ -324,7 +299,7 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
              *impact.quorum_lost + *impact.quorum_lost_already > 0) {
     impact.answer = ImpactAnswer::no;
     impact.reasons = {reason_for_no(impact)};
-    impact.wait_for = advice_after_no(nodes, basis, impact);
+    impact.wait_for = advice_after_no(nodes, basis, question, impact.at);
   } else {
     impact.reasons = {*list.obstacle};
     impact.wait_for = list.wait_for;

@@ -13,6 +13,7 @@
 #include "common/cluster/identity.hpp"
 #include "common/cluster/node_names.hpp"
 #include "exporter/safety/conditions.hpp"
+#include "exporter/safety/remedy.hpp"
 
 namespace faultline::questions {
 
@@ -173,10 +174,17 @@ void conclude_plan(RestartPlan& plan, std::int64_t without_quorum) {
                           " no quorum without the nodes that are gone"
                     : nodes_with_verb(plan.blocked, "is", "are") +
                           " in no batch: even alone, a stop would cost ranges their quorum";
-  plan.wait_for = plan.left_out.empty()
-                      ? "`faultline survival` lists the ranges that need more replicas"
-                      : "Ask again when " + nodes_with_verb(plan.left_out, "is", "are") +
-                            " back, or replicas have been made elsewhere";
+}
+
+/// Returns the test for ranges that cannot lose any one node, if only the nodes in `up` are there.
+GroupTest lacks_a_spare_node(const ImpactBasis& basis, const std::set<NodeId>& up) {
+  const observe::Seating seating{basis.placement->groups, basis.stores};
+  return [nodes = seating.nodes(), present = seating.attendance(up)](const auto& group) {
+    const auto spare = observe::voters_to_spare(group, present);
+    return std::ranges::any_of(group.voters, [&](sources::Slot slot) {
+      return observe::voters_beside(group, present, nodes, slot) > spare;
+    });
+  };
 }
 
 }  // namespace
@@ -201,7 +209,7 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
                      max_parallel};
   NodesByZone zones;
   for (const auto& node : basis.nodes) {
-    if (!node.expected) continue;
+    if (!node.is_member) continue;
     if (!is_proven(node.id)) {
       plan.left_out.push_back(node.id);
     } else if (lost > 0 || !packer.can_stop_alone(node.id)) {
@@ -221,6 +229,10 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
     return plan;
   for (const auto& batch : batches) plan.batches.push_back(described(batch, basis));
   conclude_plan(plan, lost);
+  if (plan.answer == AdviceAnswer::no) {
+    const auto test_with = [&](const auto& up) { return lacks_a_spare_node(basis, up); };
+    plan.wait_for = remedy_for({{}, list->nodes.proven, list->nodes.gone, test_with}, basis, now);
+  }
   return plan;
 }
 

@@ -13,7 +13,7 @@ def faultline(*arguments, code=0, **variables):
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,
-        timeout=60,
+        timeout=180,
         check=False,
     )
     assert code is None or done.returncode == code, done

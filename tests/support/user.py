@@ -23,7 +23,7 @@ def faultline(address, *words):
         [BIN / "faultline", *words, f"--cockroach.sql={address}"],
         capture_output=True,
         text=True,
-        timeout=60,
+        timeout=180,
         check=False,
     )
     return done.returncode, done.stdout + done.stderr

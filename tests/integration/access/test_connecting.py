@@ -160,7 +160,7 @@ def test_the_exporter_and_its_targets_take_a_url_and_show_its_password_nowhere(s
 def test_a_url_that_does_not_work_gets_its_cause(secure, login, query, says):
     done = run("faultline", "can-i", "stop", "n1", "--url", url_of(secure, login, query))
     assert done.returncode in (2, 3) and says in done.stderr, done
-    assert len(done.stderr.splitlines()) == 1
+    assert len([line for line in done.stderr.splitlines() if "] Waiting for " not in line]) == 1
 
 
 @pytest.mark.parametrize("program", ["faultline-exporter", "faultline-chaosd"])

@@ -67,7 +67,7 @@ def ask(cluster, numbers):
     """The exit code and the answer, from the cluster itself."""
     addresses = ",".join(node.address for node in cluster.nodes)
     done = subprocess.run([BIN / "faultline", "can-i", "stop", *(f"n{number}" for number in numbers),
-                           f"--cockroach.sql={addresses}", "--output=json"], capture_output=True, text=True, timeout=30)
+                           f"--cockroach.sql={addresses}", "--output=json"], capture_output=True, text=True, timeout=180)
     assert done.returncode in (0, 1, 3), done
     return done.returncode, json.loads(done.stdout) if done.stdout else {}
 
@@ -140,4 +140,4 @@ def test_doctor_names_the_node_that_hangs_and_no_other(bank):
 def test_a_cluster_that_is_away_is_unknown():
     done = subprocess.run([BIN / "faultline", "can-i", "stop", "n1", "--cockroach.sql=127.0.0.1:1"], capture_output=True, text=True,
                           timeout=30)
-    assert done.returncode == 3 and "127.0.0.1:1" in done.stderr and len(done.stderr.splitlines()) == 1, done
+    assert done.returncode == 3 and "127.0.0.1:1" in done.stderr and done.stderr.count("faultline: ") == 1, done

@@ -41,7 +41,10 @@ def test_the_yes_ends_with_the_links_and_returns_with_them(tmp_path, nodes, cuts
             cut = {"target": f"crdb-{one}", "peers": [f"crdb-{other}"], "duration_s": 300}
             assert api.post_accepting({"kind": "net.partition", **cut}).status == 202
         until(lambda: ask() == ("unknown", "fails"), 180, "the cuts prevent a yes")
-        line = re.compile(r"fails +\d.* they reach each other\n.* cannot connect")
+        line = re.compile(
+            r"cannot connect.*\nAsk again when the nodes reach each other(?s:.*)"
+            r"\nfails +\d.* voters_connected: the remaining nodes reach each other\n"
+        )
         until(lambda: line.search(faultline(*question, "--explain", code=None)), 60, "it says why")
         api.post("heal", {})
         until(lambda: ask() == ("yes", "holds"), 180, "the yes is back")

@@ -52,11 +52,17 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
 
   Result<ClusterSnapshot> state() override {
     if (is_away) return Error{ErrorCode::unavailable, "nothing answers"};
-    return snapshot;
+    auto seen = snapshot;
+    for (auto& one : seen.nodes) {
+      if (one.up == false && one.process.state == ProcessState::reachable)
+        one.process.state = ProcessState::unreachable;
+    }
+    return seen;
   }
   Reply<RestartPlan> ask(const api::RestartPlanRequest& /*request*/) override {
     client::Received<RestartPlan> plan{};
     plan.answer = plan_answer;
+    if (plan_answer == AdviceAnswer::unknown) return plan;
     plan.batches.resize(3);
     for (std::size_t i = 0; i < snapshot.nodes.size(); ++i) {
       const auto& one = snapshot.nodes[i];
@@ -68,18 +74,16 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
     }
     return plan;
   }
-  Reply<Impact> ask(const api::ImpactRequest& /*request*/) override {
-    client::Received<Impact> impact{};
-    impact.answer = answer;
-    return impact;
+  Reply<Impact> ask(const api::ImpactRequest& request) override {
+    return client::Received<Impact>{answer_for(request.nodes), {}};
   }
   Reply<Decommission> ask(const api::DecommissionRequest& /*request*/) override { return Error{}; }
   Reply<Survival> ask(const api::SurvivalRequest& /*request*/) override { return Error{}; }
   Reply<api::Reserved> reserve(const api::ReserveRequest& request) override {
     if (refusal) return Error{*refusal, "refused"};
     client::Received<api::Reserved> reserved{};
-    reserved.impact.answer = answer;
-    if (answer != ImpactAnswer::yes) return reserved;
+    reserved.impact = answer_for(request.nodes);
+    if (reserved.impact.answer != ImpactAnswer::yes) return reserved;
     auto& made = snapshot.reservations.emplace_back();
     made.id = request.id;
     made.holder = request.holder;
@@ -121,6 +125,8 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
 
   ClusterSnapshot snapshot;
   ImpactAnswer answer = ImpactAnswer::yes;
+  /// If set, this returns the refusal of a batch, or nothing if the batch gets `answer`.
+  std::function<std::optional<Impact>(const Batch&)> refuse;
   AdviceAnswer plan_answer = AdviceAnswer::yes;
   std::optional<ErrorCode> refusal;
   std::string new_version = "v25.4.1";
@@ -136,6 +142,12 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
   std::string said;
 
  private:
+  [[nodiscard]] Impact answer_for(const Batch& batch) const {
+    Impact impact;
+    impact.answer = answer;
+    return refuse ? refuse(batch).value_or(impact) : impact;
+  }
+
   struct Process : RestartProcess {
     explicit Process(ScriptedRestart& owner) : script(owner) {}
     std::optional<CommandEnded> ended() override { return script.command_end; }

@@ -257,7 +257,8 @@ TEST(ImpactAnswer, InAnOutageItIsNoAlsoForANodeThatAddsNothingToIt) {
   const auto answer = cluster.ask(kSecondNode);
   EXPECT_EQ(answer.answer, ImpactAnswer::no);
   EXPECT_EQ(answer.reasons[0].code, ReasonCode::outage);
-  EXPECT_THAT(cluster.ask(kThirdNode).wait_for, HasSubstr("n2 is up again"));
+  EXPECT_THAT(cluster.ask(kThirdNode).wait_for, HasSubstr("need more replicas"))
+      << "the return of n2 would not make it a yes";
 }
 
 TEST(ImpactAnswer, RangesWithTooFewReplicasAreNotWorthWaitingForUnlessTheyAreCopied) {

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "exporter/observe/impact_basis.hpp"
+
+namespace faultline::questions {
+
+// Says what turns a no into a yes. The advice waits only for what can happen, and only for nodes
+// that the ranges need. All functions are pure.
+
+/// Returns whether the ranges of a group stand in the way of a yes.
+using GroupTest = std::function<bool(const sources::VoterGroup&)>;
+
+/// Describes a no that is due to ranges which would lose their quorum.
+struct QuorumRefusal {
+  std::vector<NodeId> stopping;  ///< The nodes that were asked about; empty for a restart plan.
+  std::set<NodeId> present;      ///< The nodes that the answer has counted on.
+  std::map<ReasonCode, std::vector<NodeId>> gone;  ///< The other nodes, by why they count as gone.
+  /// Returns the test for the case that exactly these nodes can be counted on.
+  std::function<GroupTest(const std::set<NodeId>&)> test_with;
+};
+
+/// Returns what to do or to wait for. `basis` must have range descriptors.
+[[nodiscard]] std::string remedy_for(const QuorumRefusal& refusal,
+                                     const observe::ImpactBasis& basis, WallTime now);
+
+/// Returns the advice for an answer that waits for the replicas of `leaving` to move.
+[[nodiscard]] std::string advice_while_leaving(const std::vector<NodeId>& leaving);
+
+/// Returns whether `advice` says that the answer stays the same until somebody acts.
+[[nodiscard]] bool is_waiting_useless(std::string_view advice);
+
+}  // namespace faultline::questions

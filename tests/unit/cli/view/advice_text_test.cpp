@@ -1,0 +1,51 @@
+#include "cli/view/advice_text.hpp"
+
+#include <gmock/gmock.h>
+
+#include "cli/maintenance/stop_answer.hpp"
+
+namespace faultline::cli {
+namespace {
+
+TEST(AdviceText, ExplainNamesEachConditionAndRepeatsNoSentence) {
+  CanIAnswer answer;
+  answer.answer = AdviceAnswer::no;
+  answer.reason = "n2 is behind; n4 is down";
+  answer.note = "Take care. Links are assumed. That is all";
+  const std::string skipped = "not checked, because there was no need";
+  answer.conditions = {{"voters_live", "all are live", ConditionState::unknown, skipped},
+                       {"voters_caught_up", "none lags", ConditionState::fails, "n2 is behind"},
+                       {"voters_connected", "no cut", ConditionState::assumed, "Links are assumed"},
+                       {"readings_current", "it is new", ConditionState::unknown, skipped}};
+  EXPECT_EQ(explained_answer_text(answer, Paint{false}),
+            "No: n2 is behind; n4 is down.\n"
+            "Take care. That is all.\n"
+            "\n"
+            "STATE        AGE  CONDITION AND EVIDENCE\n"
+            "not checked  -    voters_live: all are live\n"
+            "                    there was no need\n"
+            "fails        -    voters_caught_up: none lags\n"
+            "                    see the answer above\n"
+            "assumed      -    voters_connected: no cut\n"
+            "                    Links are assumed\n"
+            "not checked  -    readings_current: it is new\n"
+            "                    as for voters_live\n");
+}
+
+TEST(AdviceText, TheAgeOfTheDescriptorsIsSaidOnce) {
+  Advice answer;
+  answer.placement_age = std::chrono::seconds{90};
+  EXPECT_EQ(closing_lines(answer), "The range descriptors were read 1 min 30 s ago.\n");
+  answer.note = "This rests on range descriptors that were read 90 s ago";
+  EXPECT_EQ(closing_lines(answer), answer.note + ".\n");
+}
+
+TEST(AdviceText, OnlyAWholePartIsTakenOutOfAText) {
+  EXPECT_EQ(without_part("one", "one"), "");
+  EXPECT_EQ(without_part("one. two", "one"), "two");
+  EXPECT_EQ(without_part("one; two", "two"), "one");
+  EXPECT_EQ(without_part("one. two more", "two"), "one. two more");
+}
+
+}  // namespace
+}  // namespace faultline::cli

@@ -1,0 +1,140 @@
+#include "exporter/safety/remedy.hpp"
+
+#include <gmock/gmock.h>
+
+#include "exporter/safety/restart_plan.hpp"
+#include "tests/unit/exporter/safety/laid_out.hpp"
+
+namespace faultline::test::remedy {
+namespace {
+
+using questions::is_waiting_useless;
+using testing::HasSubstr;
+using testing::Not;
+using testing::StartsWith;
+
+/// Returns a cluster with one range, which has its voters on the nodes `on`.
+LaidOut with_range(int nodes, const std::vector<int>& on) {
+  auto cluster = LaidOut::in_zones(nodes, nodes);
+  cluster.add("/Table/106", on);
+  return cluster;
+}
+
+Impact stop(LaidOut& cluster, const std::vector<int>& nodes) {
+  const questions::ImpactQuestion question{node_ids(nodes), ImpactFault::stop, {}};
+  return impact(cluster.basis(), question, LaidOut::kNow).value();
+}
+
+std::string advice(LaidOut& cluster, const std::vector<int>& nodes) {
+  const auto answer = stop(cluster, nodes);
+  EXPECT_EQ(answer.answer, ImpactAnswer::no) << answer.answer_sentence;
+  return answer.wait_for;
+}
+
+std::string advice_of_plan(LaidOut& cluster) {
+  const auto plan = questions::restart_plan(cluster.basis(), {}, 1, LaidOut::kNow);
+  EXPECT_EQ(plan.answer, AdviceAnswer::no) << plan.reason;
+  return plan.wait_for;
+}
+
+TEST(Remedy, ANodeThatTheRangesDoNotNeedIsNotWaitedFor) {
+  auto cluster = with_range(5, {1, 2, 3});
+  cluster.node(5).up = false;
+  cluster.known.absences = {{NodeId{4}, ReasonCode::reserved}};
+  EXPECT_EQ(advice(cluster, {1, 2}), "Stop them one after another, and ask before each one");
+  cluster.node(3).up = false;
+  EXPECT_THAT(advice(cluster, {1}), StartsWith("Ask again when n3 is up again. "));
+  EXPECT_THAT(advice_of_plan(cluster), StartsWith("Ask again when n3 is up again. "));
+}
+
+TEST(Remedy, ANodeIsNotWaitedForIfItsReturnWouldNotBeEnough) {
+  auto cluster = with_range(4, {1, 2, 3});
+  cluster.node(3).up = false;
+  EXPECT_THAT(advice(cluster, {1, 2}), StartsWith("Stop them one after another"));
+  cluster.add("/Table/107", {1});
+  EXPECT_TRUE(is_waiting_useless(advice(cluster, {1})));
+  EXPECT_THAT(advice_of_plan(cluster), HasSubstr("Raise their num_replicas"));
+}
+
+TEST(Remedy, ItSaysWhatHelpsIfANodeStaysDown) {
+  auto three = with_range(3, {1, 2, 3});
+  three.node(3).up = false;
+  EXPECT_THAT(advice(three, {1}), HasSubstr("If n3 is lost for good, add a node"));
+  auto four = with_range(4, {1, 2, 3});
+  four.node(3).up = false;
+  EXPECT_THAT(advice(four, {1}), HasSubstr("wait until the replicas are rebuilt"));
+}
+
+TEST(Remedy, ANodeThatWasReplacedOrRemovedDoesNotReturn) {
+  auto replaced = with_range(4, {1, 2, 3});
+  replaced.node(3).up = false;
+  replaced.node(4).address = replaced.node(3).address;
+  EXPECT_THAT(advice(replaced, {1}), HasSubstr("these ranges have lost are rebuilt"));
+  auto removed = with_range(3, {1, 2, 3});
+  removed.node(3).up = removed.node(3).is_member = false;
+  EXPECT_THAT(advice(removed, {1}), HasSubstr("no node that is up can take one. Add a node"));
+  removed.node(2).up = removed.node(2).is_member = false;
+  EXPECT_THAT(advice(removed, {1}), HasSubstr("Restore a backup"));
+}
+
+TEST(Remedy, ReplicasAreWaitedForOnlyIfANodeCanTakeThem) {
+  auto two = with_range(2, {1, 2});
+  two.known.underreplicated = 1;
+  EXPECT_TRUE(is_waiting_useless(advice(two, {1})));
+  auto three = with_range(3, {1, 2});
+  EXPECT_THAT(advice(three, {1}), HasSubstr("being copied"));
+  three.use(3, 99);
+  EXPECT_THAT(advice(three, {1}), HasSubstr("Add a node")) << "n3 is full";
+}
+
+TEST(Remedy, RangesThatAreUnderReplicatedElsewhereAreNotWaitedFor) {
+  auto cluster = with_range(3, {1});
+  cluster.known.underreplicated = 12;
+  EXPECT_THAT(advice(cluster, {1}), HasSubstr("Raise their num_replicas to 3"));
+  EXPECT_FALSE(is_waiting_useless(advice(cluster, {1}))) << "a new cluster begins like this";
+}
+
+TEST(Remedy, ADecommissioningIsWaitedForOnlyIfItCanFinish) {
+  auto cluster = with_range(4, {1, 2, 3});
+  cluster.known.absences = {{NodeId{3}, ReasonCode::decommissioning}};
+  EXPECT_THAT(advice(cluster, {1}), StartsWith("Ask again when n3 has no replicas left"));
+  cluster.node(4).up = false;
+  for (const auto& text : {advice(cluster, {1}), advice_of_plan(cluster)}) {
+    EXPECT_THAT(text, StartsWith("The decommissioning of n3 cannot finish"));
+    EXPECT_THAT(text, HasSubstr("`cockroach node recommission 3`"));
+  }
+}
+
+TEST(Remedy, ADrainEndsOnlyWithARestart) {
+  auto cluster = with_range(3, {1, 2, 3});
+  cluster.known.absences = {{NodeId{3}, ReasonCode::draining}};
+  EXPECT_THAT(advice(cluster, {1}), StartsWith("Ask again when n3 has been restarted"));
+}
+
+TEST(Remedy, WhatOnlyTheUserCanChangeIsNotWaitedFor) {
+  auto refused = with_range(3, {1, 2, 3});
+  refused.known.placement_on = false;
+  refused.known.looks.ranges_refused = true;
+  EXPECT_THAT(stop(refused, {1}).wait_for, StartsWith("`faultline doctor`"));
+  auto locked_out = with_range(3, {1, 2, 3});
+  auto& looks = locked_out.known.looks;
+  looks.has_chaosd = looks.chaosd_answers = true;
+  looks.chaosd_error = "chaosd answers 401";
+  EXPECT_THAT(stop(locked_out, {1}).wait_for, HasSubstr("token for chaosd"));
+}
+
+TEST(Remedy, UnderANoEvidenceThatWasNotAwaitedCastsNoDoubtOnANode) {
+  auto cluster = with_range(3, {1, 2, 3});
+  cluster.node(3).renewed_at = {};
+  const auto evidence = [&](const std::vector<int>& nodes) {
+    const questions::ImpactQuestion question{
+        node_ids(nodes), ImpactFault::stop, {}, SteadyTime{milliseconds{5}}};
+    const auto all = impact(cluster.basis(), question, LaidOut::kNow)->conditions;
+    return std::ranges::find(all, "voters_live", &SafetyCondition::name)->evidence;
+  };
+  EXPECT_THAT(evidence({1, 2}), StartsWith("not checked, because "));
+  EXPECT_THAT(evidence({1}), Not(HasSubstr("not checked")));
+}
+
+}  // namespace
+}  // namespace faultline::test::remedy
