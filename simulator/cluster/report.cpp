@@ -31,7 +31,8 @@ struct RpcConnection {
 };
 
 // As in the documentation of v25.4: three to the node itself, three to each peer, and one more to
-// a peer for gossip. The class "raft" shares the heartbeats of "default".
+// a peer for gossip. The class "raft" shares the heartbeats of "default". A connection for
+// rangefeeds is made on demand (#92067), which here is to every third peer.
 std::vector<RpcConnection> rpc_connections(const Node& node) {
   std::vector<RpcConnection> all = {{node.self(), "system", nullptr, false},
                                     {node.self(), "default", nullptr, true},
@@ -39,6 +40,7 @@ std::vector<RpcConnection> rpc_connections(const Node& node) {
   const auto links = node.rpc_links();
   for (const auto& [peer, link] : links) {
     for (const char* each : {"default", "raft", "system"}) all.push_back({peer, each, link, true});
+    if (peer % 3 == node.self() % 3) all.push_back({peer, "rangefeed", link, true});
   }
   if (!links.empty()) all.push_back({links.begin()->first, "system", links.begin()->second, false});
   return all;
