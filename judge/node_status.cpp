@@ -82,6 +82,12 @@ bool is_live(const NodeView& node) {
          (liveness.state == Liveness::suspect && liveness.next_state == Liveness::live);
 }
 
+bool is_gone(const NodeView& node, bool is_settling) {
+  const auto by_liveness = code_by_liveness(node);
+  const bool given_up = by_liveness == NodeCode::suspect || by_liveness == NodeCode::dead;
+  return node.up == false || (!node.up && given_up && !is_settling);
+}
+
 bool is_on(const FaultView& fault, const NodeView& node) {
   if (spares_node(fault.kind)) return false;
   return fault.node_id ? fault.node_id == node.id : fault.target == node.container.name;
@@ -101,11 +107,7 @@ NodeStatus status_of(const NodeView& node, const ClusterSnapshot& snapshot) {
   status.ours = std::any_of(
       snapshot.faults.begin(), snapshot.faults.end(),
       [&](const FaultView& fault) { return is_open(fault.state) && is_on(fault, node); });
-  // When a node dies, others may be called not live for some seconds, while the verdict settles.
-  const auto by_liveness = code_by_liveness(node);
-  const bool given_up = by_liveness == NodeCode::suspect || by_liveness == NodeCode::dead;
-  const bool settling = snapshot.verdict.state == VerdictState::settling;
-  status.gone = node.up == false || (!node.up && given_up && !settling);
+  status.gone = is_gone(node, snapshot.verdict.state == VerdictState::settling);
   status.unsure = !status.gone && (!node.up || status.code == NodeCode::cut_off);
   return status;
 }

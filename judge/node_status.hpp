@@ -17,6 +17,10 @@ namespace faultline::judge {
 /// it is suspect for a while.
 [[nodiscard]] bool is_live(const NodeView& node);
 
+/// Returns whether the node is down, or is in doubt and not live. When one node dies, the others
+/// may be called not live for some seconds, which `is_settling` says.
+[[nodiscard]] bool is_gone(const NodeView& node, bool is_settling);
+
 /// Returns whether `node` is the target of `fault`.
 [[nodiscard]] bool is_on(const FaultView& fault, const NodeView& node);
 

@@ -165,6 +165,10 @@ std::string Rebuilds::outlook_of(const RebuildSample& sample) const {
 
 std::string copies(std::int64_t number) { return report::count(number, "copy", "copies"); }
 
+std::string no_free_node_words(std::int64_t number) {
+  return report::count(number, "copy has", "copies have") + " no free node";
+}
+
 std::string advice_on_places(const Replacement& counts, const std::string& down) {
   const auto bring_back = "Bring " + down + " back";
   std::string text;

@@ -46,6 +46,9 @@ class Rebuilds {
 /// Returns "1 copy" or "53 copies".
 [[nodiscard]] std::string copies(std::int64_t number);
 
+/// Returns "1 copy has no free node" or "43 copies have no free node".
+[[nodiscard]] std::string no_free_node_words(std::int64_t number);
+
 /// Says in full sentences which replicas cannot be rebuilt and what would help, or returns an empty
 /// string if all can. `down` names the nodes if they are down already, and is otherwise empty.
 [[nodiscard]] std::string advice_on_places(const Replacement& counts, const std::string& down);

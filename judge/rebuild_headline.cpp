@@ -19,10 +19,6 @@ std::string margin_sentence(const ClusterSnapshot& snapshot) {
   return "The cluster can lose another node.";
 }
 
-std::string no_free_node_words(std::int64_t copies) {
-  return report::count(copies, "copy has", "copies have") + " no free node";
-}
-
 }  // namespace
 
 std::optional<Headline> rebuild_headline(const RebuildSample& sample,

@@ -65,8 +65,7 @@ std::vector<StoryLine> RebuildStory::lines_for(const Sample& sample,
           (counts.rebuilt > 1 ? "All " : "") + are_rebuilt);
   } else if (stage == RebuildStage::partly) {
     write(LineCode::rebuilt, Tone::none, counts.rebuilt, are_rebuilt);
-    write(LineCode::no_free_node, Tone::risk, left,
-          report::count(left, "copy has", "copies have") + " no free node");
+    write(LineCode::no_free_node, Tone::risk, left, no_free_node_words(left));
   } else if (stage == RebuildStage::nowhere && !sample.rebuild->dead.empty()) {
     write(LineCode::no_free_node, Tone::risk, left, "No node is free for the copies");
   } else if (stage == RebuildStage::returned && left > 0) {

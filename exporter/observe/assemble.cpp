@@ -207,16 +207,13 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto nodes = observe_nodes(inventory, readings, seeds, before.nodes, previous, now);
   auto opinions = weigh_opinions(inventory, nodes, readings, before.opinions, last_verdict, now);
 
-  auto caught_up = follow_catch_up(before.catch_up, nodes, opinions, readings, catch_up_limit, now);
-  auto detectors = follow_detectors(before.detectors, nodes, caught_up, readings, now);
-  auto records = make_records(nodes, opinions, caught_up, detectors, readings, now);
-
-  opinions.stalls = with_lasting_trouble(std::move(caught_up.stalls), records, detectors.service);
-  opinions.catch_up = caught_up.followers.catch_up;
+  auto evidence = gather_evidence(before.evidence, nodes, opinions, readings, catch_up_limit, now);
+  opinions.stalls = std::move(evidence.stalls);
+  opinions.catch_up = std::move(evidence.catch_up);
   auto verdict =
       judge(nodes.counts, opinions, nodes.connectivity.sentence, nodes.remarks, last_verdict, now);
-  overrule_lasting_trouble(records, catch_up_limit);
-  auto basis = basis_of(std::move(records), caught_up.times, nodes, opinions, readings, now);
+  auto basis =
+      basis_of(std::move(evidence.records), evidence.times, nodes, opinions, readings, now);
 
   auto load = measure_load(readings, before.load, now);
   auto snapshot = with_load(compose(inventory, nodes, opinions, std::move(verdict), readings, now),
@@ -237,8 +234,8 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   snapshot.healing = with_catch_up(std::move(snapshot.healing), opinions.catch_up);
   return {std::move(snapshot),
           {before.previous, std::move(inventory), std::move(nodes.kept), std::move(opinions.kept),
-           std::move(load), std::move(pace), std::move(caught_up.kept), std::move(contents),
-           std::move(replacement), std::move(detectors), readings.clock_set_by},
+           std::move(load), std::move(pace), std::move(evidence.kept), std::move(contents),
+           std::move(replacement), readings.clock_set_by},
           std::move(basis),
           opinions.descriptors_wanted};
 }

@@ -2,7 +2,6 @@
 
 #include "common/cluster/snapshot.hpp"
 #include "exporter/observe/client_load.hpp"
-#include "exporter/observe/evidence/catch_up.hpp"
 #include "exporter/observe/evidence/records.hpp"
 #include "exporter/observe/healing/healing.hpp"
 #include "exporter/observe/healing/replacement.hpp"
@@ -21,10 +20,9 @@ struct Memory {
   OpinionMemory opinions;
   LoadMemory load;
   CopyPace pace = {};
-  CatchUpMemory catch_up = {};
+  EvidenceMemory evidence = {};
   CountedContents contents = {};
   ReplacementMemory replacement = {};
-  Detectors detectors = {};
   milliseconds clock_set_by{0};  ///< As it was when `previous` was made.
 };
 

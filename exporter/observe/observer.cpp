@@ -86,7 +86,8 @@ SteadyTime Observer::step() {
     next_publish_ = now + leeway + (at_rest(snapshot, fast) ? kPublishAtRest : kPublishEvery);
     publish(std::move(snapshot), std::move(events));
   }
-  if (!copying && !may_begin_to_copy(memory_.replacement, wall)) return next_publish_;
+  if (!copying && !may_begin_to_copy(memory_.replacement, clock_.wall() + readings.clock_set_by))
+    return next_publish_;
   return std::min(next_publish_, follow_copies(readings));
 }
 

@@ -7,12 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/catch_up_words.hpp"
-#include "exporter/observe/evidence/returns.hpp"
 #include "exporter/observe/evidence/store_gauges.hpp"
-#include "exporter/observe/nodes/node_fields.hpp"
 
 namespace faultline::observe {
 
@@ -24,8 +21,8 @@ namespace faultline::observe {
 //    when a leader counts a large backlog, or holds many writes back, and no return explains that.
 // 2. The doubt ends when gauges that were counted after the return show that the node is quiet,
 //    that all followers replicate, and that they lack no more entries than usual.
-// 3. What is usual is learnt while nobody is doubted. More entries become usual if they stay level,
-//    because the followers then keep pace. Time excuses nothing else that the gauges show.
+// 3. Entries that stay level become usual (usual_backlog.hpp). Time excuses nothing else that the
+//    gauges show.
 // 4. Where the gauges cannot tell, or one that the release has is absent, a doubt ends after a
 //    minute, and a yes says so.
 // 5. A node whose writes are stuck is doubted for as long as they are (stuck_writes.hpp).
@@ -38,60 +35,34 @@ namespace {
 /// A backlog is blamed on a returned node for this long, so that a series of restarts cannot raise
 /// the backlog that counts as usual.
 constexpr std::chrono::minutes kReturnShowsFor{5};
-constexpr milliseconds kFirstPageTakes{10'000};
 
-/// Begins to watch anew after a gap, in which any node may have left and returned. While a machine
-/// sleeps, only its wall clock goes on.
-void restart_after_gap(CatchUpMemory& memory, bool sees_nodes, milliseconds clock_set_by,
-                       WallTime now) {
-  constexpr milliseconds kBetweenLooksMax{15'000};
-  const auto before = std::exchange(memory.looked_at, now);
-  const auto slept = clock_set_by - std::exchange(memory.clock_set_by, clock_set_by);
-  if (sees_nodes && before && std::max(now - *before, slept) <= kBetweenLooksMax) return;
+/// Restarts the timers after a gap in our watching.
+void begin_anew(CatchUpMemory& memory, WallTime now) {
   memory.first_look = {};
-  memory.watched_since = memory.all_read_at = memory.wait.since = memory.wait.stuck_at = now;
-  for (auto* time : {&memory.returned_at, &memory.outage_at, &memory.wait.behind_at})
-    *time += now - before.value_or(now);
-  memory.counts = {};
+  memory.all_read_at = memory.wait.since = memory.wait.stuck_at = now;
+  if (memory.wait.behind_at != WallTime{}) memory.wait.behind_at = now;
+  memory.usual.interrupt();
   memory.progress.clear();
   memory.stuck.restart_waits(now);
-  for (auto& [id, history] : memory.histories) {
-    if (history.away) history.away->until = now;
-  }
 }
 
-CatchUpFindings read_raft_gauges(CatchUpMemory& memory, const Nodes& nodes,
-                                 const Opinions& opinions, const Readings& readings, WallTime now) {
-  CatchUpFindings found;
-  found.any_down = !opinions.kept.lost_stores.empty();
-  for (const auto& node : nodes.views) {
-    const auto& away = memory.histories.at(node.id).away;
-    if (away && away->goes_on) {
-      found.any_down = found.any_down || node.ranges != 0;
-    } else if (is_member(node)) {
-      found.present.insert(node.id);
-      if (!away || !away->needs_proof) continue;
-      memory.returned_at = std::max(memory.returned_at, away->until);
-      memory.last_returns[node.id] = away->until;
-    }
-  }
-  memory.progress = update_follower_progress(memory.progress, found.present, readings, now);
-  found.backlog = measure_backlog(nodes.views, found.present, memory.progress, readings, now);
+CatchUpFindings read_raft_gauges(CatchUpMemory& memory, const Disturbances& seen,
+                                 const Nodes& nodes, const Readings& readings, WallTime now) {
+  memory.progress = update_follower_progress(memory.progress, seen.present, readings, now);
+  CatchUpFindings found{measure_backlog(nodes.views, seen.present, memory.progress, readings, now),
+                        seen.any_down};
   if (found.backlog.unread.empty()) memory.all_read_at = now;
-  found.stays_unread = now - std::max(memory.all_read_at, memory.returned_at) >= kCountArrives;
-  const bool is_only_claimed = opinions.claim == GaugeClaim::too_young && opinions.native.valid;
-  if (worst_valid(opinions) > 0 && !is_only_claimed) memory.outage_at = now;
-  found.underreplicated = opinions.underreplicated;
+  found.stays_unread = now - std::max(memory.all_read_at, seen.returned_at) >= kCountArrives;
   return found;
 }
 
 /// Returns how many entries an average node applies in a second: if one node lacked them all,
 /// writes would wait for less than a second. A node that catches up applies more than its share, so
 /// it is left out. So is a node that was read only once, because its rate is unknown.
-std::int64_t entries_in_flight(const CatchUpMemory& memory) {
+std::int64_t entries_in_flight(const CatchUpMemory& memory, const Disturbances& seen) {
   constexpr std::int64_t kOfIdleCluster = 200;  // Recorded: up to 42.
   const auto was_away = [&](const auto& each) {
-    return memory.histories.at(each.first).away.has_value();
+    return seen.histories.at(each.first).away.has_value();
   };
   const bool all_were = std::ranges::all_of(memory.progress, was_away);
   double sum = 0;
@@ -106,14 +77,15 @@ std::int64_t entries_in_flight(const CatchUpMemory& memory) {
 
 /// Compares the backlog with the usual one. The fixed limits only begin a doubt. They are generous,
 /// so that a first look at a healthy cluster gets its yes at once.
-void compare_with_usual(CatchUpFindings& found, const CatchUpMemory& memory) {
+void compare_with_usual(CatchUpFindings& found, const CatchUpMemory& memory,
+                        const Disturbances& seen) {
   constexpr std::int64_t kHeldBytesMax = 16 << 20;  // The flow tokens of one stream.
   constexpr std::int64_t kManyEntries = 10'000;  // 25,000 a second, to two followers 200 ms away.
   constexpr std::int64_t kManySnapshots = 2;     // A store has two queues that move a range each.
   constexpr std::int64_t kManyStalled = 5;  // After a split, followers are probed for a round trip.
   const auto& sum = found.backlog.sum;
-  const auto usual = memory.usual.value_or(BacklogCount{});
-  found.in_flight = entries_in_flight(memory);
+  const auto usual = memory.usual.value();
+  found.in_flight = entries_in_flight(memory, seen);
   found.lags = sum.entries > usual.entries + std::max(found.in_flight, usual.entries / 2);
   found.probes = sum.probed > usual.probed;
   found.holds_back = found.backlog.held_bytes >= kHeldBytesMax;
@@ -132,11 +104,12 @@ void compare_with_usual(CatchUpFindings& found, const CatchUpMemory& memory) {
 }
 
 /// Applies step 1 of the rule above, for doubts that do not come from a return that we saw.
-void begin_doubts(CatchUpMemory& memory, const CatchUpFindings& found, WallTime now) {
+void begin_doubts(CatchUpMemory& memory, Disturbances& seen, const CatchUpFindings& found,
+                  WallTime now) {
   const auto& backlog = found.backlog;
   // A leader reports about other nodes only. What it counted while it was away means nothing.
   const auto is_explained = [&](NodeId leader) {
-    return std::ranges::any_of(memory.histories, [&](const auto& each) {
+    return std::ranges::any_of(seen.histories, [&](const auto& each) {
       const auto& away = each.second.away;
       return away && !away->goes_on &&
              (each.first != leader || backlog.counted_after < away->until);
@@ -144,9 +117,9 @@ void begin_doubts(CatchUpMemory& memory, const CatchUpFindings& found, WallTime 
   };
   if (!std::ranges::all_of(found.alarmed, is_explained)) memory.wait.is_unnamed = true;
   const bool has_backlog = !found.alarmed.empty() || backlog.sum.snapshots > 0;
-  const bool may_have_missed_return = now - memory.watched_since < kCatchUpWithoutEvidence;
-  for (const auto id : found.present) {
-    auto& away = memory.histories.at(id).away;
+  const bool may_have_missed_return = now - seen.watched_since < kCatchUpWithoutEvidence;
+  for (const auto id : seen.present) {
+    auto& away = seen.histories.at(id).away;
     const bool receives = backlog.receivers.contains(id);
     if (!away && receives && (has_backlog || may_have_missed_return)) away.emplace();
     if (away && (has_backlog || receives)) away->needs_proof = true;
@@ -193,21 +166,22 @@ CatchUpState state_after(std::optional<NodeId> id, WallTime returned_at, CatchUp
   return now - std::max(returned_at, wait.behind_at) < kCatchUpWithoutEvidence ? checking : unknown;
 }
 
-DoubtedFollowers judge_followers(CatchUpMemory& memory, CatchUpFindings& found, WallTime now) {
+DoubtedFollowers judge_followers(CatchUpMemory& memory, Disturbances& seen, CatchUpFindings& found,
+                                 const Opinions& opinions, WallTime now) {
   using enum CatchUpState;
   DoubtedFollowers followers;
   auto& wait = memory.wait;
   std::set<NodeId> are_behind;
   // At a first look the status may arrive before the pages, which are newer and have more gauges.
-  const bool is_final = !found.backlog.uses_status || now - memory.watched_since >= kFirstPageTakes;
+  const bool is_final = !found.backlog.uses_status || !seen.is_young();
   if (wait.is_unnamed) {
     const auto state = state_after(std::nullopt, {}, found, wait, now);
     wait.is_unnamed = state == checking || state == behind;
-    if (wait.is_unnamed) followers.doubted = found.present;
+    if (wait.is_unnamed) followers.doubted = seen.present;
     if (state == behind) followers.catch_up.state = behind;
   }
-  for (const auto id : found.present) {
-    auto& away = memory.histories.at(id).away;
+  for (const auto id : seen.present) {
+    auto& away = seen.histories.at(id).away;
     if (!away) continue;
     auto state = found.backlog.counted_after < away->until ? unknown : caught_up;
     if (away->needs_proof) state = state_after(id, away->until, found, wait, now);
@@ -223,74 +197,51 @@ DoubtedFollowers judge_followers(CatchUpMemory& memory, CatchUpFindings& found, 
   // that has seen any does not call the cluster healed.
   const auto& look = memory.first_look;
   if (followers.doubted.empty() && !look.is_over && look.saw_signs && found.backlog.uses_status &&
-      found.underreplicated <= 0)
-    followers.doubted = found.present;
+      opinions.underreplicated <= 0)
+    followers.doubted = seen.present;
   wait.behind = std::move(are_behind);
   auto& state = followers.catch_up.state;
   if (state == behind || !wait.behind.empty()) {
     state = behind;
   } else if (!followers.doubted.empty()) {
     state = checking;
-  } else if (!found.present.empty() && found.backlog.unread.empty() && !found.is_masked) {
+  } else if (!seen.present.empty() && found.backlog.unread.empty() && !found.is_masked) {
     state = caught_up;
   }
   return followers;
 }
 
-/// Applies step 3. A backlog that is known to have come with a return takes longest to be usual.
-void learn_usual(CatchUpMemory& memory, CatchUpFindings& found, bool is_doubted, WallTime now) {
-  using std::chrono::minutes;
+/// Applies step 3.
+void learn_usual(CatchUpMemory& memory, const Disturbances& seen, CatchUpFindings& found,
+                 bool is_doubted, const Opinions& opinions, WallTime now) {
+  // Pages may arrive before gossip shows that a node has just restarted.
+  if (!std::ranges::all_of(seen.present,
+                           [&](NodeId id) { return seen.histories.at(id).started_at.has_value(); }))
+    return;
   const auto& backlog = found.backlog;
-  const bool follows_return =
-      (is_doubted ? memory.wait.since : now) - memory.returned_at < kReturnShowsFor;
-  const bool lacks_more = is_held_up(found) || found.probes || !backlog.receivers.empty();
   const bool is_read = backlog.unread.empty() || (found.stays_unread && !backlog.leaders.empty());
-  if (std::exchange(memory.counts_in_doubt, is_doubted) != is_doubted) memory.counts = {};
-  if (found.any_down || found.present.empty() || !is_read ||
-      backlog.counted_after < memory.returned_at ||
-      (!is_doubted && follows_return && memory.usual)) {
-    memory.counts = {};
-    return;
-  }
-  minutes period{1};
-  if (is_doubted && follows_return) period = memory.usual ? 3 * kReturnShowsFor : kReturnShowsFor;
-  if (is_doubted && found.lags && !lacks_more) found.level_for = period;
-  auto& counts = memory.counts;
-  const bool got_first_pages = std::exchange(memory.counts_by_status, backlog.uses_status) &&
-                               !backlog.uses_status && now - memory.watched_since < kFirstPageTakes;
-  // Each follower has entries in flight, so a count from while replicas were missing is too low.
-  // Learning anew with every single replica would hide a backlog that grows meanwhile.
-  if (found.underreplicated && *found.underreplicated * 4 < memory.underreplicated_at_first)
-    memory.replicas_came_at = now;
-  const bool got_followers =
-      !is_doubted && memory.usual && memory.usual->at < memory.replicas_came_at;
-  if (got_first_pages || got_followers) counts = {};
-  const auto leaders = backlog.leaders.size();
-  if (!counts.add({backlog.counted_after, leaders, backlog.sum.entries, backlog.sum.probed},
-                  period))
-    return;
-  if (!is_doubted) {
-    const bool is_first =
-        !memory.usual || memory.usual->leaders < leaders || got_first_pages || got_followers;
-    if (is_first) memory.underreplicated_at_first = found.underreplicated.value_or(0);
-    if (is_first || counts.is_level_for(period)) memory.usual = counts.median();
-  } else if (found.level_for && counts.is_level_for(period)) {
-    const auto probed = memory.usual.value_or(BacklogCount{}).probed;
-    memory.usual.emplace(counts.median()).probed = probed;
-  }
+  const UsualBacklog::Context context{
+      .is_usable = !seen.any_down && !seen.present.empty() && is_read &&
+                   backlog.counted_after >= seen.returned_at,
+      .is_doubted = is_doubted,
+      .follows_return = (is_doubted ? memory.wait.since : now) - seen.returned_at < kReturnShowsFor,
+      .only_lags = found.lags && !is_held_up(found) && !found.probes && backlog.receivers.empty(),
+      .is_young = seen.is_young(),
+      .underreplicated = opinions.underreplicated};
+  found.level_for = memory.usual.learn(backlog, context, now);
 }
 
 /// Counts the ranges whose writes may stall. While all nodes are up there are none, because a
 /// range's last write is on a majority, whichever node is behind.
-std::optional<std::int64_t> count_stalling(CatchUpMemory& memory, const CatchUpFindings& found,
-                                           CatchUpState state, const Opinions& opinions,
-                                           const Readings& readings) {
+std::optional<std::int64_t> count_stalling(CatchUpMemory& memory, const Disturbances& seen,
+                                           const CatchUpFindings& found, CatchUpState state,
+                                           const Opinions& opinions, const Readings& readings) {
   if (!opinions.quorum || !readings.placement || !readings.placement->part) return std::nullopt;
   if (found.backlog.leaders.empty()) return std::nullopt;
   if (state != CatchUpState::behind || !found.any_down) return 0;
   const auto without = [&](const std::set<NodeId>& lost) {
     return memory.quorums.count(readings.placement->part, opinions.owners, [&](NodeId id) {
-      return found.present.contains(id) && !lost.contains(id);
+      return seen.present.contains(id) && !lost.contains(id);
     });
   };
   if (memory.wait.behind.empty()) return without({}).at_risk;
@@ -298,15 +249,15 @@ std::optional<std::int64_t> count_stalling(CatchUpMemory& memory, const CatchUpF
 }
 
 /// Applies step 5: finds the nodes whose writes are stuck.
-void follow_stuck_writes(CatchUpMemory& memory, const CatchUpFindings& found,
-                         const Readings& readings, WallTime now) {
-  BreakerContext context{found.present, std::nullopt, memory.outage_at, {}};
+void follow_stuck_writes(CatchUpMemory& memory, const Disturbances& seen,
+                         const CatchUpFindings& found, const Readings& readings, WallTime now) {
+  BreakerContext context{seen.present, std::nullopt, seen.outage_at, {}};
   // Any probed follower counts, not only more than usual: a replica that was cut off before our
   // first look is part of what is usual.
   if (!found.any_down)
     context.follower_lags = is_held_up(found) || found.lags || found.backlog.sum.probed > 0;
-  for (const auto id : found.present) {
-    const auto& away = memory.histories.at(id).away;
+  for (const auto id : seen.present) {
+    const auto& away = seen.histories.at(id).away;
     if (away && away->needs_proof) context.returned_at[id] = away->until;
   }
   memory.stuck.follow(context, readings, now);
@@ -321,87 +272,27 @@ DoubtedFollowers without_waiting(const CatchUp& awaited, milliseconds limit) {
   return followers;
 }
 
-/// Returns the time until which questions can be answered from a source's last reading. Questions
-/// then cost the nodes no more than watching a fault does.
-template <class Part>
-SteadyTime serves_until(const std::optional<poll::Reading<Part>>& reading) {
-  constexpr milliseconds kLeast{2'000};
-  if (!reading || (reading->reads > 0 && !reading->health.ok)) return SteadyTime::max();
-  const auto& health = reading->health;
-  return health.began + kLeast + (5 * time_taken(health));
-}
-
-/// Returns when the nodes will have written a status that can end a doubt, if one is awaited.
-std::optional<WallTime> next_useful_status(const CatchUpMemory& memory,
-                                           const CatchUpFindings& found, const CatchUp& catch_up,
-                                           const Readings& readings, WallTime now) {
-  if (!found.backlog.uses_status) return std::nullopt;
-  std::optional<WallTime> due;
-  const bool is_first_look = !memory.first_look.is_over;
-  if (catch_up.is_awaited() || !memory.links.cut.empty() || is_first_look) due = now;
-  const auto needed_after =
-      is_first_look ? std::max(memory.returned_at, memory.watched_since) : memory.returned_at;
-  for (const auto id : found.present) {
-    const auto gauges = gauges_of(id, readings, now);
-    if (!gauges || !gauges->is_from_status || gauges->counted_after >= needed_after) continue;
-    // The second status after that time is the first whose gauges were surely counted after it.
-    const bool is_first = gauges->reported_at() >= needed_after;
-    const auto second = is_first ? gauges->reported_at() + timings::kStatusWrittenEvery
-                                 : needed_after + kCountArrives;
-    due = std::max(due, std::optional{second + timings::kClockOffsetMax});
-  }
-  return due;
-}
-
-GaugeTimes gauge_times(const CatchUpMemory& memory, const RaftBacklog& backlog, const Nodes& nodes,
-                       const Readings& readings, WallTime now) {
-  const auto lacks_its_page = [&](const NodeView& node) {
-    return is_up(node) && node.process.state == ProcessState::reachable &&
-           page_of(node.id, readings, now) == nullptr;
-  };
-  GaugeTimes times;
-  times.pages_until = serves_until(readings.metrics);
-  if (backlog.uses_status || !backlog.unread.empty())
-    times.status_until = serves_until(readings.kv_status);
-  times.first_pages_due = readings.metrics && now - memory.watched_since < kFirstPageTakes &&
-                          std::ranges::any_of(nodes.views, lacks_its_page);
-  times.link_may_break = std::ranges::any_of(
-      memory.links.of_node, [](const auto& each) { return each.second.may_be_breaking; });
-  times.returned_at = memory.returned_at;
-  return times;
-}
-
 }  // namespace
 
-CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinions& opinions,
-                         const Readings& readings, milliseconds limit, WallTime now) {
-  restart_after_gap(memory, !nodes.views.empty() && !nodes.counts.cut_off, readings.clock_set_by,
-                    now);
-  memory.histories = follow_returns(std::move(memory.histories), nodes, opinions, readings, now);
-  memory.links = follow_links(memory.links, nodes, memory.histories, readings, now);
-  for (const auto id : memory.links.mended) {
-    auto& away = memory.histories.at(id).away;
-    const auto at = std::max(memory.links.mended_by, away.value_or(TimeAway{}).until);
-    away = TimeAway{.since = at, .until = at, .needs_proof = true};
-  }
-  auto found = read_raft_gauges(memory, nodes, opinions, readings, now);
-  compare_with_usual(found, memory);
+CaughtUp follow_catch_up(CatchUpMemory& memory, Disturbances& seen, const Nodes& nodes,
+                         const Opinions& opinions, const Readings& readings, milliseconds limit,
+                         WallTime now) {
+  if (seen.watched_since == now) begin_anew(memory, now);
+  auto found = read_raft_gauges(memory, seen, nodes, readings, now);
+  compare_with_usual(found, memory, seen);
   // Only the descriptors show whether a node that is down explains anything.
-  if (!found.present.empty()) {
+  if (!seen.present.empty()) {
     memory.first_look =
-        follow_first_look(memory.first_look, found.backlog, found.any_down && opinions.quorum,
-                          memory.watched_since, now);
+        follow_first_look(memory.first_look, found.backlog, seen.any_down && opinions.quorum,
+                          seen.watched_since, now);
   }
-  follow_stuck_writes(memory, found, readings, now);
+  follow_stuck_writes(memory, seen, found, readings, now);
   const auto& stuck = memory.stuck.nodes();
-  begin_doubts(memory, found, now);
-  auto followers = judge_followers(memory, found, now);
+  begin_doubts(memory, seen, found, now);
+  auto followers = judge_followers(memory, seen, found, opinions, now);
   auto& catch_up = followers.catch_up;
-  // Pages may arrive before gossip shows that a node has just restarted.
-  const bool knows_starts = std::ranges::all_of(
-      found.present, [&](NodeId id) { return memory.histories.at(id).started_at.has_value(); });
-  if (knows_starts) learn_usual(memory, found, catch_up.is_awaited(), now);
-  Stalls stalls{count_stalling(memory, found, catch_up.state, opinions, readings), stuck};
+  learn_usual(memory, seen, found, catch_up.is_awaited(), opinions, now);
+  Stalls stalls{count_stalling(memory, seen, found, catch_up.state, opinions, readings), stuck};
 
   auto& wait = memory.wait;
   describe_catch_up(followers, found, wait, memory.stuck);
@@ -416,15 +307,12 @@ CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes, const Opinion
   if (!catch_up.is_awaited()) {
     wait = {now};
   } else if (limit.count() > 0 &&
-             now - std::max({wait.since, wait.stuck_at, memory.returned_at}) >= limit) {
+             now - std::max({wait.since, wait.stuck_at, seen.returned_at}) >= limit) {
     followers = without_waiting(catch_up, limit);
   }
   if (const auto at = found.backlog.counted_after; at != WallTime::max())
     followers.counted_after = at;
-  auto times = gauge_times(memory, found.backlog, nodes, readings, now);
-  times.status_due = next_useful_status(memory, found, catch_up, readings, now);
-  return {std::move(followers), std::move(stalls), times, std::move(found.present),
-          std::move(memory)};
+  return {std::move(followers), std::move(stalls), std::move(found.backlog)};
 }
 
 }  // namespace faultline::observe

@@ -1,18 +1,14 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
+#include "exporter/observe/evidence/disturbances.hpp"
 #include "exporter/observe/evidence/first_look.hpp"
-#include "exporter/observe/evidence/links.hpp"
-#include "exporter/observe/evidence/raft_backlog.hpp"
 #include "exporter/observe/evidence/stuck_writes.hpp"
-#include "exporter/observe/impact_basis.hpp"
-#include "exporter/observe/quorum/opinions.hpp"
+#include "exporter/observe/evidence/usual_backlog.hpp"
 
 namespace faultline::observe {
 
@@ -32,23 +28,10 @@ struct CatchUpWait {
 
 /// Holds what the catch-up rule keeps from one run of the observer to the next.
 struct CatchUpMemory {
-  NodeHistories histories;
-  Links links;
   ProgressByFollower progress;
-  std::optional<WallTime> looked_at;
-  milliseconds clock_set_by{0};  ///< As it was then.
-  WallTime watched_since;        ///< Since when the cluster has been watched without a gap.
-  WallTime all_read_at;          ///< When the gauges of all nodes were last available.
-  WallTime returned_at;          ///< The last return of any node.
-  WallTime outage_at;            ///< When a range was last without quorum.
-  BacklogCounts counts;
-  bool counts_in_doubt = false;  ///< `counts` were taken while some node was doubted.
-  bool counts_by_status = false;
-  std::optional<BacklogCount> usual;
-  std::int64_t underreplicated_at_first = 0;  ///< Such ranges, when `usual` was first learnt.
-  WallTime replicas_came_at;                  ///< When most of those had got their replicas.
+  WallTime all_read_at;  ///< When the gauges of all nodes were last available.
+  UsualBacklog usual;
   FirstLook first_look;
-  std::map<NodeId, WallTime> last_returns;  ///< Of each node that may have missed writes.
   CatchUpWait wait;
   StuckWrites stuck;
   QuorumCounts quorums;
@@ -69,7 +52,6 @@ struct DoubtedFollowers {
 /// Holds what the catch-up rule has found in one run, before it is put into words.
 struct CatchUpFindings {
   RaftBacklog backlog;
-  std::set<NodeId> present = {};
   bool any_down = false;
   std::int64_t in_flight = 0;     ///< Up to this many entries are normal at this load.
   bool lags = false;              ///< There are more entries than usual.
@@ -80,22 +62,20 @@ struct CatchUpFindings {
   std::set<NodeId> alarmed = {};  ///< Leaders whose backlog alone is enough for a doubt.
   /// Set if only the entries are too many: they become usual after staying level for this long.
   std::optional<milliseconds> level_for = {};
-  std::optional<std::int64_t> underreplicated = {};
 };
 
-/// Holds the result of `follow_catch_up`, and the memory for its next run.
+/// Holds the result of `follow_catch_up`.
 struct CaughtUp {
   DoubtedFollowers followers;
   Stalls stalls;
-  GaugeTimes times;
-  std::set<NodeId> present;  ///< The members that are not away.
-  CatchUpMemory kept;
+  RaftBacklog backlog;
 };
 
 /// Finds the nodes that are up but may be unable to acknowledge writes, by the rule at the top of
-/// catch_up.cpp. `limit` is the value of --catch-up.limit. Pure.
-[[nodiscard]] CaughtUp follow_catch_up(CatchUpMemory memory, const Nodes& nodes,
-                                       const Opinions& opinions, const Readings& readings,
-                                       milliseconds limit, WallTime now);
+/// catch_up.cpp. It notes in `seen` which returns need proof, and which have had it. `limit` is the
+/// value of --catch-up.limit.
+[[nodiscard]] CaughtUp follow_catch_up(CatchUpMemory& memory, Disturbances& seen,
+                                       const Nodes& nodes, const Opinions& opinions,
+                                       const Readings& readings, milliseconds limit, WallTime now);
 
 }  // namespace faultline::observe

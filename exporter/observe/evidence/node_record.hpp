@@ -37,8 +37,8 @@ struct Observation {
 /// allow it. None of the last four allows it with evidence from before `disturbed_at`.
 struct NodeRecord {
   NodeId id;
-  bool expected = true;  ///< The node is a member.
-  bool up = false;       ///< The node counts as up in the cluster's verdict.
+  bool is_member = true;
+  bool up = false;  ///< The node counts as up in the cluster's verdict.
   std::optional<std::int64_t> leases = {};
   bool in_doubt = false;     ///< The node may be up, but `ready` or `stores` allows no yes.
   SteadyTime alive_at = {};  ///< The node was surely alive at this time or later.

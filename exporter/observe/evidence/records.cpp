@@ -7,7 +7,9 @@
 #include "common/cluster/identity.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/catch_up_words.hpp"
+#include "exporter/observe/evidence/gauge_times.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
+#include "judge/node_status.hpp"
 
 namespace faultline::observe {
 
@@ -135,17 +137,18 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes) {
 }
 
 /// Applies the rule that evidence from before a node's last disturbance allows no yes.
-void discard_old_evidence(NodeRecord& record, const CatchUpMemory& memory, WallTime now) {
-  const bool is_first_look = !memory.first_look.is_over;
-  const auto returned = memory.last_returns.find(record.id);
-  if (!is_first_look && returned == memory.last_returns.end()) return;
+void discard_old_evidence(NodeRecord& record, const EvidenceMemory& memory, WallTime now) {
+  const auto& look = memory.catch_up.first_look;
+  const auto& returns = memory.disturbances.last_returns;
+  const bool is_first_look = !look.is_over;
+  const auto returned = returns.find(record.id);
+  if (!is_first_look && returned == returns.end()) return;
   record.disturbed_at = is_first_look ? now : returned->second;
   for (auto* seen : {&record.caught_up, &record.writes, &record.links, &record.health}) {
     if (!seen->allows_yes() || (!is_first_look && seen->at.value_or(now) >= record.disturbed_at))
       continue;
     *seen = {ConditionState::unknown, seen->at,
-             is_first_look ? memory.first_look.reason
-                           : "the metrics of {nodes} are from before the last return",
+             is_first_look ? look.reason : "the metrics of {nodes} are from before the last return",
              "Ask again in half a minute", is_first_look};
   }
 }
@@ -170,51 +173,36 @@ NodeRecord record_of(const NodeView& node, const Contact& contact, const NodeHis
   return record;
 }
 
-}  // namespace
-
-Detectors follow_detectors(Detectors detectors, const Nodes& nodes, const CaughtUp& caught_up,
-                           const Readings& readings, WallTime now) {
-  const auto& memory = caught_up.kept;
-  const RangeService::Context context{
-      .present = caught_up.present,
-      .explained_until = std::max(memory.outage_at, memory.returned_at),
-      .has_cuts = !memory.links.cut.empty() || !nodes.connectivity.cuts.empty()};
-  detectors.service.follow(nodes.views, context, readings, now);
-  detectors.health.follow(nodes.views, readings, now);
-  detectors.crashes.follow(nodes, readings, now);
-  return detectors;
-}
-
 std::vector<NodeRecord> make_records(const Nodes& nodes, const Opinions& opinions,
-                                     const CaughtUp& caught_up, const Detectors& detectors,
-                                     const Readings& readings, WallTime now) {
-  const auto& followers = caught_up.followers;
+                                     const DoubtedFollowers& followers,
+                                     const EvidenceMemory& memory, const Readings& readings,
+                                     WallTime now) {
   const auto& named = followers.catch_up.nodes;
   std::vector<NodeRecord> records;
   records.reserve(nodes.views.size());
   for (const auto& node : nodes.views) {
     const auto& contact = nodes.kept.contacts.at(node.id);
-    const auto& history = caught_up.kept.histories.at(node.id);
+    const auto& history = memory.disturbances.histories.at(node.id);
     auto& record = records.emplace_back(record_of(node, contact, history, opinions));
     if (!may_be_up(node) && !record.up) continue;
     record.ready = observe_readiness(node, nodes);
     record.stores = observe_stores(node, contact, history, opinions, readings);
     record.in_doubt = !(record.ready.allows_yes() && record.stores.allows_yes()) &&
-                      may_be_up(node) && (record.up || !is_lost(node.liveness));
+                      !judge::is_gone(node, opinions.on_hold);
     record.caught_up =
         observe_raft(followers.doubted.contains(node.id), std::ranges::count(named, node.id) > 0,
                      followers.rests_on, followers);
-    record.writes = observe_writes(node, opinions, followers, detectors.service);
-    record.links = observe_links(node.id, caught_up.kept.links, nodes);
-    record.health = detectors.health.observation_of(node.id);
-    if (auto loop = detectors.crashes.observation_of(node.id, now);
-        loop && record.health.allows_yes())
+    record.writes = observe_writes(node, opinions, followers, memory.service);
+    record.links = observe_links(node.id, memory.disturbances.links, nodes);
+    record.health = memory.health.observation_of(node.id);
+    if (auto loop = memory.crashes.observation_of(node.id, now); loop && record.health.allows_yes())
       record.health = *std::move(loop);
-    if (!followers.is_overruled) discard_old_evidence(record, caught_up.kept, now);
+    if (!followers.is_overruled) discard_old_evidence(record, memory, now);
   }
   return records;
 }
 
+/// Returns `stalls` with the trouble in the records that has lasted long enough for the verdict.
 Stalls with_lasting_trouble(Stalls stalls, const std::vector<NodeRecord>& records,
                             const RangeService& service) {
   std::vector<NodeId> stuck;
@@ -233,6 +221,8 @@ Stalls with_lasting_trouble(Stalls stalls, const std::vector<NodeRecord>& record
   return stalls;
 }
 
+/// Applies --catch-up.limit: trouble that has lasted for `limit` is assumed away, and a yes says
+/// so.
 void overrule_lasting_trouble(std::vector<NodeRecord>& records, milliseconds limit) {
   if (limit.count() == 0) return;
   for (auto& record : records) {
@@ -241,6 +231,31 @@ void overrule_lasting_trouble(std::vector<NodeRecord>& records, milliseconds lim
         *seen = {ConditionState::assumed, seen->at, rests_on_limit(limit, seen->reason)};
     }
   }
+}
+
+}  // namespace
+
+Evidence gather_evidence(EvidenceMemory memory, const Nodes& nodes, const Opinions& opinions,
+                         const Readings& readings, milliseconds limit, WallTime now) {
+  auto& seen = memory.disturbances;
+  seen = follow_disturbances(std::move(seen), nodes, opinions, readings, now);
+  auto [followers, stalls, backlog] =
+      follow_catch_up(memory.catch_up, seen, nodes, opinions, readings, limit, now);
+  const RangeService::Context context{
+      .present = seen.present,
+      .explained_until = std::max(seen.outage_at, seen.returned_at),
+      .has_cuts = !seen.links.cut.empty() || !nodes.connectivity.cuts.empty()};
+  memory.service.follow(nodes.views, context, readings, now);
+  memory.health.follow(nodes.views, readings, now);
+  memory.crashes.follow(nodes, readings, now);
+
+  auto records = make_records(nodes, opinions, followers, memory, readings, now);
+  stalls = with_lasting_trouble(std::move(stalls), records, memory.service);
+  overrule_lasting_trouble(records, limit);
+  const auto times = gauge_times(seen, backlog, followers.catch_up.is_awaited(),
+                                 !memory.catch_up.first_look.is_over, nodes, readings);
+  return {std::move(records), std::move(stalls), std::move(followers.catch_up), times,
+          std::move(memory)};
 }
 
 }  // namespace faultline::observe

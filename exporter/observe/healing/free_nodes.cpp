@@ -67,7 +67,7 @@ FreeNodes::FreeNodes(const ImpactBasis& basis, const Seating& seating,
       if (is_new) std::ranges::replace(localities_.emplace_back().name = tier, '=', ' ');
     }
     for (const auto index : path) {
-      localities_[index].nodes += node.expected ? 1 : 0;
+      localities_[index].nodes += node.is_member ? 1 : 0;
       localities_[index].takers += takers.contains(node.id) ? 1 : 0;
     }
   }

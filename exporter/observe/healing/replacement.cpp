@@ -9,6 +9,7 @@
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/healing/free_nodes.hpp"
+#include "exporter/observe/nodes/standing.hpp"
 #include "exporter/observe/ranges.hpp"
 
 namespace faultline::observe {
@@ -124,10 +125,11 @@ void count_descriptors(ReplacementMemory& memory, const ImpactBasis& basis) {
 }
 
 /// Notes which lost nodes are back, and forgets those of which there is nothing to tell.
-void follow_returns(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
-                    const std::set<NodeId>& up) {
+void follow_returns(ReplacementMemory& memory, const ClusterSnapshot& snapshot) {
   for (auto& [id, node] : memory.lost) {
-    if (!node.back_at && up.contains(id)) node.back_at = snapshot.at;
+    // While the verdict settles, a node in doubt counts as up although it has not returned.
+    const auto* view = find_node(snapshot.nodes, id);
+    if (!node.back_at && view != nullptr && is_up(*view)) node.back_at = snapshot.at;
   }
   const bool all_back = still_down(memory).empty();
   std::erase_if(memory.lost, [&](const auto& entry) {
@@ -197,7 +199,7 @@ std::optional<std::int64_t> underreplicated_by_gauges(const std::set<NodeId>& up
 
 /// Counts the progress in a large cluster. Splits also add replicas, and a range whose lease moves
 /// may be counted by no node. So a replica counts as rebuilt only if the nodes have gained one, and
-/// also count one under-replicated range less.
+/// also count one under-replicated range less, or none at all.
 void count_gauges(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
                   const Readings& readings) {
   bool has_begun = rebuilt_by_descriptors(memory) > 0;
@@ -234,7 +236,7 @@ ReplacementMemory follow_replacement(ReplacementMemory memory, const ClusterSnap
   if (memory.lost.empty() && up.size() == basis.nodes.size()) return {};
   const bool is_new_read = memory.counted != basis.placement;
   if (is_new_read && memory.counted != nullptr) count_descriptors(memory, basis);
-  follow_returns(memory, snapshot, up);
+  follow_returns(memory, snapshot);
   follow_losses(memory, snapshot, basis, up);
   if (memory.lost.empty()) return {};
   memory.counted = basis.placement;

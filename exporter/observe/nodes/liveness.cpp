@@ -6,7 +6,9 @@
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
+#include "exporter/observe/nodes/standing.hpp"
 #include "exporter/sql/dialect.hpp"
+#include "judge/node_status.hpp"
 
 namespace faultline::observe {
 
@@ -60,6 +62,150 @@ NodeLiveness unknown_because(std::string reason) {
   NodeLiveness liveness;
   liveness.reason = std::move(reason);
   return liveness;
+}
+
+/// The node's liveness from all witnesses: the worst state that a valid one reports. Without a
+/// valid witness, two kinds of evidence must agree: an expired record and a process that does not
+/// answer; or the node reports itself not live.
+NodeLiveness judge_liveness(NodeId id, const std::vector<Witness>& witnesses,
+                            const SelfReport& report, milliseconds time_until_store_dead) {
+  std::optional<NodeLiveness> worst;
+  std::set<Liveness> states;
+  std::string reports;
+  for (const auto& witness : witnesses) {
+    const auto* row = witness.valid ? row_of(*witness.view, id) : nullptr;
+    if (row == nullptr) continue;
+    auto liveness = liveness_of(*row, witness, time_until_store_dead);
+    states.insert(liveness.state);
+    reports += (reports.empty() ? "n" : ", n") + std::to_string(witness.view->witness.value) +
+               " reports " + std::string{to_string(liveness.state)};
+    if (!worst || badness(liveness.state) > badness(worst->state)) worst = std::move(liveness);
+  }
+  if (worst && states.size() > 1) worst->disagreement = std::move(reports);
+  if (worst) return *worst;
+  if (any_valid(witnesses)) return unknown_because("no node has a liveness record of it");
+  if (report.answers && report.not_live()) {
+    auto liveness = unknown_because("it reports itself not live");
+    liveness.state = Liveness::suspect;
+    return liveness;
+  }
+  for (const auto& witness : witnesses) {
+    const auto* row = row_of(*witness.view, id);
+    if (row == nullptr || !report.silent) continue;
+    auto liveness = liveness_of(*row, witness, time_until_store_dead);
+    if (liveness.state != Liveness::suspect && liveness.state != Liveness::dead) continue;
+    liveness.reason += ", and its process does not answer";
+    return liveness;
+  }
+  if (witnesses.empty()) return unknown_because("gossip was not read lately");
+  return unknown_because("gossip cannot be trusted: " + witnesses.front().reason);
+}
+
+/// A witness that was just cut off sees the records of the others expire, some before its own. So
+/// an expired record proves nothing if another gateway has a newer one that holds, or if the
+/// witness has heard of no renewal at all since that of this node was due. Whether that goes for
+/// each valid witness that has it expired, and there is one.
+bool may_have_missed_renewal(const NodeView& node, const std::vector<Witness>& witnesses) {
+  WallTime expires_at;
+  for (const auto& witness : witnesses) {
+    if (const auto* row = row_of(*witness.view, node.id))
+      expires_at = std::max(expires_at, row->expires_at);
+  }
+  bool any_expired = false;
+  for (const auto& witness : witnesses) {
+    const auto& view = *witness.view;
+    const auto* row = witness.valid ? row_of(view, node.id) : nullptr;
+    if (row == nullptr || row->expires_at > view.database_now) continue;
+    any_expired = true;
+    const auto if_renewed = expires_at + (record_holds(node.version) / 2);
+    const auto is_later = [&](const sources::GossipRow& other) {
+      return other.expires_at > if_renewed;
+    };
+    // A node that leaves is never ready, so it cannot object while its renewal is on the way.
+    const bool leaves = row->membership != sources::Membership::active;
+    const auto overdue_at = expires_at + (leaves ? timings::kClockOffsetMax : milliseconds{0});
+    if (overdue_at <= view.database_now && std::ranges::any_of(view.rows, is_later)) return false;
+  }
+  return any_expired;
+}
+
+/// gossip_nodes.is_live of valid witnesses; false if any reports false.
+std::optional<bool> is_live_of(NodeId id, const std::vector<Witness>& witnesses) {
+  std::optional<bool> is_live;
+  for (const auto& witness : witnesses) {
+    const auto* row = witness.valid ? row_of(*witness.view, id) : nullptr;
+    // A node without a gossip descriptor is not live.
+    if (row != nullptr) is_live = is_live.value_or(true) && row->is_live.value_or(false);
+  }
+  return is_live;
+}
+
+bool is_cut_ordered(const Readings& readings) {
+  if (!readings.containers || !readings.containers->part) return false;
+  return std::ranges::any_of(readings.containers->part->faults, [](const FaultView& fault) {
+    return judge::cuts_connections(fault) && is_open(fault.state);
+  });
+}
+
+/// A witness that was just cut off sees the records of the others expire, some before its own. So a
+/// node that reports itself live is. Before v23.1 gossip calls a node not live earlier than its
+/// record does; that is believed unless chaosd has cut some nodes off.
+bool is_wrongly_lost(const NodeLiveness& liveness, const SelfReport& report,
+                     const std::vector<Witness>& witnesses, const Readings& readings) {
+  if (!report.live() || !is_lost(liveness)) return false;
+  return is_cut_ordered(readings) || std::ranges::any_of(witnesses, [&](const Witness& witness) {
+           return witness.view->witness == liveness.witness &&
+                  liveness.expires_at <= witness.view->database_now;
+         });
+}
+
+/// The readiness of a node that is leaving, or out of our reach, cannot overrule such a witness. It
+/// stays as it was until a witness is in touch, or none is valid: half a record's time at most.
+bool is_loss_unproven(const NodeView& node, const NodeLiveness& before,
+                      const NodeLiveness& liveness, const SelfReport& report,
+                      const std::vector<Witness>& witnesses) {
+  if (!is_counted_on(before) || !is_lost(liveness)) return false;
+  // A node whose decommissioning gossip has yet to show is not ready either.
+  const bool confirms = (report.not_live() && liveness.disagreement.empty()) ||
+                        (report.silent && report.was_in_reach);
+  return !confirms && may_have_missed_renewal(node, witnesses);
+}
+
+/// Returns whether a lost node looks live again although it has not renewed its record. When the
+/// witness changes, the new one may have been read before that record expired.
+bool is_return_unproven(const NodeLiveness& before, const NodeLiveness& liveness,
+                        const SelfReport& report, WallTime now) {
+  const bool is_recent = before.read_at && std::chrono::abs(now - *before.read_at) <= kGossipAgeMax;
+  return is_lost(before) && is_recent && is_counted_on(liveness) && !report.live() &&
+         liveness.expires_at <= before.expires_at;
+}
+
+NodeLiveness as_live(NodeLiveness liveness) {
+  liveness.state = Liveness::live;
+  liveness.reason.clear();
+  liveness.next_state.reset();
+  liveness.next_at.reset();
+  return liveness;
+}
+
+/// With the times since when it is as it is.
+NodeLiveness with_times(NodeLiveness liveness, const NodeView* before, WallTime now) {
+  const auto* old = before == nullptr ? nullptr : &before->liveness;
+  liveness.since = old != nullptr && old->state == liveness.state ? old->since : std::optional{now};
+  if (liveness.disagreement.empty()) return liveness;
+  const bool before_too = old != nullptr && old->disagreement_since;
+  liveness.disagreement_since = before_too ? old->disagreement_since : std::optional{now};
+  return liveness;
+}
+
+/// While no witness can be trusted, which lasts some seconds when the liveness range moves, the
+/// last answer stands: readers of the simple stream see one change of a node that dies, not three.
+std::optional<bool> last_is_live(const NodeView& node, const NodeView* before, bool settling) {
+  const bool lost =
+      node.liveness.state == Liveness::suspect || node.liveness.state == Liveness::dead;
+  if (lost && is_silent(node.process)) return false;
+  if (settling && before != nullptr) return before->is_live;
+  return lost ? std::optional{false} : std::nullopt;
 }
 
 }  // namespace
@@ -137,68 +283,31 @@ NodeLiveness liveness_of(const sources::GossipRow& row, const Witness& witness,
   return liveness;
 }
 
-NodeLiveness judge_liveness(NodeId id, const std::vector<Witness>& witnesses,
-                            const SelfReport& report, milliseconds time_until_store_dead) {
-  std::optional<NodeLiveness> worst;
-  std::set<Liveness> states;
-  std::string reports;
-  for (const auto& witness : witnesses) {
-    const auto* row = witness.valid ? row_of(*witness.view, id) : nullptr;
-    if (row == nullptr) continue;
-    auto liveness = liveness_of(*row, witness, time_until_store_dead);
-    states.insert(liveness.state);
-    reports += (reports.empty() ? "n" : ", n") + std::to_string(witness.view->witness.value) +
-               " reports " + std::string{to_string(liveness.state)};
-    if (!worst || badness(liveness.state) > badness(worst->state)) worst = std::move(liveness);
+void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& report,
+                   const std::vector<Witness>& witnesses, bool is_settling,
+                   const Inventory& inventory, const Readings& readings, WallTime now) {
+  auto liveness = judge_liveness(node.id, witnesses, report, inventory.time_until_store_dead());
+  node.is_live = is_live_of(node.id, witnesses);
+  if (is_wrongly_lost(liveness, report, witnesses, readings)) {
+    liveness = as_live(std::move(liveness));
+    node.is_live = true;
+  } else if (before != nullptr &&
+             (is_loss_unproven(node, before->liveness, liveness, report, witnesses) ||
+              is_return_unproven(before->liveness, liveness, report, now))) {
+    liveness = before->liveness;
+    node.is_live = before->is_live;
   }
-  if (worst && states.size() > 1) worst->disagreement = std::move(reports);
-  if (worst) return *worst;
-  if (any_valid(witnesses)) return unknown_because("no node has a liveness record of it");
-  if (report.answers && report.not_live()) {
-    auto liveness = unknown_because("it reports itself not live");
-    liveness.state = Liveness::suspect;
-    return liveness;
-  }
-  for (const auto& witness : witnesses) {
-    const auto* row = row_of(*witness.view, id);
-    if (row == nullptr || !report.silent) continue;
-    auto liveness = liveness_of(*row, witness, time_until_store_dead);
-    if (liveness.state != Liveness::suspect && liveness.state != Liveness::dead) continue;
-    liveness.reason += ", and its process does not answer";
-    return liveness;
-  }
-  if (witnesses.empty()) return unknown_because("gossip was not read lately");
-  return unknown_because("gossip cannot be trusted: " + witnesses.front().reason);
+  liveness = with_return(std::move(liveness), before == nullptr ? nullptr : &before->liveness,
+                         node.version, inventory.time_after_store_suspect, now);
+  node.liveness = with_times(std::move(liveness), before, now);
+  if (!any_valid(witnesses) && !node.is_live)
+    node.is_live = last_is_live(node, before, is_settling);
 }
 
 milliseconds record_holds(const std::string& build_tag) {
   const auto version = sql::parse_build_tag(build_tag);
   return version && *version >= sql::ServerVersion{23, 1, 0} ? timings::kRecordHolds
                                                              : timings::kRecordHoldsMax;
-}
-
-bool may_have_missed_renewal(const NodeView& node, const std::vector<Witness>& witnesses) {
-  WallTime expires_at;
-  for (const auto& witness : witnesses) {
-    if (const auto* row = row_of(*witness.view, node.id))
-      expires_at = std::max(expires_at, row->expires_at);
-  }
-  bool any_expired = false;
-  for (const auto& witness : witnesses) {
-    const auto& view = *witness.view;
-    const auto* row = witness.valid ? row_of(view, node.id) : nullptr;
-    if (row == nullptr || row->expires_at > view.database_now) continue;
-    any_expired = true;
-    const auto if_renewed = expires_at + (record_holds(node.version) / 2);
-    const auto is_later = [&](const sources::GossipRow& other) {
-      return other.expires_at > if_renewed;
-    };
-    // A node that leaves is never ready, so it cannot object while its renewal is on the way.
-    const bool leaves = row->membership != sources::Membership::active;
-    const auto overdue_at = expires_at + (leaves ? timings::kClockOffsetMax : milliseconds{0});
-    if (overdue_at <= view.database_now && std::ranges::any_of(view.rows, is_later)) return false;
-  }
-  return any_expired;
 }
 
 bool has_current_record(NodeId id, const std::vector<Witness>& witnesses, WallTime now) {
@@ -244,16 +353,6 @@ NodeLiveness with_return(NodeLiveness liveness, const NodeLiveness* before,
   liveness.next_at = still ? *before->next_at : now + suspect_for;
   liveness.reason = "it is back, and gets no leases for " + seconds_text(suspect_for);
   return liveness;
-}
-
-std::optional<bool> is_live_of(NodeId id, const std::vector<Witness>& witnesses) {
-  std::optional<bool> is_live;
-  for (const auto& witness : witnesses) {
-    const auto* row = witness.valid ? row_of(*witness.view, id) : nullptr;
-    // A node without a gossip descriptor is not live.
-    if (row != nullptr) is_live = is_live.value_or(true) && row->is_live.value_or(false);
-  }
-  return is_live;
 }
 
 std::optional<milliseconds> clock_offset(const Readings& readings) {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/nodes/inventory.hpp"
 
 namespace faultline::observe {
 
@@ -16,6 +16,7 @@ struct SelfReport {
   bool leaving = false;                    ///< Draining or decommissioning: not ready, but live.
   bool answers = false;                    ///< Its process is reachable.
   bool silent = false;                     ///< Its process is known not to answer.
+  bool was_in_reach = false;  ///< It has answered us, and is not known to live out of our reach.
 
   [[nodiscard]] bool not_live() const { return (ready == false && !leaving) || live_nodes == 0; }
   /// A node is ready only while its own liveness record holds, and nobody has a newer one.
@@ -53,22 +54,15 @@ struct Witness {
 [[nodiscard]] NodeLiveness liveness_of(const sources::GossipRow& row, const Witness& witness,
                                        milliseconds time_until_store_dead);
 
-/// The node's liveness from all witnesses: the worst state that a valid one reports. Without a
-/// valid witness, two kinds of evidence must agree: an expired record and a process that does not
-/// answer; or the node reports itself not live.
-[[nodiscard]] NodeLiveness judge_liveness(NodeId id, const std::vector<Witness>& witnesses,
-                                          const SelfReport& report,
-                                          milliseconds time_until_store_dead);
+/// Sets `liveness` and `is_live` of the node to what the cluster says of it. A witness that was
+/// just cut off is wrong about the others, so a change that nothing else confirms is not believed
+/// at once. `is_settling` says that a valid witness was there a moment ago. `before` may be null.
+void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& report,
+                   const std::vector<Witness>& witnesses, bool is_settling,
+                   const Inventory& inventory, const Readings& readings, WallTime now);
 
 /// How long a liveness record of that release holds.
 [[nodiscard]] milliseconds record_holds(const std::string& build_tag);
-
-/// A witness that was just cut off sees the records of the others expire, some before its own. So
-/// an expired record proves nothing if another gateway has a newer one that holds, or if the
-/// witness has heard of no renewal at all since that of this node was due. Whether that goes for
-/// each valid witness that has it expired, and there is one.
-[[nodiscard]] bool may_have_missed_renewal(const NodeView& node,
-                                           const std::vector<Witness>& witnesses);
 
 /// From v23.1 on a node that comes back gets no leases for a while, and DB Console calls it suspect
 /// for as long: `suspect_for`, server.time_after_store_suspect. SQL does not show that, so it is
@@ -85,9 +79,6 @@ struct Witness {
 
 /// A valid witness has a record of it that holds.
 [[nodiscard]] bool is_counted_on(const NodeLiveness& liveness);
-
-/// gossip_nodes.is_live of valid witnesses; false if any reports false.
-[[nodiscard]] std::optional<bool> is_live_of(NodeId id, const std::vector<Witness>& witnesses);
 
 /// Returns whether any witness, trusted or not, has a record of the node that has yet to expire.
 [[nodiscard]] bool has_current_record(NodeId id, const std::vector<Witness>& witnesses,

@@ -9,7 +9,6 @@
 #include "exporter/observe/nodes/membership.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
-#include "judge/node_status.hpp"
 
 namespace faultline::observe {
 
@@ -22,43 +21,6 @@ bool is_leaving(NodeId id, const Readings& readings) {
     if (row->draining || row->membership == sources::Membership::decommissioning) return true;
   }
   return false;
-}
-
-/// Nodes that do not answer the process probe, and have answered a statement since: they are behind
-/// a load balancer, or so far away that the probe gives up. One that refuses connections where it
-/// still serves our session is neither: it is shutting down.
-std::set<NodeId> heard_all_the_same(const std::vector<NodeView>& nodes, const Readings& readings,
-                                    const Directory& directory, WallTime now) {
-  std::set<NodeId> heard;
-  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
-    const auto* view = fresh(*reading, now, kGossipAgeMax);
-    const auto* node = view == nullptr ? nullptr : find_node(nodes, view->witness);
-    if (node == nullptr || !is_silent(node->process) || !(*reading)->health.ok) continue;
-    const auto& health = (*reading)->health;
-    const auto asked_at = *health.read_at - time_taken(health);
-    const bool is_slow =
-        node->process.state == ProcessState::unresponsive && asked_at > node->process.since;
-    if (is_slow || directory.shared.contains(view->gateway)) heard.insert(node->id);
-  }
-  return heard;
-}
-
-/// What is remembered of the node, as far as it still holds.
-Contact last_contact(const NodeView& node, const NodeMemory& before, const Directory& directory,
-                     const std::vector<Witness>& witnesses) {
-  const auto known = before.contacts.find(node.id);
-  auto contact = known == before.contacts.end() ? Contact{} : known->second;
-  if (directory.shared.contains(contact.dial)) {  // It may have been another node that answered.
-    contact.answered = directory.http_owner.contains(node.http_address.value_or(""));
-  }
-  const auto dial = directory.sql_dial.find(node.id);
-  contact.dial = dial == directory.sql_dial.end() ? "" : dial->second;
-  if (contact.horizon) return contact;
-  for (const auto& witness : witnesses) {
-    contact.horizon =
-        std::max(contact.horizon, std::optional{horizon_of(*witness.view, node.version)});
-  }
-  return contact;
 }
 
 std::map<NodeId, SelfReport> self_reports(const std::vector<NodeView>& nodes,
@@ -78,94 +40,6 @@ std::map<NodeId, SelfReport> self_reports(const std::vector<NodeView>& nodes,
     reports.emplace(node.id, report);
   }
   return reports;
-}
-
-bool is_cut_ordered(const Readings& readings) {
-  if (!readings.containers || !readings.containers->part) return false;
-  return std::ranges::any_of(readings.containers->part->faults, [](const FaultView& fault) {
-    return judge::cuts_connections(fault) && is_open(fault.state);
-  });
-}
-
-/// A witness that was just cut off sees the records of the others expire, some before its own. So a
-/// node that reports itself live is. Before v23.1 gossip calls a node not live earlier than its
-/// record does; that is believed unless chaosd has cut some nodes off.
-bool is_wrongly_lost(const NodeLiveness& liveness, const SelfReport& report,
-                     const std::vector<Witness>& witnesses, const Readings& readings) {
-  if (!report.live() || !is_lost(liveness)) return false;
-  return is_cut_ordered(readings) || std::ranges::any_of(witnesses, [&](const Witness& witness) {
-           return witness.view->witness == liveness.witness &&
-                  liveness.expires_at <= witness.view->database_now;
-         });
-}
-
-/// The readiness of a node that is leaving, or out of our reach, cannot overrule such a witness. It
-/// stays as it was until a witness is in touch, or none is valid: half a record's time at most.
-bool is_loss_unproven(const NodeView& node, const NodeLiveness& before,
-                      const NodeLiveness& liveness, const SelfReport& report,
-                      const Contact& contact, const std::vector<Witness>& witnesses) {
-  if (!is_counted_on(before) || !is_lost(liveness)) return false;
-  // A node whose decommissioning gossip has yet to show is not ready either.
-  const bool confirms = (report.not_live() && liveness.disagreement.empty()) ||
-                        (report.silent && contact.answered && !contact.out_of_reach);
-  return !confirms && may_have_missed_renewal(node, witnesses);
-}
-
-/// Returns whether a lost node looks live again although it has not renewed its record. When the
-/// witness changes, the new one may have been read before that record expired.
-bool is_return_unproven(const NodeLiveness& before, const NodeLiveness& liveness,
-                        const SelfReport& report, WallTime now) {
-  const bool is_recent = before.read_at && std::chrono::abs(now - *before.read_at) <= kGossipAgeMax;
-  return is_lost(before) && is_recent && is_counted_on(liveness) && !report.live() &&
-         liveness.expires_at <= before.expires_at;
-}
-
-NodeLiveness as_live(NodeLiveness liveness) {
-  liveness.state = Liveness::live;
-  liveness.reason.clear();
-  liveness.next_state.reset();
-  liveness.next_at.reset();
-  return liveness;
-}
-
-/// With the times since when it is as it is.
-NodeLiveness with_times(NodeLiveness liveness, const NodeView* before, WallTime now) {
-  const auto* old = before == nullptr ? nullptr : &before->liveness;
-  liveness.since = old != nullptr && old->state == liveness.state ? old->since : std::optional{now};
-  if (liveness.disagreement.empty()) return liveness;
-  const bool before_too = old != nullptr && old->disagreement_since;
-  liveness.disagreement_since = before_too ? old->disagreement_since : std::optional{now};
-  return liveness;
-}
-
-/// Leaves `is_live` empty if nobody can be trusted about it.
-void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& report,
-                   const Contact& contact, const std::vector<Witness>& witnesses,
-                   const Inventory& inventory, const Readings& readings, WallTime now) {
-  auto liveness = judge_liveness(node.id, witnesses, report, inventory.time_until_store_dead());
-  node.is_live = is_live_of(node.id, witnesses);
-  if (is_wrongly_lost(liveness, report, witnesses, readings)) {
-    liveness = as_live(std::move(liveness));
-    node.is_live = true;
-  } else if (before != nullptr &&
-             (is_loss_unproven(node, before->liveness, liveness, report, contact, witnesses) ||
-              is_return_unproven(before->liveness, liveness, report, now))) {
-    liveness = before->liveness;
-    node.is_live = before->is_live;
-  }
-  liveness = with_return(std::move(liveness), before == nullptr ? nullptr : &before->liveness,
-                         node.version, inventory.time_after_store_suspect, now);
-  node.liveness = with_times(std::move(liveness), before, now);
-}
-
-/// While no witness can be trusted, which lasts some seconds when the liveness range moves, the
-/// last answer stands: readers of the simple stream see one change of a node that dies, not three.
-std::optional<bool> last_is_live(const NodeView& node, const NodeView* before, bool settling) {
-  const bool lost =
-      node.liveness.state == Liveness::suspect || node.liveness.state == Liveness::dead;
-  if (lost && is_silent(node.process)) return false;
-  if (settling && before != nullptr) return before->is_live;
-  return lost ? std::optional{false} : std::nullopt;
 }
 
 /// Before gossip has listed the nodes the addresses of the configuration stand for them.
@@ -279,50 +153,44 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
     node.process = process_of(id, readings, inventory.directory, old, now);
     nodes.views.push_back(std::move(node));
   }
-  const auto heard = heard_all_the_same(nodes.views, readings, inventory.directory, now);
-  const auto reports = self_reports(nodes.views, heard, readings, now);
+  auto heard = heard_all_the_same(nodes.views, readings, inventory.directory, now);
+  auto reports = self_reports(nodes.views, heard, readings, now);
   const auto witnesses = judge_witnesses(readings, reports, now);
   const bool trusted = any_valid(witnesses);
-  const bool any_live = std::ranges::any_of(reports, [](auto& one) { return one.second.live(); });
   auto& kept = nodes.kept;
   kept.witnessed_at = trusted ? std::optional{now} : before.witnessed_at;
   const bool settling = !witnesses.empty() && kept.witnessed_at && now - *kept.witnessed_at < kHold;
   const auto* chaos = last_good(readings.containers);
   kept.chaosd = chaos == nullptr ? before.chaosd : chaos->boot;
+  const Sight sight{
+      .witnesses = witnesses,
+      .directory = inventory.directory,
+      .readings = readings,
+      .heard = std::move(heard),
+      .any_live = std::ranges::any_of(reports, [](auto& one) { return one.second.live(); }),
+      .has_one_seed = seeds.sql.size() <= 1,
+      .is_new_chaosd = kept.chaosd != before.chaosd};
   auto containers = containers_of(nodes.views, readings, now);
   std::vector<NodeId> mismatched;
   bool any_proven_down = false;
   for (auto& node : nodes.views) {
     const auto* old = old_of(node.id);
-    const auto& report = reports.at(node.id);
-    auto contact = last_contact(node, before, inventory.directory, witnesses);
-    fill_liveness(node, old, report, contact, witnesses, inventory, readings, now);
-    if (!trusted && !node.is_live) node.is_live = last_is_live(node, old, settling);
+    const auto known = before.contacts.find(node.id);
+    auto contact =
+        last_contact(node, known == before.contacts.end() ? Contact{} : known->second, sight);
+    auto& report = reports.at(node.id);
+    report.was_in_reach = contact.answered && !contact.out_of_reach;
+    fill_liveness(node, old, report, witnesses, settling, inventory, readings, now);
     node.membership = decide_membership(node, old, inventory.directory, readings);
     node.container = std::move(containers[node.id]);
-    // Another run of chaosd may match other containers: a difference is no change then.
-    if (kept.chaosd != before.chaosd) contact.container = ContainerState::unknown;
-    const auto* probe = process_probe_of(node.id, readings, inventory.directory, now);
-    contact.refused = probe != nullptr && probe->refused;
-    // The only address that we were given may be a load balancer's, where any node greets us.
-    const bool is_own = node.process.ready || !node.sql_dial_address || seeds.sql.size() > 1;
-    contact = follow_life(follow_contact(std::move(contact), node, now), node,
-                          report.answers && is_own, readings);
-    contact.out_of_reach = contact.out_of_reach || heard.contains(node.id);
-    const Doubts doubts{.is_left_out = any_live && report.not_live() &&
-                                       !has_current_record(node.id, witnesses, now),
-                        .is_gateway_silent = !heard.empty()};
-    node.up = trusted ? judge_up(node, contact, now)
-                      : judge_up_without_witness(node, old, contact, doubts, now);
-    const bool is_proven = is_proven_down(node, contact, now);
-    any_proven_down = any_proven_down || (is_proven && is_member(node));
-    contact.is_surely_down =
-        !may_be_up(node) && (is_proven || (trusted && !is_counted_on(node.liveness)));
-    if (is_mismatched(node, contact, now)) {
+    auto standing = decide_standing(node, old, report, std::move(contact), sight, now);
+    node.up = standing.up;
+    any_proven_down = any_proven_down || (standing.is_proven_down && is_member(node));
+    if (standing.is_mismatched) {
       node.container.state = ContainerState::unknown;
       mismatched.push_back(node.id);
     }
-    kept.contacts.emplace(node.id, std::move(contact));
+    kept.contacts.emplace(node.id, std::move(standing.contact));
     node.replication = replication_of(node, report, readings, old, now);
     node.stores = stores_of(node.id, readings, now);
     const auto counts = counts_of(node, readings, witnesses, inventory.directory, now);
@@ -335,7 +203,7 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
   nodes.connectivity =
       fill_connectivity(nodes.views, kept.peers, readings,
                         previous == nullptr ? nullptr : &previous->connectivity, now);
-  nodes.counts = inventory.named ? count_nodes(nodes.views, heard, readings, now)
+  nodes.counts = inventory.named ? count_nodes(nodes.views, sight.heard, readings, now)
                                  : count_seeds(readings, seeds, nodes.views.size(), now);
   nodes.counts.unseen = count_unseen(nodes);
   nodes.counts.cut_off =

@@ -1,9 +1,10 @@
 #include "exporter/observe/nodes/standing.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/cluster/timings.hpp"
-#include "exporter/observe/nodes/liveness.hpp"
+#include "exporter/observe/nodes/node_fields.hpp"
 
 namespace faultline::observe {
 
@@ -59,8 +60,7 @@ Contact follow_process(Contact contact, const NodeView& node, WallTime now) {
   return contact;
 }
 
-}  // namespace
-
+/// The latest that a liveness record can expire which was written when `view` was read.
 WallTime horizon_of(const sources::GossipView& view, const std::string& build_tag) {
   auto horizon = view.database_now + record_holds(build_tag);
   // A cluster may be set up with longer ones.
@@ -68,16 +68,8 @@ WallTime horizon_of(const sources::GossipView& view, const std::string& build_ta
   return horizon + timings::kClockOffsetMax;
 }
 
-Contact follow_contact(Contact contact, const NodeView& node, WallTime now) {
-  contact = follow_process(contact, node, now);
-  const auto state = node.container.state;
-  const bool was_up = contact.container != ContainerState::unknown && !has_ended(contact.container);
-  if (!has_ended(state)) contact.container_ended_at.reset();
-  if (has_ended(state) && was_up) contact.container_ended_at = now;
-  contact.container = state;
-  return contact;
-}
-
+/// With what shows that the node lived: it answered a request that we sent after that time, or it
+/// renewed its liveness record after it. `answers`: the process probe, and no other node did. Pure.
 Contact follow_life(Contact contact, const NodeView& node, bool answers, const Readings& readings) {
   const auto lived = [&](SteadyTime at) { contact.alive_at = std::max(contact.alive_at, at); };
   if (answers) lived(readings.process->health.began);
@@ -107,6 +99,18 @@ bool is_proven_down(const NodeView& node, const Contact& contact, WallTime now) 
   return node.liveness.state == Liveness::dead;
 }
 
+}  // namespace
+
+Contact follow_contact(Contact contact, const NodeView& node, WallTime now) {
+  contact = follow_process(contact, node, now);
+  const auto state = node.container.state;
+  const bool was_up = contact.container != ContainerState::unknown && !has_ended(contact.container);
+  if (!has_ended(state)) contact.container_ended_at.reset();
+  if (has_ended(state) && was_up) contact.container_ended_at = now;
+  contact.container = state;
+  return contact;
+}
+
 std::optional<bool> judge_up(const NodeView& node, const Contact& contact, WallTime now) {
   if (!is_member(node)) return false;
   if (has_ended(contact.container) && !is_mismatched(node, contact, now)) return false;
@@ -124,13 +128,61 @@ std::optional<bool> judge_up(const NodeView& node, const Contact& contact, WallT
   return true;
 }
 
-std::optional<bool> judge_up_without_witness(const NodeView& node, const NodeView* before,
-                                             const Contact& contact, Doubts doubts, WallTime now) {
-  const auto up = judge_up(node, contact, now);
-  if (up != false) return doubts.is_left_out ? std::nullopt : up;
-  if (!is_member(node) || is_proven_down(node, contact, now)) return false;
-  const bool is_newly_down = before == nullptr || may_be_up(*before);
-  return is_newly_down && !contact.answered && doubts.is_gateway_silent ? std::nullopt : up;
+std::set<NodeId> heard_all_the_same(const std::vector<NodeView>& nodes, const Readings& readings,
+                                    const Directory& directory, WallTime now) {
+  std::set<NodeId> heard;
+  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
+    const auto* view = fresh(*reading, now, kGossipAgeMax);
+    const auto* node = view == nullptr ? nullptr : find_node(nodes, view->witness);
+    if (node == nullptr || !is_silent(node->process) || !(*reading)->health.ok) continue;
+    const auto& health = (*reading)->health;
+    const auto asked_at = *health.read_at - time_taken(health);
+    const bool is_slow =
+        node->process.state == ProcessState::unresponsive && asked_at > node->process.since;
+    if (is_slow || directory.shared.contains(view->gateway)) heard.insert(node->id);
+  }
+  return heard;
+}
+
+Contact last_contact(const NodeView& node, Contact contact, const Sight& sight) {
+  const auto& directory = sight.directory;
+  if (directory.shared.contains(contact.dial)) {  // It may have been another node that answered.
+    contact.answered = directory.http_owner.contains(node.http_address.value_or(""));
+  }
+  const auto dial = directory.sql_dial.find(node.id);
+  contact.dial = dial == directory.sql_dial.end() ? "" : dial->second;
+  if (contact.horizon) return contact;
+  for (const auto& witness : sight.witnesses) {
+    contact.horizon =
+        std::max(contact.horizon, std::optional{horizon_of(*witness.view, node.version)});
+  }
+  return contact;
+}
+
+Standing decide_standing(const NodeView& node, const NodeView* before, const SelfReport& report,
+                         Contact contact, const Sight& sight, WallTime now) {
+  if (sight.is_new_chaosd) contact.container = ContainerState::unknown;
+  const auto* probe = process_probe_of(node.id, sight.readings, sight.directory, now);
+  contact.refused = probe != nullptr && probe->refused;
+  // At a load balancer's address, any node greets us.
+  const bool is_own = node.process.ready || !node.sql_dial_address || !sight.has_one_seed;
+  contact = follow_life(follow_contact(std::move(contact), node, now), node,
+                        report.answers && is_own, sight.readings);
+  contact.out_of_reach = contact.out_of_reach || sight.heard.contains(node.id);
+
+  const bool is_witnessed = any_valid(sight.witnesses);
+  const bool is_proven = is_proven_down(node, contact, now);
+  auto up = judge_up(node, contact, now);
+  // No witness is valid when both gateways are cut off. A node is then in doubt if it calls itself
+  // not live while another is live, or if it has never answered while a gateway is silent too.
+  const bool is_left_out = up != false && sight.any_live && report.not_live() &&
+                           !has_current_record(node.id, sight.witnesses, now);
+  const bool is_merely_unseen = up == false && is_member(node) && !is_proven && !contact.answered &&
+                                (before == nullptr || may_be_up(*before)) && !sight.heard.empty();
+  if (!is_witnessed && (is_left_out || is_merely_unseen)) up.reset();
+  contact.is_surely_down =
+      up == false && (is_proven || (is_witnessed && !is_counted_on(node.liveness)));
+  return {up, is_proven, is_mismatched(node, contact, now), contact};
 }
 
 const NodeView* find_node(const std::vector<NodeView>& nodes, NodeId id) {

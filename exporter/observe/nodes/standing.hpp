@@ -1,12 +1,13 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "common/cluster/membership.hpp"
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/nodes/liveness.hpp"
 
 namespace faultline::observe {
 
@@ -40,43 +41,49 @@ struct Contact {
   bool is_surely_down = false;
 };
 
-/// The latest that a liveness record can expire which was written when `view` was read. Pure.
-[[nodiscard]] WallTime horizon_of(const sources::GossipView& view, const std::string& build_tag);
+/// Holds what one run of the observer knows beside the node itself.
+struct Sight {
+  const std::vector<Witness>& witnesses;
+  const Directory& directory;
+  const Readings& readings;
+  std::set<NodeId> heard;      ///< The result of `heard_all_the_same`.
+  bool any_live = false;       ///< Some node reports itself live.
+  bool has_one_seed = false;   ///< We were given one address, which may be a load balancer's.
+  bool is_new_chaosd = false;  ///< Another run of chaosd may match other containers.
+};
+
+/// Says whether a node counts as up.
+struct Standing {
+  std::optional<bool> up;  ///< Empty while that is in doubt.
+  /// Its container has ended, or it is dead. Neither silence nor a refused connection proves that,
+  /// because our own network can cause both.
+  bool is_proven_down = false;
+  bool is_mismatched = false;  ///< It shows life, although chaosd reports its container as ended.
+  Contact contact;             ///< For the next run.
+};
+
+/// Nodes that do not answer the process probe, and have answered a statement since: they are behind
+/// a load balancer, or so far away that the probe gives up. One that refuses connections where it
+/// still serves our session is neither: it is shutting down.
+[[nodiscard]] std::set<NodeId> heard_all_the_same(const std::vector<NodeView>& nodes,
+                                                  const Readings& readings,
+                                                  const Directory& directory, WallTime now);
+
+/// Returns what is remembered of the node, as far as it still holds.
+[[nodiscard]] Contact last_contact(const NodeView& node, Contact contact, const Sight& sight);
+
+/// Decides whether the node is up. All other code reads the result from `NodeView::up`. `node` has
+/// its process, liveness, membership and container, and `before` may be null. Pure.
+[[nodiscard]] Standing decide_standing(const NodeView& node, const NodeView* before,
+                                       const SelfReport& report, Contact contact,
+                                       const Sight& sight, WallTime now);
 
 /// One run later. Needs liveness, process and container of `node`. Pure.
 [[nodiscard]] Contact follow_contact(Contact contact, const NodeView& node, WallTime now);
 
-/// With what shows that the node lived: it answered a request that we sent after that time, or it
-/// renewed its liveness record after it. `answers`: the process probe, and no other node did. Pure.
-[[nodiscard]] Contact follow_life(Contact contact, const NodeView& node, bool answers,
-                                  const Readings& readings);
-
-/// chaosd reports the container as ended, and the node shows life: they do not belong together.
-[[nodiscard]] bool is_mismatched(const NodeView& node, const Contact& contact, WallTime now);
-
-/// Its container has ended, or it is dead. Neither silence nor a refused connection proves that,
-/// because our own network can cause both.
-[[nodiscard]] bool is_proven_down(const NodeView& node, const Contact& contact, WallTime now);
-
-/// Whether the node counts as up; empty while that is in doubt.
+/// Whether the node counts as up while a witness is valid; empty while that is in doubt.
 [[nodiscard]] std::optional<bool> judge_up(const NodeView& node, const Contact& contact,
                                            WallTime now);
-
-/// The reasons to doubt what gateways that are not live themselves report of a node.
-struct Doubts {
-  /// It calls itself not live and has no current record, while another node calls itself live.
-  bool is_left_out = false;
-  /// Even a gateway that serves our statements is silent at its own address.
-  bool is_gateway_silent = false;
-};
-
-/// Returns whether the node counts as up while no witness is valid, as when both gateways are cut
-/// off. A node that is left out is in doubt. So is one that would newly count as down for a silence
-/// that proves nothing: it has never answered, and a gateway is silent too. `before` may be null.
-[[nodiscard]] std::optional<bool> judge_up_without_witness(const NodeView& node,
-                                                           const NodeView* before,
-                                                           const Contact& contact, Doubts doubts,
-                                                           WallTime now);
 
 /// Null: there is none with that id.
 [[nodiscard]] const NodeView* find_node(const std::vector<NodeView>& nodes, NodeId id);

@@ -39,7 +39,9 @@ class ReplacementTest : public testing::Test {
     }
   }
   void add_nodes(std::size_t number) { add_nodes(std::vector<std::string>(number)); }
-  void set_up(std::size_t node, bool is_up) { basis.nodes.at(node - 1).up = is_up; }
+  void set_up(std::size_t node, bool is_up) {
+    snapshot.nodes.at(node - 1).up = basis.nodes.at(node - 1).up = is_up;
+  }
 
   void read(const std::vector<TestRange>& ranges) {
     const auto stores = [](const std::vector<std::int64_t>& nodes) {

@@ -232,7 +232,7 @@ TEST_F(Reserving, ARenewalRestoresWhatWasLostButNotWhatWasTakenOver) {
 
 TEST_F(Reserving, ItEndsWhenTheNodeIsDecommissioned) {
   reserve(3);
-  cluster.toy.basis.nodes[2].expected = false;
+  cluster.toy.basis.nodes[2].is_member = false;
   EXPECT_TRUE(all->follow(cluster.toy.basis).empty());
 }
 

@@ -1,4 +1,4 @@
-#include "exporter/observe/evidence/returns.hpp"
+#include "exporter/observe/evidence/disturbances.hpp"
 
 #include <algorithm>
 #include <map>
@@ -79,8 +79,7 @@ NodeHistory follow_gossip(NodeHistory history, NodeId id, const Readings& readin
   return history;
 }
 
-}  // namespace
-
+/// Returns the histories, updated with the latest starts and absences of `nodes`.
 NodeHistories follow_returns(NodeHistories histories, const Nodes& nodes, const Opinions& opinions,
                              const Readings& readings, WallTime now) {
   const auto cut_off = cut_off_nodes(nodes.connectivity);
@@ -112,6 +111,51 @@ NodeHistories follow_returns(NodeHistories histories, const Nodes& nodes, const 
     if (node == nullptr || !is_member(*node)) history.away.reset();
   }
   return histories;
+}
+
+/// Begins to watch anew after a gap, in which any node may have left and returned. While a machine
+/// sleeps, only its wall clock goes on.
+void begin_anew_after_gap(Disturbances& seen, const Nodes& nodes, milliseconds clock_set_by,
+                          WallTime now) {
+  constexpr milliseconds kBetweenLooksMax{15'000};
+  const auto gap = now - std::exchange(seen.looked_at, now);
+  const auto slept = clock_set_by - std::exchange(seen.clock_set_by, clock_set_by);
+  if (!nodes.views.empty() && !nodes.counts.cut_off && std::max(gap, slept) <= kBetweenLooksMax)
+    return;
+  seen.watched_since = now;
+  for (auto& [id, history] : seen.histories) {
+    if (history.away) history.away->until = now;
+  }
+}
+
+}  // namespace
+
+Disturbances follow_disturbances(Disturbances seen, const Nodes& nodes, const Opinions& opinions,
+                                 const Readings& readings, WallTime now) {
+  begin_anew_after_gap(seen, nodes, readings.clock_set_by, now);
+  seen.histories = follow_returns(std::move(seen.histories), nodes, opinions, readings, now);
+  seen.links = follow_links(seen.links, nodes, seen.histories, readings, now);
+  for (const auto id : seen.links.mended) {
+    auto& away = seen.histories.at(id).away;
+    const auto at = std::max(seen.links.mended_by, away.value_or(TimeAway{}).until);
+    away = TimeAway{.since = at, .until = at, .needs_proof = true};
+  }
+  seen.present.clear();
+  seen.any_down = !opinions.kept.lost_stores.empty();
+  for (const auto& node : nodes.views) {
+    const auto& away = seen.histories.at(node.id).away;
+    if (away && away->goes_on) {
+      seen.any_down = seen.any_down || node.ranges != 0;
+    } else if (is_member(node)) {
+      seen.present.insert(node.id);
+      if (!away || !away->needs_proof) continue;
+      seen.returned_at = std::max(seen.returned_at, away->until);
+      seen.last_returns[node.id] = away->until;
+    }
+  }
+  const bool is_only_claimed = opinions.claim == GaugeClaim::too_young && opinions.native.valid;
+  if (worst_valid(opinions) > 0 && !is_only_claimed) seen.outage_at = now;
+  return seen;
 }
 
 }  // namespace faultline::observe
