@@ -54,7 +54,7 @@ TEST_P(CatchUpAfter, NoYesNoPlanAndNotHealedUntilTheLastSnapshotHasArrived) {
 TEST(CatchUpAtAFirstLook, CleanMetricsOfEveryNodeGiveAYesAtOnce) {
   LoadedCluster cluster;
   cluster.read();
-  EXPECT_TRUE(cluster.toy.memory.catch_up.first_look.is_over);
+  EXPECT_TRUE(cluster.toy.memory.evidence.catch_up.first_look.is_over);
   EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
 }
 

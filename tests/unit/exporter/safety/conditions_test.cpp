@@ -74,7 +74,7 @@ TEST(Conditions, AnAbsentCountOfConnectionsIsAssumedOnlyIfTheReleaseMayLackIt) {
     cluster.bend_gossip([tag = tag](sources::GossipView& view) {
       for (auto& row : view.rows) row.build_tag = tag;
     });
-    cluster.watch(2s);
+    cluster.watch(12s);  // A first reading that lacks a gauge is not enough.
     const auto answer = cluster.ask({NodeId{3}});
     EXPECT_EQ(named(answer, "voters_connected").state, state) << tag;
     EXPECT_EQ(answer.answer == ImpactAnswer::yes, state == assumed) << tag;
