@@ -166,11 +166,12 @@ TEST_F(RestartOfAnyNode, TroubleOnAnotherNodeIsNoWaitForTheRestartedOne) {
 }
 
 TEST_F(RestartOfAnyNode, ANodeWithoutReplicasThatIsDeadOrNeverJoinedIsMentionedAndIsNoFailure) {
-  snapshot.verdict.computed.valid = true;
   bury(4, 0);
-  bury(5, std::nullopt);
+  bury(5, 0);
+  node(5).liveness.state = Liveness::decommissioned;
+  node(5).membership = NodeMembership::decommissioning;
   node(6).up = false;
-  node(6).liveness.epoch = 0;
+  node(6).membership = NodeMembership::never_joined;
   options.named = options.chosen;
   EXPECT_EQ(preview().result, RestartResult::planned);
   EXPECT_EQ(run().reason, "3 nodes restarted and caught up");
