@@ -45,7 +45,7 @@ std::int64_t share_of_past(const World& world, std::string_view gauge, const Cou
   const auto& past = world.history().past;
   if (!past) return 0;
   const auto tick = (counting.at / (10 * model::kSecond)) + counting.node;
-  if (gauge == "raftlog.behind") return tick * 7 % 15;
+  if (gauge == "raftlog.behind") return tick * 7 % (kNoiseEntriesMax + 1);
   if (gauge == "raft.flows.state_probe") return past->has_probed_follower && tick % 3 == 0 ? 1 : 0;
   // A process that has started since does not dial the former node.
   const bool dials = past->node != FormerNode::never_joined && counting.started_at == kFoundedAt &&

@@ -27,6 +27,9 @@ struct Counting {
   model::Time at = 0;
 };
 
+/// The most Raft log entries that noise adds to the backlog of a store.
+inline constexpr std::int64_t kNoiseEntriesMax = 14;
+
 /// Returns what the past adds to a gauge: failed connections to the former node, or noise.
 [[nodiscard]] std::int64_t share_of_past(const World& world, std::string_view gauge,
                                          const Counting& counting);

@@ -57,6 +57,8 @@ void TrueNumbers::look(const Stage& stage) {
   if (stage.moments().back().lagging || world.learner() != 0) {
     gauges_max_[Quantity::gauge_snapshots][0] = 1;
   }
+  if (stage.published().empty() || !stage.published().back().snapshot->verdict.computed.valid)
+    lacked_descriptors_at_ = watched_;
   const bool lacks_names =
       !stage.published().empty() &&
       contains(stage.published().back().snapshot->judgement.headline.text, "table 10");
@@ -98,10 +100,10 @@ void TrueNumbers::look_at_host(const Stage& stage, int number, const World::Host
   const auto is_old = [&](const auto& state) { return watched_ - state.second > counts_for; };
   if (std::erase_if(states, is_old) > 0) counted_.clear();
   note(Quantity::node_id, stage.world().node_on(number));
-  if (node != nullptr) look_at_gauges(number, *node);
+  if (node != nullptr) look_at_gauges(stage.world(), number, *node);
 }
 
-void TrueNumbers::look_at_gauges(int host, const model::Node& node) {
+void TrueNumbers::look_at_gauges(const World& world, int host, const model::Node& node) {
   constexpr std::array kGauges{
       std::pair{Quantity::gauge_unavailable, "ranges.unavailable"},
       std::pair{Quantity::underreplicated, "ranges.underreplicated"},
@@ -113,6 +115,8 @@ void TrueNumbers::look_at_gauges(int host, const model::Node& node) {
   for (const auto& [quantity, name] : kGauges) {
     double sum = 0;
     for (const auto store : node.store_ids()) sum += model::metric_value(node, name, store);
+    if (world.history().past && quantity == Quantity::gauge_entries)
+      sum += static_cast<double>(kNoiseEntriesMax * std::ssize(node.store_ids()));
     auto& most = gauges_max_[quantity][host];
     most = std::max(most, static_cast<std::int64_t>(sum));
   }
@@ -203,7 +207,7 @@ std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t sa
       return values;
     // A node that was replaced is a member until it is decommissioned, or is known to hold nothing.
     case Quantity::nodes: {
-      const bool may_count = history.past && !stage.published().back().snapshot->ranges_total;
+      const bool may_count = history.past && watched_ - lacked_descriptors_at_ <= kCountsFor;
       return from_to(history.hosts, ids_max + (may_count ? 1 : 0));
     }
     // Its liveness record outlasts it, so for some seconds it counts beside its successor.

@@ -35,7 +35,7 @@ class TrueNumbers {
   using Stores = std::set<model::StoreNumber>;
 
   void look_at_host(const Stage& stage, int number, const World::Host& host);
-  void look_at_gauges(int host, const model::Node& node);
+  void look_at_gauges(const World& world, int host, const model::Node& node);
   void count_all();
   /// Counts the quantities for one possible state. `up` lists the stores of each node that is up.
   void count(const Voters& ranges, const std::vector<Stores>& up);
@@ -43,6 +43,8 @@ class TrueNumbers {
 
   bool lacks_names_ = false;  ///< The headline calls tables by their ids.
   milliseconds watched_{0};   ///< Stands still while the exporter is blind.
+  /// When the exporter last had no descriptors. Only they show that a dead node holds nothing.
+  milliseconds lacked_descriptors_at_{0};
   /// For each host, the sets of its stores that could vote, and when each set was last seen.
   std::map<int, std::map<Stores, milliseconds>> states_;
   std::set<Voters> placements_;  ///< All so far; descriptors are read only once a minute.

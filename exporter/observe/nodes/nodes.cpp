@@ -72,6 +72,7 @@ NodeCounts count_nodes(const std::vector<NodeView>& nodes, const std::set<NodeId
   for (const auto& node : nodes) {
     if (!is_member(node)) continue;
     ++counts.expected;
+    if (node.liveness.state == Liveness::dead) ++counts.dead;
     const bool answers = node.process.state == ProcessState::reachable || heard.contains(node.id);
     if (answers && may_be_up(node)) ++counts.answering;
     if (node.process.state == ProcessState::unresponsive) ++counts.silent;

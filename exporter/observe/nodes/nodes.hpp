@@ -24,6 +24,7 @@ struct NodeMemory {
 struct NodeCounts {
   bool anything_read = false;    ///< Some source has been read.
   std::int64_t expected = 0;     ///< The members.
+  std::int64_t dead = 0;         ///< Of these, that the cluster has declared dead.
   std::int64_t answering = 0;    ///< Of these, whose process answers.
   std::int64_t silent = 0;       ///< Of these, that accept connections and do not respond.
   std::int64_t up = 0;           ///< Of these, that count as up.

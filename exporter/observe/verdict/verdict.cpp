@@ -67,9 +67,9 @@ std::optional<Finding> from_quorum(const NodeCounts& nodes, const Opinions& opin
         "Writes of the probe are not answered: at least one range is suspected to have no quorum"};
   }
   // Without descriptors the number of ranges is unknown, but half of the nodes cannot hold a
-  // majority of every range.
+  // majority of every range. A dead node is left out, because it may hold no replica.
   const bool majority_gone =
-      nodes.expected > 0 && nodes.up * 2 <= nodes.expected && !opinions.on_hold;
+      nodes.expected > 0 && nodes.up * 2 <= nodes.expected - nodes.dead && !opinions.on_hold;
   if (nodes.processes_known && majority_gone && !opinions.computed.valid) {
     return Finding{VerdictState::unavailable, "No quorum: " + up_text(nodes.up, nodes.expected)};
   }

@@ -94,6 +94,17 @@ const Case kCases[] = {
        given.opinions.computed = {};
      },
      VerdictState::unavailable, "No quorum: 1 of 3 nodes is up"},
+    {"OneLostBesideADeadNodeWithoutDescriptors",
+     [](Given& given) {
+       given.lose(1);
+       given.nodes.expected = 4;
+       given.nodes.dead = 1;
+       given.opinions.quorum.reset();
+       given.opinions.native = given.opinions.computed = {};
+     },
+     VerdictState::unknown,
+     "Cluster status unknown: 2 of 4 nodes are up, and it was not read yet which ranges have "
+     "quorum"},
     {"ProbeFails",
      [](Given& given) {
        given.opinions.probe = {true, 1, "", kJudgedAt};
