@@ -26,10 +26,11 @@ current-linux: ; @tests/guest/run
 installations: ; @tools/install_deps build test && tools/build programs page && /usr/bin/python3 -m pytest -q -p no:cacheprovider -m installation tests/integration
 first-start: ; @$(NEED_PYTHON) && bench/first_start
 clean:       ; @tools/container --stop; [ ! -d build/demo ] || tools/demo stop; [ ! -d build/kubernetes ] || tools/kubernetes down; rm -rf build .demo dashboard/dist
+help:        ; @cat tools/make_help.txt
 
 RELEASE = FAULTLINE_BUILD="$${FAULTLINE_BUILD:-$(CURDIR)/build/release}"
 
 # Some targets begin with a program in Python, which a minimal Debian lacks.
 NEED_PYTHON = { [ -x /usr/bin/python3 ] || tools/install_deps python; }
 
-.PHONY: demo helper build install check test test-all lint bench fuzz fuzz-api soak podman tsan states integration kubernetes matrix e2e pictures first-start release debian-13 current-linux installations clean
+.PHONY: demo helper build install check test test-all lint bench fuzz fuzz-api soak podman tsan states integration kubernetes matrix e2e pictures first-start release debian-13 current-linux installations clean help

@@ -92,7 +92,7 @@ std::optional<Link> interpret(const NodeView& node, const StoreGauges& count, co
 }
 
 /// Finds the cuts that have ended. Counts from before `settled_at` may only show a node that came
-/// or went, which returns.cpp follows by itself.
+/// or went, which disturbances.cpp follows by itself.
 void follow_cuts(Links& links, const Links& before, WallTime settled_at, WallTime now) {
   const bool continues = !before.cut.empty() && settled_at <= before.cut_since;
   if (continues) links.cut.insert(before.cut.begin(), before.cut.end());
