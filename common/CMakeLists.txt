@@ -15,7 +15,7 @@ faultline_library(faultline_common
     pgwire/client_fault.cpp pgwire/commit_watch.cpp pgwire/statements.cpp
     poll/wakeup.cpp
     recording/line_reader.cpp recording/recording.cpp recording/summary.cpp
-    report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp
+    report/answer.cpp report/answer_html.cpp report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp
     wire/activity_json.cpp wire/frame_json.cpp wire/json_lenient.cpp wire/json_read.cpp wire/schema_check.cpp wire/snapshot_diff.cpp
     wire/snapshot_read.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/version.cpp

@@ -46,7 +46,10 @@ observe::Observer::Wiring wiring_of(Collectors& collectors, questions::Reservati
           [&reservations](const observe::ImpactBasis& basis) { return reservations.follow(basis); },
           collectors.cluster.catch_up_limit,
           &collectors.kv_status.pace(),
-          [&collectors] { return collectors.audience.is_there(collectors.clock.steady()); }};
+          [&collectors] { return collectors.audience.is_there(collectors.clock.steady()); },
+          [forecast = questions::LossForecast{}](const observe::ImpactBasis& basis) mutable {
+            return forecast.now(basis);
+          }};
 }
 
 }  // namespace

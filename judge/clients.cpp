@@ -222,6 +222,7 @@ void NodeMeter::add(const LoadRow& row, bool during) {
   for (const auto& [id, serving, load] : row.nodes) {
     auto& sums = nodes_[id];
     if (load.p99_ms && during) sums.p99_ms.push_back(*load.p99_ms);
+    sums.p99_worst_ms = std::max(sums.p99_worst_ms, load.p99_ms);
     sums.errors += load.errors * seconds;
     if (load.succeeded() > 0) {
       sums.silent_since.reset();
@@ -240,7 +241,8 @@ std::vector<report::NodeClients> NodeMeter::nodes(const Baseline& baseline) cons
         known == baseline.nodes_p99_ms.end() ? std::nullopt : std::optional{known->second};
     const auto during = quantile(sums.p99_ms, 1 - kWorstLeftOut);
     all.push_back({id, std::llround(sums.errors), sums.gap, rounded(before), rounded(during),
-                   during && before > 0 ? rounded(*during / *before) : std::nullopt});
+                   during && before > 0 ? rounded(*during / *before) : std::nullopt,
+                   rounded(sums.p99_worst_ms)});
   }
   return all;
 }

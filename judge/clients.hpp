@@ -98,6 +98,7 @@ class NodeMeter {
  private:
   struct Sums {
     std::vector<double> p99_ms;
+    std::optional<double> p99_worst_ms;  ///< Of all periods, also those after the faults.
     double errors = 0;
     std::optional<WallTime> silent_since;
     milliseconds gap{0};

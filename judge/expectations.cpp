@@ -25,6 +25,7 @@ struct Finding {
   Expectation expectation;
   bool broken = false;
   std::string lacks = {};  ///< Why it cannot be called met; empty if it can.
+  bool is_seen = false;    ///< What it waits for has happened, although the run may go on.
 };
 
 double in_seconds(milliseconds time) {
@@ -57,6 +58,7 @@ Finding quorum_kept(std::int64_t most, const Report& report, const Evidence& evi
   const auto actual = report.ranges.without_quorum_max;
   auto finding = at_most("ranges_without_quorum", most, actual,
                          count(actual.value_or(0), "range", "ranges") + " without quorum");
+  finding.is_seen = evidence.last_end.has_value();
   finding.lacks = actual ? unseen(evidence, UnseenPart::quorum)
                          : "the number of ranges without quorum is unknown";
   if (finding.lacks.empty() && evidence.effect.uncounted) {
@@ -71,6 +73,7 @@ Finding writes_kept(std::int64_t most, const Report& report, const Evidence& evi
   auto finding =
       at_most("writes_lost", most, actual,
               count(actual.value_or(0), "acknowledged write", "acknowledged writes") + " lost");
+  finding.is_seen = evidence.last_end && writes && writes->read_back == true;
   finding.lacks = writes && writes->acknowledged == 0 ? "no write was acknowledged"
                                                       : unseen(evidence, UnseenPart::writes);
   return finding;
@@ -96,6 +99,7 @@ Finding within(const char* name, std::chrono::seconds limit, milliseconds time, 
   finding.expectation.sentence = (happened ? "" : "not ") + what + " " +
                                  (has_time ? duration(time) + since : "yet") +
                                  "; expected within " + duration(limit);
+  finding.is_seen = happened;
   if (!happened) finding.lacks = "the report ends before that time is over";
   return finding;
 }
@@ -116,6 +120,8 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
     since += ", and in full at " + report::offset_text(*in_full);
   }
   auto finding = within(kName, limit, time, !open_since, "back at 80 % of their rate", since);
+  // A dip may not have begun yet.
+  finding.is_seen = !open_since && (time.count() > 0 || report.to - report.started_at > limit);
   if (open_since) finding.expectation.due = *open_since + limit;
   if (finding.lacks.empty()) finding.lacks = unseen(evidence, UnseenPart::clients);
   if (report.clients.source != ClientSource::probe) return finding;
@@ -154,6 +160,7 @@ Finding healed(std::chrono::seconds limit, const Report& report, const Evidence&
   auto finding = within("healed_within_s", limit, std::max(since.value_or(window.to), end) - end,
                         since.has_value(), "healed",
                         " after the last fault ended" + last_phase_words(report, since));
+  finding.is_seen = finding.is_seen && evidence.last_end;
   if (evidence.last_end) finding.expectation.due = end + limit;
   if (evidence.overlapped && finding.broken) {
     finding.broken = false;
@@ -200,6 +207,7 @@ Finding fast_enough(milliseconds limit, const Report& report, const Evidence& ev
                                        : unseen(evidence, UnseenPart::clients);
   if (!effect.p99_max_ms) return finding;
   finding.broken = *effect.p99_max_ms > static_cast<double>(limit.count());
+  finding.is_seen = evidence.last_end.has_value();
   finding.expectation.actual = effect.p99_max_ms;
   finding.expectation.sentence = "p99 of " + report::decimal(*effect.p99_max_ms) +
                                  " ms in the worst second; expected at most " +
@@ -223,6 +231,7 @@ Finding few_failed(double most, const Report& report, const Evidence& evidence) 
   const bool is_final = report.state != report::State::running && finding.lacks.empty() &&
                         report::cut_short(report).empty();
   finding.broken = percent > most && (is_final || most <= 0);
+  finding.is_seen = evidence.last_end && percent <= most;
   finding.expectation.actual = round_to(percent, 3);
   finding.expectation.sentence = report::with_commas(effect.failed) + " of " +
                                  count(effect.tried, "write", "writes") + " of the probe failed (" +
@@ -247,6 +256,7 @@ Expectation decide(Finding finding, const Report& report) {
     one.sentence = "cannot be checked: " + lacks;
   } else if (one.state == ExpectationState::open) {
     one.sentence += "; the run is not over";
+    if (finding.is_seen && lacks.empty()) one.met_so_far = true;
   } else if (one.state == ExpectationState::cannot_tell) {
     one.sentence = "cannot tell: " + lacks + "; as far as seen, " + one.sentence;
   } else {

@@ -45,6 +45,9 @@ std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
   for (const auto& group : groups_of(open)) {
     const auto& last = *group.back();
     auto line = line_of(group, LineCode::fault_ended, last.expires_at, snapshot.nodes);
+    // "Is connected again" would read as if that had happened.
+    if (cuts_connections(last))
+      line.sentence = "The " + std::string{row_of(last.kind).words.noun} + " ends";
     if (!ends_as_planned(last, snapshot)) {
       line.code = LineCode::fault_overdue;
       line.tone = Tone::risk;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/cluster/membership.hpp"
 #include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/expectations.hpp"
@@ -71,6 +72,16 @@ std::string doubt_about(const FaultView& fault, const Incident& incident, bool w
   return name +
          " had no effect that the database showed: the node stayed live, and neither lost a "
          "connection nor failed a write";
+}
+
+/// Returns the cluster as it was at `sample`. `nodes` may be from a moment later.
+report::Layout layout_of(const Sample& sample, const std::vector<NodeView>& nodes) {
+  report::Layout layout{{}, sample.losses};
+  for (const auto& node : nodes) {
+    if (is_member(node))
+      layout.nodes.push_back({node.id, node.locality, node.ranges, !sample.gone.contains(node.id)});
+  }
+  return layout;
 }
 
 }  // namespace
@@ -158,6 +169,7 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
     window_.add(sample, incident_, false, false);
     return;
   }
+  if (layout_.nodes.empty()) layout_ = layout_of(at_start_.value_or(sample), nodes);
   // No client was affected before the start, although the period began earlier.
   if (sample.load && clients_->at > started) clients_->from = std::max(clients_->from, started);
   const ClientRow* row = has_clients && sample.load->at > started ? &*clients_ : nullptr;
@@ -420,6 +432,8 @@ report::Report IncidentTracker::report(const ExperimentView* run) const {
   all.events = events_;
   std::ranges::stable_sort(all.events, {}, &report::Event::at);
   all.notes = notes();
+  all.layout = layout_;
+  if (other_causes_.since()) all.layout->other_causes = other_causes_.words();
   if (const auto cut = report::cut_short(all); !cut.empty()) all.notes.push_back(sentence(cut));
   return all;
 }

@@ -106,6 +106,7 @@ class IncidentTracker {
   std::int64_t events_seen_ = 0;
   bool damaged_ = false;
   report::Cluster cluster_;
+  report::Layout layout_;
   Count ranges_;
   std::optional<WallTime> closed_at_;
 };

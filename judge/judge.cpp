@@ -13,6 +13,7 @@
 #include "judge/headline.hpp"
 #include "judge/incident_tracker.hpp"
 #include "judge/maintenance.hpp"
+#include "judge/next_action.hpp"
 #include "judge/node_clients.hpp"
 #include "judge/node_status.hpp"
 #include "judge/partition.hpp"
@@ -300,6 +301,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   judgement.next = expected_next(snapshot);
   judgement.incident = incident_;
   maintenance_.follow(snapshot);
+  judgement.action = next_action(snapshot);
 }
 
 void Judge::State::hear(const ClusterEvent& event) {

@@ -74,6 +74,20 @@ NodeCode code_of(const NodeView& node, const ClusterSnapshot& snapshot) {
   return by_liveness;
 }
 
+/// Returns when a node that is gone went. Its liveness record tells that even if it was before our
+/// start, but only to within some seconds, so we prefer what we saw in those seconds.
+std::optional<WallTime> time_of_loss(const NodeView& node, WallTime now) {
+  const auto& expires_at = node.liveness.expires_at;
+  if (!expires_at || node.liveness.epoch == 0) return std::nullopt;
+  auto since = std::min(*expires_at, now);
+  const auto consider = [&](bool has_ended, const std::optional<WallTime>& at) {
+    if (has_ended && at >= *expires_at - timings::kRecordExpiredAfter) since = std::min(since, *at);
+  };
+  consider(node.process.state != ProcessState::reachable, node.process.since);
+  consider(node.container.state != ContainerState::running, node.container.since);
+  return since;
+}
+
 }  // namespace
 
 bool is_live(const NodeView& node) {
@@ -108,6 +122,7 @@ NodeStatus status_of(const NodeView& node, const ClusterSnapshot& snapshot) {
       snapshot.faults.begin(), snapshot.faults.end(),
       [&](const FaultView& fault) { return is_open(fault.state) && is_on(fault, node); });
   status.gone = is_gone(node, snapshot.verdict.state == VerdictState::settling);
+  if (status.gone) status.gone_since = time_of_loss(node, snapshot.at);
   status.unsure = !status.gone && (!node.up || status.code == NodeCode::cut_off);
   return status;
 }

@@ -180,6 +180,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
   if (sample.quorum == Quorum::counted) sample.without_quorum = snapshot.ranges_unavailable;
   sample.at_least = sample.without_quorum > 0 && snapshot.verdict.native.valid && !computed.valid;
   sample.ranges = snapshot.ranges_total;
+  sample.losses = snapshot.cluster.losses;
   sample.underreplicated = snapshot.ranges_underreplicated;
   for (const auto& node : snapshot.nodes) {
     if (!is_member(node)) continue;

@@ -80,6 +80,7 @@ struct Sample {
   std::optional<LedgerCounts> ledger;
   std::optional<LoadRow> load;  ///< The probe's load if the probe is on, else the nodes' own.
   report::Cluster cluster;
+  std::vector<PlaceLoss> losses;
   std::optional<Partition> partition;    ///< Set by the judge.
   std::optional<RebuildSample> rebuild;  ///< Set by the judge.
 };

@@ -144,7 +144,8 @@ void Story::add_nodes(const Sample& sample, const std::vector<NodeView>& nodes) 
   StoryLine back{{}, LineCode::node_back, Tone::none, ""};
   bool all_were_away = true;
   for (auto& [id, topic] : nodes_) {
-    const bool is_up = std::binary_search(sample.up.begin(), sample.up.end(), id);
+    const bool is_up = std::binary_search(sample.up.begin(), sample.up.end(), id) &&
+                       !sample.out_of_service.contains(id);
     const auto at = topic.has_mended(is_up, sample.at);
     if (!at) continue;
     back.at = *at;

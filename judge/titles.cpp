@@ -77,8 +77,8 @@ FaultGroup faults_in(const Causes& causes, bool beside) {
 /// Returns the start of a title: "Killing n2 and pausing n1", "Killing n2 while n1 was paused".
 std::string cause_of(const Causes& causes) {
   const Incident& incident = causes.incident;
-  if (!incident.has_report()) return "Trouble without a fault";
-  if (incident.faults.empty()) return "Experiment " + incident.runs.front().name;
+  if (!incident.has_report()) return "An unplanned failure";
+  if (incident.faults.empty()) return "Scenario " + incident.runs.front().name;
   const auto beside = faults_in(causes, true);
   std::string text = faults_as_cause(faults_in(causes, false), beside.empty() ? causes.place : "");
   if (!beside.empty()) text = both_causes(text, faults_as_cause(beside, ""));

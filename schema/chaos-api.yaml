@@ -1271,6 +1271,7 @@ components:
               state: {type: string, enum: [holds, assumed, fails, unknown]}
               evidence: {type: string}
               age_ms: {type: [integer, "null"]}
+              checked: {type: boolean, description: "false if the answer was decided without this condition."}
         targets:
           type: array
           items:

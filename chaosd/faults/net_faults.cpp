@@ -248,7 +248,10 @@ FaultSupport NetFault::support(const MissingAbilities& missing) const {
   const auto sql = first_of({Ability::nft, Ability::relay, Ability::owner});
   if (all.empty() && sql.empty()) return {kind, Support::supported, ""};
   if (all.empty()) {
-    return {kind, Support::degraded, "path sql is not possible: " + sql, {{NetPath::sql, sql}}};
+    return {kind,
+            Support::degraded,
+            "the delay cannot be limited to SQL clients: " + sql,
+            {{NetPath::sql, sql}}};
   }
   if (!sql.empty()) return {kind, Support::unsupported, all};
   const std::string reason = all + "; only SQL clients can be delayed (path sql)";

@@ -35,8 +35,10 @@ Status AccessRules::check_source(const HttpRequestIn& request) const {
 Result<Role> AccessRules::identify(const HttpRequestIn& request) const {
   if (!tokens) return Role::fault_operator;
   const Error refused{ErrorCode::unauthorized,
-                      request.authorization ? "the token is not valid"
-                                            : "a token is needed: Authorization: Bearer TOKEN"};
+                      request.authorization
+                          ? "the token is not valid"
+                          : "a token is needed: send Authorization: Bearer TOKEN, or call the web "
+                            "UI's address with the header X-Faultline: 1"};
   if (!request.authorization) return refused;
   const auto role = tokens->role_of(bearer_token(*request.authorization));
   if (!role) return refused;

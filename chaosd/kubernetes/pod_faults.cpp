@@ -73,7 +73,10 @@ FaultSupport PodFault::support(const MissingAbilities& missing) const {
   if (support.support != Support::supported) return support;
   if (kind == FaultKind::net_latency) {
     const std::string why = "Chaos Mesh cannot delay SQL clients alone";
-    return {kind, Support::degraded, "path sql is not possible: " + why, {{NetPath::sql, why}}};
+    return {kind,
+            Support::degraded,
+            "the delay cannot be limited to SQL clients: " + why,
+            {{NetPath::sql, why}}};
   }
   if (kind == FaultKind::cpu_throttle) {
     return {kind, Support::degraded,

@@ -260,9 +260,7 @@ Status ChaosService::check_obstacle(const Draft& draft) const {
     const std::string why = target.reason.empty() ? "" : " (" + target.reason + ")";
     return Error{ErrorCode::conflict,
                  target.name + " is " + std::string{to_string(target.state)} + why +
-                     "; a fault needs a running target: start it in the web UI, or with POST "
-                     "/api/chaos/node/start?name=" +
-                     target.name,
+                     "; a fault needs a running target, so start it first",
                  draft.field};
   }
   return kDone;

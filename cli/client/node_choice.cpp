@@ -1,8 +1,10 @@
 #include "cli/client/node_choice.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "cli/view/words.hpp"
+#include "common/base/printable.hpp"
 #include "common/cluster/node_names.hpp"
 #include "common/cluster/snapshot.hpp"
 #include "common/net/allowed_host.hpp"
@@ -93,11 +95,27 @@ Result<std::vector<NodeId>> choose_nodes(const ClusterSnapshot& state,
     }
   }
   if (chosen.empty()) {
-    return Error{ErrorCode::invalid, "name a node, such as n3, or give --locality zone=b"};
+    return Error{ErrorCode::invalid, "name a node, such as n3, or give --locality zone=eu-b"};
   }
   std::sort(chosen.begin(), chosen.end());
   chosen.erase(std::unique(chosen.begin(), chosen.end()), chosen.end());
   return chosen;
+}
+
+std::string note_on_zones(const ClusterSnapshot& state, const std::vector<std::string>& locality) {
+  std::set<std::string> regions;
+  std::set<std::string> zones;
+  for (const auto& node : state.nodes) {
+    if (locality.empty() || !has_tiers(node.locality, locality)) continue;
+    regions.insert(region_of(node.locality));
+    zones.insert(place_name(zone_of(node.locality)));
+  }
+  const auto zone =
+      std::ranges::find_if(locality, [](const auto& tier) { return !zone_of(tier).empty(); });
+  if (regions.size() < 2 || zone == locality.end()) return "";
+  return printable(*zone + " takes the zones " + listed(std::vector(zones.begin(), zones.end())) +
+                   ", which are in different regions. For one of them, give " +
+                   zone->substr(0, zone->find('=') + 1) + *zones.begin() + ".");
 }
 
 }  // namespace faultline::cli

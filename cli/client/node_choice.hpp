@@ -24,4 +24,8 @@ namespace faultline::cli {
                                                        const std::vector<std::string>& names,
                                                        const std::vector<std::string>& locality);
 
+/// Returns a sentence if `locality` names a zone that several regions have, or else "".
+[[nodiscard]] std::string note_on_zones(const ClusterSnapshot& state,
+                                        const std::vector<std::string>& locality);
+
 }  // namespace faultline::cli

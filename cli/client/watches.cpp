@@ -37,11 +37,16 @@ std::string read_again(client::ChaosClient& chaosd, ReceivedFaults& faults) {
 
 }  // namespace
 
-ChaosWatch::Outcome ChaosWatch::until_over(api::ExperimentRecord& experiment, Deadline deadline) {
+ChaosWatch::Outcome ChaosWatch::until_over(api::ExperimentRecord& experiment, Deadline deadline,
+                                           const std::function<void()>& meanwhile) {
   const auto tell = [&](milliseconds longest) {
     for (const auto& event : next_events(longest)) {
-      if (event.experiment_id == experiment.id) say_(event.at, event.sentence);
+      const bool is_passing =
+          event.fault_id &&
+          (event.state == "queued" || event.state == "injecting" || event.state == "reverting");
+      if (event.experiment_id == experiment.id && !is_passing) say_(event.at, event.sentence);
     }
+    meanwhile();
   };
   while (true) {
     auto now = chaosd_.experiment(experiment.id);

@@ -33,8 +33,11 @@ class ChaosWatch {
                               const std::function<bool(const api::Fault&)>& reached,
                               Deadline deadline);
   /// Keeps an `experiment` that runs once up to date until its faults are reverted and it has
-  /// ended, Ctrl-C, or `deadline`. A node that fails to come back counts as late.
-  [[nodiscard]] Outcome until_over(api::ExperimentRecord& experiment, Deadline deadline);
+  /// ended, Ctrl-C, or `deadline`. A node that fails to come back counts as late. `meanwhile` is
+  /// called at each look.
+  [[nodiscard]] Outcome until_over(
+      api::ExperimentRecord& experiment, Deadline deadline,
+      const std::function<void()>& meanwhile = [] {});
 
  private:
   /// Returns the events since the last call as soon as there are some, at the latest after

@@ -158,6 +158,7 @@ int can_i(Session& session, const Question& question) {
   return question.direct.ask(session, asking, is_enough, [&](ClusterSource& cluster) {
     if (const auto can = check_reserving(cluster, session, question); !can)
       return fail(can.error());
+    note_several_zones(cluster, question.locality);
     if (question.waits()) return wait_for_yes(cluster, session, question);
     const auto answer = answer_from(cluster, question, true);
     return answer ? print_answer(session, question, *answer) : fail(answer.error());
@@ -173,7 +174,7 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
   command.add_option("NODE", question->nodes, "Nodes by id (n3), container (crdb-3) or address")
       ->delimiter(',');
   question->direct.add_to(command);
-  add_locality(command, question->locality, "All nodes in this locality, such as zone=b");
+  add_locality(command, question->locality, "All nodes in this locality, such as zone=eu-b");
   command.add_flag("--explain", question->explains,
                    "Show each condition of a yes, with its evidence and age");
   auto* wait = add_duration(command, "--wait", question->wait,

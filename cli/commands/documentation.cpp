@@ -44,7 +44,7 @@ complete -c faultline -l ca-file -r -F
 void add_completion(Program& program) {
   const auto shell = std::make_shared<std::string>();
   auto& command = program.add_offline(
-      "completion", "Print a script that completes commands and flags in a shell", [shell] {
+      "completion", "Print a script that completes commands, flags and names in a shell", [shell] {
         const char* script = *shell == "bash" ? kBash : *shell == "zsh" ? kZsh : kFish;
         print_out(script);
         return static_cast<int>(kOk);

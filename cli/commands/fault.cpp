@@ -7,6 +7,7 @@
 #include "cli/commands/heal.hpp"
 #include "cli/commands/plan.hpp"
 #include "cli/faults/fault_order.hpp"
+#include "cli/program/help.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/plan_text.hpp"
 
@@ -104,6 +105,7 @@ void add_fault(Program& program) {
   command.add_flag("--yes", request->yes, "Do not ask, even if ranges lose their quorum");
   command.add_flag("--wait", request->wait, "Wait until the fault is reverted");
   command.footer(
+      fault_kinds_text() +
       "The command returns once the fault is active, and chaosd reverts the fault at its\n"
       "deadline. If you press Ctrl-C before the command returns, it is reverted at once.\n"
       "It exits with 1 if the fault could not be injected or had no effect, with 3 if it was\n"

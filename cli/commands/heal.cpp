@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 
+#include "cli/client/node_choice.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/plan_text.hpp"
@@ -33,11 +34,33 @@ int no_such_fault(Session& session, const std::string& id) {
                           (known.empty() ? "no fault is active" : known));
 }
 
-int heal_one(Session& session, const std::string& id) {
+/// Reverts the faults of the node or target that `name` means.
+int heal_target(Session& session, const std::string& name) {
+  const auto targets = session.chaosd().targets();
+  if (!targets) return fail(targets.error());
+  const auto found = find_named(named_targets(targets->targets), name);
+  if (!found && found.error().code == ErrorCode::conflict)
+    return fail(kUsage, found.error().message);
+  if (!found) return no_such_fault(session, name);
+  const auto open = session.chaosd().open_faults();
+  if (!open) return fail(open.error());
   const Interrupt interrupt;
+  ReceivedFaults faults;
+  for (const auto& fault : *open) {
+    if (fault.target != targets->targets[*found].name) continue;
+    const auto reverting = session.chaosd().revert(fault.id);
+    if (!reverting) return fail(reverting.error());
+    faults.push_back(*reverting);
+  }
+  if (faults.empty()) return fail(kUsage, "no fault is active on " + name);
+  return await_reverted(session, interrupt, faults);
+}
+
+int heal_one(Session& session, const std::string& id) {
   const bool may_be_id = id.starts_with("f-") &&
                          id.find_first_not_of("0123456789abcdefghijklmnopqrstuvwxyz-") == id.npos;
-  if (!may_be_id) return no_such_fault(session, id);
+  if (!may_be_id) return heal_target(session, id);
+  const Interrupt interrupt;
   const auto fault = session.chaosd().revert(FaultId{id});
   if (!fault && fault.error().code == ErrorCode::not_found) return no_such_fault(session, id);
   if (!fault) return fail(fault.error());
@@ -84,7 +107,7 @@ void add_heal(Program& program) {
                   [id](Session& session) { return *id ? heal_one(session, **id) : heal(session); });
   command.add_option_function<std::string>(
       "ID", [id](const std::string& given) { *id = given; },
-      "Only this fault; `faultline status` shows the ids");
+      "Only this fault, or the faults of this node; `faultline status` shows both");
   command.footer(
       "Without an ID, this also stops running scenarios and their schedules. If the fault that\n"
       "you name belongs to a scenario, that run is aborted.\n"

@@ -7,6 +7,7 @@
 #include "cli/commands/flags.hpp"
 #include "cli/faults/manifests.hpp"
 #include "cli/faults/node_ids.hpp"
+#include "cli/program/help.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/plan_text.hpp"
 #include "common/base/standard_output.hpp"
@@ -35,7 +36,7 @@ void add_fault_flags(CLI::App& command, FaultWish& wish) {
                   "Nodes by id (n3), container or pod (crdb-3), host, or host:port; for client.*, "
                   "all by default")
       ->delimiter(',');
-  add_locality(command, wish.locality, "Every target in this locality, such as zone=b");
+  add_locality(command, wish.locality, "Every target in this locality, such as zone=eu-b");
   command.add_option("--role", wish.role, "The target with this role, such as most_leases")
       ->type_name("ROLE");
   command.add_option("--table", wish.table, "Table of --role leaseholder, as bank.public.accounts")
@@ -59,6 +60,7 @@ Result<PlannedFault> plan_fault(Session& session, const FaultWish& wish) {
   auto order = fault_order(wish, *capabilities, known);
   if (!order) return order.error();
   if (auto ids = await_node_ids(session, *order); !ids) return ids.error();
+  note_several_zones(session.cluster(), wish.locality);
   auto plan = session.chaosd().plan(*order);
   for (std::size_t i = 0; !plan && i < wish.targets.size(); ++i) {
     const bool is_it = plan.error().field == "/faults/" + std::to_string(i) + "/target";
@@ -89,6 +91,7 @@ void add_plan(Program& program) {
       ->type_name("FORMAT")
       ->check(CLI::IsMember({"chaos-mesh"}));
   command.footer(
+      fault_kinds_text() +
       "It exits with 0 if `faultline fault` would inject the fault at once, and with 1 if that\n"
       "command would ask for confirmation or be refused.\n"
       "--output json: a Plan as in schema/chaos-api.yaml.");

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <filesystem>
 #include <memory>
 #include <optional>
 
@@ -85,12 +86,26 @@ struct Wish {
   std::string format;
 };
 
+/// Returns the report that `word` names: a file, or else a fault or a run that the exporter knows.
+Result<Made> find_report(Session& session, const std::string& word, const std::string& id) {
+  std::error_code ignored;
+  const bool may_be_id = (word.starts_with("f-") || word.starts_with("e-")) &&
+                         word.find_first_not_of("0123456789abcdef-.") == std::string::npos;
+  if (!may_be_id || std::filesystem::exists(word, ignored)) return read_any(word, id);
+  const bool lacks_run = word.starts_with("e-") && !contains(word, ".");
+  const auto text = session.exporter().report_text(lacks_run ? word + ".1" : word, 10s);
+  if (!text) return text.error();
+  auto found = report::read_report(*text);
+  if (!found) return found.error();
+  return Made{std::move(found).value(), {}};
+}
+
 int show_report(Session& session, const Wish& wish) {
   const auto format = parse_enum<report::Format>(wish.format);
   if (!wish.format.empty() && !format) {
     return fail(kUsage, "--format is " + wish.format + "; use " + names_in_words<report::Format>());
   }
-  const auto made = read_any(wish.file, wish.id);
+  const auto made = find_report(session, wish.file, wish.id);
   if (!made) return fail(made.error());
   if (format || session.wants_json()) std::ranges::for_each(made->report.notes, warn);
   session.print(format ? write_as(*format, *made) : report_text(made->report, session.paint()),
@@ -101,7 +116,7 @@ int show_report(Session& session, const Wish& wish) {
 int compare(Session& session, const std::vector<std::string>& files) {
   std::vector<report::Report> reports;
   for (const auto& file : files) {
-    const auto made = read_any(file, "");
+    const auto made = find_report(session, file, "");
     if (!made) return fail(made.error());
     reports.push_back(made->report);
   }
@@ -129,9 +144,12 @@ void add_record(Program& program) {
 
 void add_report(Program& program) {
   const auto wish = std::make_shared<Wish>();
-  auto& command = program.add("report", "Make the report of a fault from a recording",
+  auto& command = program.add("report", "Show the report of a fault or a run",
                               [wish](Session& session) { return show_report(session, *wish); });
-  command.add_option("FILE", wish->file, "A recording, or a report as JSON")->required();
+  command
+      .add_option("FILE", wish->file,
+                  "A recording, a report as JSON, or the id of a fault or a run")
+      ->required();
   command
       .add_option("--id", wish->id,
                   "The fault (f-…) or run (e-….1) to report on; the default is the last one")

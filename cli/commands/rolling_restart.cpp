@@ -208,6 +208,7 @@ int rolling_restart(Session& session, const RestartFlags& flags) {
   using enum DirectFlags::Asking;
   const auto asking = flags.is_dry ? once : repeatedly;
   return flags.direct.ask(session, asking, is_enough, [&](ClusterSource& cluster) -> int {
+    note_several_zones(cluster, flags.locality);
     const auto summary = restart_nodes(session, cluster, flags);
     if (!summary) return fail(summary.error());
     const auto text = flags.is_dry ? restart_preview_text : restart_summary_text;
@@ -230,7 +231,7 @@ void add_rolling_restart(Program& program) {
                   "Nodes by id (n3), container or address; all if there is no --locality either")
       ->delimiter(',');
   add_locality(command, flags->locality,
-               "The nodes in this locality, such as zone=b, in addition to those named");
+               "The nodes in this locality, such as zone=eu-b, in addition to those named");
   command
       .add_option("--max-parallel", flags->options.max_parallel,
                   "Restart at most this many nodes together")

@@ -26,6 +26,7 @@ struct RunRequest {
   std::vector<std::string> files;
   std::string junit;
   std::string report;
+  std::vector<std::string> locality;
   int repeat = 1;
   bool allow_commands = false;
   bool dry_run = false;
@@ -97,6 +98,7 @@ Result<std::vector<Scenario>> read_all(const RunRequest& request) {
     const auto path = scenario_path(file, Installation::of_this_program());
     auto scenario = path ? read_scenario(*path) : path.error();
     if (!scenario) return scenario.error();
+    if (auto moved = move_to(*scenario, request.locality); !moved) return moved.error();
     scenarios.push_back(std::move(scenario).value());
   }
   for (const auto& scenario : scenarios) {
@@ -195,6 +197,7 @@ int run_all(Session& session, const RunRequest& request) {
     if (!access) return give_up(access.error());
     options.sql = *access;
   }
+  note_several_zones(session.cluster(), request.locality);
   ScenarioRunner runner{session, interrupt, options};
   const auto skipped = check_all(session, runner, request, *scenarios);
   if (!skipped) return give_up(skipped.error());
@@ -244,6 +247,8 @@ void add_run(Program& program) {
                   "Run each scenario this many times; the worst result counts")
       ->type_name("N")
       ->check(CLI::Range(1, 1000));
+  add_locality(command, request->locality,
+               "Break this zone or region in place of the scenario's, such as region=eu");
   command.add_flag("--yes", request->options.yes, "Do not ask, even if ranges lose their quorum");
   command.add_flag("--allow-commands", request->allow_commands,
                    "Let scenarios run their workload and commands on this machine");

@@ -190,7 +190,7 @@ Status ScenarioRunner::check_alone() {
   if (!open) return open.error();
   for (const auto& one : open->experiments) {
     if (one.state != ExperimentState::running && one.state != ExperimentState::stopping) continue;
-    return Error{ErrorCode::conflict, "experiment " + one.id + " (" + one.name + ") is " +
+    return Error{ErrorCode::conflict, "scenario " + one.name + " (" + one.id + ") is " +
                                           one.state.spelling +
                                           "; wait until it ends, or stop it with `faultline heal`"};
   }
@@ -288,6 +288,21 @@ RunEnd ScenarioRunner::run(const Scenario& scenario) {
   return end;
 }
 
+/// Prints the new lines of the run's story. chaosd has told of the faults themselves.
+void ScenarioRunner::tell_story(const std::string& run) {
+  if (!is_past(story_due_)) return;
+  const auto state = session_.exporter().state();
+  // An exporter that hangs must not keep us from following chaosd.
+  story_due_ = from_now(state ? 1s : 15s);
+  if (!state || !state->judgement.incident || state->judgement.incident->id != run) return;
+  const auto& story = state->judgement.incident->story;
+  for (auto& told = lines_told_[run]; told < story.size(); ++told) {
+    const auto& line = story[told];
+    if (line.code != LineCode::fault_began && line.code != LineCode::fault_ended)
+      session_.say(clock_text(line.at) + "  " + printable(line.sentence));
+  }
+}
+
 RunEnd ScenarioRunner::run_faults(const Scenario& scenario, workload::WorkloadRunner& trial) {
   RunEnd result{kOk, scenario.path, ""};
   const auto created = begin(scenario, trial);
@@ -309,8 +324,8 @@ RunEnd ScenarioRunner::run_faults(const Scenario& scenario, workload::WorkloadRu
   };
   ChaosWatch watch{session_.chaosd(), interrupt_, say};
   api::ExperimentRecord experiment = *created;
-  const auto outcome =
-      watch.until_over(experiment, from_now(longest_run(*created) + kRevertMargin));
+  const auto outcome = watch.until_over(experiment, from_now(longest_run(*created) + kRevertMargin),
+                                        [&] { tell_story(created->id + ".1"); });
   switch (outcome.end) {
     case ChaosWatch::End::interrupted:
       trial.interrupt();
@@ -426,6 +441,7 @@ Result<report::Report> ScenarioRunner::await_report(const std::string& id) {
                    "the exporter has no report " + id +
                        "; it forgets runs when it is restarted without --recorder.dir"};
     }
+    tell_story(id);
     auto report = report::read_report(*text);
     // An earlier release has no result, and closes a report when it stops running.
     if (!report || report->closed_at) return report;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -57,6 +58,7 @@ class ScenarioRunner {
   [[nodiscard]] RunEnd run(const Scenario& scenario);
 
  private:
+  void tell_story(const std::string& run);
   /// Whether the exporter will have what the expectations are about.
   [[nodiscard]] Status check_expectations(const Scenario& scenario);
   /// Waits for a probe that is on and needed to begin, for at most the steady timeout.
@@ -83,6 +85,8 @@ class ScenarioRunner {
   Session& session_;
   Interrupt& interrupt_;
   const Options options_;
+  SteadyTime story_due_;
+  std::map<std::string, std::size_t> lines_told_;  ///< For each run.
 };
 
 }  // namespace faultline::cli

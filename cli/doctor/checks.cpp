@@ -13,6 +13,7 @@
 #include "common/cluster/membership.hpp"
 #include "common/cluster/node_names.hpp"
 #include "exporter/sources/placement.hpp"
+#include "exporter/sql/access.hpp"
 #include "exporter/sql/dialect.hpp"
 
 namespace faultline::cli {
@@ -123,11 +124,6 @@ std::string lost_without(const std::string& source) {
   return "what it reads";
 }
 
-/// Whether the error says that a privilege is missing. check_grants says more about it.
-bool names_a_grant(const std::string& error) {
-  return error.find(": run GRANT ") != std::string::npos;
-}
-
 Check check_source(const SourceHealth& source) {
   const auto name = "source " + source.name;
   if (const auto& off = source.off; !off.empty()) {
@@ -167,31 +163,13 @@ std::vector<Check> check_fault_kinds(const api::Capabilities& capabilities) {
   return checks;
 }
 
-constexpr std::string_view kRun = ": run GRANT ";
 constexpr std::string_view kSystem = "SYSTEM ";
 constexpr std::string_view kTo = " TO ";
 
-/// "the user x may not read y: run GRANT …", taken apart.
-struct Refusal {
-  std::string deed;  ///< "the user x may not read y".
-  std::string what;  ///< "SYSTEM VIEWCLUSTERMETADATA".
-  std::string user;  ///< As SQL wants it.
-  bool operator<(const Refusal& other) const { return what < other.what; }
-};
-
-std::optional<Refusal> taken_apart(const std::string& error) {
-  const auto run = error.find(kRun);
-  const auto to = error.rfind(kTo);
-  if (run == std::string::npos || to == std::string::npos || to < run) return std::nullopt;
-  const auto what = run + kRun.size();
-  return Refusal{error.substr(0, run), error.substr(what, to - what),
-                 error.substr(to + kTo.size())};
-}
-
-const sql::Privilege* privilege_of(const Refusal& refusal) {
+const sql::Privilege* privilege_of(const MissingGrant& grant) {
   const auto found = std::find_if(
       sql::kPrivileges.begin(), sql::kPrivileges.end(),
-      [&](const auto& each) { return refusal.what == std::string{kSystem}.append(each.name); });
+      [&](const auto& each) { return grant.privilege == std::string{kSystem}.append(each.name); });
   return found == sql::kPrivileges.end() ? nullptr : &*found;
 }
 
@@ -293,7 +271,7 @@ std::vector<Check> check_exporter(const Result<ClusterSnapshot>& state, const Se
   for (const auto& node : state->nodes) checks.push_back(check_node(*state, node, advice));
   for (auto& check : check_versions(*state)) checks.push_back(std::move(check));
   for (const auto& source : state->sources) {
-    if (!names_a_grant(source.error)) checks.push_back(check_source(source));
+    if (!source.grant) checks.push_back(check_source(source));
   }
   return checks;
 }
@@ -407,26 +385,26 @@ SetupAdvice setup_advice_for(const Result<ClusterSnapshot>& state,
 
 std::vector<Check> check_grants(const ClusterSnapshot& state,
                                 const std::vector<std::string>& refusals) {
-  std::set<Refusal> missing;  // One for each privilege.
-  auto errors = refusals;
-  for (const auto& source : state.sources) errors.push_back(source.error);
-  for (const auto& error : errors) {
-    if (auto refusal = taken_apart(error)) missing.insert(std::move(*refusal));
-  }
+  std::map<std::string, MissingGrant> missing;  // One for each privilege.
+  const auto add = [&](const std::optional<MissingGrant>& grant) {
+    if (grant) missing.emplace(grant->privilege, *grant);
+  };
+  for (const auto& error : refusals) add(sql::grant_asked_in(error));
+  for (const auto& source : state.sources) add(source.grant);
   if (missing.empty()) return {};
   std::vector<Check> checks;
   std::string system;
   std::string others;
-  const auto user = missing.begin()->user;
-  for (const auto& each : missing) {
+  const auto user = missing.begin()->second.user;
+  for (const auto& [name, each] : missing) {
     const auto* privilege = privilege_of(each);
     const auto lost =
         privilege == nullptr ? "" : "; not known without it: " + std::string{privilege->needed_for};
-    checks.push_back({Finding::problem, each.deed + lost, ""});
-    if (each.what.starts_with(kSystem)) {
-      system += (system.empty() ? "" : ", ") + each.what.substr(kSystem.size());
+    checks.push_back({Finding::problem, each.refused + lost, ""});
+    if (name.starts_with(kSystem)) {
+      system += (system.empty() ? "" : ", ") + name.substr(kSystem.size());
     } else {
-      others += " GRANT " + each.what + std::string{kTo} + user + ";";
+      others += " GRANT " + name + std::string{kTo} + user + ";";
     }
   }
   if (!system.empty()) {

@@ -108,9 +108,11 @@ std::vector<Check> check_reach(const ClusterSnapshot& state, const FromHere& see
   }
   // The nodes have their certificates from one source, so one line is enough.
   std::vector<std::string> errors{seen.page_error};
-  for (const auto& node : state.nodes) errors.push_back(node.process.reason);
+  for (const auto& node : state.nodes) {
+    if (node.process.untrusted) errors.push_back(node.process.reason);
+  }
   for (const auto& error : errors) {
-    const auto at = error.find("certificate problem");
+    const auto at = error.find(kCertificateProblem);
     if (at == std::string::npos) continue;
     const auto advice = error.find("; ", at);
     checks.push_back(

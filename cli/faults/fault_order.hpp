@@ -15,7 +15,7 @@ namespace faultline::cli {
 struct FaultWish {
   std::string kind;
   std::vector<std::string> targets;     ///< Any name of a node.
-  std::vector<std::string> locality;    ///< Tiers, such as zone=b.
+  std::vector<std::string> locality;    ///< Tiers, such as zone=eu-b.
   std::string role;                     ///< Such as most_leases.
   std::string table;                    ///< Of the role leaseholder.
   std::vector<std::string> parameters;  ///< NAME=VALUE

@@ -53,10 +53,12 @@ std::string full_name(const CLI::App& command) {
   return (parent == nullptr ? "" : full_name(*parent) + " ") + command.get_name();
 }
 
-std::vector<Candidate> complete(const CLI::App& app, const std::vector<std::string>& words) {
+std::vector<Candidate> complete(const CLI::App& app, const std::vector<std::string>& words,
+                                const KnownNames& known) {
   const std::string last = words.empty() ? "" : words.back();
   const CLI::App* command = &app;
   const CLI::Option* open = nullptr;  // Its value comes next.
+  std::size_t arguments = 0;
   for (std::size_t i = 0; i + 1 < words.size(); ++i) {
     if (open != nullptr) {
       open = nullptr;
@@ -67,11 +69,20 @@ std::vector<Candidate> complete(const CLI::App& app, const std::vector<std::stri
     const auto below =
         command->get_subcommands([&](const CLI::App* one) { return one->get_name() == words[i]; });
     if (!below.empty()) command = below.front();
+    if (below.empty() && !words[i].starts_with('-')) ++arguments;
   }
   std::vector<Candidate> candidates;
   const auto offer = [&](const std::string& word, const std::string& description) {
     if (word.starts_with(last)) candidates.push_back({word, description});
   };
+  const auto positionals =
+      command->get_options([](const auto* one) { return one->get_positional(); });
+  const auto* taker = open;
+  if (taker == nullptr && !positionals.empty() && !last.starts_with('-'))
+    taker = positionals[std::min(arguments, positionals.size() - 1)];
+  if (taker != nullptr && known) {
+    for (const auto& name : known(*command, *taker)) offer(name.word, name.description);
+  }
   if (open != nullptr) {
     for (const auto& choice : choices_of(*open)) offer(choice, "");
     return candidates;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,9 +23,13 @@ struct Candidate {
   std::string description;
 };
 
-/// Commands, flags and fixed values that may stand where the last of `words` stands.
+/// Returns the values that an argument or a flag of a command is known to take.
+using KnownNames = std::function<std::vector<Candidate>(const CLI::App&, const CLI::Option&)>;
+
+/// Commands, flags and values that may stand where the last of `words` stands.
 [[nodiscard]] std::vector<Candidate> complete(const CLI::App& app,
-                                              const std::vector<std::string>& words);
+                                              const std::vector<std::string>& words,
+                                              const KnownNames& known = {});
 
 /// The man page, as troff.
 [[nodiscard]] std::string manual_page(const CLI::App& app, std::string_view version);

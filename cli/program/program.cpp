@@ -1,15 +1,19 @@
 #include "cli/program/program.hpp"
 
 #include <algorithm>
+#include <cstdio>
 #include <sstream>
 #include <utility>
 
 #include "cli/launch/folders.hpp"
 #include "cli/launch/run_record.hpp"
 #include "cli/program/guide.hpp"
+#include "cli/program/help.hpp"
+#include "cli/program/known_names.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/log.hpp"
 #include "common/base/standard_output.hpp"
+#include "common/cluster/fault_kinds.hpp"
 #include "common/config/options.hpp"
 #include "common/wire/json_write.hpp"
 
@@ -65,6 +69,8 @@ std::string usage_error(const CLI::App& app, const CLI::ParseError& error,
     const char* what = word.starts_with('-') ? "unknown flag "
                        : expects_command     ? "unknown command "
                                              : "unexpected argument ";
+    if (command.get_parent() == nullptr && parse_enum<FaultKind>(word))
+      return word + " is a kind of fault; use it as in `faultline fault " + word + " n2 --for 30s`";
     const auto close = suggestion(word.substr(0, word.find('=')), words_like(command, word));
     // The value of a misspelt flag may be a password.
     const auto shown = word.starts_with('-') ? word.substr(0, word.find('=')) : word;
@@ -136,7 +142,12 @@ Program::Program()
               "Certificates that https URLs are checked with");
   add_setting("--cert-file", settings_.cert_file, "FILE", "Client certificate for https URLs");
   add_setting("--key-file", settings_.key_file, "FILE", "Key of that certificate");
-  add_setting("--output", settings_.output, "{text,json}", "Text for people, or JSON for programs");
+  app_.add_option("-o,--output", settings_.output, "Text for people, or JSON for programs")
+      ->envname(config::Options::environment_name("output"))
+      ->type_name("{text,json}")
+      ->capture_default_str();
+  app_.add_flag_callback(
+      "--json", [this] { settings_.output = "json"; }, "The same as --output json");
   app_.require_subcommand(1);
   app_.fallthrough();  // So that these flags may stand behind the command, too.
   settings_read_ = read_settings(settings_path(launch::own_variable), settings_);
@@ -174,14 +185,18 @@ CLI::App& Program::add_offline(const std::string& name, const std::string& summa
 }
 
 int Program::run(int argc, const char* const* argv) {
+  add_own_commands();
   app_.footer(kExitCodes);
+  arrange_help(app_);
   // What goes wrong is in a command's own output, which log lines would break up.
   if (auto quiet = configure_logging({"error", "logfmt"}); !quiet) return fail(quiet.error());
   if (argc > 1 && std::string_view{argv[1]} == kCompleteCommand) {
-    for (const auto& one : complete(app_, {argv + 2, argv + argc})) {
-      print_out(one.word + "\t" + one.description + "\n");
-    }
+    print_completions({argv + 2, argv + argc});
     return kOk;
+  }
+  if (argc == 1) {
+    std::fputs(app_.help().c_str(), stderr);
+    return kUsage;
   }
   try {
     app_.parse(take_rest(argc, argv), argv);
@@ -198,6 +213,51 @@ int Program::run(int argc, const char* const* argv) {
   } catch (const std::exception& error) {
     return give_up(kCouldNotRun, std::string{"unexpected error: "} + error.what());
   }
+}
+
+void Program::add_own_commands() {
+  const auto words = std::make_shared<std::vector<std::string>>();
+  add_offline("help", "Print the help of a command", [this, words]() -> int {
+    app_.clear();  // The help of a program is otherwise that of the command that was given.
+    const CLI::App* command = &app_;
+    for (const auto& word : *words) {
+      const auto below =
+          command->get_subcommands([&](const auto* one) { return one->get_name() == word; });
+      if (below.empty())
+        return fail(kUsage,
+                    "unknown command " + word + suggestion(word, words_like(*command, word)));
+      command = below.front();
+    }
+    print_out(command->help(command == &app_ ? "" : full_name(*command->get_parent())));
+    return kOk;
+  }).add_option("COMMAND", *words, "Such as can-i stop");
+  add_offline("version", "Print the version", [this]() -> int {
+    const std::string version{config::program_version()};
+    print_out((settings_.output == "json" ? wire::dump(nlohmann::json{{"version", version}})
+                                          : "faultline " + version) +
+              "\n");
+    return kOk;
+  });
+}
+
+void Program::print_completions(const std::vector<std::string>& words) {
+  const auto read_state = [&]() -> std::optional<ClusterSnapshot> {
+    // The words are not parsed, because they are unfinished.
+    const auto flag = std::ranges::find(words, "--exporter");
+    const auto named = words.end() - flag > 2 ? std::optional{flag[1]}
+                                              : launch::own_variable("FAULTLINE_EXPORTER");
+    if (named) settings_.exporter = *named;
+    if (!settings_read_ || (!named && !use_running_faultline(settings_))) return std::nullopt;
+    const auto session = Session::create(settings_);
+    if (!session) return std::nullopt;
+    const auto state = (*session)->cluster().state();
+    return state ? std::optional{*state} : std::nullopt;
+  };
+  const auto known = [&](const CLI::App& command, const CLI::Option& option) {
+    return known_names(command, option, read_state);
+  };
+  for (const auto& one : complete(app_, words, known))
+    print_out(one.word + "\t" + one.description + "\n");
 }
 
 int Program::take_rest(int argc, const char* const* argv) const {

@@ -45,6 +45,9 @@ class Program {
   [[nodiscard]] int run(int argc, const char* const* argv);
 
  private:
+  /// Adds `help` and `version`.
+  void add_own_commands();
+  void print_completions(const std::vector<std::string>& words);
   int give_up(ExitCode code, const std::string& why) const;
 
   /// Returns how many arguments are left for CLI11.

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "cli/client/node_choice.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
@@ -170,6 +171,13 @@ Status write_file(const std::string& path, const std::string& text) {
   file.close();
   if (file) return kDone;
   return Error{ErrorCode::invalid, "cannot write " + path + ": " + std::strerror(errno)};
+}
+
+void note_several_zones(ClusterSource& cluster, const std::vector<std::string>& locality) {
+  if (locality.empty()) return;
+  const auto state = cluster.state();
+  const auto note = state ? note_on_zones(*state, locality) : "";
+  if (!note.empty()) std::fputs((note + "\n").c_str(), stderr);
 }
 
 }  // namespace faultline::cli

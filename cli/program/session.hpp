@@ -71,4 +71,7 @@ int fail(ExitCode code, const std::string& sentence);
 /// Replaces the file. Fails with `invalid`.
 [[nodiscard]] Status write_file(const std::string& path, const std::string& text);
 
+/// Prints `note_on_zones` to stderr, if there is such a note. Without a locality it asks nothing.
+void note_several_zones(ClusterSource& cluster, const std::vector<std::string>& locality);
+
 }  // namespace faultline::cli

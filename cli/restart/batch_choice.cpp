@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <functional>
 
-#include "exporter/safety/remedy.hpp"
-
 namespace faultline::cli {
 
 namespace {
@@ -64,8 +62,7 @@ void BatchChoice::note_refusal(const Batch& batch, const Impact& answer) {
   ++refusals_total_;
   blamed_ = nodes_blamed(answer, batch);
   for (const auto id : batch) refused_for_good_.erase(id);
-  if (batch.size() == 1 && questions::is_waiting_useless(answer.wait_for))
-    refused_for_good_.insert(batch.front());
+  if (batch.size() == 1 && answer.waiting_is_useless) refused_for_good_.insert(batch.front());
 }
 
 bool BatchChoice::are_refused_for_good(const std::vector<NodeId>& nodes) const {

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "common/api/codec.hpp"
@@ -267,6 +268,25 @@ Result<std::string> scenario_path(const std::string& word, const Installation& i
   if (!shipped) return Error{ErrorCode::invalid, unknown + "; " + shipped.error().message};
   return Error{ErrorCode::invalid,
                unknown + suggestion(word, names) + "; `faultline scenarios` lists them"};
+}
+
+Status move_to(Scenario& scenario, const std::vector<std::string>& locality) {
+  if (locality.empty()) return kDone;
+  std::string tiers;
+  for (const auto& tier : locality) tiers += (tiers.empty() ? "" : ",") + tier;
+  std::set<std::string> written;
+  for (auto& step : scenario.order["steps"]) {
+    if (!step.contains("faults")) continue;
+    for (auto& fault : step["faults"]) {
+      if (!fault.contains("select") || !fault["select"].contains("locality")) continue;
+      written.insert(fault["select"]["locality"].dump());
+      fault["select"]["locality"] = tiers;
+    }
+  }
+  if (written.size() == 1) return kDone;
+  return Error{ErrorCode::invalid,
+               "--locality needs a scenario that breaks one zone or region, and " + scenario.path +
+                   (written.empty() ? " names none" : " names several")};
 }
 
 }  // namespace faultline::cli

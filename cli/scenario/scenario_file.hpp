@@ -36,6 +36,10 @@ struct Scenario {
 [[nodiscard]] Result<Scenario> read_scenario(const std::string& path,
                                              ErrorPlace place = ErrorPlace::shown);
 
+/// Makes the scenario break `locality` in place of the one that its faults select. Fails unless
+/// they select exactly one. An empty `locality` changes nothing.
+[[nodiscard]] Status move_to(Scenario& scenario, const std::vector<std::string>& locality);
+
 /// Whether its programs and certificates are there, and may be run. Fails as `read_scenario` does.
 [[nodiscard]] Status check_application(const Scenario& scenario, bool may_run_commands);
 

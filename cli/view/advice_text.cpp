@@ -35,6 +35,15 @@ std::string range_label(const Range& range) {
          printable(range.table.empty() ? range.name : "of " + range.table);
 }
 
+/// Returns a label such as "bank.accounts (r7)" or "the liveness range (r2)".
+std::string weak_range_label(const WeakRange& range) {
+  std::string what = printable(range.table);
+  if (what.empty())
+    what = range.system.empty() ? "a system range" : "the " + range.system + " range";
+  if (range.system == "system_tables") what = "system tables";
+  return what + " (r" + std::to_string(range.range_id) + ")";
+}
+
 /// Lists the ranges that keep the database from surviving a loss at that level.
 std::string weak_range_lines(const DatabaseSurvival& database, SurvivalLevel level) {
   constexpr std::size_t kPlacesMax = 6;
@@ -56,7 +65,7 @@ std::string weak_range_lines(const DatabaseSurvival& database, SurvivalLevel lev
     if (shown == kRangesMax) break;
     ++shown;
     const auto place = printable(range.lost_with);
-    text += "  " + range_label(range) + " on " + node_list(range.voters) +
+    text += "  " + weak_range_label(range) + " on " + node_list(range.voters) +
             (place.empty() ? " has no quorum now\n" : " needs " + place + "\n");
   }
   return at_risk > shown ? text + "  and " + std::to_string(at_risk - shown) + " more\n" : text;
@@ -67,8 +76,7 @@ constexpr std::string_view kNotChecked = "not checked, because ";
 
 Cell state_cell(const SafetyCondition& condition) {
   const auto state = condition.state;
-  if (state == ConditionState::unknown && condition.evidence.starts_with(kNotChecked))
-    return {"not checked", Tone::faint};
+  if (condition.checked == false) return {"not checked", Tone::faint};
   const auto other = state == ConditionState::fails ? Tone::bad : Tone::warning;
   return {std::string{to_string(state)}, state == ConditionState::holds ? Tone::good : other};
 }
@@ -79,8 +87,7 @@ std::string evidence_line(const SafetyCondition& condition,
   if (contains(reason, evidence)) return "see the answer above";
   const auto same = std::ranges::find(earlier, evidence, &SafetyCondition::evidence);
   if (same != earlier.end()) return "as for " + same->name;
-  const bool state_says_it =
-      condition.state == ConditionState::unknown && evidence.starts_with(kNotChecked);
+  const bool state_says_it = condition.checked == false && evidence.starts_with(kNotChecked);
   return state_says_it ? evidence.substr(kNotChecked.size()) : evidence;
 }
 

@@ -7,6 +7,7 @@
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
 #include "common/cluster/membership.hpp"
+#include "common/cluster/node_names.hpp"
 #include "common/report/sentences.hpp"
 
 namespace faultline::cli {
@@ -102,32 +103,66 @@ bool versions_differ(const ClusterSnapshot& state) {
   return versions.size() > 1;
 }
 
+/// Returns the node's zone, or what else its locality has, as `--locality` takes it.
+std::string place_word(const NodeView& node) {
+  const auto zone = zone_of(node.locality);
+  const auto tiers = split(zone.empty() ? std::string_view{node.locality} : zone, ',');
+  if (node.locality.empty()) return "";
+  return std::string{trimmed(tiers.back().substr(0, tiers.back().find('=') + 1))} +
+         place_name(zone.empty() ? node.locality : zone);
+}
+
+/// Lists the nodes. The three sources of a status follow for each node that is not well.
 std::string nodes_text(const ClusterSnapshot& state, Paint paint) {
-  std::vector<std::vector<Cell>> rows(1);
-  for (const char* name : {"NODE", "NAME", "STATUS", "LIVENESS", "PROCESS", "CONTAINER", "RANGES",
-                           "LEASES", "LOCALITY", "ADDRESS"}) {
-    rows[0].push_back({name});
-  }
   const bool with_version = versions_differ(state);
+  const bool with_name = !state.targets.empty();
+  std::vector<std::vector<Cell>> rows{{{"NODE"}, {"STATUS"}, {"RANGES"}, {"LEASES"}, {"LOCALITY"}}};
+  if (with_name) rows[0].insert(rows[0].begin() + 1, {"NAME"});
   if (with_version) rows[0].push_back({"VERSION"});
+  rows[0].push_back({"ADDRESS"});
+  std::string details;
   for (const auto& node : state.nodes) {
     const bool is_well =
         node.status.code == NodeCode::live && node.status.stage != NodeStage::catching_up;
     Tone other = node.status.gone ? Tone::bad : Tone::warning;
     if (awaits_removal(node)) other = Tone::faint;
-    rows.push_back({{node_name(node.id), Tone::strong},
-                    {node.container.name.value_or("")},
-                    {status_word(node), is_well ? Tone::good : other},
-                    {spelled(node.liveness.state)},
-                    {spelled(node.process.state)},
-                    {spelled(node.container.state)},
-                    {known(node.ranges, "?")},
-                    {known(node.leader_ranges, "?")},
-                    {node.locality},
-                    {node.address}});
-    if (with_version) rows.back().push_back({node.version});
+    auto& row =
+        rows.emplace_back(std::vector<Cell>{{node_name(node.id), Tone::strong},
+                                            {status_word(node), is_well ? Tone::good : other},
+                                            {known(node.ranges, "?")},
+                                            {known(node.leader_ranges, "?")},
+                                            {place_word(node)}});
+    if (with_name) row.insert(row.begin() + 1, {node.container.name.value_or("")});
+    if (with_version) row.push_back({node.version});
+    row.push_back({node.address});
+    if (!is_member(node) || node.status.code == NodeCode::live) continue;
+    details += node_name(node.id) + ": liveness " + spelled(node.liveness.state) + ", process " +
+               spelled(node.process.state) +
+               (node.container.name ? ", container " + spelled(node.container.state) : "") + "\n";
   }
-  return rows.size() > 1 ? "\n" + table(rows, paint) : "";
+  return rows.size() > 1 ? "\n" + table(rows, paint) + details : "";
+}
+
+/// Returns the judge's next action, with the same parts as the web UI shows.
+std::string action_text(const ClusterSnapshot& state, Paint paint) {
+  const auto& action = state.judgement.action;
+  if (!action) return "";
+  const auto part = [&](const std::string& label, const Remark& said, const std::string& when,
+                        Tone tone) {
+    if (said.title.empty()) return std::string{};
+    return paint(tone, label + ": " + said.title + when + ".") + "\n" +
+           (said.text.empty() ? "" : "  " + printable(said.text) + "\n");
+  };
+  auto text = "\n" + part("Next action", action->step, "", Tone::strong);
+  for (const auto& node : state.nodes) {
+    if (std::ranges::count(action->nodes, node.id) == 0) continue;
+    const auto& since = node.status.gone_since;
+    text += "  " + node_name(node.id) + " is at " + printable(node.address) +
+            (since ? ", and has been gone since " + clock_text(*since) : "") + ".\n";
+  }
+  return text + part("At risk", action->risk, "", Tone::warning) +
+         part("If you do nothing", action->outlook,
+              action->outlook_at ? " (" + clock_text(*action->outlook_at) + ")" : "", Tone::plain);
 }
 
 std::string faults_text(const ClusterSnapshot& state, Paint paint) {
@@ -204,8 +239,8 @@ std::string status_text(const ClusterSnapshot& state, Paint paint) {
   if (const auto failing = failing_text(state.judgement, true); !failing.empty()) {
     text += paint(Tone::bad, failing) + "\n";
   }
-  text += summary(state) + "\n" + rebuild_text(state) + nodes_text(state, paint) +
-          faults_text(state, paint) + maintenance_text(state, paint) +
+  text += summary(state) + "\n" + rebuild_text(state) + action_text(state, paint) +
+          nodes_text(state, paint) + faults_text(state, paint) + maintenance_text(state, paint) +
           delayed_stops_text(state, paint) + reservations_text(state, paint) +
           old_sources(state, paint);
   const auto& incident = state.judgement.incident;

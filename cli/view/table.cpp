@@ -21,6 +21,28 @@ std::string_view code_of(Tone tone) {
   return "";
 }
 
+/// Returns a row's last cell, which begins at `column`, broken between words to fit 80 columns. A
+/// word is never split, so that names can be copied.
+std::string last_cell(std::string_view text, std::size_t column, Tone tone, Paint paint) {
+  constexpr std::size_t kWidth = 80;
+  constexpr std::size_t kRoomLeast = 24;
+  constexpr std::size_t kIndent = 4;
+  if (column + characters_in(text) <= kWidth) return paint(tone, text);
+  const bool is_below = column + kRoomLeast > kWidth;
+  const auto blanks = std::min(text.find_first_not_of(' '), text.size());
+  const auto indent = is_below ? kIndent : column + blanks;
+  const auto next_line = "\n" + std::string(indent, ' ');
+  std::string out = is_below ? next_line : std::string(blanks, ' ');
+  text.remove_prefix(blanks);
+  while (characters_in(text) > kWidth - indent) {
+    const auto end = std::min(text.rfind(' ', kWidth - indent), text.find(' ', kWidth - indent));
+    if (end == std::string_view::npos) break;
+    out += paint(tone, text.substr(0, end)) + next_line;
+    text.remove_prefix(end + 1);
+  }
+  return out + paint(tone, text);
+}
+
 }  // namespace
 
 std::string Paint::operator()(Tone tone, std::string_view text) const {
@@ -39,10 +61,16 @@ std::string table(const std::vector<std::vector<Cell>>& rows, Paint paint) {
   std::string text;
   for (std::size_t number = 0; number < rows.size(); ++number) {
     const auto& row = rows[number];
+    std::size_t column = 0;
     for (std::size_t i = 0; i < row.size(); ++i) {
-      text += paint(number == 0 ? Tone::faint : row[i].tone, row[i].text);
-      if (i + 1 < row.size())
-        text.append(widths[i] - characters_in(printable(row[i].text)) + 2, ' ');
+      const Tone tone = number == 0 ? Tone::faint : row[i].tone;
+      if (i + 1 == row.size()) {
+        text += last_cell(printable(row[i].text), column, tone, paint);
+        break;
+      }
+      text += paint(tone, row[i].text);
+      text.append(widths[i] - characters_in(printable(row[i].text)) + 2, ' ');
+      column += widths[i] + 2;
     }
     text += '\n';
   }

@@ -21,6 +21,7 @@ struct Cell {
 };
 
 /// Columns as wide as their widest cell, two blanks between them. The first row is the header.
+/// The last column is wrapped to fit 80 columns.
 [[nodiscard]] std::string table(const std::vector<std::vector<Cell>>& rows, Paint paint);
 
 /// The lines of a text, no more than `most`; the last one then says how many are missing.

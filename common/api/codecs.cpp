@@ -48,6 +48,7 @@ FAULTLINE_CODEC(Impact);
 FAULTLINE_CODEC(Decommission);
 FAULTLINE_CODEC(RestartPlan);
 FAULTLINE_CODEC(Survival);
+FAULTLINE_CODEC(Overview);
 FAULTLINE_CODEC(Reserved);
 FAULTLINE_CODEC(ReservationList);
 FAULTLINE_CODEC(ExporterAccess);

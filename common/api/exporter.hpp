@@ -54,6 +54,8 @@ struct SurvivalRequest {
   std::vector<std::string> databases;    ///< Empty means all databases.
 };
 
+inline constexpr std::string_view kOverviewPath = "/api/v1/overview";
+
 FAULTLINE_ENUM(GateProblemKind, unseen_pods, cannot_decide, one_replica);
 
 /// One reason why the gate for Kubernetes does not protect the database as it should.

@@ -81,6 +81,9 @@ struct Error {
   ErrorCause cause = ErrorCause::other;
 };
 
+/// Begins the message of every error that a certificate has caused.
+inline constexpr auto kCertificateProblem = "certificate problem: ";
+
 /// What a function returns that has nothing to return but success.
 struct Done {};
 inline constexpr Done kDone{};

@@ -8,12 +8,13 @@
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
 #include "common/cluster/impact.hpp"
+#include "common/cluster/losses.hpp"
 #include "common/cluster/names.hpp"
 
 namespace faultline {
 
-// The answers of /api/v1/restart-plan, /survival and /decommission. schema/advice.schema.json
-// documents each field.
+// The answers of /api/v1/restart-plan, /survival, /decommission and /overview.
+// schema/advice.schema.json documents each field.
 
 FAULTLINE_ENUM(AdviceAnswer, yes, no, unknown);
 
@@ -46,17 +47,15 @@ struct RestartPlan : Advice {
                    batches, blocked, left_out);
 };
 
-/// The unit of failure that a database may survive. Each level is contained in the next.
-FAULTLINE_ENUM(SurvivalLevel, node, zone, region);
-
 /// A range that would lose its quorum with a single node, zone or region.
 struct WeakRange {
   std::int64_t range_id = 0;
   std::string name;   ///< The range's first key, up to table and index.
   std::string table;  ///< Empty for a system range.
   std::vector<NodeId> voters;
-  std::string lost_with;  ///< A node, zone or region; empty if the range has no quorum now.
-  FAULTLINE_FIELDS(range_id, name, table, voters, lost_with);
+  std::string lost_with;    ///< A node, zone or region; empty if the range has no quorum now.
+  std::string system = {};  ///< The kind of a system range, as in Impact::system_ranges.
+  FAULTLINE_FIELDS(range_id, name, table, voters, lost_with, system);
 };
 
 /// Says whether a database survives the loss of any one node, zone or region.
@@ -102,6 +101,28 @@ struct Decommission : Advice {
   FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
                    nodes, takers, replicas_to_move, ranges_without_place, bytes_to_move, bytes_free,
                    cannot_know);
+};
+
+/// Says whether one node could stop, if no other did.
+struct NodeAnswer {
+  NodeId node_id;
+  AdviceAnswer answer = AdviceAnswer::unknown;
+  std::int64_t ranges = 0;  ///< After a no: the ranges that would lose their quorum with the node.
+  std::string reason = {};  ///< Why the answer is no yes.
+
+  FAULTLINE_FIELDS(node_id, answer, ranges, reason);
+};
+
+/// Holds the answers that the evidence at hand gives, for which nothing was read again.
+struct Overview {
+  WallTime at;
+  std::optional<milliseconds> evidence_age = {};  ///< Of the oldest evidence.
+  std::vector<NodeAnswer> nodes = {};
+  RestartPlan restart_plan = {};
+  Survival survival = {};
+
+  static constexpr int kVersion = 1;
+  FAULTLINE_FIELDS(at, evidence_age, nodes, restart_plan, survival);
 };
 
 }  // namespace faultline

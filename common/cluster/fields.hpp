@@ -39,6 +39,7 @@ void visit_fields(const NodeProcess&, const Visit& field) {
   field("ready", &NodeProcess::ready);
   field("since_ms", &NodeProcess::since);
   field("read_at_ms", &NodeProcess::read_at, kCanWait);
+  field("untrusted", &NodeProcess::untrusted);
 }
 
 template <class Visit>
@@ -223,6 +224,7 @@ void visit_fields(const ClusterInfo&, const Visit& field) {
   field("upgrade", &ClusterInfo::upgrade);
   field("nodes_known", &ClusterInfo::nodes_known);
   field("time_until_store_dead_ms", &ClusterInfo::time_until_store_dead);
+  field("losses", &ClusterInfo::losses, kCanWait);
 }
 
 template <class Visit>
@@ -235,6 +237,7 @@ void visit_fields(const SourceHealth&, const Visit& field) {
   field("took_ms", &SourceHealth::took_ms, kCanWait);
   field("stale", &SourceHealth::stale);
   field("off", &SourceHealth::off);
+  field("grant", &SourceHealth::grant);
 }
 
 template <class Visit>

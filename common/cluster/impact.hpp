@@ -56,7 +56,9 @@ struct SafetyCondition {
   ConditionState state = ConditionState::unknown;
   std::string evidence = {};             ///< What was seen, or what is assumed and why.
   std::optional<milliseconds> age = {};  ///< Of the oldest evidence; empty if it has no time.
-  FAULTLINE_FIELDS(name, claim, state, evidence, age);
+  std::optional<bool> checked = {};      ///< False if the answer was decided without it.
+  static constexpr std::array kLeftOutIfEmpty{"checked"};
+  FAULTLINE_FIELDS(name, claim, state, evidence, age, checked);
 };
 
 /// What would become of the ranges: the answer of GET /api/v1/impact, field by field
@@ -92,13 +94,14 @@ struct Impact {
   /// The replicas of these nodes that could not be rebuilt on others, if the nodes stayed down.
   std::optional<std::int64_t> without_free_node = {};
   std::optional<milliseconds> time_until_store_dead = {};
-  std::string rebuild = {};  ///< Says what happens to their replicas if the nodes stay down.
+  std::string rebuild = {};         ///< Says what happens to their replicas if the nodes stay down.
+  bool waiting_is_useless = false;  ///< The answer stays the same until somebody acts.
   static constexpr int kVersion = 1;
   FAULTLINE_FIELDS(boot, at, valid, reason, placement_age, nodes, fault, from, ranges_total,
                    lease_lost, quorum_lost, quorum_lost_already, under_replicated, system_ranges,
                    ranges, truncated, can_lose_nodes_after, sentence, tables, answer,
                    answer_sentence, reasons, wait_for, note, pending, conditions, without_free_node,
-                   time_until_store_dead, rebuild);
+                   time_until_store_dead, rebuild, waiting_is_useless);
 };
 
 }  // namespace faultline

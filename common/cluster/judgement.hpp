@@ -43,9 +43,10 @@ struct NodeStatus {
   bool ours = false;   ///< One of our faults is open on the node.
   std::optional<ClientsOfNode> clients = {};
   std::optional<ClientsOfNode> clients_now = {};  ///< This node's part of Judgement::all_clients.
-  NodeStage stage = NodeStage::none;  ///< Outside a maintenance: `none` or `catching_up`.
-  static constexpr std::array kLeftOutIfEmpty{"clients", "clients_now", "stage"};
-  FAULTLINE_FIELDS(code, gone, unsure, ours, clients, clients_now, stage);
+  NodeStage stage = NodeStage::none;        ///< Outside a maintenance: `none` or `catching_up`.
+  std::optional<WallTime> gone_since = {};  ///< When a node that is gone went, if that is known.
+  static constexpr std::array kLeftOutIfEmpty{"clients", "clients_now", "stage", "gone_since_ms"};
+  FAULTLINE_FIELDS(code, gone, unsure, ours, clients, clients_now, stage, gone_since);
   bool operator==(const NodeStatus&) const = default;
 };
 
@@ -202,8 +203,9 @@ struct Expectation {
   std::optional<ExpectationState> state = {};  ///< Empty in reports of earlier releases.
   std::optional<WallTime> due = {};            ///< The deadline for meeting it, if that is known.
   std::optional<double> expected_exact = {};   ///< Set if fractional; `expected` is rounded up.
-  static constexpr std::array kLeftOutIfEmpty{"state", "due_ms", "expected_exact"};
-  FAULTLINE_FIELDS(name, expected, actual, met, sentence, state, due, expected_exact);
+  std::optional<bool> met_so_far = {};  ///< Set while it is open, once what it waits for was seen.
+  static constexpr std::array kLeftOutIfEmpty{"state", "due_ms", "expected_exact", "met_so_far"};
+  FAULTLINE_FIELDS(name, expected, actual, met, sentence, state, due, expected_exact, met_so_far);
   bool operator==(const Expectation&) const = default;
 };
 
@@ -262,6 +264,32 @@ struct IncidentView {
   bool operator==(const IncidentView&) const = default;
 };
 
+/// Holds a short statement, and a sentence or two that explain it. Both may be empty.
+struct Remark {
+  std::string title;
+  std::string text = {};
+
+  FAULTLINE_FIELDS(title, text);
+  bool operator==(const Remark&) const = default;
+};
+
+FAULTLINE_ENUM(ActionCode, wait, start_node, check_node, mend_network, remove_node, look_closer);
+
+/// Tells an operator what to do while something is wrong, and why.
+struct NextAction {
+  ActionCode code = ActionCode::wait;
+  Remark step = {};
+  std::vector<NodeId> nodes = {};      ///< The nodes that the step is about.
+  bool unplanned = false;              ///< No fault and no reservation explains the trouble.
+  std::optional<WallTime> since = {};  ///< When the trouble began, if that is known.
+  Remark risk = {};
+  Remark outlook = {};  ///< What happens if nobody acts.
+  std::optional<WallTime> outlook_at = {};
+
+  FAULTLINE_FIELDS(code, step, nodes, unplanned, since, risk, outlook, outlook_at);
+  bool operator==(const NextAction&) const = default;
+};
+
 /// The cluster must stay healthy for this long to end an incident, or a step that waits for
 /// healing. This is also the interval at which the nodes refresh their gauges.
 inline constexpr std::chrono::seconds kWellFor{10};
@@ -283,13 +311,14 @@ struct Judgement {
   std::optional<Availability> tables_with_quorum = {};  ///< All other tables are unavailable.
   std::optional<AllClientsNow> all_clients = {};
   std::optional<MaintenanceView> maintenance = {};
-  std::optional<Rebuild> rebuild = {};  ///< Empty while no node that held replicas is down.
+  std::optional<Rebuild> rebuild = {};    ///< Empty while no node that held replicas is down.
+  std::optional<NextAction> action = {};  ///< Empty while nothing is wrong.
   static constexpr std::array kLeftOutIfEmpty{
-      "healed",      "not_healed",  "writes", "tables_with_quorum",
-      "all_clients", "maintenance", "rebuild"};
+      "healed",      "not_healed",  "writes",  "tables_with_quorum",
+      "all_clients", "maintenance", "rebuild", "action"};
   FAULTLINE_FIELDS(headline, clients, ranges_without_quorum, at_least, partitioned, next, incident,
                    partition, healed, not_healed, writes, tables_with_quorum, all_clients,
-                   maintenance, rebuild);
+                   maintenance, rebuild, action);
   bool operator==(const Judgement&) const = default;
 };
 

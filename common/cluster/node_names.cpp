@@ -217,6 +217,26 @@ Result<std::size_t> find_named(const std::vector<NamedNode>& nodes, std::string_
   return Error{ErrorCode::conflict, shown + " may be " + candidates + "; name one of them"};
 }
 
+std::string place_name(std::string_view tiers) {
+  std::string name;
+  for (const auto tier : split(tiers, ','))
+    name.append(name.empty() ? "" : "-").append(trimmed(tier.substr(tier.find('=') + 1)));
+  return name;
+}
+
+bool has_tiers(std::string_view locality, const std::vector<std::string>& tiers) {
+  std::vector<std::string> spellings;
+  std::string so_far;
+  for (const auto untrimmed : split(locality, ',')) {
+    const auto tier = trimmed(untrimmed);
+    so_far.append(so_far.empty() ? "" : ",").append(tier);
+    spellings.emplace_back(tier);
+    spellings.push_back(std::string{tier.substr(0, tier.find('=') + 1)} + place_name(so_far));
+  }
+  return std::ranges::all_of(
+      tiers, [&](const std::string& tier) { return std::ranges::count(spellings, tier) > 0; });
+}
+
 PodName pod_name_of(std::string_view target_id, std::string_view address) {
   constexpr std::string_view kPod = "pod:";
   if (target_id.starts_with(kPod)) {

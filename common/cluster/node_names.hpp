@@ -64,13 +64,12 @@ struct PodName {
 [[nodiscard]] PodName pod_name_of(std::string_view target_id, std::string_view address);
 [[nodiscard]] PodName pod_name_of(const NodeView& node);
 
-/// Returns whether `locality` has every one of `tiers`, such as "zone=b".
-[[nodiscard]] inline bool has_tiers(std::string_view locality,
-                                    const std::vector<std::string>& tiers) {
-  const auto own = split(locality, ',');
-  return std::ranges::all_of(
-      tiers, [&](std::string_view tier) { return std::ranges::count(own, tier, trimmed) > 0; });
-}
+/// Returns the name by which people know a place: "eu-b" for "region=eu,zone=b".
+[[nodiscard]] std::string place_name(std::string_view tiers);
+
+/// Returns whether `locality` has every one of `tiers`, such as "zone=b". A tier may also have the
+/// place's whole name, as in "zone=eu-b".
+[[nodiscard]] bool has_tiers(std::string_view locality, const std::vector<std::string>& tiers);
 
 /// Cuts a locality such as "cloud=gce,region=eu,zone=a,rack=7" after its first tier with one of
 /// `keys`, so that zones of the same name in two regions differ. Returns "" if no tier matches.

@@ -13,6 +13,7 @@
 #include "common/base/result.hpp"
 #include "common/cluster/fault.hpp"
 #include "common/cluster/judgement.hpp"
+#include "common/cluster/losses.hpp"
 #include "common/cluster/maintenance.hpp"
 #include "common/cluster/names.hpp"
 #include "common/cluster/rebuild.hpp"
@@ -103,6 +104,7 @@ struct NodeProcess {
   std::optional<bool> ready;
   std::optional<WallTime> since;
   std::optional<WallTime> read_at;
+  bool untrusted = false;  ///< The certificate of its HTTP port is not trusted, as `reason` says.
 };
 
 struct NodeContainer {
@@ -308,6 +310,17 @@ struct ClusterInfo {
   /// False until the cluster has listed its nodes. The two counts are then of addresses.
   bool nodes_known = true;
   std::optional<milliseconds> time_until_store_dead = {};  ///< Empty: the setting was not read.
+  std::vector<PlaceLoss> losses = {};                      ///< Empty unless every member is up.
+};
+
+/// A privilege that a source lacks.
+struct MissingGrant {
+  std::string refused;    ///< Such as "the user x may not read y".
+  std::string privilege;  ///< Such as "SYSTEM VIEWCLUSTERMETADATA".
+  std::string user;       ///< As SQL wants it.
+
+  FAULTLINE_FIELDS(refused, privilege, user);
+  bool operator==(const MissingGrant&) const = default;
 };
 
 struct SourceHealth {
@@ -318,8 +331,9 @@ struct SourceHealth {
   std::optional<WallTime> read_at;  ///< Last good read.
   std::optional<double> took_ms;    ///< Duration of the last read, good or not.
   bool stale = false;
-  std::string off = {};                  ///< Why it is not asked at present; empty when it is.
-  ErrorCause cause = ErrorCause::other;  ///< Of `error`. It is not part of the JSON.
+  std::string off = {};                    ///< Why it is not asked at present; empty when it is.
+  ErrorCause cause = ErrorCause::other;    ///< Of `error`. It is not part of the JSON.
+  std::optional<MissingGrant> grant = {};  ///< Set if this grant would end `error`.
 };
 
 struct ClusterSnapshot {

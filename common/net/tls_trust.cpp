@@ -144,7 +144,7 @@ std::optional<Error> TlsTrust::explain(const SSL_CTX& context, const std::string
   const auto error = [](const std::string& text) { return Error{ErrorCode::upstream, text}; };
   const auto why = reinterpret_cast<std::intptr_t>(::SSL_CTX_get_ex_data(&context, 0));
   if (why > 0) {
-    return error("certificate problem: " + endpoint + ": " + ::X509_verify_cert_error_string(why) +
+    return error(kCertificateProblem + endpoint + ": " + ::X509_verify_cert_error_string(why) +
                  "; " + certificate_advice(why, files_, endpoint));
   }
   if (why < 0) {

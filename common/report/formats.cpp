@@ -6,6 +6,7 @@
 
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
+#include "common/report/answer.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
@@ -178,13 +179,20 @@ Entry entry_of(const Report& report) {
 
 std::string to_markdown(const Report& report) {
   std::string text = "# " + cell(report.title) + "\n\n**" + result_text(report) + "**\n\n" +
-                     cell(origin_of(report)) + "\n\n" + cell(report.summary) + "\n\n";
+                     cell(origin_of(report)) + "\n\n";
+  const auto answer = answer_of(report);
+  text += "**" + cell(answer.headline) + ".**";
+  for (const auto* more : {&answer.text, &answer.warning, &answer.lacks})
+    text += more->empty() ? "" : " " + cell(*more);
+  text += "\n\n" + cell(report.summary) + "\n\n";
   if (report.phases) text += cell(phases_line(report.phases)) + "\n\n";
   for (const auto& finding : findings_of(report)) text += cell(finding) + "\n\n";
   for (const auto& figure : figures_of(report)) {
     text += "- **" + cell(figure.text()) + "** " + cell(figure.label) + "\n";
   }
-  for (const auto& table : tables_of(report)) {
+  auto tables = tables_of(report);
+  if (!answer.losses.empty()) tables.insert(tables.begin(), loss_table(answer));
+  for (const auto& table : tables) {
     text += "\n## " + cell(table.title) + "\n\n" + row(table.columns) + "|";
     for (std::size_t i = 0; i < table.columns.size(); ++i) text += "---|";
     text += "\n";

@@ -11,6 +11,7 @@
 #include "common/base/encodings.hpp"
 #include "common/base/files.hpp"
 #include "common/base/gzip.hpp"
+#include "common/report/answer.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
 #include "common/report/tables.hpp"
@@ -25,20 +26,46 @@ namespace {
 /// what clients suffer, amber is one step from it. The values before the variables are for mail
 /// programs.
 constexpr std::string_view kStyle = R"css(
-:root { color-scheme: light dark; --page: #f3f3ee; --paper: #fff; --ink: #18181c; --quiet: #57575f; --line: #d8d8d4;
-  --ours: #5a3cc3; --on-ours: #fff; --bad: #b81d1d; --bad-soft: #f0cccc; --warn: #7d5600; --warn-soft: #e5dac8; --soft: #d5d5cf; --gap: #f0f0ec }
-@media (prefers-color-scheme: dark) { :root { --page: #131316; --paper: #1c1c20; --ink: #ececf0; --quiet: #a9a9b2; --line: #3b3b42;
-  --ours: #ab98f7; --on-ours: #16161a; --bad: #f58e86; --bad-soft: #4d2828; --warn: #e2b463; --warn-soft: #443820; --soft: #45454d; --gap: #26262b } }
-body { margin: 0; background: #f3f3ee; background: var(--page); color: #18181c; color: var(--ink);
-  font: 15px/1.45 system-ui, -apple-system, "Segoe UI", "DejaVu Sans", sans-serif }
-main { box-sizing: border-box; max-width: 760px; margin: 0 auto; padding: 28px 32px 36px; background: #fff; background: var(--paper) }
+:root { color-scheme: light dark; --page: #fff; --ink: #15181d; --quiet: #5a616b; --line: #e0e3e7; --ours: #5b3fc4; --on-ours: #fff;
+  --ours-soft: #f2eefd; --bad: #b81d18; --bad-soft: #fdecea; --warn: #8a5600; --warn-soft: #fdf4e0; --good: #08744f; --good-soft: #e8f7f0;
+  --copy: #b7d9cc; --soft: #e0e3e7; --gap: #f5f6f8 }
+@media screen and (prefers-color-scheme: dark) { :root { --page: #0f1115; --ink: #eef0f3; --quiet: #a0a8b4; --line: #2c323b; --ours: #b3a1ff;
+  --on-ours: #0f1115; --ours-soft: #201c36; --bad: #ff8479; --bad-soft: #33181a; --warn: #f0b44c; --warn-soft: #2a2212; --good: #4fd6a0;
+  --good-soft: #10261f; --copy: #31524b; --soft: #343b45; --gap: #171a20 } }
+body { margin: 0; background: #fff; background: var(--page); color: #15181d; color: var(--ink);
+  font: 15px/1.45 -apple-system, "Segoe UI", Inter, system-ui, "DejaVu Sans", sans-serif }
+main { box-sizing: border-box; max-width: 1064px; margin: 0 auto; padding: 28px 32px 36px }
 p { margin: 0 0 10px }
-.origin, footer { color: #57575f; color: var(--quiet) }
-h1 { margin: 0 0 10px; font-size: 29px; line-height: 1.15; letter-spacing: -.01em }
-h2 { margin: 30px 0 8px; font-size: 16px }
+.origin, footer, .lacks { color: #5a616b; color: var(--quiet); font-size: 13px }
+.origin { margin-bottom: 26px; padding-bottom: 14px; border-bottom: 1px solid var(--line) }
+h1 { margin: 0 0 8px; font-size: 36px; font-weight: 600; line-height: 1.15; letter-spacing: -.025em; overflow-wrap: anywhere }
+h2 { margin: 28px 0 6px; font-size: 17px; font-weight: 600 }
 table { width: 100%; border-collapse: collapse }
-.result { padding: 8px 12px; border-radius: 6px; background: var(--gap); font-size: 17px; font-weight: 600 }
-.result.failed { background: var(--bad-soft) } .result.cannot_tell { background: var(--warn-soft) }
+.result { display: inline-block; padding: 3px 12px; border-radius: 14px; background: var(--gap); font-size: 14px; font-weight: 500 }
+.result.passed { color: var(--good); background: var(--good-soft) } .result.failed { color: var(--bad); background: var(--bad-soft) }
+.result.cannot_tell { color: var(--warn); background: var(--warn-soft) }
+.lead { color: var(--quiet); font-size: 18px; overflow-wrap: anywhere } .lead strong { color: var(--warn); font-weight: 500 }
+.glance { display: flex; flex-wrap: wrap; align-items: center; gap: 12px 48px; margin-top: 26px }
+figure { flex: 3 1 520px; box-sizing: border-box; min-width: 0; margin: 0; padding: 16px 20px 14px; border-radius: 14px; background: var(--gap); font-size: 13px }
+figcaption { margin-top: 10px; color: var(--quiet) }
+.regions, .cards { display: flex; flex-wrap: wrap; gap: 8px } .regions { gap: 10px 18px } .regions p { margin-bottom: 6px; font-weight: 600 }
+.card { display: flex; flex-direction: column; gap: 6px; width: 62px; padding: 8px; border: 1px solid var(--line); border-radius: 9px; background: var(--page); overflow-wrap: anywhere }
+.card div { flex: 1; display: flex; flex-wrap: wrap; align-content: start; gap: 2px } .card b { font-weight: 600 }
+.card i { box-sizing: border-box; width: 6px; height: 6px; border-radius: 2px; background: var(--copy) }
+.card span { color: var(--good); font-weight: 500 }
+.card.lost, .card.hit { border-color: var(--ours); color: var(--ours); background: var(--ours-soft) } .card.down { color: var(--bad) }
+.card:not(.up) span { color: inherit } .card.lost i, .card.down i { border: 1px solid; background: none }
+.key { flex: 2 1 340px; margin: 0; padding: 0; list-style: none }
+.key li { display: flex; align-items: center; gap: 16px; padding: 10px 0 } .key li + li { border-top: 1px solid var(--line) }
+.key li > b { flex: none; min-width: 92px; font-size: 32px; font-weight: 600; letter-spacing: -.02em } .key .yes { color: var(--good) } .key .no { color: var(--bad) }
+.key p { margin: 0; color: var(--quiet); font-size: 13px } .key p b { display: block; color: var(--ink); font-size: 15px; font-weight: 600 }
+.losses { width: calc(100% + 24px); margin: 0 -12px 12px } .losses th { color: var(--quiet); font-size: 13px; font-weight: normal; text-align: left }
+.losses th, .losses td { padding: 6px 12px } .losses td { padding-block: 10px; border-top: 1px solid var(--line) } .losses td:last-child { color: var(--quiet) }
+.losses .no { --tone: var(--warn); background: var(--warn-soft) } .losses .yes.tested { --tone: var(--good); background: var(--good-soft) }
+.losses .no.tested { --tone: var(--bad); background: var(--bad-soft) }
+.losses :is(.no, .tested) :is(span, td:first-child) { font-weight: 600 } .losses span { margin-right: 6px; color: var(--tone) }
+.links { display: flex; gap: 24px; margin-top: 16px; font-size: 13px }
+#details { margin-top: 56px; padding-top: 24px; border-top: 1px solid var(--line); font-size: 22px; line-height: 1.25 }
 .finding { font-weight: 600; overflow-wrap: anywhere }
 .figures small { position: absolute; top: 0; font-size: 13px }
 .figures tr { display: flex; flex-wrap: wrap }
@@ -62,8 +89,7 @@ table { width: 100%; border-collapse: collapse }
 .stroke { fill: none; stroke-width: 2; vector-effect: non-scaling-stroke; stroke-linejoin: round }
 .stroke.bad { stroke: var(--bad) } .stroke.warn { stroke: var(--warn) } .stroke.quiet { stroke: var(--quiet) }
 .area { stroke: none } .area.bad { fill: var(--bad-soft) } .area.warn { fill: var(--warn-soft) } .area.quiet { fill: var(--soft) }
-#replay { margin: 16px 0 0 }
-a { color: #5a3cc3; color: var(--ours); font-weight: 600 }
+a { color: var(--quiet); text-underline-offset: 3px }
 .scroll { overflow-x: auto }
 .data th, .data td { padding: 8px 12px 8px 0; border-top: 1px solid #d8d8d4; border-color: var(--line); text-align: left; vertical-align: top; font-size: 14px }
 .data th { color: var(--quiet); font-weight: normal }
@@ -72,19 +98,19 @@ a { color: #5a3cc3; color: var(--ours); font-weight: 600 }
 footer { margin-top: 28px; font-size: 13px }
 @media (max-width: 560px) {
   main { padding: 18px 14px 24px }
-  h1 { font-size: 24px }
+  h1 { font-size: 26px } .lead { font-size: 16px } figure { padding: 12px } .losses { font-size: 14px } .losses th, .losses td { padding-right: 4px }
   .figures td { flex-basis: 40% }
   .charts th { width: 112px; font-size: 12px; white-space: nowrap }
   .charts small { font-size: 11px }
   .frame { padding: 10px 8px 2px }
 }
 @media print {
-  :root { --page: #fff; --paper: #fff; --ink: #000; --quiet: #444; --line: #bbb; --ours: #5a3cc3; --on-ours: #fff; --bad: #b81d1d;
-    --bad-soft: #f0cccc; --warn: #7d5600; --warn-soft: #e5dac8; --soft: #d5d5cf; --gap: #f0f0ec }
   body { font-size: 12px; -webkit-print-color-adjust: exact; print-color-adjust: exact }
   main { max-width: none; padding: 0 }
-  #replay { display: none }
-  .frame, tr { break-inside: avoid }
+  h1 { font-size: 26px } .lead { font-size: 15px } .glance { gap: 24px } figure { flex-basis: 340px } .key { flex-basis: 240px }
+  .links { display: none }
+  #details { margin: 0; border: 0; break-before: page }
+  figure, .frame, tr { break-inside: avoid }
   h2 { break-after: avoid }
 }
 )css";
@@ -186,13 +212,14 @@ std::string replay_parts(const Replay& replay, WallTime started_at) {
 
 /// From the start of the file to the result.
 std::string opening(const std::string& title, const Replay* replay, RunResult result,
-                    const std::string& result_words) {
+                    const std::string& result_words, const std::string& origin = "") {
   return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
          "<meta http-equiv=\"Content-Security-Policy\" content=\"" +
          escape(html_policy(replay)) +
          "\">\n<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<title>" +
          escape(title) + "</title>\n<style>" + std::string{kStyle} +
          "</style>\n</head>\n<body>\n<main>\n" +
+         (origin.empty() ? "" : paragraph("origin", origin)) +
          paragraph("result " + std::string{to_string(result)}, result_words);
 }
 
@@ -210,15 +237,20 @@ std::string html_policy(const Replay* replay) {
 }
 
 std::string to_html(const Report& report, const Replay* replay) {
-  std::string text = opening(report.title, replay, result_of(report), result_text(report)) +
-                     paragraph("origin", origin_of(report)) + "<h1>" + words(report.title) +
-                     "</h1>\n" + paragraph("summary", report.summary);
+  const auto answer = answer_of(report);
+  const std::string links =
+      std::string{"<p class=\"links\">"} +
+      (replay == nullptr
+           ? ""
+           : R"(<a hidden id="replay" href="#replay">Replay it second by second</a>)") +
+      "<a href=\"#details\">Details for engineers</a></p>\n";
+  std::string text =
+      opening(answer.headline, replay, result_of(report), result_text(report), origin_of(report)) +
+      answer_html(report, answer, links) + "<h2 id=\"details\">" + words(report.title) + "</h2>\n" +
+      paragraph("summary", report.summary);
   for (const auto& finding : findings_of(report)) text += paragraph("finding", finding);
   text += figures(report) + phase_list(report) + "<div class=\"frame\">\n" + charts(report) +
           "</div>\n";
-  if (replay != nullptr) {
-    text += "<p hidden id=\"replay\"><a href=\"#replay\">Replay it second by second</a></p>\n";
-  }
   for (const auto& table : tables_of(report)) text += section(table);
   text += check_outputs(checks_of(report));
   text += "<footer>Times are UTC. Report " + escape(report.id) +

@@ -13,6 +13,7 @@
 #include "common/base/result.hpp"
 #include "common/cluster/fault.hpp"
 #include "common/cluster/judgement.hpp"
+#include "common/cluster/losses.hpp"
 #include "common/cluster/states.hpp"
 
 namespace faultline::report {
@@ -92,7 +93,10 @@ struct NodeClients {
   std::optional<double> p99_before_ms;
   std::optional<double> p99_during_ms;
   std::optional<double> p99_ratio;
-  FAULTLINE_FIELDS(node_id, errors, longest_gap, p99_before_ms, p99_during_ms, p99_ratio);
+  std::optional<double> p99_worst_ms = {};  ///< In the worst second, which `p99_during_ms` omits.
+  static constexpr std::array kLeftOutIfEmpty{"p99_worst_ms"};
+  FAULTLINE_FIELDS(node_id, errors, longest_gap, p99_before_ms, p99_during_ms, p99_ratio,
+                   p99_worst_ms);
 };
 
 struct Clients {
@@ -186,6 +190,22 @@ struct Check {
   FAULTLINE_FIELDS(name, kind, state, sentence, output, spans, longest_gap);
 };
 
+struct LayoutNode {
+  NodeId node_id;
+  std::string locality;
+  std::optional<std::int64_t> replicas;
+  bool up = true;
+  FAULTLINE_FIELDS(node_id, locality, replicas, up);
+};
+
+/// The cluster as it was before the first fault.
+struct Layout {
+  std::vector<LayoutNode> nodes;       ///< Its members.
+  std::vector<PlaceLoss> losses = {};  ///< Empty: they were not computed.
+  std::string other_causes = {};       ///< Such as "n1 was down", if no fault explains that.
+  FAULTLINE_FIELDS(nodes, losses, other_causes);
+};
+
 struct Report {
   std::string id;
   std::string title;
@@ -217,13 +237,15 @@ struct Report {
   std::vector<Partition> partitions;  ///< By their start.
   std::optional<std::vector<Check>> checks = {};
   std::optional<std::vector<RecoveryPhase>> phases = {};
-  static constexpr std::array kLeftOutIfEmpty{"result", "checks", "closed_at_ms", "unseen",
-                                              "story",  "reads",  "partitions",   "phases"};
+  std::optional<Layout> layout = {};
+  static constexpr std::array kLeftOutIfEmpty{"result",     "checks", "closed_at_ms",
+                                              "unseen",     "story",  "reads",
+                                              "partitions", "phases", "layout"};
   static constexpr int kVersion = 1;
   FAULTLINE_FIELDS(id, title, summary, state, reason, outcome, cluster, from, to, started_at,
                    healed_at, experiment, faults, times, clients, ranges, writes, expectations,
                    series, events, notes, result, closed_at, unseen, story, reads, partitions,
-                   checks, phases);
+                   checks, phases, layout);
 };
 
 /// Also of a report of an earlier release, which only has `outcome`.

@@ -127,12 +127,16 @@ Table client_table(const Report& report) {
   Table table{clients.source == ClientSource::probe
                   ? "The probe's writes through each node, also through those that were down"
                   : "What clients saw: statements, as the nodes count them",
-              {"Node", "Errors", "Longest gap", "p99 before", "p99 during", "Ratio"},
+              {"Node", "Errors", "Longest gap", "p99 before", "p99, worst second",
+               "p99 without the worst 5 % of seconds", "Ratio"},
               {}};
   for (const auto& node : clients.nodes) {
     const auto ratio = node.p99_ratio ? "×" + short_number(*node.p99_ratio) : kUnknown;
     table.rows.push_back({node_name(node.node_id), whole(node.errors),
                           time_or_unknown(node.longest_gap), latency_or_unknown(node.p99_before_ms),
+                          node.p99_during_ms && !node.p99_worst_ms
+                              ? "not recorded"
+                              : latency_or_unknown(node.p99_worst_ms),
                           latency_or_unknown(node.p99_during_ms), ratio});
   }
   return table;

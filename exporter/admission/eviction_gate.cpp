@@ -10,7 +10,6 @@
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
 #include "exporter/observe/nodes/standing.hpp"
-#include "exporter/safety/remedy.hpp"
 
 namespace faultline::exporter {
 
@@ -278,8 +277,7 @@ EvictionGate::Finding EvictionGate::explain_denial(const Case& one, const Impact
   }
   const bool is_guess =
       answer.answer == ImpactAnswer::no && answer.nodes.size() > 1 && gone.empty();
-  if (is_guess || questions::is_waiting_useless(answer.wait_for))
-    found.outlook = "waiting does not help";
+  if (is_guess || answer.waiting_is_useless) found.outlook = "waiting does not help";
   return found;
 }
 

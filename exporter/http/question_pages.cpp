@@ -92,6 +92,11 @@ Reply survival_page(const Subject& subject, Query& query) {
   return reply_to(api::SurvivalRequest{require, query.all("database")}, subject, query);
 }
 
+Reply overview_page(const Subject& subject, Query& /*query*/) {
+  const auto overview = subject.cluster->overview();
+  return overview ? json_page(api::encode(*overview)) : problem(overview.error());
+}
+
 std::optional<RestartRun> restart_run_in(Query& query, const ClusterSnapshot* snapshot) {
   constexpr std::int64_t kYear2200 = 7'258'118'400'000;
   const auto nodes = nodes_in(query, "run_nodes", snapshot);
@@ -138,6 +143,7 @@ ClusterPage question_page(std::string_view path) {
   if (path == api::ImpactRequest::kPath) return impact_page;
   if (path == api::DecommissionRequest::kPath) return decommission_page;
   if (path == api::RestartPlanRequest::kPath) return restart_plan_page;
+  if (path == api::kOverviewPath) return overview_page;
   return path == api::SurvivalRequest::kPath ? survival_page : nullptr;
 }
 

@@ -307,6 +307,7 @@ Reply Routes::landing() const {
     body += link_to("/api/v1/decommission?nodes=1", "whether the others can hold its replicas");
     body += link_to(api::RestartPlanRequest::kPath, "batches of nodes that can be down together");
     body += link_to(api::SurvivalRequest::kPath, "which losses each database survives");
+    body += link_to(api::kOverviewPath, "which nodes could stop, by the evidence at hand");
     body += link_to(api::ReserveRequest::kPath, "who has reserved which nodes");
     body += link_to("/api/v1/leaseholders?table=system.public.users",
                     "which nodes hold the leases of a table");

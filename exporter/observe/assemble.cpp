@@ -8,6 +8,7 @@
 #include "exporter/observe/observer_clock.hpp"
 #include "exporter/observe/verdict/outage.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
+#include "exporter/sql/access.hpp"
 #include "judge/node_status.hpp"
 
 namespace faultline::observe {
@@ -22,7 +23,8 @@ std::vector<SourceHealth> sources_of(const Readings& readings, WallTime now) {
     const auto at = std::string_view{name} == "probe" ? now + readings.clock_set_by : now;
     const bool stale = !health.read_at || at - *health.read_at > age_max;
     sources.push_back({name, health.ok, health.error, health.gateway, health.read_at,
-                       health.took_ms, stale, health.off, health.cause});
+                       health.took_ms, stale, health.off, health.cause,
+                       sql::grant_asked_in(health.error)});
   });
   return sources;
 }

@@ -74,6 +74,7 @@ SteadyTime Observer::step() {
   }
 
   basis.boot = boot_;
+  if (wiring_.forecast_losses) snapshot.cluster.losses = wiring_.forecast_losses(basis);
   board_.set_basis(std::make_shared<const ImpactBasis>(std::move(basis)));
   if (wiring_.follow_reservations) {
     snapshot.reservations = wiring_.follow_reservations(*board_.basis());

@@ -38,6 +38,8 @@ class Observer {
     milliseconds catch_up_limit{0};   ///< As in ClusterConfig.
     poll::Pace* of_status = nullptr;  ///< Also fast while only a newer status can end a doubt.
     std::function<bool()> is_watched = {};  ///< Says whether somebody follows the cluster now.
+    /// Returns which single losses the cluster would survive.
+    std::function<std::vector<PlaceLoss>(const ImpactBasis&)> forecast_losses = {};
   };
 
   /// References outlive this. `boot` names this run of the exporter; `news` wakes the thread when

@@ -1,9 +1,11 @@
 #include "exporter/questions/ask.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <utility>
 
 #include "exporter/safety/decommission.hpp"
+#include "exporter/safety/overview.hpp"
 #include "exporter/safety/restart_plan.hpp"
 #include "exporter/safety/survival.hpp"
 
@@ -12,6 +14,7 @@ namespace faultline::questions {
 namespace {
 
 bool awaits_evidence(const auto& answer) { return answer.pending; }
+bool awaits_evidence(const Overview& /*answer*/) { return false; }
 bool awaits_evidence(const api::Reserved& answer) { return answer.impact.pending; }
 
 template <class Answer, class Rule>
@@ -78,6 +81,38 @@ Attempt<api::Reserved> ask(Cluster& cluster, const api::ReserveRequest& request,
         if (answer && answer->reservation) cluster.publish_soon();
         return answer;
       });
+}
+
+Result<Overview> RecentOverview::of(Cluster& cluster) {
+  constexpr SteadyTime::duration kServesFor = std::chrono::seconds{2};
+  // Every node renews its liveness record, and we read that, several times in this period.
+  constexpr std::chrono::seconds kEvidenceLasts{15};
+  const auto basis = cluster.board().basis();
+  const auto snapshot = cluster.board().latest();
+  const auto now = cluster.clock().steady();
+  std::string state;
+  if (snapshot) {
+    state = snapshot->verdict.sentence + snapshot->judgement.headline.title +
+            std::to_string(snapshot->reservations.size());
+  }
+  // In a large cluster this takes a twentieth of the thread's time, or a fifth during changes.
+  const auto serves_for = state == state_ ? std::max(kServesFor, 20 * took_) : 5 * took_;
+  if (overview_.at != WallTime{} && now - made_at_ < serves_for) return overview_;
+  const auto asked = std::min(now - kEvidenceLasts, basis ? basis->looks.ranges : now);
+  auto made = *attempt<Overview>(cluster, {.asked = asked}, {}, overview);
+  if (!made) return made;
+  // At rest, some evidence expires a few seconds before it is read again. A question would have it
+  // read at once. Here the last answer stays instead, and its time shows how old it is.
+  const auto& plan = made->restart_plan;
+  const bool only_waits = plan.pending && std::ranges::count(plan.conditions, ConditionState::fails,
+                                                             &SafetyCondition::state) == 0;
+  if (state != state_ || !only_waits || overview_.restart_plan.pending ||
+      std::chrono::abs(made->at - overview_.at) > kEvidenceLasts)
+    overview_ = std::move(made).value();
+  state_ = state;
+  made_at_ = now;
+  took_ = cluster.clock().steady() - now;
+  return overview_;
 }
 
 Result<Reservation> renew(Cluster& cluster, const api::ReserveRequest& request) {

@@ -52,6 +52,19 @@ using Attempt = std::optional<Result<Answer>>;
 /// Reserves the nodes if they can stop. Unlike the other overloads, it may wait for the store.
 [[nodiscard]] Attempt<api::Reserved> ask(Cluster& cluster, const api::ReserveRequest& request,
                                          const AskOptions& options);
+/// Answers with the evidence at hand, and never has anything read. It keeps its last answer while
+/// the cluster stays the same, so that many callers cost no more than one. One thread only.
+class RecentOverview {
+ public:
+  [[nodiscard]] Result<Overview> of(Cluster& cluster);
+
+ private:
+  Overview overview_;
+  std::string state_;  ///< The cluster's state when `overview_` was made.
+  SteadyTime made_at_;
+  SteadyTime::duration took_{};
+};
+
 /// Calls Reservations::renew. It also works before the cluster has been read.
 [[nodiscard]] Result<Reservation> renew(Cluster& cluster, const api::ReserveRequest& request);
 

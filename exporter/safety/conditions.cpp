@@ -28,7 +28,6 @@ struct Checked {
   std::string wait_for = "Ask again in some seconds; if that does not help, run `faultline doctor`";
 };
 
-// `can-i --explain` recognises the first three words of these sentences.
 constexpr auto kNotAwaited = "not checked, because the answer was decided without this evidence";
 constexpr auto kNeedsPlacement = "not checked, because it is not known where the replicas are";
 
@@ -421,8 +420,10 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     if (!found) continue;
     list.conditions.push_back({name, claim, found->state, found->evidence, found->age});
     // Evidence that is on its way is no sign of trouble, if the answer does not wait for it.
+    auto& shown = list.conditions.back();
     if (found->state == unknown && found->pending && list.obstacle && !list.pending)
-      list.conditions.back() = {name, claim, unknown, kNotAwaited};
+      shown = {name, claim, unknown, kNotAwaited};
+    if (shown.evidence == kNotAwaited || shown.evidence == kNeedsPlacement) shown.checked = false;
     if (found->state == assumed && needed == Needed::for_yes)
       add_sentence(list.note, found->evidence);
     if (found->state == holds || found->state == assumed) continue;

@@ -243,8 +243,8 @@ Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
 /// How long any answer waits for readings that are newer than the question.
 constexpr milliseconds kFirstLook{300};
 
-std::string advice_after_no(const NodesByEvidence& nodes, const ImpactBasis& basis,
-                            const ImpactQuestion& question, WallTime now) {
+Remedy advice_after_no(const NodesByEvidence& nodes, const ImpactBasis& basis,
+                       const ImpactQuestion& question, WallTime now) {
   const auto test_with = [&](const NodeSet& up) -> GroupTest {
     return [after = Aftermath{basis, question, up, up}](const sources::VoterGroup& group) {
       return !after.best(group).second;
@@ -299,7 +299,9 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
              *impact.quorum_lost + *impact.quorum_lost_already > 0) {
     impact.answer = ImpactAnswer::no;
     impact.reasons = {reason_for_no(impact)};
-    impact.wait_for = advice_after_no(nodes, basis, question, impact.at);
+    auto remedy = advice_after_no(nodes, basis, question, impact.at);
+    impact.wait_for = std::move(remedy.advice);
+    impact.waiting_is_useless = remedy.waiting_is_useless;
   } else {
     impact.reasons = {*list.obstacle};
     impact.wait_for = list.wait_for;

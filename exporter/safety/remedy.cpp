@@ -20,7 +20,8 @@ constexpr std::string_view kWaitingIsUseless = "This does not change by waiting:
 /// A range needs so many voters to lose one, and CockroachDB does not reduce it to fewer by itself.
 constexpr std::int64_t kVotersToLoseOne = 3;
 
-/// Says why ranges stand in the way even when all nodes are back. The worst comes first.
+/// Says why ranges stand in the way even when all nodes are back. The worst comes first,
+/// and waiting mends none of the first three.
 enum class Shortage : std::uint8_t {
   quorum_gone,    ///< Most of their voters were on nodes or stores that cannot return.
   no_free_node,   ///< They need another voter, and no node can take it.
@@ -212,17 +213,16 @@ std::string advice_on_gone_nodes(const QuorumRefusal& refusal, const Causes& cau
 
 }  // namespace
 
-std::string remedy_for(const QuorumRefusal& refusal, const ImpactBasis& basis, WallTime now) {
+Remedy remedy_for(const QuorumRefusal& refusal, const ImpactBasis& basis, WallTime now) {
   const auto causes = CauseFinder{refusal, basis}.find();
-  return causes.shortage ? advice_on(*causes.shortage, causes.locality)
-                         : advice_on_gone_nodes(refusal, causes, basis, now);
+  if (!causes.shortage) return {advice_on_gone_nodes(refusal, causes, basis, now)};
+  return {advice_on(*causes.shortage, causes.locality),
+          *causes.shortage <= Shortage::too_few_asked};
 }
 
 std::string advice_while_leaving(const std::vector<NodeId>& leaving) {
   return "Ask again when " + nodes_with_verb(leaving, "has", "have") + " no replicas left" +
          way_out_of_decommissioning(leaving);
 }
-
-bool is_waiting_useless(std::string_view advice) { return advice.starts_with(kWaitingIsUseless); }
 
 }  // namespace faultline::questions

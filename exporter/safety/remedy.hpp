@@ -26,14 +26,17 @@ struct QuorumRefusal {
   std::function<GroupTest(const std::set<NodeId>&)> test_with;
 };
 
-/// Returns what to do or to wait for. `basis` must have range descriptors.
-[[nodiscard]] std::string remedy_for(const QuorumRefusal& refusal,
-                                     const observe::ImpactBasis& basis, WallTime now);
+/// Says what to do or to wait for.
+struct Remedy {
+  std::string advice;
+  bool waiting_is_useless = false;
+};
+
+/// Returns the remedy for a no. `basis` must have range descriptors.
+[[nodiscard]] Remedy remedy_for(const QuorumRefusal& refusal, const observe::ImpactBasis& basis,
+                                WallTime now);
 
 /// Returns the advice for an answer that waits for the replicas of `leaving` to move.
 [[nodiscard]] std::string advice_while_leaving(const std::vector<NodeId>& leaving);
-
-/// Returns whether `advice` says that the answer stays the same until somebody acts.
-[[nodiscard]] bool is_waiting_useless(std::string_view advice);
 
 }  // namespace faultline::questions

@@ -231,7 +231,8 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
   conclude_plan(plan, lost);
   if (plan.answer == AdviceAnswer::no) {
     const auto test_with = [&](const auto& up) { return lacks_a_spare_node(basis, up); };
-    plan.wait_for = remedy_for({{}, list->nodes.proven, list->nodes.gone, test_with}, basis, now);
+    plan.wait_for =
+        remedy_for({{}, list->nodes.proven, list->nodes.gone, test_with}, basis, now).advice;
   }
   return plan;
 }

@@ -105,7 +105,37 @@ class Losses {
     return false;
   }
 
+  /// Adds a row for each place that holds a voter, unless some locality names no such place.
+  void add_places(std::vector<PlaceLoss>& rows, SurvivalLevel level) const {
+    constexpr int kExplainedMax = 3;
+    if (std::ranges::count(is_vague_, true) > 0) return;
+    Tally tally{{}, std::vector<std::uint8_t>(names_.size())};
+    for (std::size_t index = 0; index < groups_.size(); ++index) count(tally, index, 0);
+    const bool are_few = std::ranges::count(tally.is_fatal, 1) <= kExplainedMax;
+    for (std::size_t place = 0; place < names_.size(); ++place) {
+      const bool is_fatal = tally.is_fatal[place] != 0;
+      rows.push_back({level, place_name(names_[place]), !is_fatal,
+                      is_fatal && are_few ? effect_of(place) : ""});
+    }
+  }
+
  private:
+  [[nodiscard]] std::string effect_of(std::size_t place) const {
+    const auto is_lost = [&](std::size_t index) {
+      const auto group = groups_[index];
+      return std::ranges::any_of(
+          group.voters, [&](auto slot) { return places_[slot] == place && needs(group, slot); });
+    };
+    for (const auto* range : weak_named(sources::kSystemRanges)) {
+      const auto kind = observe::system_range(range->name);
+      if ((kind == "meta" || kind == "liveness") && is_lost(range->group))
+        return "Every table would stop.";
+    }
+    const auto tables = std::ssize(placement_.tables_in(is_lost).names);
+    return tables > 0 ? counted(tables, "table") + " would stop."
+                      : "Parts of the cluster would stop.";
+  }
+
   struct Tally {
     LevelSurvival found;
     std::vector<std::uint8_t> is_fatal;  ///< By place.
@@ -152,6 +182,7 @@ class Losses {
     const bool is_system = range.table == sources::kSystemRanges;
     WeakRange weak{
         range.id, range.name, is_system ? "" : placement_.table_name(range.table), {}, {}};
+    if (is_system) weak.system = observe::system_range(range.name);
     for (const auto slot : group.voters) {
       if (const auto& node = seating_.node(slot)) weak.voters.push_back(*node);
       if (weak.lost_with.empty() && observe::has_quorum(group, up_) && needs(group, slot)) {
@@ -332,6 +363,27 @@ Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& questi
   at_once.renewed_within = timings::kRecordHoldsMax;
   auto early = weigh_survival(basis, at_once, goal, now);
   return early && early->answer == AdviceAnswer::no ? early : found;
+}
+
+std::vector<PlaceLoss> LossForecast::now(const ImpactBasis& basis) {
+  const auto is_away = [](const auto& node) { return node.is_member && !node.up; };
+  if (basis.placement == nullptr || !basis.verdict.computed.valid ||
+      std::ranges::any_of(basis.nodes, is_away))
+    return {};
+  std::map<NodeId, std::string> localities;
+  for (const auto& node : basis.nodes) localities[node.id] = node.locality;
+  if (placement_.lock() == basis.placement && stores_ == basis.stores && localities_ == localities)
+    return losses_;
+  placement_ = basis.placement;
+  stores_ = basis.stores;
+  localities_ = std::move(localities);
+  losses_.clear();
+  const observe::Seating seating{basis.placement->groups, basis.stores};
+  const auto up = seating.attendance(up_nodes(basis));
+  if (basis.verdict.computed.ranges_unavailable != 0) return losses_;
+  for (const auto level : kSurvivalLevels)
+    Losses{basis, seating, up, level}.add_places(losses_, level);
+  return losses_;
 }
 
 std::vector<DatabaseSurvival> SurvivalGauges::now(const ImpactBasis* basis, WallTime now) {

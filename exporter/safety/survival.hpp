@@ -25,6 +25,20 @@ inline constexpr std::array kSurvivalLevels{SurvivalLevel::node, SurvivalLevel::
 [[nodiscard]] Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& question,
                                         const api::SurvivalRequest& goal, WallTime now);
 
+/// Says for the snapshots, and so for reports, which single losses the cluster would survive. It
+/// computes that once for each read of the descriptors. Only the observer's thread calls it.
+class LossForecast {
+ public:
+  /// Returns a row for each node, zone and region, or nothing unless every member is up.
+  [[nodiscard]] std::vector<PlaceLoss> now(const ImpactBasis& basis);
+
+ private:
+  std::weak_ptr<const sources::PlacementPart> placement_;
+  observe::StoreOwners stores_;
+  std::map<NodeId, std::string> localities_;
+  std::vector<PlaceLoss> losses_;
+};
+
 /// Caches what each database survives for scrapes, which seldom find a change. Any thread may call.
 class SurvivalGauges {
  public:

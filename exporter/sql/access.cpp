@@ -95,4 +95,15 @@ Error explain_refusal(const Refusal& refusal) {
   return error;
 }
 
+std::optional<MissingGrant> grant_asked_in(const std::string& error) {
+  constexpr std::string_view kRun = ": run GRANT ";
+  constexpr std::string_view kTo = " TO ";
+  const auto run = error.find(kRun);
+  const auto to = error.rfind(kTo);
+  if (run == std::string::npos || to == std::string::npos || to < run) return std::nullopt;
+  const auto privilege = run + kRun.size();
+  return MissingGrant{error.substr(0, run), error.substr(privilege, to - privilege),
+                      error.substr(to + kTo.size())};
+}
+
 }  // namespace faultline::sql

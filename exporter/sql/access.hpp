@@ -6,6 +6,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
+#include "common/cluster/snapshot.hpp"
 #include "exporter/sql/dialect.hpp"
 
 namespace faultline::sql {
@@ -24,6 +25,9 @@ struct Refusal {
 /// is missing, where the switch is when crdb_internal is closed. `forbidden` for these,
 /// `upstream` for everything else, which keeps its SQLSTATE in front. Pure.
 [[nodiscard]] Error explain_refusal(const Refusal& refusal);
+
+/// Returns the grant that an error of `explain_refusal` asks for, if it asks for one. Pure.
+[[nodiscard]] std::optional<MissingGrant> grant_asked_in(const std::string& error);
 
 /// The first line of a message of libpq, without its "ERROR:  ".
 [[nodiscard]] std::string first_line(std::string_view words);

@@ -139,7 +139,7 @@ Error cause_of_failed_login(const std::string& what, const Login& login) {
     return error;
   }
   if (mentions(what, std::array{"certificate", "private key", "host name", "alert"})) {
-    return denied("certificate problem: " + what + "; check " + certificate_advice(login));
+    return denied(kCertificateProblem + what + "; check " + certificate_advice(login));
   }
   return {.code = ErrorCode::unavailable, .message = what, .cause = cause_of_lost_connection(what)};
 }

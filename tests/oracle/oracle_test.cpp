@@ -119,8 +119,8 @@ std::vector<std::string> must_occur() {
        {"ranges_without_quorum", "writes_lost", "clients_back_within_s", "healed_within_s"}) {
     all.push_back(name + " broken");
   }
-  for (const std::string name : {"lost_with_one", "at_risk", "without_quorum", "tables_lost",
-                                 "tables", "replicas_min", "nodes_to_spare", "writes_lost"}) {
+  for (const std::string name : {"at_risk", "without_quorum", "tables_lost", "tables",
+                                 "replicas_min", "nodes_to_spare", "writes_lost"}) {
     all.push_back("headline with " + name);
   }
   return all;

@@ -143,7 +143,6 @@ void TrueNumbers::count(const Voters& ranges, const std::vector<Stores>& up) {
   std::int64_t lost_copies = 0;
   std::int64_t at_risk = 0;
   std::int64_t spare_least = std::numeric_limits<std::int64_t>::max();
-  std::vector<std::int64_t> lost_with(up.size() + 1);
   for (const auto& [id, stores] : ranges) {
     std::vector<std::size_t> voting;
     for (const auto store : stores) {
@@ -162,7 +161,6 @@ void TrueNumbers::count(const Voters& ranges, const std::vector<Stores>& up) {
     if (spare < 0) lost.insert(id);
     if (spare != 0) continue;
     ++at_risk;
-    for (const auto node : voting) ++lost_with[node];
   }
   const auto note_if_lost = [&](const UserTable& table) {
     const bool is_lost = lost.lower_bound(table.first_range) != lost.upper_bound(table.last_range);
@@ -183,7 +181,6 @@ void TrueNumbers::count(const Voters& ranges, const std::vector<Stores>& up) {
   if (!lost.empty()) return;
   counted_[Quantity::underreplicated].insert(incomplete);
   counted_[Quantity::at_risk].insert(at_risk);
-  counted_[Quantity::lost_with_one].insert(std::ranges::max(lost_with));
   counted_[Quantity::nodes_to_spare].insert(spare_least);
 }
 

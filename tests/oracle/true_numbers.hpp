@@ -13,7 +13,7 @@ namespace faultline::oracle {
 /// Names what a number in a headline can stand for.
 FAULTLINE_ENUM(Quantity, node_id, nodes, nodes_up, nodes_up_least, nodes_in_doubt, nodes_answering,
                nodes_silent, nodes_to_spare, zones, missing_store, without_quorum,
-               without_quorum_least, underreplicated, at_risk, lost_with_one, tables, tables_lost,
+               without_quorum_least, underreplicated, at_risk, tables, tables_lost,
                tables_lost_least, tables_lost_unnamed, replicas_min, replicas_max, writes_lost,
                step, pairs_unnamed, gauge_unavailable, gauge_snapshots, gauge_stalled,
                gauge_entries, gauge_interval, suspected, may_stall, lost_table_id, lost_copies,

@@ -50,7 +50,10 @@ def of_help(command: list[str]) -> Iterator[Item]:
     yield from each(f"exit-code {name}", re.findall(r"^  (\d+) ", text, re.M))
     for fields in re.findall(r"--output json: \[?\{([^{}]*)\}", text):
         yield from each(f"output {name}", re.findall(r"(?:^|,)\s*([a-z_]+)", fields))
-    section = text.partition("\nSubcommands:\n")[2].partition("\n\n")[0]
+    section = text.partition("\nUsage:")[2].partition("\nOptions:\n")[0]
+    if "SUBCOMMAND" not in section.partition("\n")[0]:
+        return
+    section = section.partition("\nPositionals:")[0] + text.partition("\nSubcommands:\n")[2]
     for below in re.findall(r"^  (\w[\w-]*)", section, re.M):
         yield f"command {name}", below
         yield from of_help([*command, below])
@@ -128,7 +131,7 @@ class Schemas:
             # What a route of its own answers is not reached from the top.
             text = json.dumps(schema)
             for key, inner in schema.get("$defs", {}).items():
-                if f'"#/$defs/{key}"' not in text:
+                if f'"#/$defs/{key}"' not in text or inner.get("description", "").startswith("GET /"):
                     yield from self.fields(inner, file, f"{name} {key}")
         for path, operations in self.files[api]["paths"].items():
             for method in {"get", "post", "put", "patch", "delete"} & operations.keys():

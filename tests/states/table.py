@@ -6,7 +6,7 @@ from words import Phase, Row, Report
 
 RELEASES = ("22.1", "22.2", "23.1", "24.3", "25.2", "25.4", "26.1")
 
-ONE_OF_THREE_AWAY = "degraded: Available, but one more node lost would take quorum from [0-9]+ ranges"
+ONE_OF_THREE_AWAY = "degraded: Available, but no redundancy is left: [0-9]+ ranges cannot lose another replica"
 NO_QUORUM = "unavailable: ^[0-9]+ ranges? without quorum: "
 
 TABLE = (

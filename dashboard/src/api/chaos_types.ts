@@ -723,6 +723,10 @@ export interface Plan {
     state: 'holds' | 'assumed' | 'fails' | 'unknown';
     evidence: string;
     age_ms: number | null;
+    /**
+     * false if the answer was decided without this condition.
+     */
+    checked?: boolean;
   }[];
   targets: {
     kind: FaultKind;

@@ -133,6 +133,10 @@ export interface Cluster {
    * Of these, nodes that count as up (see Node.up); while less than 15 s of doubt would cost the quorum, nodes in doubt are included.
    */
   nodes_up: number;
+  /**
+   * What the loss of each node, zone and region would do. Empty unless every member is up and the range descriptors were read.
+   */
+  losses?: PlaceLoss[];
 }
 /**
  * The user's tables, by the range descriptors.
@@ -182,6 +186,21 @@ export interface UpgradeSettings {
    * cluster.auto_upgrade.enabled, from v23.2 on.
    */
   auto_upgrade_enabled: boolean | null;
+}
+/**
+ * Whether every range keeps its quorum if one place is lost, computed from the range descriptors.
+ */
+export interface PlaceLoss {
+  level: 'node' | 'zone' | 'region';
+  /**
+   * Such as n2, eu-b or eu.
+   */
+  name: string;
+  survived: boolean;
+  /**
+   * What would stop, as a sentence; may be empty.
+   */
+  effect: string;
 }
 export interface Verdict {
   /**
@@ -332,6 +351,10 @@ export interface NodeProcess {
   ready: boolean | null;
   since_ms: number | null;
   read_at_ms: number | null;
+  /**
+   * The certificate of its HTTP port is not trusted, as reason says.
+   */
+  untrusted?: boolean;
 }
 export interface NodeContainer {
   state: 'created' | 'running' | 'paused' | 'restarting' | 'exited' | 'removed' | 'unknown';
@@ -472,6 +495,10 @@ export interface NodeStatus {
   stage?: NodeStage;
   clients?: ClientsOfNode;
   clients_now?: ClientsOfNode;
+  /**
+   * When a node that is gone went. Omitted if that is not known.
+   */
+  gone_since_ms?: number;
 }
 /**
  * What the clients of one node went through in the last 4 seconds, from the same source as the judgement's clients. As clients_now: their part of the judgement's all_clients, in its period.
@@ -607,6 +634,27 @@ export interface Source {
    * Why the source is off, for example because the cluster is too large or the KV layer does not respond; empty when it is on.
    */
   off: string;
+  /**
+   * Set if a grant would end the error.
+   */
+  grant?: MissingGrant | null;
+}
+/**
+ * A privilege that the exporter's SQL user lacks.
+ */
+export interface MissingGrant {
+  /**
+   * Says what the user may not do.
+   */
+  refused: string;
+  /**
+   * Such as SYSTEM VIEWCLUSTERMETADATA.
+   */
+  privilege: string;
+  /**
+   * The user's name, quoted as SQL needs it.
+   */
+  user: string;
 }
 /**
  * As in chaos-api.yaml.
@@ -1221,6 +1269,10 @@ export interface Judgement {
    * The availability of each table that has no range without quorum. one_side: only through the majority of a partition, also until the other nodes are back after its end.
    */
   tables_with_quorum?: 'available' | 'one_side' | 'unknown';
+  /**
+   * Omitted or null while nothing is wrong.
+   */
+  action?: NextAction | null;
 }
 /**
  * The worst that was true in the last 3 seconds. It has no number that moves with the clock.
@@ -1418,6 +1470,10 @@ export interface Check {
    * By when it must be true, if that is known.
    */
   due_ms?: number;
+  /**
+   * true while the state is open, once what it waits for has been seen in time. A later fault of the run can still break it.
+   */
+  met_so_far?: boolean;
 }
 /**
  * Seconds of an incident of which something is not known.
@@ -1641,6 +1697,52 @@ export interface Rebuild {
    * Such as "0 of 412 acknowledged writes were lost"; empty until the probe has read its writes back after the copying.
    */
   evidence: string;
+}
+/**
+ * Tells an operator what to do while something is wrong, and why.
+ */
+export interface NextAction {
+  code: 'wait' | 'start_node' | 'check_node' | 'mend_network' | 'remove_node' | 'look_closer';
+  step: Remark;
+  /**
+   * The nodes that the step is about.
+   */
+  nodes: number[];
+  /**
+   * No fault and no reservation explains the trouble.
+   */
+  unplanned: boolean;
+  /**
+   * When the trouble began.
+   */
+  since_ms: number | null;
+  risk: Remark1;
+  outlook: Remark2;
+  /**
+   * When that happens.
+   */
+  outlook_at_ms: number | null;
+}
+/**
+ * What to do.
+ */
+export interface Remark {
+  title: string;
+  text: string;
+}
+/**
+ * What is at risk.
+ */
+export interface Remark1 {
+  title: string;
+  text: string;
+}
+/**
+ * What happens if nobody acts.
+ */
+export interface Remark2 {
+  title: string;
+  text: string;
 }
 /**
  * Turns the snapshot with seq == base_seq into the one with seq: `set` and each entry of `nodes` are merge patches (as RFC 7396, except that null is a value, unknown, and never removes a member) of the top level and of the node with that id; nodes in `removed_nodes` are removed. A client whose snapshot is not base_seq sends {"type":"resync"} and gets a snapshot.

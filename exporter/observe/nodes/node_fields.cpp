@@ -122,6 +122,7 @@ NodeProcess process_of(NodeId id, const Readings& readings, const Directory& dir
     process.state = probe->state;
     process.reason = probe->reason;
     process.ready = probe->ready;
+    process.untrusted = contains(probe->reason, kCertificateProblem);
     process.read_at = readings.process->health.read_at;
   } else {
     process = not_probed(id, readings, directory, before);

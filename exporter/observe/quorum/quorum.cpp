@@ -36,34 +36,11 @@ std::int64_t losses_survived(const sources::VoterGroup& group, const Seating& se
   return survived;
 }
 
-/// Adds the group's ranges to each node without which it has no quorum, at one of its slots.
-void add_dependence(const sources::VoterGroup& group, const Seating& seating, const Attendance& up,
-                    std::vector<std::int64_t>& ranges_by_slot) {
-  const auto spare = voters_to_spare(group, up);
-  const auto node_at = [&](sources::Slot slot) { return seating.node(slot); };
-  for (const auto slot : group.voters) {
-    const bool is_first = *std::ranges::find(group.voters, node_at(slot), node_at) == slot;
-    if (is_first && voters_beside(group, up, seating.nodes(), slot) > spare) {
-      ranges_by_slot[slot] += group.ranges;
-    }
-  }
-}
-
-std::int64_t most_on_one_node(const std::vector<std::int64_t>& by_slot, const Seating& seating) {
-  std::map<std::optional<NodeId>, std::int64_t> by_node;
-  std::int64_t most = 0;
-  for (std::size_t slot = 0; slot < by_slot.size(); ++slot) {
-    most = std::max(most, by_node[seating.nodes()[slot]] += by_slot[slot]);
-  }
-  return most;
-}
-
 Quorum count_seated(const sources::VoterGroups& groups, const Seating& seating,
                     const Attendance& up) {
   Quorum quorum;
   quorum.ranges = groups.ranges();
   quorum.stores_known = seating.is_known();
-  std::vector<std::int64_t> dependent(up.size());
   auto can_lose = std::numeric_limits<std::int64_t>::max();
   for (std::size_t i = 0; i < groups.size(); ++i) {
     const auto group = groups[i];
@@ -75,13 +52,9 @@ Quorum count_seated(const sources::VoterGroups& groups, const Seating& seating,
       continue;
     }
     const auto survived = losses_survived(group, seating, up);
-    if (survived == 0) {
-      quorum.at_risk += group.ranges;
-      add_dependence(group, seating, up, dependent);
-    }
+    if (survived == 0) quorum.at_risk += group.ranges;
     can_lose = std::min(can_lose, survived);
   }
-  quorum.lost_with_one_max = most_on_one_node(dependent, seating);
   quorum.can_lose_nodes = groups.size() == 0 ? 0 : can_lose;
   return quorum;
 }

@@ -74,11 +74,10 @@ struct Quorum {
   std::int64_t without_quorum = 0;
   /// Of these, with so few voters that they may just have been created: one or two.
   std::int64_t lost_when_small = 0;
-  std::int64_t underreplicated = 0;    ///< With a voter on a node that is not up, or on none.
-  std::int64_t at_risk = 0;            ///< With quorum, and the next node lost may take it.
-  std::int64_t lost_with_one_max = 0;  ///< Of these, the most that depend on the same node.
-  std::int64_t can_lose_nodes = 0;     ///< More, whichever they are, and every range keeps quorum.
-  bool stores_known = true;            ///< False: some voter's store belongs to no known node.
+  std::int64_t underreplicated = 0;  ///< With a voter on a node that is not up, or on none.
+  std::int64_t at_risk = 0;          ///< With quorum, and the next node lost may take it.
+  std::int64_t can_lose_nodes = 0;   ///< More, whichever they are, and every range keeps quorum.
+  bool stores_known = true;          ///< False: some voter's store belongs to no known node.
 
   bool operator==(const Quorum&) const = default;
 };

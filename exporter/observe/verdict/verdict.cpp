@@ -127,16 +127,8 @@ std::int64_t nodes_to_spare(const Opinions& opinions) {
   return std::max<std::int64_t>(0, spare - std::max<std::int64_t>(1, std::ssize(behind)));
 }
 
-/// The ranges at risk need not all depend on the same node.
-std::string next_loss_text(const Quorum& quorum) {
-  const auto most = counted(quorum.lost_with_one_max, "range");
-  return quorum.lost_with_one_max == quorum.at_risk
-             ? most
-             : "at most " + most + " (" + std::to_string(quorum.at_risk) + " are at risk)";
-}
-
 /// Quorum everywhere: is anything missing?
-Finding from_health(const NodeCounts& nodes, const Opinions& opinions) {
+Finding from_health(const NodeCounts& nodes, const Opinions& opinions, bool has_cuts) {
   const auto under = opinions.underreplicated.value_or(0);
   const bool missing = nodes.up < nodes.expected || under > 0;
   const auto state = missing ? VerdictState::degraded : VerdictState::available;
@@ -161,10 +153,12 @@ Finding from_health(const NodeCounts& nodes, const Opinions& opinions) {
   if (can_lose == 0 && nodes.expected == 1) return {state, "Available, with a single node"};
   if (can_lose == 0) {
     // Also with all nodes up: ranges that are still being copied have too few voters.
-    return {VerdictState::degraded, "Available, but one more node lost would take quorum from " +
-                                        next_loss_text(*opinions.quorum)};
+    return {VerdictState::degraded,
+            "Available, but no redundancy is left: " + counted(opinions.quorum->at_risk, "range") +
+                " cannot lose another replica"};
   }
-  Finding finding{state, "Available, can lose " + counted(can_lose, "more node")};
+  Finding finding{state, has_cuts ? "Available, but another node may not be safe to stop"
+                                  : "Available, can lose " + counted(can_lose, "more node")};
   if (under > 0) finding.add(counted(under, "range") + " under-replicated");
   return finding;
 }
@@ -182,7 +176,7 @@ Finding find(const NodeCounts& nodes, const Opinions& opinions, const std::strin
     return {VerdictState::unavailable,
             "Ranges cannot serve although their voters are live: " + signs, true};
   }
-  auto finding = from_health(nodes, opinions);
+  auto finding = from_health(nodes, opinions, !cuts.empty());
   if (finding.state == VerdictState::unknown) return finding;
   // With a cut every gauge is green, and clients of both nodes get errors.
   finding.add(cuts, VerdictState::degraded);

@@ -17,6 +17,7 @@ faultline_test(unit_exporter LABEL unit ONE_THREAD
     observe/replica_counts_test.cpp observe/standing_test.cpp observe/stuck_writes_test.cpp observe/timeline_test.cpp
     observe/verdict_test.cpp observe/witness_test.cpp probe/probe_ledger_test.cpp safety/conditions_test.cpp
     observe/membership_test.cpp observe/records_test.cpp observe/replacement_test.cpp safety/cut_off_answer_test.cpp safety/remedy_test.cpp
+    safety/overview_test.cpp
     safety/decommission_test.cpp safety/impact_answer_test.cpp safety/impact_test.cpp safety/restart_plan_test.cpp
     safety/shared_ranges_test.cpp safety/survival_test.cpp sources/balancers_test.cpp sources/cluster_log_test.cpp
     sources/followed_range_test.cpp sources/kv_status_test.cpp sources/kv_tier_test.cpp sources/leaseholders_test.cpp

@@ -132,7 +132,9 @@ TEST(Checks, MissingPrivilegesAreExplainedAndGrantedInOneStatement) {
   const std::string again =
       "the user watcher may not read crdb_internal.gossip_liveness: run GRANT SYSTEM "
       "VIEWCLUSTERMETADATA TO watcher";
-  const auto checks = check_grants(client::read_state(state), {again});
+  auto read = client::read_state(state);
+  for (auto& source : read.sources) source.grant = sql::grant_asked_in(source.error);
+  const auto checks = check_grants(read, {again});
   EXPECT_EQ(checks.size(), 3U) << "one for each privilege, and the statement";
   const auto text = checks_text(checks, Paint{});
   EXPECT_THAT(text, HasSubstr("not known without it: which nodes are live"));

@@ -37,6 +37,7 @@ class RestartOfAnyNode : public RollingRestartTest {
       if (std::ranges::count(batch, NodeId{id}) == 0) return std::nullopt;
       auto no = refusal_of(ImpactAnswer::no, "1 range would lose quorum", batch);
       no.wait_for = "This does not change by waiting: raise num_replicas";
+      no.waiting_is_useless = true;
       return no;
     };
   }

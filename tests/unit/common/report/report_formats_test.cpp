@@ -173,7 +173,7 @@ TEST(ReportFormats, TextFromTheClusterStaysText) {
   const auto html = to_html(report);
   EXPECT_FALSE(has(html, "<img")) << html;
   EXPECT_FALSE(has(html, "<script"));
-  EXPECT_TRUE(has(html, "<h1>a &lt;b&gt; &amp; &quot;c&quot; | d\xEF\xBF\xBD</h1>"));
+  EXPECT_TRUE(has(html, ">a &lt;b&gt; &amp; &quot;c&quot; | d\xEF\xBF\xBD</h2>"));
   EXPECT_TRUE(has(to_markdown(report), "# a \\<b\\> \\& \"c\" \\| d"));
 }
 

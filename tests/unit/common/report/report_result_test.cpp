@@ -69,7 +69,7 @@ TEST(ReportResult, APartitionIsToldBySideWithItsStaleReads) {
 
 TEST(ReportResult, HtmlBeginsWithItAndHasNoRawKey) {
   const auto html = to_html(passed_run());
-  EXPECT_THAT(html, HasSubstr("<main>\n<p class=\"result passed\">Passed: 1 of 1 expectation"));
+  EXPECT_LT(html.find("<p class=\"result passed\">Passed: 1 of 1 expectation"), html.find("<h1>"));
   EXPECT_THAT(html, Not(HasSubstr("clients_back_within_s")));
 }
 

@@ -50,13 +50,9 @@ TEST(QuorumCount, TheWeakestRangeDecidesWhatCanBeLost) {
   EXPECT_EQ(count(part, {1, 2, 3}).can_lose_nodes, 0);
 }
 
-TEST(QuorumCount, OneMoreNodeTakesOnlyTheRangesThatDependOnIt) {
+TEST(QuorumCount, RangesAreAtRiskWhicheverNodeTheyDependOn) {
   const auto part = placement({{stores({11, 12, 13}), 12}, {stores({12, 14, 15}), 10}});
   EXPECT_EQ(count(part, {1, 3, 4, 5}).at_risk, 22);
-  EXPECT_EQ(count(part, {1, 3, 4, 5}).lost_with_one_max, 12);
-  auto owners = kStores;
-  owners[StoreId{13}] = owners[StoreId{14}] = NodeId{1};
-  EXPECT_EQ(count(part, {1, 5}, owners).lost_with_one_max, 22) << "each range once";
 }
 
 TEST(QuorumCount, TwoStoresOfOneNodeGoTogether) {

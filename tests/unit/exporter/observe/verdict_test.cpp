@@ -28,8 +28,7 @@ struct Given {
   void lose(std::int64_t nodes_lost) {
     nodes.answering = nodes.up = nodes.may_be_up = opinions.up = 3 - nodes_lost;
     opinions.underreplicated = 66;
-    opinions.quorum =
-        Quorum{.ranges = 66, .underreplicated = 66, .at_risk = 66, .lost_with_one_max = 66};
+    opinions.quorum = Quorum{.ranges = 66, .underreplicated = 66, .at_risk = 66};
   }
   void claim(GaugeClaim claim) {
     opinions.claim = claim;
@@ -49,13 +48,9 @@ struct Case {
 const Case kCases[] = {
     {"NothingRead", [](Given& given) { given.nodes = {}; }, VerdictState::unknown,
      "Nothing read yet"},
-    {"RangesAtRiskDependOnDifferentNodes",
-     [](Given& given) { given.opinions.quorum = Quorum{.at_risk = 22, .lost_with_one_max = 12}; },
-     VerdictState::degraded,
-     "Available, but one more node lost would take quorum from at most 12 ranges (22 are at risk)"},
     {"AllWell", [](Given&) {}, VerdictState::available, "Available, can lose 1 more node"},
     {"OneLost", [](Given& given) { given.lose(1); }, VerdictState::degraded,
-     "Available, but one more node lost would take quorum from 66 ranges"},
+     "Available, but no redundancy is left: 66 ranges cannot lose another replica"},
     {"OneRangeUnderReplicated", [](Given& given) { given.opinions.underreplicated = 1; },
      VerdictState::degraded, "Available, can lose 1 more node; 1 range under-replicated"},
     {"OneNode",
@@ -79,7 +74,8 @@ const Case kCases[] = {
      VerdictState::available,
      "Available, can lose 1 more node; cannot connect to n2, n3 from here"},
     {"Cut", [](Given& given) { given.cuts = "n1 and n2 cannot see each other"; },
-     VerdictState::degraded, "Available, can lose 1 more node; n1 and n2 cannot see each other"},
+     VerdictState::degraded,
+     "Available, but another node may not be safe to stop; n1 and n2 cannot see each other"},
     {"StoreMissing", [](Given& given) { given.opinions.lost_stores = "store 6 of n2 is missing"; },
      VerdictState::degraded, "Available, can lose 1 more node; store 6 of n2 is missing"},
     {"TwoLost",

@@ -8,7 +8,6 @@
 namespace faultline::test::remedy {
 namespace {
 
-using questions::is_waiting_useless;
 using testing::HasSubstr;
 using testing::Not;
 using testing::StartsWith;
@@ -52,7 +51,7 @@ TEST(Remedy, ANodeIsNotWaitedForIfItsReturnWouldNotBeEnough) {
   cluster.node(3).up = false;
   EXPECT_THAT(advice(cluster, {1, 2}), StartsWith("Stop them one after another"));
   cluster.add("/Table/107", {1});
-  EXPECT_TRUE(is_waiting_useless(advice(cluster, {1})));
+  EXPECT_TRUE(stop(cluster, {1}).waiting_is_useless);
   EXPECT_THAT(advice_of_plan(cluster), HasSubstr("Raise their num_replicas"));
 }
 
@@ -80,7 +79,7 @@ TEST(Remedy, ANodeThatWasReplacedOrRemovedDoesNotReturn) {
 TEST(Remedy, ReplicasAreWaitedForOnlyIfANodeCanTakeThem) {
   auto two = with_range(2, {1, 2});
   two.known.underreplicated = 1;
-  EXPECT_TRUE(is_waiting_useless(advice(two, {1})));
+  EXPECT_TRUE(stop(two, {1}).waiting_is_useless);
   auto three = with_range(3, {1, 2});
   EXPECT_THAT(advice(three, {1}), HasSubstr("being copied"));
   three.use(3, 99);
@@ -91,7 +90,7 @@ TEST(Remedy, RangesThatAreUnderReplicatedElsewhereAreNotWaitedFor) {
   auto cluster = with_range(3, {1});
   cluster.known.underreplicated = 12;
   EXPECT_THAT(advice(cluster, {1}), HasSubstr("Raise their num_replicas to 3"));
-  EXPECT_FALSE(is_waiting_useless(advice(cluster, {1}))) << "a new cluster begins like this";
+  EXPECT_FALSE(stop(cluster, {1}).waiting_is_useless) << "a new cluster begins like this";
 }
 
 TEST(Remedy, ADecommissioningIsWaitedForOnlyIfItCanFinish) {

@@ -1,0 +1,133 @@
+#include "cli/program/help.hpp"
+
+#include <array>
+#include <memory>
+#include <string_view>
+#include <vector>
+
+#include "cli/program/guide.hpp"
+#include "cli/view/table.hpp"
+#include "common/base/text.hpp"
+#include "common/cluster/fault_kinds.hpp"
+
+namespace faultline::cli {
+
+namespace {
+
+/// Holds a command's place in the help, and its examples, one on each line, without "faultline".
+struct Guide {
+  std::string_view command;
+  std::string_view group;
+  std::string_view examples;
+};
+
+constexpr std::string_view kStart = "Start Faultline";
+constexpr std::string_view kWatch = "Watch a cluster";
+constexpr std::string_view kAsk = "Maintain a cluster";
+constexpr std::string_view kBreak = "Break a cluster";
+constexpr std::string_view kTest = "Test and report";
+constexpr std::string_view kOther = "Other commands";
+
+constexpr auto kGuides = std::to_array<Guide>({
+    {"demo", kStart, "demo\ndemo --nodes 6"},
+    {"up", kStart, "up --url \"$URL\"\nup --containers"},
+    {"status", kWatch, "status\nstatus --watch\nstatus --json"},
+    {"doctor", kWatch, "doctor\ndoctor --url \"$URL\""},
+    {"can-i", kAsk, "can-i stop n3\ncan-i decommission n4"},
+    {"can-i stop", "",
+     "can-i stop n3 --explain\ncan-i stop --locality zone=eu-b\ncan-i stop n3 --wait 10m "
+     "--reserve=10m"},
+    {"can-i restart", "", "can-i restart n3 --wait 10m"},
+    {"can-i drain", "", "can-i drain n3"},
+    {"can-i decommission", "", "can-i decommission n4"},
+    {"release", kAsk, "release n3"},
+    {"restart-plan", kAsk, "restart-plan\nrestart-plan --max-parallel 2"},
+    {"rolling-restart", kAsk,
+     "rolling-restart --dry-run -- ssh {host} sudo systemctl restart cockroach"},
+    {"survival", kAsk, "survival\nsurvival --require zone --database bank"},
+    {"fault", kBreak,
+     "fault kill n2 --for 30s\nfault net.latency n4 n5 --set latency_ms=100 --for 1m\nfault pause "
+     "--locality zone=eu-b --for 20s --wait"},
+    {"plan", kBreak, "plan kill n2 n3 --for 30s"},
+    {"heal", kBreak, "heal\nheal n3"},
+    {"run", kTest,
+     "run lose-one-node --report report.html\nrun lose-region --locality region=eu\nrun "
+     "my-scenario.yaml --junit results.xml"},
+    {"scenarios", kTest, "scenarios"},
+    {"proxy", kTest, "proxy --url \"$URL\" --each-commit -- pytest"},
+    {"record", kTest, "record incident.ndjson --last 10m"},
+    {"report", kTest, "report f-1a2b3c4d\nreport incident.ndjson --format html > report.html"},
+    {"compare", kTest, "compare before.json after.json"},
+    {"helper-image", kOther, "helper-image"},
+    {"completion", kOther, "completion zsh > ~/.zfunc/_faultline"},
+    {"manual", kOther, "manual | man -l -"},
+    {"help", kOther, "help can-i stop"},
+    {"version", kOther, "version"},
+});
+
+/// Lists a command's own commands first, by group, and its flags after them.
+class CommandsFirst final : public CLI::Formatter {
+ public:
+  std::string make_help(const CLI::App* app, std::string name,
+                        CLI::AppFormatMode mode) const override {
+    return make_description(app) + make_usage(app, std::move(name)) + commands_text(*app) +
+           make_positionals(app) + make_groups(app, mode) + "\n" + make_footer(app);
+  }
+
+ private:
+  static std::string commands_text(const CLI::App& app) {
+    std::string text;
+    std::vector<std::vector<Cell>> rows;
+    const auto* parent = app.get_parent();
+    for (const auto& guide : kGuides) {
+      for (const auto* command : app.get_subcommands({})) {
+        if (full_name(*command) != "faultline " + std::string{guide.command}) continue;
+        const auto heading = std::string{parent == nullptr ? guide.group : "Commands"} + ":";
+        if (heading != text) rows.insert(rows.end(), {{{""}}, {{heading}}});
+        text = heading;
+        rows.push_back({{"  " + command->get_name()}, {command->get_description()}});
+      }
+    }
+    return table(rows, {});
+  }
+};
+
+void add_examples(CLI::App& command, const std::shared_ptr<CommandsFirst>& formatter) {
+  command.formatter(formatter);
+  for (const auto& guide : kGuides) {
+    if (full_name(command) != "faultline " + std::string{guide.command}) continue;
+    std::string text = "Examples:";
+    for (const auto line : split(guide.examples, '\n')) text.append("\n  faultline ").append(line);
+    const auto rest = command.get_footer();
+    command.footer(rest.empty() ? text : text + "\n\n" + rest);
+  }
+  for (auto* below : command.get_subcommands({})) add_examples(*below, formatter);
+}
+
+}  // namespace
+
+void arrange_help(CLI::App& app) { add_examples(app, std::make_shared<CommandsFirst>()); }
+
+std::string fault_kinds_text() {
+  std::vector<std::vector<Cell>> rows{{{"Kinds:"}, {"Parameters for --set (* is required):"}}};
+  for (const auto kind : fault_kinds()) {
+    const auto& row = row_of(kind);
+    std::string names;
+    const auto add = [&](const std::string& one) { names += (names.empty() ? "" : ", ") + one; };
+    for (const auto& number : row.numbers) {
+      add(std::string{number.name} + (number.required ? "*=" : "=") + std::to_string(number.least) +
+          ".." + std::to_string(number.most));
+    }
+    if (row.drains) add("grace_s=SECONDS");
+    if (row.peers != PeerRule::none) add("peers=NODES");
+    for (const auto& choice : row.choices) {
+      std::string words;
+      for (const auto word : choice.words) words.append(words.empty() ? "" : "|").append(word);
+      add(std::string{choice.name} + "=" + words);
+    }
+    rows.push_back({{"  " + std::string{to_string(kind)}}, {names.empty() ? "none" : names}});
+  }
+  return table(rows, {}) + "\n";
+}
+
+}  // namespace faultline::cli

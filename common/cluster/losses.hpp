@@ -1,0 +1,23 @@
+#pragma once
+
+#include <string>
+
+#include "common/cluster/names.hpp"
+
+namespace faultline {
+
+/// The unit of failure that a database may survive. Each level is contained in the next.
+FAULTLINE_ENUM(SurvivalLevel, node, zone, region);
+
+/// Says, by the range descriptors, whether every range keeps its quorum if one place is lost.
+struct PlaceLoss {
+  SurvivalLevel level = SurvivalLevel::node;
+  std::string name;  ///< Such as "n2", "eu-b" or "eu".
+  bool survived = false;
+  std::string effect;  ///< What would stop, as a sentence; may be empty.
+
+  FAULTLINE_FIELDS(level, name, survived, effect);
+  bool operator==(const PlaceLoss&) const = default;
+};
+
+}  // namespace faultline

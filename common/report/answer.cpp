@@ -1,0 +1,314 @@
+#include "common/report/answer.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <cmath>
+#include <map>
+
+#include "common/base/text.hpp"
+#include "common/cluster/node_names.hpp"
+#include "common/report/sentences.hpp"
+
+namespace faultline::report {
+
+namespace {
+
+using NodeSet = std::set<NodeId>;
+constexpr std::size_t kPlacesNamedMax = 3;
+
+std::string with_capital(std::string text) {
+  if (!text.empty()) text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
+  return text;
+}
+
+std::string few_names(const NodeSet& nodes) {
+  return nodes.size() > kPlacesNamedMax ? counted(std::ssize(nodes), "node")
+                                        : node_names({nodes.begin(), nodes.end()});
+}
+
+bool takes_node_away(const Fault& fault) {
+  const auto& row = row_of(fault.kind);
+  return fault.node_id && fault.state != FaultState::failed &&
+         (row.effect == NodeEffect::stops || row.share == Share::isolation);
+}
+
+/// Returns each set of nodes that were away together, without those that are part of a larger one.
+std::vector<NodeSet> tested_losses(const Report& report) {
+  std::vector<NodeSet> all;
+  for (const auto& fault : report.faults) {
+    if (!takes_node_away(fault)) continue;
+    auto& away = all.emplace_back(NodeSet{*fault.node_id});
+    for (const auto& other : report.faults) {
+      if (takes_node_away(other) && other.started_at <= fault.started_at &&
+          other.ended_at.value_or(WallTime::max()) > fault.started_at)
+        away.insert(*other.node_id);
+    }
+  }
+  for (const auto& partition : report.partitions) {
+    if (partition.sides.empty()) continue;
+    const auto& smallest = partition.sides.back().nodes;
+    all.emplace_back(smallest.begin(), smallest.end());
+  }
+  std::vector<NodeSet> largest;
+  for (const auto& away : all) {
+    const auto is_larger = [&](const NodeSet& other) {
+      return other.size() > away.size() && std::ranges::includes(other, away);
+    };
+    if (std::ranges::none_of(all, is_larger) && std::ranges::count(largest, away) == 0)
+      largest.push_back(away);
+  }
+  return largest;
+}
+
+/// Returns the name of the node, zone or region that has exactly these nodes, or an empty string.
+std::string name_at(SurvivalLevel level, const NodeSet& nodes, const Report& report) {
+  if (level == SurvivalLevel::node) return nodes.size() == 1 ? few_names(nodes) : "";
+  if (!report.layout) return "";
+  std::map<std::string, NodeSet> places;
+  for (const auto& node : report.layout->nodes) {
+    const auto tiers =
+        level == SurvivalLevel::zone ? zone_of(node.locality) : region_of(node.locality);
+    places[place_name(tiers)].insert(node.node_id);
+  }
+  for (const auto& [name, own] : places) {
+    if (own == nodes) return name;
+  }
+  return "";
+}
+
+std::string place_words(SurvivalLevel level, const std::string& name) {
+  return std::string{to_string(level)} + " " + name;
+}
+
+/// Returns "zone eu-b (n2)", "region us (n4 and n5)" or "nodes n1 and n4".
+std::string place_of(const NodeSet& nodes, const Report& report) {
+  for (const auto level : {SurvivalLevel::region, SurvivalLevel::zone}) {
+    if (const auto name = name_at(level, nodes, report); !name.empty())
+      return place_words(level, name) + " (" + few_names(nodes) + ")";
+  }
+  if (nodes.size() > kPlacesNamedMax) return few_names(nodes);
+  return (nodes.size() == 1 ? "node " : "nodes ") + few_names(nodes);
+}
+
+/// Returns what the cluster had to survive, such as "the loss of node n2" or "3 faults".
+std::string trial_words(const Report& report, const std::vector<NodeSet>& tested) {
+  if (tested.size() == 1) return "the loss of " + place_of(tested.front(), report);
+  if (!tested.empty()) return std::to_string(tested.size()) + " losses, one after another";
+  const auto kind = report.faults.front().kind;
+  if (std::ranges::count(report.faults, kind, &Fault::kind) < std::ssize(report.faults))
+    return counted(std::ssize(report.faults), "fault");
+  std::set<std::string> names;
+  for (const auto& fault : report.faults) names.insert(node_name(fault));
+  return "the " + std::string{row_of(kind).words.noun} + " on " +
+         (names.size() > kPlacesNamedMax ? counted(std::ssize(names), "node")
+                                         : listed(std::vector(names.begin(), names.end())));
+}
+
+bool has_gap(const Report& report, UnseenPart part) {
+  return std::ranges::any_of(report.unseen, [&](const UnseenPeriod& one) {
+    return one.what == part || one.what == UnseenPart::everything;
+  });
+}
+
+/// Says whether the cluster has survived, and what stopped or why that is not known.
+struct Fate {
+  std::optional<bool> survived;
+  std::string sentence;
+};
+
+Fate fate_of(const Report& report) {
+  const auto& ranges = report.ranges;
+  if (report.writes && report.writes->lost > 0)
+    return {false,
+            count(report.writes->lost, "confirmed write was", "confirmed writes were") + " lost."};
+  if (ranges.without_quorum_max > 0) {
+    const auto tables = std::ssize(ranges.tables);
+    std::string what = "Some data was";
+    if (tables > 0)
+      what = tables > 2 ? "At least " + counted(tables, "table") : listed(ranges.tables);
+    if (tables > 0) what += tables == 1 ? " was" : " were";
+    return {false, what + " unavailable" +
+                       (ranges.without_quorum ? " for " + duration(*ranges.without_quorum) : "") +
+                       "."};
+  }
+  if (report.state == State::running) return {std::nullopt, "The test is not over."};
+  if (!ranges.without_quorum_max || has_gap(report, UnseenPart::quorum))
+    return {std::nullopt, "Some of that time was not observed."};
+  if (!doubt_in(report).empty()) return {std::nullopt, "A fault had no effect that could be seen."};
+  if (std::ranges::count(report.faults, FaultState::failed, &Fault::state) > 0)
+    return {std::nullopt, "A fault could not be injected."};
+  if (!cut_short(report).empty()) return {std::nullopt, "The test was stopped early."};
+  return {true, "All data stayed available."};
+}
+
+std::optional<WallTime> end_of_faults(const Report& report) {
+  std::optional<WallTime> end;
+  for (const auto& fault : report.faults) {
+    if (!fault.ended_at) return std::nullopt;
+    end = std::max(end, fault.ended_at);
+  }
+  return end;
+}
+
+KeyFigure lost_writes(const Report& report) {
+  constexpr auto kLabel = "writes were lost";
+  const auto& writes = report.writes;
+  if (!writes) return {"?", kLabel, "No test writes were made, so this was not checked."};
+  const auto confirmed =
+      count(writes->acknowledged, "confirmed test write", "confirmed test writes");
+  if (writes->lost > 0) return {with_commas(writes->lost), kLabel, "Of " + confirmed + ".", false};
+  if (writes->read_back != true || writes->acknowledged == 0)
+    return {"?", kLabel, "The test writes could not all be checked."};
+  return {"0", kLabel, "We checked all " + confirmed + ".", true};
+}
+
+KeyFigure disruption(const Report& report) {
+  constexpr auto kLabel = "of disruption";
+  const auto& clients = report.clients;
+  const auto failed_for = clients.all ? clients.all->affected : clients.affected;
+  const auto share = clients.all ? clients.all->failed_share : clients.failed_share.value_or(0);
+  const std::string what = clients.source == ClientSource::probe ? "test writes" : "statements";
+  const bool is_partly = has_gap(report, UnseenPart::clients);
+  const auto outage = report.ranges.without_quorum.value_or(milliseconds{0});
+  if (outage > failed_for.value_or(milliseconds{0}))
+    return {duration(outage), kLabel, "Some data could be neither read nor written.", false};
+  if (!failed_for || (is_partly && failed_for->count() == 0))
+    return {"?", kLabel, "What clients experienced was not measured all the time."};
+  if (failed_for->count() == 0) return {"0 s", kLabel, "None of the " + what + " failed.", true};
+  return {duration(*failed_for), kLabel,
+          percent(share) + " of the " + what + " failed meanwhile." +
+              (is_partly ? " It may have lasted longer." : "")};
+}
+
+KeyFigure recovery(const Report& report) {
+  constexpr auto kLabel = "to regain full strength";
+  constexpr double kSecondsMax = 1e9;
+  const auto end = end_of_faults(report);
+  if (report.state != State::complete || !report.healed_at || !end)
+    return {"?", kLabel, "The report ends before the cluster was seen to have healed."};
+  auto took = std::max(*report.healed_at, *end) - *end;
+  // The expectation counts from when the fault was seen to have ended, which can be a little later.
+  const auto healed = std::ranges::find(report.expectations, "healed_within_s", &Expectation::name);
+  if (healed != report.expectations.end() && healed->met == true && healed->actual)
+    took = milliseconds{std::llround(1'000 * std::clamp(*healed->actual, 0.0, kSecondsMax))};
+  return {duration(took), kLabel, "Counted from the end of the last fault."};
+}
+
+/// Adds the rows of one level that were only computed, and returns the places that are fatal.
+std::vector<std::string> add_computed(Answer& answer, SurvivalLevel level, const Report& report,
+                                      const std::vector<NodeSet>& tested) {
+  std::vector<std::string> harmless;
+  std::vector<const PlaceLoss*> fatal;
+  bool any_tested = false;
+  for (const auto& loss : report.layout->losses) {
+    const auto is_it = [&](const NodeSet& nodes) {
+      return name_at(level, nodes, report) == loss.name;
+    };
+    if (loss.level != level) continue;
+    if (std::ranges::any_of(tested, is_it)) {
+      any_tested = true;
+    } else if (loss.survived) {
+      harmless.push_back(loss.name);
+    } else {
+      fatal.push_back(&loss);
+    }
+  }
+  const std::string word{to_string(level)};
+  if (harmless.size() == 1)
+    answer.losses.push_back({with_capital(place_words(level, harmless[0])), true});
+  if (harmless.size() > 1)
+    answer.losses.push_back(
+        {(any_tested || !fatal.empty() ? "Any other " : "Any one ") + word, true});
+  if (fatal.size() > kPlacesNamedMax) {
+    const auto many = "any one of " + counted(std::ssize(fatal), word);
+    answer.losses.push_back({with_capital(many), false});
+    return {many};
+  }
+  std::vector<std::string> places;
+  for (const auto* loss : fatal) {
+    places.push_back(place_words(level, loss->name));
+    answer.losses.push_back({with_capital(places.back()), false, false, loss->effect});
+  }
+  return places;
+}
+
+void add_losses(Answer& answer, const Report& report, const std::vector<NodeSet>& tested,
+                const Fate& fate) {
+  const auto effect = fate.survived == true ? "" : fate.sentence;
+  // A report does not say in which of several losses data was unavailable.
+  if (tested.size() == 1 || (tested.size() <= kPlacesNamedMax && fate.survived == true)) {
+    for (const auto& nodes : tested)
+      answer.losses.push_back({with_capital(place_of(nodes, report)), fate.survived, true, effect});
+  } else if (!tested.empty()) {
+    answer.losses.push_back({trial_words(report, tested), fate.survived, true, effect});
+  }
+  if (!report.layout) {
+    answer.lacks =
+        "This report is from an earlier release, which recorded neither the cluster's nodes nor "
+        "what else the cluster would survive.";
+    return;
+  }
+  if (report.layout->losses.empty()) {
+    answer.lacks =
+        "What else the cluster would survive was not computed. That needs release 0.5.0, the "
+        "range descriptors, and all nodes up before the test.";
+  }
+  // A test that has no clear result replaces no forecast.
+  const bool is_clear = fate.survived == true || (fate.survived == false && tested.size() == 1);
+  std::string fatal;
+  for (const auto level : {SurvivalLevel::node, SurvivalLevel::zone, SurvivalLevel::region}) {
+    for (const auto& place :
+         add_computed(answer, level, report, is_clear ? tested : std::vector<NodeSet>{}))
+      fatal += (fatal.empty() ? "" : " or ") + place;
+  }
+  if (!fatal.empty()) answer.warning = "The cluster would not survive the loss of " + fatal + ".";
+}
+
+}  // namespace
+
+std::string LossRow::result() const {
+  if (!survived) return "Cannot tell";
+  if (is_tested) return *survived ? "Survived" : "Did not survive";
+  return *survived ? "Would survive" : "Would not survive";
+}
+
+Answer answer_of(const Report& report) {
+  Answer answer;
+  answer.figures = {lost_writes(report), disruption(report), recovery(report)};
+  const auto tested = tested_losses(report);
+  const auto fate = fate_of(report);
+  add_losses(answer, report, tested, fate);
+  if (report.faults.empty()) {
+    answer.headline = "Nothing was tested, because no fault was injected";
+    return answer;
+  }
+  for (const auto& nodes : tested) answer.lost.insert(nodes.begin(), nodes.end());
+  for (const auto& fault : report.faults) {
+    if (fault.node_id && !answer.lost.contains(*fault.node_id))
+      answer.hindered.insert(*fault.node_id);
+  }
+  const auto trial = trial_words(report, tested);
+  answer.headline = "Cannot tell whether the cluster survives " + trial;
+  if (fate.survived)
+    answer.headline =
+        (*fate.survived ? "The cluster survived " : "The cluster did not survive ") + trial;
+  const auto end = end_of_faults(report);
+  answer.text = "We caused that on purpose" +
+                (end ? ", for " + duration(*end - report.faults.front().started_at) : "") + ". ";
+  if (report.layout && !report.layout->other_causes.empty())
+    answer.text += "Apart from the test, " + report.layout->other_causes + ". ";
+  answer.text += fate.sentence;
+  return answer;
+}
+
+Table loss_table(const Answer& answer) {
+  Table table{
+      "What the cluster can survive", {"If this is lost", "The cluster", "How we know"}, {}};
+  for (const auto& row : answer.losses) {
+    table.rows.push_back(
+        {row.place, row.result() + (row.effect.empty() ? "" : ". " + row.effect), row.source()});
+  }
+  return table;
+}
+
+}  // namespace faultline::report

@@ -1,0 +1,13 @@
+#pragma once
+
+#include "common/cluster/advice.hpp"
+#include "exporter/safety/impact.hpp"
+
+namespace faultline::questions {
+
+/// Answers for each node whether it could stop, and adds the restart plan and the survival of each
+/// database. The conditions are those of every other answer. `question` names no nodes. Pure.
+[[nodiscard]] Result<Overview> overview(const ImpactBasis& basis, const ImpactQuestion& question,
+                                        WallTime now);
+
+}  // namespace faultline::questions
