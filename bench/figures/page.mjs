@@ -148,9 +148,13 @@ async function load(page, stage) {
   const isCounted = async () => (await stage.state().catch(() => ({}))).nodes?.filter((node) => node.ranges).length >= 198;
   await until('the fleet is read', isCounted, 120_000);
   await pause(15_000);
+  return { grid: await loadOf(page, stage, 'cluster'), operate: await loadOf(page, stage, 'operate') };
+}
+
+async function loadOf(page, stage, view) {
   const tab = (await page.another()).tab;
   await tab.routeWebSocket('**/ws', keepChanging);
-  await tab.goto(stage.url);
+  await tab.goto(`${stage.url}/?tab=${view}`);
   await pause(5_000);
   await tab.evaluate(() => {
     window.tasks = [];
@@ -160,7 +164,7 @@ async function load(page, stage) {
   });
   const core = await coreOf(tab);
   const tasks = await tab.evaluate(() => window.tasks);
-  const shown = await tab.locator('#grid-title').textContent();
+  const shown = await tab.locator('main').textContent();
   const mode = await tab.getByTestId('mode').textContent();
   if (!/200 nodes/.test(shown) || mode !== 'Live') throw new Error(`the page says ${mode}: ${shown}`);
   await tab.close();
@@ -175,8 +179,8 @@ try {
   const page_ms = await flips(page, stage);
   const opened = await history(page, stage);
   await page.tab.goto('about:blank');
-  const { core, tasks } = await load(page, stage);
-  console.log(JSON.stringify({ rest_core, page_ms, ...opened, tasks_ms: tasks, core }));
+  const large = await load(page, stage);
+  console.log(JSON.stringify({ rest_core, page_ms, ...opened, large }));
 } finally {
   await page?.close();
   await stage.end();

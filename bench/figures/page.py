@@ -22,6 +22,7 @@ def measure(build, quick=False):
                  f"{len(result['history_ms'])} times")
     yield Figure("the same in a new process of the browser: median", percentile(result["new_tab_ms"], 0.5), "ms", None,
                  f"{len(result['new_tab_ms'])} times")
-    yield Figure("200 nodes, 10 frames/s: tasks over 50 ms", len(result["tasks_ms"]), "", 0,
-                 f"in {seconds} s" + (f"; longest {max(result['tasks_ms'])} ms" if result["tasks_ms"] else ""))
-    yield Figure("200 nodes, 10 frames/s: CPU of the page", 100 * result["core"], "% of a core", 50)
+    for view, load in result["large"].items():
+        yield Figure(f"200 nodes, 10 frames/s, {view}: tasks over 50 ms", len(load["tasks"]), "", 0,
+                     f"in {seconds} s" + (f"; longest {max(load['tasks'])} ms" if load["tasks"] else ""))
+        yield Figure(f"200 nodes, 10 frames/s, {view}: CPU of the page", 100 * load["core"], "% of a core", 50)

@@ -4,7 +4,7 @@
   import { setDesk } from './state/context';
   import type { Desk } from './state/desk.svelte';
   import { act } from './state/keys';
-  import { readAddress, writeAddress } from './view/address';
+  import { choosesTab, readAddress, writeAddress } from './view/address';
   import { kFavicon } from './view/page_title';
   import Announcements from './components/Announcements.svelte';
   import Banner from './components/Banner.svelte';
@@ -41,6 +41,12 @@
 
   // The address keeps the view. A moment of the past is loaded once the server's time is known.
   untrack(() => desk.show(readAddress(location.search)));
+  let isAtHome = !choosesTab(location.search);
+  $effect.pre(() => {
+    if (!isAtHome || !desk.cluster.snapshot) return;
+    isAtHome = false;
+    if (desk.view.tab === 'cluster') desk.show({ tab: desk.homeTab });
+  });
   let wanted = untrack(() => desk.view.at);
   $effect(() => {
     if (wanted === null || !desk.cluster.snapshot) return;
@@ -51,7 +57,7 @@
     // While it plays, the address keeps the moment where that began.
     const moment = replay.playing ? readAddress(location.search).at : replay.at;
     const at = replay.tape && replay.source === '' ? moment : null;
-    const address = writeAddress({ ...desk.view, at: wanted ?? at }, location.search);
+    const address = writeAddress({ ...desk.view, at: wanted ?? at }, location.search, desk.homeTab);
     if (feed && address !== location.search)
       history.replaceState(null, '', `${location.pathname}${address}`);
   });

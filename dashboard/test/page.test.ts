@@ -183,6 +183,7 @@ test('a yes is only shown for the nodes that were asked about, and only with cur
     tables: [],
     ranges: [],
   };
+  history.replaceState(null, '', '/?tab=cluster');
   const { desk, clock } = open(
     at(0, (it) => (it.sources = [])),
     json(200, yes),

@@ -220,6 +220,7 @@ journey(
   async (page, stage) => {
     await healthy(page);
     await page.openTab("Tests");
+    await page.button("Rolling restart").click();
     await page.button("Run Rolling restart").click();
     const planned = page.tab.getByTestId("bars").locator(".planned");
     await page.untilText(planned.nth(1), /^Stop n3/);
@@ -401,9 +402,37 @@ journey(
   },
 );
 
+journey(
+  "a page that only watches tells an operator what to do about a node that hangs",
+  async (page, stage) => {
+    await page.tab.goto(stage.url);
+    const canStop = page.button("Can I stop n1?");
+    await page.untilText(canStop, /^Yes/, kSettleMs);
+    await page.untilText(page.tab.getByTestId("restart-plan"), /Batch 1/);
+    await page.untilText(page.tab.getByTestId("survival"), /bank\s*Yes/);
+    await noFindings(page, "operate-calm");
+    const pid = await stage.pid("crdb-2");
+    process.kill(pid, "SIGSTOP");
+    try {
+      const action = page.tab.getByTestId("next-action");
+      await page.untilText(action, /Check the machine of n\d/, kSettleMs);
+      await page.untilText(page.tab.getByTestId("detail"), /^Unplanned, since/);
+      assert.match(await stage.faultline("status"), /Next action: Check the machine of n\d/);
+      await noFindings(page, "operate-incident");
+    } finally {
+      process.kill(pid, "SIGCONT");
+    }
+    await page.untilHeadline(/^All is well/, 2 * kSettleMs);
+  },
+);
+
 journey("60 nodes and 24,000 ranges fit on one screen", async (page, stage) => {
   await stage.watch("fleet");
   await page.tab.goto(stage.url);
+  await page.tab.getByLabel("Filter the nodes").fill("n17", { timeout: 3 * kSettleMs });
+  await page.untilText(page.tab.getByRole("table", { name: "Nodes" }), /Leases.*n17 (?!.*n18)/);
+  await noFindings(page, "big-operate");
+  await page.openTab("Cluster");
   await page.untilText(page.tab.locator("#grid-title"), /24,000 .* 60 nodes/, 3 * kSettleMs);
   await page.untilHeadline(/n59|n60|quorum|unavailable/, kSettleMs);
   assert.equal(await page.tab.getByTestId(/^row-/).count(), 9, "one per zone");

@@ -101,13 +101,13 @@ export async function figuresApart({ tab }) {
   }
 }
 
-/** The report of a run begins with this word, and names its expectations in words, not by their keys. */
+/** The report of a run has this word under its first line, and names its expectations in words, not by their keys. */
 export async function beginsWithVerdict(page, address, word) {
   const { tab } = await page.another();
   try {
     await tab.goto(address);
     const text = await tab.locator('main').first().innerText();
-    assert.match(text, new RegExp(`^\\s*${word}`));
+    assert.match(text, new RegExp(`^.*\\s+${word}`));
     assert.doesNotMatch(text, /_within_s|ranges_without_quorum|writes_lost|stale_reads/);
   } finally {
     await tab.close();

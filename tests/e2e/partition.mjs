@@ -25,7 +25,7 @@ try {
   await page.until("n2 reaches none of the four others", isAlone, kSettleMs);
   await page.openTab("Cluster");
   await page.wholeStory();
-  await page.untilText(page.story, /Partition n2.*n2 is connected again/);
+  await page.untilText(page.story, /Partition n2.*The partition ends/);
   assert.deepEqual(await page.axeFindings("partition"), []);
   await page.button("Heal everything").click();
   await page.untilHeadline(/^All is well/, kSettleMs);

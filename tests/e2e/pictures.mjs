@@ -216,10 +216,20 @@ async function watching(page, stage) {
   await page.untilText(page.answer, /^(Yes|No) /, kSettleMs);
   await page.untilText(page.number("clients"), /metrics/);
   await pictures(page, "watch");
+  await page.tab.goto(stage.url);
+  await page.untilText(page.tab.getByTestId("restart-plan"), /Batch/, kSettleMs);
+  await pictures(page, "watch-calm");
+  for (const [state, names] of Object.entries({ incident: [2], outage: [3, 4] })) {
+    for (const name of names) process.kill(await stage.pid(`crdb-${name}`), "SIGKILL");
+    await pause(25_000);
+    await pictures(page, `watch-${state}`);
+  }
   await stage.watch("fleet");
   await page.tab.goto(stage.url);
-  await page.untilText(page.tab.locator("#grid-title"), /24,000/, kSettleMs);
   await pause(20_000);
+  await pictures(page, "big-operate");
+  await page.openTab("Cluster");
+  await page.untilText(page.tab.locator("#grid-title"), /24,000/, kSettleMs);
   await pictures(page, "big");
 }
 

@@ -36,6 +36,29 @@ export interface ImpactQuestion {
   forecast?: boolean;
 }
 
+export type AdviceAnswer = 'yes' | 'no' | 'unknown';
+
+/** Says whether one node could stop, if no other did. */
+export interface NodeAnswer {
+  node_id: number;
+  answer: AdviceAnswer;
+  /** After a no: the ranges that need the node. */
+  ranges: number;
+  reason: string;
+}
+
+export const kLevels = ['node', 'zone', 'region'] as const;
+type Survives = Record<(typeof kLevels)[number], { survives: AdviceAnswer; lost_with: string[] }>;
+
+/** As in schema/advice.schema.json, without what the page does not use. */
+export interface Overview {
+  at_ms: number;
+  evidence_age_ms: number | null;
+  nodes: NodeAnswer[];
+  restart_plan: { answer: AdviceAnswer; reason: string; batches: { nodes: number[] }[] };
+  survival: { reason: string; databases: ({ name: string } & Survives)[] };
+}
+
 export interface ReportEntry {
   id: string;
   title: string;
@@ -72,6 +95,11 @@ export class ExporterApi {
       `/api/v1/impact?nodes=${nodes.join()}&fault=${fault}${waits ? '' : '&wait_ms=300'}${forecast ? '&chaosd=ignore' : ''}`,
       json<Impact>(hasList('tables')),
     );
+  }
+
+  /** The answers that the exporter's evidence at hand gives. They cost the cluster nothing. */
+  overview(): Promise<Outcome<Overview>> {
+    return this.#get('/api/v1/overview', json<Overview>(hasList('nodes')));
   }
 
   /** The recording as NDJSON, with at least `stepMs` from one snapshot to the next. */

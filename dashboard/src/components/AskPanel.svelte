@@ -1,7 +1,8 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { useDesk } from '../state/context';
   import { ImpactWatch } from '../state/impact_watch.svelte';
-  import { ago } from '../view/format';
+  import { timeOfDay } from '../view/format';
   import { kNoMarks, marksOf, marksSentence } from '../view/marks';
   import { kChecking } from '../view/plan';
   import { capital, stop } from '../view/words';
@@ -15,19 +16,30 @@
 
   const nodes = $derived(cluster.snapshot?.nodes ?? []);
   const chosen = $derived(desk.view.nodes);
-  const watch = new ImpactWatch(desk.exporter, () =>
-    chosen.length > 0 ? { nodes: chosen } : null,
-  );
+  const question = () => (chosen.length > 0 ? { nodes: chosen } : null);
+  const watch = new ImpactWatch(desk.exporter, question, true);
   const kTitles = { yes: 'Yes', no: 'No', cannot_tell: 'Cannot tell' };
   const { outcome } = $derived(watch);
-  const impact = $derived(cluster.stale ? null : watch.impact);
-  const whyNot = $derived(
-    cluster.stale ? 'there is no current data' : outcome?.ok === false ? outcome.sentence : '',
-  );
+  /** The situation in which the answer came. */
+  const answeredIn = $derived(outcome && untrack(() => desk.situation));
+  const hasChanged = $derived(outcome !== null && answeredIn !== desk.situation);
+  const impact = $derived(cluster.stale || hasChanged ? null : watch.impact);
+  const whyNot = $derived.by(() => {
+    if (cluster.stale) return 'there is no current data';
+    if (outcome?.ok === false) return outcome.sentence;
+    return hasChanged ? 'the cluster has changed since you asked' : '';
+  });
 
   $effect(() => desk.mark(marksOf(impact)));
   $effect(() => () => desk.mark(kNoMarks));
 </script>
+
+{#snippet again(remark: string)}
+  <p class="row quiet small">
+    {remark}
+    <button class="chip end" type="button" onclick={() => watch.askAgain()}>Ask again</button>
+  </p>
+{/snippet}
 
 <div class="pick">
   <PlacePicker {nodes} {chosen} change={(ids) => desk.show({ nodes: ids })} />
@@ -43,12 +55,17 @@
     {[impact.answer_sentence, impact.wait_for, impact.note].map(capital).map(stop).join(' ')}
     {desk.showsMap ? '' : marksSentence(desk.marked, impact.quorum_lost)}
   </Answer>
-  <p class="quiet small">
-    Answered {ago(cluster.serverNow - impact.at_ms)}. Ask again right before you stop it.
-  </p>
-  <Conditions conditions={impact.conditions} />
+  {@render again(`As of ${timeOfDay(impact.at_ms)}. Ask again right before you stop it.`)}
+  <Conditions conditions={impact.conditions} open />
 {:else}
   <Answer title={whyNot ? kTitles.cannot_tell : 'Asking…'} tone={whyNot ? 'risk' : 'none'}>
     {stop(capital(whyNot))}
   </Answer>
+  {#if whyNot && !cluster.stale}{@render again('')}{/if}
 {/if}
+
+<style>
+  .row button {
+    flex: none;
+  }
+</style>

@@ -8,7 +8,8 @@
 
   /** A run of a scenario: its steps while it goes on, and how its expectations stand. */
   const { run, scene }: { run: Run; scene: Scene } = $props();
-  const { faults } = useDesk();
+  const desk = useDesk();
+  const { faults } = desk;
   const { experiment } = $derived(run);
   const steps = $derived(stepsNear(run));
   const { incident } = $derived(scene);
@@ -23,29 +24,32 @@
 </script>
 
 {#if isRunning(experiment)}
-  <div class="title">
-    <h2>{experiment.name}</h2>
-    {#if !scene.past}
-      <button
-        class="chip"
-        type="button"
-        onclick={() =>
-          faults.order('Stopping the run', () => faults.api.stopExperiment(experiment.id))}
-        >Stop and revert</button
-      >
+  <div>
+    <div class="title">
+      <h2>{experiment.name}</h2>
+      {#if !scene.past && !desk.watchOnly}
+        <button
+          class="chip"
+          type="button"
+          onclick={() =>
+            faults.order('Stopping the run', () => faults.api.stopExperiment(experiment.id))}
+          >Stop and revert</button
+        >
+      {/if}
+    </div>
+    <ol class="lines" data-testid="steps">
+      {#each steps as step (step.number)}
+        <li class={step.state}>
+          <span>{stopwatch(step.from - start)}</span>
+          <span><b>{step.number}. {step.name}</b> <span class="quiet">{stateText(step)}</span></span
+          >
+        </li>
+      {/each}
+    </ol>
+    {#if experiment.reason}
+      <p class="quiet small">{stop(capital(experiment.reason))}</p>
     {/if}
   </div>
-  <ol class="lines" data-testid="steps">
-    {#each steps as step (step.number)}
-      <li class={step.state}>
-        <span>{stopwatch(step.from - start)}</span>
-        <span><b>{step.number}. {step.name}</b> <span class="quiet">{stateText(step)}</span></span>
-      </li>
-    {/each}
-  </ol>
-  {#if experiment.reason}
-    <p class="quiet small">{stop(capital(experiment.reason))}</p>
-  {/if}
 {:else if experiment.state !== 'done'}
   <p class="small">
     {experiment.name} was {experiment.state}.

@@ -1,14 +1,32 @@
 <script lang="ts">
+  import type { Overview } from '../api/exporter_api';
   import { useDesk } from '../state/context';
   import type { Node, Snapshot } from '../stream/types';
-  import { count, kUnknown, since } from '../view/format';
-  import { tiersOf } from '../view/grid';
+  import { count, duration, kUnknown, plural, since } from '../view/format';
   import { membersOf, stateOf } from '../view/node_state';
+  import { kAnswerLooks, kFewNodes, listedNodes, zoneOf } from '../view/operate';
   import type { Colour } from '../view/words';
+  import Icon from './Icon.svelte';
 
-  /** Lists the nodes. A name opens the node's details, and a button asks whether it can stop. */
-  const { snapshot, now }: { snapshot: Snapshot; now: number } = $props();
+  /** Lists the nodes. A name opens the node's details, and its answer asks anew whether it can stop. */
+  interface Props {
+    snapshot: Snapshot;
+    now: number;
+    overview: Overview | null;
+  }
+  const { snapshot, now, overview }: Props = $props();
   const desk = useDesk();
+  let filter = $state.raw('');
+  let isWhole = $state.raw(false);
+
+  const members = $derived(membersOf(snapshot.nodes));
+  const listed = $derived(listedNodes(members, filter));
+  const answers = $derived(new Map(overview?.nodes.map((one) => [one.node_id, one])));
+  const age = $derived(
+    overview && overview.evidence_age_ms !== null
+      ? duration(now - overview.at_ms + overview.evidence_age_ms)
+      : '',
+  );
 
   function colourOf(node: Node): Colour {
     const { code, gone, ours, unsure } = stateOf(node);
@@ -19,59 +37,98 @@
   }
 </script>
 
-<table aria-label="Nodes">
-  <thead>
-    <tr>
-      <th scope="col">Node</th>
-      <th scope="col">Zone</th>
-      <th scope="col" class="wide">Address</th>
-      <th scope="col" class="wide">Version</th>
-      <th scope="col" class="status">Status</th>
-      <th scope="col" class="number wide">Replicas</th>
-      <th scope="col" class="number wide">Leases</th>
-      <td></td>
-    </tr>
-  </thead>
-  <tbody>
-    {#each membersOf(snapshot.nodes) as node (node.node_id)}
-      {@const id = node.node_id}
-      {@const { sign, word, gone } = stateOf(node)}
-      {@const changed = gone ? node.liveness.since_ms : node.started_at_ms}
-      <tr class={{ chosen: desk.view.nodes.includes(id) }}>
-        <th scope="row">
-          <button
-            class="bare name"
-            type="button"
-            aria-label="Details of n{id}"
-            data-testid="row-n{id}"
-            onclick={() => desk.open('node', [id])}>n{id}</button
-          >
-        </th>
-        <td>{tiersOf(node.locality).slice(0, 2).join('-') || kUnknown}</td>
-        <td class="wide quiet"><code>{node.address}</code></td>
-        <td class="wide quiet">{node.version || kUnknown}</td>
-        <td>
-          <span class={['say', colourOf(node)]}>
-            {#if sign}<span aria-hidden="true">{sign}</span>{:else}<i class="dot"></i>{/if}
-            {word}
-          </span>
-          {#if changed && !(gone && node.is_live)}
-            <span class="quiet wide">since {since(changed, now)}</span>
-          {/if}
-        </td>
-        <td class="number num wide">{count(node.ranges)}</td>
-        <td class="number num wide">{count(node.leader_ranges)}</td>
-        <td class="number">
-          {#if !desk.isPast && !gone}
-            <button class="chip" type="button" onclick={() => desk.open('ask', [id])}
-              >Can I stop n{id}?</button
-            >
-          {/if}
-        </td>
+<div>
+  {#if members.length > kFewNodes}
+    <div class="row small">
+      <input
+        type="text"
+        aria-label="Filter the nodes"
+        placeholder="Filter: n3, eu-b, down…"
+        bind:value={filter}
+      />
+      <span class="quiet" role="status"
+        >{isWhole ? listed.length : Math.min(listed.length, kFewNodes)} of {members.length} nodes</span
+      >
+      {#if listed.length > kFewNodes}
+        <button
+          class="bare end"
+          type="button"
+          aria-expanded={isWhole}
+          onclick={() => (isWhole = !isWhole)}>{isWhole ? 'Show less' : 'Show all'}</button
+        >
+      {/if}
+    </div>
+  {/if}
+  <table aria-label="Nodes" class={{ many: members.length > 6 }}>
+    <thead>
+      <tr>
+        <th scope="col">Node</th>
+        <th scope="col">Zone</th>
+        <th scope="col" class="wide">Address</th>
+        <th scope="col" class="wide">Version</th>
+        <th scope="col" class="status">Status</th>
+        <th scope="col" class="number wide">Replicas</th>
+        <th scope="col" class="number wide">Leases</th>
+        <th scope="col" class="status">Can stop? <span class="wide">(one at a time)</span></th>
       </tr>
-    {/each}
-  </tbody>
-</table>
+    </thead>
+    <tbody>
+      {#each isWhole ? listed : listed.slice(0, kFewNodes) as node (node.node_id)}
+        {@const id = node.node_id}
+        {@const { sign, word, gone, gone_since_ms: went } = stateOf(node)}
+        {@const changed = word === 'Live' ? node.started_at_ms : went}
+        {@const colour = colourOf(node)}
+        {@const said = answers.get(id)}
+        <tr class={[colour, { gone, chosen: desk.view.nodes.includes(id) }]}>
+          <th scope="row">
+            <button
+              class="bare name"
+              type="button"
+              aria-label="Details of n{id}"
+              data-testid="row-n{id}"
+              onclick={() => desk.open('node', [id])}>n{id}</button
+            >
+          </th>
+          <td>{zoneOf(node) || kUnknown}</td>
+          <td class="wide quiet"><code>{node.address}</code></td>
+          <td class="wide quiet">{node.version || kUnknown}</td>
+          <td>
+            <span class="say">
+              {#if sign}<span aria-hidden="true">{sign}</span>{:else}<i class="dot"></i>{/if}
+              {word}
+            </span>
+            {#if changed}<span class="quiet wide">since {since(changed, now)}</span>{/if}
+          </td>
+          <td class="number num wide">{count(node.ranges)}</td>
+          <td class="number num wide">{count(node.leader_ranges)}</td>
+          <td>
+            {#if !desk.isPast && !gone}
+              {@const look = said && kAnswerLooks[said.answer]}
+              <button
+                class="bare answer"
+                type="button"
+                aria-label="Can I stop n{id}?"
+                aria-describedby="can-stop-{id}"
+                title={said?.reason}
+                onclick={() => desk.open('ask', [id])}
+              >
+                <span id="can-stop-{id}" class={['say', look?.tone ?? 'plain']}>
+                  {#if look}<Icon name={look.icon} />{look.word}{:else}Ask{/if}
+                </span>
+                {#if said?.ranges}
+                  <span class="wide">(needed by {plural(said.ranges, 'range')})</span>
+                {/if}
+              </button>
+            {/if}
+          </td>
+        </tr>
+      {/each}
+    </tbody>
+  </table>
+  <p class="quiet small age" data-testid="evidence-age">
+    {#if age}The answers rest on evidence up to {age} old. Choose one to ask anew.{/if}
+  </p>
+</div>
 
 <style>
   table {
@@ -92,11 +149,30 @@
     font-weight: 400;
   }
   .status {
-    width: 24%;
+    width: 22%;
   }
   tbody tr {
     height: clamp(2.125rem, 4.2vh, 3rem);
     border-top: 1px solid var(--line);
+  }
+  .many tbody tr {
+    height: 1.75rem;
+  }
+  .age {
+    min-height: 1.4em;
+    text-align: right;
+  }
+  button.answer {
+    font-size: inherit;
+  }
+  button.answer:hover {
+    text-decoration: underline var(--lead);
+  }
+  .gone {
+    background: var(--soft);
+  }
+  .gone th {
+    box-shadow: inset 3px 0 var(--tone);
   }
   .number {
     text-align: right;

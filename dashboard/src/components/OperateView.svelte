@@ -1,18 +1,41 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
+  import { OverviewWatch } from '../state/overview_watch.svelte';
+  import { capital, stop } from '../view/words';
   import MaintenanceNodes from './MaintenanceNodes.svelte';
   import Mesh from './Mesh.svelte';
   import NodeTable from './NodeTable.svelte';
   import Reservations from './Reservations.svelte';
+  import RestartPlan from './RestartPlan.svelte';
+  import SurvivalTable from './SurvivalTable.svelte';
 
-  /** The tab Operate: the nodes, who is restarting them, and who reaches whom. */
+  /** The tab Operate: the nodes, how they could restart, what they survive, and who reaches whom. */
   const desk = useDesk();
   const scene = $derived(desk.scene);
+  const watch = new OverviewWatch(desk);
+  const { overview } = $derived(watch);
 </script>
 
 <div class="sheet">
   {#if scene}
-    <NodeTable snapshot={scene.snapshot} now={scene.now} />
+    <NodeTable snapshot={scene.snapshot} now={scene.now} {overview} />
+    {#if !scene.past}
+      {@const { nodes, cluster } = scene.snapshot}
+      <div class="pair advice">
+        {#if overview}
+          {@const lacksNodes = cluster.nodes_up < cluster.nodes_expected}
+          <section><RestartPlan plan={overview.restart_plan} {nodes} /></section>
+          <section><SurvivalTable survival={overview.survival} {lacksNodes} /></section>
+        {:else}
+          <p class="quiet small">
+            The restart plan and the survival table {desk.isOld || watch.problem
+              ? 'are not known now.'
+              : 'are being computed.'}
+            {stop(capital(watch.problem))}
+          </p>
+        {/if}
+      </div>
+    {/if}
     <div class="pair">
       <section>
         <h2 class="cap">Maintenance</h2>
@@ -28,3 +51,13 @@
     </div>
   {/if}
 </div>
+
+<style>
+  .sheet {
+    gap: clamp(0.75rem, 1.8vh, 2rem);
+  }
+  .advice {
+    flex: none;
+    min-height: 7rem;
+  }
+</style>

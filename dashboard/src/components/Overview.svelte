@@ -7,7 +7,9 @@
   import ExperimentSteps from './ExperimentSteps.svelte';
   import MaintenanceNodes from './MaintenanceNodes.svelte';
   import Mesh from './Mesh.svelte';
+  import NextAction from './NextAction.svelte';
   import Reservations from './Reservations.svelte';
+  import ScenarioList from './ScenarioList.svelte';
   import Story from './Story.svelte';
   import Suggestions from './Suggestions.svelte';
 
@@ -28,8 +30,11 @@
   );
 </script>
 
-{#if scene}
-  {#if tab === 'operate' && !scene.past}
+{#if scene && tab === 'tests' && !desk.offline}
+  <section><ScenarioList /></section>
+{:else if scene}
+  {#if desk.action}<NextAction action={desk.action} {scene} />
+  {:else if tab === 'operate' && !scene.past}
     <section>
       <h2 class="cap">Can I stop it?</h2>
       <AskPanel />

@@ -1,35 +1,20 @@
 <script lang="ts">
   import { reportUrl, type ReportEntry } from '../api/exporter_api';
   import { useDesk } from '../state/context';
-  import { kResultLooks } from '../view/expectations';
+  import { lookOf } from '../view/expectations';
   import { dayAndTime } from '../view/format';
 
   /** What each fault and each run did to the cluster. */
   const desk = useDesk();
-  const { faults } = desk;
-  let reports = $state.raw<ReportEntry[] | null>(null);
-  let problem = $state.raw<string | null>(null);
+  const { faults, tests } = desk;
+  const { reports } = $derived(tests);
   const kState = { running: 'not over yet', complete: '', incomplete: 'incomplete' };
   const kFormats = ['html', 'md', 'json', 'junit'] as const;
 
-  const kResults = { met: 'passed', not_met: 'failed', none: 'open' } as const;
-  function resultOf({ outcome, result = kResults[outcome] }: ReportEntry): string {
-    if (result === 'open' || result === 'nothing_checked') return '';
-    return `${kResultLooks[result].sign} ${kResultLooks[result].word}`;
+  function resultOf(report: ReportEntry): string {
+    const look = lookOf(report);
+    return look ? `${look.sign} ${look.word}` : '';
   }
-
-  async function load(): Promise<void> {
-    const outcome = await desk.exporter.reports();
-    if (outcome.ok) reports = outcome.value.reports;
-    problem = outcome.ok ? null : `Reports cannot be read: ${outcome.sentence}.`;
-  }
-  // A new one begins and ends with an incident.
-  const incident = $derived(desk.cluster.snapshot?.judgement?.incident);
-  const ended = $derived(`${incident?.id} ${incident?.title} ${incident?.closed_at_ms}`);
-  $effect(() => {
-    void ended;
-    void load();
-  });
 
   async function replay(report: ReportEntry): Promise<void> {
     const end = report.ended_at_ms ?? desk.cluster.serverNow;
@@ -44,13 +29,15 @@
     if (id.startsWith('e-')) {
       const run = await faults.api.experiment(id.replace(/\..*/, ''));
       const order = run.ok ? run.value.definition : null;
-      if (order) await faults.run(order, () => desk.openTab('cluster'));
-      else problem = `It cannot run again: ${run.ok ? 'chaosd has not kept it' : run.sentence}.`;
+      if (order) await faults.run(order, () => (tests.chosen = null));
+      else
+        tests.problem = `It cannot run again: ${run.ok ? 'chaosd has not kept it' : run.sentence}.`;
       return;
     }
     const report = await desk.exporter.report(id);
     const [first] = report.ok ? report.value.faults : [];
-    if (!report.ok || !first) return void (problem = 'It cannot run again: the report is gone.');
+    if (!report.ok || !first)
+      return void (tests.problem = 'It cannot run again: the report is gone.');
     const alike = report.value.faults.filter((fault) => fault.kind === first.kind);
     faults.change({
       kind: first.kind,
@@ -64,8 +51,8 @@
 </script>
 
 <h2 class="cap">Reports</h2>
-{#if problem}
-  <p class="quiet" role="alert">{problem}</p>
+{#if tests.problem}
+  <p class="quiet" role="alert">{tests.problem}</p>
 {:else if reports?.length === 0}
   <p class="quiet small">No reports yet. Every fault and every run of a scenario gets one.</p>
 {/if}

@@ -66,7 +66,7 @@
   <!-- It scrolls, so the keyboard must reach it. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <div
-    class={['details', { opened: panel !== 'story' }]}
+    class={['details', { opened: panel !== 'story', urgent: desk.action?.unplanned }]}
     role="region"
     aria-label="Details"
     tabindex="0"
@@ -156,6 +156,7 @@
     }
     .notice,
     .opened,
+    .urgent,
     aside > :global(section) {
       order: -1;
     }

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { reportUrl } from '../api/exporter_api';
   import { useDesk } from '../state/context';
-  import { ago, stopwatch } from '../view/format';
+  import { ago, stopwatch, timeOfDay } from '../view/format';
   import { failedFor } from '../view/lanes';
   import { isActive, zeroOf, type Scene } from '../view/scene';
   import { briefOf, colourOf, isEstimate, storyOf, type Line } from '../view/story';
@@ -10,7 +10,8 @@
   /** Tells the current or the last incident line by line, and then what is expected. */
   const { scene }: { scene: Scene } = $props();
   const desk = useDesk();
-  const all = $derived(storyOf(scene));
+  /** What is expected stands beside the next action already. */
+  const all = $derived(storyOf(scene).filter((line) => !line.next || !desk.action?.outlook.title));
   const brief = $derived(scene.maintenance ? [] : briefOf(all, desk.view.wall ? 1 : undefined));
   let isWhole = $state.raw(false);
   const lines = $derived(isWhole ? all : brief);
@@ -23,6 +24,7 @@
   const isLeftOut = $derived(
     all.length === 0 && desk.view.tab === 'cluster' && desk.hasLesson && desk.preferences.lesson,
   );
+  const byClock = $derived(desk.view.tab === 'operate');
   let heading = $state.raw<HTMLElement>();
 
   function end({ open }: Line): void {
@@ -52,7 +54,9 @@
         {#each lines as line, index (index)}
           <li class={line.next ? 'next' : colourOf(line)}>
             <time datetime={new Date(line.at_ms).toISOString()}
-              >{!scene.past && isEstimate(line) ? '~' : ''}{stopwatch(line.at_ms - zero)}</time
+              >{!scene.past && isEstimate(line) ? '~' : ''}{byClock
+                ? timeOfDay(line.at_ms)
+                : stopwatch(line.at_ms - zero)}</time
             >
             <i></i>
             <div>

@@ -39,8 +39,11 @@
   <nav aria-label="Views">
     {#each tabs as tab (tab)}
       <a
-        href={writeAddress({ ...desk.view, tab, panel: 'story', nodes: [] }, location.search) ||
-          '?'}
+        href={writeAddress(
+          { ...desk.view, tab, panel: 'story', nodes: [] },
+          location.search,
+          desk.homeTab,
+        ) || '?'}
         aria-current={desk.view.tab === tab ? 'page' : undefined}
         onclick={(event) => choose(event, tab)}>{capital(tab)}</a
       >

@@ -35,8 +35,8 @@
     </p>
   {/if}
   <ul data-testid="checks">
-    {#each expectations as { name, expected, expected_exact: exact, state, sentence } (name)}
-      {@const { sign, word, tone } = kCheckLooks[state]}
+    {#each expectations as { name, expected, expected_exact: exact, state, sentence, met_so_far: isSettled } (name)}
+      {@const { sign, word, tone } = kCheckLooks[isSettled ? 'met' : state]}
       <li class={tone}>
         <b class="t" role="img" aria-label={word}>{sign}</b>
         <span>{capital(kShortNames[name](exact ?? expected))}</span>
@@ -44,7 +44,7 @@
           <details class="quiet small">
             <summary>Cannot tell either</summary>{capital(sentence)}
           </details>
-        {:else if state !== 'open'}
+        {:else if state !== 'open' || isSettled}
           <span class="quiet small">{capital(sentence)}</span>
         {/if}
       </li>

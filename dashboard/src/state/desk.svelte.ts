@@ -2,13 +2,16 @@ import { untrack } from 'svelte';
 import type { ChaosApi } from '../api/chaos_api';
 import type { ExporterApi } from '../api/exporter_api';
 import type { FeedListener } from '../stream/feed';
+import type { NextAction } from '../stream/types';
 import { contactHeadline, kOpening, withoutNodes } from '../view/contact';
-import { headlineOf, type Headline } from '../view/headline';
+import { forOperator, headlineOf, type Headline } from '../view/headline';
 import { kStartView, type Panel, type Tab, type View } from '../view/address';
 import { kMapNodesMax } from '../view/map';
 import { isSame, kNoMarks, type Marks } from '../view/marks';
 import { membersOf } from '../view/node_state';
+import { situationOf } from '../view/operate';
 import { pageTitle, type PageTone } from '../view/page_title';
+import { inOrder, kScenarios, type Scenario } from '../view/scenarios';
 import { isActive, isWatchOnly, sceneOf, whyNoFaults, type Scene } from '../view/scene';
 import { isWatchLink } from '../view/watch_link';
 import { Announcer } from './announcer.svelte';
@@ -19,6 +22,7 @@ import { Lesson } from './lesson.svelte';
 import { LiveHistory } from './live_history.svelte';
 import { Preferences } from './preferences.svelte';
 import { Replay } from './replay.svelte';
+import { Tests } from './tests.svelte';
 
 /** Outside of an incident the axis is long, and moves by less than a pixel in this time. */
 const kQuietChartsMs = 1_000;
@@ -39,6 +43,7 @@ export class Desk {
     () => this.marked,
   );
   readonly lesson: Lesson;
+  readonly tests: Tests;
   readonly exporter: ExporterApi;
   /** There is no server, only a recording. */
   readonly offline: boolean;
@@ -48,6 +53,7 @@ export class Desk {
   #onRanges = () => {};
   view = $state.raw<View>(kStartView);
   readonly #follow: string | null = $derived.by(() => this.view.follow ?? this.lesson.table);
+  readonly #operates: boolean = $derived.by(() => this.monitors || this.view.tab === 'operate');
   /** The ranges that would lose their quorum if what is being planned happened. */
   marked = $state.raw<Marks>(kNoMarks);
 
@@ -64,6 +70,7 @@ export class Desk {
     this.recorded = new LiveHistory(exporter);
     this.replay = new Replay(exporter);
     this.faults = new FaultDesk(chaos, (sentence) => this.announcer.say(sentence));
+    this.tests = new Tests(exporter, chaos);
     const follow = (table: string | null) => this.show({ follow: table });
     this.lesson = new Lesson({ faults: this.faults, exporter, followed: this.followed, follow });
   }
@@ -86,7 +93,8 @@ export class Desk {
     if (scene?.past) return headlineOf(scene);
     if (this.offline) return kOpening;
     if (!scene || cluster.stale) return contactHeadline(cluster);
-    return scene.snapshot.nodes.length === 0 ? withoutNodes(scene.snapshot) : headlineOf(scene);
+    if (scene.snapshot.nodes.length === 0) return withoutNodes(scene.snapshot);
+    return this.#operates ? forOperator(headlineOf(scene), scene) : headlineOf(scene);
   });
   readonly tone: PageTone = $derived.by(() =>
     this.scene && (this.scene.past || !this.cluster.stale) ? this.headline.tone : 'unknown',
@@ -104,9 +112,32 @@ export class Desk {
       : whyNoFaults(this.cluster.snapshot, this.faults.capabilities);
   });
 
+  /** The tab that an address without one opens. */
+  readonly homeTab: Tab = $derived.by(() =>
+    this.monitors && !this.offline ? 'operate' : 'cluster',
+  );
+  /** Changes whenever an answer about stopping nodes may be outdated; null: none can be asked. */
+  readonly situation: string | null = $derived.by(() => {
+    const { snapshot, stale } = this.cluster;
+    return snapshot && !stale && !this.isPast ? situationOf(snapshot) : null;
+  });
+
   readonly isPast: boolean = $derived(this.scene?.past ?? false);
   /** What is shown as live may be out of date. */
   readonly isOld: boolean = $derived.by(() => !this.isPast && this.cluster.stale);
+  /** What an operator should do now, if the page speaks to one. */
+  readonly action: NextAction | null = $derived.by(() =>
+    this.#operates && !this.isPast && !this.isOld
+      ? (this.scene?.snapshot.judgement?.action ?? null)
+      : null,
+  );
+  /** The scenario that the tab Tests offers; null: it shows the run that goes on or has just ended. */
+  readonly scenario: Scenario | null = $derived.by(() => {
+    const { chosen, saved } = this.tests;
+    if (this.scene?.run && (chosen === null || this.faults.isRunning)) return null;
+    const all = inOrder([...kScenarios, ...saved], this.faults.capabilities);
+    return all.find((one) => one.order.name === chosen) ?? all[0] ?? null;
+  });
   readonly fitsMap: boolean = $derived.by(() => {
     const nodes = membersOf(this.followed.snapshot?.nodes ?? []).length;
     return nodes > 0 && nodes <= kMapNodesMax;

@@ -54,14 +54,21 @@ export function readAddress(search: string): View {
   };
 }
 
-/** The query for `view`; other parameters of the address stay. */
-export function writeAddress(view: View, search: string): string {
+/** Returns whether the address asks for a tab, or for something that only the tab Cluster has. */
+export function choosesTab(search: string): boolean {
+  const query = new URLSearchParams(search);
+  const isOld = kTestPanels.includes(query.get('panel') ?? '');
+  return isOld || ['tab', 'view', 'follow', 'mode', 'at'].some((name) => query.has(name));
+}
+
+/** The query for `view`; other parameters of the address stay. `home` is the page's default tab. */
+export function writeAddress(view: View, search: string, home: Tab = 'cluster'): string {
   const query = new URLSearchParams(search);
   const set = (name: string, value: string | null) => {
     if (value === null) query.delete(name);
     else query.set(name, value);
   };
-  set('tab', view.tab === 'cluster' ? null : view.tab);
+  set('tab', view.tab === 'cluster' && home === 'cluster' ? null : view.tab);
   set('panel', view.panel === 'story' ? null : view.panel);
   set('nodes', view.nodes.length > 0 ? view.nodes.join() : null);
   set('at', view.at === null ? null : String(Math.round(view.at)));

@@ -1,4 +1,5 @@
 import type { StepOrder } from '../api/chaos_api';
+import type { ReportEntry } from '../api/exporter_api';
 import type { Check, Expectations, Incident } from '../stream/types';
 import { duration, plural } from './format';
 import type { Colour } from './words';
@@ -25,6 +26,12 @@ export const kResultLooks: Record<Incident['result'], Look> = {
   cannot_tell: kCannotTell,
   nothing_checked: { sign: '–', word: 'Nothing was checked', tone: 'plain' },
 };
+
+/** Returns how a report ended; null if it judges nothing. Earlier releases only gave `outcome`. */
+export function lookOf({ outcome, result }: ReportEntry): Look | null {
+  const ended = result ?? ({ met: 'passed', not_met: 'failed', none: 'open' } as const)[outcome];
+  return ended === 'open' || ended === 'nothing_checked' ? null : kResultLooks[ended];
+}
 
 /** An expectation in a few words. */
 export const kShortNames: Record<keyof Expectations, (limit: number) => string> = {

@@ -1,8 +1,9 @@
 import type { Headline as Judged, Judgement } from '../stream/types';
+import { since } from './format';
 import type { IconName } from './icons';
 import { isActive, type Scene } from './scene';
 import { momentOf } from './span';
-import type { Colour, Tone } from './words';
+import { stop, type Colour, type Tone } from './words';
 
 /** The one sentence of the page. */
 export interface Headline extends Pick<Judged, 'tone' | 'title' | 'text' | 'unsure'> {
@@ -27,6 +28,17 @@ export function headlineOf(scene: Scene): Headline {
   if (!scene.past) return { ...headline, colour, icon: iconOf(snapshot.judgement, colour) };
   const when = maintenance || isActive(scene) ? `At ${momentOf(scene)} · ` : '';
   return { ...headline, colour, icon: 'play', title: when + headline.title };
+}
+
+/** While something is wrong, an operator reads since when and what is left, and no teaching. */
+export function forOperator(headline: Headline, { snapshot, now }: Scene): Headline {
+  const action = snapshot.judgement?.action;
+  if (!action) return headline;
+  const text = stop(snapshot.verdict.sentence);
+  if (!action.unplanned) return { ...headline, text };
+  const when = action.since_ms === null ? '' : `, since ${since(action.since_ms, now)}`;
+  const alarm = headline.unsure ? {} : ({ colour: 'hurt', icon: 'no' } as const);
+  return { ...headline, ...alarm, text: `Unplanned${when}. ${text}` };
 }
 
 /** Green needs the judge's word that all is well, or that the cluster has its full strength. */

@@ -3,6 +3,7 @@ import type { History } from '../stream/history';
 import type { Experiment, Snapshot } from '../stream/types';
 import { entryOf } from './catalogue';
 import { duration, list } from './format';
+import { tiersOf } from './grid';
 import { faultNameIn, placeNames } from './places';
 import { groupsOf, isOpen, startOf } from './words';
 
@@ -71,13 +72,31 @@ export function runOf(known: Known, definition: ExperimentOrder | null): Run | n
     } else if (order && experiment.state === 'running' && number >= experiment.step) {
       const from = Math.max(now, next);
       const to = from + 1_000 * Math.max(...faults.map((fault) => fault.duration_s));
-      const names = faults.map((one) => `${entryOf(one.kind).word} ${whom(one, known)}`);
-      step = { number, name: list(names, 3), state: 'planned', from, to };
+      step = { number, name: faultsName(faults, snapshot), state: 'planned', from, to };
     } else continue;
     steps.push(step);
     next = step.to + 1_000 * (order?.wait_s ?? 0) + (order?.until ? kHealingLeastMs : 0);
   }
   return { experiment, steps };
+}
+
+function faultsName(faults: FaultOrder[], snapshot: Snapshot): string {
+  return list(
+    faults.map((one) => `${entryOf(one.kind).word} ${whom(one, snapshot)}`),
+    3,
+  );
+}
+
+/** Names a step of a scenario that has not run yet. */
+export function stepName(step: StepOrder, snapshot: Snapshot): string {
+  const faults = step.faults ?? [];
+  if (faults.length === 0) return waitName(step);
+  const names = faults.map((one) => entryOf(one.kind).word);
+  const what = step.for_each
+    ? `${list(names)} each ${step.for_each}`
+    : faultsName(faults, snapshot);
+  if (step.revert_when) return `${what} until the replicas are rebuilt`;
+  return `${what} for ${duration(1_000 * Math.max(...faults.map((one) => one.duration_s)))}`;
 }
 
 function waitName({ wait_s: wait, until }: StepOrder): string {
@@ -92,10 +111,10 @@ export function stepsNear({ experiment, steps }: Run): Step[] {
   return steps.slice(first, first + kShownMax);
 }
 
-function whom({ node_id: id, target, select }: FaultOrder, { snapshot }: Known): string {
+function whom({ node_id: id, target, select }: FaultOrder, snapshot: Snapshot): string {
   const ids = id ? [id] : select?.node_ids;
   if (ids) return placeNames(snapshot.nodes, ids);
-  if (select?.locality) return String(select.locality);
+  if (select?.locality) return tiersOf(String(select.locality)).join('-');
   if (select?.mode === 'all' && Object.values(select).filter(Boolean).length === 1)
     return 'all nodes';
   return typeof target === 'string' ? target : 'a node';

@@ -1,5 +1,6 @@
 import scenarios from 'virtual:scenarios';
-import type { Capabilities, ExperimentOrder } from '../api/chaos_api';
+import type { Capabilities, ExperimentOrder, FaultOrder } from '../api/chaos_api';
+import type { Node } from '../stream/types';
 import { isOpenEnded, lengthOf } from './expectations';
 
 /** An experiment with what it teaches. */
@@ -31,4 +32,38 @@ export function inOrder(all: Scenario[], capabilities: Capabilities | null): Sce
   return [...all].sort(
     (a, b) => rank(a) - rank(b) || lengthOf(a.order.steps) - lengthOf(b.order.steps),
   );
+}
+
+function localitiesOf({ steps }: ExperimentOrder): string[] {
+  const faults = steps.flatMap((step) => step.faults ?? []);
+  return [...new Set(faults.flatMap(({ select }) => select?.locality?.toString() ?? []))];
+}
+
+/**
+ * Returns the zones or regions of the cluster in which a scenario can run, as localities. Its own
+ * comes first, if the cluster has it. There are none unless the scenario breaks exactly one place.
+ */
+export function placesFor(order: ExperimentOrder, nodes: Node[]): string[] {
+  const [own, ...others] = localitiesOf(order);
+  const key = own?.split(',').at(-1)?.split('=')[0];
+  if (!key || others.length > 0) return [];
+  const places = nodes.flatMap(({ locality }) => {
+    const tiers = locality.split(',');
+    const end = tiers.findIndex((tier) => tier.startsWith(`${key}=`));
+    return end < 0 ? [] : tiers.slice(0, end + 1).join();
+  });
+  return [...new Set(places)].sort(
+    (a, b) => Number(b === own) - Number(a === own) || (a < b ? -1 : 1),
+  );
+}
+
+/** Returns the scenario with each of its faults on a zone or region moved to `locality`. */
+export function movedTo(order: ExperimentOrder, locality: string | undefined): ExperimentOrder {
+  if (!locality) return order;
+  const move = (fault: FaultOrder) =>
+    fault.select?.locality ? { ...fault, select: { ...fault.select, locality } } : fault;
+  const steps = order.steps.map((step) =>
+    step.faults ? { ...step, faults: step.faults.map(move) } : step,
+  );
+  return { ...order, steps };
 }

@@ -1,0 +1,71 @@
+<script lang="ts">
+  import type { NextAction, Remark } from '../stream/types';
+  import { countdown, timeOfDay } from '../view/format';
+  import { zoneOf } from '../view/operate';
+  import type { Scene } from '../view/scene';
+  import WithCode from './WithCode.svelte';
+
+  /** Tells an operator what to do next and on which machine, what is at risk, and what comes. */
+  const { action, scene }: { action: NextAction; scene: Scene } = $props();
+  const kMachinesMax = 3;
+  const machines = $derived(
+    scene.snapshot.nodes.filter((node) => node.address && action.nodes.includes(node.node_id)),
+  );
+  const due = $derived((action.outlook_at_ms ?? 0) > scene.now ? action.outlook_at_ms : null);
+</script>
+
+{#snippet part(name: string, { title, text }: Remark, when: string)}
+  {#if title}
+    <section>
+      <div class="cap">
+        <h2>{name}</h2>
+        <span class="num">{when}</span>
+      </div>
+      <h3>{title}</h3>
+      {#if text}<p class="quiet small"><WithCode {text} /></p>{/if}
+    </section>
+  {/if}
+{/snippet}
+
+<section class={['step', action.unplanned ? 'hurt' : 'plain']} data-testid="next-action">
+  <h2 class="cap">Next action</h2>
+  <h3>{action.step.title}</h3>
+  <p class="quiet small"><WithCode text={action.step.text} /></p>
+  {#each machines.slice(0, kMachinesMax) as node (node.node_id)}
+    <p class="row small machine">
+      <b>n{node.node_id}</b><code>{node.address}</code><span class="quiet end">{zoneOf(node)}</span>
+    </p>
+  {/each}
+</section>
+{@render part('At risk', action.risk, '')}
+{@render part(
+  'If you do nothing',
+  action.outlook,
+  due === null ? '' : `at ${timeOfDay(due)}, in ${countdown(due - scene.now)}`,
+)}
+
+<style>
+  .step {
+    background: var(--card);
+    box-shadow: inset 3px 0 var(--tone);
+  }
+  .step h3 {
+    font-size: var(--head);
+    letter-spacing: -0.02em;
+  }
+  .hurt h3 {
+    color: var(--tone);
+  }
+  .machine {
+    padding: 0.3125rem 0.75rem;
+    border: 1px solid var(--line);
+    border-radius: 0.5rem;
+    overflow-wrap: anywhere;
+  }
+  .machine code {
+    user-select: all;
+  }
+  .machine :not(code) {
+    flex: none;
+  }
+</style>
