@@ -128,7 +128,7 @@ void Coverage::finish(WallTime to, WallTime healed, ClientSource source) {
 void Coverage::end_doubt(WallTime to) {
   if (doubt_since_ && (suspected_ || to - *doubt_since_ > kBetweenLooks)) {
     add(*doubt_since_, to, UnseenPart::quorum,
-        suspected_ ? "at least one range is suspected to have had none"
+        suspected_ ? "there may have been an outage in that time"
                    : "it was not known which nodes were up, or where the replicas were");
   }
   doubt_since_.reset();
@@ -137,7 +137,7 @@ void Coverage::end_doubt(WallTime to) {
 void Coverage::add(WallTime from, WallTime to, UnseenPart what, const std::string& why) {
   const auto same = std::ranges::count(unseen_, what, &UnseenPeriod::what);
   if (static_cast<std::size_t>(same) >= kUnseenMax) return;
-  constexpr std::array kSubjects{"nothing was seen", "quorum was not seen",
+  constexpr std::array kSubjects{"nothing was seen", "there was no data on quorum",
                                  "clients were not measured", "writes were not read back"};
   const auto after = [&](WallTime at) { return "+" + report::duration(at - started_); };
   const auto when =

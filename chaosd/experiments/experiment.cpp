@@ -37,7 +37,7 @@ std::string joined(const std::vector<std::string>& reasons) {
 }
 
 std::string describe(const Experiment& experiment) {
-  std::string text = "experiment " + experiment.id + " (" + experiment.spec.name + ") is " +
+  std::string text = "scenario " + experiment.spec.name + " (" + experiment.id + ") is " +
                      std::string{to_string(experiment.state)};
   if (const auto* const run = experiment.current()) {
     text += ", run " + std::to_string(run->number) + ", step " + std::to_string(run->step + 1) +

@@ -88,7 +88,7 @@ struct Experiment {
 /// The reasons of a plan's verdict as one sentence.
 [[nodiscard]] std::string joined(const std::vector<std::string>& reasons);
 
-/// "experiment e-1 (kill one) is running", for people.
+/// "scenario kill one (e-1) is running", for people.
 [[nodiscard]] std::string describe(const Experiment& experiment);
 
 // All pure.

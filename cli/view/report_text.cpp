@@ -93,7 +93,7 @@ std::string report_text(const report::Report& report, Paint paint) {
   std::string text = result_line(report::result_of(report), report::result_text(report), paint) +
                      paint(Tone::strong, report.title) + "\n" + printable(report.summary) + "\n";
   const auto answer = report::answer_of(report);
-  text += paint(Tone::strong, answer.headline + ".") + "\n";
+  if (!report.faults.empty()) text += paint(Tone::strong, answer.headline + ".") + "\n";
   if (!answer.warning.empty()) text += paint(Tone::warning, answer.warning) + "\n";
   if (report.phases) text += printable(report::phases_line(report.phases)) + "\n";
   for (const auto& one : report::findings_of(report)) text += paint(Tone::warning, one) + "\n";

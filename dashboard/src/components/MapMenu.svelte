@@ -25,7 +25,7 @@
   const kOffers = [
     { word: 'Kill', kind: 'kill', forGood: false },
     { word: 'Pause', kind: 'pause', forGood: false },
-    { word: 'Cut off', kind: 'net.partition', forGood: false },
+    { word: 'Partition', kind: 'net.partition', forGood: false },
     { word: 'Leave it dead', kind: 'kill', forGood: true },
   ] as const;
   type Offer = (typeof kOffers)[number];

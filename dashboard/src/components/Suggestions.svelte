@@ -10,7 +10,7 @@
   const desk = useDesk();
   const kTries: { kind: FaultKind; name: string; then: string }[] = [
     { kind: 'kill', name: 'Kill a node', then: 'its leases move' },
-    { kind: 'net.isolate', name: 'Cut off a node', then: 'it runs, alone' },
+    { kind: 'net.isolate', name: 'Isolate a node', then: 'it runs, alone' },
     { kind: 'pause', name: 'Pause a node', then: 'it looks alive' },
   ];
   const possible = $derived(kTries.filter(({ kind }) => desk.faults.supports(kind)));

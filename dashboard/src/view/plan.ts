@@ -41,7 +41,8 @@ export function planWords(
   if (guard.verdict === 'refuse' || obstacle)
     return {
       title: 'Not possible now',
-      text: `${capital(obstacle ?? guard.reasons.join('; '))}.`,
+      // An obstacle begins with the name of its target, which keeps its spelling.
+      text: `${obstacle ?? capital(guard.reasons.join('; '))}.`,
       tone: 'none',
       ready: false,
     };

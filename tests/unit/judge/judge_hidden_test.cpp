@@ -51,7 +51,8 @@ TEST_F(QuietRun, CannotTellOfQuorumWhileOneNodeIsDownAndTwoOthersAreCutApart) {
   script.more["verdict"]["can_lose_nodes"] = 0;
   const auto report = ended_at(15);
   EXPECT_EQ(report.result, RunResult::cannot_tell);
-  EXPECT_THAT(report.unseen.at(0).sentence, HasSubstr("quorum was not seen from +1 s to +16 s"));
+  EXPECT_THAT(report.unseen.at(0).sentence,
+              HasSubstr("there was no data on quorum from +1 s to +16 s"));
 }
 
 TEST_F(QuietRun, PassesIfASafePartitionIsOrderedFromItsLargerSide) {

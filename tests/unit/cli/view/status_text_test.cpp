@@ -28,7 +28,8 @@ TEST(StatusText, HeadlineNodesAndFaultsOfTheFixture) {
   const auto text = status_text(killed_state(), Paint{});
   EXPECT_THAT(text, testing::StartsWith("n2 is down\n"));
   EXPECT_THAT(text, HasSubstr("2 of 3 nodes up; ranges: 65 in all, 0 without quorum"));
-  EXPECT_THAT(text, ContainsRegex("n2 +crdb-2 +down +suspect +unreachable +exited +65 +0 "));
+  EXPECT_THAT(text, ContainsRegex("n2 +crdb-2 +down +65 +0 +zone=eu-"));
+  EXPECT_THAT(text, HasSubstr("n2: liveness suspect, process unreachable, container exited\n"));
   EXPECT_THAT(text, ContainsRegex("kill +n2 \\(crdb-2\\) +active +50 s +f-17"));
   EXPECT_THAT(text, Not(HasSubstr("\x1b")));
 }
@@ -78,7 +79,7 @@ TEST(StatusText, TellsTheMaintenanceWithVersionsWhileTheyDiffer) {
   maintenance.nodes = {{.node_id = NodeId{2}, .text = "catching up"}};
   state.delayed_stops = {{{}, "db-2", "ops", state.at - milliseconds{20'000}, "why\x1b", true}};
   const auto text = status_text(state, Paint{});
-  EXPECT_THAT(text, ContainsRegex("n2 +crdb-2 +catching_up [^\n]* v25.4.1\n"));
+  EXPECT_THAT(text, ContainsRegex("n2 +crdb-2 +catching_up [^\n]* v25.4.1 "));
   EXPECT_THAT(text, HasSubstr("by ops. Waiting for n2 to catch up.\n  n2 catching up\n"));
   EXPECT_THAT(text, ContainsRegex("db-2 +20 s +why"));
   EXPECT_THAT(text, Not(HasSubstr("\x1b")));
