@@ -20,10 +20,11 @@
   const start = $derived(incident?.started_at_ms ?? scene.now);
   const zero = $derived(zeroOf(scene) ?? start);
   const isLastTime = $derived(lines.length > 0 && !isActive(scene) && !scene.past);
-  /** Before anything has happened, the lesson and its words need the room. */
-  const isLeftOut = $derived(
-    all.length === 0 && desk.view.tab === 'cluster' && desk.hasLesson && desk.preferences.lesson,
+  const isTaught = $derived(
+    desk.view.tab === 'cluster' && desk.hasLesson && desk.preferences.lesson,
   );
+  /** An empty story would take the lesson's room, or deny the trouble that an action is about. */
+  const isLeftOut = $derived(all.length === 0 && (isTaught || desk.action !== null));
   const byClock = $derived(desk.view.tab === 'operate');
   let heading = $state.raw<HTMLElement>();
 

@@ -114,9 +114,9 @@ function ranges({ snapshot, ranges: listed }: Scene): Figure {
 
 function margin({ snapshot }: Scene): Figure {
   const nodes = snapshot.verdict.can_lose_nodes;
-  if (nodes === null) return { ...kMargin, note: 'not known now' };
-  if (nodes > 0 && snapshot.connectivity?.sentence)
-    return { ...kMargin, note: 'not known with a cut' };
+  // Beside a cut link, the loss of any node may stop some ranges.
+  if (nodes === null || (nodes > 0 && snapshot.connectivity?.sentence))
+    return { ...kMargin, note: 'not known now' };
   const note = nodes > 0 ? provisoOf(snapshot) : '';
   return {
     ...kMargin,

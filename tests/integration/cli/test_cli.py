@@ -197,7 +197,7 @@ def test_what_only_chaosd_knows_is_asked_of_it(cli):
 
 
 @pytest.mark.parametrize("arguments, named", [
-    ([], "command is missing"), (["statsu"], "did you mean status"), (["status", "--wach"], "did you mean --watch"),
+    (["can-i"], "command is missing"), (["statsu"], "did you mean status"), (["status", "--wach"], "did you mean --watch"),
     (["can-i", "stop", "n1", "--output=xml"], "text or json"), (["fault", "kill", "n1"], "--for"),
     (["fault", "kill", "n1", "--for=60"], "unit"), (["status", "--exporter=localhost"], "--exporter"),
     (["status", "--token-file=/nonexistent"], "--token-file"), (["status", "n1"], "n1")])

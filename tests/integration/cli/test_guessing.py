@@ -23,6 +23,7 @@ def commands():
 
 def test_help_and_version_are_commands():
     assert run("help").stdout == run("--help").stdout
+    assert (run().returncode, run().stderr) == (2, run("--help").stdout)
     assert run("help", "can-i", "stop").stdout == run("can-i", "stop", "--help").stdout
     version = json.loads(run("version", "--json").stdout)["version"]
     assert version in run("version").stdout
