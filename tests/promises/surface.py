@@ -131,7 +131,9 @@ class Schemas:
             # What a route of its own answers is not reached from the top.
             text = json.dumps(schema)
             for key, inner in schema.get("$defs", {}).items():
-                if f'"#/$defs/{key}"' not in text or inner.get("description", "").startswith("GET /"):
+                if f'"#/$defs/{key}"' not in text or inner.get("description", "").startswith(
+                    "GET /"
+                ):
                     yield from self.fields(inner, file, f"{name} {key}")
         for path, operations in self.files[api]["paths"].items():
             for method in {"get", "post", "put", "patch", "delete"} & operations.keys():

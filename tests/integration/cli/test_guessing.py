@@ -11,12 +11,16 @@ from cluster import BIN
 
 
 def run(*words):
-    return subprocess.run([BIN / "faultline", *words], capture_output=True, text=True, env={}, timeout=60)
+    return subprocess.run(
+        [BIN / "faultline", *words], capture_output=True, text=True, env={}, timeout=60
+    )
 
 
 def commands():
     def listed(*words):
-        return re.findall(r"^  ([a-z][a-z-]+)  ", run(*words, "--help").stdout.split("Options:")[0], re.M)
+        return re.findall(
+            r"^  ([a-z][a-z-]+)  ", run(*words, "--help").stdout.split("Options:")[0], re.M
+        )
 
     return listed() + [f"can-i {name}" for name in listed("can-i")]
 
@@ -32,7 +36,9 @@ def test_help_and_version_are_commands():
 
 def test_the_help_groups_every_command_before_the_flags():
     said = run("help").stdout
-    assert said.index("Watch a cluster:") < said.index("Break a cluster:") < said.index("--exporter")
+    assert (
+        said.index("Watch a cluster:") < said.index("Break a cluster:") < said.index("--exporter")
+    )
     completed = {line.split("\t")[0] for line in run("__complete", "").stdout.splitlines()}
     assert completed == {name.split()[0] for name in commands()}
 
@@ -53,6 +59,8 @@ def test_the_help_of_fault_lists_kinds_and_parameters():
     assert "faultline fault kill n2" in run("kill", "n2").stderr
 
 
-@pytest.mark.parametrize(("typed", "offered"), [("fault net.l", "net.latency"), ("run lose-z", "lose-zone")])
+@pytest.mark.parametrize(
+    ("typed", "offered"), [("fault net.l", "net.latency"), ("run lose-z", "lose-zone")]
+)
 def test_completions_know_kinds_and_scenarios(typed, offered):
     assert offered in run("__complete", *typed.split()).stdout
