@@ -86,18 +86,22 @@ TEST(Profiles, ALostLinkShowsInTheConnectionGaugesOfBothEndsAndNowhereElse) {
         release == Release::v22_1 ? "rpc.heartbeats.initializing" : "rpc.connection.unhealthy";
     // As recorded: 1 to itself, 2 to each peer. As documented: 3, 3 to each peer, 1 for gossip.
     const double each = release == Release::v22_1 ? 2 : 3;
-    const double all = release == Release::v22_1 ? 9 : 16;
-    for (int node = 1; node <= 5; ++node) EXPECT_EQ(value(cluster, node, good), all);
+    // Each node but n3 also has a connection for rangefeeds, which the cut does not touch.
+    const auto all = [&](int node) -> double {
+      return release == Release::v22_1 ? 9 : 16 + static_cast<int>(node != 3);
+    };
+    for (int node = 1; node <= 5; ++node) EXPECT_EQ(value(cluster, node, good), all(node));
     cluster.cut(4, 5);
     cluster.run(20);
     for (int node = 1; node <= 5; ++node) {
       const bool end = node >= 4;
-      EXPECT_EQ(value(cluster, node, good), end ? all - each : all) << good << " of n" << node;
+      EXPECT_EQ(value(cluster, node, good), all(node) - (end ? each : 0))
+          << good << " of n" << node;
       EXPECT_EQ(value(cluster, node, bad), end ? each : 0) << bad << " of n" << node;
     }
     for (int node = 1; node <= 5; ++node) EXPECT_EQ(value(cluster, node, "liveness.livenodes"), 5);
     cluster.mend();
-    EXPECT_GE(cluster.run_until(6, [&] { return value(cluster, 4, good) == all; }), 0);
+    EXPECT_GE(cluster.run_until(6, [&] { return value(cluster, 4, good) == all(4); }), 0);
   }
 }
 
