@@ -76,15 +76,16 @@ def test_each_zone_has_its_turn_when_the_cluster_has_healed(stand, tmp_path):
     assert failed["met"] or report["unseen"]
 
 
-def test_heal_with_an_id_reverts_only_that_fault(stand):
+def test_heal_with_an_id_or_a_name_reverts_only_that_fault(stand):
     first, second = (
         stand.api.post_accepting({"kind": "pause", "target": name, "duration_s": 600}).json["id"]
         for name in ("crdb-1", "crdb-2")
     )
-    for wrong in ("", "f-0", "crdb-1", "../heal"):
+    for wrong in ("", "f-0", "crdb-9", "../heal"):
         assert first in faultline(stand, "heal", wrong, code=(2,)).stderr
     assert "is reverted" in faultline(stand, "heal", first, code=(0,)).stdout
     assert [fault["id"] for fault in stand.api.faults()] == [second]
     faultline(stand, "heal", first, code=(0,))
-    faultline(stand, "heal", code=(0,))
+    assert "no fault is active" in faultline(stand, "heal", "crdb-1", code=(2,)).stderr
+    assert "crdb-2" in faultline(stand, "heal", "crdb-2", code=(0,)).stdout
     assert stand.api.faults() == []
