@@ -358,7 +358,8 @@ journey(
     const requests = [];
     report.tab.on("request", (request) => requests.push(request.url()));
     await report.tab.goto(`file://${file}`);
-    assert.match(await report.tab.title(), /^Killing n5/);
+    assert.match(await report.tab.title(), /the loss of .*n5/);
+    assert.match(await report.text(report.tab.locator("#details")), /^Killing n5/);
     assert.equal(await report.tab.locator("rect.fault").count(), 1);
     await noFindings(report, "report");
     await figuresApart(report);
@@ -430,7 +431,8 @@ journey("60 nodes and 24,000 ranges fit on one screen", async (page, stage) => {
   await stage.watch("fleet");
   await page.tab.goto(stage.url);
   await page.tab.getByLabel("Filter the nodes").fill("n17", { timeout: 3 * kSettleMs });
-  await page.untilText(page.tab.getByRole("table", { name: "Nodes" }), /Leases.*n17 (?!.*n18)/);
+  await page.row(17).waitFor();
+  assert.equal(await page.tab.getByTestId(/^row-/).count(), 1, "the filter leaves one node");
   await noFindings(page, "big-operate");
   await page.openTab("Cluster");
   await page.untilText(page.tab.locator("#grid-title"), /24,000 .* 60 nodes/, 3 * kSettleMs);
