@@ -50,7 +50,7 @@ std::string Paint::operator()(Tone tone, std::string_view text) const {
   return std::string{code_of(tone)}.append(printable(text)).append("\x1b[0m");
 }
 
-std::string table(const std::vector<std::vector<Cell>>& rows, Paint paint) {
+std::string table(const std::vector<std::vector<Cell>>& rows, Paint paint, bool wraps) {
   std::vector<std::size_t> widths;
   for (const auto& row : rows) {
     widths.resize(std::max(widths.size(), row.size()));
@@ -65,7 +65,8 @@ std::string table(const std::vector<std::vector<Cell>>& rows, Paint paint) {
     for (std::size_t i = 0; i < row.size(); ++i) {
       const Tone tone = number == 0 ? Tone::faint : row[i].tone;
       if (i + 1 == row.size()) {
-        text += last_cell(printable(row[i].text), column, tone, paint);
+        text += wraps ? last_cell(printable(row[i].text), column, tone, paint)
+                      : paint(tone, row[i].text);
         break;
       }
       text += paint(tone, row[i].text);

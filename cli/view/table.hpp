@@ -21,8 +21,10 @@ struct Cell {
 };
 
 /// Columns as wide as their widest cell, two blanks between them. The first row is the header.
-/// The last column is wrapped to fit 80 columns.
-[[nodiscard]] std::string table(const std::vector<std::vector<Cell>>& rows, Paint paint);
+/// With `wraps`, the last column is wrapped to fit 80 columns. Otherwise each row stays one line,
+/// so that grep finds its sentence.
+[[nodiscard]] std::string table(const std::vector<std::vector<Cell>>& rows, Paint paint,
+                                bool wraps = false);
 
 /// The lines of a text, no more than `most`; the last one then says how many are missing.
 [[nodiscard]] std::vector<std::string> lines_of(std::string_view text, std::size_t most);
