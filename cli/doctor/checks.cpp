@@ -404,7 +404,7 @@ std::vector<Check> check_grants(const ClusterSnapshot& state,
     if (name.starts_with(kSystem)) {
       system += (system.empty() ? "" : ", ") + name.substr(kSystem.size());
     } else {
-      others += " GRANT " + name + std::string{kTo} + user + ";";
+      others.append(" GRANT ").append(name).append(kTo).append(user).append(";");
     }
   }
   if (!system.empty()) {

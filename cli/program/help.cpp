@@ -99,7 +99,7 @@ void add_examples(CLI::App& command, const std::shared_ptr<CommandsFirst>& forma
     std::string text = "Examples:";
     for (const auto line : split(guide.examples, '\n')) text.append("\n  faultline ").append(line);
     const auto rest = command.get_footer();
-    command.footer(rest.empty() ? text : text + "\n\n" + rest);
+    command.footer(rest.empty() ? text : text.append("\n\n").append(rest));
   }
   for (auto* below : command.get_subcommands({})) add_examples(*below, formatter);
 }

@@ -115,7 +115,7 @@ std::string without_part(std::string text, const std::string& part) {
   if (text == part) return "";
   for (const std::string joint : {". ", "; "}) {
     if (text.starts_with(part + joint)) return text.substr(part.size() + joint.size());
-    const auto at = (text + joint).find(joint + part + joint);
+    const auto at = (text + joint).find(std::string{joint}.append(part).append(joint));
     if (at != std::string::npos) return text.erase(at, joint.size() + part.size());
   }
   return text;

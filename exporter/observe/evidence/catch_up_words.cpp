@@ -8,6 +8,7 @@
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
 #include "common/report/sentences.hpp"
+#include "exporter/observe/evidence/node_record.hpp"
 
 namespace faultline::observe {
 
