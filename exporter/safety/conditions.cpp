@@ -414,6 +414,7 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
   const bool is_outage = is_explained_outage(in);
   // Even a yes waits a moment for pages that are on their way, so that it has to assume less.
   list.pending = awaits_gauges(in) || (basis.looks.pages_missing && question.waited < kPagesTake);
+  bool only_waits = false;
   for (const auto& [name, claim, check, needed] : kRequirements) {
     const auto trusted = in.trusted;
     const auto found = check(in);
@@ -431,7 +432,15 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
         trusted;  // There is no yes now, and the later conditions speak of these nodes too.
     if (needed == Needed::always || (needed == Needed::unless_outage && !is_outage))
       list.allows_no = false;
+    // A command that reads the cluster itself begins to watch anew each time. Beside a cut it would
+    // only ever advise to wait for newer metrics, so it also names the cut.
+    if (list.obstacle && only_waits && !question.sees_reservations && found->state == fails &&
+        check == voters_are_connected) {
+      add_sentence(list.obstacle->sentence, found->evidence);
+      list.wait_for = found->wait_for;
+    }
     if (list.obstacle) continue;
+    only_waits = found->state == unknown;
     list.obstacle = {found->code, found->evidence, found->nodes, found->ranges};
     list.pending = found->pending;
     list.wait_for = found->wait_for;
