@@ -55,7 +55,9 @@ def test_a_healthy_cluster_with_a_table_that_has_one_replica(tmp_path):
         assert state["verdict"]["can_lose_nodes"] == 0
         assert wire.metrics(exporter).value("faultline_ranges_unavailable", opinion="native") == 0
         headline = headline_becomes(exporter, "replicas_missing")
-        assert headline["tone"] == "risk" and "2 ranges cannot lose another" in headline["text"], headline
+        assert headline["tone"] == "risk" and "2 ranges cannot lose another" in headline["text"], (
+            headline
+        )
 
         code, text = can_i_stop(cluster, "n1")
         assert code == YES, text
