@@ -213,7 +213,7 @@ TEST_F(RunOfOnePause, WritesThatHangNeitherFailItNorLetItPass) {
   end();
   const auto report = until(40);
   EXPECT_THAT(states(report), ElementsAre(kUnsure, kMet, kMet, kMet));
-  EXPECT_THAT(report.expectations[0].sentence, HasSubstr("at least one range is suspected"));
+  EXPECT_THAT(report.expectations[0].sentence, HasSubstr("there may have been an outage"));
 }
 
 TEST_F(RunOfOnePause, AClockThatIsSetBackNeitherHangsItNorLosesItsReport) {
