@@ -1,4 +1,4 @@
-// Pictures of the page in every state, from the running product: for a wall, a desk, a laptop and a phone.
+// Pictures of the page in every state, from the running product: in both themes, for a wall, a desk, a laptop and a phone.
 //   make pictures, or npm run pictures -- [BUILD [PATTERN]]     build/release, or FAULTLINE_BUILD; only matching parts
 // They are in build/e2e/pictures; the README's moving picture is docs/rebuilding.webp.
 // The page uses the machine's fonts. With Debian's fonts-inter it looks much as on a Mac or on Windows.
@@ -18,22 +18,20 @@ const build = resolve(
 const pattern = new RegExp(process.argv[3] ?? ".");
 const folder = join(root, "build/e2e/pictures");
 const kSizes = [
-  { name: "desk", width: 1440, height: 900, colorScheme: "light" },
-  { name: "laptop", width: 1280, height: 720, colorScheme: "dark" },
-  { name: "wall", width: 1920, height: 1080, colorScheme: "dark", wall: true },
-  { name: "phone", width: 390, height: 844, colorScheme: "light" },
+  { name: "desk", width: 1440, height: 900 },
+  { name: "laptop", width: 1280, height: 720 },
+  { name: "wall", width: 1920, height: 1080, wall: true },
+  { name: "phone", width: 390, height: 844 },
 ];
 const kSettleMs = 120_000;
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 
 /** `open` and `close` run around each picture, for what does not outlast a change of size. */
 async function pictures(page, state, { open, close } = {}) {
-  for (const { name, width, height, colorScheme, wall } of kSizes) {
+  for (const { name, width, height, wall } of kSizes) {
     await page.tab.setViewportSize({ width, height });
-    await page.tab.emulateMedia({ colorScheme });
     if (wall) await page.tab.keyboard.press("w");
     await pause(300);
-    const path = join(folder, `${state}-${name}.png`);
     // All of it, with the buttons at its end.
     const all = await page.tab.evaluate(
       () => document.documentElement.scrollHeight,
@@ -42,12 +40,15 @@ async function pictures(page, state, { open, close } = {}) {
       await page.tab.setViewportSize({ width, height: Math.max(height, all) });
     await pause(300);
     await open?.();
-    await page.tab.screenshot({ path });
+    for (const colorScheme of ["dark", "light"]) {
+      await page.tab.emulateMedia({ colorScheme });
+      await pause(150); // The charts are drawn again in the theme's colours.
+      await page.tab.screenshot({ path: join(folder, `${state}-${name}-${colorScheme}.png`) });
+    }
     await close?.();
     if (wall) await page.tab.keyboard.press("w");
   }
   await page.tab.setViewportSize(kSizes[0]);
-  await page.tab.emulateMedia({ colorScheme: "light" });
   console.log(state);
 }
 
