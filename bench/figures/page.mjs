@@ -5,7 +5,7 @@
 //   new_tab_ms  the same from an empty tab, for which the browser must start a process
 //   tasks_ms    the tasks over 50 ms while 200 nodes change 10 times a second for SECONDS
 //   core        the share of a core that the page's process uses meanwhile
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { Page } from '../../tests/e2e/lib/page.mjs';
 import { Stage, until } from '../../tests/e2e/lib/stage.mjs';
@@ -171,17 +171,26 @@ async function loadOf(page, stage, view) {
   return { core, tasks };
 }
 
-const stage = await Stage.start(build, `${directory}/demo`);
-let page;
-try {
-  page = await Page.open(stage.url, directory);
-  const rest_core = await rest(page, stage);
-  const page_ms = await flips(page, stage);
+async function onNewDemo(measure) {
+  const stage = await Stage.start(build, await mkdtemp(`${directory}/demo-`));
+  let page;
+  try {
+    page = await Page.open(stage.url, directory);
+    return await measure(page, stage);
+  } finally {
+    await page?.close();
+    await stage.end();
+  }
+}
+
+// After so many kills a node counts as in a crash loop, so the history needs another cluster.
+const first = await onNewDemo(async (page, stage) => ({
+  rest_core: await rest(page, stage),
+  page_ms: await flips(page, stage),
+}));
+const second = await onNewDemo(async (page, stage) => {
   const opened = await history(page, stage);
   await page.tab.goto('about:blank');
-  const large = await load(page, stage);
-  console.log(JSON.stringify({ rest_core, page_ms, ...opened, large }));
-} finally {
-  await page?.close();
-  await stage.end();
-}
+  return { ...opened, large: await load(page, stage) };
+});
+console.log(JSON.stringify({ ...first, ...second }));
