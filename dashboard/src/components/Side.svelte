@@ -115,6 +115,7 @@
     flex-direction: column;
     min-height: 0;
     overflow-y: auto;
+    outline-color: var(--lead);
     outline-offset: -2px;
     scrollbar-width: thin;
   }

@@ -38,6 +38,7 @@
 
 <style>
   .sheet {
+    outline-color: var(--lead);
     outline-offset: -2px;
   }
 </style>

@@ -13,7 +13,7 @@ interface Look {
 const kCannotTell: Look = { sign: '?', word: 'Cannot tell', tone: 'risk' };
 
 export const kCheckLooks: Record<Check['state'], Look> = {
-  open: { sign: '…', word: 'Not decided yet', tone: 'plain' },
+  open: { sign: '○', word: 'Not decided yet', tone: 'plain' },
   met: { sign: '✓', word: 'Met', tone: 'good' },
   not_met: { sign: '✕', word: 'Not met', tone: 'hurt' },
   cannot_tell: kCannotTell,
