@@ -7,6 +7,7 @@
 #include "cli/launch/folders.hpp"
 #include "cli/program/program.hpp"
 #include "cli/proxy/sweep.hpp"
+#include "cli/proxy/variables.hpp"
 #include "cli/workload/command.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/standard_output.hpp"

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -27,9 +26,6 @@ struct Attempt {
   std::string output = {};  ///< The end of what the last of them wrote, without passwords.
   std::string command_output = {};
 };
-
-/// Returns the variables that lead a command through the proxy.
-[[nodiscard]] std::map<std::string, std::string> proxy_variables(const Proxy& proxy);
 
 /// Runs `before`, the command with the fault, and `check`. They end when `interrupt` is readable.
 [[nodiscard]] Attempt attempt(Proxy& proxy, const Commands& commands,

@@ -70,11 +70,13 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
     });
   }
 
-  void begin(std::shared_ptr<Session> session, std::string application, std::string_view greeting) {
+  void begin(std::shared_ptr<Session> session, std::string application, std::string_view greeting,
+             std::shared_ptr<Session> client_tls) {
     error_code error;
     server_.assign(tcp::v4(), ::fcntl(session->socket(), F_DUPFD_CLOEXEC, 0), error);
     if (error) return;
-    session_ = std::move(session);
+    down_.source = up_.sink = std::move(session);
+    up_.source = down_.sink = std::move(client_tls);
     watch_.emplace(std::move(application));
     tune(client_);
     push(down_, greeting);
@@ -115,6 +117,8 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
         : from(sender), to(receiver), timer(sender.get_executor()) {}
     tcp::socket& from;
     tcp::socket& to;
+    std::shared_ptr<Session> source;  ///< Reads `from`, unless that is a plain socket of our own.
+    std::shared_ptr<Session> sink;    ///< Writes `to` likewise.
     asio::steady_timer timer;
     std::deque<Piece> pieces;
     std::size_t held = 0;
@@ -141,13 +145,13 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
 
   /// Both work as those of Session do.
   std::optional<std::size_t> read_some(Flow& flow, std::span<char> bytes) {
-    if (session_ && &flow == &down_) return session_->read(bytes);
+    if (flow.source) return flow.source->read(bytes);
     error_code error;
     const auto size = flow.from.read_some(asio::buffer(bytes.data(), bytes.size()), error);
     return error && error != asio::error::would_block ? std::nullopt : std::optional{size};
   }
   std::optional<std::size_t> write_some(Flow& flow, std::string_view bytes) {
-    if (session_ && &flow == &up_ && server_.is_open()) return session_->write(bytes);
+    if (flow.sink && flow.to.is_open()) return flow.sink->write(bytes);
     error_code error;
     const auto size = flow.to.write_some(asio::buffer(bytes), error);
     return error && error != asio::error::would_block ? std::nullopt : std::optional{size};
@@ -256,7 +260,6 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
   tcp::socket server_;
   Flow up_{client_, server_};
   Flow down_{server_, client_};
-  std::shared_ptr<Session> session_;  ///< Null: `server_` is a plain socket of our own.
   std::optional<CommitWatch> watch_;
   bool is_draining_ = false;
   bool is_silent_ = false;
@@ -287,15 +290,17 @@ void Relay::start() {
 }
 
 void Relay::adopt(Descriptor client, std::shared_ptr<Session> server, std::string application,
-                  std::string greeting) {
+                  std::string greeting, std::shared_ptr<Session> client_tls) {
   asio::post(io_, [this, client = std::move(client), server = std::move(server),
-                   application = std::move(application), greeting = std::move(greeting)]() mutable {
+                   application = std::move(application), greeting = std::move(greeting),
+                   client_tls = std::move(client_tls)]() mutable {
     tcp::socket socket{io_};
     error_code error;
     socket.assign(tcp::v4(), client.get(), error);
     if (error) return;
     (void)client.release();
-    std::make_shared<Connection>(*this, std::move(socket))->begin(server, application, greeting);
+    std::make_shared<Connection>(*this, std::move(socket))
+        ->begin(server, application, greeting, client_tls);
   });
 }
 

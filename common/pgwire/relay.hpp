@@ -32,7 +32,7 @@ struct Lateness {
   std::chrono::microseconds jitter{0};
 };
 
-/// A session with a server that somebody else has opened, and that may be encrypted.
+/// A session with a server or a client that somebody else has opened, and that may be encrypted.
 class Session {
  public:
   virtual ~Session() = default;
@@ -73,9 +73,10 @@ class Relay {
   [[nodiscard]] bool hears_ipv6() const { return listeners_.size() == 2; }
   [[nodiscard]] std::size_t bytes_held() const { return held_; }
   [[nodiscard]] bool is_full() const { return connections_count_ >= kMostConnections; }
-  /// Takes over a client that has logged in, and sends it `greeting` first.
+  /// Takes over a client that has logged in, and sends it `greeting` first. `client_tls` reads and
+  /// writes the client's socket if that is encrypted.
   void adopt(Descriptor client, std::shared_ptr<Session> server, std::string application,
-             std::string greeting);
+             std::string greeting, std::shared_ptr<Session> client_tls = nullptr);
   /// Ends the present fault, and begins `fault` unless that is null. It ends after `duration`, if
   /// that is not 0. Returns once it is in effect.
   void arm(std::shared_ptr<ClientFault> fault, std::chrono::milliseconds duration = {});
