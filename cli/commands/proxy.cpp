@@ -25,18 +25,19 @@ struct ProxyFlags {
   std::string kind;
   std::vector<std::string> parameters;
   bool each_commit = false;
-  std::uint16_t port = 0;
 };
 
 /// Checks the flags, completes `flags.order`, and returns the fault that --fault names.
 Result<std::optional<ProxyFault>> read_proxy_flags(ProxyFlags& flags) {
   const auto wrong = [](std::string why) { return Error{ErrorCode::invalid, std::move(why)}; };
-  auto& [commands, words, tries_max, junit] = flags.order;
+  auto& commands = flags.order.commands;
+  auto& words = flags.order.words;
+  const auto& junit = flags.order.junit;
   if (commands.url.empty()) return wrong("name the database with --url, or in DATABASE_URL");
   if (!commands.command.empty()) {
     if (auto found = workload::find_program(commands.command.front(), ""); !found)
       return found.error();
-  } else if (flags.each_commit || !(commands.before + commands.check).empty() ||
+  } else if (flags.each_commit || !(commands.before + commands.check + commands.rival).empty() ||
              commands.timeout.count() > 0) {
     return wrong("the command is missing; put it after --");
   }
@@ -49,6 +50,13 @@ Result<std::optional<ProxyFault>> read_proxy_flags(ProxyFlags& flags) {
       return wrong("--each-commit takes only the parameters match and reply");
     words[name] = parameter.substr(name.size() + 1);
   }
+  const bool has_40001 =
+      flags.each_commit ? !words.contains("reply") : flags.kind == "client.retry";
+  if (!has_40001 && (!commands.rival.empty() || flags.order.requires_retry)) {
+    return wrong(std::string{commands.rival.empty() ? "--require-retry" : "--rival"} +
+                 " needs error 40001, which comes with --fault client.retry, or with "
+                 "--each-commit and no --set reply");
+  }
   if (flags.each_commit) {
     flags.kind = "client.ambiguous";
     commands.uses_terminal = false;
@@ -56,10 +64,12 @@ Result<std::optional<ProxyFault>> read_proxy_flags(ProxyFlags& flags) {
   }
   if (flags.kind.empty())
     return words.empty() ? Result{std::optional<ProxyFault>{}} : wrong("--set needs --fault");
-  // No connection is open yet, so a single reset or silence waits for a statement.
-  if (flags.kind != "client.ambiguous" && !words.contains("every_s"))
+  auto fault = proxy::read_proxy_fault(flags.kind, words);
+  // No connection is open yet, so a single fault of connections waits for a statement.
+  if (fault && !fault->order.hits_transactions() && !words.contains("every_s")) {
     words.try_emplace("skip", "0");
-  const auto fault = proxy::read_proxy_fault(flags.kind, words);
+    fault = proxy::read_proxy_fault(flags.kind, words);
+  }
   if (!fault) return fault.error();
   return std::optional{*fault};
 }
@@ -95,7 +105,7 @@ int run_proxy(ProxyFlags& flags) {
   if (!url) return fail(kUsage, "the URL cannot be used: " + url.error().message);
   (void)raise_open_files_max();
   const Interrupt interrupt;
-  const auto made = proxy::Proxy::create(*url, flags.port, interrupt.descriptor());
+  const auto made = proxy::Proxy::create(*url, flags.order.port, interrupt.descriptor());
   if (!made) return interrupt.seen() ? kInterrupted : fail(made.error());
   auto& proxy = **made;
   if (flags.each_commit) return proxy::sweep(proxy, flags.order, interrupt);
@@ -108,7 +118,36 @@ int run_proxy(ProxyFlags& flags) {
                 "DATABASE_URL, and what skip and match leave");
   }
   if (*fault && proxy.fault()) tell_hits(*proxy.fault());
+  if (ran.has_hung && proxy.fault() && !proxy.has_missed())
+    return fail(kNo, "after the fault had hit, " + ran.sentence);
   return ran.code ? *ran.code : fail(kCouldNotRun, ran.sentence);
+}
+
+/// Adds --each-commit with the flags that need it, and returns the former.
+CLI::Option* add_sweep_flags(CLI::App& command, ProxyFlags& flags) {
+  constexpr std::int64_t kTriesMost = 20'000;
+  auto* const sweeps = command.add_flag("--each-commit", flags.each_commit,
+                                        "Fail each transaction that may write in turn: with an "
+                                        "unknown outcome, and with error 40001");
+  const auto add_number = [&](const char* name, std::int64_t& number, const char* meaning) {
+    command.add_option(name, number, meaning)
+        ->check(CLI::Range(std::int64_t{1}, kTriesMost).description(""))
+        ->type_name("N")
+        ->capture_default_str()
+        ->needs(sweeps);
+  };
+  add_number("--occurrences", flags.order.occurrences,
+             "How many occurrences of a transaction with the same statements are tried");
+  add_number("--max-tries", flags.order.tries_max,
+             "The most tries of a sweep, five or six for each transaction");
+  command
+      .add_flag("--require-retry", flags.order.requires_retry,
+                "Fail a try in which the application does not retry after error 40001")
+      ->needs(sweeps);
+  command.add_option("--junit", flags.order.junit, "Write the sweep's results as JUnit XML")
+      ->type_name("FILE")
+      ->needs(sweeps);
+  return sweeps;
 }
 
 }  // namespace
@@ -124,39 +163,31 @@ void add_proxy(Program& program) {
       ->envname("DATABASE_URL")
       ->type_name("URL");
   auto* const kind =
-      command
-          .add_option("--fault", flags->kind, "client.ambiguous, client.reset or client.silence")
-          ->type_name("KIND");
+      command.add_option("--fault", flags->kind, proxy::kKindNames)->type_name("KIND");
   command
       .add_option("--set", flags->parameters,
                   "A parameter of the fault, such as count=1; repeatable")
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
-  auto* const sweeps = command
-                           .add_flag("--each-commit", flags->each_commit,
-                                     "Fail each commit in turn, with and without its effect")
-                           ->excludes(kind);
   command
       .add_option("--before", commands.before,
                   "Shell command that prepares the database for each run")
       ->type_name("COMMAND");
   command
       .add_option("--check", commands.check,
-                  "Shell command that judges each run; it gets FAULTLINE_COMMAND_EXIT_CODE")
+                  "Shell command that judges each run; it gets FAULTLINE_COMMAND_EXIT_CODE and "
+                  "FAULTLINE_RIVAL_RUNS")
+      ->type_name("COMMAND");
+  command
+      .add_option("--rival", commands.rival,
+                  "Shell command that changes the data between a rollback and its error 40001")
       ->type_name("COMMAND");
   add_duration(command, "--timeout", commands.timeout,
                "How long each command may take; 1m with --each-commit");
+  add_sweep_flags(command, *flags)->excludes(kind);
   command
-      .add_option("--max-tries", flags->order.tries_max,
-                  "The most tries of a sweep, two for each commit")
-      ->check(CLI::Range(std::size_t{1}, 2 * ClientFault::kCandidatesKept).description(""))
-      ->type_name("N")
-      ->capture_default_str()
-      ->needs(sweeps);
-  command.add_option("--junit", flags->order.junit, "Write the sweep's results as JUnit XML")
-      ->type_name("FILE")
-      ->needs(sweeps);
-  command.add_option("--port", flags->port, "The proxy's port on 127.0.0.1; by default a free one")
+      .add_option("--port", flags->order.port,
+                  "The proxy's port on 127.0.0.1; by default a free one")
       ->type_name("PORT");
   command.footer(
       "The command follows --, and gets DATABASE_URL, the PG* variables and FAULTLINE_FAULT_URL.\n"

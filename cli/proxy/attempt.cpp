@@ -1,5 +1,7 @@
 #include "cli/proxy/attempt.hpp"
 
+#include <thread>
+
 #include <sys/wait.h>
 
 #include "cli/launch/child.hpp"
@@ -25,7 +27,8 @@ Attempt run_one(const std::string& name, workload::Command command, const Comman
   Attempt done{std::nullopt, 0, name + " was interrupted",
                workload::shown_output(end->output, {password, percent_encoded(password),
                                                     proxy.entrance().password.reveal()})};
-  if (end->by == workload::CommandEnd::By::deadline)
+  done.has_hung = end->by == workload::CommandEnd::By::deadline;
+  if (done.has_hung)
     done.sentence =
         name + " did not end within " + duration_text(commands.timeout) + " (--timeout)";
   if (end->by != workload::CommandEnd::By::itself) return done;
@@ -44,11 +47,25 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   const auto run_directly = [&](const char* name, const std::string& script) {
     return run_one(name, {{"/bin/sh", "-c", script}, ".", direct}, commands, proxy, interrupt);
   };
+  const auto in_vain = [](const Attempt& other) {
+    return Attempt{std::nullopt, 0, other.sentence, other.output};
+  };
   if (!commands.before.empty()) {
-    auto prepared = run_directly("--before", commands.before);
-    if (std::exchange(prepared.code, std::nullopt) != 0) return prepared;
+    if (const auto prepared = run_directly("--before", commands.before); prepared.code != 0)
+      return in_vain(prepared);
   }
-  if (fault) proxy.arm(*fault);
+  auto wanted = fault;
+  if (wanted) wanted->order.awaits_rival = !commands.rival.empty();
+  const auto armed = wanted ? proxy.arm(*wanted) : nullptr;
+  std::int64_t rival_runs = 0;
+  Attempt rival{0, 0, ""};
+  std::jthread rival_thread{[&] {
+    while (armed && armed->order.awaits_rival && armed->await_rollback(rival_runs + 1)) {
+      if (rival.code == 0) rival = run_directly("--rival", commands.rival);
+      armed->release(++rival_runs);
+      proxy.go_on();
+    }
+  }};
   workload::Command command{commands.command, ".", proxy_variables(proxy)};
   // These would lead past the proxy, or ask it for what only the server has.
   command.not_inherited = {"PGHOSTADDR", "PGSERVICE",        "PGSSL",
@@ -56,13 +73,18 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   auto ran = run_one("the command", command, commands, proxy, interrupt);
   ran.command_code = ran.code.value_or(0);
   ran.command_output = std::exchange(ran.output, {});
-  if (!ran.code || commands.check.empty()) {
-    proxy.disarm();
-    return ran;
-  }
-  if (!proxy.settle())
+  // A sweep's log needs the last commits. Any other fault would only hold the sessions up.
+  const bool keeps_log = armed && armed->order.keeps_log;
+  if (!keeps_log) proxy.disarm();
+  const bool is_settled = (commands.check.empty() && !keeps_log) || proxy.settle();
+  proxy.disarm();
+  rival_thread.join();
+  if (rival.code != 0) return in_vain(rival);
+  if (ran.code && !is_settled)
     return {std::nullopt, 0, "the server still runs a statement of the command, which has ended"};
+  if (!ran.code || commands.check.empty()) return ran;
   direct["FAULTLINE_COMMAND_EXIT_CODE"] = std::to_string(ran.command_code);
+  direct["FAULTLINE_RIVAL_RUNS"] = std::to_string(rival_runs);
   const auto checked = run_directly("--check", commands.check);
   return {checked.code, ran.command_code, ran.sentence + ", and " + checked.sentence,
           checked.output, ran.command_output};

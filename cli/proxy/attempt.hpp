@@ -14,7 +14,8 @@ struct Commands {
   std::vector<std::string> command;
   std::string before;  ///< For a shell; empty: there is none.
   std::string check;
-  milliseconds timeout{0};    ///< For each of the three; 0: there is none.
+  std::string rival;
+  milliseconds timeout{0};    ///< For each command; 0: there is none.
   bool uses_terminal = true;  ///< Otherwise their output is kept.
 };
 
@@ -23,11 +24,13 @@ struct Attempt {
   std::optional<int> code;  ///< That of the check, or else of the command. Empty: cannot tell.
   int command_code = 0;
   std::string sentence;     ///< What the code rests on, or why there is none.
-  std::string output = {};  ///< The end of what the last of them wrote, without passwords.
+  std::string output = {};  ///< The end of what the others wrote, without passwords.
   std::string command_output = {};
+  bool has_hung = false;  ///< The command has run into its timeout, and nothing else went wrong.
 };
 
-/// Runs `before`, the command with the fault, and `check`. They end when `interrupt` is readable.
+/// Runs `before`, the command with the fault, and `check`; `rival` runs before each error 40001.
+/// They end when `interrupt` is readable.
 [[nodiscard]] Attempt attempt(Proxy& proxy, const Commands& commands,
                               const std::optional<ProxyFault>& fault, int interrupt);
 

@@ -9,6 +9,9 @@
 
 namespace faultline::cli::proxy {
 
+inline constexpr const char* kKindNames =
+    "client.ambiguous, client.retry, client.reset, client.silence or client.drain";
+
 /// A fault that the proxy can arm.
 struct ProxyFault {
   ClientFault::Order order = {};

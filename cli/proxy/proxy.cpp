@@ -201,12 +201,13 @@ void Proxy::cancel(const std::string& key) {
   if (session) session->cancel(stop_.get());
 }
 
-void Proxy::arm(const ProxyFault& wanted) {
-  const auto next = std::make_shared<ClientFault>(wanted.order);
+std::shared_ptr<ClientFault> Proxy::arm(const ProxyFault& wanted) {
+  auto next = std::make_shared<ClientFault>(wanted.order);
   const std::lock_guard lock(mutex_);  // Of two at once, the same one must win in the relay.
   relay_.arm(next, wanted.duration);
   if (fault_ && fault_->hits().connections > 0) earlier_has_hit_ = true;
   fault_ = next;
+  return next;
 }
 
 std::shared_ptr<const ClientFault> Proxy::fault() const {
@@ -217,11 +218,6 @@ std::shared_ptr<const ClientFault> Proxy::fault() const {
 bool Proxy::has_missed() const {
   const std::lock_guard lock(mutex_);
   return fault_ && !earlier_has_hit_ && fault_->hits().connections == 0;
-}
-
-bool Proxy::settle() {
-  disarm();
-  return relay_.drain(kLoginLimit);
 }
 
 }  // namespace faultline::cli::proxy

@@ -42,15 +42,17 @@ class Proxy {
   /// Returns the secret path under which the fault is armed and read.
   [[nodiscard]] std::string control_path() const { return "/" + control_token_; }
 
-  /// Replaces the fault, and returns once the new one is in effect.
-  void arm(const ProxyFault& wanted);
+  /// Replaces the fault, and returns the new one once it is in effect.
+  std::shared_ptr<ClientFault> arm(const ProxyFault& wanted);
   void disarm() { relay_.arm(nullptr); }
   /// Returns the fault that was armed last, which may have ended, or null.
   [[nodiscard]] std::shared_ptr<const ClientFault> fault() const;
   /// Returns whether faults were armed, and none of them has hit anything.
   [[nodiscard]] bool has_missed() const;
-  /// Disarms, and closes all sessions. Returns whether the server has ended them in time.
-  [[nodiscard]] bool settle();
+  /// Waits until the server has finished what clients have asked. Returns whether it has in time.
+  [[nodiscard]] bool settle() { return relay_.settle(kLoginLimit); }
+  /// Sends the errors that the fault has released.
+  void go_on() { relay_.go_on(); }
 
  private:
   Proxy() = default;

@@ -1,14 +1,15 @@
 #include "cli/proxy/sweep.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <vector>
 
 #include "cli/launch/folders.hpp"
 #include "cli/program/session.hpp"
-#include "common/base/printable.hpp"
+#include "cli/proxy/repeat_line.hpp"
+#include "cli/proxy/survey.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
-#include "common/base/url_secrets.hpp"
 #include "common/report/formats.hpp"
 
 namespace faultline::cli::proxy {
@@ -21,39 +22,33 @@ using report::TestCase;
 constexpr std::string_view kFailed = "failure";
 constexpr std::string_view kCannotTell = "error";
 
-/// Returns a word as a shell needs it, after a blank.
-std::string shell_word(const std::string& word) {
-  const auto is_plain = [](unsigned char letter) {
-    return std::isalnum(letter) != 0 ||
-           contains("_-./=:@,+", std::string(1, static_cast<char>(letter)));
-  };
-  if (!word.empty() && std::ranges::all_of(word, is_plain)) return " " + word;
-  std::string quoted = " '";
-  for (const char letter : without_secrets(word))
-    quoted += letter == '\'' ? "'\\''" : std::string(1, letter);
-  return quoted + "'";
-}
+constexpr const char* kFirstCase = "the run without faults";
+constexpr const char* kResetState = "; --before must reset all that a run changes";
 
-/// Returns the command line that repeats one try. A URL with a password is left to a variable.
-std::string repeat_line(const Commands& commands, const FaultWords& words) {
-  const bool is_variable = launch::own_variable("DATABASE_URL") == commands.url ||
-                           without_secrets(commands.url) != commands.url;
-  auto line = "faultline proxy --url" +
-              (is_variable ? R"( "$DATABASE_URL")" : shell_word(commands.url)) +
-              " --fault client.ambiguous";
-  for (const auto& [name, value] : words)
-    line += " --set" + shell_word(std::string{name}.append("=").append(value));
-  if (!commands.before.empty()) line += " --before" + shell_word(commands.before);
-  if (!commands.check.empty()) line += " --check" + shell_word(commands.check);
-  line += " --";
-  for (const auto& word : commands.command) line += shell_word(without_secrets(word));
-  return line;
-}
-
-void print_indented(const std::string& text) {
+void print_indented(const std::string& text, const std::string& indent = "    ") {
   for (const auto line : split(text, '\n')) {
-    if (!line.empty()) print_out("    " + std::string{line} + "\n");
+    if (!line.empty()) print_out(indent + std::string{line} + "\n");
   }
+}
+
+/// One run of the commands, with the transactions that went through the proxy.
+struct Run {
+  Attempt ended;
+  Log log;
+
+  [[nodiscard]] bool has_passed() const { return ended.code == 0 && ended.command_code == 0; }
+  [[nodiscard]] bool was_hit() const { return std::ranges::any_of(log, &pg::Transaction::was_hit); }
+  void print_output() const {
+    if (!ended.command_output.empty()) print_indented("The command's output ends with:");
+    print_indented(ended.command_output, "      ");
+    print_indented(ended.output);
+  }
+};
+
+std::string in_words(Reaction reaction, bool is_committed) {
+  if (reaction == Reaction::retried) return "the application retried";
+  if (reaction == Reaction::gave_up) return "the application gave up";
+  return is_committed ? "the application went on" : "the application went on without its write";
 }
 
 class Sweep {
@@ -61,95 +56,172 @@ class Sweep {
   Sweep(Proxy& proxy, const SweepOrder& order, const Interrupt& interrupt)
       : proxy_(proxy), order_(order), interrupt_(interrupt) {}
 
-  /// Returns the result of the first run and of each try, and one for those that were left out.
+  /// Returns the result of the runs without faults and of each try, and one for what was left out.
   std::vector<TestCase> run() {
-    std::vector all{count_commits()};
-    const auto tries = all.front().problem.empty() ? 2 * proxy_.fault()->candidates_count() : 0;
-    std::int64_t done = 0;
-    for (; done < std::min(tries, order_.tries_max) && !interrupt_.seen(); ++done) {
-      print_out("[" + std::to_string(done + 1) + "/" + std::to_string(tries) + "] ");
-      all.push_back(fail_commit(static_cast<std::size_t>(done / 2), done % 2 == 0));
+    if (const auto problem = take_survey(); !problem.empty())
+      return {{kFirstCase, kCannotTell, problem}};
+    const auto& tries = survey_->tries();
+    const auto most = std::min(tries.size(), static_cast<std::size_t>(order_.tries_max));
+    const std::string advice = "; raise --max-tries, or choose commits with --set match=TEXT";
+    print_out(
+        "Without faults, the command passes with " + counted(survey_->commits(), "commit") +
+        ".\nThe sweep needs " + std::to_string(tries.size()) + " tries" +
+        (most < tries.size() ? ", so it cannot pass with " + std::to_string(most) + advice : "") +
+        ".\n");
+    std::vector<TestCase> all{{kFirstCase}};
+    for (; done_ < most && !interrupt_.seen(); ++done_) {
+      print_out("[" + std::to_string(done_ + 1) + "/" + std::to_string(tries.size()) + "] ");
+      all.push_back(run_try(tries[done_]));
     }
-    if (done == tries) return all;
-    all.push_back(
-        {"every commit is tried", kCannotTell,
-         "only " + std::to_string(done) + " of " + std::to_string(tries) + " tries ran" +
-             (interrupt_.seen() ? ""
-                                : "; raise --max-tries, or choose commits with --set match=TEXT")});
+    // What only a fault brings about is the application's answer to it. Chance may look the same.
+    constexpr int kRunsToBeSure = 3;
+    for (int i = 0; i < kRunsToBeSure && !answers_.empty() && !interrupt_.seen(); ++i)
+      note_strangers(run_without_fault());
+    if (done_ < tries.size()) {
+      all.push_back({"every commit is tried", kCannotTell,
+                     "only " + std::to_string(done_) + " of " + std::to_string(tries.size()) +
+                         " tries ran" + (interrupt_.seen() ? "" : advice)});
+    } else if (!left_out_.empty()) {
+      all.push_back({"every commit is tried", kCannotTell,
+                     "the runs differ, so commits that only some of them make were not tried: " +
+                         listed_labels(left_out_)});
+    }
     return all;
   }
 
- private:
-  Attempt run_with(const FaultWords& words) {
-    return attempt(proxy_, order_.commands, read_proxy_fault("client.ambiguous", words).value(),
-                   interrupt_.descriptor());
+  [[nodiscard]] std::size_t tries_done() const { return done_; }
+
+  /// Returns the sentences that say what the verdict does not cover.
+  [[nodiscard]] std::string limits() const {
+    if (!survey_ || done_ == 0) return {};
+    std::string text;
+    for (const auto& sentence : survey_->limits()) text += sentence + "\n";
+    if (!answers_.empty())
+      text += "Not tried, because they only follow a fault: " + listed_labels(answers_) + ".\n";
+    if (!order_.commands.check.empty()) return text;
+    text += "Nothing checked the data, so only the command's exit code counted; add --check.\n";
+    for (const auto& [sentence, numbers] : changed_effects_)
+      text += "In " + std::string{numbers.size() == 1 ? "try " : "tries "} + listed(numbers) +
+              ", " + sentence + ".\n";
+    return text;
   }
 
-  TestCase count_commits() {
-    const std::string name = "the run without faults";
+ private:
+  Run run_with(const std::string& kind, const FaultWords& words) {
+    auto fault = read_proxy_fault(kind, words).value();
+    fault.order.keeps_log = true;
+    const auto earlier = proxy_.fault();
+    Run run{attempt(proxy_, order_.commands, fault, interrupt_.descriptor()), {}};
+    if (proxy_.fault() == earlier) return run;  // --before has failed.
+    run.log = proxy_.fault()->log();
+    if (!proxy_.fault()->order.keeps_log) {
+      run.ended = {std::nullopt, 0, "the command has armed a fault of its own"};
+    } else if (run.log.size() >= ClientFault::kLogMax) {
+      run.ended = {std::nullopt, 0, "the command made more than 200,000 transactions"};
+    }
+    return run;
+  }
+
+  Run run_without_fault() {
     auto words = order_.words;
     words["percent"] = "0";
-    const auto ran = run_with(words);
-    if (ran.code != 0 || ran.command_code != 0) {
-      print_indented(ran.command_output + "\n" + ran.output);
-      return {name, kCannotTell, name + " must pass, but " + ran.sentence};
-    }
-    commits_ = proxy_.fault()->candidates();
-    if (commits_.empty()) {
-      return {name, kCannotTell,
-              "the command committed no write through the proxy" +
-                  std::string{words.contains("match")
-                                  ? " that matches"
-                                  : "; it must connect to DATABASE_URL, and a write inside a "
-                                    "function needs --set match=TEXT"}};
-    }
-    print_out("Without faults, the command passes with " +
-              counted(proxy_.fault()->candidates_count(), "commit") + ".\n");
-    return {name};
+    return run_with("client.ambiguous", words);
   }
 
-  /// By default each side gets the reply that misleads most: drivers repeat a write after a closed
-  /// connection, and applications take error 40003 for a success.
-  TestCase fail_commit(std::size_t index, bool committed) {
-    auto words = order_.words;
-    words.insert({{"skip", std::to_string(index)},
-                  {"count", "1"},
-                  {"committed", committed ? "true" : "false"},
-                  {"reply", committed ? "close" : "error"}});
-    const auto ran = run_with(words);
-    const auto seen = proxy_.fault()->candidates();
-    const auto hit = std::ranges::find(seen, true, &ClientFault::Candidate::was_hit);
-    const auto& expected = commits_.at(index).label;
-    const bool has_failed = ran.code.value_or(0) != 0 && hit != seen.end();
-    TestCase result{
-        "commit " + std::to_string(index + 1) + " (" +
-            printable(has_failed ? hit->label : expected) + ") " +
-            (committed ? "takes effect" : "is rolled back") +
-            (words["reply"] == "close" ? ", and the connection closes" : ", and gets error 40003"),
-        has_failed ? kFailed : kCannotTell, ran.sentence,
-        "To repeat it: " + repeat_line(order_.commands, words)};
-    const bool was_reached = index < seen.size() && seen[index].was_hit && hit->label == expected;
-    if (ran.code == 0 && was_reached) {
-      print_out(result.name + ": passed\n");
-      return {result.name};
+  /// Runs the commands twice without a fault. Returns why no sweep can follow, or nothing.
+  std::string take_survey() {
+    const auto first = run_without_fault();
+    if (!first.has_passed()) {
+      first.print_output();
+      return std::string{kFirstCase} + " must pass, but " + first.ended.sentence;
     }
-    if (ran.code && !has_failed) result.message = "this run did not reach that commit";
-    print_out(result.name + (has_failed ? ": FAILED\n" : ": cannot tell\n"));
-    print_indented(result.message + "\n" + ran.output);
-    print_out("    " + result.output + "\n");
+    auto second = run_without_fault();
+    if (!second.has_passed()) {
+      second.print_output();
+      return "the first run without faults passed, but in the second " + second.ended.sentence +
+             (interrupt_.seen() ? "" : std::string{". State may outlive a run"} + kResetState);
+    }
+    survey_.emplace(first.log, std::move(second.log), order_.words, order_.occurrences);
+    if (survey_->has_spent_state()) {
+      return std::string{"only the first of two runs changed any row, so state outlives a run"} +
+             kResetState;
+    }
+    if (survey_->commits() > 0) return {};
+    return std::string{"the command committed no write through the proxy"} +
+           (order_.words.contains("match") ? " that matches" : "; it must connect to DATABASE_URL");
+  }
+
+  void note_strangers(const Run& run) {
+    left_out_.merge(survey_->strangers(run.log, false));
+    answers_.merge(survey_->strangers(run.log, true));
+  }
+
+  /// Runs the commands until the fault hits. A run that misses its transaction was one without a
+  /// fault, as happens when a background job does not come round.
+  std::pair<Run, const FaultWords*> run_until_hit(const Try& wanted) {
+    constexpr int kRunsMax = 3;
+    const auto* words = &wanted.words;
+    for (int runs = 1;; ++runs, words = &wanted.with_any_values) {
+      auto run = run_with(wanted.kind, *words);
+      note_strangers(run);
+      if (run.was_hit() || !run.has_passed() || runs == kRunsMax) return {std::move(run), words};
+    }
+  }
+
+  TestCase run_try(const Try& wanted) {
+    const auto [run, words] = run_until_hit(wanted);
+    const auto hit = std::ranges::find_if(run.log, &pg::Transaction::was_hit);
+    const auto& ended = run.ended;
+    TestCase result{wanted.name, kCannotTell, ended.sentence};
+    std::string remark;
+    if (hit == run.log.end()) {
+      if (ended.code) {
+        result.message = run.has_passed() ? "this run did not reach that commit"
+                                          : "before any fault had hit, " + ended.sentence;
+      }
+    } else if (ended.has_hung) {
+      result = {wanted.name, kFailed, "after the fault had hit, " + ended.sentence};
+    } else if (ended.code) {
+      const auto reaction = survey_->reaction(run.log, ended.command_code);
+      remark = in_words(reaction, hit->is_committed);
+      result.problem = ended.code == 0 ? "" : kFailed;
+      if (ended.code == 0 && order_.requires_retry && wanted.kind == "client.retry" &&
+          reaction != Reaction::retried)
+        result = {wanted.name, kFailed, "--require-retry asks for a retry, but " + remark};
+      for (const auto& sentence : survey_->changed_effects(run.log))
+        changed_effects_[sentence].push_back(std::to_string(done_ + 1));
+    }
+    const bool has_passed = result.problem.empty();
+    print_out(result.name +
+              (has_passed                  ? ": passed"
+               : result.problem == kFailed ? ": FAILED"
+                                           : ": cannot tell") +
+              (remark.empty() ? "" : " (" + remark + ")") + "\n");
+    if (has_passed) return {result.name};
+    const auto repeat =
+        "To repeat it: " + repeat_line(order_, proxy_.server(), wanted.kind, *words);
+    print_indented(result.message);
+    run.print_output();
+    print_out("    " + repeat + "\n");
+    result.output = (remark.empty() ? "" : remark + "\n") + repeat;
     return result;
   }
 
   Proxy& proxy_;
   const SweepOrder& order_;
   const Interrupt& interrupt_;
-  std::vector<ClientFault::Candidate> commits_;
+  std::optional<Survey> survey_;
+  std::size_t done_ = 0;
+  std::set<std::string> left_out_;  ///< Commits that need no fault, and that the survey has missed.
+  std::set<std::string> answers_;   ///< Commits that were seen only after a hit.
+  std::map<std::string, std::vector<std::string>> changed_effects_;  ///< With their tries.
 };
 
 }  // namespace
 
 int sweep(Proxy& proxy, const SweepOrder& order, const Interrupt& interrupt) {
-  const auto results = Sweep{proxy, order, interrupt}.run();
+  Sweep all{proxy, order, interrupt};
+  const auto results = all.run();
   const auto failed = std::ranges::count(results, kFailed, &TestCase::problem);
   const auto doubt =
       std::ranges::find(results.rbegin(), results.rend(), kCannotTell, &TestCase::problem);
@@ -159,9 +231,12 @@ int sweep(Proxy& proxy, const SweepOrder& order, const Interrupt& interrupt) {
     summary = "Failed: " + std::to_string(failed) + " of the tries broke the application.\n";
   if (has_doubt)
     summary += (failed > 0 ? "There may be more: " : "Cannot tell: ") + doubt->message + ".\n";
-  if (summary.empty())
-    summary =
-        "Passed: the application survived all " + std::to_string(results.size() - 1) + " tries.\n";
+  if (summary.empty()) {
+    summary = (order.commands.check.empty() ? "Passed: the command succeeded in all "
+                                            : "Passed: the application survived all ") +
+              std::to_string(all.tries_done()) + " tries.\n";
+  }
+  summary += all.limits();
   print_out(summary);
   if (!order.junit.empty()) {
     const char* const result = failed > 0 ? "failed" : has_doubt ? "cannot_tell" : "passed";

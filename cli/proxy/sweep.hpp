@@ -12,12 +12,15 @@ namespace faultline::cli::proxy {
 struct SweepOrder {
   Commands commands;
   FaultWords words;  ///< Only `match` and `reply`, already checked.
-  std::int64_t tries_max = 200;
-  std::string junit;  ///< A path; empty: no file is written.
+  std::int64_t tries_max = 2'000;
+  std::string junit;             ///< A path; empty: no file is written.
+  std::int64_t occurrences = 2;  ///< How many of the transactions with the same statements.
+  bool requires_retry = false;
+  std::uint16_t port = 0;  ///< The proxy's, if the user has chosen it.
 };
 
-/// Counts the command's commits, and then fails each twice. Prints each result, and returns the
-/// exit code.
+/// Runs the command twice to find its transactions, and then once for each way in which one of them
+/// can fail. Prints each result, and returns the exit code.
 [[nodiscard]] int sweep(Proxy& proxy, const SweepOrder& order, const Interrupt& interrupt);
 
 }  // namespace faultline::cli::proxy

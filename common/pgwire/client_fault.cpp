@@ -45,7 +45,25 @@ void listen_again(int socket) {
 }
 
 ClientFault::ClientFault(Order asked)
-    : order(std::move(asked)), id(next_fault_id()), left_(order.count), random_(order.seed) {}
+    : order(std::move(asked)), id(next_fault_id()), left_(order.count), random_(order.seed) {
+  draw();
+}
+
+void ClientFault::draw() {
+  // A distribution of the standard library would give each library other hits for one seed.
+  is_chosen_ = std::cmp_less(random_() % 100, order.percent);
+}
+
+bool ClientFault::is_near(std::size_t candidates) const {
+  return is_armed() && order.percent > 0 && std::cmp_less(order.skip - seen_, candidates);
+}
+
+void ClientFault::disarm() {
+  const std::lock_guard lock(mutex_);
+  left_ = 0;
+  is_disarmed_ = true;
+  rolled_back_.notify_all();
+}
 
 bool ClientFault::matches(std::string_view text) const {
   return order.match.empty() || contains(lower(text), lower(order.match));
@@ -53,12 +71,12 @@ bool ClientFault::matches(std::string_view text) const {
 
 bool ClientFault::takes(const std::string& label, bool can_be_hit) {
   const std::lock_guard lock(mutex_);
-  // A distribution of the standard library would give each library other hits for one seed.
-  const bool is_hit = can_be_hit && is_due() && std::cmp_less(random_() % 100, order.percent);
+  const bool is_hit = can_be_hit && is_due();
+  if (is_hit || (seen_ >= order.skip && !is_chosen_)) draw();
   seen_ += 1;
   if (candidates_.size() < kCandidatesKept) candidates_.push_back({label, is_hit});
   if (is_hit) left_ -= 1;
-  if (is_hit && order.effect == Effect::ambiguous) settled_.commits += 1;
+  if (is_hit && order.hits_transactions()) settled_.commits += 1;
   return is_hit;
 }
 
@@ -101,6 +119,28 @@ void ClientFault::note_login(const std::string& application, const std::string& 
 void ClientFault::doubt(const std::string& address) {
   const std::lock_guard lock(mutex_);
   doubted_.insert(address);
+}
+
+void ClientFault::note_end(pg::Transaction ended) {
+  const std::lock_guard lock(mutex_);
+  if (log_.size() < kLogMax) log_.push_back(std::move(ended));
+}
+
+std::int64_t ClientFault::note_rollback() {
+  const std::lock_guard lock(mutex_);
+  rolled_back_.notify_all();
+  return ++rollbacks_;
+}
+
+bool ClientFault::await_rollback(std::int64_t number) {
+  std::unique_lock lock(mutex_);
+  rolled_back_.wait(lock, [&] { return is_disarmed_ || rollbacks_ >= number; });
+  return !is_disarmed_;
+}
+
+std::vector<pg::Transaction> ClientFault::log() const {
+  const std::lock_guard lock(mutex_);
+  return log_;
 }
 
 ClientHits ClientFault::hits() const {

@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <condition_variable>
 #include <cstdint>
 #include <deque>
 #include <mutex>
@@ -13,6 +14,7 @@
 #include <vector>
 
 #include "common/cluster/client_hits.hpp"
+#include "common/pgwire/transaction.hpp"
 
 namespace faultline {
 
@@ -33,7 +35,7 @@ void listen_again(int socket);
 /// A fault of SQL clients: it chooses what is hit, and counts that. Any thread may use it.
 class ClientFault {
  public:
-  enum class Effect : std::uint8_t { reset, silence, ambiguous };
+  enum class Effect : std::uint8_t { reset, silence, ambiguous, retry, drain };
 
   /// The parameters of a fault, which docs/PROXY.md explains.
   struct Order {
@@ -42,11 +44,23 @@ class ClientFault {
     std::int64_t percent = 100;
     bool as_error = false;  ///< Error 40003 replaces the reply. Otherwise the session ends.
     bool committed = true;
-    bool at_statement = false;  ///< A reset or silence waits for a statement, and takes its place.
+    bool at_statement = false;  ///< The fault waits for a statement, and takes its place.
     std::int64_t skip = 0;
     std::int64_t count = INT64_MAX;
     std::uint32_t seed = std::random_device{}();
     std::string match = {};
+    std::optional<pg::TransactionId> transaction = {};
+    bool keeps_log = false;     ///< Every transaction that ends is kept for `log`.
+    bool awaits_rival = false;  ///< Error 40001 waits for `release`.
+
+    /// Returns whether it hits transactions, and not connections.
+    [[nodiscard]] bool hits_transactions() const {
+      return effect == Effect::ambiguous || effect == Effect::retry;
+    }
+    /// Returns whether it counts all that may have written, and not only what is known to have.
+    [[nodiscard]] bool counts_possible_writes() const {
+      return effect == Effect::retry || transaction || keeps_log;
+    }
   };
 
   /// A commit or a statement that the fault could have hit.
@@ -66,9 +80,12 @@ class ClientFault {
 
   /// Returns whether it can still hit something.
   [[nodiscard]] bool is_armed() const { return left_ > 0; }
-  /// Returns whether it can hit the very next candidate.
-  [[nodiscard]] bool is_due() const { return is_armed() && seen_ >= order.skip; }
-  void disarm() { left_ = 0; }
+  /// Returns whether it will hit the very next candidate, if it can. That is known in advance, so
+  /// that a session which is not hit can be left alone.
+  [[nodiscard]] bool is_due() const { return is_armed() && seen_ >= order.skip && is_chosen_; }
+  /// Returns whether it may hit one of so many next candidates.
+  [[nodiscard]] bool is_near(std::size_t candidates) const;
+  void disarm();
   /// Returns whether a statement contains `match`, whatever the case.
   [[nodiscard]] bool matches(std::string_view text) const;
   /// Counts a candidate, and decides whether it is hit.
@@ -83,23 +100,42 @@ class ClientFault {
   /// Takes note that Faultline's own connections may come from this address without their mark.
   void doubt(const std::string& address);
 
+  /// Keeps a transaction that has ended, up to kLogMax of them.
+  void note_end(pg::Transaction ended);
+  /// Takes note that a transaction was rolled back for error 40001, and returns its number.
+  [[nodiscard]] std::int64_t note_rollback();
+  /// Waits for the rollback with this number. Returns false if the fault is disarmed first.
+  [[nodiscard]] bool await_rollback(std::int64_t number);
+  /// Lets the errors of all rollbacks up to this number go to their clients.
+  void release(std::int64_t number) { released_ = number; }
+  [[nodiscard]] bool has_released(std::int64_t number) const { return released_ >= number; }
+
   [[nodiscard]] ClientHits hits() const;
   /// Returns the first kCandidatesKept candidates, in their order.
   [[nodiscard]] std::vector<Candidate> candidates() const;
-  [[nodiscard]] std::int64_t candidates_count() const { return seen_; }
+  /// Returns the transactions in the order in which they have ended.
+  [[nodiscard]] std::vector<pg::Transaction> log() const;
 
   static constexpr std::size_t kCandidatesKept = 10'000;
+  static constexpr std::size_t kLogMax = 200'000;
   const Order order;
   const std::uint64_t id;  ///< No other fault of this process has it, and it is not 0.
 
  private:
   void count(const Client& client, ClientHits& hits) const;
+  void draw();
 
   std::atomic<std::int64_t> left_;
   std::atomic<std::int64_t> seen_{0};
+  std::atomic<bool> is_chosen_{false};  ///< What `percent` says about the next candidate.
+  std::atomic<std::int64_t> released_{0};
+  std::condition_variable rolled_back_;
   mutable std::mutex mutex_;  // Guards all that follows.
   std::mt19937 random_;
   std::vector<Candidate> candidates_;
+  std::vector<pg::Transaction> log_;
+  std::int64_t rollbacks_ = 0;
+  bool is_disarmed_ = false;
   ClientHits settled_;
   std::deque<Client> unsettled_;  ///< Hits about which a login may still tell more.
   std::set<std::string> doubted_;

@@ -43,17 +43,25 @@ bool counts_writes(std::string_view tag, bool copies_in) {
   return writes && !tag.ends_with(" 0");
 }
 
-/// Returns whether a FunctionCall creates, writes, truncates or deletes a large object.
-bool changes_large_object(std::string_view body) {
-  constexpr std::array<std::size_t, 6> kFunctions{715, 955, 957, 964, 1004, 3172};
-  return std::ranges::count(kFunctions, pg::number_at(body, 0)) > 0;
+/// Returns SQL that writes as a FunctionCall does. Drivers use that message for large objects.
+const char* sql_like_call(std::string_view body) {
+  constexpr std::array<std::size_t, 6> kWriting{715, 955, 957, 964, 1004, 3172};
+  constexpr std::array<std::size_t, 7> kReading{952, 953, 954, 956, 958, 3170, 3171};
+  const auto function = pg::number_at(body, 0);
+  if (std::ranges::count(kWriting, function) > 0) return "CALL lowrite";
+  return std::ranges::count(kReading, function) > 0 ? "SELECT" : "SELECT function()";
 }
 
 }  // namespace
 
 const Statement& CommitWatch::Request::next() const {
-  static const Statement kUnknown;
-  return statements && answered < statements->size() ? (*statements)[answered] : kUnknown;
+  static const Statement kUnknown = [] {
+    Statement unknown;
+    unknown.writes = Statement::Writes::maybe;
+    return unknown;
+  }();
+  const auto& all = work.statements;
+  return all && answered < all->size() ? (*all)[answered] : kUnknown;
 }
 
 CommitWatch::CommitWatch(std::string application)
@@ -71,6 +79,7 @@ CommitWatch::Output CommitWatch::from_client(std::string_view bytes, ClientFault
 }
 
 void CommitWatch::pump() {
+  go_on_with_hit();
   std::string_view bytes = inbox_;
   holds_request_ = false;
   if (fault_ == nullptr || fault_->id != struck_by_) struck_by_ = 0;
@@ -87,6 +96,11 @@ void CommitWatch::pump() {
   }
   inbox_.erase(0, inbox_.size() - bytes.size());
   if (inbox_.empty() && inbox_.capacity() > kMatchedMax) inbox_.shrink_to_fit();
+  // A schema change that is hit has no rollback to wait for, so what follows it can go on at once.
+  if (!restart_ && !is_ending_) return;
+  const bool was_restarting = restart_.has_value();
+  go_on_with_hit();
+  if (was_restarting && !restart_) pump();
 }
 
 bool CommitWatch::read_startup(std::string_view& bytes) {
@@ -133,17 +147,17 @@ bool CommitWatch::read_request(std::string_view& bytes) {
   }
   if (steers && must_wait(type)) return hold();
   const auto message = bytes.substr(0, read);
-  Request request{type, statements_of(type, message.substr(kHeaderBytes))};
+  auto body = message.substr(kHeaderBytes);
+  Request request{type, work_of(type, body)};
+  if (type == 'E') request.portal = pg::take_text(body);
   // After an error in the extended protocol, a server would ignore all until Sync.
   drops_request_ = steers && is_lost_ && !is_one_of(type, "SX");
-  if (request.statements) is_extended_ = !request.ends_cycle();
+  if (request.work.statements) is_extended_ = !request.ends_cycle();
   std::string first_part;
-  if (steers && !drops_request_ && request.statements) {
-    const bool needs_results = type != 'B' && request.next().is_commit() && is_preventing();
-    if ((needs_results && !pending_.empty()) || is_stopped(request)) return hold();
-    if (type == 'Q' && read == size) first_part = split_query(request, message);
-    drops_request_ = needs_results && prevents_commit(request);
-    if (!drops_request_) wrap(request);
+  if (steers && !drops_request_ && request.work.statements) {
+    const Fate fate = steer(request, read == size ? message : "", first_part);
+    if (fate == Fate::waits) return hold();
+    drops_request_ = fate == Fate::is_dropped;
   }
   if (!drops_request_)
     send(std::move(request), first_part.empty() ? message.substr(sent_ahead_) : first_part);
@@ -156,6 +170,7 @@ bool CommitWatch::read_request(std::string_view& bytes) {
 /// Nothing follows a request that may commit until that is answered, so a hit concerns one commit.
 /// What the server needs for its answer passes: a password, the rows of COPY, Flush, and a Sync.
 bool CommitWatch::must_wait(char type) const {
+  if (restart_) return true;
   if (commits_pending_ == 0 || is_one_of(type, "pdcfH") || (copies_in_ && !copy_has_ended_))
     return false;
   return type != 'S' || pending_.back().ends_cycle();
@@ -168,80 +183,30 @@ bool CommitWatch::hold() {
 }
 
 /// Returns the statements that a message binds or runs, and keeps those that it gives a name.
-CommitWatch::Statements CommitWatch::statements_of(char type, std::string_view body) {
+CommitWatch::Work CommitWatch::work_of(char type, std::string_view body) {
   const auto read = [&](std::string_view sql) {
-    return std::make_shared<const std::vector<Statement>>(pg::read_statements(sql, text_bytes_));
+    return Work{
+        std::make_shared<const std::vector<Statement>>(pg::read_statements(sql, text_bytes_))};
   };
   const auto find = [](const Named& all, std::string_view name) {
     const auto found = all.find(name);
-    return found == all.end() ? nullptr : found->second;
+    return found == all.end() ? Work{} : found->second;
   };
-  if (type == 'F' && changes_large_object(body)) return read("CALL lowrite");
+  if (type == 'F') return read(sql_like_call(body));
   const auto first = pg::take_text(body);
   if (type == 'Q') return read(first);
   if (type == 'E') return find(portals_, first);
   for (Named* const all : {&prepared_, &portals_}) {
     if (all->size() > kNamedMax) all->clear();
   }
-  if (type == 'B') return portals_[std::string{first}] = find(prepared_, pg::take_text(body));
+  if (type == 'B') {
+    const auto statements = find(prepared_, pg::take_text(body)).statements;
+    return portals_[std::string{first}] = {statements, pg::hashed(0, body)};
+  }
   if (type == 'P') prepared_[std::string{first}] = read(pg::take_text(body));
   if (type == 'C' && !first.empty())
     (first.front() == 'S' ? prepared_ : portals_).erase(std::string{first.substr(1)});
-  return nullptr;
-}
-
-/// Returns whether a reset or silence takes the place of this request.
-bool CommitWatch::is_stopped(const Request& request) {
-  if (is_struck()) return true;
-  if (fault_ == nullptr || !fault_->order.at_statement || request.type == 'B') return false;
-  for (const Statement& one : *request.statements) {
-    if (!fault_->matches(one.text) || !fault_->takes(one.label)) continue;
-    fault_->note_hit({application_});
-    struck_by_ = fault_->id;
-    return true;
-  }
-  return false;
-}
-
-/// Cuts a Query after the end of its first transaction, or before it if that may be prevented.
-/// Returns the first part as a message, or nothing if the Query stays whole.
-std::string CommitWatch::split_query(Request& request, std::string_view message) {
-  const auto& all = *request.statements;
-  auto cut = std::ranges::find_if(all, &Statement::ends_transaction);
-  if (cut != all.end() && (cut == all.begin() || !is_preventing())) ++cut;
-  if (cut == all.end() || !is_hunting()) return {};
-  const auto sql = message.substr(kHeaderBytes);
-  const auto end = std::prev(cut)->end;
-  request.statements = std::make_shared<const std::vector<Statement>>(all.begin(), cut);
-  rest_of_query_ = pg::message('Q', sql.substr(end));
-  return pg::message('Q', pg::text(sql.substr(0, end)));
-}
-
-/// Decides about a statement that commits. If it is hit, a rollback takes its place.
-bool CommitWatch::prevents_commit(const Request& request) {
-  const Statement& commit = request.next();
-  if (skips_to_sync_ || transaction_.has_failed) return false;
-  note_result(commit, false);
-  if (!hits_commit(false)) return false;
-  is_wrapped_ = false;
-  // After RELEASE SAVEPOINT or COMMIT AND CHAIN, the client has a block to end.
-  if (commit.keeps_block) send_own("ROLLBACK");
-  send_own(commit.keeps_block ? "BEGIN" : "ROLLBACK", request.ends_cycle());
-  return true;
-}
-
-/// Opens a block before a write that would commit by itself. take_ready() ends it.
-void CommitWatch::wrap(const Request& request) {
-  if (!is_preventing() || is_in_block_ || skips_to_sync_) return;
-  const auto least =
-      fault_->order.match.empty() ? Statement::Writes::by_tag : Statement::Writes::maybe;
-  const auto& all = *request.statements;
-  if (std::ranges::count(all, Statement::Role::begins, &Statement::role) > 0 ||
-      std::ranges::none_of(all, [&](const auto& one) { return one.writes >= least; }) ||
-      std::ranges::none_of(all, [&](const auto& one) { return fault_->matches(one.text); }))
-    return;
-  send_own("BEGIN");
-  is_wrapped_ = is_in_block_ = true;
+  return {};
 }
 
 void CommitWatch::send(Request request, std::string_view bytes) {
@@ -261,22 +226,24 @@ void CommitWatch::send(Request request, std::string_view bytes) {
   pending_.push_back(std::move(request));
 }
 
-/// Runs a statement of our own, in the protocol that the client uses. Its unnamed statement stays.
-/// With `ends_cycle`, the client gets the ReadyForQuery that follows.
+/// Runs a statement of our own, in the protocol that the client uses. Its unnamed statement stays,
+/// and no other is left behind. With `ends_cycle`, the client gets the ReadyForQuery that follows.
 void CommitWatch::send_own(std::string_view sql, bool ends_cycle) {
   if (!is_extended_)
     return send({.type = 'Q', .is_ours = true, .hides_ready = !ends_cycle},
                 pg::message('Q', pg::text(sql)));
   const auto name = pg::text("faultline");
-  const auto own = [&](char type, const std::string& body) {
-    send({.type = type, .is_ours = true}, pg::message(type, body));
-  };
-  own('C', 'S' + name);
-  own('P', name + pg::text(sql) + std::string(2, '\0'));
-  own('B', name + name + std::string(6, '\0'));
-  own('E', name + pg::number(0));
-  own('C', 'P' + name);
-  if (ends_cycle) own('S', {});
+  send_own('C', 'S' + name);
+  send_own('P', name + pg::text(sql) + std::string(2, '\0'));
+  send_own('B', name + name + std::string(6, '\0'));
+  send_own('E', name + pg::number(0));
+  send_own('C', 'P' + name);
+  send_own('C', 'S' + name);
+  if (ends_cycle) send_own('S', {});
+}
+
+void CommitWatch::send_own(char type, const std::string& body) {
+  send({.type = type, .is_ours = true}, pg::message(type, body));
 }
 
 // What happens to the server's messages.
@@ -295,7 +262,11 @@ CommitWatch::Output CommitWatch::from_server(std::string_view bytes, ClientFault
     } else {
       read_reply(bytes);
     }
-    if (holds_request_ && reply_left_ == 0 && reply_.empty()) pump();
+    if (holds_request_ && reply_left_ == 0 && reply_.empty()) {
+      pump();
+    } else {
+      go_on_with_hit();
+    }
   }
   return std::exchange(out_, {});
 }
@@ -333,8 +304,8 @@ void CommitWatch::read_reply(std::string_view& bytes) {
   if (drops_reply_) return;
   if (!follows_tag && !tag_.empty()) out_.to_client += rest();
   // The last tag of an implicit transaction waits for ReadyForQuery, as a hit would replace it.
-  const bool is_held = type == 'C' && is_read && transaction_.write && is_hunting() &&
-                       !pending_.empty() && pending_.back().ends_cycle();
+  const bool is_held = type == 'C' && is_read && is_hunting() && has_write() && !pending_.empty() &&
+                       pending_.back().ends_cycle();
   (is_held ? tag_ : follows_tag ? after_tag_ : out_.to_client) += message;
 }
 
@@ -346,8 +317,11 @@ bool CommitWatch::take_reply(char type, std::string_view message) {
   Request& request = pending_.front();
   const bool is_ours = request.is_ours;
   if (type == 'E') {
+    // The savepoint has gone with our rollback. CockroachDB repeats error 40001 in that case.
+    const bool repeats = transaction_.is_restarted && contains(body, "\0C3B001\0"sv);
     take_error(body);
-    return !is_lost_;
+    if (repeats) out_.to_client += retry_error();
+    return !is_lost_ && !repeats;
   }
   if (type == 'G') {
     copies_in_ = true;
@@ -359,8 +333,11 @@ bool CommitWatch::take_reply(char type, std::string_view message) {
   }
   if (type == 'C' && !is_ours) take_tag(pg::take_text(body));
   // PortalSuspended replaces the tag of a statement whose rows were limited.
-  if (is_one_of(type, "sV"))
-    note_result(request.next(), request.next().writes == Statement::Writes::by_tag);
+  if (is_one_of(type, "sV")) {
+    note_result(request.next(), request.work.bound,
+                request.next().writes == Statement::Writes::by_tag);
+  }
+  if (type == 's') suspended_ = request.portal;
   if (type == 'C' && request.type == 'Q') request.answered += 1;
   if (!request.ends_cycle() && is_one_of(type, request.type == 'E' ? "CsI" : "123Tn")) pop();
   return !is_ours && !is_lost_;
@@ -368,39 +345,58 @@ bool CommitWatch::take_reply(char type, std::string_view message) {
 
 void CommitWatch::take_tag(std::string_view tag) {
   const Statement& statement = pending_.front().next();
-  note_result(statement, counts_writes(tag, std::exchange(copies_in_, false)));
-  transaction_.has_failed = false;
+  note_result(statement, pending_.front().work.bound,
+              counts_writes(tag, std::exchange(copies_in_, false)));
+  transaction_.has_failed = transaction_.is_restarted = false;
   // ROLLBACK TO SAVEPOINT has this tag too, and keeps the earlier writes.
   if (tag == "ROLLBACK" && (statement.ends_transaction() || statement.label.empty()))
-    transaction_ = {};
+    end_transaction(false);
   if (tag == "PREPARE TRANSACTION") prepared_transaction_ = std::exchange(transaction_, {});
   if (!tag.starts_with("COMMIT")) return;
   if (!tag_.empty()) out_.to_client += rest();
   hits_commit(true);
 }
 
-void CommitWatch::note_result(const Statement& statement, bool has_written) {
+void CommitWatch::note_result(const Statement& statement, std::uint32_t bound, bool has_written) {
   using enum Statement::Writes;
+  constexpr std::size_t kSetUpMax = 32;
   if (statement.role == Statement::Role::commits_prepared)
     transaction_ = std::exchange(prepared_transaction_, {});
+  auto& [seen, set_up, write, matched_by, has_failed, is_decided, is_restarted] = transaction_;
+  if (statement.role == Statement::Role::begins && !seen.is_block) set_up.clear();
+  if (statement.sets_up && seen.id.statements == 0 && set_up.size() < kSetUpMax)
+    set_up.push_back(statement.text);
+  const bool surely_writes = has_written || statement.writes == always;
+  seen.add(statement, bound, surely_writes || statement.writes == maybe);
   const bool matches =
       fault_ != nullptr && !fault_->order.match.empty() && fault_->matches(statement.text);
-  if (matches) transaction_.matched_by = fault_->id;
-  const bool writes =
-      has_written || statement.writes == always || (matches && statement.writes == maybe);
-  if (writes && (matches || !transaction_.write)) transaction_.write = statement.label;
+  if (matches) matched_by = fault_->id;
+  const bool counts =
+      surely_writes || (matches && (statement.writes == if_matched || statement.writes == maybe));
+  if (counts && (matches || !write)) write = statement.label;
+}
+
+void CommitWatch::end_transaction(bool is_committed) {
+  auto ended = std::exchange(transaction_, {});
+  if (fault_ == nullptr || !fault_->order.keeps_log || ended.seen.id.statements == 0) return;
+  ended.seen.is_committed = is_committed;
+  ended.seen.matches = fault_->order.match.empty() || ended.matched_by == fault_->id;
+  fault_->note_end(std::move(ended.seen));
 }
 
 void CommitWatch::take_error(std::string_view body) {
+  const Request& request = pending_.front();
   // The statement cannot run in our block, as a procedure that commits cannot. Nor did it commit.
   if (is_wrapped_ && (contains(body, "\0C25001\0"sv) || contains(body, "\0C2D000\0"sv))) {
-    note_result(pending_.front().next(), false);
+    note_result(request.next(), request.work.bound, false);
     hits_commit(false);
+  } else if (is_one_of(request.type, "QE") && !request.is_ours && !transaction_.has_failed) {
+    transaction_.seen.add(request.next(), request.work.bound, false);
   }
   transaction_.has_failed = true;
   copies_in_ = false;
   rest_of_query_.clear();
-  if (pending_.front().ends_cycle()) return;
+  if (request.ends_cycle()) return;
   while (!pending_.empty() && pending_.front().type != 'S') pop();
   skips_to_sync_ = pending_.empty();
 }
@@ -415,13 +411,19 @@ bool CommitWatch::take_ready(char status) {
   const bool ends_wrap = std::exchange(is_wrapped_, false) && status != 'I';
   const bool commits =
       (status == 'I' || ends_wrap) && !transaction_.has_failed && !hits_commit(!ends_wrap);
-  if (status == 'I') transaction_ = {};
   if (!pending_.empty()) pop();
-  if (ends_wrap) {
-    send_own(commits ? "COMMIT" : "ROLLBACK", true);
-    return false;
+  if (ends_wrap && commits) {
+    close_suspended_portal();
+    send_own("COMMIT", true);
+  } else if (ends_wrap) {
+    roll_back(false, true);
   }
-  is_in_block_ = status != 'I';
+  if (ends_wrap) return false;
+  if (status == 'I') {
+    end_transaction(false);
+    suspended_.reset();
+  }
+  transaction_.seen.is_block = is_in_block_ = status != 'I';
   is_lost_ = false;
   if (rest_of_query_.empty()) return true;
   inbox_.insert(0, std::exchange(rest_of_query_, {}));
@@ -432,38 +434,6 @@ bool CommitWatch::take_ready(char status) {
 void CommitWatch::pop() {
   if (pending_.front().may_commit()) commits_pending_ -= 1;
   pending_.pop_front();
-}
-
-// Whether a commit is hit.
-
-bool CommitWatch::is_hunting() const {
-  return fault_ != nullptr && fault_->order.effect == ClientFault::Effect::ambiguous &&
-         fault_->is_armed();
-}
-
-bool CommitWatch::is_preventing() const {
-  return is_hunting() && !fault_->order.committed && fault_->is_due();
-}
-
-bool CommitWatch::hits_commit(bool has_taken_effect) {
-  const auto ended = std::exchange(transaction_, {});
-  if (!ended.write || !is_hunting() || is_lost_) return false;
-  const auto& order = fault_->order;
-  if (!order.match.empty() && ended.matched_by != fault_->id) return false;
-  // Requests that passed before the fault was armed may follow, and would commit unseen.
-  const bool is_last =
-      pending_.size() <= 1 || (pending_.size() == 2 && pending_.back().type == 'S');
-  const bool can_be_hit = order.committed ? has_taken_effect && is_last : !has_taken_effect;
-  if (!fault_->takes(*ended.write, can_be_hit)) return false;
-  if (std::exchange(hit_by_, fault_->id) != fault_->id) fault_->note_hit({application_});
-  tag_.clear();
-  rest_of_query_.clear();
-  is_lost_ = true;
-  has_ended_ = !order.as_error;
-  if (has_ended_) return true;
-  after_tag_ += pg::error("ERROR", "40003", "result is ambiguous: Faultline lost the reply");
-  if (reply_left_ == 0) out_.to_client += std::exchange(after_tag_, {});
-  return true;
 }
 
 }  // namespace faultline

@@ -11,10 +11,11 @@
 
 #include "common/pgwire/client_fault.hpp"
 #include "common/pgwire/statements.hpp"
+#include "common/pgwire/transaction.hpp"
 
 namespace faultline {
 
-/// Follows one connection of PostgreSQL's protocol, and makes some of its commits ambiguous.
+/// Follows one connection of PostgreSQL's protocol, and lets some of its transactions fail.
 /// README.md explains how. Without an armed fault, every byte passes unchanged. So do Faultline's
 /// own connections, and what cannot be parsed. One thread at a time.
 class CommitWatch {
@@ -36,9 +37,12 @@ class CommitWatch {
   /// Returns what is held back for the client, for when the server has closed the connection.
   [[nodiscard]] std::string rest();
 
+  /// Ends the session with error 57P01 as soon as it has no open transaction.
+  [[nodiscard]] Output end_in_order();
+
   /// Returns whether the connection must end. Neither side gets anything more.
   [[nodiscard]] bool has_ended() const { return has_ended_; }
-  /// Returns whether a reset or silence has chosen the next statement, which waits for its end.
+  /// Returns whether a fault of connections has chosen the next statement, which waits for its end.
   [[nodiscard]] bool is_struck() const { return struck_by_ != 0; }
   /// Returns whether a request is held back. The caller should then read no more from the client.
   [[nodiscard]] bool holds_request() const { return holds_request_; }
@@ -50,15 +54,22 @@ class CommitWatch {
  private:
   enum class Phase : std::uint8_t { startup, messages, opaque };
   using Statements = std::shared_ptr<const std::vector<pg::Statement>>;
-  using Named = std::map<std::string, Statements, std::less<>>;
+  /// What a message runs.
+  struct Work {
+    Statements statements = {};  ///< Null: it has none, or they are not known.
+    std::uint32_t bound = 0;     ///< The hash of their parameters.
+  };
+  using Named = std::map<std::string, Work, std::less<>>;
+  enum class Fate : std::uint8_t { passes, waits, is_dropped };
 
   /// A message that the server has yet to answer in full.
   struct Request {
     char type = 0;
-    Statements statements = {};  ///< Null: it has none, or they are not known.
-    bool is_ours = false;        ///< The client must not see its reply.
-    bool hides_ready = false;    ///< Nor its ReadyForQuery.
-    std::size_t answered = 0;    ///< How many of its statements have their reply.
+    Work work = {};
+    std::string portal = {};   ///< That of an Execute.
+    bool is_ours = false;      ///< The client must not see its reply.
+    bool hides_ready = false;  ///< Nor its ReadyForQuery.
+    std::size_t answered = 0;  ///< How many of its statements have their reply.
 
     /// Returns whether its reply ends with ReadyForQuery.
     [[nodiscard]] bool ends_cycle() const { return type == 'Q' || type == 'S' || type == 'F'; }
@@ -69,10 +80,23 @@ class CommitWatch {
   };
 
   /// What the replies have shown of the open transaction.
-  struct Transaction {
-    std::optional<std::string> write;  ///< The label of its first write, or of one that matches.
+  struct Open {
+    pg::Transaction seen;
+    std::vector<std::string> set_up;   ///< The BEGIN, SET and SAVEPOINT before its first work.
+    std::optional<std::string> write;  ///< The label of its first sure write, or of a match.
     std::uint64_t matched_by = 0;      ///< The fault whose `match` one of its statements contains.
     bool has_failed = false;           ///< Its last statement has failed.
+    bool is_decided = false;           ///< The fault has had its chance at the commit.
+    bool is_restarted = false;         ///< Nothing has succeeded since our error 40001.
+  };
+
+  /// A transaction that was rolled back, while its client waits for error 40001.
+  struct Restart {
+    std::vector<std::string> set_up;
+    bool keeps_block = false;  ///< The client is left in an aborted transaction.
+    bool ends_cycle = false;   ///< It waits for ReadyForQuery too.
+    bool has_begun = false;    ///< Our ROLLBACK is on its way.
+    std::int64_t number = 0;   ///< That of the rollback, once the server has confirmed it.
   };
 
   // From the client.
@@ -81,13 +105,10 @@ class CommitWatch {
   [[nodiscard]] bool read_request(std::string_view& bytes);
   [[nodiscard]] bool must_wait(char type) const;
   [[nodiscard]] bool hold();
-  [[nodiscard]] Statements statements_of(char type, std::string_view body);
-  [[nodiscard]] bool is_stopped(const Request& request);
-  [[nodiscard]] std::string split_query(Request& request, std::string_view message);
-  [[nodiscard]] bool prevents_commit(const Request& request);
-  void wrap(const Request& request);
+  [[nodiscard]] Work work_of(char type, std::string_view body);
   void send(Request request, std::string_view bytes);
   void send_own(std::string_view sql, bool ends_cycle = false);
+  void send_own(char type, const std::string& body);
 
   // From the server.
   void read_reply(std::string_view& bytes);
@@ -95,14 +116,33 @@ class CommitWatch {
   void take_tag(std::string_view tag);
   void take_error(std::string_view body);
   [[nodiscard]] bool take_ready(char status);
-  void note_result(const pg::Statement& statement, bool has_written);
+  void note_result(const pg::Statement& statement, std::uint32_t bound, bool has_written);
+  void end_transaction(bool is_committed);
   void pop();
 
-  // The decision.
+  // What the fault does, in commit_hits.cpp.
+  [[nodiscard]] Fate steer(Request& request, std::string_view message, std::string& first_part);
+  [[nodiscard]] bool is_stopped(const Request& request);
   [[nodiscard]] bool is_hunting() const;
   [[nodiscard]] bool is_preventing() const;
-  /// Ends the transaction, and returns whether its commit is hit.
+  [[nodiscard]] bool fails_statements() const;
+  [[nodiscard]] bool aims_at(const pg::Statement& statement) const;
+  [[nodiscard]] bool aims_at(const Request& request) const;
+  [[nodiscard]] bool may_fail(const pg::Statement& statement) const;
+  [[nodiscard]] bool has_write() const;
+  [[nodiscard]] bool is_lone_command(const Request& request) const;
+  [[nodiscard]] std::size_t statements_to_send(const Request& request) const;
+  [[nodiscard]] std::size_t statements_before_error(const Request& request, std::size_t most);
+  [[nodiscard]] bool prevents_commit(const Request& request);
+  [[nodiscard]] bool prevents_command(const Request& request);
+  void wrap(const Request& request);
+  /// Returns whether the commit is hit. The transaction ends if it is, or if it has taken effect.
   bool hits_commit(bool has_taken_effect);
+  void hit(bool has_taken_effect);
+  void close_suspended_portal();
+  void roll_back(bool keeps_block, bool ends_cycle);
+  void go_on_with_hit();
+  [[nodiscard]] static std::string retry_error();
 
   ClientFault* fault_ = nullptr;  ///< That of the current call,
   Output out_;                    ///< and what it returns.
@@ -124,6 +164,7 @@ class CommitWatch {
   std::size_t commits_pending_ = 0;  ///< Those of `pending_` that may commit.
   bool skips_to_sync_ = false;       ///< After an error, the server ignores all until Sync.
   bool is_extended_ = false;         ///< The client's last statement came in the extended protocol.
+  std::optional<std::string> suspended_;  ///< The portal that has more rows.
   bool copies_in_ = false;
   bool copy_has_ended_ = false;
 
@@ -133,11 +174,13 @@ class CommitWatch {
   std::string tag_;        ///< The CommandComplete that is held back,
   std::string after_tag_;  ///< and the notices that have followed it.
 
-  Transaction transaction_;
-  Transaction prepared_transaction_;
+  Open transaction_;
+  Open prepared_transaction_;
+  std::optional<Restart> restart_;
   bool is_in_block_ = false;  ///< A transaction block is open after all that was sent.
   bool is_wrapped_ = false;   ///< That block is our own, around an implicit transaction.
   bool is_lost_ = false;      ///< The client has our error, and waits for ReadyForQuery.
+  bool is_ending_ = false;    ///< The session is to end in order.
   bool has_ended_ = false;
   std::uint64_t hit_by_ = 0;
   std::uint64_t struck_by_ = 0;

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include <fcntl.h>
+#include <poll.h>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/ip/v6_only.hpp>
 #include <boost/asio/post.hpp>
@@ -91,19 +92,30 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
     if (!awaits && std::exchange(is_draining_, false)) push(up_, {});
   }
 
-  /// Resets or silences the connection, if the fault chooses it.
+  /// Resets, silences or ends the connection, if the fault chooses it.
   void strike(ClientFault& fault) {
     if (!watch_ || !watch_->is_users() || up_.ended || !fault.takes({})) return;
     fault.note_hit({watch_->application()});
+    if (fault.order.effect == ClientFault::Effect::drain) return pass(watch_->end_in_order());
     suffer(fault);
+  }
+
+  /// Returns whether the server may still act on something that the client has done.
+  [[nodiscard]] bool is_busy() {
+    pollfd unread{client_.native_handle(), POLLIN, 0};
+    return up_.ended || (watch_ && watch_->awaits_reply()) || ::poll(&unread, 1, 0) > 0;
+  }
+
+  /// Goes on with what has waited for the fault.
+  void go_on() {
+    if (watch_) pass(watch_->from_client({}, relay_.fault_.get()));
   }
 
   /// Goes on after a fault has ended.
   void resume() {
-    if (!watch_ || !std::exchange(is_silent_, false)) return;
-    listen_again(client_.native_handle());
+    if (std::exchange(is_silent_, false)) listen_again(client_.native_handle());
     if (std::exchange(down_.is_paused, false)) write(down_);
-    pass(watch_->from_client({}, nullptr));
+    go_on();
   }
 
  private:
@@ -140,7 +152,8 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
 
   void suffer(const ClientFault& fault) {
     if (fault.order.effect == ClientFault::Effect::reset) return reset();
-    if (!std::exchange(is_silent_, true)) silence(client_.native_handle());
+    if (fault.order.effect == ClientFault::Effect::silence && !std::exchange(is_silent_, true))
+      silence(client_.native_handle());
   }
 
   /// Both work as those of Session do.
@@ -324,9 +337,7 @@ void Relay::replace_fault(std::shared_ptr<ClientFault> fault) {
   if (const auto ended = std::exchange(fault_, nullptr)) ended->disarm();
   for (Connection* const connection : connections_) connection->resume();
   fault_ = std::move(fault);
-  if (fault_ && fault_->order.effect != ClientFault::Effect::ambiguous &&
-      !fault_->order.at_statement)
-    strike();
+  if (fault_ && !fault_->order.hits_transactions() && !fault_->order.at_statement) strike();
 }
 
 void Relay::strike() {
@@ -347,6 +358,24 @@ bool Relay::drain(std::chrono::milliseconds patience) {
     notice_drained();
   });
   return drained.wait_for(patience) == std::future_status::ready;
+}
+
+bool Relay::settle(std::chrono::milliseconds patience) {
+  for (const auto end = std::chrono::steady_clock::now() + patience;
+       std::chrono::steady_clock::now() < end; std::this_thread::sleep_for(1ms)) {
+    std::packaged_task<bool()> look{
+        [this] { return std::ranges::none_of(connections_, &Connection::is_busy); }};
+    auto is_settled = look.get_future();
+    asio::post(io_, [look = std::move(look)]() mutable { look(); });
+    if (is_settled.get()) return true;
+  }
+  return false;
+}
+
+void Relay::go_on() {
+  asio::post(io_, [this] {
+    for (Connection* const connection : connections_) connection->go_on();
+  });
 }
 
 void Relay::notice_drained() {

@@ -82,6 +82,11 @@ class Relay {
   void arm(std::shared_ptr<ClientFault> fault, std::chrono::milliseconds duration = {});
   /// Closes each connection once its client has its reply. Returns whether all were closed in time.
   bool drain(std::chrono::milliseconds patience);
+  /// Waits until the server has answered all requests, and has ended the sessions of clients that
+  /// have left. The other sessions stay open. Returns whether that happened in time.
+  [[nodiscard]] bool settle(std::chrono::milliseconds patience);
+  /// Sends the errors that the fault has released.
+  void go_on();
 
  private:
   class Connection;

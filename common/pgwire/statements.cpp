@@ -1,9 +1,12 @@
 #include "common/pgwire/statements.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <initializer_list>
-#include <utility>
+
+#include "common/base/text.hpp"
+#include "common/pgwire/reading_words.hpp"
 
 namespace faultline::pg {
 
@@ -120,14 +123,26 @@ std::string label_of(std::string_view verb, Tokens rest) {
   return label.substr(0, kLabelMax);
 }
 
+/// Returns whether the statement is a query, which writes only if a part of it does.
+bool is_query(std::string_view verb, Tokens rest) {
+  if (!is_word(verb, {"COPY"}))
+    return is_word(verb, {"SELECT", "WITH", "VALUES", "TABLE", "(", "DECLARE", "EXPLAIN"});
+  auto token = rest.next();
+  if (token == "(") return true;
+  while (!token.empty() && !is_word(token, {"TO", "FROM", ";"})) token = rest.next();
+  return is_word(token, {"TO"});
+}
+
 /// Returns what the first words of a statement say.
 Statement read_beginning(std::string_view verb, Tokens rest) {
   using enum Statement::Role;
   using enum Statement::Writes;
   Statement one;
   one.label = label_of(verb, rest);
+  const bool queries = is_query(verb, rest);
   const auto second = rest.next_after({"WORK", "TRANSACTION", "SAVEPOINT", "AND"});
   one.keeps_block = is_word(second, {"CHAIN"}) || is_word(verb, {"RELEASE"});
+  one.sets_up = is_word(verb, {"BEGIN", "START", "SET", "SAVEPOINT"});
   if (is_word(verb, {"BEGIN", "START"})) {
     one.role = begins;
   } else if (is_word(verb, {"COMMIT", "END"})) {
@@ -136,38 +151,118 @@ Statement read_beginning(std::string_view verb, Tokens rest) {
     if (is_word(second, {"COCKROACH_RESTART", "\"COCKROACH_RESTART\""})) one.role = commits;
   } else if (is_word(verb, {"ROLLBACK", "ABORT"})) {
     if (!is_word(second, {"TO"})) one.role = rolls_back;
+  } else if (is_word(verb, {"SELECT", "SHOW", "SET", "SAVEPOINT", "PREPARE", "DEALLOCATE"})) {
+    one.writes = never;
+  } else if (queries || is_word(verb, {"FETCH", "MOVE", "CLOSE", "LOCK", "LISTEN", "UNLISTEN",
+                                       "DISCARD", "RESET", "USE", "VACUUM", "ANALYZE"})) {
+    one.writes = if_matched;
   } else if (changes_rows(verb) || is_word(verb, {"COPY", "EXECUTE"})) {
     one.writes = by_tag;
   } else if (is_word(verb, {"CALL", "DO"})) {
     one.writes = always;
-  } else if (!is_word(verb, {"SELECT", "SHOW", "SET", "SAVEPOINT", "PREPARE", "DEALLOCATE"})) {
+  } else {
     one.writes = maybe;
+    one.is_command = true;
   }
   return one;
 }
 
-/// Reads to the end of a statement. A query can write in `WITH x AS (INSERT …)`, after such a
-/// clause, and in CockroachDB's `FROM [INSERT …]`.
-void read_rest(std::string_view verb, Tokens& tokens, Statement& one) {
-  using enum Statement::Writes;
-  const bool is_query = is_word(verb, {"WITH", "SELECT"});
-  int depth = verb == "(" ? 1 : 0;
-  for (auto before = verb, token = tokens.next(); !token.empty() && (token != ";" || depth > 0);
-       before = std::exchange(token, tokens.next())) {
-    // The body of a function after BEGIN ATOMIC has semicolons too.
-    if (is_word(token, {"(", "CASE"}) || (is_word(token, {"ATOMIC"}) && is_word(before, {"BEGIN"})))
-      ++depth;
-    if (is_word(token, {")", "END"})) --depth;
-    if (!is_query || one.writes >= by_tag) continue;
-    if (is_word(token, {"(", "INTO"})) one.writes = maybe;
-    if (is_word(before, {"(", "[", ")"}) && changes_rows(token)) {
-      one.writes = before == ")" && depth == 0 ? by_tag : always;
-      one.label = label_of(token, tokens);
+/// The last tokens of a statement, the newest first.
+using Recent = std::array<std::string_view, 4>;
+
+bool is_name(std::string_view token) {
+  return !token.empty() && !token.ends_with('\'') && (begins_name(token[0]) || token[0] == '"');
+}
+
+bool is_value(std::string_view token) {
+  return !token.empty() && (token.ends_with('\'') || token[0] == '$' ||
+                            (is_in_name(token[0]) && !begins_name(token[0])) ||
+                            is_word(token, {"NULL", "TRUE", "FALSE", "DEFAULT"}));
+}
+
+/// Adds a token to the shape or to the values. The shape is the same for other values, for more of
+/// them in a list, and with the casts and signs that drivers write around them.
+void add_to_hashes(const Recent& recent, Statement& one) {
+  const auto token = recent[0];
+  const bool is_sign =
+      token == "-" && !is_name(recent[1]) && !is_value(recent[1]) && recent[1] != ")";
+  if (is_sign || is_value(token)) {
+    one.values = hashed(hashed(one.values, token), " ");
+  } else if (recent[1] != ":" && !is_word(token, {",", "(", ")", "[", "]", ".", ":", "ARRAY"})) {
+    for (const char letter : token) {
+      const char shown = capital(letter);
+      one.shape = hashed(one.shape, {&shown, 1});
     }
   }
 }
 
+/// Returns the name before the parenthesis in `recent`, if it is that of a function that may write.
+std::string writing_function(const Recent& recent) {
+  if (!is_name(recent[1]) || is_word(recent[2], {"AS", ":", "WITH", "RECURSIVE"})) return {};
+  std::string name{recent[1]};
+  std::erase(name, '"');
+  const bool is_built_in =
+      recent[2] != "." || is_word(recent[3], {"PG_CATALOG", "INFORMATION_SCHEMA", "CRDB_INTERNAL"});
+  return is_built_in && only_reads(lower(name)) ? "" : name.substr(0, kLabelMax);
+}
+
+/// Reads one token of a query. A query can write in a function, with INTO, in `WITH x AS (INSERT
+/// …)`, after such a clause or EXPLAIN ANALYZE, and in CockroachDB's `FROM [INSERT …]`.
+void read_query_token(const Recent& recent, const Tokens& rest, int depth, Statement& one) {
+  using enum Statement::Writes;
+  const auto token = recent[0];
+  if (one.writes >= by_tag) return;
+  if (token == "(") one.writes = std::max(one.writes, if_matched);
+  if (token == "(" && one.writes < maybe) {
+    const auto function = writing_function(recent);
+    if (!function.empty()) one.writes = maybe;
+    if (!function.empty()) one.label += " " + function;
+  }
+  if (is_word(token, {"INTO"})) one.writes = maybe;
+  if (!changes_rows(token) || is_word(recent[1], {"FOR", "KEY", "."})) return;
+  if (is_word(recent[1], {"(", "[", ")"}) && one.label != "EXPLAIN") {
+    one.writes = recent[1] == ")" && depth == 0 ? by_tag : always;
+    one.label = label_of(token, rest);
+  } else {
+    one.writes = maybe;
+  }
+}
+
+/// Reads to the end of a statement.
+void read_rest(std::string_view verb, Tokens& tokens, Statement& one) {
+  const bool queries = is_query(verb, tokens);
+  bool reads_catalog = false;
+  int depth = verb == "(" ? 1 : 0;
+  Recent recent{verb};
+  add_to_hashes(recent, one);
+  for (auto token = tokens.next(); !token.empty() && (token != ";" || depth > 0);
+       token = tokens.next()) {
+    recent = {token, recent[0], recent[1], recent[2]};
+    // The body of a function after BEGIN ATOMIC has semicolons too.
+    if (is_word(token, {"(", "CASE"}) ||
+        (is_word(token, {"ATOMIC"}) && is_word(recent[1], {"BEGIN"})))
+      ++depth;
+    if (is_word(token, {")", "END"})) --depth;
+    // Drivers make up the names of cursors.
+    if (!is_word(recent[1], {"DECLARE"})) add_to_hashes(recent, one);
+    if (!queries) continue;
+    read_query_token(recent, tokens, depth, one);
+    if (is_word(token, {"FROM"})) one.reads_table = true;
+    if (is_word(token.substr(0, 3), {"PG_"}) || is_word(token, {"INFORMATION_SCHEMA"}))
+      reads_catalog = true;
+  }
+  if (reads_catalog) one.reads_table = false;
+}
+
 }  // namespace
+
+std::uint32_t hashed(std::uint32_t hash, std::string_view bytes) {
+  constexpr std::uint32_t kOffset = 2'166'136'261;
+  constexpr std::uint32_t kPrime = 16'777'619;
+  if (hash == 0) hash = kOffset;
+  for (const char byte : bytes) hash = (hash ^ static_cast<unsigned char>(byte)) * kPrime;
+  return hash;
+}
 
 std::vector<Statement> read_statements(std::string_view sql, std::size_t text_bytes) {
   constexpr std::size_t kStatementsMax = 20'000;

@@ -11,12 +11,22 @@ namespace faultline::pg {
 /// What the words of an SQL statement say about transactions and writes.
 struct Statement {
   enum class Role : std::uint8_t { other, begins, commits, commits_prepared, rolls_back };
-  /// `maybe`: it calls a function or changes the schema. `by_tag`: its reply counts written rows.
-  enum class Writes : std::uint8_t { never, maybe, by_tag, always };
+  enum class Writes : std::uint8_t {
+    never,
+    if_matched,  ///< It is known to only read, but counts if a fault's `match` chooses it.
+    maybe,       ///< It calls a function or changes the schema.
+    by_tag,      ///< Its reply counts the rows that it has written.
+    always,
+  };
 
   Role role = Role::other;
   Writes writes = Writes::never;
   bool keeps_block = false;  ///< The session is still in a transaction block after this end.
+  bool sets_up = false;      ///< It is a BEGIN, SET or SAVEPOINT, which can be run again.
+  bool reads_table = false;  ///< It is a query of the user's tables, and not only of the catalog.
+  bool is_command = false;   ///< It may write, and may refuse a transaction block or commit it.
+  std::uint32_t shape = 0;   ///< The hash of its words, without its values and comments.
+  std::uint32_t values = 0;  ///< The hash of its values.
   std::string label;         ///< Its verb and table, such as "INSERT payments". It has no value.
   std::string text;          ///< Its beginning, as far as that was asked for.
   std::size_t end = 0;       ///< The offset after it and its semicolon.
@@ -26,6 +36,9 @@ struct Statement {
   }
   [[nodiscard]] bool ends_transaction() const { return is_commit() || role == Role::rolls_back; }
 };
+
+/// Continues a hash (FNV-1a) that began as 0. It is the same in every run and on every machine.
+[[nodiscard]] std::uint32_t hashed(std::uint32_t hash, std::string_view bytes);
 
 /// Splits SQL into up to 20,000 statements, and keeps `text_bytes` of each. Like a server, it
 /// leaves out empty ones. It knows comments and quotes, but checks no grammar.

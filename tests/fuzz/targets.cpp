@@ -234,6 +234,16 @@ void run_relay(std::string_view bytes) {
     order.match = "t";
     play(order, 7, 2, 5);
   }
+  play({.effect = ClientFault::Effect::drain, .at_statement = true, .seed = 1}, 3, 0, 3);
+  for (const bool at_statement : {false, true}) {
+    const ClientFault::Order order{.effect = ClientFault::Effect::retry,
+                                   .committed = false,
+                                   .at_statement = at_statement,
+                                   .seed = 1,
+                                   .keeps_log = true};
+    play(order, 1, 0, kAll);
+    play(order, bytes.size(), 1, 6);
+  }
 }
 
 constexpr std::array<Target, 8> kTargets{{{"relay", run_relay},

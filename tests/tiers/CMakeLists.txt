@@ -41,6 +41,12 @@ set(tier release)
 compile_step(asan-build asan tests NEEDS packages npm AFTER release-build)
 step(asan COMPUTES LOAD 9 NEEDS asan-build COMMAND ${ctest} build/asan -LE oracle)
 step(asan-oracle IDLE NEEDS asan-build COMMAND ${ctest} build/asan/tests/oracle --parallel 1)
+# A sweep exits with 1 by right, so a sanitizer's finding gets another code.
+foreach(preset asan tsan)
+  compile_step(${preset}-proxy-build ${preset} "faultline crdbsim" NEEDS packages AFTER release-build)
+  step(${preset}-proxy GROUP sanitized-proxy STARTS release LOAD 4 NEEDS ${preset}-proxy-build
+    COMMAND env FAULTLINE_BUILD=${root}/build/${preset} ASAN_OPTIONS=exitcode=66 UBSAN_OPTIONS=exitcode=66 ${pytest} tests/integration/proxy)
+endforeach()
 compile_step(fresh-oracle-build release oracle NEEDS release-build)
 step(fresh-oracle IDLE NEEDS fresh-oracle-build COMMAND bash -c
   "FAULTLINE_ORACLE_SEED=\${FAULTLINE_ORACLE_SEED:-$SRANDOM} FAULTLINE_ORACLE_HISTORIES=3000 build/release/tests/oracle/oracle")

@@ -84,6 +84,12 @@ def test_each_way_is_hit_once_and_the_rows_agree(postgres, driver, login):
                     # psycopg stumbles over any error at a pipeline's Sync, also a server's own.
                     if "empty deque" not in said and "exit pipeline mode" not in said:
                         assert ("ambiguous" in said) == (reply == "error"), case
+                for place in ("commit", "statement"):
+                    proxy.arm("client.retry", at=place, match=match)
+                    said, rows = write(postgres, client, way)
+                    case = way, place, said
+                    assert proxy.disarm()["commits"] == 1, case
+                    assert rows == AT_FIRST and said != "ok", case
 
 
 @pytest.mark.soak

@@ -1,28 +1,26 @@
-"""`faultline proxy --each-commit` with the clients of examples/payments."""
+"""`faultline proxy --each-commit` with the clients of examples/payments and of seats.py."""
 
+import http.server
 import os
+import pathlib
 import re
 import subprocess
 import sys
+import threading
 from xml.etree import ElementTree
 
+import psycopg
 import pytest
 
-from support.cluster import BIN, ROOT
+from support.cluster import BIN, ROOT, free_ports
 from support.postgres import PASSWORD
 
 AROUND = "--before", "./shop.py prepare", "--check", "./shop.py audit 2"
 ADD = "psql -c 'INSERT INTO t (a) VALUES (1)'"
-HOPEFUL = """
-import psycopg2, shop
-def pay(order):
-    try:
-        with shop.transaction() as cursor:
-            cursor.execute(shop.PAY, (order, order))
-    except psycopg2.Error:
-        shop.reconnect()
-shop.run(pay)
-"""
+EMPTY = "psql -c 'DELETE FROM t'"
+SEATS = f"{sys.executable} {pathlib.Path(__file__).parent}/seats.py"
+RIVAL = "--rival", "psql -c 'INSERT INTO t (a) SELECT count(*) + 1 FROM t'"
+F = "failure"
 
 
 def run(url, *command):
@@ -45,31 +43,139 @@ def sweep(postgres, tmp_path):
     return swept
 
 
+@pytest.fixture
+def book(sweep, tmp_path, monkeypatch):
+    """Sweeps an application of seats.py."""
+    monkeypatch.setenv("BOOKED", str(tmp_path / "booked"))
+    around = "--before", f"{EMPTY} && : >$BOOKED", "--check", f"{SEATS} check"
+    return lambda name, *flags: sweep(*around, *flags, "--", *SEATS.split(), name)
+
+
 def test_a_blind_retry_fails_and_the_printed_command_repeats_it(sweep, postgres):
     code, said, cases = sweep(*AROUND, "--", "./blind.py", "2")
-    assert (code, cases) == (1, ["", "failure", "", "failure", ""]), said
-    assert "[3/4] commit 2 (INSERT example_payments) takes effect" in said
+    assert (code, cases) == (1, [""] + [F, F, "", "", "", ""] * 2), said
+    assert "[7/12] commit 2 (INSERT example_payments) takes effect" in said
     again = run(postgres.urls["password"], "sh", "-c", re.findall("To repeat it: (.*)", said)[-1])
     assert again.returncode == 1 and "made twice" in again.stderr
     assert postgres.ask("SELECT paid FROM example_payments ORDER BY 1") == [1, 2, 2]
 
 
-def test_a_client_that_takes_the_error_for_success_fails(sweep):
-    code, said, cases = sweep(*AROUND, "--", sys.executable, "-c", HOPEFUL, "2")
-    assert (code, cases) == (1, ["", "", "failure", "", "failure"]), said
+def test_the_line_that_repeats_a_try_names_no_other_database_and_no_password(postgres):
+    flags = "--each-commit", "--set=reply=close", "--url", postgres.urls["password"]
+    command = "sh", "-c", ADD, PASSWORD
+    other = postgres.urls["plain"]
+    said = run(other, "faultline", "proxy", *flags, f"--before=: {PASSWORD}", "--", *command).stdout
+    assert "To repeat it" in said and "$DATABASE_URL" not in said and PASSWORD not in said
 
 
 def test_the_careful_client_passes_on_both_servers(sweep, postgres, simulated):
     for url in (postgres.urls["certificate"], simulated):
-        code, said, cases = sweep(*AROUND, "--", "./careful.py", "2", url=url)
-        assert (code, cases) == (0, [""] * 5), said
+        code, said, cases = sweep(*AROUND, "--require-retry", "--", "./careful.py", "2", url=url)
+        assert (code, cases) == (0, [""] * 13), said
+
+
+@pytest.mark.parametrize(
+    ("name", "flags", "expected"),
+    [
+        ("class_40", [], ["", F, "", "", "", ""]),
+        ("function", [], [""] * 5 + [F, F, "", "", ""]),
+        ("hopeful", [], ["", "", F, "", ""]),
+        ("no_retry_at_commit", ["--require-retry"], [""] * 5 + [F]),
+        ("stale", [], [""] * 6),
+        ("stale", RIVAL, [""] * 4 + [F, F]),
+        ("fresh", [*RIVAL, "--require-retry"], [""] * 6),
+    ],
+)
+def test_each_flaw_fails_its_own_tries(book, name, flags, expected):
+    code, said, cases = book(name, *flags)
+    assert (code, cases[1:]) == (int(F in expected), expected), said
+
+
+def test_a_try_says_what_the_application_did(book):
+    code, said, _ = book("no_retry_at_commit")
+    assert code == 0 and "at its last write: passed (the application retried)" in said
+    assert "at COMMIT: passed (the application gave up)" in said
+    assert "closes: FAILED (the application went on without its write)" in book("hopeful")[1]
+
+
+@pytest.mark.parametrize("sweeps", [1, pytest.param(20, marks=pytest.mark.soak)])
+def test_threads_get_the_same_verdict_each_time(book, sweeps):
+    for _ in range(sweeps):
+        code, said, cases = book("threads")
+        assert (code, len(cases)) == (0, 11) and "only the first 2 occurrences" in said, said
+        code, said, cases = book("flawed_threads")
+        assert (code, cases.count(F), cases.count("error")) == (1, 2, 0), said
+
+
+@pytest.mark.parametrize(
+    ("statement", "label"),
+    [
+        ("TRUNCATE t", "TRUNCATE t"),
+        ("CREATE TABLE IF NOT EXISTS made AS SELECT 1", "CREATE"),
+        ("NOTIFY paid", "NOTIFY"),
+        ("UPDATE t SET a = 1 WHERE false", "UPDATE t"),
+        ("EXPLAIN ANALYZE INSERT INTO t (a) VALUES (1)", "EXPLAIN"),
+        ("BEGIN; SELECT count(*) FROM t; VALUES (public.pay(1)); COMMIT", "VALUES pay"),
+    ],
+)
+def test_whatever_may_write_is_tried_and_what_only_reads_is_not(sweep, statement, label):
+    script = f"psql -c 'SELECT count(*), max(a) FROM t' -c '{statement}'"
+    code, said, _ = sweep("--check=true", "--", "sh", "-c", script)
+    assert code == 0 and "with 1 commit." in said and f"commit 1 ({label})" in said, said
 
 
 def test_the_check_decides_and_learns_the_exit_code(sweep, tmp_path):
-    assert sweep("--", "sh", "-c", ADD)[0] == 1
-    check = f"echo $FAULTLINE_COMMAND_EXIT_CODE >>{tmp_path}/codes"
-    assert sweep("--check", check, "--", "sh", "-c", f"{ADD} || exit 9")[0] == 0
-    assert (tmp_path / "codes").read_text().split() == ["0", "9", "9"]
+    code, said, _ = sweep("--", "sh", "-c", ADD)
+    assert code == 1 and "result is ambiguous" in said, "the command's output is shown"
+    check = f"echo $FAULTLINE_COMMAND_EXIT_CODE $FAULTLINE_RIVAL_RUNS >>{tmp_path}/codes"
+    assert sweep("--check", check, "--rival=true", "--", "sh", "-c", f"{ADD} || exit 9")[0] == 0
+    assert (tmp_path / "codes").read_text().splitlines() == ["0 0"] * 2 + ["9 0"] * 4 + ["9 1"]
+
+
+def test_without_a_check_the_verdict_says_so_and_names_the_double_write(sweep):
+    code, said, _ = sweep("--before", "./shop.py prepare", "--", "./blind.py", "1")
+    assert code == 0 and "Nothing checked the data" in said
+    assert "In tries 1 and 2, INSERT example_payments took effect twice, and once without" in said
+
+
+def test_a_commit_of_the_first_start_alone_is_named_and_passes(sweep, tmp_path):
+    script = f"! mkdir $0/once || psql -c 'UPDATE t SET a = 2'; {ADD}"
+    code, said, _ = sweep("--check=true", "--", "sh", "-c", script, tmp_path)
+    assert code == 0 and "only the first run made them: UPDATE t." in said, said
+
+
+def test_a_hang_after_a_hit_is_a_failure(sweep):
+    flags = "--timeout=10s", "--max-tries=1", "--check=true"
+    code, said, cases = sweep(*flags, "--", "sh", "-c", f"{ADD} || sleep 600")
+    assert (code, cases[1]) == (1, F) and "after the fault had hit" in said, said
+
+
+def test_a_server_outside_the_command_keeps_its_connection(sweep, postgres):
+    [port, web_port], links = free_ports(2), []
+
+    class Shop(http.server.BaseHTTPRequestHandler):
+        def do_POST(self):
+            if not links:
+                url = f"postgresql://root@127.0.0.1:{port}/postgres"
+                links.append(psycopg.connect(url, autocommit=True))
+            try:
+                links[0].execute("INSERT INTO t (a) VALUES (1)")
+                self.send_response(200)
+            except psycopg.Error:
+                links.pop().close()
+                self.send_response(503)
+            self.end_headers()
+
+    post = f"curl -sf --noproxy '*' -X POST http://127.0.0.1:{web_port}"
+    around = "--before", EMPTY, "--check", "test $(psql -Atc 'SELECT count(*) FROM t') = 1"
+    with http.server.HTTPServer(("127.0.0.1", web_port), Shop) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        command = "sh", "-c", f"{post} || {post}"
+        code, said, cases = sweep(
+            f"--port={port}", *around, "--", *command, url=postgres.urls["plain"]
+        )
+        server.shutdown()
+    assert (code, cases[1:]) == (1, [F, F, "", "", ""]), said
 
 
 @pytest.mark.parametrize(
@@ -78,9 +184,13 @@ def test_the_check_decides_and_learns_the_exit_code(sweep, tmp_path):
         ([], "true", "committed no write"),
         ([], "exit 5", "must pass, but the command ended with exit code 5"),
         (["--before=false"], ADD, "--before ended"),
+        (["--rival=false"], f"{ADD}; true", "--rival ended"),
         (["--timeout=1s"], "sleep 600", "did not end within"),
-        (["--max-tries=1"], f"{ADD}; true", "only 1 of 2 tries"),
-        ([], f"! mkdir $0/once || {ADD}", "did not reach that commit"),
+        (["--max-tries=1"], f"{ADD}; true", "needs 5 tries, so it cannot pass with 1"),
+        ([], f"mkdir $0/once && {ADD}", "State may outlive a run"),
+        ([], f"! mkdir $0/once || {ADD}", "only the first of two runs changed any row"),
+        ([], f"! {{ mkdir $0/1 || mkdir $0/2; }} || {ADD}", "did not reach that commit"),
+        ([], f"{ADD}; mkdir $0/1 || mkdir $0/2 || {EMPTY}; true", "were not tried: DELETE t"),
     ],
 )
 def test_what_was_not_tried_is_no_pass(sweep, tmp_path, flags, script, why):

@@ -172,6 +172,29 @@ TEST(CommitWatch, RollsBackInPlaceOfACommitThatMustNotTakeEffect) {
                2, {.as_error = true, .committed = false});
 }
 
+TEST(CommitWatch, ClosesASuspendedPortalBeforeItsOwnRollback) {
+  const auto limited = message('P', "\0SELECT 1"s) + message('B', "p\0\0"s) + message('E', "p\0"s);
+  expect_turns({login(),
+                open_write(),
+                {limited + message('S'), bound() + message('s') + ready("T")},
+                {query("COMMIT"), message('3') + tag("ROLLBACK") + ready(), ambiguous() + ready(),
+                 message('C', "Pp\0"s) + query("ROLLBACK")}},
+               1, {.as_error = true, .committed = false});
+}
+
+TEST(CommitWatch, Error40001WaitsForTheRival) {
+  ClientFault fault{
+      {.effect = ClientFault::Effect::retry, .committed = false, .awaits_rival = true}};
+  CommitWatch watch{"shop"};
+  (void)watch.from_client(open_write().asked, &fault);
+  (void)watch.from_server(open_write().answered, &fault);
+  EXPECT_EQ(watch.from_client(query("COMMIT"), &fault).to_server, query("ROLLBACK"));
+  EXPECT_EQ(watch.from_server(tag("ROLLBACK") + ready(), &fault).to_client, "");
+  ASSERT_TRUE(fault.await_rollback(1));
+  fault.release(1);
+  EXPECT_NE(watch.from_client({}, &fault).to_client.find("C40001"), std::string::npos);
+}
+
 TEST(CommitWatch, ChoosesByTextAndByNumber) {
   const auto row = tag("SELECT 1") + ready();
   const Turn pay{query("select PAY(1)"), row};

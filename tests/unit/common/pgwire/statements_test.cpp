@@ -38,6 +38,30 @@ TEST(Statements, AWriteInsideAQueryIsFound) {
   EXPECT_EQ(only("SELECT '(INSERT' FROM t FOR UPDATE").writes, never);
 }
 
+TEST(Statements, OnlyAQueryWithBuiltInFunctionsIsKnownToRead) {
+  for (const char* sql :
+       {"SELECT count(*), x::varchar(3) FROM t AS u(x) WHERE x IN (1) FOR NO KEY UPDATE",
+        "WITH w(a) AS (VALUES (1)) SELECT pg_catalog.version(), pg_advisory_lock(1)",
+        "COPY (SELECT 1) TO STDOUT", "COPY t TO STDOUT", "FETCH 1 FROM c", "DISCARD ALL"})
+    EXPECT_LT(only(sql).writes, Statement::Writes::maybe) << sql;
+  for (const char* sql :
+       {"SELECT * FROM \"book\"(1)", "SELECT shop.count(1)", "SELECT nextval('s')",
+        "SELECT pg_notify('a', 'b')", "SELECT DISTINCT ON (a) f(a) FROM t", "SELECT 1 INTO t",
+        "EXPLAIN ANALYZE DELETE FROM t", "DECLARE c CURSOR FOR SELECT f()", "TRUNCATE t"})
+    EXPECT_GE(only(sql).writes, Statement::Writes::maybe) << sql;
+}
+
+TEST(Statements, TheShapeIgnoresValuesAndHowTheyAreWritten) {
+  const auto one = only("INSERT INTO t VALUES (1, 'a')");
+  for (const char* sql : {"insert /* 7 */ into t values (-2.5, NULL), ($1, '3'::date);",
+                          "INSERT INTO t VALUES (2, ARRAY['b', 'c'])"}) {
+    EXPECT_EQ(only(sql).shape, one.shape) << sql;
+    EXPECT_NE(only(sql).values, one.values) << sql;
+  }
+  EXPECT_NE(only("INSERT INTO t VALUES (1, 'a') ON CONFLICT DO NOTHING").shape, one.shape);
+  EXPECT_NE(only("UPDATE t SET a = a - 1").shape, only("UPDATE t SET a = a + 1").shape);
+}
+
 TEST(Statements, OnlyTheRetrySavepointCommits) {
   EXPECT_TRUE(only("release cockroach_restart").is_commit());
   EXPECT_FALSE(only("RELEASE SAVEPOINT s1").ends_transaction());

@@ -1,0 +1,55 @@
+#include "cli/proxy/repeat_line.hpp"
+
+#include <algorithm>
+
+#include "cli/launch/folders.hpp"
+#include "common/base/encodings.hpp"
+#include "common/base/text.hpp"
+#include "common/base/url_secrets.hpp"
+
+namespace faultline::cli::proxy {
+
+namespace {
+
+/// Returns a word as a shell needs it, after a blank.
+std::string shell_word(const std::string& word) {
+  const auto is_plain = [](unsigned char letter) {
+    return std::isalnum(letter) != 0 ||
+           contains("_-./=:@,+", std::string(1, static_cast<char>(letter)));
+  };
+  if (!word.empty() && std::ranges::all_of(word, is_plain)) return " " + word;
+  std::string quoted = " '";
+  for (const char letter : word) quoted += letter == '\'' ? "'\\''" : std::string(1, letter);
+  return quoted + "'";
+}
+
+}  // namespace
+
+std::string repeat_line(const SweepOrder& order, const sql::ConnectionUrl& server,
+                        const std::string& kind, const FaultWords& words) {
+  const auto& commands = order.commands;
+  const auto shown = [&](const std::string& word) {
+    auto text = without_secrets(word);
+    for (const Secret& secret :
+         {server.password, Secret{percent_encoded(server.password.reveal())}, server.key_password})
+      text = secret.redact(std::move(text));
+    return shell_word(text);
+  };
+  // A variable that holds another URL would run --before on another database.
+  const bool is_variable = launch::own_variable("DATABASE_URL") == commands.url;
+  auto line = "faultline proxy --url" +
+              (is_variable ? R"( "$DATABASE_URL")" : shell_word(without_secrets(commands.url))) +
+              " --fault " + kind;
+  for (const auto& [name, value] : words) line += " --set" + shown(std::string{name} + "=" + value);
+  if (order.port != 0) line += " --port " + std::to_string(order.port);
+  line += " --timeout " +
+          std::to_string(std::chrono::ceil<std::chrono::seconds>(commands.timeout).count()) + "s";
+  if (!commands.before.empty()) line += " --before" + shown(commands.before);
+  if (!commands.rival.empty() && kind == "client.retry") line += " --rival" + shown(commands.rival);
+  if (!commands.check.empty()) line += " --check" + shown(commands.check);
+  line += " --";
+  for (const auto& word : commands.command) line += shown(word);
+  return line;
+}
+
+}  // namespace faultline::cli::proxy
