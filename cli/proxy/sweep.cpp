@@ -117,7 +117,7 @@ class Sweep {
     if (!proxy_.fault()->order.keeps_log) {
       run.ended = {std::nullopt, 0, "the command has armed a fault of its own"};
     } else if (run.log.size() >= ClientFault::kLogMax) {
-      run.ended = {std::nullopt, 0, "the command made more than 200,000 transactions"};
+      run.ended = {std::nullopt, 0, "the command made more than 100,000 transactions that write"};
     }
     return run;
   }

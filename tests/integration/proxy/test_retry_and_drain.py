@@ -87,7 +87,7 @@ def test_a_session_that_is_not_hit_stays_as_it_would_have_been(postgres, proxy, 
     writes = len(fault) > 1
     with connect(proxy.url) as link:
         proxy.arm(**fault)
-        link.execute(ADD if writes else "DELETE FROM t WHERE a = %s", [1])
+        link.execute(ADD if writes else "DELETE FROM t WHERE a = %s", [1000])
         assert link.execute("SELECT name FROM pg_prepared_statements").fetchall() == []
         link.execute("VACUUM t")
         if writes:
@@ -105,7 +105,7 @@ def test_a_drain_ends_a_session_once_its_transaction_is_over(postgres, proxy):
         busy.execute(ADD, [1])
         busy.execute("COMMIT")
         for link in (idle, busy):
-            with pytest.raises(errors.AdminShutdown):
+            with pytest.raises(psycopg.OperationalError, match="server is shutting down"):
                 link.execute(COUNT)
     with connect(proxy.url) as link:
         link.execute("BEGIN")
