@@ -124,7 +124,8 @@ void ClientFault::doubt(const std::string& address) {
 void ClientFault::note_end(pg::Transaction ended) {
   const std::lock_guard lock(mutex_);
   // Reads only help to recognise a retry, so they must not use up the room for writes.
-  if (log_.size() < (ended.writes.empty() ? kLogMax / 2 : kLogMax)) log_.push_back(std::move(ended));
+  if (log_.size() < (ended.writes.empty() ? kLogMax / 2 : kLogMax))
+    log_.push_back(std::move(ended));
 }
 
 std::int64_t ClientFault::note_rollback() {

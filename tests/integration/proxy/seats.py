@@ -76,7 +76,9 @@ def no_retry_at_commit():
 def hopeful():
     """Takes a closed connection for a success."""
     try:
-        repeat(BOOK_ONCE, {"a": 1}, (errors.SerializationFailure, errors.StatementCompletionUnknown))
+        repeat(
+            BOOK_ONCE, {"a": 1}, (errors.SerializationFailure, errors.StatementCompletionUnknown)
+        )
     except psycopg.OperationalError:
         pass
     report(1)

@@ -100,21 +100,26 @@ def test_a_session_that_is_not_hit_stays_as_it_would_have_been(postgres, proxy, 
     assert postgres.ask("SELECT count(*) FROM t WHERE id < 0") == [0]
 
 
+def last_bytes(link):
+    """Reads the socket, because libpq may drop an error that the end of the connection follows."""
+    assert select.select([link], [], [], 60)[0]
+    return os.read(link.fileno(), 1000)
+
+
 def test_a_drain_ends_a_session_once_its_transaction_is_over(postgres, proxy):
     with connect(proxy.url, sslmode="disable") as idle, connect(proxy.url) as busy:
         busy.execute("BEGIN")
         proxy.arm("client.drain")
-        # libpq may drop an error that comes between two statements.
-        assert select.select([idle], [], [], 60)[0] and b"57P01" in os.read(idle.fileno(), 1000)
+        assert b"57P01" in last_bytes(idle)
         busy.execute(ADD, [1])
         busy.execute("COMMIT")
         with pytest.raises(psycopg.OperationalError):
             busy.execute(COUNT)
-    with connect(proxy.url) as link:
+    with connect(proxy.url, sslmode="disable") as link:
         link.execute("BEGIN")
         proxy.arm("client.drain", match="insert")
-        with pytest.raises(errors.AdminShutdown):
-            link.execute(ADD, [2])
+        link.pgconn.send_query((ADD % 2).encode())
+        assert b"57P01" in last_bytes(link)
     sessions = "SELECT 1 FROM pg_stat_activity WHERE usename = 'by_password'"
     until(lambda: not postgres.ask(sessions), 60, "the server has ended the sessions")
     assert postgres.ask(COUNT) == [1]
