@@ -7,7 +7,8 @@ faultline_library(faultline_sim_cluster STEPS_MUCH
 
 faultline_library(faultline_sim_sql
   SOURCES
-    pgwire/connection.cpp pgwire/message.cpp pgwire/scram_server.cpp pgwire/server.cpp pgwire/startup.cpp pgwire/tls.cpp
+    pgwire/binary.cpp pgwire/connection.cpp pgwire/message.cpp pgwire/prepared.cpp pgwire/scram_server.cpp pgwire/server.cpp
+    pgwire/startup.cpp pgwire/tls.cpp
     sql/arithmetic.cpp sql/datum.cpp sql/expression.cpp sql/failure.cpp sql/functions.cpp sql/lexer.cpp sql/parser.cpp sql/pending.cpp
     sql/real_server.cpp sql/scram.cpp sql/select.cpp sql/session.cpp sql/settings.cpp sql/show.cpp sql/source.cpp sql/types.cpp
     sql/write.cpp

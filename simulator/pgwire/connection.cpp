@@ -158,6 +158,11 @@ void Connection::start_session(const sql::Account& account) {
   options.database = startup_.database.empty() ? "defaultdb" : startup_.database;
   options.cancelled = &flags_.cancelled;
   session_ = std::make_unique<sql::Session>(catalog_, options);
+  prepared_.emplace(*session_, out_, [this](const auto& statement, auto& parameters) {
+    // As on the server, a statement commits by itself only if its Sync has already arrived.
+    if (!input_.starts_with('S')) session_->begin_implicit();
+    return run(statement, &parameters);
+  });
   for (const auto& settings : {account.variables, startup_.settings}) {
     for (const auto& [name, value] : settings) session_->settings().set_at_startup(name, value);
   }
@@ -210,20 +215,28 @@ void Connection::dispatch(char type, std::string_view payload) {
     phase_ = Phase::closed;
     return;
   }
-  if (type == 'Q') return query(payload);
+  if (skips_to_sync_ && type != 'S') return;
   switch (type) {
-    case 'S': skips_to_sync_ = false; return out_.ready(static_cast<char>(session_->status()));
+    case 'Q':
+      (void)succeeds([&] {
+        prepared_->admit(type, payload);
+        query(payload);
+      });
+      return become_ready();
+    case 'S':
+      skips_to_sync_ = false;
+      (void)succeeds([&] { prepared_->admit(type, payload); });
+      return become_ready();
     case 'P':
     case 'B':
     case 'D':
     case 'E':
     case 'C':
-      // One error for all messages up to Sync.
-      if (skips_to_sync_) return;
-      skips_to_sync_ = true;
-      return out_.error({"0A000",
-                         "unimplemented: prepared statements (this simulated node "
-                         "supports simple queries only)"});
+      skips_to_sync_ = !succeeds([&] {
+        prepared_->admit(type, payload);
+        prepared_->answer(type, payload);
+      });
+      return;
     case 'H':  // Flush: everything is sent at once anyway.
     case 'c':  // Copy messages are ignored, as after a failed COPY.
     case 'd':
@@ -235,46 +248,57 @@ void Connection::dispatch(char type, std::string_view payload) {
 }
 
 void Connection::query(std::string_view payload) {
+  prepared_->forget_unnamed();
   PayloadReader reader(payload);
   auto parsed = session_->parse(reader.text());
-  if (const auto* error = std::get_if<sql::SqlError>(&parsed)) {
-    out_.error(*error);
-  } else {
-    const auto& statements = std::get<std::vector<sql::Statement>>(parsed);
-    if (statements.empty()) out_.empty_query();
-    for (const sql::Statement& statement : statements) {
-      if (!run(statement)) break;
-    }
+  if (const auto* error = std::get_if<sql::SqlError>(&parsed)) throw sql::Failure{*error};
+  const auto& statements = std::get<std::vector<sql::Statement>>(parsed);
+  if (statements.empty()) out_.empty('I');
+  for (const sql::Statement& statement : statements) {
+    const auto outcome = run(statement, nullptr);
+    if (outcome.returns_rows) out_.row_description(outcome.fields);
+    for (const sql::Row& row : outcome.rows) out_.data_row(row, outcome.fields);
+    out_.command_complete(outcome.tag);
+  }
+}
+
+void Connection::become_ready() {
+  flags_.cancelled = flags_.gone.load();
+  (void)succeeds([&] { session_->commit_implicit(); });
+  if (session_->status() != sql::TransactionStatus::open) {
+    prepared_->close_portals();
+    transaction_.reset();
   }
   out_.ready(static_cast<char>(session_->status()));
 }
 
-bool Connection::run(const sql::Statement& statement) {
+bool Connection::succeeds(const std::function<void()>& act) {
+  const auto error = session_->error_of(act);
+  if (error) out_.error(*error);
+  return !error;
+}
+
+sql::Outcome Connection::run(const sql::Statement& statement, sql::Parameters* parameters) {
   flags_.cancelled = flags_.gone.load();
   flags_.running = true;
   const auto started = std::chrono::steady_clock::now();
-  const auto result = execute(statement);
+  auto result = execute(statement, parameters);
   flags_.running = false;
   const auto* error = std::get_if<sql::SqlError>(&result);
   if (options_.executed) {
     options_.executed(error == nullptr, std::chrono::steady_clock::now() - started);
   }
-  if (error != nullptr) {
-    out_.error(*error);
-    return false;
-  }
-  const auto& outcome = std::get<sql::Outcome>(result);
-  if (outcome.returns_rows) out_.row_description(outcome.fields);
-  for (const sql::Row& row : outcome.rows) out_.data_row(row, outcome.fields);
-  out_.command_complete(outcome.tag);
-  return true;
+  if (error != nullptr) throw sql::Failure{*error};
+  if (const auto* order = std::get_if<sql::Deallocate>(&statement)) prepared_->deallocate(*order);
+  return std::get<sql::Outcome>(std::move(result));
 }
 
-sql::SqlResult<sql::Outcome> Connection::execute(const sql::Statement& statement) {
-  if (!options_.throttle) return session_->execute(statement);
+sql::SqlResult<sql::Outcome> Connection::execute(const sql::Statement& statement,
+                                                 sql::Parameters* parameters) {
+  if (!options_.throttle) return session_->execute(statement, parameters);
   if (!transaction_) transaction_.emplace(*options_.throttle);
-  const auto refusal = options_.throttle->refuse(statement);
-  auto result = refusal ? sql::SqlResult<sql::Outcome>{*refusal} : session_->execute(statement);
+  if (const auto refusal = options_.throttle->refuse(statement)) return *refusal;
+  auto result = session_->execute(statement, parameters);
   if (session_->status() != sql::TransactionStatus::open) transaction_.reset();
   return result;
 }

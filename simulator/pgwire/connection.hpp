@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "simulator/pgwire/message.hpp"
+#include "simulator/pgwire/prepared.hpp"
 #include "simulator/pgwire/scram_server.hpp"
 #include "simulator/pgwire/startup.hpp"
 #include "simulator/sql/ast.hpp"
@@ -121,9 +122,14 @@ class Connection {
   bool next_message();
   void dispatch(char type, std::string_view payload);
   void query(std::string_view payload);
-  /// False: the statement failed, and the error was sent.
-  bool run(const sql::Statement& statement);
-  [[nodiscard]] sql::SqlResult<sql::Outcome> execute(const sql::Statement& statement);
+  /// Ends the transaction that has no BEGIN, and says ReadyForQuery.
+  void become_ready();
+  /// Runs `act`. If it throws, the transaction fails, the error is sent, and the result is false.
+  bool succeeds(const std::function<void()>& act);
+  /// Throws the statement's error as a `Failure`.
+  sql::Outcome run(const sql::Statement& statement, sql::Parameters* parameters);
+  [[nodiscard]] sql::SqlResult<sql::Outcome> execute(const sql::Statement& statement,
+                                                     sql::Parameters* parameters);
 
   sql::Catalog& catalog_;
   ConnectionFlags& flags_;
@@ -137,8 +143,9 @@ class Connection {
   std::unique_ptr<ScramServer> scram_;
   std::string cluster_;  ///< The virtual cluster of the session; empty: the release has none.
   std::unique_ptr<sql::Session> session_;
+  std::optional<PreparedStatements> prepared_;
   std::optional<Throttle::Open> transaction_;
-  bool skips_to_sync_ = false;  ///< After a message of the extended protocol.
+  bool skips_to_sync_ = false;  ///< After an error in the extended protocol.
 };
 
 }  // namespace faultline::sim::pgwire

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "simulator/pgwire/binary.hpp"
 #include "simulator/sql/datum.hpp"
 #include "simulator/sql/types.hpp"
 
@@ -54,8 +55,8 @@ void MessageWriter::end() {
   out_.replace(start_, 4, length);
 }
 
-void MessageWriter::empty_query() {
-  begin('I');
+void MessageWriter::empty(char type) {
+  begin(type);
   end();
 }
 
@@ -115,10 +116,17 @@ void MessageWriter::command_complete(std::string_view tag) {
   end();
 }
 
-void MessageWriter::row_description(const sql::Fields& fields) {
+void MessageWriter::parameter_description(const std::vector<std::uint32_t>& oids) {
+  begin('t');
+  append_integer(out_, oids.size(), 2);
+  for (const std::uint32_t oid : oids) append_integer(out_, oid, 4);
+  end();
+}
+
+void MessageWriter::row_description(const sql::Fields& fields, const Formats& formats) {
   begin('T');
   append_integer(out_, fields.size(), 2);
-  for (const sql::Field& field : fields) {
+  for (std::size_t at = 0; const sql::Field& field : fields) {
     const sql::WireType type = sql::wire_type(field.type);
     out_.append(field.name).push_back('\0');
     append_integer(out_, field.table_oid, 4);
@@ -126,23 +134,27 @@ void MessageWriter::row_description(const sql::Fields& fields) {
     append_integer(out_, type.oid, 4);
     append_integer(out_, static_cast<std::uint16_t>(type.length), 2);
     append_integer(out_, 0xFFFFFFFFU, 4);  // No type modifier.
-    append_integer(out_, 0, 2);            // Text format.
+    append_integer(out_, !formats.empty() && formats[at++] ? 1 : 0, 2);
   }
   end();
 }
 
-void MessageWriter::data_row(const sql::Row& row, const sql::Fields& fields) {
-  begin('D');
-  append_integer(out_, fields.size(), 2);
+void MessageWriter::data_row(const sql::Row& row, const sql::Fields& fields,
+                             const Formats& formats) {
+  std::string cells;  // The message is begun only once no cell can throw any more.
   for (std::size_t at = 0; at < fields.size(); ++at) {
     if (sql::is_null(row[at])) {
-      append_integer(out_, 0xFFFFFFFFU, 4);
+      append_integer(cells, 0xFFFFFFFFU, 4);
       continue;
     }
-    const std::string cell = sql::to_text(row[at], fields[at].type);
-    append_integer(out_, cell.size(), 4);
-    out_ += cell;
+    const auto encode = !formats.empty() && formats[at] ? to_binary : sql::to_text;
+    const std::string cell = encode(row[at], fields[at].type);
+    append_integer(cells, cell.size(), 4);
+    cells += cell;
   }
+  begin('D');
+  append_integer(out_, fields.size(), 2);
+  out_ += cells;
   end();
 }
 

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "simulator/sql/catalog.hpp"
 #include "simulator/sql/execute.hpp"
@@ -35,6 +36,9 @@ class PayloadReader {
   bool ok_ = true;
 };
 
+/// Says for each value whether it is in the binary format. Empty: all are text.
+using Formats = std::vector<bool>;
+
 /// Appends messages to a buffer.
 class MessageWriter {
  public:
@@ -46,9 +50,11 @@ class MessageWriter {
   void ready(char status);
   void error(const sql::SqlError& error);
   void command_complete(std::string_view tag);
-  void row_description(const sql::Fields& fields);
-  void data_row(const sql::Row& row, const sql::Fields& fields);
-  void empty_query();
+  void parameter_description(const std::vector<std::uint32_t>& oids);
+  void row_description(const sql::Fields& fields, const Formats& formats = {});
+  void data_row(const sql::Row& row, const sql::Fields& fields, const Formats& formats = {});
+  /// A message that has only its type, such as ParseComplete.
+  void empty(char type);
   void raw(std::string_view bytes) { out_ += bytes; }
 
   [[nodiscard]] std::string take() { return std::exchange(out_, {}); }

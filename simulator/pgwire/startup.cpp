@@ -1,5 +1,8 @@
 #include "simulator/pgwire/startup.hpp"
 
+#include <algorithm>
+
+#include "common/base/encodings.hpp"
 #include "simulator/pgwire/message.hpp"
 
 namespace faultline::sim::pgwire {
@@ -80,7 +83,11 @@ std::optional<StartupParameters> parse_startup(std::string_view payload) {
       made.settings.emplace_back(name, std::move(value));
     }
   }
-  for (auto& setting : parse_options(options)) made.settings.push_back(std::move(setting));
+  // The server decodes the options as the query of a URL.
+  std::ranges::replace(options, '+', ' ');
+  const auto decoded = percent_decoded(options);
+  if (!decoded) return std::nullopt;
+  for (auto& setting : parse_options(*decoded)) made.settings.push_back(std::move(setting));
   return made;
 }
 

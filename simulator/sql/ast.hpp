@@ -14,18 +14,19 @@ namespace faultline::sim::sql {
 
 enum class ExprKind : std::uint8_t {
   null,
-  boolean,   ///< text: "true" or "false"
-  number,    ///< text
-  string,    ///< text
-  column,    ///< path
-  star,      ///< path of the qualifier, possibly empty
-  negation,  ///< NOT
-  binary,    ///< text: "and", "or", "=", "like", "->", ...
-  is_null,   ///< negated: IS NOT NULL
-  in_list,   ///< children: the value, then the list
-  cast,      ///< children[0] to type
-  call,      ///< path is the function's name
-  choice,    ///< CASE; children: a condition, its value, the next condition, ...
+  boolean,    ///< text: "true" or "false"
+  number,     ///< text
+  string,     ///< text
+  parameter,  ///< text: its number
+  column,     ///< path
+  star,       ///< path of the qualifier, possibly empty
+  negation,   ///< NOT
+  binary,     ///< text: "and", "or", "=", "like", "->", ...
+  is_null,    ///< negated: IS NOT NULL
+  in_list,    ///< children: the value, then the list
+  cast,       ///< children[0] to type
+  call,       ///< path is the function's name
+  choice,     ///< CASE; children: a condition, its value, the next condition, ...
 };
 
 struct Expr {
@@ -79,7 +80,7 @@ struct Select {
   std::optional<Expr> where = {};
   std::vector<Expr> group_by = {};
   std::vector<Order> order_by = {};
-  std::optional<std::size_t> limit = {};
+  std::optional<Expr> limit = {};
 };
 
 struct Insert {
@@ -87,6 +88,7 @@ struct Insert {
   std::vector<std::string> columns = {};  ///< Empty: all of them.
   std::vector<std::vector<Expr>> rows = {};
   bool upsert = false;
+  std::vector<Select::Item> returning = {};
 };
 
 struct Update {
@@ -94,11 +96,17 @@ struct Update {
   std::vector<std::string> columns = {};
   std::vector<Expr> values = {};  ///< One for each column.
   std::optional<Expr> where = {};
+  std::vector<Select::Item> returning = {};
 };
 
 struct Delete {
   Source from = {};
   std::optional<Expr> where = {};
+  std::vector<Select::Item> returning = {};
+};
+
+struct Deallocate {
+  std::optional<std::string> name = {};  ///< Empty: ALL.
 };
 
 struct CreateDatabase {
@@ -137,8 +145,8 @@ struct ScatterTable {
 /// The last three are about the savepoint cockroach_restart, the only one that is simulated.
 enum class Transaction : std::uint8_t { begin, commit, rollback, savepoint, release, restart };
 
-using Statement =
-    std::variant<Select, Show, Insert, Update, Delete, CreateDatabase, CreateTable, SetVariable,
-                 SetClusterSetting, Transaction, RoleChange, ZoneChange, SplitTable, ScatterTable>;
+using Statement = std::variant<Select, Show, Insert, Update, Delete, CreateDatabase, CreateTable,
+                               SetVariable, SetClusterSetting, Transaction, RoleChange, ZoneChange,
+                               SplitTable, ScatterTable, Deallocate>;
 
 }  // namespace faultline::sim::sql

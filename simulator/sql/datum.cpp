@@ -56,20 +56,23 @@ std::string timestamp_text(Micros moment, bool with_zone) {
   return std::string(buffer.data(), size) + fraction_text(micros) + (with_zone ? "+00" : "");
 }
 
-// "2026-11-23", "2026-11-23 09:26:55.69147".
-std::optional<Micros> parse_timestamp(const std::string& text) {
+// "2026-11-23", "2026-11-23 09:26:55.69147", "2026-11-23T09:26:55+01:00".
+std::optional<Micros> parse_timestamp(const std::string& text, bool with_zone) {
   std::tm parts{};
   const char* rest = ::strptime(text.c_str(), "%Y-%m-%d", &parts);
   if (rest == nullptr) return std::nullopt;
-  if (const char* end = ::strptime(rest, " %H:%M:%S", &parts)) rest = end;
+  if (const char* end = ::strptime(rest, *rest == 'T' ? "T%T" : " %T", &parts)) rest = end;
   double fraction = 0;
   if (*rest == '.') {
     char* end = nullptr;
     fraction = std::strtod(rest, &end);
     rest = end;
   }
+  std::tm zone{};
+  if (const char* end = ::strptime(rest, "%z", &zone)) rest = end;
   if (*rest != '\0') return std::nullopt;
-  return Micros{::timegm(&parts) * kSecond + std::llround(fraction * 1e6)};
+  const auto seconds = ::timegm(&parts) - (with_zone ? zone.tm_gmtoff : 0);
+  return Micros{seconds * kSecond + std::llround(fraction * 1e6)};
 }
 
 std::string quoted_element(const std::string& text) {
@@ -118,8 +121,8 @@ double parse_double(std::string_view text) {
 
 bool parse_boolean(std::string_view text) {
   const std::string word = lower(text);
-  if (word == "true" || word == "t") return true;
-  if (word == "false" || word == "f") return false;
+  if (word == "true" || word == "t" || word == "1") return true;
+  if (word == "false" || word == "f" || word == "0") return false;
   throw unparsable(text, "bool", "invalid bool value");
 }
 
@@ -168,7 +171,8 @@ Value from_text(std::string_view text, Type type) {
     case Type::decimal: (void)parse_double(text); break;
     case Type::timestamp:
     case Type::timestamptz:
-      if (const auto parsed = parse_timestamp(std::string(text))) return *parsed;
+      if (const auto parsed = parse_timestamp(std::string(text), type == Type::timestamptz))
+        return *parsed;
       throw failure("22007", "could not parse \"" + std::string(text) + "\" as type timestamp");
     case Type::jsonb:
       if (!is_json(text)) throw unparsable(text, "json", "unable to decode JSON");

@@ -12,13 +12,25 @@
 
 namespace faultline::sim::sql {
 
+/// Holds the parameters of a prepared statement: $1, $2 and so on.
+struct Parameters {
+  std::vector<Type> types = {};  ///< One that is `unknown` takes the type that its place needs.
+  Row values = {};
+  bool is_described = false;  ///< There are no values yet, and the statement is only checked.
+};
+
 /// What every part of one statement uses while it runs.
 struct Runtime {
   Catalog& catalog;
   const Settings& settings;
   Context context;
   Micros now;
-  Pending* pending = nullptr;  ///< Null outside of a transaction.
+  Pending* pending = nullptr;        ///< Null outside of a transaction.
+  Parameters* parameters = nullptr;  ///< Null in a simple query.
+
+  [[nodiscard]] bool only_describes() const {
+    return parameters != nullptr && parameters->is_described;
+  }
 };
 
 struct Field {
@@ -40,6 +52,9 @@ struct Outcome {
 // One for each alternative of Statement but those that only concern the session. All names
 // and types are checked before the first row is read.
 [[nodiscard]] Outcome execute(Runtime& runtime, const Select& select);
+/// Returns what the items of RETURNING make of the `rows` that were written to the table.
+[[nodiscard]] Outcome returned(Runtime& runtime, const std::vector<Select::Item>& items,
+                               Fields fields, std::vector<Row> rows);
 [[nodiscard]] Outcome execute(Runtime& runtime, const Show& show);
 [[nodiscard]] Outcome execute(Runtime& runtime, const Insert& insert);
 /// In a transaction only.

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 
+#include "common/base/text.hpp"
 #include "simulator/sql/datum.hpp"
 #include "simulator/sql/execute.hpp"
 #include "simulator/sql/failure.hpp"
@@ -43,6 +44,7 @@ class Binder {
         const Type type = wanted && *wanted != Type::unknown ? *wanted : Type::text;
         return constant(from_text(expr.text, type), type);
       }
+      case ExprKind::parameter: return parameter(expr.text, wanted.value_or(Type::unknown));
       case ExprKind::column: return column(expr);
       case ExprKind::star: throw failure("42601", "cannot use \"*\" in this context");
       case ExprKind::negation: {
@@ -79,6 +81,24 @@ class Binder {
     return constant(from_text(text, type), type);
   }
 
+  Bound parameter(const std::string& number, Type wanted) const {
+    Parameters* const all = runtime_.parameters;
+    const auto at = parse_integer<std::size_t>(number).value_or(1) - 1;
+    if (runtime_.only_describes()) {
+      all->types.resize(std::max(all->types.size(), at + 1), Type::unknown);
+      all->values.resize(all->types.size());
+      if (all->types[at] == Type::unknown)
+        all->types[at] = wanted == Type::unknown ? Type::text : wanted;
+    }
+    if (all == nullptr || at >= all->values.size())
+      throw failure("42P02", "no value provided for placeholder: $" + number);
+    // A driver declares its own type of number, which need not be that of the column.
+    const bool widens =
+        is_number(all->types[at]) && (wanted == Type::float8 || wanted == Type::decimal);
+    const Type type = widens ? wanted : all->types[at];
+    return constant(cast(all->values[at], all->types[at], type), type);
+  }
+
   Bound column(const Expr& expr) const {
     // A qualifier may be longer than the alias ("system.crdb_internal.t.c").
     const std::string qualifier = expr.path.size() > 1 ? expr.path[expr.path.size() - 2] : "";
@@ -100,12 +120,13 @@ class Binder {
 
   static bool is_literal(const Expr& expr) {
     return expr.kind == ExprKind::string || expr.kind == ExprKind::null ||
-           expr.kind == ExprKind::number;
+           expr.kind == ExprKind::number || expr.kind == ExprKind::parameter;
   }
 
   // A literal takes the type of the other side.
   std::pair<Bound, Bound> pair(const Expr& left, const Expr& right, bool is_sum) {
-    if (is_literal(left) && !is_literal(right)) {
+    const bool is_open = left.kind == ExprKind::parameter && right.kind != ExprKind::parameter;
+    if (is_open || (is_literal(left) && !is_literal(right))) {
       Bound second = bind(right);
       return {bind(left, second.field.type), std::move(second)};
     }

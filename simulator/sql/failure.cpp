@@ -48,7 +48,9 @@ Failure syntax_error(std::string_view sql, std::size_t position) {
 
 Failure with_subset_hint(Failure unknown) {
   unknown.error.hint =
-      "This simulated node supports a subset of SQL. CockroachDB may know that name.";
+      "This simulated node supports a subset of SQL. CockroachDB may know that name. "
+      "To test an application that needs it, give `faultline proxy` the URL of a PostgreSQL "
+      "server.";
   return unknown;
 }
 
@@ -83,7 +85,8 @@ Failure unparsable(std::string_view text, std::string_view type, std::string_vie
 
 Failure unsupported(std::string_view what) {
   return failure("0A000", "unimplemented: " + std::string(what) +
-                              " (this simulated node supports a subset of SQL)");
+                              " (this simulated node supports a subset of SQL; for more, use "
+                              "PostgreSQL or CockroachDB)");
 }
 
 Failure unsupported_catalog_query() { return unsupported("this query of pg_catalog"); }

@@ -104,6 +104,7 @@ class Lexer {
   Token after_dollar() {
     const std::size_t start = at_++;
     std::string tag = "$" + std::string(take_while(is_word_part));
+    if (parse_integer<std::uint16_t>(tag.substr(1)) > 0) return {TokenKind::parameter, tag, 0};
     if (!sql_.substr(at_).starts_with('$')) return {TokenKind::other, tag, 0};
     tag += '$';
     const std::size_t begin = at_ + 1;

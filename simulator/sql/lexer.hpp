@@ -11,9 +11,10 @@ enum class TokenKind : std::uint8_t {
   word,         ///< An identifier or keyword, in lower case.
   quoted_word,  ///< A "quoted" identifier; never a keyword.
   number,
-  string,  ///< 'text', unescaped.
-  symbol,  ///< An operator or punctuation, the longest that matches.
-  other,   ///< A constant or a placeholder that the simulator does not read: 1e5, $1.
+  string,     ///< 'text', unescaped.
+  symbol,     ///< An operator or punctuation, the longest that matches.
+  parameter,  ///< $1
+  other,      ///< A constant that the simulator does not read: 1e5.
   end,
 };
 

@@ -130,6 +130,7 @@ class Grammar {
 
   // Queries.
   Select select();
+  std::vector<Select::Item> select_items();
   Select::Item select_item();
   Source source();
   void joined_sources(std::vector<Source>& from);
@@ -255,7 +256,9 @@ std::string Grammar::setting_name() {
 }
 
 std::string Grammar::setting_value() {
-  if (at_end() || peek().kind == TokenKind::symbol || peek().kind == TokenKind::other) fail();
+  if (at_end() || peek().kind == TokenKind::symbol || peek().kind == TokenKind::other ||
+      peek().kind == TokenKind::parameter)
+    fail();
   return tokens_[at_++].text;
 }
 
@@ -401,6 +404,8 @@ Expr Grammar::primary() {
     made = {ExprKind::number, (minus ? "-" : "") + tokens_[at_++].text};
   } else if (peek().kind == TokenKind::string) {
     made = {ExprKind::string, tokens_[at_++].text};
+  } else if (peek().kind == TokenKind::parameter) {
+    made = {ExprKind::parameter, tokens_[at_++].text.substr(1)};
   } else if (sees_word("true") || sees_word("false")) {
     made = {ExprKind::boolean, tokens_[at_++].text};
   } else if (take_word("case")) {
@@ -444,9 +449,7 @@ Type Grammar::type_name() {
 
 Select Grammar::select() {
   Select made;
-  do {
-    made.items.push_back(select_item());
-  } while (take_symbol(","));
+  made.items = select_items();
   if (take_word("from")) joined_sources(made.from);
   if (take_word("where")) made.where = expression();
   if (take_words({"group", "by"})) made.group_by = expressions();
@@ -458,12 +461,16 @@ Select Grammar::select() {
       made.order_by.push_back(std::move(order));
     } while (take_symbol(","));
   }
-  if (take_word("limit")) {
-    made.limit = parse_integer<std::size_t>(peek().text);
-    if (!made.limit) fail();
-    ++at_;
-  }
+  if (!take_word("limit")) return made;
+  if (peek().kind != TokenKind::parameter && !parse_integer<std::size_t>(peek().text)) fail();
+  made.limit = primary();
   return made;
+}
+
+std::vector<Select::Item> Grammar::select_items() {
+  std::vector items{select_item()};
+  while (take_symbol(",")) items.push_back(select_item());
+  return items;
 }
 
 Select::Item Grammar::select_item() {
@@ -632,6 +639,8 @@ Statement Grammar::statement() {
   if (take_words({"release", "savepoint", "cockroach_restart"})) return Transaction::release;
   if (take_words({"rollback", "to", "savepoint", "cockroach_restart"})) return Transaction::restart;
   if (take_word("rollback")) return Transaction::rollback;
+  if (take_words({"deallocate", "all"})) return Deallocate{};
+  if (take_word("deallocate")) return Deallocate{identifier()};
   fail();
 }
 
@@ -652,6 +661,7 @@ Insert Grammar::insert(bool upsert) {
   if (sees_symbol("(")) made.columns = identifiers();
   need_word("values");
   made.rows = value_rows();
+  if (take_word("returning")) made.returning = select_items();
   return made;
 }
 
@@ -675,6 +685,7 @@ Update Grammar::update() {
     made.values.push_back(expression());
   } while (take_symbol(","));
   if (take_word("where")) made.where = expression();
+  if (take_word("returning")) made.returning = select_items();
   return made;
 }
 
@@ -682,6 +693,7 @@ Delete Grammar::erase() {
   Delete made;
   made.from.path = dotted_name();
   if (take_word("where")) made.where = expression();
+  if (take_word("returning")) made.returning = select_items();
   return made;
 }
 

@@ -53,8 +53,9 @@ Value aggregate(const std::string& name, const std::function<Value(const Row&)>&
 /// One SELECT over its sources.
 class Selection {
  public:
-  Selection(Runtime& runtime, const Select& select)
-      : runtime_(runtime), select_(select), source_(relation(runtime, select.from, select.where)) {
+  Selection(Runtime& runtime, const Select& select, Relation source)
+      : runtime_(runtime), source_(std::move(source)) {
+    if (select.limit) limit_ = limit_of(*select.limit);
     if (select.where) where_ = bind_condition(runtime, source_.fields, *select.where, "WHERE");
     grouped_ = !select.group_by.empty() || std::ranges::any_of(select.items, [](const auto& item) {
       return is_aggregate(item.expr);
@@ -73,7 +74,7 @@ class Selection {
 
   Outcome run() {
     std::vector<Row> source_rows;
-    if (select_.limit != 0U) source_rows = source_.read();
+    if (limit_ != 0U && !runtime_.only_describes()) source_rows = source_.read();
     if (where_) std::erase_if(source_rows, [&](const Row& row) { return !where_(row); });
     std::vector<Row> rows;
     if (grouped_) {
@@ -93,7 +94,7 @@ class Selection {
       return false;
     };
     if (!order_by_.empty()) std::ranges::stable_sort(rows, comes_before);
-    if (select_.limit) rows.resize(std::min(rows.size(), *select_.limit));
+    if (limit_) rows.resize(std::min(rows.size(), *limit_));
     for (Row& row : rows) row.resize(width_);
     Outcome outcome{true, {}, std::move(rows), ""};
     for (std::size_t at = 0; at < width_; ++at) outcome.fields.push_back(items_[at].field);
@@ -102,6 +103,14 @@ class Selection {
   }
 
  private:
+  [[nodiscard]] std::optional<std::size_t> limit_of(const Expr& expr) const {
+    const Bound bound = bind_expression(runtime_, {}, expr, Type::int8);
+    const Value count = cast(bound.run({}), bound.field.type, Type::int8);
+    if (is_null(count)) return std::nullopt;
+    if (std::get<std::int64_t>(count) < 0) throw failure("2201W", "negative value for LIMIT");
+    return static_cast<std::size_t>(std::get<std::int64_t>(count));
+  }
+
   [[nodiscard]] static std::size_t position(const Expr& expr, std::size_t count) {
     const Value number = from_text(expr.text, Type::int8);
     const auto at = static_cast<std::size_t>(std::get<std::int64_t>(number)) - 1;
@@ -209,8 +218,8 @@ class Selection {
   }
 
   Runtime& runtime_;
-  const Select& select_;
   Relation source_;
+  std::optional<std::size_t> limit_;
   std::function<bool(const Row&)> where_;
   bool grouped_ = false;
   std::vector<Expr> group_by_;
@@ -221,9 +230,15 @@ class Selection {
 
 }  // namespace
 
+Outcome returned(Runtime& runtime, const std::vector<Select::Item>& items, Fields fields,
+                 std::vector<Row> rows) {
+  if (items.empty()) return {};
+  return Selection(runtime, {items}, {std::move(fields), [&] { return std::move(rows); }}).run();
+}
+
 Outcome execute(Runtime& runtime, const Select& select) {
   try {
-    return Selection(runtime, select).run();
+    return Selection(runtime, select, relation(runtime, select.from, select.where)).run();
   } catch (const Failure& thrown) {
     // These tables have only some of their columns.
     const bool reads_catalog = std::ranges::any_of(select.from, [](const Source& source) {

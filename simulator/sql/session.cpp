@@ -28,6 +28,11 @@ bool has_statement(const std::vector<Statement>& all) {
                              [](const auto& one) { return std::holds_alternative<Kind>(one); });
 }
 
+template <class... Kinds>
+bool is_any_of(const Statement& statement) {
+  return (std::holds_alternative<Kinds>(statement) || ...);
+}
+
 }  // namespace
 
 Session::Session(Catalog& catalog, const SessionOptions& options)
@@ -38,12 +43,11 @@ Session::Session(Catalog& catalog, const SessionOptions& options)
   if (unsafe) settings_.add("allow_unsafe_internals", *unsafe ? "on" : "off");
 }
 
-// Whatever is thrown inside becomes an SqlError here, and fails an open transaction.
-template <class T, class Act>
-SqlResult<T> Session::guarded(Act&& act) {
+std::optional<SqlError> Session::error_of(const std::function<void()>& act) {
   SqlError error;
   try {
-    return act();
+    act();
+    return std::nullopt;
   } catch (const Failure& thrown) {
     error = thrown.error;
   } catch (const std::exception& thrown) {
@@ -57,27 +61,35 @@ SqlResult<T> Session::guarded(Act&& act) {
 }
 
 SqlResult<std::vector<Statement>> Session::parse(std::string_view text) {
-  return guarded<std::vector<Statement>>([&] {
-    auto statements = sql::parse(text);
-    if (status_ != TransactionStatus::idle) return statements;
-    const bool is_batch = statements.size() > 1 && has_statement<Update>(statements) &&
-                          !has_statement<Transaction>(statements);
-    batch_left_ = is_batch ? statements.size() : 0;
-    pending_.reset();
-    if (is_batch) pending_.emplace();
-    return statements;
-  });
+  std::vector<Statement> statements;
+  const auto error = error_of([&] { statements = sql::parse(text); });
+  if (error) return *error;
+  if (status_ != TransactionStatus::idle) return statements;
+  const bool is_batch = statements.size() > 1 && has_statement<Update>(statements) &&
+                        !has_statement<Transaction>(statements);
+  batch_left_ = is_batch ? statements.size() : 0;
+  if (is_batch) begin_implicit();
+  return statements;
 }
 
-SqlResult<Outcome> Session::execute(const Statement& statement) {
-  return guarded<Outcome>([&] {
-    Outcome outcome = run(statement);
+SqlResult<Outcome> Session::execute(const Statement& statement, Parameters* parameters) {
+  Outcome outcome;
+  const auto error = error_of([&] {
+    outcome = run(statement, parameters);
     if (batch_left_ > 0 && --batch_left_ == 0) commit();
-    return outcome;
   });
+  if (error) return *error;
+  return outcome;
 }
 
-Outcome Session::run(const Statement& statement) {
+Outcome Session::describe(const Statement& statement, Parameters& parameters) {
+  check_usable(statement);
+  parameters.is_described = true;
+  const bool has_expressions = is_any_of<Select, Show, Insert, Update, Delete>(statement);
+  return has_expressions ? evaluate(statement, new_context(), &parameters) : Outcome{};
+}
+
+void Session::check_usable(const Statement& statement) const {
   const auto* change = std::get_if<Transaction>(&statement);
   if (is_released_ &&
       (change == nullptr || (*change != Transaction::commit && *change != Transaction::rollback))) {
@@ -85,15 +97,30 @@ Outcome Session::run(const Statement& statement) {
         "25000",
         "current transaction is committed, commands ignored until end of transaction block");
   }
-  if (change != nullptr) return transact(*change);
-  if (status_ == TransactionStatus::failed) throw transaction_aborted();
+  if (change == nullptr && status_ == TransactionStatus::failed) throw transaction_aborted();
+}
+
+void Session::begin_implicit() {
+  if (status_ == TransactionStatus::idle && !pending_) pending_.emplace();
+}
+
+void Session::commit_implicit() {
+  if (status_ == TransactionStatus::idle) commit();
+}
+
+Outcome Session::run(const Statement& statement, Parameters* parameters) {
+  check_usable(statement);
+  if (const auto* change = std::get_if<Transaction>(&statement)) return transact(*change);
+  if (const auto* order = std::get_if<Deallocate>(&statement))
+    return {false, {}, {}, order->name ? "DEALLOCATE" : "DEALLOCATE ALL"};
   if (const auto* set = std::get_if<SetVariable>(&statement)) return set_variable(*set);
   const Context context = new_context();
-  if (pending_ || !std::holds_alternative<Update>(statement)) return evaluate(statement, context);
+  if (pending_ || !std::holds_alternative<Update>(statement))
+    return evaluate(statement, context, parameters);
   // The server itself retries a transaction of one statement.
   for (;; check_patience(context)) {
     Pending& pending = pending_.emplace();
-    Outcome outcome = evaluate(statement, context);
+    Outcome outcome = evaluate(statement, context, parameters);
     if (!pending.commit(context)) continue;
     pending_.reset();
     return outcome;
@@ -118,13 +145,15 @@ Context Session::new_context() const {
   return context;
 }
 
-Outcome Session::evaluate(const Statement& statement, Context context) {
-  Runtime runtime{catalog_, settings_, std::move(context), wall_clock(),
-                  pending_ ? &*pending_ : nullptr};
+Outcome Session::evaluate(const Statement& statement, Context context, Parameters* parameters) {
+  Runtime runtime{
+      catalog_,  settings_, std::move(context), wall_clock(), pending_ ? &*pending_ : nullptr,
+      parameters};
   return std::visit(
       [&runtime](const auto& each) -> Outcome {
         using Kind = std::decay_t<decltype(each)>;
-        if constexpr (std::is_same_v<Kind, Transaction> || std::is_same_v<Kind, SetVariable>) {
+        if constexpr (std::is_same_v<Kind, Transaction> || std::is_same_v<Kind, SetVariable> ||
+                      std::is_same_v<Kind, Deallocate>) {
           return {};  // Handled by `run`.
         } else {
           return sql::execute(runtime, each);
@@ -140,8 +169,8 @@ Outcome Session::transact(Transaction change) {
     if (status_ == TransactionStatus::open) {
       throw failure("25001", "there is already a transaction in progress");
     }
+    begin_implicit();  // What came before it in the same batch becomes a part of it.
     status_ = TransactionStatus::open;
-    pending_.emplace();
     return {false, {}, {}, "BEGIN"};
   }
   if (status_ == TransactionStatus::idle) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -32,16 +33,28 @@ class Session {
 
   /// The statements of a text; their names are not checked yet.
   [[nodiscard]] SqlResult<std::vector<Statement>> parse(std::string_view text);
-  [[nodiscard]] SqlResult<Outcome> execute(const Statement& statement);
+  [[nodiscard]] SqlResult<Outcome> execute(const Statement& statement,
+                                           Parameters* parameters = nullptr);
+  /// Runs `act`, and returns what it throws as an error, which fails an open transaction.
+  [[nodiscard]] std::optional<SqlError> error_of(const std::function<void()>& act);
+
+  // The following throw their errors, so call them within `error_of`.
+
+  /// Checks a statement without running it. Returns its fields, and adds its parameters' types.
+  [[nodiscard]] Outcome describe(const Statement& statement, Parameters& parameters);
+  /// Throws if the transaction has failed or committed, and the statement does not end it.
+  void check_usable(const Statement& statement) const;
+  /// Makes the next statements one transaction without BEGIN, unless they are in one.
+  void begin_implicit();
+  /// Commits such a transaction, if there is one.
+  void commit_implicit();
 
   [[nodiscard]] TransactionStatus status() const { return status_; }
   [[nodiscard]] Settings& settings() { return settings_; }
 
  private:
-  template <class T, class Act>
-  SqlResult<T> guarded(Act&& act);
-  Outcome run(const Statement& statement);
-  Outcome evaluate(const Statement& statement, Context context);
+  Outcome run(const Statement& statement, Parameters* parameters);
+  Outcome evaluate(const Statement& statement, Context context, Parameters* parameters);
   [[nodiscard]] Context new_context() const;
   /// Ends the transaction, also if it throws.
   void commit();

@@ -11,8 +11,8 @@
 namespace faultline::sim::sql {
 namespace {
 
-// What clients read or set when they connect. Only database, statement_timeout and
-// allow_unsafe_internals change what the simulator does.
+// What clients read or set when they connect. Only database, statement_timeout,
+// allow_unsafe_internals and multiple_active_portals_enabled change what the simulator does.
 const std::map<std::string, std::string, std::less<>>& initial_values() {
   static const std::map<std::string, std::string, std::less<>> kValues{
       {"application_name", ""},
@@ -24,6 +24,7 @@ const std::map<std::string, std::string, std::less<>>& initial_values() {
       {"integer_datetimes", "on"},
       {"intervalstyle", "postgres"},
       {"is_superuser", "off"},
+      {"multiple_active_portals_enabled", "off"},
       {"search_path", "\"$user\", public"},
       {"server_encoding", "UTF8"},
       {"server_version", "13.0.0"},
@@ -58,7 +59,8 @@ std::string milliseconds(const std::string& name, const std::string& value) {
 
 std::string normalized(const std::string& name, const std::string& value) {
   if (name == "statement_timeout") return milliseconds(name, value);
-  if (name == "allow_unsafe_internals" || name == "default_transaction_read_only") {
+  if (name == "allow_unsafe_internals" || name == "default_transaction_read_only" ||
+      name == "multiple_active_portals_enabled") {
     const std::string word = lower(value);
     return word == "true" || word == "on" || word == "yes" || word == "1" ? "on" : "off";
   }

@@ -88,7 +88,7 @@ Relation relation(Runtime& runtime, const Show& show) {
 
 Outcome execute(Runtime& runtime, const Show& show) {
   Relation shown = relation(runtime, show);
-  std::vector<Row> rows = shown.read();
+  std::vector<Row> rows = runtime.only_describes() ? std::vector<Row>{} : shown.read();
   std::string tag = tag_of(show.topic) + std::to_string(rows.size());
   return {true, std::move(shown.fields), std::move(rows), std::move(tag)};
 }

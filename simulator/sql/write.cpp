@@ -66,13 +66,17 @@ Outcome execute(Runtime& runtime, const Insert& insert) {
     for (std::size_t at = 0; at < given.size(); ++at) {
       const Type type = schema.columns[places[at]].type;
       const Bound value = bind_expression(runtime, {}, given[at], type);
-      row[places[at]] = cast(value.run({}), value.field.type, type);
+      if (!runtime.only_describes()) row[places[at]] = cast(value.run({}), value.field.type, type);
     }
+    if (runtime.only_describes()) continue;
     check_not_null(schema, row);
     rows.push_back(std::move(row));
   }
-  const std::int64_t count = found.table->upsert(runtime.context, rows, !insert.upsert);
-  return done("INSERT 0 " + std::to_string(count));
+  Outcome outcome = returned(runtime, insert.returning, fields_of(schema, found.name), rows);
+  if (runtime.only_describes()) return outcome;
+  outcome.tag =
+      "INSERT 0 " + std::to_string(found.table->upsert(runtime.context, rows, !insert.upsert));
+  return outcome;
 }
 
 Outcome execute(Runtime& runtime, const Update& update) {
@@ -87,6 +91,7 @@ Outcome execute(Runtime& runtime, const Update& update) {
     values.emplace_back(place, bind_expression(runtime, source.fields, update.values[at],
                                                schema.columns[place].type));
   }
+  if (runtime.only_describes()) return returned(runtime, update.returning, source.fields, {});
   std::vector<Row> before = source.read();
   std::erase_if(before, [&](const Row& row) { return !matches(row); });
   std::vector<Row> after = before;
@@ -96,8 +101,10 @@ Outcome execute(Runtime& runtime, const Update& update) {
     }
     check_not_null(schema, after[at]);
   }
+  Outcome outcome = returned(runtime, update.returning, source.fields, after);
   found.table->erase(runtime.context, before);  // The key may have changed.
-  return done("UPDATE " + std::to_string(found.table->upsert(runtime.context, after, true)));
+  outcome.tag = "UPDATE " + std::to_string(found.table->upsert(runtime.context, after, true));
+  return outcome;
 }
 
 Outcome execute(Runtime& runtime, const Delete& erase) {
@@ -105,10 +112,13 @@ Outcome execute(Runtime& runtime, const Delete& erase) {
   Relation source = relation(runtime, {erase.from}, erase.where);
   std::function<bool(const Row&)> matches = [](const Row&) { return true; };
   if (erase.where) matches = bind_condition(runtime, source.fields, *erase.where, "WHERE");
+  if (runtime.only_describes()) return returned(runtime, erase.returning, source.fields, {});
   std::vector<Row> rows = source.read();
   std::erase_if(rows, [&](const Row& row) { return !matches(row); });
+  Outcome outcome = returned(runtime, erase.returning, source.fields, rows);
   const std::int64_t count = rows.empty() ? 0 : found.table->erase(runtime.context, rows);
-  return done("DELETE " + std::to_string(count));
+  outcome.tag = "DELETE " + std::to_string(count);
+  return outcome;
 }
 
 Outcome execute(Runtime& runtime, const CreateDatabase& create) {

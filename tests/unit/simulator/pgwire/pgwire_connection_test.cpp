@@ -26,6 +26,13 @@ std::string query(const std::string& text) { return message('Q', text + '\0'); }
 std::string parse(const std::string& name, const std::string& text) {
   return message('P', name + '\0' + text + '\0' + number(0, 2));
 }
+/// Binds text values, and asks for at most `limit` rows.
+std::string bind_and_run(const std::string& name, const std::vector<std::string>& values = {},
+                         std::uint64_t limit = 0) {
+  std::string bind = '\0' + name + '\0' + number(0, 2) + number(values.size(), 2);
+  for (const auto& value : values) bind += number(value.size(), 4) + value;
+  return message('B', bind + number(0, 2)) + message('E', '\0' + number(limit, 4));
+}
 const std::string kSync = message('S', "");
 
 /// A conversation with a node; answers are read back message by message.
@@ -147,12 +154,62 @@ TEST_F(PgwireTest, RowDescriptionIsAsRecorded) {
   EXPECT_EQ(answer.substr(0, expected.size()), expected);
 }
 
-TEST_F(PgwireTest, PreparedStatementsAreRefusedOnceUpToSync) {
+TEST_F(PgwireTest, AParameterTakesTheTypeOfItsPlace) {
   log_in();
-  const std::string answer = say(parse("s", "SELECT 1") + message('D', "Ss\0"s) + kSync);
-  EXPECT_EQ(types(answer), "EZ");
-  EXPECT_NE(answer.find("C0A000"), std::string::npos);
-  EXPECT_EQ(types(say(query("SELECT 1"))), "TDCZ");
+  const auto answer = say(parse("s", "SELECT $1 + 1, $2") + message('D', "Ss\0"s) +
+                          bind_and_run("s", {"41", "a"}) + kSync);
+  EXPECT_EQ(types(answer), "1tT2DCZ");
+  EXPECT_NE(answer.find(number(2, 2) + number(20, 4) + number(25, 4)), std::string::npos);
+  EXPECT_NE(answer.find(number(2, 4) + "42"), std::string::npos);
+}
+
+TEST_F(PgwireTest, AfterAnErrorAllIsSkippedUpToSync) {
+  log_in();
+  (void)say(parse("s", "SELECT $1 + 1") + kSync);
+  for (const auto& [bytes, state] : {std::pair{parse("", "SELECT 1 UNION SELECT 2"), "0A000"},
+                                     {parse("s", "SELECT 1"), "42P05"},
+                                     {parse("", "SELECT $2"), "42P18"},
+                                     {bind_and_run("none"), "26000"},
+                                     {bind_and_run("s"), "08P01"},
+                                     {bind_and_run("s", {"x"}), "22P02"},
+                                     {message('E', "p"), "08P01"}}) {
+    const auto answer = say(bytes + bind_and_run("s", {"1"}) + kSync);
+    EXPECT_EQ(types(answer), "EZ") << state;
+    EXPECT_NE(answer.find("C"s + state), std::string::npos) << state;
+  }
+}
+
+TEST_F(PgwireTest, ASuspendedPortalMustBeClosedUnlessACommitFollows) {
+  log_in();
+  const auto after_suspension = [&](const std::string& bytes) {
+    (void)say(query("ROLLBACK") + query("BEGIN"));
+    EXPECT_EQ(types(say(parse("", "SELECT 1") + bind_and_run("", {}, 1) + kSync)), "12DsZ");
+    const auto answer = say(bytes);
+    return types(answer) + answer.back();
+  };
+  EXPECT_EQ(after_suspension(message('E', '\0' + number(1, 4)) + query("SELECT 1")), "CTDCZT");
+  EXPECT_EQ(after_suspension(message('C', "P\0"s) + query("ROLLBACK")), "3CZI");
+  EXPECT_EQ(after_suspension(query("COMMIT")), "CZI");
+  EXPECT_EQ(after_suspension(parse("", "COMMIT") + bind_and_run("") + kSync), "12CZI");
+  EXPECT_EQ(after_suspension(query("ROLLBACK")), "EZE");
+  EXPECT_EQ(after_suspension(message('C', "S\0"s) + kSync), "EZE");
+}
+
+TEST_F(PgwireTest, WithoutABlockSyncClosesASuspendedPortal) {
+  log_in();
+  EXPECT_EQ(types(say(parse("", "SELECT 1") + bind_and_run("", {}, 1) + kSync + query("SELECT 1"))),
+            "12DsZTDCZ");
+}
+
+TEST_F(PgwireTest, AfterASyntaxErrorTheRetrySavepointOpensTheBlockAgain) {
+  log_in();
+  for (const auto& wrong : {query("no statement"), parse("", "no statement") + kSync}) {
+    EXPECT_EQ(say(query("BEGIN; SAVEPOINT cockroach_restart") + wrong).back(), 'E');
+    EXPECT_NE(say(parse("", "SELECT 1") + kSync).find("C25P02"), std::string::npos);
+    const auto restart = parse("", "ROLLBACK TO SAVEPOINT cockroach_restart") + bind_and_run("");
+    EXPECT_EQ(say(restart + kSync).back(), 'T');
+    EXPECT_EQ(say(wrong + query("ROLLBACK")).back(), 'I');
+  }
 }
 
 TEST_F(PgwireTest, LengthsOutOfBoundsEndTheConversation) {

@@ -116,7 +116,8 @@ TEST_F(SqlTest, ErrorsAsRecorded) {
 
 TEST_F(SqlTest, UnsupportedSqlIsNamed) {
   EXPECT_EQ(ask("SELECT k FROM kv UNION SELECT 1"),
-            "ERROR 0A000: unimplemented: UNION (this simulated node supports a subset of SQL)");
+            "ERROR 0A000: unimplemented: UNION (this simulated node supports a subset of SQL; "
+            "for more, use PostgreSQL or CockroachDB)");
   for (const char* text : {"SELECT 1 / 1", "SELECT DISTINCT k FROM kv", "TRUNCATE kv",
                            "SELECT k FROM kv GROUP BY k HAVING k > 1", "DROP TABLE kv"}) {
     EXPECT_EQ(ask(text).substr(0, 11), "ERROR 0A000") << text;
