@@ -21,13 +21,13 @@ faultline_library(faultline_cli
     maintenance/steady_yes.cpp maintenance/stop_answer.cpp
     program/guide.cpp program/help.cpp program/known_names.cpp program/installation.cpp program/program.cpp program/session.cpp program/settings.cpp
     proxy/attempt.cpp proxy/control.cpp proxy/fault_request.cpp proxy/proxy.cpp proxy/sweep.cpp proxy/upstream.cpp
-    proxy/repeat_line.cpp proxy/survey.cpp proxy/variables.cpp
+    proxy/client_tls.cpp proxy/repeat_line.cpp proxy/survey.cpp proxy/variables.cpp
     restart/node_state.cpp restart/obstacles.cpp restart/placeholders.cpp restart/restart_process.cpp restart/restart_progress.cpp
     restart/batch_choice.cpp restart/restart_tracker.cpp restart/rolling_restart.cpp restart/run_reservations.cpp
     scenario/scenario_file.cpp
     view/advice_text.cpp view/plan_text.cpp view/report_text.cpp view/restart_text.cpp view/status_text.cpp view/table.cpp view/words.cpp
     workload/check_attempts.cpp workload/command.cpp workload/definition.cpp workload/history.cpp workload/keeper.cpp
-    workload/sql_access.cpp workload/trial.cpp
+    workload/secret_forms.cpp workload/sql_access.cpp workload/trial.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/scenario_schema.cpp
   LINKS faultline_common faultline_exporter faultline_relay chaosd_engine)
 

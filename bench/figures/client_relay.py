@@ -36,7 +36,11 @@ def rate(host: str, port: int, seconds: int, flags: list[str]) -> float:
         f"-T{seconds}",
     ]
     said = subprocess.run(
-        [*command, *flags, "postgres"], capture_output=True, text=True, check=True
+        # The server has no TLS, so Toxiproxy's clients use none either.
+        [*command, *flags, "dbname=postgres sslmode=disable"],
+        capture_output=True,
+        text=True,
+        check=True,
     )
     return float(re.findall(r"tps = ([\d.]+)", said.stdout)[-1])
 

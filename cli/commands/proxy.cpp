@@ -105,7 +105,8 @@ int run_proxy(ProxyFlags& flags) {
   if (!url) return fail(kUsage, "the URL cannot be used: " + url.error().message);
   (void)raise_open_files_max();
   const Interrupt interrupt;
-  const auto made = proxy::Proxy::create(*url, flags.order.port, interrupt.descriptor());
+  const auto made = proxy::Proxy::create(*url, flags.order.port, interrupt.descriptor(),
+                                         !commands.before.empty());
   if (!made) return interrupt.seen() ? kInterrupted : fail(made.error());
   auto& proxy = **made;
   if (flags.each_commit) return proxy::sweep(proxy, flags.order, interrupt);

@@ -5,10 +5,10 @@
 #include <sys/wait.h>
 
 #include "cli/launch/child.hpp"
+#include "cli/launch/folders.hpp"
 #include "cli/proxy/variables.hpp"
 #include "cli/view/words.hpp"
 #include "cli/workload/command.hpp"
-#include "common/base/encodings.hpp"
 
 namespace faultline::cli::proxy {
 
@@ -23,10 +23,8 @@ Attempt run_one(const std::string& name, workload::Command command, const Comman
     command.deadline = std::chrono::steady_clock::now() + commands.timeout;
   const auto end = workload::run_command(command);
   if (!end) return {std::nullopt, 0, end.error().message};
-  const auto& password = proxy.server().password.reveal();
   Attempt done{std::nullopt, 0, name + " was interrupted",
-               workload::shown_output(end->output, {password, percent_encoded(password),
-                                                    proxy.entrance().password.reveal()})};
+               workload::shown_output(end->output, proxy.secrets())};
   done.has_hung = end->by == workload::CommandEnd::By::deadline;
   if (done.has_hung)
     done.sentence =
@@ -45,14 +43,19 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
                 int interrupt) {
   auto direct = server_variables(proxy, commands.url);
   const auto run_directly = [&](const char* name, const std::string& script) {
-    return run_one(name, {{"/bin/sh", "-c", script}, ".", direct}, commands, proxy, interrupt);
+    workload::Command shell{{"/bin/sh", "-c", script}, ".", direct};
+    // A service wins over PGHOST and PGDATABASE, and may name another database.
+    if (launch::own_variable("PGSERVICE")) shell.not_inherited = {"PGSERVICE"};
+    return run_one(name, shell, commands, proxy, interrupt);
   };
   const auto in_vain = [](const Attempt& other) {
     return Attempt{std::nullopt, 0, other.sentence, other.output};
   };
   if (!commands.before.empty()) {
-    if (const auto prepared = run_directly("--before", commands.before); prepared.code != 0)
-      return in_vain(prepared);
+    auto prepared = run_directly("--before", commands.before);
+    const auto login = proxy.check_login(interrupt);
+    if (!login) prepared.sentence += ", and the proxy " + login.error().message;
+    if (prepared.code != 0 || !login) return in_vain(prepared);
   }
   auto wanted = fault;
   if (wanted) wanted->order.awaits_rival = !commands.rival.empty();

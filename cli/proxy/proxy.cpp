@@ -4,6 +4,7 @@
 #include <future>
 #include <list>
 
+#include <netinet/tcp.h>
 #include <openssl/crypto.h>
 #include <poll.h>
 #include <sys/eventfd.h>
@@ -60,9 +61,11 @@ bool is_secret(std::string_view given, std::string_view secret) {
 
 std::string Caller::read_some(std::size_t most) const {
   std::string bytes(most, '\0');
-  if (!await_socket(socket.get(), POLLIN, deadline, stop)) return {};
-  const auto size = ::recv(socket.get(), bytes.data(), most, 0);
-  return bytes.substr(0, size < 0 ? 0 : static_cast<std::size_t>(size));
+  while (true) {
+    const auto size = tls ? tls->read(bytes) : read_now(socket.get(), nullptr, bytes);
+    if (size != 0U) return bytes.substr(0, size.value_or(0));
+    if (!await_socket(socket.get(), POLLIN, deadline, stop)) return {};
+  }
 }
 
 std::string Caller::read(std::size_t size) const {
@@ -77,20 +80,24 @@ std::string Caller::read(std::size_t size) const {
 
 void Caller::write(std::string_view bytes) const {
   while (!bytes.empty() && await_socket(socket.get(), POLLOUT, deadline, stop)) {
-    const auto sent = ::send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    bytes.remove_prefix(sent < 0 ? bytes.size() : static_cast<std::size_t>(sent));
+    const auto sent = tls ? tls->write(bytes) : write_now(socket.get(), nullptr, bytes);
+    bytes.remove_prefix(sent.value_or(bytes.size()));
   }
 }
 
 Result<std::unique_ptr<Proxy>> Proxy::create(sql::ConnectionUrl url, std::uint16_t port,
-                                             int interrupt) {
-  const auto trial = Upstream::log_in(url, {}, interrupt);
-  const auto password = trial ? launch::random_token() : trial.error();
-  const auto token = password ? launch::random_token() : password;
-  if (!token) return token.error();
+                                             int interrupt, bool is_prepared_later) {
   std::unique_ptr<Proxy> proxy{new Proxy};
-  (*trial)->complete(url);
   proxy->server_ = std::move(url);
+  const auto trial = proxy->log_in_at_server({}, interrupt);
+  if (!trial->status() && !is_prepared_later) return trial->status().error();
+  trial->complete(proxy->server_);
+  const auto password = launch::random_token();
+  const auto token = password ? launch::random_token() : password;
+  auto tls = token ? ClientTls::create() : token.error();
+  if (!tls) return tls.error();
+  proxy->tls_ = std::move(tls).value();
+  proxy->real_password_ = trial->password();
   proxy->password_ = *password;
   proxy->control_token_ = *token;
   proxy->stop_ = Descriptor{::eventfd(0, EFD_CLOEXEC)};
@@ -100,6 +107,7 @@ Result<std::unique_ptr<Proxy>> Proxy::create(sql::ConnectionUrl url, std::uint16
   sockaddr_in at{AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
   socklen_t size = sizeof at;
   if (::setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0 ||
+      ::setsockopt(listener, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on) != 0 ||
       ::bind(listener, reinterpret_cast<sockaddr*>(&at), size) != 0 ||
       ::listen(listener, SOMAXCONN) != 0 ||
       ::getsockname(listener, reinterpret_cast<sockaddr*>(&at), &size) != 0) {
@@ -107,19 +115,45 @@ Result<std::unique_ptr<Proxy>> Proxy::create(sql::ConnectionUrl url, std::uint16
                  "cannot listen on port " + std::to_string(port) + ": " + std::strerror(errno)};
   }
   proxy->port_ = ntohs(at.sin_port);
-  proxy->needs_password_ = (*trial)->has_credentials() || !far_end(proxy->listener_);
+  proxy->has_credentials_ = trial->has_credentials();
+  proxy->gives_password_ =
+      proxy->has_credentials_ || !trial->status() || !far_end(proxy->listener_);
   proxy->acceptor_ = std::jthread{[self = proxy.get()] { self->accept_callers(); }};
   return proxy;
 }
 
 Proxy::~Proxy() { ::eventfd_write(stop_.get(), 1); }
 
+Status Proxy::check_login(int interrupt) {
+  return has_logged_in_ ? Status{kDone} : log_in_at_server({}, interrupt)->status();
+}
+
+std::vector<std::string> Proxy::secrets() const {
+  std::vector all{password_, real_password_, server_.key_password.reveal()};
+  const std::lock_guard lock(mutex_);
+  all.insert(all.end(), used_passwords_.begin(), used_passwords_.end());
+  return all;
+}
+
+std::shared_ptr<Upstream> Proxy::log_in_at_server(const Login& login, int stop) {
+  auto session = Upstream::log_in(server_, login, stop);
+  if (session->status()) {
+    is_cockroachdb_ = session->is_cockroachdb();
+    has_logged_in_ = true;
+  }
+  // What a caller has only guessed is not kept, so that the set stays small.
+  if (!login.own_password || (session->status() && session->has_used_password())) {
+    const std::lock_guard lock(mutex_);
+    used_passwords_.insert(session->password());
+  }
+  return session;
+}
+
 sql::ConnectionUrl Proxy::entrance() const {
   auto url = server_;
   url.addresses = {"127.0.0.1:" + std::to_string(port_)};
-  url.password = Secret{needs_password_ ? password_ : ""};
-  url.tls = {{"sslmode", "disable"}};
-  url.options.clear();
+  url.password = Secret{gives_password_ ? password_ : ""};
+  url.tls = {{"sslmode", "disable"}, {"sslrootcert", tls_.certificate_file()}};
   return url;
 }
 
@@ -151,7 +185,10 @@ void Proxy::serve(Caller caller) {
   const auto code = [&] { return first.empty() ? 0 : pg::number_at(first, pg::kLengthBytes); };
   for (int asked = 0; asked < 2 && (code() == pg::kSslRequest || code() == pg::kGssRequest);
        ++asked) {
-    caller.write("N");
+    const bool begins_tls = code() == pg::kSslRequest && !caller.tls;
+    caller.write(begins_tls ? "S" : "N");
+    if (begins_tls) caller.tls = tls_.accept(caller.socket.get(), caller.deadline, stop_.get());
+    if (begins_tls && !caller.tls) return;
     first = caller.read(pg::kStartupHeaderBytes);
   }
   const auto size = pg::number_at(first, 0);
@@ -162,25 +199,45 @@ void Proxy::serve(Caller caller) {
   const auto done = is_stranger
                         ? Error{ErrorCode::forbidden, "it serves only the user who started it", "",
                                 SqlState{"28000"}}
-                        : log_in(caller, first + rest, needs_password_ || !far);
+                        : log_in(caller, first + rest, far.has_value());
   if (done) return;
   const auto state = done.error().sqlstate.text();
   caller.write(pg::error("FATAL", state.empty() ? "08001" : state,
                          "faultline proxy: " + done.error().message));
 }
 
-Status Proxy::log_in(Caller& caller, const std::string& startup, bool needs_password) {
+/// A caller gets the URL's credentials only for the proxy's password, or for the real one.
+/// Another role logs in with what the caller gives. If the kernel has not told who the caller is
+/// (`is_known`), the server must check that password: it may trust us for who we are.
+Result<std::shared_ptr<Upstream>> Proxy::open_session(const Caller& caller,
+                                                      const sql::Parameters& startup,
+                                                      bool is_known) {
+  const Error wrong{ErrorCode::unauthorized, "wrong password; use the proxy's DATABASE_URL", "",
+                    SqlState{"28P01"}};
+  const auto with = [&](std::optional<Secret> password) -> Result<std::shared_ptr<Upstream>> {
+    auto session = log_in_at_server({startup, password, is_cockroachdb_}, stop_.get());
+    if (!session->status()) return session->status().error();
+    if (password && !is_known && !session->has_used_password()) return wrong;
+    return session;
+  };
+  const bool is_urls_role = !startup.contains("user") || startup.at("user") == server_.user;
+  if (is_known && !(is_urls_role && has_credentials_)) {
+    // A client that has no password gives up when it is asked, so the server must want one first.
+    auto session = with(Secret{});
+    const auto state = session ? SqlState{} : session.error().sqlstate;
+    if (state != "28P01" && !(state == "28000" && gives_password_)) return session;
+  }
+  const auto given = ask_password(caller);
+  if (is_secret(given, password_) || is_secret(given, real_password_)) return with(std::nullopt);
+  return is_urls_role ? wrong : with(Secret{given});
+}
+
+Status Proxy::log_in(Caller& caller, const std::string& startup, bool is_known) {
   if (relay_.is_full())
     return Error{ErrorCode::too_large, "too many clients", "", SqlState{"53300"}};
   caller.write(version_offer(startup));
-  if (needs_password) {
-    const auto given = ask_password(caller);
-    if (!is_secret(given, password_) && !is_secret(given, server_.password.reveal()))
-      return Error{ErrorCode::unauthorized, "wrong password; use the proxy's DATABASE_URL", "",
-                   SqlState{"28P01"}};
-  }
   auto parameters = pg::parameters_of(startup);
-  const auto session = Upstream::log_in(server_, parameters, stop_.get());
+  const auto session = open_session(caller, parameters, is_known);
   if (!session) return session.error();
   const auto key = pg::number((*session)->process_id()) + pg::number(std::random_device{}());
   {
@@ -190,7 +247,8 @@ Status Proxy::log_in(Caller& caller, const std::string& startup, bool needs_pass
   }
   relay_.adopt(std::move(caller.socket), *session, parameters["application_name"],
                pg::message('R', pg::number(0)) + (*session)->parameter_messages() +
-                   pg::message('K', key) + pg::message('Z', "I"));
+                   pg::message('K', key) + pg::message('Z', "I"),
+               std::move(caller.tls));
   return kDone;
 }
 

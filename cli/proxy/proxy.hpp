@@ -1,11 +1,15 @@
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <thread>
+#include <vector>
 
+#include "cli/proxy/client_tls.hpp"
 #include "cli/proxy/fault_request.hpp"
 #include "cli/proxy/upstream.hpp"
 #include "common/base/descriptor.hpp"
@@ -17,6 +21,7 @@ struct Caller {
   Descriptor socket;
   int stop = -1;
   Deadline deadline = std::chrono::steady_clock::now() + kLoginLimit;
+  std::shared_ptr<relay::Session> tls = {};  ///< Null unless it has asked for TLS.
 
   /// Returns up to `most` bytes, or none if the caller has left or is too late.
   [[nodiscard]] std::string read_some(std::size_t most) const;
@@ -30,12 +35,19 @@ struct Caller {
 class Proxy {
  public:
   /// Logs in once to check the URL, unless `interrupt` becomes readable. Port 0 is any free one.
+  /// With `is_prepared_later` that login may fail, and `check_login` must follow.
   [[nodiscard]] static Result<std::unique_ptr<Proxy>> create(sql::ConnectionUrl url,
-                                                             std::uint16_t port, int interrupt);
+                                                             std::uint16_t port, int interrupt,
+                                                             bool is_prepared_later = false);
   ~Proxy();
   Proxy(const Proxy&) = delete;
   Proxy& operator=(const Proxy&) = delete;
 
+  /// Logs in at the server, unless that has worked before.
+  [[nodiscard]] Status check_login(int interrupt);
+  /// Returns all passwords that the proxy knows, for `workload::without_forms_of`.
+  [[nodiscard]] std::vector<std::string> secrets() const;
+  [[nodiscard]] const ClientTls& tls() const { return tls_; }
   [[nodiscard]] const sql::ConnectionUrl& server() const { return server_; }
   /// Returns how a client reaches the proxy. Its password, if it has one, is the proxy's own.
   [[nodiscard]] sql::ConnectionUrl entrance() const;
@@ -58,17 +70,27 @@ class Proxy {
   Proxy() = default;
   void accept_callers();
   void serve(Caller caller);
-  [[nodiscard]] Status log_in(Caller& caller, const std::string& startup, bool needs_password);
+  [[nodiscard]] Status log_in(Caller& caller, const std::string& startup, bool is_known);
+  [[nodiscard]] Result<std::shared_ptr<Upstream>> open_session(const Caller& caller,
+                                                               const sql::Parameters& startup,
+                                                               bool is_known);
+  [[nodiscard]] std::shared_ptr<Upstream> log_in_at_server(const Login& login, int stop);
   void cancel(const std::string& key);
 
   sql::ConnectionUrl server_;
-  bool needs_password_ = true;
+  bool has_credentials_ = true;  ///< The URL's role needs a password or a certificate.
+  bool gives_password_ = true;   ///< A client may be asked for `password_`.
   std::string password_;
+  std::string real_password_;  ///< From the URL, or from where libpq has found one.
   std::string control_token_;
+  ClientTls tls_;
+  std::atomic<bool> has_logged_in_ = false;
+  std::atomic<bool> is_cockroachdb_ = false;
   Descriptor listener_;
   std::uint16_t port_ = 0;
   Descriptor stop_;
-  mutable std::mutex mutex_;  // Guards the next three.
+  mutable std::mutex mutex_;  // Guards the next four.
+  std::set<std::string> used_passwords_;
   std::shared_ptr<ClientFault> fault_;
   bool earlier_has_hit_ = false;
   std::map<std::string, std::weak_ptr<Upstream>> by_cancel_key_;

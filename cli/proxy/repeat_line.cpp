@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "cli/launch/folders.hpp"
-#include "common/base/encodings.hpp"
+#include "cli/workload/secret_forms.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 
@@ -25,15 +25,11 @@ std::string shell_word(const std::string& word) {
 
 }  // namespace
 
-std::string repeat_line(const SweepOrder& order, const sql::ConnectionUrl& server,
+std::string repeat_line(const SweepOrder& order, const std::vector<std::string>& secrets,
                         const std::string& kind, const FaultWords& words) {
   const auto& commands = order.commands;
   const auto shown = [&](const std::string& word) {
-    auto text = without_secrets(word);
-    for (const Secret& secret :
-         {server.password, Secret{percent_encoded(server.password.reveal())}, server.key_password})
-      text = secret.redact(std::move(text));
-    return shell_word(text);
+    return shell_word(workload::without_forms_of(secrets, without_secrets(word)));
   };
   // A variable that holds another URL would run --before on another database.
   const bool is_variable = launch::own_variable("DATABASE_URL") == commands.url;

@@ -7,8 +7,9 @@
 namespace faultline::cli::proxy {
 
 /// Returns the command line that repeats one try of a sweep, on the same database and without the
-/// passwords of `server`.
-[[nodiscard]] std::string repeat_line(const SweepOrder& order, const sql::ConnectionUrl& server,
+/// passwords in `secrets`.
+[[nodiscard]] std::string repeat_line(const SweepOrder& order,
+                                      const std::vector<std::string>& secrets,
                                       const std::string& kind, const FaultWords& words);
 
 }  // namespace faultline::cli::proxy

@@ -199,7 +199,7 @@ class Sweep {
               (remark.empty() ? "" : " (" + remark + ")") + "\n");
     if (has_passed) return {result.name};
     const auto repeat =
-        "To repeat it: " + repeat_line(order_, proxy_.server(), wanted.kind, *words);
+        "To repeat it: " + repeat_line(order_, proxy_.secrets(), wanted.kind, *words);
     print_indented(result.message);
     run.print_output();
     print_out("    " + repeat + "\n");

@@ -1,10 +1,12 @@
 #include "cli/proxy/upstream.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
 #include <filesystem>
-#include <vector>
+#include <iomanip>
+#include <sstream>
 
 #include <libpq-fe.h>
 #include <openssl/err.h>
@@ -13,9 +15,9 @@
 #include <sys/wait.h>
 
 #include "cli/launch/folders.hpp"
+#include "common/base/encodings.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
-#include "common/net/address_book.hpp"
 #include "common/net/http_service.hpp"
 #include "common/pgwire/messages.hpp"
 
@@ -23,50 +25,63 @@ namespace faultline::cli::proxy {
 
 namespace {
 
-/// Returns a session setting as a part of libpq's `options`.
-std::string as_option(const std::string& name, const std::string& value) {
+/// Returns a session setting as a part of libpq's `options`, which CockroachDB decodes as a URL.
+std::string as_option(const std::string& setting, bool is_cockroachdb) {
   std::string option = " -c ";
-  const auto setting = name + "=" + value;
   for (const char letter : setting) {
     if (letter == '\\' || std::isspace(static_cast<unsigned char>(letter)) != 0) option += '\\';
-    option += letter;
+    const std::string plain(1, letter);
+    option += is_cockroachdb && contains("+%", plain) ? percent_encoded(plain) : plain;
   }
   return option;
 }
 
-sql::Parameters libpq_parameters(const sql::ConnectionUrl& url, const sql::Parameters& startup) {
+/// Most drivers fall back on the system's CAs, and libpq does not.
+void add_system_roots(sql::Parameters& tls) {
+  const auto own_roots = launch::own_variable("HOME").value_or("") + "/.postgresql/root.crt";
+  std::error_code none;
+  if (tls.contains("sslmode") && tls["sslmode"] == "verify-full" &&
+      !launch::own_variable("PGSSLROOTCERT") && !std::filesystem::exists(own_roots, none))
+    tls.try_emplace("sslrootcert", net::find_system_ca_file());
+}
+
+sql::Parameters libpq_parameters(const sql::ConnectionUrl& url, const Login& login) {
   auto all = url.tls;
+  add_system_roots(all);
   all.insert({{"user", url.user},
               {"password", url.password.reveal()},
               {"dbname", url.database},
               {"sslpassword", url.key_password.reveal()},
               {"options", url.options},
               {"gssencmode", "disable"}});
-  // Most drivers fall back on the system's CAs, and libpq does not.
-  const auto own_roots = launch::own_variable("HOME").value_or("") + "/.postgresql/root.crt";
-  std::error_code none;
-  if (all["sslmode"] == "verify-full" && !launch::own_variable("PGSSLROOTCERT") &&
-      !std::filesystem::exists(own_roots, none))
-    all.try_emplace("sslrootcert", net::find_system_ca_file());
-  for (const auto& [name, value] : startup) {
+  for (const auto& [name, value] : login.startup) {
     if (name == "user" || name == "application_name" || name == "client_encoding" ||
         name == "replication") {
       all[name] = value;
     } else if (name == "database") {
       all["dbname"] = value;
+    } else if (name == "options") {
+      // A client that has the URL's options repeats them.
+      if (trimmed(value) != trimmed(url.options)) all[name] += " " + value;
     } else if (!name.starts_with("_pq_.")) {
-      all["options"] += name == "options" ? " " + value : as_option(name, value);
+      all["options"] += as_option(std::string{name}.append("=") + value, login.is_cockroachdb);
     }
+  }
+  std::erase_if(all, [](const auto& one) { return one.second.empty(); });
+  if (login.own_password) {
+    // Without a name, libpq would look for these files in the home folder.
+    all["passfile"] = all["sslcert"] = "/dev/null/none";
+    all["password"] = login.own_password->reveal();
   }
   return all;
 }
 
-PGconn* start_connection(const sql::Parameters& parameters) {
-  std::vector<const char*> names(parameters.size() + 1);
-  std::vector<const char*> values(parameters.size() + 1);
-  std::ranges::transform(parameters, names.begin(), [](auto& one) { return one.first.c_str(); });
-  std::ranges::transform(parameters, values.begin(), [](auto& one) { return one.second.c_str(); });
-  return ::PQconnectStartParams(names.data(), values.data(), 0);
+/// Only in this form does an empty value keep libpq from taking that of its variable.
+std::string as_keywords(const sql::Parameters& parameters) {
+  std::ostringstream text;
+  for (const auto& [name, value] : parameters)
+    text << name << '=' << std::quoted(value, '\'') << ' ';
+  return text.str();
 }
 
 /// Reads libpq's "connection to server at … failed: FATAL:  28P01: …".
@@ -84,11 +99,11 @@ Error login_error(std::string_view text) {
 }
 
 /// Turns the result of a read or write into that of Session.
-std::optional<std::size_t> moved(ssize_t size, void* tls) {
+std::optional<std::size_t> moved(ssize_t size, SSL* tls) {
   if (size > 0) return static_cast<std::size_t>(size);
   bool may_retry = size < 0 && (errno == EAGAIN || errno == EINTR);
   if (tls != nullptr) {
-    const int why = ::SSL_get_error(static_cast<SSL*>(tls), static_cast<int>(size));
+    const int why = ::SSL_get_error(tls, static_cast<int>(size));
     may_retry = why == SSL_ERROR_WANT_READ || why == SSL_ERROR_WANT_WRITE;
   }
   return may_retry ? std::optional<std::size_t>{0} : std::nullopt;
@@ -103,24 +118,35 @@ bool await_socket(int socket, short events, Deadline deadline, int stop) {
   return both[0].revents != 0 && both[1].revents == 0;
 }
 
-Result<std::shared_ptr<Upstream>> Upstream::log_in(const sql::ConnectionUrl& url,
-                                                   const sql::Parameters& startup, int stop) {
-  auto parameters = libpq_parameters(url, startup);
-  Error failure;
-  for (const auto& address : url.addresses) {
-    const auto to = net::parse_endpoint(address);
-    if (!to) continue;
-    parameters["host"] = to->host;
-    parameters["port"] = to->port;
-    auto session = std::make_shared<Upstream>(parameters);
-    const auto done = session->await_login(address, stop);
-    if (done) return session;
-    failure = done.error();
-  }
-  return failure;
+// The relay's buffer holds a whole TLS record, so OpenSSL keeps nothing that epoll would not show.
+std::optional<std::size_t> read_now(int socket, SSL* tls, std::span<char> bytes) {
+  if (tls == nullptr) return moved(::recv(socket, bytes.data(), bytes.size(), 0), tls);
+  ::ERR_clear_error();
+  return moved(::SSL_read(tls, bytes.data(), static_cast<int>(bytes.size())), tls);
 }
 
-Upstream::Upstream(const sql::Parameters& parameters) : connection_(start_connection(parameters)) {
+std::optional<std::size_t> write_now(int socket, SSL* tls, std::string_view bytes) {
+  if (tls == nullptr) return moved(::send(socket, bytes.data(), bytes.size(), MSG_NOSIGNAL), tls);
+  ::ERR_clear_error();
+  return moved(::SSL_write(tls, bytes.data(), static_cast<int>(bytes.size())), tls);
+}
+
+std::shared_ptr<Upstream> Upstream::log_in(const sql::ConnectionUrl& url, const Login& login,
+                                           int stop) {
+  auto parameters = libpq_parameters(url, login);
+  std::shared_ptr<Upstream> session;
+  for (const auto& address : url.addresses) {
+    std::tie(parameters["host"], parameters["port"]) = sql::host_and_port(address);
+    session = std::make_shared<Upstream>(parameters);
+    session->address_ = address;
+    session->status_ = session->await_login(stop);
+    if (session->status_) break;
+  }
+  return session;
+}
+
+Upstream::Upstream(const sql::Parameters& parameters)
+    : connection_(::PQconnectStart(as_keywords(parameters).c_str())) {
   ::PQsetErrorVerbosity(connection_, PQERRORS_VERBOSE);  // Only then does it give the SQLSTATE.
   ::PQsetNoticeProcessor(
       connection_, [](void*, const char*) {}, nullptr);
@@ -132,49 +158,52 @@ Upstream::~Upstream() {
   ::PQfinish(connection_);
 }
 
-Status Upstream::await_login(const std::string& address, int stop) {
+Status Upstream::await_login(int stop) {
   const auto deadline = std::chrono::steady_clock::now() + kLoginLimit;
   for (auto step = PGRES_POLLING_WRITING; step != PGRES_POLLING_OK;
        step = ::PQconnectPoll(connection_)) {
     if (::PQstatus(connection_) == CONNECTION_BAD) {
       auto error = login_error(::PQerrorMessage(connection_));
-      error.message.insert(0, "cannot log in at " + address + ": ");
+      error.message.insert(0, "cannot log in at " + address_ + ": ");
+      if (::PQconnectionNeedsPassword(connection_) != 0) error.sqlstate = SqlState{"28P01"};
       return error;
     }
     if (!await_socket(socket(), step == PGRES_POLLING_READING ? POLLIN : POLLOUT, deadline, stop))
-      return Error{ErrorCode::timeout,
-                   address + " did not answer within " + counted(kLoginLimit.count(), "second")};
+      return Error{ErrorCode::timeout, "cannot log in at " + address_ +
+                                           ": it did not answer within " +
+                                           counted(kLoginLimit.count(), "second")};
   }
-  tls_ = ::PQsslStruct(connection_, "OpenSSL");
+  tls_ = static_cast<SSL*>(::PQsslStruct(connection_, "OpenSSL"));
   return kDone;
 }
 
 int Upstream::socket() const { return ::PQsocket(connection_); }
 
-// The relay's buffer holds a whole TLS record, so OpenSSL keeps nothing that epoll would not show.
 std::optional<std::size_t> Upstream::read(std::span<char> bytes) {
-  if (tls_ == nullptr) return moved(::recv(socket(), bytes.data(), bytes.size(), 0), tls_);
-  ::ERR_clear_error();
-  return moved(::SSL_read(static_cast<SSL*>(tls_), bytes.data(), static_cast<int>(bytes.size())),
-               tls_);
+  return read_now(socket(), tls_, bytes);
 }
 
 std::optional<std::size_t> Upstream::write(std::string_view bytes) {
   has_relayed_ = true;
-  if (tls_ == nullptr)
-    return moved(::send(socket(), bytes.data(), bytes.size(), MSG_NOSIGNAL), tls_);
-  ::ERR_clear_error();
-  return moved(::SSL_write(static_cast<SSL*>(tls_), bytes.data(), static_cast<int>(bytes.size())),
-               tls_);
+  return write_now(socket(), tls_, bytes);
 }
 
 void Upstream::complete(sql::ConnectionUrl& url) const {
-  url.user = ::PQuser(connection_);
-  url.database = ::PQdb(connection_);
-  url.password = Secret{::PQpass(connection_)};
+  if (const char* const user = ::PQuser(connection_)) url.user = user;
+  if (const char* const database = ::PQdb(connection_)) url.database = database;
+  add_system_roots(url.tls);
+  if (status_) std::swap(url.addresses.front(), *std::ranges::find(url.addresses, address_));
 }
 
-bool Upstream::has_credentials() const { return tls_ != nullptr || *::PQpass(connection_) != 0; }
+std::string Upstream::password() const { return ::PQpass(connection_); }
+
+bool Upstream::has_used_password() const { return ::PQconnectionUsedPassword(connection_) != 0; }
+
+bool Upstream::has_credentials() const { return tls_ != nullptr || !password().empty(); }
+
+bool Upstream::is_cockroachdb() const {
+  return ::PQparameterStatus(connection_, "crdb_version") != nullptr;
+}
 
 std::string Upstream::parameter_messages() const {
   std::string all;

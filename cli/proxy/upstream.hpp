@@ -1,12 +1,16 @@
 #pragma once
 
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
 
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
 #include "common/pgwire/relay.hpp"
 #include "exporter/sql/connection_url.hpp"
+
+#include <openssl/types.h>
 
 struct pg_conn;  // libpq's.
 
@@ -18,15 +22,26 @@ inline constexpr std::chrono::seconds kLoginLimit{10};
 /// Waits for `events` on a socket. Returns false at the deadline, or once `stop` is readable.
 [[nodiscard]] bool await_socket(int socket, short events, Deadline deadline, int stop);
 
+/// Both work as those of relay::Session do. `tls` is null for a socket that is not encrypted.
+[[nodiscard]] std::optional<std::size_t> read_now(int socket, SSL* tls, std::span<char> bytes);
+[[nodiscard]] std::optional<std::size_t> write_now(int socket, SSL* tls, std::string_view bytes);
+
+/// Says how a client wants to log in at the server.
+struct Login {
+  sql::Parameters startup = {};  ///< The client's parameters, which win over the URL's.
+  /// If it is set, it is the only credential. The URL's password and client certificate are then
+  /// not used, nor those that libpq finds by itself.
+  std::optional<Secret> own_password = {};
+  bool is_cockroachdb = false;
+};
+
 /// One session with the server. libpq logs in, with all that the URL says about TLS and passwords.
 /// From then on the relay uses libpq's socket, and its TLS state if there is one.
 class Upstream final : public relay::Session {
  public:
-  /// Tries each address in turn. `startup` has the client's parameters, which win over the URL's.
-  /// An error has the server's SQLSTATE, if it gave one.
-  [[nodiscard]] static Result<std::shared_ptr<Upstream>> log_in(const sql::ConnectionUrl& url,
-                                                                const sql::Parameters& startup,
-                                                                int stop);
+  /// Tries each address in turn. Returns the first session that has logged in, or else the last.
+  [[nodiscard]] static std::shared_ptr<Upstream> log_in(const sql::ConnectionUrl& url,
+                                                        const Login& login, int stop);
 
   explicit Upstream(const sql::Parameters& parameters);
   ~Upstream() override;
@@ -37,10 +52,17 @@ class Upstream final : public relay::Session {
   [[nodiscard]] std::optional<std::size_t> read(std::span<char> bytes) override;
   [[nodiscard]] std::optional<std::size_t> write(std::string_view bytes) override;
 
-  /// Sets the user, database and password that libpq has used, which may come from its variables.
+  /// Returns why the login failed, if it did. An error has the server's SQLSTATE, if it gave one.
+  [[nodiscard]] const Status& status() const { return status_; }
+  /// Adds what libpq has taken from its variables, and puts the address that answered first.
   void complete(sql::ConnectionUrl& url) const;
+  /// Returns the password that libpq has, which may come from a variable or a password file.
+  [[nodiscard]] std::string password() const;
+  /// Returns whether the server has asked for a password.
+  [[nodiscard]] bool has_used_password() const;
   /// Returns whether the login took a password, or may have taken a client certificate.
   [[nodiscard]] bool has_credentials() const;
+  [[nodiscard]] bool is_cockroachdb() const;
   /// Returns the server's ParameterStatus messages.
   [[nodiscard]] std::string parameter_messages() const;
   [[nodiscard]] std::uint32_t process_id() const;
@@ -48,10 +70,12 @@ class Upstream final : public relay::Session {
   void cancel(int stop) const;
 
  private:
-  [[nodiscard]] Status await_login(const std::string& address, int stop);
+  [[nodiscard]] Status await_login(int stop);
 
   pg_conn* const connection_;
-  void* tls_ = nullptr;
+  std::string address_;
+  Status status_ = kDone;
+  SSL* tls_ = nullptr;
   bool has_relayed_ = false;
 };
 

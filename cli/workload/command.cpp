@@ -13,9 +13,9 @@
 #include "cli/launch/folders.hpp"
 #include "cli/program/installation.hpp"
 #include "cli/workload/keeper.hpp"
+#include "cli/workload/secret_forms.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/printable.hpp"
-#include "common/base/secret.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 
@@ -223,8 +223,7 @@ void keep_end(std::string& kept, std::string_view more) {
 
 std::string shown_output(std::string_view kept, const std::vector<std::string>& secrets) {
   // Far more is kept than shown, because a password that is cut in two would not be recognised.
-  std::string plain = as_plain_lines(kept);
-  for (const auto& secret : secrets) plain = Secret{secret}.redact(std::move(plain));
+  std::string plain = without_forms_of(secrets, as_plain_lines(kept));
   plain.erase(plain.find_last_not_of("\n ") + 1);
   const auto lines = split(plain, '\n');
   std::string shown;

@@ -112,9 +112,7 @@ std::map<std::string, std::string> SqlAccess::variables() const {
 }
 
 std::vector<std::string> SqlAccess::secrets() const {
-  const auto password = login.password.current().reveal();
-  const auto& of_key = login.key_password.reveal();
-  return {password, percent_encoded(password), of_key, percent_encoded(of_key)};
+  return {login.password.current().reveal(), login.key_password.reveal()};
 }
 
 }  // namespace faultline::cli::workload

@@ -9,6 +9,7 @@
 #include "cli/launch/child.hpp"
 #include "cli/workload/check_attempts.hpp"
 #include "cli/workload/command.hpp"
+#include "cli/workload/secret_forms.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/net/http_service.hpp"
@@ -280,8 +281,7 @@ WallTime WorkloadRunner::wall_time(SteadyTime time) const {
 }
 
 std::string WorkloadRunner::shown(std::string sentence) const {
-  for (const auto& secret : secrets_) sentence = Secret{secret}.redact(std::move(sentence));
-  return printable(without_secrets(sentence));
+  return printable(without_secrets(without_forms_of(secrets_, std::move(sentence))));
 }
 
 }  // namespace faultline::cli::workload

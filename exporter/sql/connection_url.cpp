@@ -26,6 +26,10 @@ using namespace std::string_view_literals;
 
 constexpr std::array kUrlSchemes{"postgresql"sv, "postgres"sv, "cockroachdb"sv, "cockroach"sv,
                                  "jdbc:postgresql"sv};
+/// Frameworks choose their own backend for PostgreSQL with these.
+constexpr std::array kFrameworkSchemes{
+    "postgis"sv, "pgsql"sv,   "psql"sv, "pg"sv,   "timescale"sv,        "timescaledb"sv,
+    "asyncpg"sv, "psycopg"sv, "ecto"sv, "crdb"sv, "jdbc:cockroachdb"sv, "timescalegis"sv};
 constexpr std::array kTlsFileParameters{"sslrootcert"sv, "sslcert"sv, "sslkey"sv, "sslcrl"sv,
                                         "passfile"sv};
 constexpr std::array kOtherTlsParameters{"sslmode"sv,
@@ -73,6 +77,26 @@ Error not_a_url(bool may_have_password) {
                  "use postgresql://user@host:26257/defaultdb?sslmode=...");
 }
 
+/// Returns the error for a scheme that is not known, named only if it cannot be part of a password.
+Error unknown_scheme(std::string_view scheme) {
+  const auto name = scheme.substr(scheme.starts_with("jdbc:") ? "jdbc:"sv.size() : 0);
+  auto error = not_a_url(false);
+  if (!name.empty() && name.find_first_not_of("abcdefghijklmnopqrstuvwxyz23+") == name.npos)
+    error.message.insert(0, "its scheme " + std::string{scheme} + " is not PostgreSQL's; ");
+  return error;
+}
+
+bool is_socket_folder(std::string_view host) { return host.starts_with('/'); }
+
+/// Returns the host that psql takes if it is given none.
+std::string usual_host(const std::string& port) {
+  const char* const named = ::secure_getenv("PGHOST");
+  if (named != nullptr && *named != 0) return named;
+  const std::string folder = "/var/run/postgresql";
+  std::error_code none;
+  return std::filesystem::exists(folder + "/.s.PGSQL." + port, none) ? folder : "localhost";
+}
+
 /// Parses hosts such as "a,b:26258". `ports` has one default port, or one port for each host.
 std::optional<std::vector<std::string>> addresses_in(std::string_view hosts,
                                                      std::string_view ports) {
@@ -88,7 +112,8 @@ std::optional<std::vector<std::string>> addresses_in(std::string_view hosts,
     if (!contains(address, ":") || address.ends_with(']')) {
       address.append(":").append(port.empty() ? "26257" : port);
     }
-    const auto endpoint = net::parse_endpoint(address);
+    const auto endpoint = net::parse_endpoint(
+        is_socket_folder(address) ? "socket" + address.substr(address.find(':')) : address);
     if (!endpoint || endpoint->is_unix()) return std::nullopt;
     addresses.push_back(std::move(address));
   }
@@ -126,6 +151,24 @@ std::string take_hosts(Parameters& from, const std::string& in_front) {
   const bool checks_name =
       from.contains("sslmode") ? from.at("sslmode") == "verify-full" : from.contains("sslrootcert");
   return numbers.empty() || (checks_name && !names.empty()) ? names : numbers;
+}
+
+/// Returns the addresses that the part of a URL before its path names, unless `from` has others.
+Result<std::vector<std::string>> take_addresses(Parameters& from, std::string_view in_front,
+                                                const std::string& drivers_port) {
+  const auto decoded = percent_decoded(in_front).value_or("");
+  const auto first = is_socket_folder(decoded) ? decoded : std::string{in_front};
+  // In postgresql://:5433/db?host=/tmp, the port is that of the other host.
+  const bool is_only_port = !drivers_port.empty() && first.starts_with(':');
+  const auto ports = take_parameter(from, "port", is_only_port ? first.substr(1) : drivers_port);
+  auto hosts = take_hosts(from, is_only_port ? "" : first);
+  if (!drivers_port.empty() && from.contains("service"))
+    return bad_url("it names a service, whose file is not read; give the host, user and database");
+  if (!drivers_port.empty() && hosts.empty()) hosts = usual_host(ports);
+  const auto addresses = addresses_in(hosts, ports);
+  if (addresses && drivers_port.empty() && std::ranges::any_of(*addresses, is_socket_folder))
+    return bad_url("its host is not valid; use a name or an IP address, not a Unix socket");
+  return addresses.value_or(std::vector<std::string>{});
 }
 
 /// Returns the error for an unknown parameter, named only if it cannot be part of a password.
@@ -203,17 +246,38 @@ std::optional<std::string> take_value(std::string_view& text) {
   return value;
 }
 
-/// Removes and returns the parameters that say nothing about TLS.
-Parameters take_driver_parameters(Parameters& rest) {
-  Parameters taken;
+/// Moves the parameters that say nothing about TLS to `url`.
+void take_driver_parameters(Parameters& rest, ConnectionUrl& url) {
   for (const auto& [name, value] : std::exchange(rest, {})) {
+    // What is left for the driver is printed, so no spelling of the password may be among it.
+    if (is_among(lower(name), std::array{"password"sv, "passwd"sv, "pwd"sv})) {
+      url.password = Secret{value};
+      continue;
+    }
     const bool is_of_tls = name.starts_with("ssl") || is_among(name, kTlsFileParameters) ||
                            is_among(name, kOtherTlsParameters);
     // asyncpg calls the mode so.
-    (is_of_tls ? rest : taken)[name == "ssl" && value != "true" ? "sslmode" : name] =
+    (is_of_tls ? rest : url.for_driver)[name == "ssl" && value != "true" ? "sslmode" : name] =
         name == "ssl" && value == "false" ? "disable" : value;
   }
-  return taken;
+}
+
+std::set<std::string> names_in(const Parameters& query) {
+  std::set<std::string> names;
+  for (const auto& [name, value] : query) {
+    names.insert(name);
+    if (name == "ssl" && (value == "true" || value == "false")) names.insert("ssl=true");
+  }
+  return names;
+}
+
+void take_database(const std::string& database, ConnectionUrl& url) {
+  constexpr auto kVirtual = "cluster:"sv;
+  url.database = database;
+  if (!database.starts_with(kVirtual)) return;
+  const auto name = database.substr(kVirtual.size());
+  url.options += " -c cluster=" + name.substr(0, name.find('/'));
+  url.database = contains(name, "/") ? name.substr(name.find('/') + 1) : "";
 }
 
 /// `drivers_port` is empty unless it is the URL of an application.
@@ -226,15 +290,19 @@ Result<ConnectionUrl> parse_url(std::string_view text, const std::filesystem::pa
   text = *as_url;
   text = trimmed(text.substr(0, text.find_last_not_of("\r\n") + 1));  // As read from a file.
   const auto scheme = text.substr(0, text.find("://"));
-  const auto dialect = drivers_port.empty() ? scheme : split(scheme, '+').front();
-  if (!is_url(text) || !is_among(lower(dialect), kUrlSchemes)) return not_a_url(false);
+  const auto dialect = lower(drivers_port.empty() ? scheme : split(scheme, '+').front());
+  if (!contains(text, "://")) return not_a_url(false);
+  if (!is_among(dialect, kUrlSchemes)) {
+    if (drivers_port.empty()) return not_a_url(false);
+    if (!is_among(dialect, kFrameworkSchemes)) return unknown_scheme(scheme);
+  }
   text.remove_prefix(scheme.size() + "://"sv.size());
   const bool may_have_password =
       contains(text, "password=") || (contains(text, "@") && text.find(':') < text.rfind('@'));
   const auto front = text.substr(0, text.find('?'));
   const auto query = text.substr(std::min(front.size() + 1, text.size()));
   const auto authority = front.substr(0, front.find('/'));
-  auto database = percent_decoded(front.substr(std::min(authority.size() + 1, front.size())));
+  const auto database = percent_decoded(front.substr(std::min(authority.size() + 1, front.size())));
   const auto at_sign = authority.rfind('@');
   const bool has_login = at_sign != std::string_view::npos;
   const auto login = authority.substr(0, has_login ? at_sign : 0);
@@ -243,35 +311,32 @@ Result<ConnectionUrl> parse_url(std::string_view text, const std::filesystem::pa
   const auto password = percent_decoded(login.substr(std::min(colon + 1, login.size())));
   auto rest = parameters_in(query);
   // An @ in the path: a password with a slash, whose first part must not be taken for an address.
-  if (!user || !password || !rest || !database || contains(front.substr(authority.size()), "@")) {
+  // With a question mark in the password, the @ is in a query that comes before the path.
+  const auto path =
+      front == authority ? query.substr(0, query.rfind('/') + 1) : front.substr(authority.size());
+  if (!user || !password || !rest || !database || contains(path, "@"))
     return not_a_url(may_have_password);
-  }
-  const std::string hosts{authority.substr(has_login ? at_sign + 1 : 0)};
-  auto addresses =
-      addresses_in(take_hosts(*rest, hosts), take_parameter(*rest, "port", drivers_port));
-  if (!addresses && as_keywords) {
+  auto named = names_in(as_keywords ? Parameters{} : *rest);
+  const auto addresses =
+      take_addresses(*rest, authority.substr(has_login ? at_sign + 1 : 0), drivers_port);
+  if (!addresses) return addresses.error();
+  if (addresses->empty() && as_keywords) {
     return bad_url(
-        "its host or port is not valid; use names or IP addresses, not a Unix socket, with one "
-        "port or one for each, as host=n1,n2 port=26257");
+        "its host or port is not valid; use names or IP addresses, with one port or one for each, "
+        "as host=n1,n2 port=26257");
   }
-  if (!addresses) return not_a_url(may_have_password);
-  database = take_parameter(*rest, "dbname", *database);
+  if (addresses->empty()) return not_a_url(may_have_password);
 
-  ConnectionUrl url{std::move(*addresses),
+  ConnectionUrl url{*addresses,
                     take_parameter(*rest, "user", *user),
                     Secret{take_parameter(*rest, "password", *password)},
                     {},
                     Secret{take_parameter(*rest, "sslpassword")},
                     take_parameter(*rest, "options")};
-  if (constexpr auto kVirtual = "cluster:"sv; database->starts_with(kVirtual)) {
-    const auto name = database->substr(kVirtual.size());
-    url.options += " -c cluster=" + name.substr(0, name.find('/'));
-    url.database = contains(name, "/") ? name.substr(name.find('/') + 1) : "";
-  } else {
-    url.database = *database;
-  }
+  take_database(take_parameter(*rest, "dbname", *database), url);
   url.scheme = scheme;
-  if (!drivers_port.empty()) url.for_driver = take_driver_parameters(*rest);
+  url.named = std::move(named);
+  if (!drivers_port.empty()) take_driver_parameters(*rest, url);
   const auto unknown = [&](const std::string& name) {
     return unknown_parameter(name, query, as_keywords);
   };
@@ -282,6 +347,12 @@ Result<ConnectionUrl> parse_url(std::string_view text, const std::filesystem::pa
 }
 
 }  // namespace
+
+std::pair<std::string, std::string> host_and_port(const std::string& address) {
+  const auto colon = address.rfind(':');
+  return {address.starts_with('[') ? address.substr(1, colon - 2) : address.substr(0, colon),
+          address.substr(colon + 1)};
+}
 
 bool is_url(std::string_view text) {
   return contains(text, "://") || has_keywords(text) || begins_with_quote(text);

@@ -1,8 +1,10 @@
 #pragma once
 
 #include <filesystem>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "common/base/result.hpp"
@@ -14,7 +16,8 @@ namespace faultline::sql {
 /// Holds the parts of a URL such as postgresql://user:password@host:26257/db?sslmode=verify-full.
 /// The parts that the URL leaves out are empty.
 struct ConnectionUrl {
-  std::vector<std::string> addresses;  ///< host:port, at least one.
+  /// host:port, at least one. In an application's URL, a host may be the folder of a Unix socket.
+  std::vector<std::string> addresses;
   std::string user;
   Secret password;
   Parameters tls;  ///< libpq's ssl* parameters, except sslpassword.
@@ -23,7 +26,12 @@ struct ConnectionUrl {
   std::string database = {};  ///< The exporter ignores this; its sessions use `system`.
   std::string scheme = {};
   Parameters for_driver = {};  ///< Only of an application's URL: all that is not about the login.
+  /// The names in the URL's query, and "ssl=true" if it has that word. Keywords have no query.
+  std::set<std::string> named = {};
 };
+
+/// Splits one of a URL's addresses. An IPv6 address loses its brackets.
+[[nodiscard]] std::pair<std::string, std::string> host_and_port(const std::string& address);
 
 /// Returns whether the text is meant as a URL or as libpq's keywords, even if it is malformed.
 [[nodiscard]] bool is_url(std::string_view text);
@@ -34,7 +42,8 @@ struct ConnectionUrl {
                                                          const std::filesystem::path& folder = {});
 
 /// Parses the URL of an application, which may name a driver in its scheme and have parameters for
-/// that driver. Drivers have another default port than CockroachDB has.
+/// that driver. Drivers have another default port than CockroachDB has. Without a host, it means
+/// what it means to psql: PGHOST, or else the local server.
 [[nodiscard]] Result<ConnectionUrl> parse_application_url(std::string_view text,
                                                           const std::string& default_port);
 

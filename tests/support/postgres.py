@@ -20,6 +20,8 @@ RULES = """
 hostssl all by_password all scram-sha-256
 hostssl all by_certificate all cert
 host all root all trust
+host all all all scram-sha-256
+local all root trust
 """
 SCHEMA = f"""
 CREATE USER by_password SUPERUSER PASSWORD '{PASSWORD}';

@@ -6,7 +6,7 @@ faultline_test(unit_cli LABEL unit
     own_documents_test.cpp program/guide_test.cpp program/settings_test.cpp restart/finalization_test.cpp restart/placeholders_test.cpp
     restart/restart_commands_test.cpp restart/rolling_restart_test.cpp scenario/scenario_file_test.cpp scenario/scenario_library_test.cpp
     scenario/stored_scenario_test.cpp view/live_text_test.cpp view/plan_text_test.cpp view/report_text_test.cpp view/status_text_test.cpp
-    view/words_test.cpp workload/application_test.cpp workload/sql_check_test.cpp
+    view/words_test.cpp workload/application_test.cpp workload/secret_forms_test.cpp workload/sql_check_test.cpp
     client/evidence_wait_test.cpp restart/batch_choice_test.cpp view/advice_text_test.cpp
   LINKS faultline_cli)
 

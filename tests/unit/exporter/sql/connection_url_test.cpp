@@ -161,5 +161,28 @@ TEST(ConnectionKeywords, AMistakeIsNamedWithoutThePassword) {
   }
 }
 
+TEST(ApplicationUrl, MayNameAUnixSocket) {
+  for (const char* text : {"postgresql://%2Frun%2Fpg:7/db", "postgis://me@:7/db?host=/run/pg",
+                           "postgres://localhost/db?host=/run/pg&port=7", "host=/run/pg port=7"})
+    EXPECT_THAT(sql::parse_application_url(text, "5432")->addresses, ElementsAre("/run/pg:7"));
+}
+
+TEST(ApplicationUrl, AMistakeIsNamedWithoutThePassword) {
+  for (const auto& [text, said] :
+       std::map<std::string, std::string>{{"mysql://u:hunter@a/db", "scheme mysql is not"},
+                                          {"u:hunter://x@a/db", "use postgresql://"},
+                                          {"postgres://u:1?hunter=2@a/db", "as %2F %3F"},
+                                          {"service=shop password=hunter", "names a service"}}) {
+    const auto url = sql::parse_application_url(text, "5432");
+    ASSERT_FALSE(url) << text;
+    EXPECT_THAT(url.error().message, testing::AllOf(HasSubstr(said), Not(HasSubstr("hunter"))));
+  }
+}
+
+TEST(ApplicationUrl, NoSpellingOfThePasswordIsLeftForTheDriver) {
+  const auto url = sql::parse_application_url("postgres://a/db?Password=hunter&schema=s", "5432");
+  EXPECT_EQ(url->for_driver, (sql::Parameters{{"schema", "s"}}));
+}
+
 }  // namespace
 }  // namespace faultline::exporter

@@ -1,0 +1,150 @@
+#include "cli/proxy/client_tls.hpp"
+
+#include <cerrno>
+#include <random>
+
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
+#include <poll.h>
+#include <sys/mman.h>
+
+#include "cli/launch/folders.hpp"
+#include "common/base/files.hpp"
+#include "common/net/http_service.hpp"
+
+namespace faultline::cli::proxy {
+
+namespace {
+
+/// An encrypted connection from a client. It does not own the socket.
+class ClientSession final : public relay::Session {
+ public:
+  ClientSession(SSL_CTX* context, int socket) : socket_(socket), tls_(::SSL_new(context)) {
+    BIO* const writer = ::BIO_new(writer_method());
+    ::BIO_set_data(writer, &socket_);
+    ::BIO_set_init(writer, 1);
+    ::SSL_set_bio(tls_, ::BIO_new_socket(socket, BIO_NOCLOSE), writer);
+  }
+  ~ClientSession() override { ::SSL_free(tls_); }
+  ClientSession(const ClientSession&) = delete;
+  ClientSession& operator=(const ClientSession&) = delete;
+
+  [[nodiscard]] SSL* tls() const { return tls_; }
+  [[nodiscard]] int socket() const override { return socket_; }
+  [[nodiscard]] std::optional<std::size_t> read(std::span<char> bytes) override {
+    return read_now(socket_, tls_, bytes);
+  }
+  [[nodiscard]] std::optional<std::size_t> write(std::string_view bytes) override {
+    return write_now(socket_, tls_, bytes);
+  }
+
+ private:
+  /// OpenSSL's own way to write raises SIGPIPE once the client has left, which ends Faultline.
+  static const BIO_METHOD* writer_method() {
+    static const BIO_METHOD* const kMethod = [] {
+      BIO_METHOD* const made = ::BIO_meth_new(BIO_TYPE_SOURCE_SINK, "socket without SIGPIPE");
+      ::BIO_meth_set_ctrl(
+          made, [](BIO*, int order, long, void*) { return order == BIO_CTRL_FLUSH ? 1L : 0L; });
+      ::BIO_meth_set_write(made, [](BIO* writer, const char* bytes, int size) {
+        const auto sent = write_now(*static_cast<int*>(::BIO_get_data(writer)), nullptr,
+                                    {bytes, static_cast<std::size_t>(size)});
+        BIO_clear_retry_flags(writer);
+        if (sent == 0U) BIO_set_retry_write(writer);
+        return sent > 0U ? static_cast<int>(*sent) : -1;
+      });
+      return made;
+    }();
+    return kMethod;
+  }
+
+  int socket_;
+  SSL* const tls_;
+};
+
+/// Makes a certificate that cannot sign others, so a program that trusts it trusts only the proxy.
+bool fill_certificate(X509* certificate, EVP_PKEY* key) {
+  constexpr long kDay = 86'400;
+  constexpr long kDaysValid = 365;
+  ::X509_set_version(certificate, X509_VERSION_3);
+  ::ASN1_INTEGER_set_uint64(::X509_get_serialNumber(certificate), std::random_device{}() | 1U);
+  ::X509_gmtime_adj(::X509_getm_notBefore(certificate), -kDay);
+  ::X509_gmtime_adj(::X509_getm_notAfter(certificate), kDaysValid * kDay);
+  ::X509_set_pubkey(certificate, key);
+  X509_NAME* const name = ::X509_get_subject_name(certificate);
+  ::X509_NAME_add_entry_by_txt(name, "CN", MBSTRING_ASC,
+                               reinterpret_cast<const unsigned char*>("faultline proxy"), -1, -1,
+                               0);
+  ::X509_set_issuer_name(certificate, name);
+  for (const auto& [kind, value] : {std::pair{NID_subject_alt_name, "IP:127.0.0.1,DNS:localhost"},
+                                    {NID_basic_constraints, "critical,CA:FALSE"},
+                                    {NID_ext_key_usage, "serverAuth"}}) {
+    X509_EXTENSION* const extension = ::X509V3_EXT_conf_nid(nullptr, nullptr, kind, value);
+    ::X509_add_ext(certificate, extension, -1);
+    ::X509_EXTENSION_free(extension);
+  }
+  return ::X509_sign(certificate, key, ::EVP_sha256()) > 0;
+}
+
+/// Returns a file in memory with the certificate, followed by the file `others` if there is one.
+Descriptor file_with(X509* certificate, const std::string& others) {
+  Descriptor file{::memfd_create("certificates", MFD_CLOEXEC)};
+  const std::unique_ptr<BIO, int (*)(BIO*)> writer{::BIO_new_fd(file.get(), BIO_NOCLOSE),
+                                                   ::BIO_free};
+  const auto more = read_file(others);
+  if (::PEM_write_bio_X509(writer.get(), certificate) != 1 || (more && !write_all(file, *more)))
+    file.reset();
+  return file;
+}
+
+std::string path_of(const Descriptor& file) {
+  return "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(file.get());
+}
+
+}  // namespace
+
+Result<ClientTls> ClientTls::create() {
+  const Error failed{ErrorCode::unavailable, "cannot make a certificate for the proxy's clients"};
+  // This kind of key is made in a millisecond, and every driver takes it.
+  const std::unique_ptr<EVP_PKEY, void (*)(EVP_PKEY*)> key{EVP_EC_gen("P-256"), ::EVP_PKEY_free};
+  const std::unique_ptr<X509, void (*)(X509*)> certificate{::X509_new(), ::X509_free};
+  ClientTls made;
+  made.context_.reset(::SSL_CTX_new(::TLS_server_method()), ::SSL_CTX_free);
+  SSL_CTX* const context = made.context_.get();
+  if (!key || context == nullptr || !fill_certificate(certificate.get(), key.get()) ||
+      ::SSL_CTX_use_certificate(context, certificate.get()) != 1 ||
+      ::SSL_CTX_use_PrivateKey(context, key.get()) != 1)
+    return failed;
+  SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |
+                                SSL_MODE_RELEASE_BUFFERS);
+  ::SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF | SSL_OP_NO_RENEGOTIATION);
+  SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+  ::SSL_CTX_set_num_tickets(context, 0);
+  made.certificate_file_ = file_with(certificate.get(), "");
+  made.node_file_ =
+      file_with(certificate.get(), launch::own_variable("NODE_EXTRA_CA_CERTS").value_or(""));
+  made.system_file_ =
+      file_with(certificate.get(),
+                launch::own_variable("SSL_CERT_FILE").value_or(net::find_system_ca_file()));
+  if (!made.certificate_file_ || !made.node_file_ || !made.system_file_) return failed;
+  return made;
+}
+
+std::shared_ptr<relay::Session> ClientTls::accept(int socket, Deadline deadline, int stop) const {
+  auto session = std::make_shared<ClientSession>(context_.get(), socket);
+  while (true) {
+    ::ERR_clear_error();
+    const int why = ::SSL_get_error(session->tls(), ::SSL_accept(session->tls()));
+    if (why == SSL_ERROR_NONE) return session;
+    if ((why != SSL_ERROR_WANT_READ && why != SSL_ERROR_WANT_WRITE) ||
+        !await_socket(socket, why == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT, deadline, stop))
+      return nullptr;
+  }
+}
+
+std::string ClientTls::certificate_file() const { return path_of(certificate_file_); }
+std::string ClientTls::node_file() const { return path_of(node_file_); }
+std::string ClientTls::system_file() const { return path_of(system_file_); }
+
+}  // namespace faultline::cli::proxy

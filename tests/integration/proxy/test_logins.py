@@ -1,0 +1,194 @@
+"""Ordinary applications fit `faultline proxy`: their roles, their URLs, their TLS, their set-up."""
+
+import contextlib
+import os
+import pathlib
+import subprocess
+import sys
+import urllib.parse
+
+import psycopg
+import pytest
+
+from support.cluster import BIN, until
+from support.postgres import PASSWORD, Proxy
+
+WHO = "SELECT current_user"
+SECOND = "the password of another role"
+
+
+def run(url, *words, **variables):
+    command = [BIN / "faultline", "proxy", "--url", url, *words]
+    how = {"capture_output": True, "text": True, "timeout": 300, "env": os.environ | variables}
+    done = subprocess.run(command, check=False, **how)
+    assert PASSWORD not in done.stdout + done.stderr
+    return done
+
+
+def ask(url, statement, **more):
+    with contextlib.closing(psycopg.connect(url, autocommit=True, **more)) as link:
+        return link.execute(statement).fetchone()[0]
+
+
+@pytest.fixture(scope="module", autouse=True)
+def second_role(postgres):
+    postgres.ask(f"CREATE USER second PASSWORD '{SECOND}'")
+
+
+@pytest.mark.parametrize("login", ["plain", "password", "certificate"])
+def test_a_second_role_logs_in_as_it_does_without_the_proxy(postgres, login):
+    with Proxy(postgres.urls[login]) as proxy:
+        assert ask(proxy.url, WHO, user="second", password=SECOND) == "second"
+        assert ask(proxy.url, WHO, user="root", password="") == "root"
+        with pytest.raises(psycopg.OperationalError, match="password authentication failed"):
+            ask(proxy.url, WHO, user="second", password="guessed")
+
+
+def test_a_role_that_the_server_turns_away_gets_the_servers_reason(postgres):
+    with Proxy(f"host={postgres.folder} port={postgres.port} user=root dbname=postgres") as proxy:
+        with pytest.raises(psycopg.OperationalError, match="no pg_hba.conf entry"):
+            ask(proxy.url, WHO, user="second")
+
+
+@pytest.mark.parametrize("source", ["variable", "file", "certificate"])
+def test_our_credentials_serve_only_those_with_the_proxys_password(
+    postgres, source, tmp_path, monkeypatch
+):
+    url, role = postgres.urls["plain"].replace("disable", "require"), "by_password"
+    with monkeypatch.context() as patch:
+        if source == "variable":
+            patch.setenv("PGPASSWORD", PASSWORD)
+        elif source == "file":
+            (tmp_path / "pgpass").write_text(f"*:*:*:by_password:{PASSWORD}")
+            (tmp_path / "pgpass").chmod(0o600)
+            patch.setenv("PGPASSFILE", str(tmp_path / "pgpass"))
+        else:
+            role = "by_certificate"
+            url = postgres.urls["certificate"].replace("//by_certificate", "//root")
+        started = Proxy(url)
+    with started as proxy:
+        assert ask(proxy.url, WHO, user=role) == role
+        for password in ("", "guessed"):
+            with pytest.raises(psycopg.OperationalError):
+                ask(proxy.url, WHO, user=role, password=password)
+
+
+@pytest.mark.parametrize(
+    "query", ["", "sslmode=require", "ssl=require", "schema=a", "options=-c%20lock_timeout%3D7"]
+)
+@pytest.mark.parametrize("scheme", ["postgres", "postgis", "postgresql+asyncpg"])
+def test_the_commands_url_has_the_scheme_and_the_parameters_of_ours(postgres, scheme, query):
+    with Proxy(f"{scheme}://root@localhost:{postgres.port}/postgres?{query}".rstrip("?")) as proxy:
+        given = urllib.parse.urlsplit(proxy.url)
+        assert (given.scheme, given.query) == (scheme, query.replace("require", "disable"))
+
+
+@pytest.mark.parametrize("form", ["postgresql://root@{0}:{1}/postgres", "host={2} port={1}"])
+def test_the_url_may_name_a_unix_socket(postgres, form):
+    folder = str(postgres.folder)
+    url = form.format(urllib.parse.quote(folder, safe=""), postgres.port, folder)
+    local = "psql -Atc 'SELECT inet_client_addr() IS NULL'"
+    done = run(
+        url, "--before", local, "--", "sh", "-c", local, PGUSER="root", PGDATABASE="postgres"
+    )
+    assert (done.returncode, done.stdout) == (0, "t\nt\n"), done
+
+
+def test_a_url_without_a_host_means_what_it_means_to_psql(postgres):
+    place = {"PGHOST": str(postgres.folder), "PGPORT": str(postgres.port)}
+    done = run(
+        "postgresql://root@/postgres", "--", "psql", "-Atc", "SELECT inet_client_port()", **place
+    )
+    assert (done.returncode, done.stdout) == (0, "\n"), done
+
+
+VERIFYING = """
+import asyncio, os, asyncpg, psycopg
+url = os.environ["DATABASE_URL"]
+for mode in ("require", "verify-ca", "verify-full"):
+    with psycopg.connect(url, sslmode=mode) as link:
+        print(link.pgconn.ssl_in_use)
+async def main():
+    link = await asyncpg.connect(url, ssl=True)  # It verifies with the system's CAs.
+    try:
+        await link.execute("SELECT pg_sleep(600)", timeout=0.2)  # It cancels over TLS.
+    except asyncio.TimeoutError:
+        print(await link.fetchval("SELECT true"))
+asyncio.run(main())
+"""
+
+
+@pytest.mark.parametrize("login", ["plain", "password"])
+def test_a_client_may_insist_on_tls_and_verify_it(postgres, login):
+    done = run(postgres.urls[login], "--", sys.executable, "-c", VERIFYING)
+    assert (done.returncode, done.stdout) == (0, "True\n" * 4), done
+
+
+def test_large_values_faults_and_a_client_that_leaves_pass_the_clients_tls(postgres):
+    with Proxy(postgres.urls["password"]) as proxy:
+        with contextlib.closing(psycopg.connect(proxy.url, sslmode="require")) as link:
+            large = os.urandom(20_000_000)
+            assert link.execute("SELECT %b", [large], binary=True).fetchone() == (large,)
+            proxy.arm(reply="error", count=1)
+            link.execute("INSERT INTO t (a) VALUES (1)")
+            with pytest.raises(psycopg.errors.StatementCompletionUnknown):
+                link.commit()
+        flood = "COPY (SELECT generate_series(1, 1000000000000)) TO STDOUT"
+        command = ["psql", proxy.url.replace("disable", "require"), "-c", flood]
+        with subprocess.Popen(command, stdout=subprocess.PIPE) as reader:
+            reader.stdout.read(1_000_000)
+            reader.kill()
+        copying = "SELECT 1 FROM pg_stat_activity WHERE query LIKE 'COPY%'"
+        until(lambda: not postgres.ask(copying), 60, "its session has ended")
+        assert ask(proxy.url, "SELECT 1") == 1
+
+
+def test_before_may_create_the_database_and_the_role(postgres):
+    url = f"postgresql://newcomer:{PASSWORD}@localhost:{postgres.port}/fresh"
+    before = (
+        "psql -qU root postgres -c 'DROP DATABASE IF EXISTS fresh' -c 'DROP USER IF EXISTS newcomer'"
+        " -c \"CREATE USER newcomer PASSWORD '$PGPASSWORD'\" -c 'CREATE DATABASE fresh OWNER newcomer'"
+        " && psql -qc 'CREATE TABLE seats (n INT PRIMARY KEY)'"
+    )
+    command = "--check=true", "--", "psql", "-c", "INSERT INTO seats VALUES (1)"
+    done = run(url, "--before=true", *command)
+    assert done.returncode == 3 and "cannot log in at" in done.stdout + done.stderr, done
+    done = run(url, "--each-commit", "--before", before, *command)
+    assert done.returncode == 0, done
+
+
+def test_before_keeps_the_password_file_for_another_role(postgres, tmp_path):
+    file = tmp_path / "pgpass"
+    file.write_text(f"*:*:*:by_password:{PASSWORD}\n*:*:*:second:{SECOND}\n")
+    file.chmod(0o600)
+    url = postgres.urls["password"].replace(f":{PASSWORD}", "") + f"&passfile={file}"
+    done = run(url, "--before", f"psql -U second -Atc '{WHO}'", "--", "psql", "-Atc", WHO)
+    assert (done.returncode, done.stdout) == (0, "second\nby_password\n"), done
+
+
+def test_a_service_in_our_variables_does_not_lead_before_to_another_database(postgres, tmp_path):
+    (tmp_path / "services").write_text("[other]\ndbname=template1\n")
+    service = {"PGSERVICE": "other", "PGSERVICEFILE": str(tmp_path / "services")}
+    before = "--before=psql -Atc 'SELECT current_database()'"
+    assert run(postgres.urls["plain"], before, "--", "true", **service).stdout == "postgres\n"
+
+
+def test_no_password_shows_in_the_output_of_a_sweep(postgres):
+    url = postgres.urls["password"] + "&sslpassword=of%2fthe%20key"
+    before = 'echo "$DATABASE_URL" | tr "=:" "  "; echo "$PGPASSWORD" of/the key; false'
+    done = run(url, "--each-commit", "--before", before, "--", "true")
+    assert done.stdout.count("[secret]") == 4 and "key" not in done.stdout, done
+
+
+def test_no_password_shows_in_the_list_of_processes(postgres):
+    keywords = f"host=localhost port={postgres.port} user=by_password dbname=postgres password="
+    for url in (postgres.urls["password"], keywords + PASSWORD):
+        with Proxy(url) as proxy:
+            title = pathlib.Path(f"/proc/{proxy.process.pid}/cmdline").read_text()
+            assert "by_password" in title and PASSWORD not in title + proxy.url
+
+
+def test_a_setting_with_a_plus_sign_reaches_both_kinds_of_server(postgres, simulated):
+    for url in (postgres.urls["plain"], simulated):
+        done = run(url, "--", "psql", "-Atc", "SHOW timezone", PGTZ="Etc/GMT+5")
+        assert done.stdout == "Etc/GMT+5\n", done
