@@ -54,7 +54,6 @@ Variables variables_for(const sql::ConnectionUrl& url, const std::string& text) 
 Variables proxy_variables(const Proxy& proxy) {
   const auto url = proxy.entrance();
   auto all = variables_for(url, url_text(url));
-  all["PGPASSWORD"] = url.password.reveal();  // Even if it is empty, it hides the real one.
   all["NODE_EXTRA_CA_CERTS"] = proxy.tls().node_file();
   all["SSL_CERT_FILE"] = proxy.tls().system_file();
   all["FAULTLINE_FAULT_URL"] = "http://" + url.addresses.front() + proxy.control_path();
