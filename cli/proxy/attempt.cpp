@@ -23,8 +23,12 @@ Attempt run_one(const std::string& name, workload::Command command, const Comman
     command.deadline = std::chrono::steady_clock::now() + commands.timeout;
   const auto end = workload::run_command(command);
   if (!end) return {std::nullopt, 0, end.error().message};
-  Attempt done{std::nullopt, 0, name + " was interrupted",
-               workload::shown_output(end->output, proxy.secrets())};
+  Attempt done{std::nullopt,
+               0,
+               name + " was interrupted",
+               workload::shown_output(end->output, proxy.secrets()),
+               "",
+               name};
   done.has_hung = end->by == workload::CommandEnd::By::deadline;
   if (done.has_hung)
     done.sentence =
@@ -49,7 +53,7 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
     return run_one(name, shell, commands, proxy, interrupt);
   };
   const auto in_vain = [](const Attempt& other) {
-    return Attempt{std::nullopt, 0, other.sentence, other.output};
+    return Attempt{std::nullopt, 0, other.sentence, other.output, "", other.last};
   };
   if (!commands.before.empty()) {
     auto prepared = run_directly("--before", commands.before);
@@ -89,8 +93,8 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   direct["FAULTLINE_COMMAND_EXIT_CODE"] = std::to_string(ran.command_code);
   direct["FAULTLINE_RIVAL_RUNS"] = std::to_string(rival_runs);
   const auto checked = run_directly("--check", commands.check);
-  return {checked.code, ran.command_code, ran.sentence + ", and " + checked.sentence,
-          checked.output, ran.command_output};
+  return {checked.code,   ran.command_code,   ran.sentence + ", and " + checked.sentence,
+          checked.output, ran.command_output, checked.last};
 }
 
 }  // namespace faultline::cli::proxy

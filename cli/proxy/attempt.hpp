@@ -26,6 +26,7 @@ struct Attempt {
   std::string sentence;     ///< What the code rests on, or why there is none.
   std::string output = {};  ///< The end of what the others wrote, without passwords.
   std::string command_output = {};
+  std::string last = {};  ///< Whose `output` it is, such as "--check".
   bool has_hung = false;  ///< The command has run into its timeout, and nothing else went wrong.
 };
 

@@ -41,7 +41,8 @@ struct Run {
   void print_output() const {
     if (!ended.command_output.empty()) print_indented("The command's output ends with:");
     print_indented(ended.command_output, "      ");
-    print_indented(ended.output);
+    if (!ended.output.empty()) print_indented("The output of " + ended.last + " ends with:");
+    print_indented(ended.output, "      ");
   }
 };
 
@@ -49,6 +50,10 @@ std::string in_words(Reaction reaction, bool is_committed) {
   if (reaction == Reaction::retried) return "the application retried";
   if (reaction == Reaction::gave_up) return "the application gave up";
   return is_committed ? "the application went on" : "the application went on without its write";
+}
+
+std::string in_tries(const std::vector<std::string>& numbers) {
+  return (numbers.size() == 1 ? "In try " : "In tries ") + listed(numbers) + ", ";
 }
 
 class Sweep {
@@ -98,11 +103,14 @@ class Sweep {
     for (const auto& sentence : survey_->limits()) text += sentence + "\n";
     if (!answers_.empty())
       text += "Not tried, because they only follow a fault: " + listed_labels(answers_) + ".\n";
+    if (!unretried_.empty()) {
+      text += in_tries(unretried_) +
+              "the application did not retry after error 40001; --require-retry fails that.\n";
+    }
     if (!order_.commands.check.empty()) return text;
     text += "Nothing checked the data, so only the command's exit code counted; add --check.\n";
     for (const auto& [sentence, numbers] : changed_effects_)
-      text += "In " + std::string{numbers.size() == 1 ? "try " : "tries "} + listed(numbers) +
-              ", " + sentence + ".\n";
+      text += in_tries(numbers) + sentence + ".\n";
     return text;
   }
 
@@ -185,9 +193,13 @@ class Sweep {
       const auto reaction = survey_->reaction(run.log, ended.command_code);
       remark = in_words(reaction, hit->is_committed);
       result.problem = ended.code == 0 ? "" : kFailed;
-      if (ended.code == 0 && order_.requires_retry && wanted.kind == "client.retry" &&
-          reaction != Reaction::retried)
-        result = {wanted.name, kFailed, "--require-retry asks for a retry, but " + remark};
+      if (ended.code == 0 && wanted.kind == "client.retry" && reaction != Reaction::retried) {
+        if (order_.requires_retry) {
+          result = {wanted.name, kFailed, "--require-retry asks for a retry, but " + remark};
+        } else {
+          unretried_.push_back(std::to_string(done_ + 1));
+        }
+      }
       for (const auto& sentence : survey_->changed_effects(run.log))
         changed_effects_[sentence].push_back(std::to_string(done_ + 1));
     }
@@ -214,6 +226,7 @@ class Sweep {
   std::size_t done_ = 0;
   std::set<std::string> left_out_;  ///< Commits that need no fault, and that the survey has missed.
   std::set<std::string> answers_;   ///< Commits that were seen only after a hit.
+  std::vector<std::string> unretried_;  ///< The tries that passed without a retry after 40001.
   std::map<std::string, std::vector<std::string>> changed_effects_;  ///< With their tries.
 };
 

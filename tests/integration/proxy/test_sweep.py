@@ -95,6 +95,7 @@ def test_a_try_says_what_the_application_did(book):
     code, said, _ = book("no_retry_at_commit")
     assert code == 0 and "at its last write: passed (the application retried)" in said
     assert "at COMMIT: passed (the application gave up)" in said
+    assert "In try 6, the application did not retry after error 40001" in said
     assert "closes: FAILED (the application went on without its write)" in book("hopeful")[1]
 
 
