@@ -214,7 +214,8 @@ Result<std::shared_ptr<Upstream>> Proxy::open_session(const Caller& caller,
                                                       bool is_known) {
   const Error wrong{ErrorCode::unauthorized, "wrong password; use the proxy's DATABASE_URL", "",
                     SqlState{"28P01"}};
-  const auto with = [&](std::optional<Secret> password) -> Result<std::shared_ptr<Upstream>> {
+  const auto with =
+      [&](const std::optional<Secret>& password) -> Result<std::shared_ptr<Upstream>> {
     auto session = log_in_at_server({startup, password, is_cockroachdb_}, stop_.get());
     if (!session->status()) return session->status().error();
     if (password && !is_known && !session->has_used_password()) return wrong;
