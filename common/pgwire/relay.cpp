@@ -361,15 +361,19 @@ bool Relay::drain(std::chrono::milliseconds patience) {
 }
 
 bool Relay::settle(std::chrono::milliseconds patience) {
-  for (const auto end = std::chrono::steady_clock::now() + patience;
-       std::chrono::steady_clock::now() < end; std::this_thread::sleep_for(1ms)) {
-    std::packaged_task<bool()> look{
-        [this] { return std::ranges::none_of(connections_, &Connection::is_busy); }};
-    auto is_settled = look.get_future();
-    asio::post(io_, [look = std::move(look)]() mutable { look(); });
-    if (is_settled.get()) return true;
-  }
-  return false;
+  const auto answer = std::make_shared<std::promise<bool>>();
+  auto is_settled = answer->get_future();
+  asio::post(io_, [this, answer, end = std::chrono::steady_clock::now() + patience] {
+    look_until_settled(answer, end);
+  });
+  return is_settled.get();
+}
+
+void Relay::look_until_settled(const std::shared_ptr<std::promise<bool>>& answer, Deadline end) {
+  const bool is_settled = std::ranges::none_of(connections_, &Connection::is_busy);
+  if (is_settled || std::chrono::steady_clock::now() >= end) return answer->set_value(is_settled);
+  const auto timer = std::make_shared<asio::steady_timer>(io_, 1ms);
+  timer->async_wait([this, answer, end, timer](error_code) { look_until_settled(answer, end); });
 }
 
 void Relay::go_on() {

@@ -18,6 +18,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include "common/base/clock.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/result.hpp"
 #include "common/pgwire/client_fault.hpp"
@@ -99,6 +100,7 @@ class Relay {
   void accept(tcp::acceptor& listener);
   void accept_later(tcp::acceptor& listener);
   void notice_drained();
+  void look_until_settled(const std::shared_ptr<std::promise<bool>>& answer, Deadline end);
 
   const Lateness late_ = {};
   const Find destination_;
