@@ -27,7 +27,7 @@ faultline_library(chaosd_fault_points_none SOURCES runtime/fault_point_none.cpp)
 faultline_library(chaosd_core
   SOURCES
     experiments/conditions.cpp experiments/experiment.cpp experiments/experiment_book.cpp experiments/experiment_lines.cpp
-    experiments/experiment_runner.cpp experiments/experiment_service.cpp experiments/metric_query.cpp experiments/schedule.cpp
+    experiments/experiment_runner.cpp experiments/experiment_service.cpp experiments/expected_alerts.cpp experiments/metric_query.cpp experiments/schedule.cpp
     experiments/rebuilding.cpp experiments/steps.cpp
     faults/catalogue.cpp faults/disk_faults.cpp faults/fault_params.cpp faults/held_fault.cpp faults/limits_faults.cpp faults/net_change.cpp
     faults/net_faults.cpp faults/overlap.cpp faults/state_faults.cpp
@@ -43,7 +43,7 @@ faultline_library(chaosd_core
 # What talks to others: the runtimes, and the API.
 faultline_library(faultline_chaosd
   SOURCES
-    config.cpp runtimes.cpp service_flags.cpp
+    config.cpp runtimes.cpp
     docker/docker_holds.cpp docker/docker_limits.cpp docker/docker_marks.cpp docker/docker_runtime.cpp docker/holder_json.cpp
     http/api.cpp http/chunked_body.cpp http/documents.cpp http/experiment_routes.cpp http/fault_routes.cpp http/idempotency.cpp
     http/reply.cpp http/request.cpp http/request_bodies.cpp http/request_reader.cpp http/router.cpp http/server.cpp http/service_routes.cpp

@@ -4,11 +4,11 @@
 #include <filesystem>
 #include <utility>
 
-#include "chaosd/service_flags.hpp"
 #include "chaosd/store/digest.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/config/options.hpp"
+#include "common/config/service_flags.hpp"
 #include "common/net/address_book.hpp"
 
 namespace faultline::chaos {
@@ -28,8 +28,8 @@ struct RawFlags {
   bool heal_only = false;
   milliseconds max_duration{};
   milliseconds default_duration{};
-  ServiceFlags exporter{"exporter", "http://127.0.0.1:8095"};
-  ServiceFlags prometheus{"prometheus", "http://127.0.0.1:9090"};
+  check::ServiceFlags exporter{"exporter", "http://127.0.0.1:8095"};
+  check::ServiceFlags prometheus{"prometheus", "http://127.0.0.1:9090"};
 };
 
 void add_access_flags(check::Options& options, ChaosdConfig& config, RawFlags& raw) {

@@ -16,8 +16,8 @@ faultline_library(faultline_cli
     containers/wiring.cpp
     doctor/assumptions.cpp doctor/checks.cpp doctor/from_here.cpp
     faults/fault_order.cpp faults/manifests.cpp faults/node_ids.cpp
-    launch/child.cpp launch/cluster_access.cpp launch/demo_cluster.cpp launch/folders.cpp launch/left_faults.cpp launch/ports.cpp
-    launch/readiness.cpp launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp launch/wiring.cpp
+    launch/child.cpp launch/cluster_access.cpp launch/demo_cluster.cpp launch/demo_prometheus.cpp launch/folders.cpp
+    launch/left_faults.cpp launch/ports.cpp launch/readiness.cpp launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp launch/wiring.cpp
     maintenance/steady_yes.cpp maintenance/stop_answer.cpp
     program/guide.cpp program/help.cpp program/known_names.cpp program/installation.cpp program/program.cpp program/session.cpp program/settings.cpp
     proxy/attempt.cpp proxy/control.cpp proxy/fault_request.cpp proxy/proxy.cpp proxy/sweep.cpp proxy/upstream.cpp
@@ -35,7 +35,7 @@ faultline_program(cli OUTPUT faultline SOURCES main.cpp LINKS faultline_cli)
 
 # The build folder looks like an installation: see program/installation.hpp.
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/faultline)
-foreach(shared scenarios examples docs/runbooks Caddyfile)
+foreach(shared scenarios examples docs/runbooks Caddyfile prometheus/rules/demo.rules.yml)
   get_filename_component(name ${shared} NAME)
   file(CREATE_LINK ${PROJECT_SOURCE_DIR}/${shared} ${PROJECT_BINARY_DIR}/share/faultline/${name} SYMBOLIC)
 endforeach()

@@ -7,7 +7,7 @@ faultline_library(faultline_common
     api/codecs.cpp api/plan.cpp api/reservations.cpp
     base/clock.cpp base/descriptor.cpp base/files.cpp base/gzip.cpp base/log.cpp base/printable.cpp base/process_id.cpp base/renewed.cpp
     base/result.cpp base/standard_output.cpp base/startup_pages.cpp base/text.cpp base/url_secrets.cpp base/utf8.cpp
-    cluster/fault_kinds.cpp cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp
+    cluster/alerts.cpp cluster/fault_kinds.cpp cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp
     cluster/membership.cpp cluster/steady_state.cpp
     config/man_page.cpp config/options.cpp
     input/secret.cpp input/text.cpp input/token_book.cpp
@@ -27,7 +27,8 @@ faultline_library(faultline_common
 # Apart, so that the helper and the simulator do not load libcurl and its many libraries.
 faultline_library(faultline_http
   SOURCES
-    client/chaos_client.cpp client/connection.cpp client/exporter_client.cpp
+    client/chaos_client.cpp client/connection.cpp client/exporter_client.cpp client/prometheus_client.cpp
+    config/service_flags.cpp
     net/calls.cpp net/exchange.cpp net/http_call.cpp net/http_service.cpp net/tls_trust.cpp
   LINKS faultline_common CURL::libcurl)
 

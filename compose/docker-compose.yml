@@ -218,6 +218,10 @@ services:
       FAULTLINE_COLLECTOR_CLUSTER_LOG: "true"
       FAULTLINE_CHAOSD_ADDRESS: "chaosd:8096"
       FAULTLINE_CHAOSD_TOKEN_FILE: /run/faultline/token
+      # Only the profile observability has this name. Without it, no alerts are shown.
+      FAULTLINE_PROMETHEUS_ADDRESS: "${FAULTLINE_PROMETHEUS_ADDRESS:-http://prometheus.faultline.invalid:9090}"
+      FAULTLINE_PROMETHEUS_MATCH: "${FAULTLINE_PROMETHEUS_MATCH:-}"
+      FAULTLINE_PROMETHEUS_OPTIONAL: "true"
       FAULTLINE_RECORDER_DIR: /var/lib/faultline  # Reports and the recording survive a restart.
     volumes: ["exporter-secrets:/run/faultline:ro", "exporter-state:/var/lib/faultline"]
     labels: {io.faultline.role: exporter}
@@ -404,6 +408,8 @@ services:
       FAULTLINE_COCKROACH_CERTS_DIR: /certs
       FAULTLINE_COLLECTOR_CLUSTER_LOG: "false"
       FAULTLINE_CHAOSD_ADDRESS: "secure-chaosd:8096"
+      FAULTLINE_PROMETHEUS_ADDRESS: ""  # Prometheus watches the other cluster.
+      FAULTLINE_PROMETHEUS_MATCH: ""
     volumes: ["exporter-secrets:/run/faultline:ro", "secure-client:/certs:ro", "secure-exporter-state:/var/lib/faultline"]
     depends_on:
       secrets: {condition: service_completed_successfully}
@@ -443,7 +449,9 @@ services:
   prometheus:
     <<: *tool
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
-    networks: [cluster, tools]
+    networks:
+      cluster: {aliases: [prometheus.faultline.invalid]}
+      tools: {}
     ports: ["127.0.0.1:${PROMETHEUS_PORT:-9090}:9090"]
     environment: {FAULTLINE_RUNBOOKS_URL: "${FAULTLINE_RUNBOOKS_URL:-http://localhost:8088/runbooks}"}
     volumes:

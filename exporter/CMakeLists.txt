@@ -5,7 +5,7 @@ add_compile_options($<$<CONFIG:Release>:-O2>)
 faultline_library(faultline_exporter_observe
   SOURCES
     observe/assemble.cpp observe/client_load.cpp observe/impact_basis.cpp observe/observer.cpp observe/observer_clock.cpp observe/ranges.cpp
-    observe/snapshot_board.cpp
+    observe/alerts.cpp observe/snapshot_board.cpp
     observe/events/diff.cpp observe/events/log_events.cpp
     observe/evidence/catch_up.cpp observe/evidence/catch_up_words.cpp observe/evidence/crash_loops.cpp observe/evidence/first_look.cpp
     observe/evidence/links.cpp observe/evidence/node_health.cpp observe/evidence/node_record.cpp observe/evidence/raft_backlog.cpp
@@ -24,7 +24,7 @@ faultline_library(faultline_exporter_observe
     sources/cluster_log.cpp sources/containers.cpp sources/drains.cpp sources/gateway_session.cpp sources/gossip.cpp sources/kv_status.cpp
     sources/lease_watch.cpp sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp
     sources/node_pages.cpp sources/placement.cpp sources/process.cpp sources/roster.cpp sources/statement_counts.cpp sources/table_names.cpp
-    sources/vars_text.cpp sources/voter_groups.cpp
+    sources/alerts.cpp sources/label_matcher.cpp sources/vars_text.cpp sources/voter_groups.cpp
     sql/access.cpp sql/cells.cpp sql/connection_url.cpp sql/dialect.cpp sql/keys.cpp sql/login.cpp sql/open_connections.cpp
     sql/pqxx_connection.cpp sql/pqxx_session.cpp sql/session_options.cpp sql/session_pool.cpp sql/system_cluster.cpp
   LINKS faultline_judge faultline_http PkgConfig::PQXX)

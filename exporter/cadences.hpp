@@ -33,6 +33,8 @@ inline constexpr poll::Cadence kKvStatus{.rest = milliseconds{15'000},
                                          .budget = milliseconds{5000},
                                          .retry = milliseconds{2000},
                                          .unwatched = milliseconds{30'000}};
+inline constexpr poll::Cadence kAlerts{milliseconds{12'000}, milliseconds{1000},
+                                       milliseconds{10'000}};
 
 // The least time between the extra reads that questions cause: for a new and a waiting question.
 inline constexpr milliseconds kHurryForNew{150};

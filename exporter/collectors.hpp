@@ -191,11 +191,18 @@ struct Collectors {
                                                          clock};
   Collector<sources::PlacementPart> placement{links, "placement", placement_tier, kPlacement};
 
-  net::HttpClient chaosd_client{shared.book, stop.descriptor()};
+  net::HttpClient http_client{shared.book, stop.descriptor()};
   sources::ContainersSource containers_source{cluster.chaosd_address, cluster.chaosd_token,
-                                              chaosd_client};
+                                              http_client};
   Collector<ChaosView> containers{links, "containers", containers_source, kContainers,
                                   !cluster.chaosd_address.empty()};
+
+  sources::AlertsSource alerts_source{
+      {cluster.prometheus.value_or(net::HttpService{}), http_client},
+      cluster.alert_matchers,
+      observer_clock};
+  Collector<sources::AlertsPart> alerts{links, "alerts", alerts_source, kAlerts,
+                                        cluster.prometheus.has_value()};
 
   sources::GatewaySession log_session =
       session("cluster_log", kQuickStatement, sources::kKvCheckBudget);
@@ -231,6 +238,8 @@ struct Collectors {
 
   /// Returns copies of the latest readings, and never blocks. Any thread may call it.
   [[nodiscard]] observe::Readings readings() const {
+    auto of_alerts = alerts.reading();
+    if (cluster.is_prometheus_optional && of_alerts && !of_alerts->part) of_alerts.reset();
     return {process.reading(),
             metrics.reading(),
             gossip.reading(),
@@ -240,7 +249,8 @@ struct Collectors {
             cluster_log.reading(),
             kv_status.reading(),
             cluster.collect_probe ? std::optional{probe.latest()} : std::nullopt,
-            observer_clock.set_by()};
+            observer_clock.set_by(),
+            std::move(of_alerts)};
   }
 };
 

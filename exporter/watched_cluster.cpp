@@ -4,6 +4,7 @@
 
 #include "exporter/collectors.hpp"
 #include "exporter/metrics/page.hpp"
+#include "exporter/observe/alerts.hpp"
 #include "exporter/observe/ranges.hpp"
 #include "exporter/reservations/reservation_config_map.hpp"
 #include "exporter/reservations/reservation_files.hpp"
@@ -38,6 +39,7 @@ std::shared_ptr<questions::Reservations> load_reservations(const std::string& na
 observe::Observer::Wiring wiring_of(Collectors& collectors, questions::Reservations& reservations) {
   std::vector<poll::Pace*> all;
   for (auto* collector : collectors.links.all) all.push_back(&collector->pace());
+  std::erase(all, &collectors.alerts.pace());
   return {[&collectors] { return collectors.readings(); },
           std::move(all),
           {&collectors.process.pace(), &collectors.metrics.pace(), &collectors.witness.pace()},
@@ -49,7 +51,8 @@ observe::Observer::Wiring wiring_of(Collectors& collectors, questions::Reservati
           [&collectors] { return collectors.audience.is_there(collectors.clock.steady()); },
           [forecast = questions::LossForecast{}](const observe::ImpactBasis& basis) mutable {
             return forecast.now(basis);
-          }};
+          },
+          &collectors.alerts.pace()};
 }
 
 }  // namespace
@@ -79,6 +82,10 @@ Result<TableLeases> WatchedCluster::leaseholders(const std::string& table) {
   const auto name = sources::parse_table_name(table);
   if (!name) return name.error();
   return observe::table_leases(*name, collectors_->lease_desk.ask(*name), board_.basis().get());
+}
+
+std::optional<AlertsView> WatchedCluster::alerts(const AlertLabels& match) const {
+  return observe::select_alerts(readings(), {match});
 }
 
 sources::RangeLeasesPtr WatchedCluster::range_leases(bool read) {

@@ -71,6 +71,7 @@ class WatchedCluster final : public stream::Cluster {
   [[nodiscard]] const Clock& clock() const override { return clock_; }
   void publish_soon() override { news_.ring(); }
   [[nodiscard]] Result<TableLeases> leaseholders(const std::string& table) override;
+  [[nodiscard]] std::optional<AlertsView> alerts(const AlertLabels& match) const override;
   [[nodiscard]] sources::RangeLeasesPtr range_leases(bool read) override;
   void follow_ranges(const sources::FollowedRanges& ranges) override;
 

@@ -20,14 +20,6 @@ using report::Report;
 
 namespace {
 
-/// Holds what was measured for one expectation, before its state is decided.
-struct Finding {
-  Expectation expectation;
-  bool broken = false;
-  std::string lacks = {};  ///< Why it cannot be called met; empty if it can.
-  bool is_seen = false;    ///< What it waits for has happened, although the run may go on.
-};
-
 double in_seconds(milliseconds time) {
   return round_to(static_cast<double>(time.count()) / 1'000, 1);
 }
@@ -303,6 +295,7 @@ void check_expectations(Report& report, const Expectations& expect, const Eviden
   if (const auto time = expect.rebuilt_within) add(rebuilt(*time, report, evidence));
   if (const auto most = expect.p99) add(fast_enough(*most, report, evidence));
   if (const auto most = expect.writes_failed_percent) add(few_failed(*most, report, evidence));
+  for (const auto& finding : evidence.alerts) add(finding);
   report::set_result(report, result_by_expectations(report));
 }
 

@@ -1,6 +1,8 @@
 #pragma once
 
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "judge/coverage.hpp"
 #include "judge/effect.hpp"
@@ -8,6 +10,14 @@
 #include "judge/window.hpp"
 
 namespace faultline::judge {
+
+/// Holds what was measured for one expectation, before its state is decided.
+struct Finding {
+  Expectation expectation;
+  bool broken = false;
+  std::string lacks = {};  ///< Why it cannot be called met; empty if it can.
+  bool is_seen = false;    ///< What it waits for has happened, although the run may go on.
+};
 
 /// Holds the facts that expectations need and that the report does not contain.
 struct Evidence {
@@ -19,6 +29,7 @@ struct Evidence {
   const Effect& effect;
   bool overlapped = false;  ///< A fault that is not part of the run ended later.
   RebuildResult rebuild = {};
+  std::vector<Finding> alerts = {};
 };
 
 /// Sets the report's `expectations`, `result` and `outcome` from its other fields. An expectation

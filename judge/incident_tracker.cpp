@@ -189,6 +189,15 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
       shown_.insert(fault.id.value);
   }
   tell(sample, nodes);
+  for (auto& line : alerts_.add(sample, incident_, effect_, after_gap))
+    story_.append(std::move(line));
+  expected_alerts_.add(sample, incident_);
+  // Nothing more can be learnt of a run that has ended early.
+  const bool is_cut_short = std::ranges::any_of(incident_.runs, [](const ExperimentView& run) {
+    return run.ended_at && run.state != "done";
+  });
+  window_.awaits_alerts =
+      alerts_.is_awaited(sample.at) || (!is_cut_short && expected_alerts_.is_awaited(sample.at));
   window_.add(sample, incident_, clients_ && clients_->is_below(), after_gap);
 }
 
@@ -333,14 +342,17 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   all.writes = write_check_.writes();
   consistency_.write_to(all);
   all.story = story_.lines();
+  all.alerts = alerts_.findings(!is_open());
   if (!incident_.faults.empty()) all.phases = phases_.of(all, effect_);
   const auto any_end = incident_.faults_ended_at();
   const auto own_end = run != nullptr ? last_end_of(*run, incident_) : std::nullopt;
   const bool overlapped = any_end && own_end && own_end < std::ranges::max(incident_.changes());
   const auto last_end = overlapped ? own_end : any_end;
-  check_expectations(all, run != nullptr ? run->expect : Expectations{},
-                     {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_,
-                      overlapped, rebuild_.result_for(incident_, run)});
+  check_expectations(
+      all, run != nullptr ? run->expect : Expectations{},
+      {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_, overlapped,
+       rebuild_.result_for(incident_, run),
+       run != nullptr ? expected_alerts_.findings_of(*run) : std::vector<Finding>{}});
   write_title(all, {incident_, run, other_causes_, place_}, effect_);
   all.summary += rebuild_.summary(started);
   return all;
@@ -372,7 +384,8 @@ IncidentView IncidentTracker::view() const {
       all.reads ? Count{all.reads->stale} : std::nullopt,
       all.writes && all.writes->read_back == true ? Count{all.writes->acknowledged} : std::nullopt,
       std::move(all.phases),
-      std::move(all.clients.all)};
+      std::move(all.clients.all),
+      std::move(all.alerts)};
 }
 
 std::vector<std::string> IncidentTracker::notes() const {

@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "common/report/formats.hpp"
+#include "judge/alert_expectations.hpp"
+#include "judge/alert_story.hpp"
 #include "judge/consistency.hpp"
 #include "judge/effect.hpp"
 #include "judge/other_causes.hpp"
@@ -100,6 +102,8 @@ class IncidentTracker {
   Phases phases_;
   RebuildStory rebuild_;
   OtherCauses other_causes_;
+  AlertStory alerts_{incident_.started_at};
+  AlertExpectations expected_alerts_;
   std::string place_;  ///< See `Causes::place`.
   Charts charts_;
   std::vector<report::Event> events_;

@@ -156,6 +156,21 @@ bool is_troubled(const NodeView& node, const ClusterSnapshot& snapshot) {
          (writes.valid && (writes.errors > 0 || writes.rate <= 0));
 }
 
+std::shared_ptr<const AlertsView> shifted(AlertsView view, milliseconds shift) {
+  const auto move = [shift](AlertSelection& selection) {
+    if (selection.evaluated_at) *selection.evaluated_at += shift;
+    if (selection.cut_at) *selection.cut_at += shift;
+    for (auto& alert : selection.active) {
+      alert.active_at += shift;
+      alert.fires_at += shift;
+    }
+  };
+  if (view.read_at) *view.read_at += shift;
+  move(view.all);
+  std::ranges::for_each(view.selections, move);
+  return std::make_shared<const AlertsView>(std::move(view));
+}
+
 }  // namespace
 
 bool shows_effect(const Sample& sample, const FaultView& fault,
@@ -181,6 +196,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
   sample.at_least = sample.without_quorum > 0 && snapshot.verdict.native.valid && !computed.valid;
   sample.ranges = snapshot.ranges_total;
   sample.losses = snapshot.cluster.losses;
+  if (snapshot.alerts) sample.alerts = shifted(*snapshot.alerts, shift);
   sample.underreplicated = snapshot.ranges_underreplicated;
   for (const auto& node : snapshot.nodes) {
     if (!is_member(node)) continue;

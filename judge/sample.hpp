@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -81,8 +82,9 @@ struct Sample {
   std::optional<LoadRow> load;  ///< The probe's load if the probe is on, else the nodes' own.
   report::Cluster cluster;
   std::vector<PlaceLoss> losses;
-  std::optional<Partition> partition;    ///< Set by the judge.
-  std::optional<RebuildSample> rebuild;  ///< Set by the judge.
+  std::shared_ptr<const AlertsView> alerts;  ///< Null if the exporter reads no alerts.
+  std::optional<Partition> partition;        ///< Set by the judge.
+  std::optional<RebuildSample> rebuild;      ///< Set by the judge.
 };
 
 /// Returns the sample of a snapshot whose nodes have their status. `shift` is added to its times.

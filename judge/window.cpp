@@ -64,8 +64,8 @@ void Window::check_end(const Sample& sample, const Incident& incident) {
   const bool stays_well = well_since && !sample.set_back && sample.at - to < kWellFor / 2 &&
                           sample.available && !sample.catch_up.is_awaited() &&
                           trouble_of(sample, false).empty();
-  if (stays_well && sample.at > *well_since + kWellFor) {
-    end(*well_since + kWellFor, "");
+  if (stays_well && !awaits_alerts && sample.at > *well_since + kWellFor) {
+    end(std::max(to, *well_since + kWellFor), "");
   } else if (incident.has_report() && sample.at > *ended + kLimit) {
     end(*ended + kLimit, "not healed 10 minutes after the last fault ended");
   }
@@ -93,8 +93,9 @@ void Window::add(const Sample& sample, const Incident& incident, bool clients_be
   if (!reason.empty()) return;
   if (!well_since)
     well_since = *std::lower_bound(well_but_open.begin(), well_but_open.end(), *ended);
-  reason = "healed just now; waiting 10 s to be sure";
-  if (sample.at - *well_since >= kWellFor) end(sample.at, "");
+  reason = awaits_alerts ? "healed; waiting for the alerts of Prometheus"
+                         : "healed just now; waiting 10 s to be sure";
+  if (!awaits_alerts && sample.at - *well_since >= kWellFor) end(sample.at, "");
 }
 
 void Window::end(WallTime at, const std::string& why) {

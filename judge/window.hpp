@@ -33,6 +33,7 @@ struct Window {
   std::optional<WallTime> wrong_at = {};  ///< When something was last seen to be wrong.
   /// The times of the last healthy samples, even with a fault open: a fault's end is reported late.
   std::deque<WallTime> well_but_open = {};
+  bool awaits_alerts = false;  ///< The window stays open although the cluster may have healed.
 
   [[nodiscard]] bool is_open() const { return state == report::State::running; }
   /// Ends the window if `sample` comes too long after the last fault, or after all was well.

@@ -70,6 +70,7 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples DESTINATION ${data} COMPONENT c
   FILES_MATCHING PATTERN *.yaml PATTERN *.sql PATTERN *.sh PATTERN *.py PATTERN __pycache__ EXCLUDE)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/schema DESTINATION ${data} COMPONENT cli
   FILES_MATCHING PATTERN *.json PATTERN *.yaml PATTERN fixtures EXCLUDE)
+install(FILES ${PROJECT_SOURCE_DIR}/prometheus/rules/demo.rules.yml DESTINATION ${data} COMPONENT cli)
 install(FILES ${PROJECT_SOURCE_DIR}/compose/tutorial.yml DESTINATION ${data}/compose COMPONENT cli)
 # After the files that the manual links to.
 install(CODE "

@@ -1390,6 +1390,21 @@ components:
         rebuilt_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The time from the first fault until the replicas of the dead nodes are rebuilt on other nodes. It includes the time until the cluster declares them dead."}
         p99_ms: {type: [integer, "null"], minimum: 1, maximum: 3600000, description: "The p99 latency of the probe's successful writes, in the worst second from the first fault to the end of the report."}
         writes_failed_percent: {type: [number, "null"], minimum: 0, maximum: 100, description: "The share of the probe's writes that may fail from the first fault to the end of the report. Only nodes that a load balancer would use count."}
+        alerts: {type: [array, "null"], minItems: 1, maxItems: 16, items: {$ref: "#/components/schemas/AlertExpectation"}, description: "What the alerts of your Prometheus must do. The exporter needs --prometheus.address."}
+    AlertExpectation:
+      type: object
+      additionalProperties: false
+      description: It needs either silent, or one or both of the time limits.
+      properties:
+        match:
+          type: [object, "null"]
+          maxProperties: 16
+          additionalProperties: {type: string, minLength: 1, maxLength: 200}
+          description: "Labels that the alert must have, such as alertname and severity. Without any, it is every alert whose severity is not info or none."
+        fires_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: The time from the first fault until such an alert fires.}
+        resolves_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The time from the end of the last fault until none of them fires any more. One must have fired."}
+        silent: {type: [boolean, "null"], description: "True: no such alert may fire."}
+        step: {type: [integer, "null"], minimum: 1, maximum: 1000, description: "Only the faults of this step count, from 1, and only the time until the next step with faults."}
     ExperimentStep:
       type: object
       additionalProperties: false

@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "chaosd/experiments/expected_alerts.hpp"
 #include "common/cluster/judgement.hpp"
 
 namespace faultline::chaos {
@@ -125,6 +126,8 @@ std::string ExperimentRunner::why_not_begin(Experiment& experiment) {
   }
   const std::string met = AbortWatch::why_not_begin(look(spec.abort));
   if (!met.empty()) return met;
+  if (const auto alerts = check_expected_alerts(spec.expect, sources_.exporter); !alerts)
+    return alerts.error().message;
   if (needs_cluster(spec.steps)) {
     auto turns = turns_of(spec.steps, cluster());
     if (!turns) return turns.error().message;

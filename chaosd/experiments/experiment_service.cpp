@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "chaosd/experiments/expected_alerts.hpp"
 #include "chaosd/experiments/rebuilding.hpp"
 #include "chaosd/store/digest.hpp"
 #include "common/cluster/measured.hpp"
@@ -203,6 +204,9 @@ Result<ExperimentAdmission> ExperimentService::plan_steps(const ExperimentSpec& 
   if (auto times = check_times(spec.schedule, steps); !times) return times.error();
   const auto rebuilds = check_rebuilding(spec.expect, steps, *plans, sources_.exporter);
   if (!rebuilds) return rebuilds.error();
+  // What may pass is no reason to refuse a plan or a schedule.
+  const auto alerts = check_expected_alerts(spec.expect, sources_.exporter);
+  if (!alerts && alerts.error().code != ErrorCode::conflict) return alerts.error();
   std::string hash = hash_of(*plans);
   return ExperimentAdmission{std::move(turns).value(), std::move(steps), std::move(plans).value(),
                              std::move(hash)};
@@ -214,6 +218,10 @@ Result<ExperimentAdmission> ExperimentService::create(const ExperimentSpec& spec
   if (auto begin = service_.may_begin(); !begin) return begin.error();
   if (auto conditions = check_conditions(spec); !conditions) return conditions.error();
   if (auto steady = check_cluster(spec); !steady) return steady.error();
+  if (!spec.schedule) {
+    const auto alerts = check_expected_alerts(spec.expect, sources_.exporter);
+    if (!alerts) return alerts.error();
+  }
   auto planned = plan_steps(spec, true);
   if (!planned) return planned;
   ExperimentAdmission admission = std::move(planned).value();

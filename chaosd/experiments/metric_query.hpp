@@ -2,13 +2,12 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "chaosd/runtime/chaos_clock.hpp"
 #include "common/base/result.hpp"
-#include "common/net/http_service.hpp"
+#include "common/client/prometheus_client.hpp"
 
 namespace faultline::chaos {
 
@@ -16,10 +15,6 @@ namespace faultline::chaos {
 struct QueryAnswer {
   std::int64_t series = 0;
 };
-
-/// Reads an answer of GET /api/v1/query. Pure. `invalid` with Prometheus' own sentence if the query
-/// is wrong or does not return a vector; `upstream` if the answer cannot be used.
-[[nodiscard]] Result<QueryAnswer> read_query_answer(int status, std::string_view body);
 
 /// Evaluates PromQL. May block, for a bounded time. The other implementation is in the tests.
 class QuerySource {
@@ -35,7 +30,7 @@ class PrometheusQueries final : public QuerySource {
  public:
   /// `client` and `clock` outlive this.
   PrometheusQueries(net::HttpService service, net::HttpClient& client, const ChaosClock& clock)
-      : service_(std::move(service)), client_(client), clock_(clock) {}
+      : client_(std::move(service), client), clock_(clock) {}
 
   [[nodiscard]] std::vector<Result<QueryAnswer>> ask(
       const std::vector<std::string>& queries) override;
@@ -43,8 +38,7 @@ class PrometheusQueries final : public QuerySource {
   static constexpr milliseconds kLimit{1000};
 
  private:
-  const net::HttpService service_;
-  net::HttpClient& client_;
+  const client::PrometheusClient client_;
   const ChaosClock& clock_;
 };
 

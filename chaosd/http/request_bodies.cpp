@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "chaosd/experiments/expected_alerts.hpp"
 #include "chaosd/experiments/rebuilding.hpp"
 #include "chaosd/http/openapi.hpp"
 #include "common/base/text.hpp"
@@ -249,6 +250,7 @@ Result<ExperimentSpec> read_experiment(std::string_view body) {
   spec.steady_state = maybe<SteadyState>(order, "steady_state");
   spec.expect = field<Expectations>(order, "expect");
   if (auto read = read_each(order, "", "steps", spec.steps, read_step); !read) return read.error();
+  if (auto valid = validate_expected_alerts(spec.expect, spec.steps); !valid) return valid.error();
   if (auto read = read_each(order, "", "abort", spec.abort, read_condition); !read)
     return read.error();
   const json& schedule = wire::at(order, "schedule");

@@ -253,6 +253,13 @@ Result<TableLeases> HttpExporter::leaseholders(const std::string& table) {
   }
 }
 
+Result<AlertsView> HttpExporter::alerts(const AlertLabels& match) {
+  client::ExporterClient exporter{service_, book_};
+  auto view = exporter.alerts(match, kStateLimit);
+  if (view) return view;
+  return failure_of(exporter, AlertsView::kPath);
+}
+
 void keep_nodes_known(const std::stop_token& stop, Exporter& exporter, TargetBoard& board,
                       const ChaosClock& clock) {
   constexpr milliseconds kWhileUnresolved{1000};

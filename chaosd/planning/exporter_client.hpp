@@ -81,6 +81,8 @@ class Exporter {
   [[nodiscard]] virtual Result<FaultFigures> figures(const FaultId& fault) = 0;
   /// At least one holder. `invalid`: `table` is not the full name of a table.
   [[nodiscard]] virtual Result<TableLeases> leaseholders(const std::string& table) = 0;
+  /// Returns a view with the selection of `match`. `unsupported`: the exporter reads no alerts.
+  [[nodiscard]] virtual Result<AlertsView> alerts(const AlertLabels& match) = 0;
 };
 
 /// Keeps `board` up to date with the nodes and their addresses until `stop`, so that a fault can
@@ -102,6 +104,7 @@ class HttpExporter final : public Exporter {
   [[nodiscard]] Result<FaultFigures> figures(const FaultId& fault) override;
   /// The exporter asks the database; this repeats the question until the answer is there.
   [[nodiscard]] Result<TableLeases> leaseholders(const std::string& table) override;
+  [[nodiscard]] Result<AlertsView> alerts(const AlertLabels& match) override;
 
   static constexpr milliseconds kStateLimit{1000};
   static constexpr milliseconds kImpactLimit{1000};

@@ -1,11 +1,14 @@
 #include <algorithm>
 #include <csignal>
 #include <memory>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/launch_flags.hpp"
 #include "cli/launch/demo_cluster.hpp"
+#include "cli/launch/demo_prometheus.hpp"
 #include "cli/launch/folders.hpp"
 #include "cli/launch/readiness.hpp"
 #include "cli/program/program.hpp"
@@ -24,6 +27,8 @@ struct DemoFlags {
   LaunchFlags shared;
   launch::PortRequest sql_port{26'257, "SQL of the nodes", ""};
   launch::PortRequest http_port{8081, "HTTP of the nodes", ""};
+  launch::PortRequest prometheus_port{9090, "Prometheus", ""};
+  std::vector<std::string> alert_rules;
   int nodes_count = 5;
   std::string action = "start";
   std::string enter_with;  ///< The command that runs others in the demo's container, if it has one.
@@ -36,7 +41,8 @@ struct DemoFlags {
 };
 
 Status start_demo(launch::Supervisor& supervisor, launch::DemoCluster& cluster,
-                  const launch::Wiring& wiring) {
+                  const launch::Wiring& wiring,
+                  const std::optional<launch::DemoPrometheus>& prometheus) {
   auto chaosd = wiring.chaosd();
   for (auto& argument : cluster.chaosd_arguments()) chaosd.argv.push_back(std::move(argument));
   auto exporter = wiring.exporter();
@@ -45,6 +51,13 @@ Status start_demo(launch::Supervisor& supervisor, launch::DemoCluster& cluster,
   // The demo must never read, or write to, the user's own cluster.
   exporter.not_inherited.insert(exporter.not_inherited.end(),
                                 {"COCKROACH_", "FAULTLINE_COCKROACH_"});
+  if (prometheus) {
+    for (auto* daemon : {&chaosd, &exporter}) {
+      daemon->argv.push_back("--prometheus.address=" + launch::on_loopback(prometheus->port));
+      daemon->not_inherited.emplace_back("FAULTLINE_PROMETHEUS_");
+    }
+    if (auto started = prometheus->start(supervisor, cluster, wiring); !started) return started;
+  }
   auto status = cluster.start(supervisor, [&] {
     auto started = supervisor.start(chaosd);
     if (started) started = supervisor.start(exporter);
@@ -87,6 +100,14 @@ std::string demo_tour(const launch::DemoCluster& cluster, const launch::Wiring& 
          "/*.log\n";
 }
 
+std::string alerts_tour(const launch::DemoPrometheus& prometheus,
+                        const launch::DemoCluster& cluster, const std::string& command) {
+  return "  Alerts:   Prometheus evaluates the rules at http://" +
+         launch::on_loopback(prometheus.port) + "\n  Drill:    " + command +
+         " run alert-drill --report report.html\n" +
+         prometheus.warnings(launch::LocalClient{}.page(cluster.http_port, "/_status/vars"));
+}
+
 Status run_demo(DemoFlags& flags) {
   const auto began = std::chrono::steady_clock::now();
   const auto installation = Installation::of_this_program();
@@ -96,6 +117,12 @@ Status run_demo(DemoFlags& flags) {
   if (!chaosd) return chaosd.error();
   const auto parts = launch::Parts::of(installation, flags.shared.page);
   if (!parts) return parts.error();
+  std::optional<launch::DemoPrometheus> prometheus;
+  if (!flags.alert_rules.empty()) {
+    auto found = launch::DemoPrometheus::create(installation, flags.alert_rules);
+    if (!found) return found.error();
+    prometheus = std::move(found).value();
+  }
 
   const auto opened = launch::Supervisor::open(flags.run(), flags.shared.dir.empty());
   if (!opened) return opened.error();
@@ -105,13 +132,15 @@ Status run_demo(DemoFlags& flags) {
   launch::Ports ports;
   auto status = ports.take({&flags.shared.page_port, &flags.shared.exporter_port,
                             &flags.shared.chaosd_port, &flags.sql_port, &flags.http_port});
+  if (status && prometheus) status = ports.take({&flags.prometheus_port});
   if (!status) return status;
+  if (prometheus) prometheus->port = flags.prometheus_port.first;
   const auto wiring = flags.shared.wiring(*parts, *chaosd, run.folder);
   if (!wiring) return wiring.error();
   const auto release = launch::own_variable("CRDBSIM_PROFILE").value_or("25.4");
   launch::DemoCluster cluster{*simulator,        run.folder,           release,
                               flags.nodes_count, flags.sql_port.first, flags.http_port.first};
-  status = start_demo(supervisor, cluster, *wiring);
+  status = start_demo(supervisor, cluster, *wiring, prometheus);
   if (!status) return supervisor.interrupt().seen() ? kDone : status;
 
   supervisor.announce();
@@ -124,7 +153,9 @@ Status run_demo(DemoFlags& flags) {
   print_out(
       fmt::format("\nFaultline is up after {:.1f} s:   {}\n\n{}\n{}Ctrl-C stops everything.\n",
                   launch::seconds_since(began), run.page_url(),
-                  demo_tour(cluster, *wiring, command, enter), warning));
+                  demo_tour(cluster, *wiring, command, enter) +
+                      (prometheus ? alerts_tour(*prometheus, cluster, command) : ""),
+                  warning));
   launch::say_when_well(supervisor, wiring->exporter_port, began, [&](const Ranges& ranges) {
     return launch::demo_advice(ranges, cluster.nodes_count, command);
   });
@@ -181,6 +212,13 @@ void add_demo(Program& program) {
   flags->shared.add_to(command, "Keep state and logs there, and not in a temporary folder");
   add_port_flag(command, "sql-port", flags->sql_port);
   add_port_flag(command, "http-port", flags->http_port);
+  command
+      .add_option("--alert-rules", flags->alert_rules,
+                  "Start Prometheus with these rules, and compare their alerts with each outage; "
+                  "`demo` means Faultline's own rules. Can be repeated")
+      ->type_name("FILE")
+      ->allow_extra_args(false);
+  add_port_flag(command, "prometheus-port", flags->prometheus_port);
   command
       .add_option("--enter-with", flags->enter_with,
                   "In a container: what to put before the commands that the demo suggests")

@@ -52,6 +52,12 @@ void DirectFlags::add_cluster_to(CLI::App& command, const std::string& heading) 
   }
 }
 
+void DirectFlags::add_prometheus_to(CLI::App& command, const std::string& heading) {
+  for (const auto& flag : exporter::cluster_flags()) {
+    if (flag.name.starts_with("prometheus.")) add_flag_to(command, heading, flag);
+  }
+}
+
 void DirectFlags::add_to(CLI::App& command) {
   const std::string heading = "To ask the cluster itself, without an exporter";
   add_cluster_to(command, heading);
@@ -106,6 +112,7 @@ Result<std::unique_ptr<DirectSource>> DirectFlags::source(const Session& session
   if (!any) return ask_exporter();
   if (auto complete = exporter::complete(cluster, options); !complete) return complete.error();
   cluster.chaosd_address.clear();
+  cluster.prometheus.reset();
   cluster.collect_probe = false;  // It writes.
   if (cluster.sql.size() > 1) {
     // There is little time to ask: the first address should not be one that hangs.

@@ -24,6 +24,8 @@ class DirectFlags {
   void add_to(CLI::App& command);
   /// Only those that name the cluster and the login, under that heading.
   void add_cluster_to(CLI::App& command, const std::string& heading);
+  /// Adds the exporter's --prometheus.* flags under that heading.
+  void add_prometheus_to(CLI::App& command, const std::string& heading);
   /// As arguments for the exporter.
   [[nodiscard]] const std::vector<std::string>& given() const { return given_; }
 

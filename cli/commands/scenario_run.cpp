@@ -370,7 +370,8 @@ RunEnd ScenarioRunner::conclude(RunEnd result, const api::Experiment& experiment
   const api::ExperimentRun& last = *experiment.last_run;
   const auto ending = "the run was " + last.state.spelling + ": " + last.reason;
   if (last.state == ExperimentState::refused) return failed(result, kCouldNotRun, ending);
-  session_.say("Waiting until the cluster has healed");
+  session_.say(std::string{"Waiting until the cluster has healed"} +
+               (experiment.expect.alerts ? ", and Prometheus has evaluated its rules" : ""));
   const auto id = experiment.id + "." + std::to_string(std::max<std::int64_t>(last.number, 1));
   auto report = await_report(id);
   if (!report && interrupt_.seen()) {

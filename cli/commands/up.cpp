@@ -144,6 +144,7 @@ Status start_daemons(launch::Supervisor& supervisor, const launch::Wiring& wirin
     auto chaosd = wiring.chaosd();
     chaosd.argv.emplace_back("--guard=enforce");
     for (const auto& argument : attachment.chaosd_arguments) chaosd.argv.push_back(argument);
+    launch::give_prometheus(chaosd, attachment.exporter_arguments);
     chaosd.grace = kChaosdGrace;
     auto status = launch::note_faults_may_be_left(supervisor.folder(), attachment.chaosd_arguments);
     if (status) status = supervisor.start(chaosd);
@@ -328,6 +329,7 @@ void add_up(Program& program) {
       .add_flag("--no-probe", flags->no_probe,
                 "Turn off the test writes, which are on by default with containers")
       ->excludes("--probe");
+  flags->cluster.add_prometheus_to(command, "To compare your alerts with each outage");
   add_container_flags(command, *flags);
   flags->shared.add_to(
       command, "Keep reports, logs and active faults there; default ~/.local/state/faultline/up");

@@ -10,6 +10,12 @@
 
 namespace faultline::cli::launch {
 
+namespace {
+
+constexpr std::string_view kMatch = "--prometheus.match=";  ///< Only the exporter has this flag.
+
+}  // namespace
+
 Status check_cluster(const std::vector<std::string>& arguments) {
   exporter::ClusterConfig cluster;
   config::Options options{"faultline", ""};
@@ -27,6 +33,18 @@ Status check_cluster(const std::vector<std::string>& arguments) {
   return exporter::complete(cluster, options);
 }
 
+void give_prometheus(Child& daemon, const std::vector<std::string>& arguments) {
+  constexpr std::string_view kAddress = "--prometheus.address=";
+  for (const auto& argument : arguments) {
+    if (argument.starts_with(kAddress)) {
+      // The URL may have a password, which other users could read among the arguments.
+      daemon.variables["FAULTLINE_PROMETHEUS_ADDRESS"] = argument.substr(kAddress.size());
+    } else if (argument.starts_with("--prometheus.") && !argument.starts_with(kMatch)) {
+      daemon.argv.push_back(argument);
+    }
+  }
+}
+
 void give_cluster(Child& exporter, const std::vector<std::string>& arguments) {
   const auto is_address = [](const std::string& argument) {
     return argument.starts_with("--url=") || argument.starts_with("--cockroach.sql=");
@@ -34,7 +52,9 @@ void give_cluster(Child& exporter, const std::vector<std::string>& arguments) {
   const bool has_password = std::ranges::any_of(arguments, [&](const std::string& argument) {
     return is_address(argument) && without_secrets(argument) != argument;
   });
+  give_prometheus(exporter, arguments);
   for (const auto& argument : arguments) {
+    if (argument.starts_with("--prometheus.") && !argument.starts_with(kMatch)) continue;
     if (!has_password || !is_address(argument)) {
       exporter.argv.push_back(argument);
       continue;
@@ -60,7 +80,14 @@ std::string first_sight(const ClusterSnapshot& state) {
   const auto gossip = std::ranges::find(state.sources, "gossip", &SourceHealth::name);
   if (gossip == state.sources.end()) return "";
   const auto nodes = std::ssize(state.nodes);
-  if (gossip->ok && nodes > 0) return "It sees " + counted(nodes, "node") + ".";
+  if (gossip->ok && nodes > 0) {
+    const auto alerts = std::ranges::find(state.sources, "alerts", &SourceHealth::name);
+    const auto seen = "It sees " + counted(nodes, "node");
+    if (alerts == state.sources.end() || !state.alerts) return seen + ".";
+    if (!alerts->took_ms) return "";
+    return seen + (alerts->ok ? " and " + counted(state.alerts->all.rules, "alerting rule") + "."
+                              : ". It cannot read the alerts, and keeps trying: " + alerts->error);
+  }
   const bool has_failed = gossip->took_ms && !gossip->error.empty();
   return has_failed ? "It cannot read the cluster, and keeps trying: " + gossip->error : "";
 }

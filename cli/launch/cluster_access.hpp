@@ -17,6 +17,8 @@ namespace faultline::cli::launch {
 /// Adds the flags to the exporter's command. An address with a password goes into an environment
 /// variable instead, which other users cannot read. Pure.
 void give_cluster(Child& exporter, const std::vector<std::string>& arguments);
+/// Passes the address and the login of Prometheus among `arguments` on to a daemon.
+void give_prometheus(Child& daemon, const std::vector<std::string>& arguments);
 
 /// Returns a line that says how many nodes the exporter sees, or why it cannot read the cluster.
 /// Returns "" while neither is known. Pure.

@@ -36,6 +36,11 @@ bool LocalClient::answers(int port, const std::string& path) {
   return response && response->status == 200;
 }
 
+std::string LocalClient::page(int port, const std::string& path) {
+  const auto response = client_.call({on_loopback(port), "GET", path}, local_deadline());
+  return response ? response->body : "";
+}
+
 client::ExporterClient LocalClient::exporter(int port) { return {{on_loopback(port)}, book_}; }
 
 client::ChaosClient LocalClient::chaosd(const Wiring& wiring) {

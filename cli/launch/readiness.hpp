@@ -17,6 +17,8 @@ class LocalClient {
  public:
   /// Returns whether a GET of `path` is answered with status 200.
   [[nodiscard]] bool answers(int port, const std::string& path);
+  /// Returns the body of the answer to a GET of `path`, or an empty string without an answer.
+  [[nodiscard]] std::string page(int port, const std::string& path);
   /// These two return API clients, which must not outlive this object.
   [[nodiscard]] client::ExporterClient exporter(int port);
   [[nodiscard]] client::ChaosClient chaosd(const Wiring& wiring);

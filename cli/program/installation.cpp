@@ -40,12 +40,17 @@ Result<std::string> Installation::program(std::string_view name) const {
   return missing(prefix_ / "bin" / name, package_with(name));
 }
 
-Result<std::string> Installation::caddy() const {
-  if (auto ours = program("caddy")) return ours;
+std::string Installation::in_search_path(std::string_view name) const {
   for (const auto folder : split(search_path_, ':')) {
-    const auto path = std::filesystem::path{folder} / "caddy";
+    const auto path = std::filesystem::path{folder} / name;
     if (path.is_absolute() && is_runnable_file(path)) return path.string();
   }
+  return "";
+}
+
+Result<std::string> Installation::caddy() const {
+  if (auto ours = program("caddy")) return ours;
+  if (auto path = in_search_path("caddy"); !path.empty()) return path;
   return Error{ErrorCode::not_found,
                "caddy is missing, which serves the web UI: install the package caddy, or put the "
                "program into a folder of PATH"};

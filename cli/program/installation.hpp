@@ -16,7 +16,7 @@ class Installation {
  public:
   /// Returns the installation of the running program, which is PREFIX/bin/faultline.
   [[nodiscard]] static Installation of_this_program();
-  /// `search_path` lists the folders in which to look for Caddy, in the format of PATH.
+  /// `search_path` lists the folders in which to look for other programs, in the format of PATH.
   explicit Installation(std::filesystem::path prefix, std::string search_path = {})
       : prefix_(std::move(prefix)), search_path_(std::move(search_path)) {}
 
@@ -25,9 +25,11 @@ class Installation {
   /// Returns the path of a Faultline program, such as "crdbsim" or "faultline-nethold". It looks in
   /// bin, libexec/faultline and lib/faultline-chaosd.
   [[nodiscard]] Result<std::string> program(std::string_view name) const;
+  /// Returns the path of one of the system's programs, or an empty string if there is none.
+  [[nodiscard]] std::string in_search_path(std::string_view name) const;
   /// Returns the path of the Caddy that comes with Faultline, or else of the system's Caddy.
   [[nodiscard]] Result<std::string> caddy() const;
-  /// Returns the path of an entry of share/faultline: "scenarios", "runbooks" or "Caddyfile".
+  /// Returns the path of an entry of share/faultline, such as "scenarios" or "Caddyfile".
   [[nodiscard]] Result<std::string> shared(std::string_view name) const;
   /// Returns the folder of the built web UI: `chosen`, or the installed one if `chosen` is empty.
   [[nodiscard]] Result<std::string> page(const std::string& chosen = {}) const;

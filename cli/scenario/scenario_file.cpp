@@ -98,6 +98,7 @@ class ScenarioValues {
   /// Converts `value` by the schema rule `given`. `key` names the value, or the list that it is in.
   [[nodiscard]] json of(const input::Yaml& value, const json& given, std::string_view key) const {
     const json& rule = resolved(given);
+    if (wire::at(rule, "type") == "boolean" && value.truth()) return *value.truth();
     if (value.is_text()) return of_text(value.text(), value.is_plain(), rule, key);
     if (value.is_map()) return of_map(value, rule);
     if (!value.is_list()) return nullptr;

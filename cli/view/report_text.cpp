@@ -39,6 +39,20 @@ std::string expectation_lines(const std::vector<Expectation>& all, Paint paint) 
   return text;
 }
 
+std::string alert_lines(const std::optional<AlertFindings>& findings, Paint paint) {
+  if (!findings) return "";
+  const auto outcome = findings->outcome;
+  const Tone tone = outcome == AlertOutcome::missed        ? Tone::bad
+                    : outcome == AlertOutcome::cannot_tell ? Tone::warning
+                                                           : Tone::strong;
+  std::string text = paint(tone, findings->title) + "\n";
+  if (!findings->text.empty()) text += printable(findings->text) + "\n";
+  for (const auto& alert : findings->alerts)
+    text +=
+        "  " + padded("alert", 13) + printable(report::label(alert) + ": " + alert.sentence) + "\n";
+  return text;
+}
+
 std::string story_lines(std::span<const StoryLine> story, WallTime started_at, Paint paint) {
   std::string text;
   for (const auto& line : story) {
@@ -95,6 +109,7 @@ std::string report_text(const report::Report& report, Paint paint) {
   const auto answer = report::answer_of(report);
   if (!report.faults.empty()) text += paint(Tone::strong, answer.headline + ".") + "\n";
   if (!answer.warning.empty()) text += paint(Tone::warning, answer.warning) + "\n";
+  text += alert_lines(report.alerts, paint);
   if (report.phases) text += printable(report::phases_line(report.phases)) + "\n";
   for (const auto& one : report::findings_of(report)) text += paint(Tone::warning, one) + "\n";
   text += expectation_lines(report.expectations, paint) +
@@ -128,7 +143,7 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
   std::string text = (incident.closed_at ? "Last incident, " : "Incident, ") +
                      printable(incident.id) + " at " + clock_text(incident.started_at) + ": " +
                      paint(Tone::strong, incident.title) + "\n" + printable(incident.summary) +
-                     "\n";
+                     "\n" + alert_lines(incident.alerts, paint);
   if (incident.phases) text += printable(report::phases_line(incident.phases)) + "\n";
   if (!incident.expectations.empty()) {
     text += result_line(incident.result,

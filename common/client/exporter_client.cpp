@@ -76,6 +76,15 @@ Result<Ranges> ExporterClient::ranges() {
   return wire::read_leniently<Ranges>(*document, wire::Texts::printable);
 }
 
+Result<AlertsView> ExporterClient::alerts(const AlertLabels& match, milliseconds limit) {
+  std::string target = std::string{AlertsView::kPath} + "?";
+  for (const auto& [label, value] : match)
+    target += text_parameter("label", std::string{label}.append("=").append(value));
+  const auto document = connection_.get(target, {{"selections", kList}}, limit);
+  if (!document) return document.error();
+  return wire::read_leniently<AlertsView>(*document, wire::Texts::printable);
+}
+
 Result<TableLeases> ExporterClient::leaseholders(const std::string& table, milliseconds limit) {
   const auto document =
       connection_.get(kLeaseholdersRoute + ("?table=" + percent_encoded(table)), {}, limit);

@@ -40,6 +40,8 @@ class ExporterClient {
   [[nodiscard]] Result<Received<ClusterSnapshot>> state(milliseconds limit = kPatience);
   /// Returns the ranges without leaseholders, which would cost the cluster one request per range.
   [[nodiscard]] Result<Ranges> ranges();
+  /// Returns the alerts that the exporter has read, with the selection of `match`.
+  [[nodiscard]] Result<AlertsView> alerts(const AlertLabels& match, milliseconds limit);
   [[nodiscard]] Result<TableLeases> leaseholders(const std::string& table, milliseconds limit);
 
   // These calls fail with `not_found` if the exporter is too old for the question.

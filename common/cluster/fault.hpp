@@ -9,6 +9,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
+#include "common/cluster/alerts.hpp"
 #include "common/cluster/client_hits.hpp"
 #include "common/cluster/states.hpp"
 
@@ -103,10 +104,11 @@ struct Expectations {
   std::optional<milliseconds> p99 = {};                       ///< At most, in every second.
   std::optional<double> writes_failed_percent = {};           ///< At most, of the whole run.
   std::optional<std::chrono::seconds> rebuilt_within = {};    ///< After the first fault.
+  std::optional<std::vector<AlertExpectation>> alerts = {};
   static constexpr std::array kLeftOutIfEmpty{"stale_reads", "p99_ms", "writes_failed_percent",
-                                              "rebuilt_within_s"};
+                                              "rebuilt_within_s", "alerts"};
   FAULTLINE_FIELDS(ranges_without_quorum, writes_lost, clients_back_within, healed_within,
-                   stale_reads, p99, writes_failed_percent, rebuilt_within);
+                   stale_reads, p99, writes_failed_percent, rebuilt_within, alerts);
   bool operator==(const Expectations&) const = default;
 };
 

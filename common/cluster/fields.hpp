@@ -298,6 +298,7 @@ void visit_fields(const ClusterSnapshot&, const Visit& field) {
   field("outlook", &ClusterSnapshot::outlook, kCanWait);
   field("reservations", &ClusterSnapshot::reservations);
   field("delayed_stops", &ClusterSnapshot::delayed_stops);
+  field("alerts", &ClusterSnapshot::alerts);
   // It follows from the snapshots that are sent.
   field("judgement", &ClusterSnapshot::judgement, kCanWait);
 }

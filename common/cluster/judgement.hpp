@@ -9,6 +9,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
+#include "common/cluster/alerts.hpp"
 #include "common/cluster/maintenance.hpp"
 #include "common/cluster/names.hpp"
 #include "common/cluster/rebuild.hpp"
@@ -75,7 +76,8 @@ struct Headline {
 FAULTLINE_ENUM(LineCode, fault_began, fault_ended, fault_failed, fault_overdue, node_gone,
                node_back, cut, cut_mended, quorum_lost, quorum_back, replicas_missing,
                replicas_back, clients_fail, clients_back, writes_lost, writes_proven, unseen,
-               stale_reads, node_dead, copying, rebuilt, no_free_node, clients_slow);
+               stale_reads, node_dead, copying, rebuilt, no_free_node, clients_slow, alert_pending,
+               alert_firing, alert_resolved);
 
 /// One line in the timeline of an incident, or one event that is expected next.
 struct StoryLine {
@@ -204,8 +206,11 @@ struct Expectation {
   std::optional<WallTime> due = {};            ///< The deadline for meeting it, if that is known.
   std::optional<double> expected_exact = {};   ///< Set if fractional; `expected` is rounded up.
   std::optional<bool> met_so_far = {};  ///< Set while it is open, once what it waits for was seen.
-  static constexpr std::array kLeftOutIfEmpty{"state", "due_ms", "expected_exact", "met_so_far"};
-  FAULTLINE_FIELDS(name, expected, actual, met, sentence, state, due, expected_exact, met_so_far);
+  std::string title = {};               ///< What is expected, if `name` alone does not say it.
+  static constexpr std::array kLeftOutIfEmpty{"state", "due_ms", "expected_exact", "met_so_far",
+                                              "title"};
+  FAULTLINE_FIELDS(name, expected, actual, met, sentence, state, due, expected_exact, met_so_far,
+                   title);
   bool operator==(const Expectation&) const = default;
 };
 
@@ -256,11 +261,12 @@ struct IncidentView {
   std::optional<std::int64_t> writes_checked = {};  ///< Acknowledged writes, once all are reread.
   std::optional<std::vector<RecoveryPhase>> phases = {};
   std::optional<AllClients> all_clients = {};  ///< Empty if there was no partition.
-  static constexpr std::array kLeftOutIfEmpty{"phases", "all_clients"};
+  std::optional<AlertFindings> alerts = {};    ///< Empty if the exporter reads no alerts.
+  static constexpr std::array kLeftOutIfEmpty{"phases", "all_clients", "alerts"};
   FAULTLINE_FIELDS(id, has_report, started_at, healed_at, closed_at, title, summary,
                    clients_affected, clients_back, failed_share_max, p99_before_ms, without_quorum,
                    without_quorum_max, writes_lost, at_least, result, expectations, unseen, story,
-                   reads_checked, stale_reads, writes_checked, all_clients, phases);
+                   reads_checked, stale_reads, writes_checked, all_clients, phases, alerts);
   bool operator==(const IncidentView&) const = default;
 };
 

@@ -362,6 +362,7 @@ struct ClusterSnapshot {
   Judgement judgement;                         ///< Written by judge.
   std::vector<Reservation> reservations = {};  ///< Oldest first.
   std::vector<DelayedStop> delayed_stops = {};
+  std::optional<AlertsView> alerts = {};  ///< Empty without --prometheus.address.
 };
 
 using SnapshotPtr = std::shared_ptr<const ClusterSnapshot>;

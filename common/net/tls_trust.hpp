@@ -21,6 +21,7 @@ struct TlsFiles {
   /// then be a client's. Empty: it must be a server's, for the host.
   std::string peer_name = {};
   std::string peer_name_advice = {};  ///< How the user sets that name; empty: there is no way.
+  bool operator==(const TlsFiles&) const = default;
 };
 
 /// The CAs that a TLS client trusts, and its own certificate if it has one. Files that are renewed

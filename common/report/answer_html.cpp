@@ -122,13 +122,19 @@ std::string losses_html(const Answer& answer) {
   return text + "</table>\n";
 }
 
+std::string alerts_html(const std::optional<AlertFindings>& alerts) {
+  if (!alerts) return "";
+  return "<p class=\"alerts " + std::string{to_string(alerts->outcome)} + "\"><b>" +
+         escape(alerts->title) + "</b> " + escape(alerts->text) + "</p>\n";
+}
+
 }  // namespace
 
 std::string answer_html(const Report& report, const Answer& answer, const std::string& links) {
   std::string text =
       "<h1>" + escape(answer.headline) + "</h1>\n<p class=\"lead\">" + escape(answer.text);
   if (!answer.warning.empty()) text += " <strong>" + escape(answer.warning) + "</strong>";
-  text += "</p>\n<div class=\"glance\">" +
+  text += "</p>\n" + alerts_html(report.alerts) + "<div class=\"glance\">" +
           (report.layout ? picture_html(*report.layout, answer) : "") + figures_html(answer) +
           "</div>\n" + losses_html(answer);
   if (!answer.lacks.empty()) text += "<p class=\"lacks\">" + escape(answer.lacks) + "</p>\n";

@@ -158,6 +158,43 @@ std::string check_row(const Report& report, const Axis& axis, const Check& check
                  start_lines(report, axis) + bars + failures));
 }
 
+std::string span_bar(const Axis& axis, std::string_view look, TimeSpan span, int y, int height) {
+  const double width = std::max(100 * (axis.share(span.to) - axis.share(span.from)), 0.3);
+  return "<rect class=\"" + std::string{look} + "\" x=\"" + axis.percent(span.from) + "\" y=\"" +
+         std::to_string(y) + "\" width=\"" + Axis::number(width) + "%\" height=\"" +
+         std::to_string(height) + "\"/>";
+}
+
+/// Draws the outages, and below them a lane for each alert. Its name stands above its bars, because
+/// it is often too long for the first column.
+std::string alert_rows(const Report& report, const Axis& axis, const AlertFindings& findings) {
+  constexpr int kHeight = 34;
+  std::string outages;
+  for (const auto& span : findings.outages) outages += span_bar(axis, "outage", span, 4, 14);
+  const int height = std::max(1, static_cast<int>(findings.alerts.size())) * kHeight;
+  std::string lanes;
+  for (const auto& span : findings.unseen) lanes += span_bar(axis, "gap", span, 0, height);
+  lanes += start_lines(report, axis);
+  int y = 0;
+  for (const auto& alert : findings.alerts) {
+    lanes += "<text class=\"name\" x=\"0\" y=\"" + std::to_string(y + 14) + "\">" +
+             escape(alert.name) + "</text>";
+    for (const auto& [state, from, to] : alert.spans) {
+      const auto end = to.value_or(findings.read_until.value_or(from));
+      lanes += span_bar(axis, to_string(state), {from, end}, y + 19, 12);
+    }
+    y += kHeight;
+  }
+  const char* const legend = !findings.alerts.empty()  ? "solid: firing"
+                             : findings.unseen.empty() ? "none"
+                                                       : "not all seen";
+  return (outages.empty()
+              ? ""
+              : row("Data unavailable", "",
+                    svg(kLaneHeight, findings.title, start_lines(report, axis) + outages))) +
+         row("Alerts", legend, svg(height, findings.title, lanes));
+}
+
 /// The line through the points as steps; in pieces where values are unknown. `area`: down to 0.
 std::string path_of(const Series& series, const Axis& axis, WallTime end, double highest,
                     bool area) {
@@ -279,6 +316,7 @@ std::string axis_row(const Report& report, const Axis& axis) {
 std::string charts(const Report& report) {
   const Axis axis{report};
   std::string rows = fault_row(report, axis);
+  if (report.alerts) rows += alert_rows(report, axis, *report.alerts);
   for (const auto& check : checks_of(report)) rows += check_row(report, axis, check);
   for (const auto& kind : kCharts) {
     // After a partition, the failures of all sides take the place of those behind a load balancer.

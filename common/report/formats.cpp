@@ -83,7 +83,8 @@ TestCase reverted(const Report& report) {
 std::vector<TestCase> cases_of(const Report& report) {
   std::vector<TestCase> cases;
   for (const auto& one : report.expectations) {
-    cases.push_back({one.name, !one.met ? "error" : (*one.met ? "" : "failure"), one.sentence});
+    cases.push_back({one.title.empty() ? one.name : one.title,
+                     !one.met ? "error" : (*one.met ? "" : "failure"), one.sentence});
   }
   add_cases(cases, checks_of(report));
   cases.push_back(reverted(report));
@@ -184,6 +185,9 @@ std::string to_markdown(const Report& report) {
   text += "**" + cell(answer.headline) + ".**";
   for (const auto* more : {&answer.text, &answer.warning, &answer.lacks})
     text += more->empty() ? "" : " " + cell(*more);
+  if (const auto& alerts = report.alerts)
+    text += "\n\n**" + cell(alerts->title) + "**" +
+            (alerts->text.empty() ? "" : " " + cell(alerts->text));
   text += "\n\n" + cell(report.summary) + "\n\n";
   if (report.phases) text += cell(phases_line(report.phases)) + "\n\n";
   for (const auto& finding : findings_of(report)) text += cell(finding) + "\n\n";
@@ -205,6 +209,7 @@ std::string to_markdown(const Report& report) {
 std::string to_junit(const Report& report) {
   const RunResult result = result_of(report);
   std::string output = result_text(report) + "\n" + report.title + ". " + report.summary;
+  if (report.alerts) output += "\n" + report.alerts->title + " " + report.alerts->text;
   if (report.phases) output += "\n" + phases_line(report.phases);
   for (const auto& finding : findings_of(report)) output += "\n" + finding;
   for (const auto& one : report.expectations) {

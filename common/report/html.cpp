@@ -45,6 +45,8 @@ table { width: 100%; border-collapse: collapse }
 .result.passed { color: var(--good); background: var(--good-soft) } .result.failed { color: var(--bad); background: var(--bad-soft) }
 .result.cannot_tell { color: var(--warn); background: var(--warn-soft) }
 .lead { color: var(--quiet); font-size: 18px; overflow-wrap: anywhere } .lead strong { color: var(--warn); font-weight: 500 }
+.alerts { margin-top: 16px; padding: 12px 16px; border-radius: 10px; background: var(--gap); overflow-wrap: anywhere } .alerts b { display: block; font-size: 17px; font-weight: 600 }
+.alerts.missed { background: var(--bad-soft) } .alerts.missed b { color: var(--bad) } .alerts.cannot_tell { background: var(--warn-soft) }
 .glance { display: flex; flex-wrap: wrap; align-items: center; gap: 12px 48px; margin-top: 26px }
 figure { flex: 3 1 520px; box-sizing: border-box; min-width: 0; margin: 0; padding: 16px 20px 14px; border-radius: 14px; background: var(--gap); font-size: 13px }
 figcaption { margin-top: 10px; color: var(--quiet) }
@@ -81,6 +83,7 @@ figcaption { margin-top: 10px; color: var(--quiet) }
 .charts td { padding: 0; line-height: 0 }
 .charts svg { display: block }
 .fault { fill: var(--ours) }
+.outage { fill: var(--bad) } .firing { fill: var(--ink) } .pending { fill: var(--soft); stroke: var(--quiet); stroke-dasharray: 3 2 } .name { fill: var(--ink); font: 12px system-ui, "DejaVu Sans", sans-serif }
 .start { stroke: var(--ours); stroke-width: 2 }
 .on, .beside { fill: var(--on-ours); font: 600 12.5px system-ui, "DejaVu Sans", sans-serif }
 .beside { fill: var(--ours) }

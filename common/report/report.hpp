@@ -238,14 +238,15 @@ struct Report {
   std::optional<std::vector<Check>> checks = {};
   std::optional<std::vector<RecoveryPhase>> phases = {};
   std::optional<Layout> layout = {};
-  static constexpr std::array kLeftOutIfEmpty{"result",     "checks", "closed_at_ms",
-                                              "unseen",     "story",  "reads",
-                                              "partitions", "phases", "layout"};
+  std::optional<AlertFindings> alerts = {};  ///< Empty if the exporter read no alerts.
+  static constexpr std::array kLeftOutIfEmpty{"result", "checks", "closed_at_ms", "unseen",
+                                              "story",  "reads",  "partitions",   "phases",
+                                              "layout", "alerts"};
   static constexpr int kVersion = 1;
   FAULTLINE_FIELDS(id, title, summary, state, reason, outcome, cluster, from, to, started_at,
                    healed_at, experiment, faults, times, clients, ranges, writes, expectations,
                    series, events, notes, result, closed_at, unseen, story, reads, partitions,
-                   checks, phases, layout);
+                   checks, phases, layout, alerts);
 };
 
 /// Also of a report of an earlier release, which only has `outcome`.

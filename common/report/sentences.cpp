@@ -94,6 +94,10 @@ std::string label(const Fault& fault) {
   return std::string{row_of(fault.kind).words.order} + " " + node_name(fault);
 }
 
+std::string label(const AlertHistory& alert) {
+  return alert.name + (alert.severity.empty() ? "" : " (" + alert.severity + ")");
+}
+
 std::string describe(const FaultView& fault) {
   return std::string{row_of(fault.kind).words.noun} + " of " + node_name(fault);
 }

@@ -38,6 +38,8 @@ namespace faultline::report {
 [[nodiscard]] std::string node_name(const Fault& fault);
 /// "Kill n2", for a bar or a table.
 [[nodiscard]] std::string label(const Fault& fault);
+/// Returns "InstanceDown (critical)".
+[[nodiscard]] std::string label(const AlertHistory& alert);
 /// "kill of n2".
 [[nodiscard]] std::string describe(const FaultView& fault);
 /// Returns "hit 3 commits and 2 connections".

@@ -68,6 +68,25 @@ Table expectation_table(const Report& report) {
   return table;
 }
 
+Table alert_table(const Report& report) {
+  Table table{"Your alerts", {"Alert", "What it did", "Pending", "Firing", "Summary"}, {}};
+  if (!report.alerts) return table;
+  const auto times = [&](const AlertHistory& alert, AlertState state) {
+    std::string text;
+    for (const auto& span : alert.spans) {
+      if (span.state != state) continue;
+      text += (text.empty() ? "" : ", ") + offset_text(span.from - report.started_at) + " to " +
+              (span.to ? offset_text(*span.to - report.started_at) : "the end");
+    }
+    return text;
+  };
+  for (const auto& alert : report.alerts->alerts) {
+    table.rows.push_back({label(alert), alert.sentence, times(alert, AlertState::pending),
+                          times(alert, AlertState::firing), alert.summary});
+  }
+  return table;
+}
+
 Table story_table(const Report& report) {
   Table table{"Timeline", {"At", "What happened"}, {}};
   for (const auto& line : report.story) {
@@ -196,6 +215,7 @@ std::vector<std::string> findings_of(const Report& report) {
 }
 
 std::string promise_text(const Expectation& expectation) {
+  if (!expectation.title.empty()) return expectation.title;
   const auto& name = expectation.name;
   const auto most = expectation.expected;
   const auto within = " within " + duration(std::chrono::seconds{most});
@@ -275,9 +295,10 @@ std::vector<Figure> figures_of(const Report& report) {
 
 std::vector<Table> tables_of(const Report& report) {
   std::vector<Table> all;
-  for (auto& table : {expectation_table(report), check_table(checks_of(report)),
-                      story_table(report), partition_table(report), fault_table(report),
-                      time_table(report), client_table(report), event_table(report)}) {
+  for (auto& table :
+       {expectation_table(report), check_table(checks_of(report)), alert_table(report),
+        story_table(report), partition_table(report), fault_table(report), time_table(report),
+        client_table(report), event_table(report)}) {
     if (!table.rows.empty()) all.push_back(table);
   }
   return all;

@@ -8,6 +8,16 @@ namespace faultline::wire {
 
 using nlohmann::json;
 
+bool LenientReader::take(const nlohmann::json& from, std::map<std::string, std::string>& to) const {
+  if (!from.is_object()) return false;
+  for (const auto& item : from.items()) {
+    std::string key;
+    std::string value;
+    if (take(nlohmann::json(item.key()), key) && take(item.value(), value)) to.emplace(key, value);
+  }
+  return true;
+}
+
 bool LenientReader::take(const json& from, std::string& to) const {
   if (!from.is_string()) return false;
   const auto& text = from.get_ref<const std::string&>();

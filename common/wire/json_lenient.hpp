@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -26,6 +27,7 @@ class LenientReader {
   static bool take(const nlohmann::json& from, double& to);
   static bool take(const nlohmann::json& from, bool& to);
   static bool take(const nlohmann::json& from, RawJson& to);
+  bool take(const nlohmann::json& from, std::map<std::string, std::string>& to) const;
 
   template <class T>
   bool take(const nlohmann::json& from, T& to) const {

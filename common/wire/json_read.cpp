@@ -87,6 +87,12 @@ bool ObjectReader::check(const json* item, const char* name, bool fits, const ch
   return fits;
 }
 
+void ObjectReader::read(const json* item, const char* name,
+                        std::map<std::string, std::string>& to) {
+  if (!check(item, name, item != nullptr && item->is_object(), "an object")) return;
+  for (const auto& entry : item->items()) read(&entry.value(), name, to[entry.key()]);
+}
+
 void ObjectReader::read(const json* item, const char* name, std::string& to) {
   const bool fits = item != nullptr && item->is_string();
   if (check(item, name, fits, "a text")) to = item->get<std::string>();

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -87,6 +88,7 @@ class ObjectReader {
   void read(const json* item, const char* name, std::int64_t& to);
   void read(const json* item, const char* name, double& to);
   void read(const json* item, const char* name, bool& to);
+  void read(const json* item, const char* name, std::map<std::string, std::string>& to);
   template <class T>
   void read(const json* item, const char* name, T& to) {
     if constexpr (requires { to.has_value(); }) {

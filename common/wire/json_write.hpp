@@ -44,6 +44,8 @@ template <class T>
     return object;
   } else if constexpr (requires { value.has_value(); }) {
     return value ? to_json(*value) : json(nullptr);
+  } else if constexpr (std::is_same_v<T, AlertLabels>) {
+    return value;
   } else if constexpr (requires { typename T::mapped_type; }) {
     json object = json::object();
     for (const auto& [id, item] : value) object[std::to_string(id.value)] = to_json(item);

@@ -123,8 +123,12 @@
     min-height: 0;
   }
   .time {
+    --names: 8rem;
     grid-area: time;
     border-top: 1px solid var(--line);
+  }
+  .time:has(:global(.alerts)) {
+    --names: 12rem;
   }
   /* One column, which scrolls as a whole. */
   @media (max-width: 1100px) {
@@ -143,6 +147,9 @@
   }
   /* The buttons, or the lesson in their place, are fixed to the bottom. */
   @media (max-width: 700px) {
+    .page main .time {
+      --names: 6.5rem;
+    }
     .page {
       padding-bottom: 3.75rem;
     }

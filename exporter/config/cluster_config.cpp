@@ -161,6 +161,16 @@ Status read_into(RenewedSecret& to, const std::string& flag, const std::string& 
   return kDone;
 }
 
+Status read_prometheus(ClusterConfig& config) {
+  if (auto wrong = config.given.prometheus.read_into(config.prometheus); !wrong.empty())
+    return Error{ErrorCode::invalid, wrong};
+  auto matchers = sources::parse_label_matchers(config.given.alert_match);
+  if (!matchers) return matchers.error();
+  config.alert_matchers = std::move(matchers).value();
+  if (config.prometheus || config.alert_matchers.empty()) return kDone;
+  return Error{ErrorCode::invalid, "--prometheus.match needs --prometheus.address"};
+}
+
 }  // namespace
 
 bool ClusterConfig::operator==(const ClusterConfig& other) const {
@@ -198,6 +208,16 @@ void add_cluster_flags(config::Options& options, ClusterConfig& to) {
                       "Where chaosd listens; empty: monitor only", "127.0.0.1:8096");
   options.add("chaosd.token-file", to.given.token_file, "File with the bearer token for chaosd",
               is_readable_file());
+  to.given.prometheus.add_to(options,
+                             "URL of the Prometheus whose alerts are compared with outages");
+  options.add("prometheus.match", to.given.alert_match,
+              "Labels of this cluster's alerts in a shared Prometheus, such as cluster=\"prod\"",
+              [](const std::string& text) {
+                const auto matchers = sources::parse_label_matchers(text);
+                return matchers ? "" : matchers.error().message;
+              });
+  options.add_switch("prometheus.optional", to.is_prometheus_optional,
+                     "Act as if there were no --prometheus.address until it has answered once");
   options.add_switch("collector.probe", to.collect_probe,
                      "Write and read through every node, in a database of its own");
   options.add_duration(
@@ -208,13 +228,25 @@ void add_cluster_flags(config::Options& options, ClusterConfig& to) {
 }
 
 const std::vector<ClusterFlag>& cluster_flags() {
-  static const std::vector<ClusterFlag> kFlags{
-      {"cockroach.sql"},     {"cockroach.http"},
-      {"cockroach.user"},    {"cockroach.password-file", true},
-      {"cockroach.setting"}, {"cockroach.certs-dir", true},
-      {"chaosd.address"},    {"chaosd.token-file", true},
-      {"collector.probe"},   {"url"},
-      {"catch-up.limit"},    {"cockroach.http-cert-name"}};
+  static const std::vector<ClusterFlag> kFlags{{"cockroach.sql"},
+                                               {"cockroach.http"},
+                                               {"cockroach.user"},
+                                               {"cockroach.password-file", true},
+                                               {"cockroach.setting"},
+                                               {"cockroach.certs-dir", true},
+                                               {"chaosd.address"},
+                                               {"chaosd.token-file", true},
+                                               {"collector.probe"},
+                                               {"url"},
+                                               {"catch-up.limit"},
+                                               {"cockroach.http-cert-name"},
+                                               {"prometheus.address"},
+                                               {"prometheus.match"},
+                                               {"prometheus.user"},
+                                               {"prometheus.password-file", true},
+                                               {"prometheus.ca-file", true},
+                                               {"prometheus.cert-file", true},
+                                               {"prometheus.key-file", true}};
   return kFlags;
 }
 
@@ -225,6 +257,7 @@ Status complete(ClusterConfig& config, const config::Options& options) {
   auto status = apply_url(config, options);
   if (status) status = read_into(login.password, "cockroach.password-file", given.password_file);
   if (status) status = read_into(config.chaosd_token, "chaosd.token-file", given.token_file);
+  if (status) status = read_prometheus(config);
   if (!given.names_user && login.password.empty()) {
     login.user = sql::user_of_certificate(login.certs_dir).value_or(login.user);
   }

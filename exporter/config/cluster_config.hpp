@@ -1,9 +1,12 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "common/config/options.hpp"
+#include "common/config/service_flags.hpp"
+#include "exporter/sources/label_matcher.hpp"
 #include "exporter/sql/pqxx_session.hpp"
 
 namespace faultline::exporter {
@@ -15,6 +18,8 @@ struct GivenAccess {
   std::string token_file;
   std::string folder;  ///< Of the relative paths in a URL.
   bool names_user = false;
+  config::ServiceFlags prometheus{"prometheus", "http://127.0.0.1:9090"};
+  std::string alert_match;
   bool operator==(const GivenAccess&) const = default;
 };
 
@@ -29,6 +34,9 @@ struct ClusterConfig {
   RenewedSecret chaosd_token;
   bool collect_probe = false;      ///< It writes.
   milliseconds catch_up_limit{0};  ///< 0: nodes that are behind are waited for without end.
+  std::optional<net::HttpService> prometheus;  ///< Empty: no alerts are read.
+  bool is_prometheus_optional = false;
+  std::vector<sources::LabelMatcher> alert_matchers;
   GivenAccess given;
   [[nodiscard]] bool operator==(const ClusterConfig& other) const;
 };

@@ -28,6 +28,7 @@ inline constexpr std::array kCollectorSwitches{
     CollectorSwitch{"gossip", "Read nodes and liveness from gossip"},
     CollectorSwitch{"placement", "Read where the ranges are"},
     CollectorSwitch{"containers", "Follow containers and faults of chaosd"},
+    CollectorSwitch{"alerts", "Read the alerts of --prometheus.address"},
     CollectorSwitch{"kv-status", "Read what nodes and stores report about themselves"},
     CollectorSwitch{"cluster-log",
                     "Read what the cluster logs about its ranges and nodes; needs the privilege "

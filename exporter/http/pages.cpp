@@ -96,6 +96,19 @@ Reply ranges_page(const Subject& subject, Query& query) {
       wire::to_json(observe::list_ranges(basis.get(), leases.get(), SystemClock{}.wall())));
 }
 
+Reply alerts_page(const Subject& subject, Query& query) {
+  AlertLabels match;
+  for (const auto& label : query.all("label")) {
+    const auto equals = label.find('=');
+    if (equals == std::string::npos) query.fail("label", "has no value; use label=NAME=VALUE");
+    match[label.substr(0, equals)] = label.substr(equals + 1);
+  }
+  if (query.error()) return problem(*query.error());
+  const auto view = subject.cluster->alerts(match);
+  if (view) return json_page(wire::to_json(*view));
+  return problem(404, "not_found", "this exporter reads no alerts; give it --prometheus.address");
+}
+
 Reply timeline_page(const Subject& subject, Query& query) {
   const auto since = query.number("since", 0, 0, INT64_MAX);
   const auto limit = query.number("limit", 100, 1, 1'000);

@@ -73,6 +73,9 @@ using ClusterPage = Reply (*)(const Subject& subject, Query& query);
 /// Where all ranges are; of the main cluster with their leaseholders, which are then read.
 [[nodiscard]] Reply ranges_page(const Subject& subject, Query& query);
 
+/// ?label=NAME=VALUE, repeated: the alerts of Prometheus, with the selection of these labels.
+[[nodiscard]] Reply alerts_page(const Subject& subject, Query& query);
+
 /// ?since=&limit=: what happened, from the event `since` on.
 [[nodiscard]] Reply timeline_page(const Subject& subject, Query& query);
 

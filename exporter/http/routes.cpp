@@ -20,6 +20,7 @@ namespace {
 /// Null: the path is of no such page.
 ClusterPage cluster_page(std::string_view path) {
   if (path == kRangesPath) return ranges_page;
+  if (path == AlertsView::kPath) return alerts_page;
   if (path == kTimelinePath) return timeline_page;
   return path == kNodesPath ? nodes_page : question_page(path);
 }
@@ -303,6 +304,7 @@ Reply Routes::landing() const {
   if (has_main()) {
     body += link_to(kStatePath, "the newest snapshot as JSON");
     body += link_to(kRangesPath, "where the ranges are");
+    body += link_to(AlertsView::kPath, "the alerts of your Prometheus, with --prometheus.address");
     body += link_to("/api/v1/impact?nodes=1", "what the loss of node 1 would do to the ranges");
     body += link_to("/api/v1/decommission?nodes=1", "whether the others can hold its replicas");
     body += link_to(api::RestartPlanRequest::kPath, "batches of nodes that can be down together");

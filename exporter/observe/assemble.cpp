@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "exporter/observe/alerts.hpp"
 #include "exporter/observe/observer_clock.hpp"
 #include "exporter/observe/verdict/outage.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
@@ -230,6 +231,7 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
 
   move_own_times(snapshot, readings.clock_set_by);
   add_faults(snapshot, readings, previous);
+  snapshot.alerts = alerts_of(readings, snapshot, before.previous.get());
   snapshot.outlook = outlook_of(snapshot, basis);
   auto pace =
       add_healing(snapshot, basis, inventory, replacement, before.pace, readings.clock_set_by);

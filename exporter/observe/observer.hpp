@@ -40,6 +40,7 @@ class Observer {
     std::function<bool()> is_watched = {};  ///< Says whether somebody follows the cluster now.
     /// Returns which single losses the cluster would survive.
     std::function<std::vector<PlaceLoss>(const ImpactBasis&)> forecast_losses = {};
+    poll::Pace* of_alerts = nullptr;  ///< Not among `pollers`: it is fast only in an incident.
   };
 
   /// References outlive this. `boot` names this run of the exporter; `news` wakes the thread when

@@ -6,6 +6,7 @@
 #include "common/cluster/fault.hpp"
 #include "common/poll/poller.hpp"
 #include "exporter/probe/probe.hpp"
+#include "exporter/sources/alerts.hpp"
 #include "exporter/sources/cluster_log.hpp"
 #include "exporter/sources/gossip.hpp"
 #include "exporter/sources/kv_status.hpp"
@@ -29,6 +30,7 @@ struct Readings {
   /// The readings are dated by the observer's clock, except the probe's. This is what to add to its
   /// time to get the wall clock's. See observer_clock.hpp.
   milliseconds clock_set_by{0};
+  std::optional<poll::Reading<sources::AlertsPart>> alerts = std::nullopt;
 };
 
 // How old a part may be and still count as current. Placement is kept past its limit through an
@@ -38,6 +40,7 @@ inline constexpr milliseconds kMetricsAgeMax{45'000};  ///< Every 30 s at least;
 inline constexpr milliseconds kGossipAgeMax{10'000};
 inline constexpr milliseconds kContainersAgeMax{8'500};  ///< The long poll and 3.5 s.
 inline constexpr milliseconds kProbeAgeMax{10'000};      ///< Writes get 8 s at most.
+inline constexpr milliseconds kAlertsAgeMax{40'000};
 inline constexpr milliseconds kClusterLogAgeMax{60'000};
 inline constexpr milliseconds kKvStatusAgeMax{90'000};
 inline constexpr milliseconds kPlacementAgeMax{300'000};
@@ -66,6 +69,7 @@ void visit_sources(const Readings& readings, const Visit& source) {
   source("kv_status", readings.kv_status, kKvStatusAgeMax);
   source("cluster_log", readings.cluster_log, kClusterLogAgeMax);
   source("probe", readings.probe, kProbeAgeMax);
+  source("alerts", readings.alerts, kAlertsAgeMax);
 }
 
 /// Returns the last good part, of any age; null if the source is off or was never read.

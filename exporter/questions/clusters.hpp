@@ -30,6 +30,10 @@ class Cluster : public questions::Cluster {
   /// Whose leases a table's are, as far as is known now, which it has read soon after. `invalid`
   /// when it is no full name of a table.
   [[nodiscard]] virtual Result<TableLeases> leaseholders(const std::string& table) = 0;
+  /// Returns the last alerts with the selection of `match`, or nothing if no alerts are read.
+  [[nodiscard]] virtual std::optional<AlertsView> alerts(const AlertLabels& /*match*/) const {
+    return std::nullopt;
+  }
   /// The leaseholders of all ranges, as far as is known now; null: not at all. With `read`, they
   /// are read again soon after. The server's thread only.
   [[nodiscard]] virtual sources::RangeLeasesPtr range_leases(bool read) = 0;

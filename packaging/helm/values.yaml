@@ -102,6 +102,18 @@ page:
     requests: {cpu: 10m, memory: 32Mi}
     limits: {memory: 128Mi}
 
+# The Prometheus whose alerts the exporter compares with each outage (docs/ALERT_DRILLS.md).
+prometheus:
+  # Its URL, such as http://prometheus-operated.monitoring:9090. Default: no alerts are read.
+  address: ""
+  # Labels of this cluster's alerts, such as cluster="cockroachdb". Default: all alerts.
+  match: ""
+  # Secret with its `username` and `password`.
+  loginSecret: ""
+  # For https: Secret with its CA under the key ca.crt, and one with a client's tls.crt and tls.key.
+  caSecret: ""
+  certSecret: ""
+
 # These two need the Prometheus Operator.
 serviceMonitor:
   enabled: false

@@ -9,6 +9,8 @@
 #include <random>
 #include <string_view>
 
+#include "common/base/simulated_metrics.hpp"
+
 namespace faultline::sim::http {
 namespace {
 
@@ -26,39 +28,13 @@ bool has_any_word(std::string_view name, std::initializer_list<std::string_view>
                      [&](std::string_view each) { return name.find(each) != name.npos; });
 }
 
-/// Returns whether the simulator may have a value for the metric. List newly counted metrics here.
+/// Returns whether the simulator may have a value for the metric.
 bool is_live_family(const MetricName& metric) {
   const std::string_view name = metric.name;
-  if (metric.kind == MetricKind::histogram) {
-    return name == "sql.service.latency" || name == "round-trip-latency" ||
-           name == "liveness.heartbeatlatency";
-  }
-  return begins_with_any(name, {"build.",
-                                "capacity",
-                                "kv.replica_circuit_breaker.",
-                                "leases.",
-                                "livebytes",
-                                "liveness.",
-                                "node-id",
-                                "queue.replicate.",
-                                "queue.raftsnapshot.pending",
-                                "raft.commandsapplied",
-                                "raft.flows.state_",
-                                "raftlog.behind",
-                                "admission.io.overload",
-                                "admission.raft.paused_replicas",
-                                "distsender.rpc.err.replicaunavailableerrtype",
-                                "kvflowcontrol.send_queue.bytes",
-                                "range.",
-                                "ranges",
-                                "replicas",
-                                "requests.slow.",
-                                "rpc.connection.",
-                                "rpc.heartbeats.",
-                                "sql.failure.",
-                                "sql.query.",
-                                "storeliveness.",
-                                "sys.uptime"});
+  if (metric.kind == MetricKind::histogram)
+    return std::ranges::count(kSimulatedHistograms, name) > 0;
+  return std::ranges::any_of(kSimulatedMetrics,
+                             [&](auto start) { return name.starts_with(start); });
 }
 
 bool has_large_page(const cluster::Profile& profile) {

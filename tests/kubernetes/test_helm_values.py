@@ -56,6 +56,24 @@ def exporter_of(*values):
     return spec["containers"][0], {volume["name"]: volume for volume in spec["volumes"]}
 
 
+def test_the_exporter_gets_the_address_and_the_login_of_prometheus():
+    plain, _ = exporter_of()
+    assert not [flag for flag in plain["args"] if flag.startswith("--prometheus.")]
+    container, volumes = exporter_of(
+        "prometheus.address=https://prometheus/p",
+        "prometheus.match=cluster=db",
+        *(f"prometheus.{part}Secret={part}" for part in ("login", "ca", "cert")),
+    )
+    flags = dict(flag.split("=", 1) for flag in container["args"] if "prometheus." in flag)
+    assert flags["--prometheus.address"] == "https://prometheus/p"
+    assert flags["--prometheus.match"] == "cluster=db"
+    assert "FAULTLINE_PROMETHEUS_USER" in [variable["name"] for variable in container["env"]]
+    mounts = {mount["mountPath"]: mount["name"] for mount in container["volumeMounts"]}
+    for file, secret in {"password": "login", "ca": "ca", "cert": "cert", "key": "cert"}.items():
+        folder = flags[f"--prometheus.{file}-file"].rpartition("/")[0]
+        assert volumes[mounts[folder]]["secret"]["secretName"] == secret
+
+
 def test_the_usual_values_reach_every_pod_and_a_part_may_have_its_own():
     objects = rendered(*USUAL)
     for part in WORKLOADS:

@@ -53,7 +53,8 @@ step(fresh-oracle IDLE NEEDS fresh-oracle-build COMMAND bash -c
 step(rules COMPUTES IDLE NEEDS packages npm AFTER conda-tools release-build COMMAND tools/lint)
 step(plain-cmake COMPUTES LOAD 9 NEEDS basic-packages npm COMMAND sh -c
   "cmake -B build/plain && cmake --build build/plain && ctest --test-dir build/plain --output-on-failure -L contract")
-pytest_steps(OPTIONS ${integration} FILES integration/outages/test_soak.py integration/packaging/test_publish.py)
+pytest_steps(OPTIONS ${integration} FILES integration/outages/test_soak.py integration/packaging/test_publish.py
+  integration/alerts/test_prometheus_trouble.py)
 pytest_steps(OPTIONS ${docker} FILES
   integration/docker/test_ssh_restart.py integration/docker/test_package_unit.py integration/docker/test_archive_image.py
   integration/docker/test_random_life.py)
@@ -88,7 +89,7 @@ pytest_steps(OPTIONS ${docker} FILES
   integration/docker/test_node_containers.py integration/docker/test_disk_throttle.py integration/docker/test_compose.py
   integration/docker/test_network_faults.py integration/docker/test_several_hosts.py integration/docker/test_*.py)
 pytest_steps(OPTIONS ${integration} FILES
-  kubernetes states caddy integration/manual/test_*.py integration/scenarios/test_*.py integration/outages/test_*.py
+  kubernetes states caddy integration/alerts/test_*.py integration/manual/test_*.py integration/scenarios/test_*.py integration/outages/test_*.py
   integration/maintenance/test_*.py integration/*/test_*.py integration/test_*.py)
 
 set(tier on-request)

@@ -200,6 +200,40 @@ export interface Expectations {
    * The share of the probe's writes that may fail from the first fault to the end of the report. Only nodes that a load balancer would use count.
    */
   writes_failed_percent?: number | null;
+  /**
+   * What the alerts of your Prometheus must do. The exporter needs --prometheus.address.
+   *
+   * @minItems 1
+   * @maxItems 16
+   */
+  alerts?: AlertExpectation[] | null;
+}
+/**
+ * It needs either silent, or one or both of the time limits.
+ */
+export interface AlertExpectation {
+  /**
+   * Labels that the alert must have, such as alertname and severity. Without any, it is every alert whose severity is not info or none.
+   */
+  match?: {
+    [k: string]: string;
+  } | null;
+  /**
+   * The time from the first fault until such an alert fires.
+   */
+  fires_within_s?: number | null;
+  /**
+   * The time from the end of the last fault until none of them fires any more. One must have fired.
+   */
+  resolves_within_s?: number | null;
+  /**
+   * True: no such alert may fire.
+   */
+  silent?: boolean | null;
+  /**
+   * Only the faults of this step count, from 1, and only the time until the next step with faults.
+   */
+  step?: number | null;
 }
 export interface ExperimentRun {
   /**

@@ -1,6 +1,6 @@
 <script lang="ts">
-  import type { Check, Expectations } from '../stream/types';
-  import { kCheckLooks, kShortNames } from '../view/expectations';
+  import type { Check } from '../stream/types';
+  import { kCheckLooks, shortNameOf } from '../view/expectations';
   import type { PlacedLane } from './axis_plot';
   import { textWidth, type AxisScale } from './axis_scale';
 
@@ -14,19 +14,20 @@
   const { x, width, em } = $derived(scale);
 
   /** Lost writes have no lane. */
-  const kColumns: Partial<Record<keyof Expectations, string[]>> = {
+  const kColumns: Partial<Record<Check['name'], string[]>> = {
     clients_back_within_s: ['failing'],
     ranges_without_quorum: ['unavailable', 'underreplicated'],
     healed_within_s: ['underreplicated'],
     rebuilt_within_s: ['underreplicated'],
   };
   const shown = $derived(
-    checks.flatMap(({ name, expected, state, due_ms: due = null }) => {
+    checks.flatMap((check) => {
+      const { name, state, due_ms: due = null } = check;
       const lane = lanes.filter((one) => kColumns[name]?.includes(one.column)).at(-1);
       if (!lane || (due !== null && x(due) < 0)) return [];
       const at = due !== null && x(due) < width ? x(due) : null;
       const { sign, tone } = kCheckLooks[state];
-      const short = `${state === 'cannot_tell' ? 'cannot tell: ' : ''}${kShortNames[name](expected)}`;
+      const short = `${state === 'cannot_tell' ? 'cannot tell: ' : ''}${shortNameOf(check)}`;
       const text = `${sign} ${short}${due !== null && at === null ? ' →' : ''}`;
       const isLeft = at === null || at + textWidth(text, em) > width;
       return { name, tone, text, lane, at, isLeft };

@@ -4,7 +4,7 @@
   import { shortNamesOf, sizeOf } from '../view/expectations';
   import { tiersOf } from '../view/grid';
   import { stepName } from '../view/run';
-  import { movedTo, placesFor, whyNotHere, type Scenario } from '../view/scenarios';
+  import { movedTo, placesFor, type Scenario } from '../view/scenarios';
   import { capital } from '../view/words';
 
   /** Shows a scenario before it runs: its steps, its expectations, and the place that it breaks. */
@@ -16,7 +16,7 @@
   const places = $derived(placesFor(scenario.order, snapshot.nodes));
   const place = $derived(places.includes(picked) ? picked : places[0]);
   const order = $derived(movedTo(scenario.order, place));
-  const why = $derived(whyNotHere(scenario, faults.capabilities));
+  const why = $derived(desk.whyNotHere(scenario));
   const busy = $derived(desk.whyNoFaults !== null || faults.busy || faults.isRunning);
 </script>
 
@@ -63,7 +63,7 @@
   <div>
     <h3 class="cap">Expectations</h3>
     <ul>
-      {#each shortNamesOf(order.expect) as name (name)}<li>{capital(name)}</li>{/each}
+      {#each shortNamesOf(order.expect) as name, index (index)}<li>{capital(name)}</li>{/each}
     </ul>
   </div>
 </div>

@@ -4,13 +4,13 @@
   import { lookOf } from '../view/expectations';
   import { plural, since } from '../view/format';
   import { isRunning } from '../view/run';
-  import { inOrder, kScenarios, whyNotHere, type Scenario } from '../view/scenarios';
+  import { inOrder, kScenarios, type Scenario } from '../view/scenarios';
 
   /** Lists the scenarios, each with its last result and report. A title chooses the scenario. */
   const desk = useDesk();
   const { faults, tests, cluster } = desk;
-  const all = $derived(inOrder([...kScenarios, ...tests.saved], faults.capabilities));
-  const impossible = $derived(all.filter((one) => whyNotHere(one, faults.capabilities) !== null));
+  const all = $derived(inOrder([...kScenarios, ...tests.saved], desk.whyNotHere));
+  const impossible = $derived(all.filter((one) => desk.whyNotHere(one) !== null));
   const running = $derived(cluster.snapshot?.experiments?.find(isRunning));
 </script>
 

@@ -3,7 +3,7 @@
   import type { FaultKind } from '../api/chaos_api';
   import { lengthOf } from '../view/expectations';
   import { duration } from '../view/format';
-  import { inOrder, kScenarios, whyNotHere } from '../view/scenarios';
+  import { inOrder, kScenarios } from '../view/scenarios';
   import Legend from './Legend.svelte';
 
   /** Where to begin, for a reader who has never broken anything. Each opens its plan first. */
@@ -17,8 +17,8 @@
 
   const kScenariosMax = 4;
   const scenarios = $derived(
-    inOrder(kScenarios, desk.faults.capabilities)
-      .filter((one) => whyNotHere(one, desk.faults.capabilities) === null)
+    inOrder(kScenarios, desk.whyNotHere)
+      .filter((one) => desk.whyNotHere(one) === null)
       .slice(0, kScenariosMax),
   );
 

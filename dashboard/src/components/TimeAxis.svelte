@@ -1,5 +1,6 @@
 <script lang="ts">
   import { useDesk } from '../state/context';
+  import { alertLanesOf } from '../view/alerts';
   import { barsOf } from '../view/bars';
   import { forecastOf } from '../view/forecast';
   import { lanesOf, tableOf } from '../view/lanes';
@@ -8,6 +9,7 @@
   import { momentOf, spanOf } from '../view/span';
   import { AxisPlot, type AxisListener, type Drawing, type PlacedLane } from './axis_plot';
   import { rowTop, textWidth } from './axis_scale';
+  import AlertLanes from './AlertLanes.svelte';
   import AxisChecks from './AxisChecks.svelte';
   import AxisTicks from './AxisTicks.svelte';
   import FaultBars from './FaultBars.svelte';
@@ -46,6 +48,7 @@
   const rows = $derived(Math.max(faultRows, ...restarts.map((bar) => bar.row + 1)));
   const floor = $derived(Math.max(10, Math.round(height - em * 1.7)));
   const scale = $derived({ x, width, floor, em });
+  const alerts = $derived(scene && span ? alertLanesOf(scene, span) : []);
   const nodeId = $derived(desk.view.panel === 'node' ? (desk.view.nodes[0] ?? null) : null);
   $effect(() => {
     if (nodeId !== null && !desk.offline) void desk.recorded.loadNodes();
@@ -159,12 +162,15 @@
     >
   {/if}
 </section>
+{#if scene && alerts.length > 0}
+  <AlertLanes lanes={alerts} most={desk.view.tab === 'tests' ? 8 : 3} {scene} {scale} />
+{/if}
 
 <style>
   section {
     position: relative;
     display: grid;
-    grid-template-columns: 8rem minmax(0, 1fr);
+    grid-template-columns: var(--names) minmax(0, 1fr);
     /* A second row of bars only adds what the three lanes cannot spare. */
     height: calc(
       max(var(--axis), 8.75rem + var(--more-rows) * 1.4rem) + var(--more-lanes) * 1.75rem - 1px
@@ -240,9 +246,6 @@
     }
   }
   @media (max-width: 700px) {
-    section {
-      grid-template-columns: 6.5rem minmax(0, 1fr);
-    }
     .names {
       font-size: var(--tiny);
     }

@@ -2,7 +2,7 @@
   import { reportUrl } from '../api/exporter_api';
   import { useDesk } from '../state/context';
   import type { Incident } from '../stream/types';
-  import { kCheckLooks, kResultLooks, kShortNames } from '../view/expectations';
+  import { kCheckLooks, kResultLooks, shortNameOf } from '../view/expectations';
   import { capital } from '../view/words';
 
   /** Shows a scenario's result in one word, followed by each expectation with its figure. */
@@ -16,7 +16,7 @@
     return `${unknown || having('met')} of ${expectations.length} ${unknown ? 'not known' : 'met'}`;
   });
   /** Undecided expectations mostly share one reason, so only the first shows it without a click. */
-  const explained = $derived(expectations.find((one) => one.state === 'cannot_tell')?.name);
+  const explained = $derived(expectations.find((one) => one.state === 'cannot_tell'));
 </script>
 
 <section class={['verdict', result]} aria-label="Verdict">
@@ -35,12 +35,13 @@
     </p>
   {/if}
   <ul data-testid="checks">
-    {#each expectations as { name, expected, expected_exact: exact, state, sentence, met_so_far: isSettled } (name)}
+    {#each expectations as check, index (index)}
+      {@const { state, sentence, met_so_far: isSettled } = check}
       {@const { sign, word, tone } = kCheckLooks[isSettled ? 'met' : state]}
       <li class={tone}>
         <b class="t" role="img" aria-label={word}>{sign}</b>
-        <span>{capital(kShortNames[name](exact ?? expected))}</span>
-        {#if state === 'cannot_tell' && name !== explained}
+        <span>{capital(shortNameOf(check))}</span>
+        {#if state === 'cannot_tell' && check !== explained}
           <details class="quiet small">
             <summary>Cannot tell either</summary>{capital(sentence)}
           </details>

@@ -4,14 +4,14 @@ import type { ExporterApi } from '../api/exporter_api';
 import type { FeedListener } from '../stream/feed';
 import type { NextAction } from '../stream/types';
 import { contactHeadline, kOpening, withoutNodes } from '../view/contact';
-import { forOperator, headlineOf, type Headline } from '../view/headline';
+import { forOperator, forTester, headlineOf, type Headline } from '../view/headline';
 import { kStartView, type Panel, type Tab, type View } from '../view/address';
 import { kMapNodesMax } from '../view/map';
 import { isSame, kNoMarks, type Marks } from '../view/marks';
 import { membersOf } from '../view/node_state';
 import { situationOf } from '../view/operate';
 import { pageTitle, type PageTone } from '../view/page_title';
-import { inOrder, kScenarios, type Scenario } from '../view/scenarios';
+import { inOrder, kScenarios, whyNotHere, type Scenario } from '../view/scenarios';
 import { isActive, isWatchOnly, sceneOf, whyNoFaults, type Scene } from '../view/scene';
 import { isWatchLink } from '../view/watch_link';
 import { Announcer } from './announcer.svelte';
@@ -94,6 +94,7 @@ export class Desk {
     if (this.offline) return kOpening;
     if (!scene || cluster.stale) return contactHeadline(cluster);
     if (scene.snapshot.nodes.length === 0) return withoutNodes(scene.snapshot);
+    if (this.view.tab === 'tests') return forTester(headlineOf(scene), scene);
     return this.#operates ? forOperator(headlineOf(scene), scene) : headlineOf(scene);
   });
   readonly tone: PageTone = $derived.by(() =>
@@ -111,6 +112,11 @@ export class Desk {
       ? 'Nothing can be broken now: the web UI would not see what it does.'
       : whyNoFaults(this.cluster.snapshot, this.faults.capabilities);
   });
+
+  /** Says why a scenario cannot run here; null if it can. */
+  readonly whyNotHere = (scenario: Scenario): string | null =>
+    whyNotHere(scenario, this.faults.capabilities, this.#readsAlerts);
+  readonly #readsAlerts = $derived.by(() => Boolean(this.cluster.snapshot?.alerts));
 
   /** The tab that an address without one opens. */
   readonly homeTab: Tab = $derived.by(() =>
@@ -135,7 +141,7 @@ export class Desk {
   readonly scenario: Scenario | null = $derived.by(() => {
     const { chosen, saved } = this.tests;
     if (this.scene?.run && (chosen === null || this.faults.isRunning)) return null;
-    const all = inOrder([...kScenarios, ...saved], this.faults.capabilities);
+    const all = inOrder([...kScenarios, ...saved], this.whyNotHere);
     return all.find((one) => one.order.name === chosen) ?? all[0] ?? null;
   });
   readonly fitsMap: boolean = $derived.by(() => {

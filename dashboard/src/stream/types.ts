@@ -9,6 +9,60 @@ export type Frame =
  * How far a node is with its restart. catching_up: it is up, and not known to have the writes that it missed; a node's status has that without a maintenance too.
  */
 export type NodeStage = 'none' | 'waiting' | 'reserved' | 'down' | 'catching_up' | 'restarted';
+/**
+ * The last good answer of the user's Prometheus, with times by the exporter's clock. It is also the response of /api/v1/alerts. null: no alerts are read.
+ */
+export type Alerts = {
+  /**
+   * null: there has been no good answer.
+   */
+  read_at_ms: number | null;
+  /**
+   * Why the last read failed; empty if it did not.
+   */
+  error: string;
+  /**
+   * The longest in Prometheus' configuration. It is read during an incident.
+   */
+  scrape_interval_ms: number | null;
+  all: AlertSelection;
+  /**
+   * One for each match that a run expects.
+   */
+  selections: AlertSelection1[];
+} | null;
+/**
+ * The alerts of the user's Prometheus in an incident, compared with its outages. Alerts that were active before it, and those with the severity info or none, do not count.
+ */
+export type AlertFindings = {
+  /**
+   * missed: data was unavailable, and no alert fired. quiet: none fired, and no data was seen to be unavailable. open: one may still fire.
+   */
+  outcome: 'cannot_tell' | 'open' | 'fired' | 'missed' | 'quiet';
+  title: string;
+  text: string;
+  /**
+   * From the first outage, or without one from the start of the incident, until the first alert fired.
+   */
+  delay: TimeSpan | null;
+  /**
+   * How long data was unavailable while no alert fired. null without an outage, or if alerts were not seen meanwhile.
+   */
+  unalerted_ms: number | null;
+  /**
+   * When ranges had no quorum.
+   */
+  outages: TimeSpan[];
+  /**
+   * At most 20.
+   */
+  alerts: AlertHistory[];
+  /**
+   * When Prometheus did not answer, or did not evaluate its rules.
+   */
+  unseen: TimeSpan[];
+  read_until_ms: number | null;
+} | null;
 
 /**
  * First frame after the upgrade; a snapshot follows as soon as there is one.
@@ -96,6 +150,7 @@ export interface Snapshot {
    */
   reservations?: Reservation[];
   delayed_stops?: DelayedStop[];
+  alerts?: Alerts;
   judgement?: Judgement;
 }
 export interface Cluster {
@@ -1116,9 +1171,25 @@ export interface Expectations {
    */
   writes_failed_percent?: number | null;
   /**
+   * Omitted if none is asked for.
+   */
+  alerts?: AlertExpectation[];
+  /**
    * All replicas of the nodes that the run took down are rebuilt on other nodes within this time after the first fault. Omitted if it is not asked for.
    */
   rebuilt_within_s?: number | null;
+}
+/**
+ * As in chaos-api.yaml. What is not asked for is omitted.
+ */
+export interface AlertExpectation {
+  match: {
+    [k: string]: string;
+  };
+  fires_within_s?: number;
+  resolves_within_s?: number;
+  silent?: boolean;
+  step?: number;
 }
 /**
  * What the ranges without quorum belong to, by the descriptors.
@@ -1213,6 +1284,100 @@ export interface DelayedStop {
    * false: the gate only warns. It has let the pod go, and lists it for a minute.
    */
   enforced: boolean;
+}
+/**
+ * All alerts of this cluster. Its interval is the median, and evaluated_at_ms is the latest.
+ */
+export interface AlertSelection {
+  match: {
+    [k: string]: string;
+  };
+  rules: number;
+  /**
+   * A label of match that none of the rules is known to give.
+   */
+  unsure_label: string;
+  /**
+   * Changes when the definition of one of the rules does.
+   */
+  digest: string;
+  /**
+   * Each rule has been evaluated since this time.
+   */
+  evaluated_at_ms: number | null;
+  interval_ms: number;
+  /**
+   * Names a rule that fails, with its error.
+   */
+  failure: string;
+  /**
+   * Names a rule that is not being evaluated.
+   */
+  stall: string;
+  /**
+   * The newest first.
+   */
+  active: ActiveAlert[];
+  /**
+   * Alerts that became active at this time or before may be left out.
+   */
+  cut_at_ms: number | null;
+}
+/**
+ * The alerts of one rule that became active in the same evaluation.
+ */
+export interface ActiveAlert {
+  name: string;
+  severity: string;
+  summary: string;
+  state: 'pending' | 'firing';
+  active_at_ms: number;
+  /**
+   * The first evaluation after hold_ms. It may lie in the future.
+   */
+  fires_at_ms: number;
+  /**
+   * The rule's `for`.
+   */
+  hold_ms: number;
+}
+/**
+ * The alerts that have some labels, and the health of the rules that can produce them.
+ */
+export interface AlertSelection1 {
+  match: {
+    [k: string]: string;
+  };
+  rules: number;
+  /**
+   * A label of match that none of the rules is known to give.
+   */
+  unsure_label: string;
+  /**
+   * Changes when the definition of one of the rules does.
+   */
+  digest: string;
+  /**
+   * Each rule has been evaluated since this time.
+   */
+  evaluated_at_ms: number | null;
+  interval_ms: number;
+  /**
+   * Names a rule that fails, with its error.
+   */
+  failure: string;
+  /**
+   * Names a rule that is not being evaluated.
+   */
+  stall: string;
+  /**
+   * The newest first.
+   */
+  active: ActiveAlert[];
+  /**
+   * Alerts that became active at this time or before may be left out.
+   */
+  cut_at_ms: number | null;
 }
 /**
  * Recordings of earlier releases do not have it.
@@ -1357,7 +1522,10 @@ export interface StoryLine {
     | 'copying'
     | 'rebuilt'
     | 'no_free_node'
-    | 'clients_slow';
+    | 'clients_slow'
+    | 'alert_pending'
+    | 'alert_firing'
+    | 'alert_resolved';
   /**
    * did: a fault or its end; risk: one step from an outage; hurt: clients suffer.
    */
@@ -1416,6 +1584,7 @@ export interface Incident {
   result: 'open' | 'passed' | 'failed' | 'cannot_tell' | 'nothing_checked';
   expectations: Check[];
   unseen: Unseen[];
+  alerts?: AlertFindings;
   /**
    * Always the same five. Absent without a fault, and in what earlier releases stored.
    */
@@ -1453,7 +1622,14 @@ export interface Check {
     | 'stale_reads'
     | 'p99_ms'
     | 'writes_failed_percent'
-    | 'rebuilt_within_s';
+    | 'rebuilt_within_s'
+    | 'alerts.fires_within_s'
+    | 'alerts.resolves_within_s'
+    | 'alerts.silent';
+  /**
+   * What is expected, in words. Only expectations of alerts have it.
+   */
+  title?: string;
   expected: number;
   /**
    * Only if the limit is not a whole number; expected is then rounded up.
@@ -1483,6 +1659,38 @@ export interface Unseen {
   to_ms: number;
   what: 'everything' | 'quorum' | 'clients' | 'writes';
   sentence: string;
+}
+/**
+ * A span of time.
+ */
+export interface TimeSpan {
+  from_ms: number;
+  to_ms: number;
+}
+/**
+ * What the alerts of one name and severity did.
+ */
+export interface AlertHistory {
+  name: string;
+  severity: string;
+  summary: string;
+  /**
+   * The rule's `for`.
+   */
+  hold_ms: number;
+  spans: AlertSpan[];
+  sentence: string;
+}
+/**
+ * A time in which an alert was pending or firing.
+ */
+export interface AlertSpan {
+  state: 'pending' | 'firing';
+  from_ms: number;
+  /**
+   * null: it lasted until read_until_ms.
+   */
+  to_ms: number | null;
 }
 /**
  * A step of the recovery. noticed is the first time that it happened, the others are the last.

@@ -1,6 +1,7 @@
-import type { StepOrder } from '../api/chaos_api';
+import type { ExperimentOrder, StepOrder } from '../api/chaos_api';
 import type { ReportEntry } from '../api/exporter_api';
 import type { Check, Expectations, Incident } from '../stream/types';
+import { alertPromise } from './alerts';
 import { duration, plural } from './format';
 import type { Colour } from './words';
 
@@ -33,8 +34,10 @@ export function lookOf({ outcome, result }: ReportEntry): Look | null {
   return ended === 'open' || ended === 'nothing_checked' ? null : kResultLooks[ended];
 }
 
-/** An expectation in a few words. */
-export const kShortNames: Record<keyof Expectations, (limit: number) => string> = {
+/** The expectations that are one number. */
+type Limit = Exclude<keyof Expectations, 'alerts'>;
+
+const kShortNames: Record<Limit, (limit: number) => string> = {
   ranges_without_quorum: (most) =>
     most === 0 ? 'quorum kept' : `${plural(most, 'range')} without quorum`,
   writes_lost: (most) => (most === 0 ? 'no write lost' : `${plural(most, 'write')} lost`),
@@ -47,11 +50,17 @@ export const kShortNames: Record<keyof Expectations, (limit: number) => string> 
     most === 0 ? 'no write fails' : `at most ${most} % of writes fail`,
 };
 
-export function shortNamesOf(expect: Partial<Expectations> | null | undefined): string[] {
-  return (Object.keys(kShortNames) as (keyof Expectations)[]).flatMap((name) => {
+/** Returns an expectation of a run in a few words. Those of alerts bring their own. */
+export function shortNameOf({ name, title, expected, expected_exact: exact }: Check): string {
+  return title ?? kShortNames[name as Limit](exact ?? expected);
+}
+
+export function shortNamesOf(expect: ExperimentOrder['expect']): string[] {
+  const limits = (Object.keys(kShortNames) as Limit[]).flatMap((name) => {
     const limit = expect?.[name] ?? null;
     return limit === null ? [] : kShortNames[name](limit);
   });
+  return [...limits, ...(expect?.alerts ?? []).map(alertPromise)];
 }
 
 /** How long its faults and pauses take, in seconds; with `for_each`, for one node or zone. */

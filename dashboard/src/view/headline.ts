@@ -1,4 +1,5 @@
 import type { Headline as Judged, Judgement } from '../stream/types';
+import { drillOf } from './alerts';
 import { since } from './format';
 import type { IconName } from './icons';
 import { isActive, type Scene } from './scene';
@@ -39,6 +40,16 @@ export function forOperator(headline: Headline, { snapshot, now }: Scene): Headl
   const when = action.since_ms === null ? '' : `, since ${since(action.since_ms, now)}`;
   const alarm = headline.unsure ? {} : ({ colour: 'hurt', icon: 'no' } as const);
   return { ...headline, ...alarm, text: `Unplanned${when}. ${text}` };
+}
+
+/** A drill's finding takes the place of the headline, unless clients suffer or new trouble begins. */
+export function forTester(headline: Headline, scene: Scene): Headline {
+  const drill = drillOf(scene.incident);
+  const isCalm = isActive(scene) ? headline.tone !== 'hurt' : headline.colour === 'good';
+  if (!drill || !isCalm) return headline;
+  const { title, text, outcome } = drill;
+  const colour = outcome === 'missed' ? 'hurt' : outcome === 'fired' ? 'did' : 'risk';
+  return { ...headline, title, text, colour, icon: 'bell', unsure: colour === 'risk' };
 }
 
 /** Green needs the judge's word that all is well, or that the cluster has its full strength. */

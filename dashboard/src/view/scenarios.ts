@@ -14,10 +14,16 @@ export interface Scenario {
 export const kScenarios: Scenario[] = scenarios;
 
 /** Why it cannot run here; null if it can. */
-export function whyNotHere({ order }: Scenario, capabilities: Capabilities | null): string | null {
+export function whyNotHere(
+  { order }: Scenario,
+  capabilities: Capabilities | null,
+  readsAlerts = false,
+): string | null {
   if (order['workload'] ?? order['checks']) {
     return 'it has a workload or checks, which run only on the command line, with “faultline run”';
   }
+  if (order.expect?.alerts && !readsAlerts)
+    return 'it needs your Prometheus; give --prometheus.address, or --alert-rules to the demo';
   const kinds = new Set(order.steps.flatMap((step) => step.faults ?? []).map(({ kind }) => kind));
   const missing = capabilities?.faults.find(
     (one) => one.support === 'unsupported' && kinds.has(one.kind),
@@ -26,9 +32,8 @@ export function whyNotHere({ order }: Scenario, capabilities: Capabilities | nul
 }
 
 /** What can run here first, and the short ones before the long ones. */
-export function inOrder(all: Scenario[], capabilities: Capabilities | null): Scenario[] {
-  const rank = (one: Scenario) =>
-    whyNotHere(one, capabilities) === null ? Number(isOpenEnded(one.order.steps)) : 2;
+export function inOrder(all: Scenario[], whyNot: (one: Scenario) => string | null): Scenario[] {
+  const rank = (one: Scenario) => (whyNot(one) === null ? Number(isOpenEnded(one.order.steps)) : 2);
   return [...all].sort(
     (a, b) => rank(a) - rank(b) || lengthOf(a.order.steps) - lengthOf(b.order.steps),
   );

@@ -16,6 +16,7 @@
 {{- range $second := empty $gate | not | ternary (list false true) (list false) }}
 {{- with $root }}
 {{- $claims := and $claims (not $second) }}
+{{- $prometheus := and (not $second) (.Values.prometheus).address | empty | ternary dict .Values.prometheus }}
 {{- $selector := include "faultline.replica-selector" (list . $second) | fromYaml }}
 ---
 apiVersion: apps/v1
@@ -92,6 +93,22 @@ spec:
             {{- if .Values.exporter.webConfigSecret }}
             - --web.config.file=/run/exporter/web/web.yml
             {{- end }}
+            {{- with $prometheus.address }}
+            - {{ printf "--prometheus.address=%s" . | quote }}
+            {{- end }}
+            {{- with $prometheus.match }}
+            - {{ printf "--prometheus.match=%s" . | quote }}
+            {{- end }}
+            {{- if $prometheus.loginSecret }}
+            - --prometheus.password-file=/run/prometheus/login/password
+            {{- end }}
+            {{- if $prometheus.caSecret }}
+            - --prometheus.ca-file=/run/prometheus/ca/ca.crt
+            {{- end }}
+            {{- if $prometheus.certSecret }}
+            - --prometheus.cert-file=/run/prometheus/cert/tls.crt
+            - --prometheus.key-file=/run/prometheus/cert/tls.key
+            {{- end }}
             {{- if $gate }}
             {{- include "faultline.gate-args" . | nindent 12 }}
             {{- end }}
@@ -101,7 +118,7 @@ spec:
             {{- if $second }}
             - --no-collector.probe
             {{- end }}
-          {{- if or $reservations $gate $crdb.urlSecret .Values.exporter.extraEnv }}
+          {{- if or $reservations $gate $crdb.urlSecret $prometheus.loginSecret .Values.exporter.extraEnv }}
           env:
             {{- /* A variable, so that an earlier image still starts. */}}
             {{- with $reservations }}
@@ -115,6 +132,11 @@ spec:
             - name: COCKROACH_URL
               valueFrom:
                 secretKeyRef: {name: {{ quote . }}, key: url}
+            {{- end }}
+            {{- with $prometheus.loginSecret }}
+            - name: FAULTLINE_PROMETHEUS_USER
+              valueFrom:
+                secretKeyRef: {name: {{ quote . }}, key: username}
             {{- end }}
             {{- with .Values.exporter.extraEnv }}
             {{- toYaml . | nindent 12 }}
@@ -170,6 +192,11 @@ spec:
             {{- if $gate }}
             - {name: faultline-gate, mountPath: /run/exporter/gate, readOnly: true}
             {{- end }}
+            {{- range list "login" "ca" "cert" }}
+            {{- if get $prometheus (print . "Secret") }}
+            - {name: faultline-prometheus-{{ . }}, mountPath: /run/prometheus/{{ . }}, readOnly: true}
+            {{- end }}
+            {{- end }}
             {{- with .Values.exporter.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -220,6 +247,16 @@ spec:
         {{- end }}
         {{- if $gate }}
         {{- include "faultline.gate-volume" . | nindent 8 }}
+        {{- end }}
+        {{- with $prometheus.loginSecret }}
+        {{- include "faultline.secret-volume" (list "faultline-prometheus-login" . "password") | nindent 8 }}
+        {{- end }}
+        {{- with $prometheus.caSecret }}
+        {{- include "faultline.secret-volume" (list "faultline-prometheus-ca" . "ca.crt") | nindent 8 }}
+        {{- end }}
+        {{- with $prometheus.certSecret }}
+        - name: faultline-prometheus-cert
+          secret: {secretName: {{ quote . }}, defaultMode: 0440}
         {{- end }}
         {{- range .Values.exporter.extraVolumes }}
         {{- /* A claim may allow only one machine, and holds what the exporter alone records. */}}

@@ -22,7 +22,7 @@ from watched import Watched
 LOCAL = {"lose-one-node": 0, "lose-two": 1, "drain-and-return": 0, "rolling-restart": 0, "flapping-node": 0, "lose-zone": 0,
          "lose-region": 1, "isolate-one-node": 0, "cut-off-minority": 0, "stalled-disk": 0, "adversity": 0}
 DOCKER = {"slow-node"}
-OWN_TEST = {"lose-node-for-good"}  # test_lose_node_for_good.py
+OWN_TEST = {"lose-node-for-good", "alert-drill"}  # test_lose_node_for_good.py, alerts/
 QUICK = ["lose-two", "cut-off-minority"]
 
 

@@ -10,7 +10,7 @@ faultline_test(unit_chaosd LABEL unit
 faultline_test(unit_chaosd_life LABEL unit ONE_THREAD
   SOURCES
     config_test.cpp experiments/abort_condition_test.cpp experiments/experiment_book_test.cpp experiments/experiment_runner_test.cpp
-    experiments/experiment_schedule_test.cpp experiments/experiment_steps_test.cpp experiments/metric_query_test.cpp
+    experiments/experiment_schedule_test.cpp experiments/experiment_steps_test.cpp experiments/expected_alerts_test.cpp
     experiments/rebuilding_test.cpp
     experiments/schedule_test.cpp experiments/steady_state_test.cpp fault_point_throw.cpp faults/fault_test.cpp faults/limits_fault_test.cpp
     faults/marked_fault_test.cpp faults/net_follow_test.cpp faults/overlap_test.cpp http/documents_schema_test.cpp http/documents_test.cpp

@@ -26,6 +26,11 @@ class FakeExporter final : public Exporter {
   [[nodiscard]] Result<FaultFigures> figures(const FaultId& /*fault*/) override {
     return figures_answer;
   }
+  [[nodiscard]] Result<AlertsView> alerts(const AlertLabels& /*match*/) override {
+    return alerts_view;
+  }
+  Result<AlertsView> alerts_view = Error{ErrorCode::unsupported, "no alerts are read"};
+
   [[nodiscard]] Result<TableLeases> leaseholders(const std::string& table) override {
     tables.push_back(table);
     return leases_answer;

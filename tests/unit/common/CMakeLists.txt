@@ -1,6 +1,7 @@
 faultline_test(unit_common LABEL unit
   SOURCES
     base/log_test.cpp base/read_file_test.cpp base/renewed_test.cpp base/result_test.cpp base/url_secrets_test.cpp base/utf8_test.cpp
+    client/prometheus_client_test.cpp
     cluster/identity_test.cpp cluster/node_names_test.cpp net/address_book_test.cpp net/calls_test.cpp net/http_call_test.cpp
     net/http_response_test.cpp net/http_service_test.cpp net/https_call_test.cpp net/names_file_test.cpp net/system_ca_test.cpp
     poll/poller_test.cpp recording/recording_test.cpp recording/summary_test.cpp report/report_formats_test.cpp

@@ -1,21 +1,21 @@
-#include "chaosd/service_flags.hpp"
+#include "common/config/service_flags.hpp"
 
 #include <cstdlib>
 
 #include "common/net/address_book.hpp"
 
-namespace faultline::chaos {
+namespace faultline::config {
 
 namespace {
 
 bool is_from_variable(const std::string& flag, const std::string& value) {
-  const char* variable = std::getenv(config::Options::environment_name(flag).c_str());
+  const char* variable = std::getenv(Options::environment_name(flag).c_str());
   return variable != nullptr && value == variable;
 }
 
 }  // namespace
 
-void ServiceFlags::add_to(config::Options& options, const std::string& address_help) {
+void ServiceFlags::add_to(Options& options, const std::string& address_help) {
   options.add(flag("address"), address_, address_help);
   options.add(flag("user"), user_, "User for basic authentication at --" + flag("address"));
   options.add(flag("password-file"), password_file_, "File with that user's password");
@@ -70,4 +70,4 @@ std::string ServiceFlags::read_into(std::optional<net::HttpService>& service) co
   return "";
 }
 
-}  // namespace faultline::chaos
+}  // namespace faultline::config

@@ -7,19 +7,20 @@
 #include "common/config/options.hpp"
 #include "common/net/http_service.hpp"
 
-namespace faultline::chaos {
+namespace faultline::config {
 
 /// Holds the flags --NAME.address, .user, .password-file, .ca-file, .cert-file and .key-file of a
-/// server that chaosd queries. It must outlive the options that it is added to.
+/// server that a daemon queries. It must outlive the options that it is added to.
 class ServiceFlags {
  public:
   ServiceFlags(std::string name, std::string example)
       : name_(std::move(name)), example_(std::move(example)) {}
 
-  void add_to(config::Options& options, const std::string& address_help);
+  void add_to(Options& options, const std::string& address_help);
   /// Sets `service` from the parsed flags, or leaves it empty if no address was given. Returns an
   /// error message, or an empty string on success.
   [[nodiscard]] std::string read_into(std::optional<net::HttpService>& service) const;
+  bool operator==(const ServiceFlags&) const = default;
 
  private:
   [[nodiscard]] Result<net::HttpService> service_at(const std::string& address) const;
@@ -33,4 +34,4 @@ class ServiceFlags {
   net::TlsFiles tls_{net::kSystemCaFile};
 };
 
-}  // namespace faultline::chaos
+}  // namespace faultline::config

@@ -1,0 +1,68 @@
+import type { AlertExpectation } from '../api/chaos_types';
+import type { AlertFindings, Incident } from '../stream/types';
+import { duration } from './format';
+import type { Scene } from './scene';
+import type { Span } from './span';
+
+/** One lane under the time axis: the outages, or the alerts of one name and severity. */
+export interface AlertLane {
+  name: string;
+  /** For the pointer: its severity and its summary. */
+  detail: string;
+  /** What it did in its last incident. */
+  note: string;
+  bars: (Span & { look: 'outage' | 'unseen' | 'pending' | 'firing' })[];
+}
+
+/** Returns the lanes of all incidents in the span: the outages, then alerts that fired, then others. */
+export function alertLanesOf({ history }: Scene, span: Span): AlertLane[] {
+  const lanes = new Map<string, AlertLane>();
+  const add = (key: string, lane: AlertLane) => {
+    const bars = lane.bars.filter(({ from, to }) => to >= span.from && from <= span.to);
+    if (bars.length > 0)
+      lanes.set(key, { ...lane, bars: [...(lanes.get(key)?.bars ?? []), ...bars] });
+  };
+  const incidents = [...history.incidents.values()].sort(
+    (a, b) => a.started_at_ms - b.started_at_ms,
+  );
+  for (const { alerts: found } of incidents) {
+    if (!found) continue;
+    const plain = (name: string, look: 'outage' | 'unseen', spans: AlertFindings['outages']) => {
+      const bars = spans.map(({ from_ms: from, to_ms: to }) => ({ from, to, look }));
+      add(look, { name, detail: '', note: '', bars });
+    };
+    plain('Data unavailable', 'outage', found.outages);
+    plain('Alerts not seen', 'unseen', found.unseen);
+    for (const { name, severity, summary, sentence: note, spans } of found.alerts) {
+      const bars = spans.map(({ state: look, from_ms: from, to_ms: to }) => {
+        return { from, to: to ?? found.read_until_ms ?? from, look };
+      });
+      add(`${name} ${severity}`, { name, detail: `${severity}\n${summary}`.trim(), note, bars });
+    }
+  }
+  const rank = ({ bars }: AlertLane) =>
+    Math.min(...bars.map(({ look }) => ['outage', 'unseen', 'firing', 'pending'].indexOf(look)));
+  return [...lanes.values()].sort((a, b) => rank(a) - rank(b));
+}
+
+/** Returns the findings of a run that expects alerts, once data has been unavailable in it. */
+export function drillOf(incident: Incident | null): AlertFindings | null {
+  const isDrill = incident?.expectations.some(({ title }) => title);
+  return isDrill && incident?.alerts?.outages.length ? incident.alerts : null;
+}
+
+/** Names what an entry of `expect.alerts` asks for, before the scenario runs. */
+export function alertPromise(expected: AlertExpectation): string {
+  const { alertname, ...others } = expected.match ?? {};
+  const labels = Object.entries(others).map(([label, value]) => `${label}="${value}"`);
+  const subject = [alertname ?? 'an alert', labels.join(' and ')].filter(Boolean).join(' with ');
+  const within = (verb: string, limit?: number | null) =>
+    limit ? [`${verb} within ${duration(limit * 1_000)}`] : [];
+  const what = expected.silent
+    ? ['does not fire']
+    : [
+        ...within('fires', expected.fires_within_s),
+        ...within('resolves', expected.resolves_within_s),
+      ];
+  return `${subject} ${what.join(' and ')}${expected.step ? ` in step ${expected.step}` : ''}`;
+}

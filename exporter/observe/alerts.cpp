@@ -1,0 +1,211 @@
+#include "exporter/observe/alerts.hpp"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "common/base/printable.hpp"
+#include "common/base/text.hpp"
+#include "common/report/sentences.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+using client::AlertRule;
+using sources::AlertsPart;
+using sources::fixed_label;
+using Rules = std::vector<const AlertRule*>;
+
+/// How many firing alerts a selection lists, and how many pending ones.
+constexpr std::size_t kListedOfAll = 100;
+constexpr std::size_t kListedOfMatch = 20;
+
+std::string value_in(const AlertLabels& labels, const std::string& label) {
+  const auto found = labels.find(label);
+  return found == labels.end() ? "" : found->second;
+}
+
+/// An empty match stands for every alert that is meant to reach somebody.
+bool has_labels(const AlertLabels& labels, const AlertLabels& match) {
+  if (match.empty()) return !is_informational(value_in(labels, "severity"));
+  return std::ranges::all_of(match,
+                             [&](auto& one) { return value_in(labels, one.first) == one.second; });
+}
+
+/// Returns a label of the match that the rule's alerts may never have, or an empty string. Labels
+/// that a rule does not set come from its series, of which only the query gives a hint.
+std::string unsure_label(const AlertRule& rule, const AlertLabels& match, const AlertsPart& part) {
+  for (const auto& [label, value] : match) {
+    const bool is_known = label == "alertname" || label == "job" || label == "instance" ||
+                          rule.labels.contains(label) || contains(rule.query, label) ||
+                          std::ranges::count(part.matched_labels, label) > 0;
+    if (!is_known) return label;
+  }
+  return "";
+}
+
+/// A rule belongs to a match if none of its fixed labels differs, and something speaks for it.
+bool may_produce(const AlertRule& rule, const AlertLabels& match, const AlertsPart& part) {
+  if (match.empty()) return has_labels(rule.labels, match);
+  bool has_one = false;
+  for (const auto& [label, value] : match) {
+    const auto fixed = fixed_label(rule, label);
+    if (fixed && fixed != value) return false;
+    has_one = has_one || fixed;
+  }
+  return has_one || unsure_label(rule, match, part).empty() ||
+         std::ranges::any_of(rule.alerts, [&](auto& one) { return has_labels(one.labels, match); });
+}
+
+/// Says why the rule counts as not being evaluated, or returns an empty string.
+std::string stall_of(const AlertRule& rule, const AlertsPart& part) {
+  constexpr std::chrono::seconds kLateMax{5};
+  if (!rule.evaluated_at) return rule.name + " has not been evaluated since it was loaded";
+  const auto age = part.asked_at + part.clock_ahead - *rule.evaluated_at;
+  if (age <= 2 * rule.interval + kLateMax) return "";
+  return rule.name + " was not evaluated every " + report::duration(rule.interval);
+}
+
+/// Lists the newest `most` alerts of each state. `match` is null for all alerts.
+void list_active(AlertSelection& to, const Rules& rules, const AlertLabels* match, std::size_t most,
+                 milliseconds shift) {
+  constexpr std::size_t kSeverityBytesMax = 40;
+  std::map<std::tuple<WallTime, std::string, std::string, AlertState>, ActiveAlert, std::greater<>>
+      newest;
+  for (const auto* rule : rules) {
+    const auto step = std::max(rule->interval, milliseconds{1});
+    const auto wait = step * ((rule->hold + step - milliseconds{1}) / step);
+    for (const auto& alert : rule->alerts) {
+      if (match != nullptr && !has_labels(alert.labels, *match)) continue;
+      const auto since = alert.active_at + shift;
+      const auto severity =
+          printable(value_in(alert.labels, "severity").substr(0, kSeverityBytesMax));
+      const ActiveAlert one{rule->name, severity,     alert.summary, alert.state,
+                            since,      since + wait, rule->hold};
+      // Prometheus lists alerts in any order, which must not look like a change.
+      auto& kept =
+          newest.try_emplace({since, rule->name, severity, alert.state}, one).first->second;
+      kept.summary = std::min(kept.summary, one.summary);
+    }
+  }
+  std::map<AlertState, std::size_t> counts;
+  for (auto& [key, alert] : newest) {
+    if (++counts[alert.state] <= most) {
+      to.active.push_back(std::move(alert));
+    } else if (!to.cut_at) {
+      to.cut_at = alert.active_at;
+    }
+  }
+}
+
+std::string failure_of(const Rules& rules) {
+  const auto found = std::ranges::find_if(rules, [](auto* rule) { return !rule->error.empty(); });
+  return found == rules.end() ? "" : (*found)->name + " failed: " + (*found)->error;
+}
+
+/// An expectation depends on each of its rules, so the slowest one counts.
+AlertSelection selection_of(const AlertsPart& part, const AlertLabels& match, milliseconds shift) {
+  Rules rules;
+  for (const auto& rule : part.rules) {
+    if (may_produce(rule, match, part)) rules.push_back(&rule);
+  }
+  AlertSelection selection{
+      .match = match, .rules = std::ssize(rules), .failure = failure_of(rules)};
+  std::size_t digest = 0;
+  std::optional<WallTime> oldest = WallTime::max();
+  for (const auto* rule : rules) {
+    digest +=
+        std::hash<std::string>{}(rule->name + rule->query + std::to_string(rule->hold.count()));
+    oldest = std::min(oldest, rule->evaluated_at);
+    selection.interval = std::max(selection.interval, rule->interval);
+    if (selection.stall.empty()) selection.stall = stall_of(*rule, part);
+    if (rule == rules.front() || !selection.unsure_label.empty())
+      selection.unsure_label = unsure_label(*rule, match, part);
+  }
+  selection.digest = std::to_string(digest);
+  if (oldest && !rules.empty()) selection.evaluated_at = *oldest + shift;
+  list_active(selection, rules, &match, kListedOfMatch, shift);
+  return selection;
+}
+
+/// Among all rules of a shared Prometheus some are always slow or new. So the median interval
+/// counts, and evaluation has stalled only if no rule is evaluated.
+AlertSelection selection_of_all(const AlertsPart& part, milliseconds shift) {
+  Rules rules;
+  for (const auto& rule : part.rules) rules.push_back(&rule);
+  AlertSelection selection{.rules = std::ssize(rules), .failure = failure_of(rules)};
+  if (rules.empty()) return selection;
+  list_active(selection, rules, nullptr, kListedOfAll, shift);
+  const auto* last = std::ranges::max(rules, {}, &AlertRule::evaluated_at);
+  if (last->evaluated_at) selection.evaluated_at = *last->evaluated_at + shift;
+  selection.stall = stall_of(*last, part);
+  const auto middle = rules.begin() + std::ssize(rules) / 2;
+  std::ranges::nth_element(rules, middle, {}, &AlertRule::interval);
+  selection.interval = (*middle)->interval;
+  return selection;
+}
+
+std::string error_of(const poll::ReadHealth& health) {
+  if (health.ok) return "";
+  return health.took_ms ? printable(health.error) : "Prometheus has not answered yet";
+}
+
+bool is_in_incident(const ClusterSnapshot& judged) {
+  return judged.judgement.incident && !judged.judgement.incident->closed_at;
+}
+
+}  // namespace
+
+std::optional<AlertsView> select_alerts(const Readings& readings,
+                                        const std::vector<AlertLabels>& matches) {
+  if (!readings.alerts) return std::nullopt;
+  AlertsView view{.error = error_of(readings.alerts->health)};
+  const auto* part = last_good(readings.alerts);
+  if (part == nullptr) return view;
+  const auto shift = readings.clock_set_by - part->clock_ahead;
+  view.read_at = readings.alerts->health.read_at.value_or(part->asked_at) + readings.clock_set_by;
+  view.scrape_interval = part->scrape_interval;
+  view.all = selection_of_all(*part, shift);
+  for (const auto& match : matches) view.selections.push_back(selection_of(*part, match, shift));
+  return view;
+}
+
+std::optional<AlertsView> alerts_of(const Readings& readings, const ClusterSnapshot& snapshot,
+                                    const ClusterSnapshot* previous) {
+  constexpr std::size_t kMatchesMax = 64;
+  if (!readings.alerts) return std::nullopt;
+  std::vector<AlertLabels> matches;
+  const auto add = [&](const AlertLabels& match) {
+    if (matches.size() < kMatchesMax && std::ranges::count(matches, match) == 0)
+      matches.push_back(match);
+  };
+  for (const auto& run : snapshot.experiments) {
+    if (!run.expect.alerts) continue;
+    for (const auto& expected : *run.expect.alerts) add(expected.match);
+  }
+  if (previous == nullptr || !previous->alerts) return select_alerts(readings, matches);
+  AlertsView view = *previous->alerts;
+  if (is_in_incident(*previous)) {
+    for (const auto& selection : view.selections) add(selection.match);
+  }
+  // The observer looks several times between two reads, and there may be thousands of rules.
+  const auto& health = readings.alerts->health;
+  const bool is_same = health.read_at && view.read_at == *health.read_at + readings.clock_set_by &&
+                       std::ranges::equal(view.selections, matches, {}, &AlertSelection::match);
+  if (!is_same) return select_alerts(readings, matches);
+  view.error = error_of(health);
+  return view;
+}
+
+bool are_alerts_awaited(const ClusterSnapshot& judged) {
+  constexpr std::chrono::minutes kYoungFor{10};
+  if (!is_in_incident(judged)) return false;
+  const auto& incident = *judged.judgement.incident;
+  return incident.has_report || judged.at - incident.started_at < kYoungFor;
+}
+
+}  // namespace faultline::observe

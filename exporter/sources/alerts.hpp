@@ -1,0 +1,76 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/client/prometheus_client.hpp"
+#include "common/poll/poller.hpp"
+#include "exporter/sources/label_matcher.hpp"
+
+namespace faultline::sources {
+
+/// Holds the alerting rules that may concern this cluster, each with this cluster's alerts only.
+struct AlertsPart {
+  std::vector<client::AlertRule> rules = {};
+  WallTime asked_at = {};       ///< By our clock.
+  milliseconds clock_ahead{0};  ///< How far Prometheus' clock is ahead of ours.
+  std::optional<milliseconds> scrape_interval = {};
+  std::vector<std::string> matched_labels = {};  ///< The labels of --prometheus.match.
+};
+
+/// Returns the value that all alerts of the rule have for the label. It is empty if the value comes
+/// from a template or from the series. Pure.
+[[nodiscard]] std::optional<std::string> fixed_label(const client::AlertRule& rule,
+                                                     const std::string& label);
+
+/// Estimates how far Prometheus' clock is ahead of ours.
+///
+/// An evaluation began before the answer that shows it arrived, and ended after the previous
+/// request, which did not show it, was sent. That bounds the difference from both sides. The header
+/// Date narrows the bounds if it agrees with them; it may be that of a proxy. The estimate stays 0
+/// for as long as the bounds allow. Else it is the lower one, so that no alert seems to be early.
+class ClockDifference {
+ public:
+  /// Takes an answer and the time of its request, and returns the new estimate.
+  milliseconds add(const client::AlertRules& answer, TimeSpan request);
+
+ private:
+  milliseconds least_ = milliseconds::min();
+  milliseconds most_ = milliseconds::max();
+  milliseconds estimate_{0};
+  std::optional<WallTime> evaluated_at_;  ///< The last evaluation in the previous answer.
+  WallTime asked_at_;
+};
+
+/// Reads the alerting rules and their alerts from the user's Prometheus.
+class AlertsSource final : public poll::Source<AlertsPart> {
+ public:
+  /// `clock` outlives this.
+  AlertsSource(client::PrometheusClient prometheus, std::vector<LabelMatcher> matchers,
+               const Clock& clock)
+      : prometheus_(std::move(prometheus)), matchers_(std::move(matchers)), clock_(clock) {}
+
+  [[nodiscard]] Result<AlertsPart> read(Deadline deadline) override;
+  [[nodiscard]] std::optional<std::string> gateway() const override {
+    return prometheus_.endpoint();
+  }
+  [[nodiscard]] milliseconds pause_least() const override { return pause_; }
+
+ private:
+  [[nodiscard]] Status check_matchers(const std::vector<client::AlertRule>& rules,
+                                      Deadline deadline);
+
+  const client::PrometheusClient prometheus_;
+  const std::vector<LabelMatcher> matchers_;
+  const Clock& clock_;
+  bool are_matchers_checked_ = false;
+  ClockDifference difference_;
+  milliseconds pause_{0};
+  std::optional<WallTime> asked_at_;
+  WallTime configuration_due_;
+  std::optional<milliseconds> scrape_interval_;
+};
+
+}  // namespace faultline::sources

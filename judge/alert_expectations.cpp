@@ -1,0 +1,262 @@
+#include "judge/alert_expectations.hpp"
+
+#include <algorithm>
+
+#include "common/report/sentences.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+using report::duration;
+using std::chrono::seconds;
+
+namespace {
+
+using Watch = AlertExpectations::Watch;
+
+/// An evaluation that began by a deadline shows in a read at most this much later.
+constexpr seconds kShownWithin{2};
+/// A report waits this much longer for a Prometheus that does not answer or evaluate.
+constexpr seconds kPatience{30};
+
+/// Holds the times of the faults that an expectation is about.
+struct Scope {
+  std::optional<WallTime> start;
+  std::optional<WallTime> end;  ///< Empty while one is open, or the run may inject another.
+  bool has_later_step = false;
+};
+
+Scope scope_of(const AlertExpectation& expected, const ExperimentView& run,
+               const Incident& incident) {
+  Scope scope;
+  bool is_open = !expected.step && !run.ended_at && run.step < run.steps_total;
+  for (const auto& fault : incident.faults) {
+    if (!belongs_to(fault, run)) continue;
+    const auto step = fault.experiment->step;
+    scope.has_later_step |= step > expected.step.value_or(step);
+    if (step != expected.step.value_or(step)) continue;
+    scope.start = std::min(scope.start.value_or(fault.created_at), fault.created_at);
+    scope.end = std::max(scope.end, fault.ended_at);
+    is_open |= !fault.ended_at;
+  }
+  if (is_open) scope.end.reset();
+  return scope;
+}
+
+const AlertSelection* selection_in(const AlertsView* view, const AlertLabels& match) {
+  if (view == nullptr) return nullptr;
+  const auto found = std::ranges::find(view->selections, match, &AlertSelection::match);
+  return found == view->selections.end() ? nullptr : &*found;
+}
+
+const AlertHistory* first_fired(const AlertTrack& track) {
+  const AlertHistory* first = nullptr;
+  for (const auto& alert : track.alerts()) {
+    if (fired_at(alert) && (first == nullptr || fired_at(alert) < fired_at(*first))) first = &alert;
+  }
+  return first;
+}
+
+/// Returns whether Prometheus has evaluated all effects of the faults, and no alert is on its way.
+bool has_settled(const Watch& watch) {
+  return watch.ended_at && watch.track.has_evaluated(*watch.ended_at) &&
+         !watch.track.has(AlertState::pending);
+}
+
+std::string cut_words(const Watch& watch, const std::string& what) {
+  return watch.is_cut_off
+             ? "the next step began before " + what + "; give this step a longer wait_s"
+             : "the report ends before " + what;
+}
+
+std::string earlier_words(const AlertTrack& track) {
+  if (track.earlier().empty()) return "";
+  return *track.earlier().begin() + " was active before the fault, which proves nothing";
+}
+
+std::string first_of(std::initializer_list<std::string> reasons) {
+  const auto* found = std::ranges::find_if(reasons, [](auto& one) { return !one.empty(); });
+  return found == reasons.end() ? "" : *found;
+}
+
+std::string changed_words(const AlertTrack& track) {
+  return track.have_rules_changed() ? "the rules were changed during the run" : "";
+}
+
+/// Says why no alert fired, as far as Prometheus shows it.
+std::string why_not_fired(const Watch& watch) {
+  const auto& track = watch.track;
+  if (!track.failure().empty()) return "the rule " + track.failure();
+  if (const auto* alert = track.closest())
+    return alert->name + " was " + track.pending_words(*alert);
+  if (!track.rules()) return "none was seen to fire";
+  return first_of({why_no_rule(watch.expected, *track.rules()), "it never became pending"});
+}
+
+Finding finding_for(const Watch& watch, const char* name, seconds limit, const std::string& what) {
+  Finding finding{{name, limit.count(), {}, {}, ""}};
+  auto subject = alert_words(watch.expected.match);
+  if (!watch.expected.match.contains("alertname")) {
+    subject.replace(0, 2, limit.count() > 0 ? "An" : "No");
+  }
+  const auto& step = watch.expected.step;
+  finding.expectation.title = subject + what + (step ? " in step " + std::to_string(*step) : "");
+  return finding;
+}
+
+double seconds_in(milliseconds time) {
+  return round_to(static_cast<double>(time.count()) / 1e3, 1);
+}
+
+Finding fires(const Watch& watch, seconds limit) {
+  const auto& track = watch.track;
+  const WallTime due = track.start() + limit;
+  auto finding =
+      finding_for(watch, "alerts.fires_within_s", limit, " fires within " + duration(limit));
+  auto& one = finding.expectation;
+  const auto* alert = first_fired(track);
+  const auto at = alert != nullptr ? fired_at(*alert) : std::nullopt;
+  if (at) one.actual = seconds_in(*at - track.start());
+  one.sentence = (at ? alert->name + " fired " + duration(*at - track.start()) + " after the fault"
+                     : "did not fire: " + why_not_fired(watch)) +
+                 "; expected within " + duration(limit);
+  if (track.start() != WallTime{}) one.due = due;
+  finding.is_seen = at && *at <= due;
+  if (finding.is_seen) return finding;
+  const bool is_late = at || track.seen_until() >= due + kShownWithin;
+  finding.lacks =
+      first_of({track.gap_in({track.start(), due}), earlier_words(track), changed_words(track),
+                is_late ? "" : cut_words(watch, "that time was over")});
+  finding.broken = finding.lacks.empty();
+  return finding;
+}
+
+Finding resolves(const Watch& watch, seconds limit) {
+  const auto& track = watch.track;
+  auto finding =
+      finding_for(watch, "alerts.resolves_within_s", limit, " resolves within " + duration(limit));
+  auto& one = finding.expectation;
+  const auto expected = "; expected within " + duration(limit);
+  if (first_fired(track) == nullptr || !watch.faults_ended_at) {
+    one.sentence = "not resolved yet" + expected;
+    finding.lacks =
+        first_of({track.gap_in({track.start(), WallTime::max()}), earlier_words(track),
+                  first_fired(track) == nullptr ? "it did not fire, so it could not resolve"
+                                                : "a fault did not end"});
+    return finding;
+  }
+  const WallTime end = *watch.faults_ended_at;
+  const bool is_firing = track.has(AlertState::firing);
+  WallTime resolved_at = track.start();
+  for (const auto& alert : track.alerts()) {
+    for (const auto& span : alert.spans) {
+      if (span.state == AlertState::firing)
+        resolved_at = std::max(resolved_at, span.to.value_or(track.seen_until()));
+    }
+  }
+  const WallTime last = std::max(resolved_at, end);
+  one.due = end + limit;
+  if (!is_firing) one.actual = seconds_in(last - end);
+  one.sentence = (is_firing     ? "still firing " + duration(last - end) + " after the fault ended"
+                  : last == end ? "resolved before the fault ended"
+                                : "resolved " + duration(last - end) + " after the fault ended") +
+                 expected;
+  // An alert that ends with a gap may have ended earlier, or only because Prometheus restarted.
+  finding.broken = last > end + limit && track.gap_in({end + limit, last}).empty();
+  finding.lacks =
+      first_of({changed_words(track),
+                track.gap_in({std::min(resolved_at, end + limit) - AlertTrack::kPauseMax,
+                              WallTime::max()})});
+  finding.is_seen = !is_firing;
+  if (!track.failure().empty()) finding.lacks = "the rule " + track.failure();
+  if (finding.lacks.empty() && is_firing) finding.lacks = cut_words(watch, "that time was over");
+  return finding;
+}
+
+Finding stays_silent(const Watch& watch) {
+  const auto& track = watch.track;
+  const bool has_name = watch.expected.match.contains("alertname");
+  auto finding = finding_for(watch, "alerts.silent", {}, has_name ? " does not fire" : " fires");
+  auto& one = finding.expectation;
+  if (const auto* alert = first_fired(track)) {
+    const auto after = fired_at(*alert).value_or(track.start()) - track.start();
+    one.actual = seconds_in(after);
+    one.sentence = alert->name + " fired " + duration(after) + " after the fault; expected silence";
+    finding.broken = true;
+    return finding;
+  }
+  one.sentence = "none fired";
+  if (const auto* alert = track.closest())
+    one.sentence += "; " + alert->name + " was " + track.pending_words(*alert);
+  finding.is_seen = has_settled(watch);
+  finding.lacks =
+      first_of({track.gap_in({track.start(), WallTime::max()}), changed_words(track),
+                track.rules() ? why_no_rule(watch.expected, *track.rules()) : "",
+                track.failure().empty() ? "" : "the rule " + track.failure(), earlier_words(track),
+                finding.is_seen ? "" : cut_words(watch, "Prometheus had decided on every alert")});
+  return finding;
+}
+
+bool awaits(const Watch& watch, WallTime now) {
+  const auto& [expected, track, ended_at, faults_ended_at, is_cut_off] = watch;
+  if (is_cut_off) return false;
+  const bool has_fired = first_fired(track) != nullptr;
+  const auto is_before = [&](WallTime due) {
+    return track.seen_until() < due + kShownWithin && now < due + kPatience;
+  };
+  if (expected.fires_within && !has_fired && is_before(track.start() + *expected.fires_within))
+    return true;
+  if (!ended_at || !faults_ended_at) return false;
+  if (expected.resolves_within && track.has(AlertState::firing))
+    return is_before(*faults_ended_at + *expected.resolves_within);
+  if (has_fired || has_settled(watch) || (expected.fires_within && !expected.resolves_within))
+    return false;
+  // A pending alert is waited for as long as Prometheus answers.
+  const auto since = track.has(AlertState::pending) ? track.seen_until() : *ended_at + track.lag();
+  return now < since + kPatience;
+}
+
+}  // namespace
+
+void AlertExpectations::add(const Sample& sample, const Incident& incident) {
+  for (const auto& run : incident.runs) {
+    for (std::size_t i = 0; run.expect.alerts && i < run.expect.alerts->size(); ++i) {
+      const auto& expected = (*run.expect.alerts)[i];
+      const auto scope = scope_of(expected, run, incident);
+      if (!scope.start) continue;
+      auto& watch = watches_.try_emplace({id_of(run), i}, Watch{expected, AlertTrack{*scope.start}})
+                        .first->second;
+      watch.faults_ended_at = scope.end;
+      watch.is_cut_off = scope.has_later_step;
+      if (watch.is_cut_off) continue;
+      watch.ended_at = !scope.end                  ? std::nullopt
+                       : sample.without_quorum > 0 ? std::optional{sample.at}
+                                                   : std::max(watch.ended_at, scope.end);
+      const auto* view = sample.alerts.get();
+      (void)watch.track.add(view, selection_in(view, expected.match), sample.at);
+    }
+  }
+}
+
+bool AlertExpectations::is_awaited(WallTime now) const {
+  return std::ranges::any_of(watches_, [&](const auto& one) { return awaits(one.second, now); });
+}
+
+std::vector<Finding> AlertExpectations::findings_of(const ExperimentView& run) const {
+  std::vector<Finding> all;
+  for (std::size_t i = 0; run.expect.alerts && i < run.expect.alerts->size(); ++i) {
+    const auto& expected = (*run.expect.alerts)[i];
+    const auto known = watches_.find({id_of(run), i});
+    const Watch unbegun{expected, AlertTrack{WallTime{}}};
+    const Watch& watch = known == watches_.end() ? unbegun : known->second;
+    const auto first = all.size();
+    if (expected.fires_within) all.push_back(fires(watch, *expected.fires_within));
+    if (expected.resolves_within) all.push_back(resolves(watch, *expected.resolves_within));
+    if (expected.silent == true) all.push_back(stays_silent(watch));
+    for (auto j = first; known == watches_.end() && j < all.size(); ++j)
+      all[j].lacks = "its faults were not injected";
+  }
+  return all;
+}
+
+}  // namespace faultline::judge

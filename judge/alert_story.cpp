@@ -1,0 +1,207 @@
+#include "judge/alert_story.hpp"
+
+#include <algorithm>
+
+#include "common/base/text.hpp"
+#include "common/report/sentences.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+using report::duration;
+
+namespace {
+
+constexpr std::size_t kLinesMax = 40;  // A storm of alerts must leave room in the story.
+
+StoryLine line_about(const AlertTrack::Change& change) {
+  const auto& alert = change.alert;
+  const auto name = "Alert " + report::label(alert);
+  if (!change.state)
+    return {change.at, LineCode::alert_resolved, Tone::none, name + " is resolved"};
+  if (change.state == AlertState::firing)
+    return {change.at, LineCode::alert_firing, Tone::none, name + " fires"};
+  return {change.at, LineCode::alert_pending, Tone::none,
+          name + " is pending, and needs " + duration(alert.hold)};
+}
+
+void add_sentence(std::string& text, const std::string& more) {
+  if (!more.empty()) text += (text.empty() ? "" : " ") + more + (more.ends_with('.') ? "" : ".");
+}
+
+}  // namespace
+
+std::vector<StoryLine> AlertStory::add(const Sample& sample, const Incident& incident,
+                                       const Effect& effect, bool after_gap) {
+  follow_outage(sample, effect, after_gap);
+  for (const WallTime change : incident.changes())
+    troubled_until_ = std::max(troubled_until_, change);
+  if (!outages_.empty()) troubled_until_ = std::max(troubled_until_, outages_.back().to);
+  const auto* view = sample.alerts.get();
+  is_on_ |= view != nullptr;
+  if (!is_on_) return {};
+  std::vector<StoryLine> lines;
+  for (const auto& change : track_.add(view, view != nullptr ? &view->all : nullptr, sample.at)) {
+    if (++lines_count_ <= kLinesMax) lines.push_back(line_about(change));
+  }
+  return lines;
+}
+
+/// The lengths come from `effect`, so that they add up to the report's time without quorum.
+void AlertStory::follow_outage(const Sample& sample, const Effect& effect, bool after_gap) {
+  const auto total = effect.without_quorum();
+  if (is_unavailable_) outages_.back().to += total - unavailable_;
+  unavailable_ = total;
+  if (after_gap || sample.without_quorum == 0) is_unavailable_ = false;
+  if (is_unavailable_ || sample.without_quorum.value_or(0) == 0) return;
+  is_unavailable_ = true;
+  if (outages_.size() >= AlertTrack::kSpansMax) outages_.pop_back();
+  outages_.push_back({sample.at, sample.at});
+}
+
+std::vector<TimeSpan> AlertStory::firing() const {
+  std::vector<TimeSpan> all;
+  for (const auto& alert : track_.alerts()) {
+    for (const auto& span : alert.spans) {
+      if (span.state == AlertState::firing && !is_informational(alert.severity))
+        all.push_back({span.from, span.to.value_or(WallTime::max())});
+    }
+  }
+  std::ranges::sort(all, {}, &TimeSpan::from);
+  return all;
+}
+
+std::optional<WallTime> AlertStory::notice_of(TimeSpan outage) const {
+  // An alert that fires once the next outage has begun is a notice of that one.
+  const auto next = std::ranges::upper_bound(outages_, outage.from, {}, &TimeSpan::from);
+  const auto until =
+      next == outages_.end() ? WallTime::max() : std::max(next->from, outage.to + track_.lag());
+  for (const auto& span : firing()) {
+    if (span.to > outage.from && span.from < until) return span.from;
+  }
+  return std::nullopt;
+}
+
+milliseconds AlertStory::unalerted() const {
+  const auto spans = firing();
+  milliseconds sum{0};
+  for (auto [from, to] : outages_) {
+    for (const auto& span : spans) {
+      if (span.from > from) sum += std::min(span.from, to) - from;
+      from = std::clamp(span.to, from, to);
+    }
+    sum += to - from;
+  }
+  return sum;
+}
+
+bool AlertStory::is_awaited(WallTime now) const {
+  constexpr std::chrono::seconds kPatience{10};
+  return is_on_ && !track_.has_evaluated(troubled_until_) &&
+         now < troubled_until_ + track_.lag() + kPatience;
+}
+
+void AlertStory::judge_outages(AlertFindings& findings, bool is_over) const {
+  const auto whole = std::chrono::round<std::chrono::seconds>(unavailable_);
+  findings.title = (is_unavailable_ && !is_over ? "Data has been unavailable for "
+                                                : "Data was unavailable for ") +
+                   duration(whole.count() > 0 ? whole : unavailable_) + ".";
+  const auto gap = track_.gap_in({outages_.front().from, outages_.back().to + track_.lag()});
+  if (gap.empty()) findings.unalerted = unalerted();
+  const auto missed = std::ranges::count_if(outages_, [&](auto one) { return !notice_of(one); });
+  const auto& first = outages_.front();
+  const auto notice = notice_of(first);
+  if (notice) findings.delay = {std::min(first.from, *notice), *notice};
+  const std::string alert = track_.earlier().empty() ? "alert" : "new alert";
+  if (missed == 0) {
+    findings.outcome = AlertOutcome::fired;
+    add_sentence(findings.title,
+                 *notice <= first.from ? "An alert was firing when that began"
+                 : gap.empty() ? "The first alert fired after " + duration(*notice - first.from)
+                               : "An alert fired after " + duration(*notice - first.from));
+    if (*notice > first.to) add_sentence(findings.text, "Data was available again by then");
+    if (findings.unalerted >= std::chrono::seconds{1} && *notice <= first.to) {
+      add_sentence(findings.text, "For " + duration(*findings.unalerted) +
+                                      " data was unavailable while no alert fired");
+    }
+  } else if (!gap.empty() || (is_over && !track_.has_evaluated(outages_.back().to))) {
+    add_sentence(findings.title, "Cannot tell whether an alert fired");
+  } else if (!is_over && (is_unavailable_ || !track_.has_evaluated(outages_.back().to))) {
+    findings.outcome = AlertOutcome::open;
+    add_sentence(findings.title, "No " + alert + " has fired yet");
+  } else {
+    findings.outcome = AlertOutcome::missed;
+    const auto part =
+        " for " + std::to_string(missed) + " of " + counted(std::ssize(outages_), "outage");
+    const bool is_all = missed == std::ssize(outages_);
+    add_sentence(findings.title, "No " + alert + " fired" +
+                                     (!is_all            ? part
+                                      : firing().empty() ? ""
+                                                         : " meanwhile"));
+  }
+}
+
+void AlertStory::judge_without_outage(AlertFindings& findings, bool is_over) const {
+  const std::string alert = track_.earlier().empty() ? "alert" : "new alert";
+  if (const auto spans = firing(); !spans.empty()) {
+    findings.outcome = AlertOutcome::fired;
+    findings.delay = {track_.start(), spans.front().from};
+    findings.title =
+        (track_.gaps().empty() ? "The first alert fired after " : "An alert fired after ") +
+        duration(spans.front().from - track_.start()) + ".";
+  } else if (!track_.gaps().empty() || (is_over && !track_.has_evaluated(troubled_until_))) {
+    findings.title = "Cannot tell whether an alert fired.";
+  } else {
+    findings.outcome = is_over ? AlertOutcome::quiet : AlertOutcome::open;
+    findings.title = "No " + alert + (is_over ? " fired." : " has fired yet.");
+  }
+}
+
+std::string AlertStory::remarks(bool has_fired) const {
+  constexpr std::size_t kNamedMax = 3;
+  std::string text;
+  if (!track_.gaps().empty())
+    add_sentence(text, capital(track_.gap_in({track_.start(), WallTime::max()})));
+  if (const auto* closest = track_.closest(); closest != nullptr && !has_fired)
+    add_sentence(text, closest->name + " was " + track_.pending_words(*closest));
+  if (track_.rules() && track_.rules()->rules == 0)
+    add_sentence(text, "Prometheus has no alerting rule for this cluster");
+  if (!track_.failure().empty()) add_sentence(text, "The rule " + track_.failure());
+  std::vector<std::string> earlier{track_.earlier().begin(), track_.earlier().end()};
+  if (earlier.size() > kNamedMax) {
+    earlier.resize(kNamedMax);
+    earlier.emplace_back("others");
+  }
+  if (!earlier.empty()) {
+    add_sentence(text, listed(earlier) +
+                           (earlier.size() == 1 ? " was active before, and does"
+                                                : " were active before, and do") +
+                           " not count");
+  }
+  if (track_.has_more_alerts())
+    add_sentence(text, "Only " + counted(std::ssize(track_.alerts()), "alert") + " are shown");
+  return text;
+}
+
+std::optional<AlertFindings> AlertStory::findings(bool is_over) const {
+  if (!is_on_) return std::nullopt;
+  AlertFindings findings{.outages = outages_, .alerts = track_.alerts()};
+  if (track_.rules()) findings.read_until = track_.seen_until();
+  for (const auto& gap : track_.gaps()) findings.unseen.push_back(gap.time);
+  for (auto& alert : findings.alerts) {
+    const auto fired = fired_at(alert);
+    alert.sentence =
+        fired ? "fired after " + duration(*fired - track_.start()) : track_.pending_words(alert);
+  }
+  if (outages_.empty()) {
+    judge_without_outage(findings, is_over);
+  } else {
+    judge_outages(findings, is_over);
+  }
+  if (findings.outcome == AlertOutcome::cannot_tell && findings.unseen.empty())
+    findings.text = "The report ends before Prometheus had evaluated its rules.";
+  add_sentence(findings.text, remarks(findings.outcome == AlertOutcome::fired));
+  return findings;
+}
+
+}  // namespace faultline::judge

@@ -1,0 +1,47 @@
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "judge/alert_track.hpp"
+#include "judge/effect.hpp"
+#include "judge/incident.hpp"
+#include "judge/sample.hpp"
+
+namespace faultline::judge {
+
+/// Compares all alerts of an incident with its outages, whatever a scenario expects. Alerts with
+/// the severity `info` or `none` are shown, but do not count as a notice of an outage.
+class AlertStory {
+ public:
+  explicit AlertStory(WallTime started) : track_(started) {}
+
+  /// Takes a sample that `effect` has taken already, and returns the new lines of the story.
+  std::vector<StoryLine> add(const Sample& sample, const Incident& incident, const Effect& effect,
+                             bool after_gap);
+  /// Returns whether the report must wait, because Prometheus may not have noticed all yet.
+  [[nodiscard]] bool is_awaited(WallTime now) const;
+  /// Returns nothing if the exporter reads no alerts. `is_over`: no sample will follow.
+  [[nodiscard]] std::optional<AlertFindings> findings(bool is_over) const;
+
+ private:
+  void follow_outage(const Sample& sample, const Effect& effect, bool after_gap);
+  /// Returns the spans in which alerts that count were firing, by their start.
+  [[nodiscard]] std::vector<TimeSpan> firing() const;
+  /// Returns when the first alert fired that was firing during `outage`, or just after it.
+  [[nodiscard]] std::optional<WallTime> notice_of(TimeSpan outage) const;
+  [[nodiscard]] milliseconds unalerted() const;
+  void judge_outages(AlertFindings& findings, bool is_over) const;
+  void judge_without_outage(AlertFindings& findings, bool is_over) const;
+  [[nodiscard]] std::string remarks(bool has_fired) const;
+
+  AlertTrack track_;
+  bool is_on_ = false;
+  std::vector<TimeSpan> outages_;
+  milliseconds unavailable_{0};  ///< The length of all outages.
+  WallTime troubled_until_;      ///< The last end of a fault or an outage.
+  bool is_unavailable_ = false;
+  std::size_t lines_count_ = 0;
+};
+
+}  // namespace faultline::judge

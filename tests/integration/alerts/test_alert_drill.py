@@ -1,0 +1,106 @@
+"""Alert drills on the demo, with the system's real Prometheus."""
+
+import json
+import pathlib
+import re
+import xml.etree.ElementTree
+from collections.abc import Iterator
+from typing import Any
+
+import jsonschema
+import pytest
+
+from cluster import BIN, ROOT, free_ports
+from drills import assert_agrees_with_prometheus, get
+from launched import launcher
+
+RUN = [BIN / "faultline", "run", "--steady-timeout=3m"]
+# Like Cockroach Labs' starter rules, and one over a metric that the simulator does not count.
+STARTER_RULES = """
+groups:
+  - name: starter
+    rules:
+      - {alert: UnavailableRanges, expr: "sum(ranges_unavailable) > 0", for: 10m}
+      - {alert: InstanceDown, expr: 'up{job="cockroachdb"} == 0', for: 15m}
+      - {alert: ClockOffset, expr: "clock_offset_meannanos > 3e8", for: 5m}
+"""
+LOSE_QUORUM = """
+title: Lose quorum
+accept: [quorum_loss, majority_of_nodes]
+steady-state: {can_lose_nodes: 1}
+method:
+  - faults: [{kind: kill, select: {node_ids: [2, 3], mode: all}, duration_s: 25}]
+expect:
+  alerts:
+    - {match: {alertname: UnavailableRanges}, fires_within_s: 20}
+    - {match: {alertname: InstanceDown}, fires_within_s: 20}
+"""
+
+
+@pytest.fixture
+def launch(tmp_path: pathlib.Path) -> Iterator[Any]:
+    yield from launcher(tmp_path, "demo", nodes=3)  # type: ignore[no-untyped-call]
+
+
+def start(launch: Any, rules: object) -> tuple[Any, str]:
+    """Returns a demo with these rules, and the URL of its Prometheus."""
+    [port] = free_ports(1)  # type: ignore[no-untyped-call]
+    demo = launch(f"--alert-rules={rules}", f"--prometheus-port={port}")
+    return demo.start().await_line("All is well: any"), f"http://127.0.0.1:{port}"
+
+
+def test_the_shipped_rules_pass_the_shipped_drill(launch: Any, tmp_path: pathlib.Path) -> None:
+    demo, prometheus = start(launch, "demo")
+    # The limits are a promise to people, not about the speed of this machine.
+    drill = tmp_path / "drill.yaml"
+    shipped = (ROOT / "scenarios/alert-drill.yaml").read_text()
+    drill.write_text(re.sub(r"within_s: \d+", "within_s: 400", shipped))
+    junit = tmp_path / "junit.xml"
+    done = demo.run(*RUN, drill, "--output=json", f"--junit={junit}", seconds=1200)
+    assert done.returncode == 0, done.stdout + done.stderr
+    report = json.loads(done.stdout)["runs"][0]["report"]
+    jsonschema.validate(report, json.loads((ROOT / "schema/report.schema.json").read_text()))
+    jsonschema.validate(demo.state(), json.loads((ROOT / "schema/stream.schema.json").read_text()))
+    assert report["alerts"]["outcome"] == "fired"
+    assert_agrees_with_prometheus(report, prometheus, evaluation_s=2)
+    cases = [one.attrib["name"] for one in xml.etree.ElementTree.parse(junit).iter("testcase")]
+    assert sum('severity="critical"' in name for name in cases) == 3, cases
+
+
+def test_a_starter_rule_misses_a_lost_quorum(launch: Any, tmp_path: pathlib.Path) -> None:
+    rules, scenario = tmp_path / "starter [1].yml", tmp_path / "scenario.yaml"
+    rules.write_text(STARTER_RULES, encoding="utf-16")
+    demo, _ = start(launch, rules)
+    assert "ClockOffset: clock_offset_meannanos" in demo.said()
+    assert "UnavailableRanges" not in demo.said()
+
+    refused = demo.run(*RUN, "alert-drill", seconds=300)
+    assert refused.returncode == 3, refused
+    assert 'Prometheus has no rule for an alert with severity="critical"' in refused.stderr
+    assert get(demo.url + "/api/chaos/v1/faults?state=all").json["faults"] == []
+
+    scenario.write_text(LOSE_QUORUM)
+    done = demo.run(*RUN, scenario, seconds=1200)
+    assert done.returncode == 1, done
+    assert re.search(r"Data was unavailable for \d+ s\. No alert fired\.", done.stdout), done.stdout
+    assert re.search(r"not met +UnavailableRanges fires within 20 s.*did not fire", done.stdout)
+    assert re.search(r"not met .*InstanceDown was pending for \d+ s of its 15 min", done.stdout)
+
+
+def test_what_is_missing_or_wrong_gets_one_sentence(launch: Any, tmp_path: pathlib.Path) -> None:
+    rules = tmp_path / "rules.yml"
+    [port] = free_ports(1)  # type: ignore[no-untyped-call]
+    for text, words in [
+        ("", "it has no rules"),
+        (STARTER_RULES.replace("> 0", ">"), f"{rules}: 5:"),
+    ]:
+        rules.write_text(text)
+        demo = launch(f"--alert-rules={rules}", f"--prometheus-port={port}")
+        done = demo.run(*demo.argv)
+        assert done.returncode == 1 and words in done.stderr, done
+        assert len(done.stderr.splitlines()) == 1, done
+    only_caddy = tmp_path / "bin"
+    only_caddy.mkdir()
+    (only_caddy / "caddy").symlink_to("/usr/bin/caddy")
+    demo = launch("--alert-rules=demo", PATH=only_caddy)
+    assert "install the package prometheus" in demo.run(*demo.argv).stderr
