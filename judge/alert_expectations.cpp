@@ -198,21 +198,23 @@ Finding stays_silent(const Watch& watch) {
 }
 
 bool awaits(const Watch& watch, WallTime now) {
-  const auto& [expected, track, ended_at, faults_ended_at, is_cut_off] = watch;
-  if (is_cut_off) return false;
+  const auto& expected = watch.expected;
+  const auto& track = watch.track;
+  if (watch.is_cut_off) return false;
   const bool has_fired = first_fired(track) != nullptr;
   const auto is_before = [&](WallTime due) {
     return track.seen_until() < due + kShownWithin && now < due + kPatience;
   };
   if (expected.fires_within && !has_fired && is_before(track.start() + *expected.fires_within))
     return true;
-  if (!ended_at || !faults_ended_at) return false;
+  if (!watch.ended_at || !watch.faults_ended_at) return false;
   if (expected.resolves_within && track.has(AlertState::firing))
-    return is_before(*faults_ended_at + *expected.resolves_within);
+    return is_before(*watch.faults_ended_at + *expected.resolves_within);
   if (has_fired || has_settled(watch) || (expected.fires_within && !expected.resolves_within))
     return false;
   // A pending alert is waited for as long as Prometheus answers.
-  const auto since = track.has(AlertState::pending) ? track.seen_until() : *ended_at + track.lag();
+  const auto since =
+      track.has(AlertState::pending) ? track.seen_until() : *watch.ended_at + track.lag();
   return now < since + kPatience;
 }
 
