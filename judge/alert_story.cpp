@@ -4,6 +4,7 @@
 
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
+#include "common/report/tables.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -22,7 +23,7 @@ StoryLine line_about(const AlertTrack::Change& change) {
   if (change.state == AlertState::firing)
     return {change.at, LineCode::alert_firing, Tone::none, name + " fires"};
   return {change.at, LineCode::alert_pending, Tone::none,
-          name + " is pending, and needs " + duration(alert.hold)};
+          name + " is pending, and needs " + hold_words(alert)};
 }
 
 void add_sentence(std::string& text, const std::string& more) {
@@ -42,6 +43,7 @@ std::vector<StoryLine> AlertStory::add(const Sample& sample, const Incident& inc
   if (!is_on_) return {};
   std::vector<StoryLine> lines;
   for (const auto& change : track_.add(view, view != nullptr ? &view->all : nullptr, sample.at)) {
+    if (change.state == AlertState::pending && change.alert.spans.size() > 1) continue;
     if (++lines_count_ <= kLinesMax) lines.push_back(line_about(change));
   }
   return lines;
@@ -95,6 +97,27 @@ milliseconds AlertStory::unalerted() const {
   return sum;
 }
 
+std::string AlertStory::name_of_alert_at(WallTime fired) const {
+  const auto is_it = [&](const AlertSpan& span) {
+    return span.state == AlertState::firing && span.from == fired;
+  };
+  for (const auto& alert : track_.alerts()) {
+    if (!is_informational(alert.severity) && std::ranges::any_of(alert.spans, is_it))
+      return report::label(alert);
+  }
+  return "";
+}
+
+std::string AlertStory::sentence_of(const AlertHistory& alert) const {
+  const auto fired = fired_at(alert);
+  if (!fired) return track_.pending_words(alert);
+  auto text = "fired at " + report::offset_text(*fired - track_.start());
+  for (const auto& [from, to] : outages_) {
+    if (from <= *fired && *fired <= to) text += ", " + duration(*fired - from) + " into the outage";
+  }
+  return text;
+}
+
 bool AlertStory::is_awaited(WallTime now) const {
   constexpr std::chrono::seconds kPatience{10};
   return is_on_ && !track_.has_evaluated(troubled_until_) &&
@@ -119,10 +142,12 @@ void AlertStory::judge_outages(AlertFindings& findings, bool is_over) const {
                  *notice <= first.from ? "An alert was firing when that began"
                  : gap.empty() ? "The first alert fired after " + duration(*notice - first.from)
                                : "An alert fired after " + duration(*notice - first.from));
-    if (*notice > first.to) add_sentence(findings.text, "Data was available again by then");
-    if (findings.unalerted >= std::chrono::seconds{1} && *notice <= first.to) {
+    add_sentence(findings.text, "That was " + name_of_alert_at(*notice));
+    if (*notice > first.to) {
+      add_sentence(findings.text, "Data was available again by then");
+    } else if (findings.unalerted >= std::chrono::seconds{1}) {
       add_sentence(findings.text, "For " + duration(*findings.unalerted) +
-                                      " data was unavailable while no alert fired");
+                                      " data was unavailable while none fired");
     }
   } else if (!gap.empty() || (is_over && !track_.has_evaluated(outages_.back().to))) {
     add_sentence(findings.title, "Cannot tell whether an alert fired");
@@ -188,11 +213,7 @@ std::optional<AlertFindings> AlertStory::findings(bool is_over) const {
   AlertFindings findings{.outages = outages_, .alerts = track_.alerts()};
   if (track_.rules()) findings.read_until = track_.seen_until();
   for (const auto& gap : track_.gaps()) findings.unseen.push_back(gap.time);
-  for (auto& alert : findings.alerts) {
-    const auto fired = fired_at(alert);
-    alert.sentence =
-        fired ? "fired after " + duration(*fired - track_.start()) : track_.pending_words(alert);
-  }
+  for (auto& alert : findings.alerts) alert.sentence = sentence_of(alert);
   if (outages_.empty()) {
     judge_without_outage(findings, is_over);
   } else {

@@ -22,6 +22,12 @@ std::optional<AlertState> state_of(const AlertHistory& alert) {
 
 }  // namespace
 
+std::string hold_words(const AlertHistory& alert) {
+  const auto hours = std::chrono::floor<std::chrono::hours>(alert.hold);
+  const bool has_whole_hours = hours.count() > 0 && hours == alert.hold;
+  return has_whole_hours ? std::to_string(hours.count()) + " h" : report::duration(alert.hold);
+}
+
 std::optional<WallTime> fired_at(const AlertHistory& alert) {
   const auto first = std::ranges::find(alert.spans, AlertState::firing, &AlertSpan::state);
   return first == alert.spans.end() ? std::nullopt : std::optional{first->from};
@@ -150,7 +156,7 @@ milliseconds AlertTrack::longest_pending(const AlertHistory& alert) const {
 
 std::string AlertTrack::pending_words(const AlertHistory& alert) const {
   const auto whole = std::chrono::floor<std::chrono::seconds>(longest_pending(alert));
-  return "pending for " + report::duration(whole) + " of its " + report::duration(alert.hold);
+  return "pending for " + report::duration(whole) + " of its " + hold_words(alert);
 }
 
 const AlertHistory* AlertTrack::closest() const {

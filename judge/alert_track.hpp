@@ -82,6 +82,8 @@ class AlertTrack {
   bool have_rules_changed_ = false;
 };
 
+/// Returns the rule's `for`, such as "10 min" or "24 h".
+[[nodiscard]] std::string hold_words(const AlertHistory& alert);
 /// Returns when the alert first fired, or nothing if it never did.
 [[nodiscard]] std::optional<WallTime> fired_at(const AlertHistory& alert);
 

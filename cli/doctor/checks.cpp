@@ -120,6 +120,7 @@ std::string lost_without(const std::string& source) {
   if (source == "kv_status") return "stores, and nodes that have left";
   if (source == "cluster_log") return "the cluster's own events";
   if (source == "containers") return "containers and faults";
+  if (source == "alerts") return "whether an outage makes your alerts fire";
   if (source == "probe") return "what clients go through, and whether writes are lost";
   return "what it reads";
 }

@@ -61,6 +61,7 @@ def of_help(command: list[str]) -> Iterator[Item]:
 
 def of_exporter_routes(root: pathlib.Path) -> Iterator[Item]:
     paths = [*root.glob("exporter/http/*pp"), *root.glob("common/api/*.hpp")]
+    paths += root.glob("common/cluster/alerts.hpp")
     source = "".join(path.read_text() for path in sorted(paths))
     yield from each("route exporter", ["/", "/metrics", *re.findall(r'Path = "(/[^"]+)"', source)])
     yield from each("parameter exporter", re.findall(r'query\.[\w<>]+\(\s*"([\w\[\]]+)"', source))

@@ -27,11 +27,13 @@
     </span>
   </p>
   <ul>
-    {#each lanes.slice(0, most) as { name, detail, note, bars }, index (index)}
+    {#each lanes.slice(0, most) as { name, summary, note, bars }, index (index)}
       {@const end = x(bars.at(-1)?.to ?? 0)}
       {@const fits = end + textWidth(note, em) < width}
+      {@const start = x(bars[0]?.from ?? 0)}
+      {@const at = !fits && start > textWidth(note, em) ? start : end}
       <li>
-        <span class="name" title="{name} {detail}">{name}</span>
+        <span class="name" title="{name} {summary}">{name}</span>
         <span class="lane">
           {#each bars as { from, to, look }, index (index)}
             <i class={look} style:left="{x(from)}px" style:width="{Math.max(2, x(to) - x(from))}px"
@@ -39,16 +41,14 @@
           {/each}
           <i class="now" style:left="{x(scene.now)}px"></i>
           {#if note}
-            <span class={['quiet', { left: !fits }]} style:left="{end}px">{note}</span>
+            <span class={['quiet', { left: !fits }]} style:--at="{at}px">{note}</span>
           {/if}
         </span>
       </li>
     {/each}
   </ul>
   {#if lanes.length > most}
-    <span class="quiet"
-      >And {plural(lanes.length - most, 'more alert')}, which the report lists.</span
-    >
+    <span class="quiet">And {plural(lanes.length - most, 'more alert')}.</span>
   {/if}
 </section>
 
@@ -94,6 +94,7 @@
     line-height: 0.875rem;
   }
   .lane span {
+    left: var(--at);
     margin-left: 0.25em;
     padding-inline: 0.3em;
     border-radius: 0.25em;
@@ -127,6 +128,15 @@
     }
     .lane {
       grid-column: 2;
+    }
+    .lane:has(span) {
+      height: 2.125rem;
+    }
+    .lane span {
+      top: 1.1875rem;
+      right: 0;
+      left: auto;
+      translate: none;
     }
   }
 </style>

@@ -663,7 +663,8 @@ export interface Source {
     | 'containers'
     | 'kv_status'
     | 'cluster_log'
-    | 'probe';
+    | 'probe'
+    | 'alerts';
   /**
    * The last read succeeded.
    */

@@ -7,8 +7,9 @@ import type { Span } from './span';
 /** One lane under the time axis: the outages, or the alerts of one name and severity. */
 export interface AlertLane {
   name: string;
-  /** For the pointer: its severity and its summary. */
-  detail: string;
+  summary: string;
+  /** Lanes are sorted by it, because there may be room for only a few. */
+  rank: number;
   /** What it did in its last incident. */
   note: string;
   bars: (Span & { look: 'outage' | 'unseen' | 'pending' | 'firing' })[];
@@ -29,20 +30,22 @@ export function alertLanesOf({ history }: Scene, span: Span): AlertLane[] {
     if (!found) continue;
     const plain = (name: string, look: 'outage' | 'unseen', spans: AlertFindings['outages']) => {
       const bars = spans.map(({ from_ms: from, to_ms: to }) => ({ from, to, look }));
-      add(look, { name, detail: '', note: '', bars });
+      add(look, { name, summary: '', note: '', bars, rank: 0 });
     };
     plain('Data unavailable', 'outage', found.outages);
     plain('Alerts not seen', 'unseen', found.unseen);
-    for (const { name, severity, summary, sentence: note, spans } of found.alerts) {
+    for (const { name, severity, summary, sentence, spans } of found.alerts) {
       const bars = spans.map(({ state: look, from_ms: from, to_ms: to }) => {
         return { from, to: to ?? found.read_until_ms ?? from, look };
       });
-      add(`${name} ${severity}`, { name, detail: `${severity}\n${summary}`.trim(), note, bars });
+      const fired = bars.filter(({ look }) => look === 'firing');
+      const isFirst = fired.some(({ from }) => from === found.delay?.to_ms);
+      const note = [severity, sentence].filter(Boolean).join(', ');
+      const rank = isFirst ? 1 : fired.length > 0 ? 2 : 3;
+      add(`${name} ${severity}`, { name, summary, note, bars, rank });
     }
   }
-  const rank = ({ bars }: AlertLane) =>
-    Math.min(...bars.map(({ look }) => ['outage', 'unseen', 'firing', 'pending'].indexOf(look)));
-  return [...lanes.values()].sort((a, b) => rank(a) - rank(b));
+  return [...lanes.values()].sort((a, b) => a.rank - b.rank);
 }
 
 /** Returns the findings of a run that expects alerts, once data has been unavailable in it. */
