@@ -177,8 +177,12 @@ std::string alert_rows(const Report& report, const Axis& axis, const AlertFindin
   lanes += start_lines(report, axis);
   int y = 0;
   for (const auto& alert : findings.alerts) {
-    lanes += "<text class=\"name\" x=\"0\" y=\"" + std::to_string(y + 14) + "\">" +
-             escape(alert.name) + "</text>";
+    const WallTime began = alert.spans.empty() ? report.started_at : alert.spans.front().from;
+    // On a phone a chart is some 250 pixels wide, and a letter 7.
+    const double needed = static_cast<double>(alert.name.size()) * 7 / 250;
+    const double x = std::max(0.0, std::min(axis.share(began), 1 - needed));
+    lanes += "<text class=\"name\" x=\"" + Axis::number(100 * x) + "%\" y=\"" +
+             std::to_string(y + 15) + "\">" + escape(alert.name) + "</text>";
     for (const auto& [state, from, to] : alert.spans) {
       const auto end = to.value_or(findings.read_until.value_or(from));
       lanes += span_bar(axis, to_string(state), {from, end}, y + 19, 12);

@@ -83,7 +83,8 @@ figcaption { margin-top: 10px; color: var(--quiet) }
 .charts td { padding: 0; line-height: 0 }
 .charts svg { display: block }
 .fault { fill: var(--ours) }
-.outage { fill: var(--bad) } .firing { fill: var(--ink) } .pending { fill: var(--soft); stroke: var(--quiet); stroke-dasharray: 3 2 } .name { fill: var(--ink); font: 12px system-ui, "DejaVu Sans", sans-serif }
+.outage { fill: var(--bad) } .firing { fill: var(--ink) } .pending { fill: var(--soft); stroke: var(--quiet); stroke-dasharray: 3 2 }
+.name { fill: var(--ink); stroke: var(--page); stroke-width: 4; paint-order: stroke; font: 12px system-ui, "DejaVu Sans", sans-serif } tr:has(.name) th { vertical-align: top }
 .start { stroke: var(--ours); stroke-width: 2 }
 .on, .beside { fill: var(--on-ours); font: 600 12.5px system-ui, "DejaVu Sans", sans-serif }
 .beside { fill: var(--ours) }
