@@ -108,8 +108,11 @@ std::string AlertStory::name_of_alert_at(WallTime fired) const {
   return "";
 }
 
-std::string AlertStory::sentence_of(const AlertHistory& alert) const {
+std::string AlertStory::sentence_of(const AlertHistory& alert, bool is_over) const {
   const auto fired = fired_at(alert);
+  // A number that grows would put the whole list of alerts into every frame of the stream.
+  if (!fired && !is_over && !alert.spans.empty() && !alert.spans.back().to)
+    return "pending, and needs " + hold_words(alert);
   if (!fired) return track_.pending_words(alert);
   auto text = "fired at " + report::offset_text(*fired - track_.start());
   for (const auto& [from, to] : outages_) {
@@ -213,7 +216,7 @@ std::optional<AlertFindings> AlertStory::findings(bool is_over) const {
   AlertFindings findings{.outages = outages_, .alerts = track_.alerts()};
   if (track_.rules()) findings.read_until = track_.seen_until();
   for (const auto& gap : track_.gaps()) findings.unseen.push_back(gap.time);
-  for (auto& alert : findings.alerts) alert.sentence = sentence_of(alert);
+  for (auto& alert : findings.alerts) alert.sentence = sentence_of(alert, is_over);
   if (outages_.empty()) {
     judge_without_outage(findings, is_over);
   } else {

@@ -32,7 +32,7 @@ class AlertStory {
   [[nodiscard]] std::optional<WallTime> notice_of(TimeSpan outage) const;
   [[nodiscard]] milliseconds unalerted() const;
   [[nodiscard]] std::string name_of_alert_at(WallTime fired) const;
-  [[nodiscard]] std::string sentence_of(const AlertHistory& alert) const;
+  [[nodiscard]] std::string sentence_of(const AlertHistory& alert, bool is_over) const;
   void judge_outages(AlertFindings& findings, bool is_over) const;
   void judge_without_outage(AlertFindings& findings, bool is_over) const;
   [[nodiscard]] std::string remarks(bool has_fired) const;

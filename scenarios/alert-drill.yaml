@@ -2,7 +2,7 @@
 # One node dies, which must page nobody. Then two die and data is unavailable, which must page.
 #
 # Watch: how long data is unavailable before the first alert fires. Try it with `faultline demo --alert-rules demo`.
-# Learn: a rule can look right and miss a real outage. A page is an alert with severity critical here; write the labels of yours.
+# Learn: a rule can look right and miss a real outage. Here an alert pages if its severity is critical or page.
 title: Alert drill
 accept: [quorum_loss, majority_of_nodes]
 
@@ -18,5 +18,5 @@ method:
 
 expect:
   alerts:
-    - {match: {severity: critical}, step: 1, silent: true}
-    - {match: {severity: critical}, step: 2, fires_within_s: 60, resolves_within_s: 120}
+    - {match: {severity: critical|page}, step: 1, silent: true}
+    - {match: {severity: critical|page}, step: 2, fires_within_s: 40, resolves_within_s: 120}

@@ -1400,7 +1400,7 @@ components:
           type: [object, "null"]
           maxProperties: 16
           additionalProperties: {type: string, minLength: 1, maxLength: 200}
-          description: "Labels that the alert must have, such as alertname and severity. Without any, it is every alert whose severity is not info or none."
+          description: "Labels that the alert must have, such as alertname and severity. A value may list several, separated by vertical bars. Without any label, it is every alert whose severity is not info or none."
         fires_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: The time from the first fault until such an alert fires.}
         resolves_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The time from the end of the last fault until none of them fires any more. One must have fired."}
         silent: {type: [boolean, "null"], description: "True: no such alert may fire."}

@@ -62,7 +62,7 @@ Status check_expected_alerts(const Expectations& expect, Exporter* exporter) {
       return refusal(ErrorCode::conflict, view->error);
     const auto& selection = view->selections.front();
     if (const auto why = why_no_rule(one, selection); !why.empty())
-      return refusal(ErrorCode::unsupported, why);
+      return refusal(ErrorCode::unsupported, why + "; use the labels of your rules in match");
     if (const auto why = obstacle_to(one, selection); !why.empty() && passing)
       passing = refusal(ErrorCode::conflict, why);
   }

@@ -59,6 +59,6 @@ test('the shipped drill is offered only with a Prometheus, and says what it expe
   expect(whyNotHere(drill, null, false)).toContain('--prometheus.address');
   expect(whyNotHere(drill, null, true)).toBeNull();
   expect(drill.order.expect?.alerts?.map(alertPromise)[0]).toBe(
-    'an alert with severity="critical" does not fire in step 1',
+    'an alert with severity="critical|page" does not fire in step 1',
   );
 });

@@ -29,11 +29,16 @@ std::string value_in(const AlertLabels& labels, const std::string& label) {
   return found == labels.end() ? "" : found->second;
 }
 
+/// `wanted` is a value, or several with | between them.
+bool is_among(const std::string& value, const std::string& wanted) {
+  return value == wanted || (!value.empty() && std::ranges::count(split(wanted, '|'), value) > 0);
+}
+
 /// An empty match stands for every alert that is meant to reach somebody.
 bool has_labels(const AlertLabels& labels, const AlertLabels& match) {
   if (match.empty()) return !is_informational(value_in(labels, "severity"));
-  return std::ranges::all_of(match,
-                             [&](auto& one) { return value_in(labels, one.first) == one.second; });
+  return std::ranges::all_of(
+      match, [&](auto& one) { return is_among(value_in(labels, one.first), one.second); });
 }
 
 /// Returns a label of the match that the rule's alerts may never have, or an empty string. Labels
@@ -54,7 +59,7 @@ bool may_produce(const AlertRule& rule, const AlertLabels& match, const AlertsPa
   bool has_one = false;
   for (const auto& [label, value] : match) {
     const auto fixed = fixed_label(rule, label);
-    if (fixed && fixed != value) return false;
+    if (fixed && !is_among(*fixed, value)) return false;
     has_one = has_one || fixed;
   }
   return has_one || unsure_label(rule, match, part).empty() ||

@@ -64,7 +64,7 @@ def test_the_shipped_rules_pass_the_shipped_drill(launch: Any, tmp_path: pathlib
     assert report["alerts"]["outcome"] == "fired"
     assert_agrees_with_prometheus(report, prometheus, evaluation_s=2)
     cases = [one.attrib["name"] for one in xml.etree.ElementTree.parse(junit).iter("testcase")]
-    assert sum('severity="critical"' in name for name in cases) == 3, cases
+    assert sum('severity="critical|page"' in name for name in cases) == 3, cases
 
 
 def test_a_starter_rule_misses_a_lost_quorum(launch: Any, tmp_path: pathlib.Path) -> None:
@@ -76,7 +76,7 @@ def test_a_starter_rule_misses_a_lost_quorum(launch: Any, tmp_path: pathlib.Path
 
     refused = demo.run(*RUN, "alert-drill", seconds=300)
     assert refused.returncode == 3, refused
-    assert 'Prometheus has no rule for an alert with severity="critical"' in refused.stderr
+    assert 'Prometheus has no rule for an alert with severity="critical|page"' in refused.stderr
     assert get(demo.url + "/api/chaos/v1/faults?state=all").json["faults"] == []
 
     scenario.write_text(LOSE_QUORUM)

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include <functional>
+#include <utility>
 
 #include "common/report/formats.hpp"
 #include "common/wire/json_write.hpp"
@@ -34,7 +35,9 @@ class Drill : public ::testing::Test {
   report::Report play(const json& expected = nullptr) {
     Script script;
     AlertsView view;
-    for (int now = -30; now <= 200; ++now) {
+    Judge judge;
+    script.skip(-3);
+    for (int now = -3; now <= 200; ++now) {
       if (now == 1) {
         script.experiment(expected.is_null() ? json::object() : json{{"alerts", {expected}}});
         script.fault("f-1", "kill", 2, 0, 30)["experiment"] = {
@@ -55,8 +58,11 @@ class Drill : public ::testing::Test {
       script.more["alerts"] = wire::to_json(view);
       beside(now, script);
       script.run(now);
+      read_into(judge, lines_of(std::exchange(script.text, "")));
+      if (auto closed = judge.take_closed(); !closed.empty()) return closed.front();
     }
-    return make_report(script.text, "e-3.1").value();
+    ADD_FAILURE() << "the report was not closed";
+    return {};
   }
   Expectation result_of(const char* expected) {
     auto entry = json::parse(expected);

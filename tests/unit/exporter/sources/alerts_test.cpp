@@ -9,7 +9,7 @@ namespace {
 using namespace std::chrono_literals;
 using ::testing::HasSubstr;
 
-constexpr WallTime kNow{1'800'000'000'000ms};
+constexpr WallTime kReadAt{1'800'000'000'000ms};
 
 bool accepts(std::string_view text, const std::string& value) {
   return parse_label_matchers(text).value().at(0).accepts(value);
@@ -35,8 +35,8 @@ TEST(LabelMatchers, RefuseWhatTheyMightMisread) {
 milliseconds estimate(milliseconds ahead, std::optional<milliseconds> date_ahead) {
   ClockDifference difference;
   milliseconds last{0};
-  for (auto now = kNow; now < kNow + 60s; now += 1'010ms) {
-    const WallTime evaluated = kNow + (now - kNow) / 5s * 5s + ahead;
+  for (auto now = kReadAt; now < kReadAt + 60s; now += 1'010ms) {
+    const WallTime evaluated = kReadAt + (now - kReadAt) / 5s * 5s + ahead;
     client::AlertRules answer{.last_evaluation = TimeSpan{evaluated, evaluated}};
     if (date_ahead) answer.date = std::chrono::floor<std::chrono::seconds>(now + *date_ahead);
     last = difference.add(answer, {now, now + 5ms});
@@ -55,12 +55,13 @@ TEST(ClockDifference, FollowsPrometheusEvenIfTheDateIsThatOfAProxyOrMissing) {
 }
 
 client::AlertRule rule(std::string name, AlertLabels labels = {}) {
-  return {std::move(name), "up == 0", std::move(labels), 10s, 4s, kNow};
+  return {std::move(name), "up == 0", std::move(labels), 10s, 4s, kReadAt};
 }
 
 AlertsView view_of(std::vector<client::AlertRule> rules, const AlertLabels& match) {
   observe::Readings readings{};
-  readings.alerts.emplace().part = std::make_shared<AlertsPart>(AlertsPart{std::move(rules), kNow});
+  readings.alerts.emplace().part =
+      std::make_shared<AlertsPart>(AlertsPart{std::move(rules), kReadAt});
   return observe::select_alerts(readings, {match}).value_or(AlertsView{});
 }
 
@@ -70,6 +71,7 @@ TEST(AlertSelection, SilenceNeedsARuleThatIsKnownToGiveEachLabel) {
     return why_no_rule({.match = match, .silent = true}, view.selections.at(0));
   };
   EXPECT_EQ(why_not({{"severity", "page"}}), "");
+  EXPECT_EQ(why_not({{"severity", "critical|page"}}), "");
   EXPECT_EQ(why_not({{"alertname", "B"}, {"instance", "n1"}}), "");
   EXPECT_THAT(why_not({{"severity", "critical"}}), HasSubstr("has no rule for"));
   EXPECT_THAT(why_not({{"severty", "page"}}), HasSubstr("has no rule for"));
@@ -78,7 +80,7 @@ TEST(AlertSelection, SilenceNeedsARuleThatIsKnownToGiveEachLabel) {
 
 TEST(AlertSelection, OneRuleThatIsNotEvaluatedStallsItsMatchButNotAllAlerts) {
   auto old = rule("Old");
-  old.evaluated_at = kNow - 1min;
+  old.evaluated_at = kReadAt - 1min;
   const auto view = view_of({rule("A"), old}, {});
   EXPECT_EQ(view.selections.at(0).stall, "Old was not evaluated every 4 s");
   EXPECT_EQ(view.all.stall, "");
@@ -87,11 +89,11 @@ TEST(AlertSelection, OneRuleThatIsNotEvaluatedStallsItsMatchButNotAllAlerts) {
 TEST(AlertSelection, ListsTheNewestOfManyAlertsAndWhenTheyFire) {
   auto many = rule("A");
   for (int i = 0; i < 1'000; ++i)
-    many.alerts.push_back({{}, "", AlertState::firing, kNow - i * 1s});
+    many.alerts.push_back({{}, "", AlertState::firing, kReadAt - i * 1s});
   const auto all = view_of({many}, {}).all;
   ASSERT_EQ(all.active.size(), 100U);
-  EXPECT_EQ(all.active.front().fires_at, kNow + 12s);
-  EXPECT_EQ(all.cut_at, kNow - 100s);
+  EXPECT_EQ(all.active.front().fires_at, kReadAt + 12s);
+  EXPECT_EQ(all.cut_at, kReadAt - 100s);
 }
 
 }  // namespace
