@@ -24,7 +24,7 @@ MAY_INCLUDE = {
     "common/kubernetes": ["common/net", "common/poll", "common/wire"],
     "common/recording": ["common/input", "common/wire"],
     "common/report": ["common/recording"],
-    "common/client": ["common/api", "common/net", "common/report"],
+    "common/client": ["common/api", "common/config", "common/report"],
     "judge": ["common/report"],
     "exporter/sql": ["common"],
     "exporter/sources": ["exporter/sql"],

@@ -213,7 +213,7 @@ export interface Expectations {
  */
 export interface AlertExpectation {
   /**
-   * Labels that the alert must have, such as alertname and severity. Without any, it is every alert whose severity is not info or none.
+   * Labels that the alert must have, such as alertname and severity. A value may list several, separated by vertical bars. Without any label, it is every alert whose severity is not info or none.
    */
   match?: {
     [k: string]: string;

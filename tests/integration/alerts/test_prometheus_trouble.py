@@ -27,7 +27,9 @@ until: Any = cluster.until
 free_ports: Any = cluster.free_ports
 
 LOGIN = {"Authorization": "Basic " + base64.b64encode(b"drill:secret").decode()}
-WEB_CONFIG = "basic_auth_users: {drill: '$2b$04$ZJqs93wyZyzhyRTBMfLBwe/Oc0YmJ5b2pSSN7nE8WnXWKoUzxBmeK'}"
+WEB_CONFIG = (
+    "basic_auth_users: {drill: '$2b$04$ZJqs93wyZyzhyRTBMfLBwe/Oc0YmJ5b2pSSN7nE8WnXWKoUzxBmeK'}"
+)
 DOWN = {"alert": "Down", "expr": "up == 0", "for": "3s"}
 NEVER = {"alert": "Never", "expr": "up == 2", "labels": {"severity": "page"}}
 EXPECTED = [
