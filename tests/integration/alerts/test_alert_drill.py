@@ -60,7 +60,8 @@ def test_the_shipped_rules_pass_the_shipped_drill(launch: Any, tmp_path: pathlib
     assert done.returncode == 0, done.stdout + done.stderr
     report = json.loads(done.stdout)["runs"][0]["report"]
     jsonschema.validate(report, json.loads((ROOT / "schema/report.schema.json").read_text()))
-    jsonschema.validate(demo.state(), json.loads((ROOT / "schema/stream.schema.json").read_text()))
+    parts = json.loads((ROOT / "schema/stream.schema.json").read_text())["$defs"]
+    jsonschema.validate(demo.state(), {"$defs": parts, "$ref": "#/$defs/Snapshot"})
     assert report["alerts"]["outcome"] == "fired"
     assert_agrees_with_prometheus(report, prometheus, evaluation_s=2)
     cases = [one.attrib["name"] for one in xml.etree.ElementTree.parse(junit).iter("testcase")]

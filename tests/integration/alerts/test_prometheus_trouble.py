@@ -74,7 +74,12 @@ class Prometheus:
         ]
         log = self.folder / "prometheus.log"
         self.process = Process("prometheus", argv, log)  # type: ignore[no-untyped-call]
-        until(lambda: get(self.url + "/-/ready", headers=LOGIN).status == 200, 60, "it is ready")
+        until(self.is_ready, 60, "Prometheus is ready")
+
+    def is_ready(self) -> bool:
+        with contextlib.suppress(OSError):
+            return bool(get(self.url + "/-/ready", headers=LOGIN).status == 200)
+        return False
 
 
 class Relay(ThreadingHTTPServer):
@@ -153,8 +158,8 @@ class Drill:
 def drill(tmp_path: pathlib.Path) -> Iterator[Drill]:
     made = Drill(tmp_path)
     made.prometheus.configure(made.stand, [DOWN, NEVER])
-    made.prometheus.start()
     try:
+        made.prometheus.start()
         with made.stand:
             yield made
     finally:
