@@ -1,6 +1,7 @@
 #include "judge/alert_track.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
@@ -38,7 +39,10 @@ std::vector<AlertTrack::Change> AlertTrack::add(const AlertsView* view,
   const bool is_new = view != nullptr && selection != nullptr && view->read_at > seen_until_;
   const WallTime until = is_new ? *view->read_at : now;
   const bool has_error = view != nullptr && !view->error.empty();
-  if (until - seen_until_ > std::max(kPauseMax, rules_ ? rules_->interval : kPauseMax))
+  // A failed read may be all that shows of a restart, in which Prometheus forgets pending alerts.
+  const bool had_error = std::exchange(has_failed_, has_error);
+  const auto pause_max = std::max(kPauseMax, rules_ ? rules_->interval : kPauseMax);
+  if (has_error || had_error || until - seen_until_ > pause_max)
     add_gap(until, has_error ? view->error : "");
   if (!is_new) return {};
   if (!selection->stall.empty()) add_gap(until, selection->stall);

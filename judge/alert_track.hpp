@@ -78,6 +78,7 @@ class AlertTrack {
   bool has_more_ = false;
   std::set<std::string> earlier_;
   std::vector<Gap> gaps_;
+  bool has_failed_ = false;  ///< The last read has failed.
   std::string failure_;
   bool have_rules_changed_ = false;
 };

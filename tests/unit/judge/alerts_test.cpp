@@ -176,7 +176,7 @@ TEST_F(Drill, SilenceNeedsARuleThatWasHealthyAndEvaluatedAllTheTime) {
 }
 
 TEST_F(Drill, APrometheusThatHangsGivesNeitherAPassNorAMiss) {
-  for (const int until : {20, 1'000}) {
+  for (const int until : {11, 1'000}) {
     hang = {10, until};
     EXPECT_EQ(findings().outcome, AlertOutcome::cannot_tell);
     EXPECT_EQ(result_of(kFires).state, State::cannot_tell);
