@@ -20,6 +20,7 @@ import pytest
 
 import cluster
 from drills import assert_agrees_with_prometheus, get
+from launched import Launched
 from local.processes import Process
 from watched import Watched
 
@@ -262,3 +263,28 @@ def test_a_wrong_address_login_or_matcher_gets_one_sentence(drill: Drill) -> Non
     argv = [right[0], f"--prometheus.address={drill.address}", "--prometheus.match=ours"]
     done = subprocess.run(argv, capture_output=True, text=True, timeout=60, check=False)
     assert done.returncode == 2 and "use label matchers as in PromQL" in done.stderr
+
+
+def test_up_passes_the_flags_on_and_hides_the_password(
+    drill: Drill, tmp_path: pathlib.Path
+) -> None:
+    url = f"--url=postgresql://root@{drill.stand.cluster.node(1).address}?sslmode=disable"
+    flags = [url, f"--dir={tmp_path}/state", f"--prometheus.address={drill.address}"]
+    up: Any = Launched(tmp_path / "up", "up", *flags)  # type: ignore[no-untyped-call]
+    try:
+        up.start().await_line("and 2 alerting rules.")
+        assert "secret" not in pathlib.Path(f"/proc/{up.pids()['exporter']}/cmdline").read_text()
+    finally:
+        up.close()
+
+
+def test_an_optional_prometheus_counts_only_once_it_has_answered(drill: Drill) -> None:
+    exporter = drill.stand.exporter
+    exporter.stop()
+    drill.prometheus.process.stop()
+    exporter.argv.append("--prometheus.optional")
+    exporter.start(ready="/-/ready", seconds=30)
+    assert drill.state()["alerts"] is None
+    assert "alerts" not in [source["name"] for source in drill.state()["sources"]]
+    drill.prometheus.start()
+    until(lambda: drill.state()["alerts"], 120, "alerts are read")
