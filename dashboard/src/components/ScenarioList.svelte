@@ -8,7 +8,7 @@
 
   /** Lists the scenarios, each with its last result and report. A title chooses the scenario. */
   const desk = useDesk();
-  const { faults, tests, cluster } = desk;
+  const { tests, cluster } = desk;
   const all = $derived(inOrder([...kScenarios, ...tests.saved], desk.whyNotHere));
   const impossible = $derived(all.filter((one) => desk.whyNotHere(one) !== null));
   const running = $derived(cluster.snapshot?.experiments?.find(isRunning));

@@ -1,5 +1,5 @@
 import type { AlertExpectation } from '../api/chaos_types';
-import type { AlertFindings, Incident } from '../stream/types';
+import type { AlertFindings, Incident, TimeSpan } from '../stream/types';
 import { duration } from './format';
 import type { Scene } from './scene';
 import type { Span } from './span';
@@ -28,7 +28,7 @@ export function alertLanesOf({ history }: Scene, span: Span): AlertLane[] {
   );
   for (const { alerts: found } of incidents) {
     if (!found) continue;
-    const plain = (name: string, look: 'outage' | 'unseen', spans: AlertFindings['outages']) => {
+    const plain = (name: string, look: 'outage' | 'unseen', spans: TimeSpan[]) => {
       const bars = spans.map(({ from_ms: from, to_ms: to }) => ({ from, to, look }));
       add(look, { name, summary: '', note: '', bars, rank: 0 });
     };
@@ -49,7 +49,7 @@ export function alertLanesOf({ history }: Scene, span: Span): AlertLane[] {
 }
 
 /** Returns the findings of a run that expects alerts, once data has been unavailable in it. */
-export function drillOf(incident: Incident | null): AlertFindings | null {
+export function drillOf(incident: Incident | null): AlertFindings {
   const isDrill = incident?.expectations.some(({ title }) => title);
   return isDrill && incident?.alerts?.outages.length ? incident.alerts : null;
 }

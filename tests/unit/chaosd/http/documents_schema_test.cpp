@@ -81,6 +81,9 @@ class DocumentSchema : public ::testing::Test {
       compare<typename T::value_type>(schema, place);
     } else if constexpr (requires { value.emplace_back(); }) {
       compare<typename T::value_type>(shape_of(schema, "array", place).items, place);
+    } else if constexpr (requires { typename T::mapped_type; }) {
+      compare<typename T::mapped_type>(schema["additionalProperties"], place);
+      static_cast<void>(shape_of(schema, "object", place));
     } else if constexpr (std::is_enum_v<T>) {
       compare<wire::OpenEnum<T>>(schema, place);
     } else if constexpr (requires { value.spelling; }) {
