@@ -56,14 +56,6 @@ std::string end_words(FaultKind kind, const NamedNodes& subject) {
 
 }  // namespace
 
-std::string capital(std::string text) {
-  const bool is_node = text.size() > 1 && text[0] == 'n' && text[1] >= '0' && text[1] <= '9';
-  if (!text.empty() && !is_node) {
-    text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
-  }
-  return text;
-}
-
 std::string sentence(std::string text) {
   if (!text.empty() && text.back() != '.') text += '.';
   return capital(std::move(text));

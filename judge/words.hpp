@@ -5,14 +5,15 @@
 #include <utility>
 #include <vector>
 
+#include "common/report/sentences.hpp"
 #include "judge/sample.hpp"
 
 namespace faultline::judge {
 
 // The headline, the story and the titles share these words. `all` are the nodes of the cluster.
 
-/// Returns `text` with a capital first letter, unless it begins with the name of a node.
-[[nodiscard]] std::string capital(std::string text);
+using report::capital;
+
 /// Returns `text` capitalized as by `capital`, and ending in a full stop.
 [[nodiscard]] std::string sentence(std::string text);
 

@@ -16,11 +16,6 @@ namespace {
 using NodeSet = std::set<NodeId>;
 constexpr std::size_t kPlacesNamedMax = 3;
 
-std::string with_capital(std::string text) {
-  if (!text.empty()) text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
-  return text;
-}
-
 std::string few_names(const NodeSet& nodes) {
   return nodes.size() > kPlacesNamedMax ? counted(std::ssize(nodes), "node")
                                         : node_names({nodes.begin(), nodes.end()});
@@ -215,19 +210,19 @@ std::vector<std::string> add_computed(Answer& answer, SurvivalLevel level, const
   }
   const std::string word{to_string(level)};
   if (harmless.size() == 1)
-    answer.losses.push_back({with_capital(place_words(level, harmless[0])), true});
+    answer.losses.push_back({capital(place_words(level, harmless[0])), true});
   if (harmless.size() > 1)
     answer.losses.push_back(
         {(any_tested || !fatal.empty() ? "Any other " : "Any one ") + word, true});
   if (fatal.size() > kPlacesNamedMax) {
     const auto many = "any one of " + counted(std::ssize(fatal), word);
-    answer.losses.push_back({with_capital(many), false});
+    answer.losses.push_back({capital(many), false});
     return {many};
   }
   std::vector<std::string> places;
   for (const auto* loss : fatal) {
     places.push_back(place_words(level, loss->name));
-    answer.losses.push_back({with_capital(places.back()), false, false, loss->effect});
+    answer.losses.push_back({capital(places.back()), false, false, loss->effect});
   }
   return places;
 }
@@ -238,7 +233,7 @@ void add_losses(Answer& answer, const Report& report, const std::vector<NodeSet>
   // A report does not say in which of several losses data was unavailable.
   if (tested.size() == 1 || (tested.size() <= kPlacesNamedMax && fate.survived == true)) {
     for (const auto& nodes : tested)
-      answer.losses.push_back({with_capital(place_of(nodes, report)), fate.survived, true, effect});
+      answer.losses.push_back({capital(place_of(nodes, report)), fate.survived, true, effect});
   } else if (!tested.empty()) {
     answer.losses.push_back({trial_words(report, tested), fate.survived, true, effect});
   }

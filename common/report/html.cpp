@@ -115,7 +115,7 @@ footer { margin-top: 28px; font-size: 13px }
   .links { display: none }
   #details { margin: 0; border: 0; break-before: page }
   figure, .frame, tr { break-inside: avoid }
-  h2 { break-after: avoid }
+  h2, tr:has([scope=col]) { break-after: avoid }
 }
 )css";
 

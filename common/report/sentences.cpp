@@ -35,6 +35,13 @@ std::string name_in(const AnyFault& fault) {
 
 }  // namespace
 
+std::string capital(std::string text) {
+  const bool is_node = text.size() > 1 && text[0] == 'n' && text[1] >= '0' && text[1] <= '9';
+  if (!text.empty() && !is_node)
+    text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
+  return text;
+}
+
 std::string with_commas(std::int64_t number) {
   std::string text = std::to_string(number);
   const std::size_t first = number < 0 ? 1 : 0;

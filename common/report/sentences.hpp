@@ -14,6 +14,8 @@ namespace faultline::report {
 
 // What reports say, in the words of CockroachDB.
 
+/// Returns `text` with a capital first letter, unless it begins with the name of a node.
+[[nodiscard]] std::string capital(std::string text);
 /// "18,204".
 [[nodiscard]] std::string with_commas(std::int64_t number);
 /// "1 range", "4 ranges".
