@@ -1,7 +1,6 @@
 #include "judge/words.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <set>
 
 #include "common/base/text.hpp"

@@ -1,7 +1,6 @@
 #include "common/report/answer.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <cmath>
 #include <map>
 
