@@ -1,7 +1,7 @@
 """The commands of the README and the tutorial, as a reader types them, on simulated nodes.
 
-Only the ports and the program's folder differ. A command that needs Docker or an archive
-is run by the test that OTHER_TESTS names, and make only says what it would do."""
+Only the ports and the program's folder differ. A command that needs Docker, an archive or
+Prometheus is run by the test that OTHER_TESTS names, and make only says what it would do."""
 
 import re
 import shlex
@@ -17,7 +17,10 @@ from manual_pages import commands
 README, TUTORIAL = ROOT / "README.md", ROOT / "docs/TUTORIAL.md"
 CONTAINERS = "tests/integration/docker/test_up_containers.py"
 REBUILDING = "tests/integration/docker/test_compose_rebuilding.py"
+DRILL = "tests/integration/alerts/test_alert_drill.py"
 OTHER_TESTS = {
+    "faultline demo --alert-rules my.rules.yml": DRILL,
+    "faultline run alert-drill --report report.html": DRILL,
     "docker compose -f compose/tutorial.yml up -d": CONTAINERS,
     "docker compose -f compose/tutorial.yml down -v": CONTAINERS,
     "docker compose -f compose/docker-compose.yml --profile six up -d": REBUILDING,
