@@ -196,6 +196,14 @@ void add_to_hashes(const Recent& recent, Statement& one) {
   }
 }
 
+/// Adds the words of a block of code in dollar quotes, which are statements and not a value.
+void add_code_to_hashes(std::string_view quoted, Statement& one) {
+  Tokens code{quoted.substr(quoted.find('$', 1) + 1)};
+  for (Recent recent{code.next()}; !recent[0].empty();
+       recent = {code.next(), recent[0], recent[1], recent[2]})
+    add_to_hashes(recent, one);
+}
+
 /// Returns the name before the parenthesis in `recent`, if it is that of a function that may write.
 std::string writing_function(const Recent& recent) {
   if (!is_name(recent[1]) || is_word(recent[2], {"AS", ":", "WITH", "RECURSIVE"})) return {};
@@ -245,6 +253,7 @@ void read_rest(std::string_view verb, Tokens& tokens, Statement& one) {
     if (is_word(token, {")", "END"})) --depth;
     // Drivers make up the names of cursors.
     if (!is_word(recent[1], {"DECLARE"})) add_to_hashes(recent, one);
+    if (token.front() == '$' && is_word(verb, {"DO"})) add_code_to_hashes(token, one);
     if (!queries) continue;
     read_query_token(recent, tokens, depth, one);
     if (is_word(token, {"FROM"})) one.reads_table = true;

@@ -60,6 +60,9 @@ TEST(Statements, TheShapeIgnoresValuesAndHowTheyAreWritten) {
   }
   EXPECT_NE(only("INSERT INTO t VALUES (1, 'a') ON CONFLICT DO NOTHING").shape, one.shape);
   EXPECT_NE(only("UPDATE t SET a = a - 1").shape, only("UPDATE t SET a = a + 1").shape);
+  const auto block = only("DO $$ BEGIN PERFORM pay(1); END $$").shape;
+  EXPECT_EQ(only("DO $x$ BEGIN PERFORM pay(2); END $x$").shape, block);
+  EXPECT_NE(only("DO $$ BEGIN PERFORM book(1); END $$").shape, block);
 }
 
 TEST(Statements, OnlyTheRetrySavepointCommits) {
