@@ -8,16 +8,15 @@
 namespace faultline::judge {
 
 using report::duration;
-using std::chrono::seconds;
 
 namespace {
 
 using Watch = AlertExpectations::Watch;
 
 /// An evaluation that began by a deadline shows in a read at most this much later.
-constexpr seconds kShownWithin{2};
+constexpr std::chrono::seconds kShownWithin{2};
 /// A report waits this much longer for a Prometheus that does not answer or evaluate.
-constexpr seconds kPatience{30};
+constexpr std::chrono::seconds kAwaitedFor{30};
 
 /// Holds the times of the faults that an expectation is about.
 struct Scope {
@@ -93,7 +92,8 @@ std::string why_not_fired(const Watch& watch) {
   return first_of({why_no_rule(watch.expected, *track.rules()), "it never became pending"});
 }
 
-Finding finding_for(const Watch& watch, const char* name, seconds limit, const std::string& what) {
+Finding finding_for(const Watch& watch, const char* name, std::chrono::seconds limit,
+                    const std::string& what) {
   Finding finding{{name, limit.count(), {}, {}, ""}};
   auto subject = alert_words(watch.expected.match);
   if (!watch.expected.match.contains("alertname")) {
@@ -108,7 +108,7 @@ double seconds_in(milliseconds time) {
   return round_to(static_cast<double>(time.count()) / 1e3, 1);
 }
 
-Finding fires(const Watch& watch, seconds limit) {
+Finding fires(const Watch& watch, std::chrono::seconds limit) {
   const auto& track = watch.track;
   const WallTime due = track.start() + limit;
   auto finding =
@@ -131,7 +131,7 @@ Finding fires(const Watch& watch, seconds limit) {
   return finding;
 }
 
-Finding resolves(const Watch& watch, seconds limit) {
+Finding resolves(const Watch& watch, std::chrono::seconds limit) {
   const auto& track = watch.track;
   auto finding =
       finding_for(watch, "alerts.resolves_within_s", limit, " resolves within " + duration(limit));
@@ -203,7 +203,7 @@ bool awaits(const Watch& watch, WallTime now) {
   if (watch.is_cut_off) return false;
   const bool has_fired = first_fired(track) != nullptr;
   const auto is_before = [&](WallTime due) {
-    return track.seen_until() < due + kShownWithin && now < due + kPatience;
+    return track.seen_until() < due + kShownWithin && now < due + kAwaitedFor;
   };
   if (expected.fires_within && !has_fired && is_before(track.start() + *expected.fires_within))
     return true;
@@ -215,7 +215,7 @@ bool awaits(const Watch& watch, WallTime now) {
   // A pending alert is waited for as long as Prometheus answers.
   const auto since =
       track.has(AlertState::pending) ? track.seen_until() : *watch.ended_at + track.lag();
-  return now < since + kPatience;
+  return now < since + kAwaitedFor;
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ using report::duration;
 
 namespace {
 
-constexpr std::size_t kLinesMax = 40;  // A storm of alerts must leave room in the story.
+constexpr std::size_t kAlertLinesMax = 40;  // A storm of alerts must leave room in the story.
 
 StoryLine line_about(const AlertTrack::Change& change) {
   const auto& alert = change.alert;
@@ -44,7 +44,7 @@ std::vector<StoryLine> AlertStory::add(const Sample& sample, const Incident& inc
   std::vector<StoryLine> lines;
   for (const auto& change : track_.add(view, view != nullptr ? &view->all : nullptr, sample.at)) {
     if (change.state == AlertState::pending && change.alert.spans.size() > 1) continue;
-    if (++lines_count_ <= kLinesMax) lines.push_back(line_about(change));
+    if (++lines_count_ <= kAlertLinesMax) lines.push_back(line_about(change));
   }
   return lines;
 }

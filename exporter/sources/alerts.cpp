@@ -9,7 +9,6 @@ namespace faultline::sources {
 namespace {
 
 using client::AlertRule;
-using std::chrono::seconds;
 
 bool accepts(const LabelMatcher& matcher, const client::RuleAlert& alert) {
   const auto found = alert.labels.find(matcher.label);
@@ -49,8 +48,9 @@ milliseconds ClockDifference::add(const client::AlertRules& answer, TimeSpan req
   auto least = least_;
   auto most = most_;
   if (answer.date) {
-    const auto by_date = std::pair{std::max(least, *answer.date - request.to),
-                                   std::min(most, *answer.date + seconds{1} - request.from)};
+    const auto by_date =
+        std::pair{std::max(least, *answer.date - request.to),
+                  std::min(most, *answer.date + std::chrono::seconds{1} - request.from)};
     if (by_date.first <= by_date.second) std::tie(least, most) = by_date;
   }
   if (estimate_ < least || estimate_ > most) estimate_ = least;
@@ -74,7 +74,7 @@ Status AlertsSource::check_matchers(const std::vector<AlertRule>& rules, Deadlin
   const auto targets = prometheus_.count_series({"count(up{" + unseen + "})"}, deadline).front();
   if (!targets) return targets.error();
   if (*targets > 0) return kDone;
-  pause_ = seconds{21};  // Each attempt takes two requests.
+  pause_ = std::chrono::seconds{21};  // Each attempt takes two requests.
   return Error{ErrorCode::invalid, "no rule, alert or target of Prometheus has " + unseen +
                                        "; check --prometheus.match, which sees no external labels"};
 }
@@ -82,7 +82,7 @@ Status AlertsSource::check_matchers(const std::vector<AlertRule>& rules, Deadlin
 Result<AlertsPart> AlertsSource::read(Deadline deadline) {
   constexpr int kTimesTheRead = 3;
   constexpr milliseconds kPauseMax{3'000};
-  constexpr seconds kQuickly{5};
+  constexpr std::chrono::seconds kQuickly{5};
   const WallTime now = clock_.wall();
   const auto asked_before = std::exchange(asked_at_, now);
   pause_ = {};
@@ -98,8 +98,8 @@ Result<AlertsPart> AlertsSource::read(Deadline deadline) {
   // Reads follow each other quickly only in an incident, and only that needs the interval.
   if (asked_before > now - kQuickly && now >= configuration_due_) {
     scrape_interval_ =
-        prometheus_.scrape_interval(std::min(deadline, clock_.steady() + seconds{1}));
-    configuration_due_ = now + seconds{scrape_interval_ ? 300 : 30};
+        prometheus_.scrape_interval(std::min(deadline, clock_.steady() + std::chrono::seconds{1}));
+    configuration_due_ = now + std::chrono::seconds{scrape_interval_ ? 300 : 30};
   }
   AlertsPart part{std::move(answer->rules), now, ahead, scrape_interval_};
   for (const auto& matcher : matchers_) {
