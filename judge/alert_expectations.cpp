@@ -231,9 +231,12 @@ void AlertExpectations::add(const Sample& sample, const Incident& incident) {
       watch.faults_ended_at = scope.end;
       watch.is_cut_off = scope.has_later_step;
       if (watch.is_cut_off) continue;
-      watch.ended_at = !scope.end                  ? std::nullopt
-                       : sample.without_quorum > 0 ? std::optional{sample.at}
-                                                   : std::max(watch.ended_at, scope.end);
+      // An outage that outlasts the faults is theirs. One that begins after all has settled is not:
+      // the next step's outage can be seen a moment before its fault.
+      const bool outage_lasts = sample.without_quorum > 0 && !has_settled(watch);
+      watch.ended_at = !scope.end     ? std::nullopt
+                       : outage_lasts ? std::optional{sample.at}
+                                      : std::max(watch.ended_at, scope.end);
       const auto* view = sample.alerts.get();
       (void)watch.track.add(view, selection_in(view, expected.match), sample.at);
     }

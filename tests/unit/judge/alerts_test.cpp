@@ -199,6 +199,7 @@ TEST_F(Drill, AStepDoesNotAnswerForTheAlertsOfALaterOne) {
       script.fault("f-2", "kill", 2, 60, 70)["experiment"] = {
           {"id", "e-3"}, {"run", 1}, {"step", 2}};
     if (now >= 60) set_down(script, 2, now < 70);
+    if (now == 59) set_lost(script, 4);  // The outage is seen before its fault.
     if (now != 70) return;
     script.end_fault(1, 70);
     script.experiments[0].update({{"state", "done"}, {"ended_at_ms", Script::at(70)}});
