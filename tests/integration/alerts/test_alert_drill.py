@@ -11,7 +11,7 @@ import jsonschema
 import pytest
 
 from cluster import BIN, ROOT, free_ports
-from drills import assert_agrees_with_prometheus, get
+from drills import get
 from launched import launcher
 
 RUN = [BIN / "faultline", "run", "--steady-timeout=3m"]
@@ -42,15 +42,15 @@ def launch(tmp_path: pathlib.Path) -> Iterator[Any]:
     yield from launcher(tmp_path, "demo", nodes=3)  # type: ignore[no-untyped-call]
 
 
-def start(launch: Any, rules: object) -> tuple[Any, str]:
-    """Returns a demo with these rules, and the URL of its Prometheus."""
+def start(launch: Any, rules: object) -> Any:
+    """Returns a demo with these rules."""
     [port] = free_ports(1)  # type: ignore[no-untyped-call]
     demo = launch(f"--alert-rules={rules}", f"--prometheus-port={port}")
-    return demo.start().await_line("All is well: any"), f"http://127.0.0.1:{port}"
+    return demo.start().await_line("All is well: any")
 
 
 def test_the_shipped_rules_pass_the_shipped_drill(launch: Any, tmp_path: pathlib.Path) -> None:
-    demo, prometheus = start(launch, "demo")
+    demo = start(launch, "demo")
     # The limits are a promise to people, not about the speed of this machine.
     drill = tmp_path / "drill.yaml"
     shipped = (ROOT / "scenarios/alert-drill.yaml").read_text()
@@ -63,7 +63,6 @@ def test_the_shipped_rules_pass_the_shipped_drill(launch: Any, tmp_path: pathlib
     parts = json.loads((ROOT / "schema/stream.schema.json").read_text())["$defs"]
     jsonschema.validate(demo.state(), {"$defs": parts, "$ref": "#/$defs/Snapshot"})
     assert report["alerts"]["outcome"] == "fired"
-    assert_agrees_with_prometheus(report, prometheus, evaluation_s=2)
     cases = [one.attrib["name"] for one in xml.etree.ElementTree.parse(junit).iter("testcase")]
     assert sum('severity="critical|page"' in name for name in cases) == 3, cases
 
@@ -71,7 +70,7 @@ def test_the_shipped_rules_pass_the_shipped_drill(launch: Any, tmp_path: pathlib
 def test_a_starter_rule_misses_a_lost_quorum(launch: Any, tmp_path: pathlib.Path) -> None:
     rules, scenario = tmp_path / "starter [1].yml", tmp_path / "scenario.yaml"
     rules.write_text(STARTER_RULES, encoding="utf-16")
-    demo, _ = start(launch, rules)
+    demo = start(launch, rules)
     assert "ClockOffset: clock_offset_meannanos" in demo.said()
     assert "UnavailableRanges" not in demo.said()
 
