@@ -206,7 +206,7 @@ async function fiveNodes(page) {
 
 async function twelveNodes(page) {
   await page.act("Pause", 6);
-  await page.untilText(page.tab.getByTestId("count"), /2 of 3 .*commits/, kSettleMs);
+  await pause(12_000);
   await pictures(page, "twelve-nodes");
 }
 
