@@ -86,7 +86,10 @@ func pqWays() map[string]func() error {
 		},
 		"CopyIn": func(c *sql.Conn) error {
 			tx := must(c.BeginTx(ctx, nil))
-			rows := must(tx.Prepare(pq.CopyIn("t", "a")))
+			rows, err := tx.Prepare(pq.CopyIn("t", "a"))
+			if err != nil {
+				return errors.Join(err, tx.Rollback())
+			}
 			return errors.Join(failure(rows.Exec(1)), failure(rows.Exec()), tx.Commit())
 		},
 	}
