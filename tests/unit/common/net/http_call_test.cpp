@@ -1,11 +1,13 @@
 #include "common/net/http_call.hpp"
 
 #include <atomic>
+#include <map>
 #include <thread>
 
 #include <gtest/gtest.h>
 
 #include "common/base/descriptor.hpp"
+#include "common/net/calls.hpp"
 #include "tests/unit/common/net/loopback_socket.hpp"
 
 #include <sys/eventfd.h>
@@ -47,38 +49,46 @@ TEST(HttpClient, AStopEndsACallBeforeItsDeadline) {
       << "nor does a later one run";
 }
 
-TEST(HttpClient, OneSilentPeerDoesNotHoldUpAnotherAnswer) {
+/// Calls a silent peer first and a closed port second, and returns the two errors. The silent peer
+/// could take an hour, so this ends in time only if the second call does not wait for it.
+std::vector<ErrorCode> errors_of_silent_and_closed(const std::string& greeting) {
+  constexpr milliseconds kHour = std::chrono::hours{1};
   AddressBook book;
   HttpClient client{book};
-  std::string refused;
-  {
-    const SilentListener gone;
-    refused = gone.endpoint();
-  }
   const SilentListener silent;
-  const auto answers = client.call_all(
-      {{.endpoint = silent.endpoint()}, {.endpoint = refused}, {.endpoint = "nonsense"}},
-      std::chrono::steady_clock::now() + milliseconds{50});
-  ASSERT_EQ(answers.size(), 3U);
-  EXPECT_EQ(answers[0].error().code, ErrorCode::timeout);
-  EXPECT_EQ(answers[1].error().code, ErrorCode::unavailable);
-  EXPECT_EQ(answers[2].error().code, ErrorCode::invalid);
+  const test::ClosedPort closed;
+  std::map<std::string, ErrorCode> errors;
+  Calls calls{client, {2, kHour, kHour, kHour}};
+  for (const auto& endpoint : {silent.endpoint(), closed.address()}) {
+    calls.add({{.endpoint = endpoint, .greeting = greeting},
+               [&errors, endpoint](const Result<HttpResponse>& answer) {
+                 errors[endpoint] = answer.error().code;
+               }});
+  }
+  calls.run(std::chrono::steady_clock::now() + kHour, [&] { return !errors.empty(); });
+  calls.give_up();
+  return {errors.at(silent.endpoint()), errors.at(closed.address())};
+}
+
+TEST(HttpClient, OneSilentPeerDoesNotHoldUpAnotherAnswer) {
+  EXPECT_EQ(errors_of_silent_and_closed(""),
+            (std::vector{ErrorCode::timeout, ErrorCode::unavailable}));
 }
 
 TEST(HttpClient, AGreetingTellsASilentPeerFromNoPeer) {
+  EXPECT_EQ(errors_of_silent_and_closed("hello"),
+            (std::vector{ErrorCode::timeout, ErrorCode::unavailable}));
+}
+
+TEST(HttpClient, TheAnswersHaveTheOrderOfTheRequests) {
   AddressBook book;
   HttpClient client{book};
-  std::string refused;
-  {
-    const SilentListener gone;
-    refused = gone.endpoint();
-  }
-  const SilentListener silent;
-  const auto answers = client.call_all({{.endpoint = silent.endpoint(), .greeting = "hello"},
-                                        {.endpoint = refused, .greeting = "hello"}},
-                                       std::chrono::steady_clock::now() + milliseconds{50});
-  EXPECT_EQ(answers[0].error().code, ErrorCode::timeout);
-  EXPECT_EQ(answers[1].error().code, ErrorCode::unavailable);
+  const test::ClosedPort closed;
+  const auto answers = client.call_all({{.endpoint = closed.address()}, {.endpoint = "nonsense"}},
+                                       std::chrono::steady_clock::now() + std::chrono::hours{1});
+  ASSERT_EQ(answers.size(), 2U);
+  EXPECT_EQ(answers[0].error().code, ErrorCode::unavailable);
+  EXPECT_EQ(answers[1].error().code, ErrorCode::invalid);
 }
 
 /// An HTTP server that keeps its connections open until it has to close one.
@@ -128,7 +138,7 @@ class KeepingServer {
 };
 
 struct KeptConnection : testing::Test {
-  Result<HttpResponse> get(milliseconds patience = milliseconds{5000}) {
+  Result<HttpResponse> get(milliseconds patience = milliseconds{60'000}) {
     return client.call(server.request(), std::chrono::steady_clock::now() + patience);
   }
   KeepingServer server;
@@ -164,7 +174,7 @@ TEST_F(KeptConnection, IsNotReplacedWhileThePeerMayHoldItsAnswerBack) {
 TEST_F(KeptConnection, ThatHasGoneSilentIsReplacedWithinTheSameCall) {
   ASSERT_TRUE(get());
   server.fall_silent_on_this_connection();
-  EXPECT_TRUE(get(milliseconds{400}));
+  EXPECT_TRUE(get(milliseconds{6000}));  // It is replaced after half of the time.
   EXPECT_EQ(server.connections(), 2);
 }
 

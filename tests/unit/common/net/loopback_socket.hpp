@@ -14,13 +14,15 @@ namespace faultline::test {
 /// A socket that listens on a free port of 127.0.0.1, for as long as this lives.
 class LoopbackSocket {
  public:
+  static constexpr int kNoListener = -1;  ///< The backlog of a socket that is only bound.
+
   explicit LoopbackSocket(int backlog = 16)
       : socket_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
     sockaddr_in where{};
     where.sin_family = AF_INET;
     where.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     ::bind(socket_, reinterpret_cast<sockaddr*>(&where), sizeof where);
-    ::listen(socket_, backlog);
+    if (backlog != kNoListener) ::listen(socket_, backlog);
     socklen_t size = sizeof where;
     ::getsockname(socket_, reinterpret_cast<sockaddr*>(&where), &size);
     port_ = std::to_string(ntohs(where.sin_port));
@@ -45,6 +47,15 @@ class LoopbackSocket {
  private:
   int socket_;
   std::string port_;
+};
+
+/// A port of 127.0.0.1 that refuses connections. It stays bound, so that no listener can get it.
+class ClosedPort {
+ public:
+  [[nodiscard]] std::string address() const { return "127.0.0.1:" + socket_.port(); }
+
+ private:
+  LoopbackSocket socket_{LoopbackSocket::kNoListener};
 };
 
 }  // namespace faultline::test

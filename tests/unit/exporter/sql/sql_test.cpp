@@ -41,8 +41,8 @@ TEST(PqxxSession, ASilentPeerIsDialledOnce) {
 }
 
 TEST(PqxxSession, ARefusedConnectionIsUnavailableAtOnce) {
-  std::string address;
-  { address = test::SilentListener{}.address(); }
+  const test::ClosedPort closed;
+  const auto address = closed.address();
   net::AddressBook book;
   const poll::Wakeup stop;
   PqxxSession session{address, {}, book, stop};
