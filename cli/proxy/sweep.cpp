@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "cli/launch/folders.hpp"
@@ -78,10 +79,7 @@ class Sweep {
       print_out("[" + std::to_string(done_ + 1) + "/" + std::to_string(tries.size()) + "] ");
       all.push_back(run_try(tries[done_]));
     }
-    // What only a fault brings about is the application's answer to it. Chance may look the same.
-    constexpr int kRunsToBeSure = 3;
-    for (int i = 0; i < kRunsToBeSure && !answers_.empty() && !interrupt_.seen(); ++i)
-      note_strangers(run_without_fault());
+    const auto doubt = confirm_answers();
     if (done_ < tries.size()) {
       all.push_back({"every commit is tried", kCannotTell,
                      "only " + std::to_string(done_) + " of " + std::to_string(tries.size()) +
@@ -90,6 +88,8 @@ class Sweep {
       all.push_back({"every commit is tried", kCannotTell,
                      "the runs differ, so commits that only some of them make were not tried: " +
                          listed_labels(left_out_)});
+    } else if (!doubt.empty()) {
+      all.push_back({"every commit is tried", kCannotTell, doubt});
     }
     return all;
   }
@@ -162,6 +162,23 @@ class Sweep {
   void note_strangers(const Run& run) {
     left_out_.merge(survey_->strangers(run.log, false));
     answers_.merge(survey_->strangers(run.log, true));
+  }
+
+  /// A commit that was seen only after a hit is the application's answer to the fault, unless it
+  /// came by chance. More runs without faults tell the two apart. Returns why they could not.
+  std::string confirm_answers() {
+    constexpr int kRunsToBeSure = 3;
+    for (int i = 0; i < kRunsToBeSure && !answers_.empty(); ++i) {
+      if (interrupt_.seen()) return "the sweep was interrupted before its last runs";
+      const auto run = run_without_fault();
+      note_strangers(run);
+      if (run.has_passed()) continue;
+      run.print_output();
+      return "these commits were not tried, and may not need a fault: " +
+             listed_labels(std::exchange(answers_, {})) + ". In a last run without faults, " +
+             run.ended.sentence;
+    }
+    return {};
   }
 
   /// Runs the commands until the fault hits. A run that misses its transaction was one without a

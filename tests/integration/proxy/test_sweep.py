@@ -21,6 +21,8 @@ EMPTY = "psql -c 'DELETE FROM t'"
 SEATS = f"{sys.executable} {pathlib.Path(__file__).parent}/seats.py"
 RIVAL = "--rival", "psql -c 'INSERT INTO t (a) SELECT count(*) + 1 FROM t'"
 F = "failure"
+# That is enough for the two first runs and the five tries of one statement.
+RUNS_AT_MOST_7 = "echo >> $0/runs; test $(wc -l < $0/runs) -le 7"
 
 
 def run(url, *command):
@@ -192,6 +194,7 @@ def test_a_server_outside_the_command_keeps_its_connection(sweep, postgres):
         ([], f"! mkdir $0/once || {ADD}", "only the first of two runs changed any row"),
         ([], f"! {{ mkdir $0/1 || mkdir $0/2; }} || {ADD}", "did not reach that commit"),
         ([], f"{ADD}; mkdir $0/1 || mkdir $0/2 || {EMPTY}; true", "were not tried: DELETE t"),
+        ([], f"{RUNS_AT_MOST_7} || exit 4; {ADD} || {EMPTY}", "may not need a fault: DELETE t"),
     ],
 )
 def test_what_was_not_tried_is_no_pass(sweep, tmp_path, flags, script, why):
