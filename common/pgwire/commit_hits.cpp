@@ -81,8 +81,7 @@ std::size_t CommitWatch::statements_before_error(const Request& request, std::si
   bool is_in_block = is_in_block_ && !is_wrapped_;
   for (std::size_t i = 0; i < most; ++i) {
     const Statement& one = (*request.work.statements)[i];
-    if (one.role != Statement::Role::other)
-      is_in_block = !one.ends_transaction() || one.keeps_block;
+    is_in_block = one.leaves_in_block(is_in_block);
     if (!is_in_block || !may_fail(one)) continue;
     if (i > 0 && (wanted || fault_->is_due())) return i;
     auto after = transaction_.seen;
@@ -102,12 +101,14 @@ std::size_t CommitWatch::statements_before_error(const Request& request, std::si
 bool CommitWatch::prevents_commit(const Request& request) {
   const Statement& commit = request.next();
   if (!commit.is_commit() || transaction_.has_failed) return false;
-  auto before = std::pair{transaction_, prepared_transaction_};
+  // COMMIT PREPARED takes up its transaction again when its reply comes.
+  std::optional<std::pair<Open, Open>> before;
+  if (commit.role == Statement::Role::commits_prepared)
+    before.emplace(transaction_, prepared_transaction_);
   note_result(commit, 0, false);
   if (!hits_commit(false)) {
-    // COMMIT PREPARED takes up its transaction again when its reply comes.
-    if (commit.role == Statement::Role::commits_prepared) {
-      std::tie(transaction_, prepared_transaction_) = std::move(before);
+    if (before) {
+      std::tie(transaction_, prepared_transaction_) = std::move(*before);
       prepared_transaction_.is_decided = true;
     }
     return false;

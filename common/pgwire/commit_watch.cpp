@@ -219,7 +219,7 @@ void CommitWatch::send(Request request, std::string_view bytes) {
   if (skips_to_sync_ || !is_one_of(type, "QSFPBDEC")) return;
   if (is_one_of(type, "QE") && !copies_in_) copy_has_ended_ = false;
   if (const Statement& one = request.next(); type == 'E' && one.role != Statement::Role::other) {
-    is_in_block_ = !one.ends_transaction() || one.keeps_block;
+    is_in_block_ = one.leaves_in_block(is_in_block_);
     is_wrapped_ = false;
   }
   if (request.may_commit()) commits_pending_ += 1;

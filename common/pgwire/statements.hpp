@@ -35,6 +35,10 @@ struct Statement {
     return role == Role::commits || role == Role::commits_prepared;
   }
   [[nodiscard]] bool ends_transaction() const { return is_commit() || role == Role::rolls_back; }
+  /// Returns whether the session is in a transaction block after this statement.
+  [[nodiscard]] bool leaves_in_block(bool was_in_block) const {
+    return role == Role::other ? was_in_block : !ends_transaction() || keeps_block;
+  }
 };
 
 /// Continues a hash (FNV-1a) that began as 0. It is the same in every run and on every machine.
