@@ -49,7 +49,7 @@ std::string scenarios_text(const std::vector<ScenarioEntry>& entries, Paint pain
     if (entry.can_run == false) answer = {"no: " + printable(entry.reason), Tone::warning};
     rows.push_back({{printable(entry.name), Tone::strong}, {entry.title}, answer});
   }
-  return table(rows, paint, true);
+  return table(rows, paint);
 }
 
 int list_scenarios(Session& session) {

@@ -355,13 +355,14 @@ std::vector<Check> check_faults(const std::vector<api::Fault>& faults) {
 }
 
 std::string checks_text(const std::vector<Check>& checks, Paint paint) {
+  constexpr std::size_t kColumn = 9;
   std::string text;
   for (const auto& check : checks) {
-    std::string word{to_string(check.finding)};
-    const std::string gap(9 - word.size(), ' ');
-    text += paint(tone_of(check.finding), word) + gap + printable(check.sentence);
-    if (!check.advice.empty()) text += "; " + printable(check.advice);
-    text += '\n';
+    const std::string word{to_string(check.finding)};
+    const auto said = printable(check.sentence + (check.advice.empty() ? "" : "; " + check.advice));
+    // In a pipe a finding stays one line, so that `grep problem` shows all of it.
+    text += paint(tone_of(check.finding), word) + std::string(kColumn - word.size(), ' ') +
+            (paint.is_terminal ? wrapped(said, kColumn, Tone::plain, paint) : said) + '\n';
   }
   return text;
 }

@@ -88,7 +88,7 @@ class CommandsFirst final : public CLI::Formatter {
         rows.push_back({{"  " + command->get_name()}, {command->get_description()}});
       }
     }
-    return table(rows, {}, true);
+    return table(rows, {});
   }
 };
 
@@ -127,7 +127,7 @@ std::string fault_kinds_text() {
     }
     rows.push_back({{"  " + std::string{to_string(kind)}}, {names.empty() ? "none" : names}});
   }
-  return table(rows, {}, true) + "\n";
+  return table(rows, {}) + "\n";
 }
 
 }  // namespace faultline::cli

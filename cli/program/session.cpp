@@ -93,7 +93,7 @@ Session::Session(const Settings& settings, net::HttpService exporter, net::HttpS
     : exporter_(std::move(exporter), book_),
       to_chaosd_("chaosd", "--chaosd", std::move(chaosd), book_),
       cluster_(exporter_),
-      paint_{terminal_has_colours()},
+      paint_{terminal_has_colours(), isatty(STDOUT_FILENO) == 1},
       wants_json_(settings.output == "json"),
       exporter_is_flag_(settings.given_by("--exporter") == GivenBy::flag) {}
 

@@ -61,7 +61,7 @@ std::string restart_commands_text(std::vector<NodeRestart> nodes, Paint paint) {
   if (!nodes.back().batch) {
     for (auto& row : rows) row.erase(row.begin());
   }
-  return table(rows, paint);
+  return table(rows, paint, LongRows::stay_whole);  // A command must be copied in one piece.
 }
 
 std::string restart_preview_text(const RestartSummary& summary, Paint paint) {

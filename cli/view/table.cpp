@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/base/printable.hpp"
+#include "common/base/text.hpp"
 #include "common/base/utf8.hpp"
 
 namespace faultline::cli {
@@ -21,21 +22,24 @@ std::string_view code_of(Tone tone) {
   return "";
 }
 
-/// Returns a row's last cell, which begins at `column`, broken between words to fit 80 columns. A
-/// word is never split, so that names can be copied.
-std::string last_cell(std::string_view text, std::size_t column, Tone tone, Paint paint) {
+}  // namespace
+
+std::string wrapped(std::string_view text, std::size_t column, Tone tone, Paint paint) {
   constexpr std::size_t kWidth = 80;
-  constexpr std::size_t kRoomLeast = 24;
   constexpr std::size_t kIndent = 4;
   if (column + characters_in(text) <= kWidth) return paint(tone, text);
-  const bool is_below = column + kRoomLeast > kWidth;
+  std::size_t room_needed = 24;
+  for (const auto word : split(text, ' ')) room_needed = std::max(room_needed, characters_in(word));
+  const bool is_below = column + room_needed > kWidth && kIndent + room_needed <= kWidth;
   const auto blanks = std::min(text.find_first_not_of(' '), text.size());
   const auto indent = is_below ? kIndent : column + blanks;
+  const auto room = kWidth - std::min(kWidth, indent);
   const auto next_line = "\n" + std::string(indent, ' ');
   std::string out = is_below ? next_line : std::string(blanks, ' ');
   text.remove_prefix(blanks);
-  while (characters_in(text) > kWidth - indent) {
-    const auto end = std::min(text.rfind(' ', kWidth - indent), text.find(' ', kWidth - indent));
+  while (characters_in(text) > room) {
+    auto end = text.rfind(' ', room);
+    if (end == std::string_view::npos) end = text.find(' ');
     if (end == std::string_view::npos) break;
     out += paint(tone, text.substr(0, end)) + next_line;
     text.remove_prefix(end + 1);
@@ -43,14 +47,12 @@ std::string last_cell(std::string_view text, std::size_t column, Tone tone, Pain
   return out + paint(tone, text);
 }
 
-}  // namespace
-
 std::string Paint::operator()(Tone tone, std::string_view text) const {
   if (!colours || tone == Tone::plain || text.empty()) return printable(text);
   return std::string{code_of(tone)}.append(printable(text)).append("\x1b[0m");
 }
 
-std::string table(const std::vector<std::vector<Cell>>& rows, Paint paint, bool wraps) {
+std::string table(const std::vector<std::vector<Cell>>& rows, Paint paint, LongRows long_rows) {
   std::vector<std::size_t> widths;
   for (const auto& row : rows) {
     widths.resize(std::max(widths.size(), row.size()));
@@ -65,8 +67,11 @@ std::string table(const std::vector<std::vector<Cell>>& rows, Paint paint, bool 
     for (std::size_t i = 0; i < row.size(); ++i) {
       const Tone tone = number == 0 ? Tone::faint : row[i].tone;
       if (i + 1 == row.size()) {
-        text += wraps ? last_cell(printable(row[i].text), column, tone, paint)
-                      : paint(tone, row[i].text);
+        const auto last = long_rows == LongRows::wrap
+                              ? wrapped(printable(row[i].text), column, tone, paint)
+                              : paint(tone, row[i].text);
+        if (last.starts_with('\n')) text.erase(text.find_last_not_of(' ') + 1);
+        text += last;
         break;
       }
       text += paint(tone, row[i].text);

@@ -139,6 +139,16 @@ TEST(StatusText, ColoursDoNotMoveTheColumns) {
   EXPECT_THAT(table(rows, Paint{true}), HasSubstr("\x1b[32müber\x1b[0m  b  c"));
 }
 
+TEST(StatusText, ALongRowIsBrokenBetweenWordsToFitEightyColumns) {
+  const std::string name(30, 'n');
+  const std::string words = std::string(20, 'a') + " " + std::string(20, 'b');
+  const std::string address(60, 'h');
+  const std::vector<std::vector<Cell>> rows{{{name}, {words + " " + words}}, {{"n2"}, {address}}};
+  EXPECT_EQ(table(rows, Paint{}), name + "  " + words + "\n" + std::string(32, ' ') + words +
+                                      "\nn2\n    " + address + "\n");
+  EXPECT_THAT(table(rows, Paint{}, LongRows::stay_whole), HasSubstr(words + " " + words));
+}
+
 TEST(StatusFacts, OnlyWhatIsNewsDiffers) {
   const auto before = killed_state();
   auto after = before;
