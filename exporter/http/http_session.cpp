@@ -12,6 +12,7 @@
 #include <boost/beast/core/buffers_to_string.hpp>
 #include <boost/beast/websocket/rfc6455.hpp>
 
+#include "common/api/exporter.hpp"
 #include "common/net/allowed_host.hpp"
 #include "exporter/http/http_connection.hpp"
 #include "exporter/http/reservation_access.hpp"
@@ -34,7 +35,7 @@ constexpr milliseconds kEvidenceMost{8000};
 constexpr milliseconds kEvidenceMostOfOurs{300};
 constexpr std::chrono::seconds kUploadTime{120};
 constexpr long kUploadsMax = 2;
-/// How long a change of the reservations waits for its turn: as long as any waits for evidence.
+/// How long a request waits for its turn: as long as any waits for evidence.
 constexpr std::chrono::seconds kTurnMost{30};
 
 Reply foreign_origin() {
@@ -108,6 +109,7 @@ class HttpSession final : public HttpConnection {
     }
     if (path == kJudgementPath && request.method() == http::verb::post) return receive(page);
     if (Routes::is_history(path)) return serve_aside(page);
+    if (path == api::kOverviewPath) return serve_in_turn(context_.overviews, page);
     if (caller_) return change_reservations(page, *caller_);
     Reply reply = context_.routes.answer(page);
     reply.is_pending ? serve_soon() : answer(std::move(reply));
@@ -139,7 +141,12 @@ class HttpSession final : public HttpConnection {
       return refuse(problem(
           400, "body", "the body is not read; use parameters, as ?nodes=3&duration_ms=600000"));
     }
-    if (answer_on(context_.reservations, page)) return;
+    serve_in_turn(context_.reservations, page);
+  }
+
+  /// Answers on `aside`. While too much is waiting there, the request waits here.
+  void serve_in_turn(Aside& aside, const Request& page) {
+    if (answer_on(aside, page)) return;
     const bool may_wait = std::chrono::steady_clock::now() - waiting_.since < kTurnMost;
     may_wait ? serve_soon() : refuse(too_many_waiting());
   }

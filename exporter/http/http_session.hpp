@@ -59,6 +59,7 @@ struct HttpContext {
   Aside logins;        ///< Some 50 ms each.
   Aside history;       ///< Recordings and reports.
   Aside reservations;  ///< Their changes, which wait for the disk.
+  Aside overviews;     ///< Half a second each for 200 nodes.
   /// Each recording that is being sent or judged holds a copy.
   std::shared_ptr<const int> uploads = std::make_shared<const int>();
 };

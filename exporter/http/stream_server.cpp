@@ -95,7 +95,8 @@ class StreamServer::Impl {
   Routes routes_;
   Renewed<Web> web_;       // The server's thread, once it runs.
   bool with_tls_ = false;  // As at the start.
-  HttpContext context_{options_, routes_, hub_, web_, log_, Aside{io_}, Aside{io_}, Aside{io_}};
+  HttpContext context_{options_,   routes_,    hub_,       web_,      log_,
+                       Aside{io_}, Aside{io_}, Aside{io_}, Aside{io_}};
   Listener listener_{io_, {options_.connections_max, options_.send_buffer_bytes}, log_};
   std::jthread thread_;  // Last: the others outlive it.
 };

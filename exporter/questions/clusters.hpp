@@ -39,7 +39,7 @@ class Cluster : public questions::Cluster {
   [[nodiscard]] virtual sources::RangeLeasesPtr range_leases(bool read) = 0;
   /// Keeps the leaseholders of these current, for as long as it is called. The same thread.
   virtual void follow_ranges(const sources::FollowedRanges& ranges) = 0;
-  /// The server's thread only.
+  /// Always on the same thread.
   [[nodiscard]] Result<Overview> overview() { return recent_overview_.of(*this); }
 
  private:

@@ -29,7 +29,7 @@ faultline_test(unit_exporter LABEL unit ONE_THREAD
 faultline_test(unit_exporter_sources LABEL unit
   SOURCES
     admission/eviction_gate_test.cpp probe/probe_proof_test.cpp probe/probe_stale_test.cpp probe/probe_test.cpp
-    reservations/reservations_test.cpp sources/dialling_test.cpp sources/drains_test.cpp sources/gateway_session_test.cpp
+    questions/ask_test.cpp reservations/reservations_test.cpp sources/dialling_test.cpp sources/drains_test.cpp sources/gateway_session_test.cpp
     sources/many_nodes_test.cpp sources/node_pages_test.cpp sources/process_test.cpp sources/source_reads_test.cpp sql/new_login_test.cpp
     sql/sql_answers_test.cpp sql/sql_test.cpp targets_test.cpp
   LINKS faultline_toy_cluster faultline_exporter)
