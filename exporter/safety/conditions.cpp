@@ -432,10 +432,10 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
         trusted;  // There is no yes now, and the later conditions speak of these nodes too.
     if (needed == Needed::always || (needed == Needed::unless_outage && !is_outage))
       list.allows_no = false;
-    // A command that reads the cluster itself begins to watch anew each time. Beside a cut it would
-    // only ever advise to wait for newer metrics, so it also names the cut.
-    if (list.obstacle && only_waits && !question.sees_reservations && found->state == fails &&
-        check == voters_are_connected) {
+    // Waiting for evidence does not help beside trouble that was seen, so the answer names that
+    // too.
+    if (only_waits && found->state == fails && needed == Needed::for_yes) {
+      only_waits = false;
       add_sentence(list.obstacle->sentence, found->evidence);
       list.wait_for = found->wait_for;
     }
