@@ -104,10 +104,6 @@ Finding finding_for(const Watch& watch, const char* name, std::chrono::seconds l
   return finding;
 }
 
-double seconds_in(milliseconds time) {
-  return round_to(static_cast<double>(time.count()) / 1e3, 1);
-}
-
 Finding fires(const Watch& watch, std::chrono::seconds limit) {
   const auto& track = watch.track;
   const WallTime due = track.start() + limit;
@@ -116,7 +112,7 @@ Finding fires(const Watch& watch, std::chrono::seconds limit) {
   auto& one = finding.expectation;
   const auto* alert = first_fired(track);
   const auto at = alert != nullptr ? fired_at(*alert) : std::nullopt;
-  if (at) one.actual = seconds_in(*at - track.start());
+  if (at) one.actual = in_seconds(*at - track.start());
   one.sentence = (at ? alert->name + " fired " + duration(*at - track.start()) + " after the fault"
                      : "did not fire: " + why_not_fired(watch)) +
                  "; expected within " + duration(limit);
@@ -156,7 +152,7 @@ Finding resolves(const Watch& watch, std::chrono::seconds limit) {
   }
   const WallTime last = std::max(resolved_at, end);
   one.due = end + limit;
-  if (!is_firing) one.actual = seconds_in(last - end);
+  if (!is_firing) one.actual = in_seconds(last - end);
   one.sentence = (is_firing     ? "still firing " + duration(last - end) + " after the fault ended"
                   : last == end ? "resolved before the fault ended"
                                 : "resolved " + duration(last - end) + " after the fault ended") +
@@ -180,7 +176,7 @@ Finding stays_silent(const Watch& watch) {
   auto& one = finding.expectation;
   if (const auto* alert = first_fired(track)) {
     const auto after = fired_at(*alert).value_or(track.start()) - track.start();
-    one.actual = seconds_in(after);
+    one.actual = in_seconds(after);
     one.sentence = alert->name + " fired " + duration(after) + " after the fault; expected silence";
     finding.broken = true;
     return finding;

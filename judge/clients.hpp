@@ -16,6 +16,11 @@ namespace faultline::judge {
   return std::round(value * scale) / scale;
 }
 
+/// Returns a duration as reports store it, in seconds with one decimal.
+[[nodiscard]] inline double in_seconds(milliseconds time) {
+  return round_to(static_cast<double>(time.count()) / 1'000, 1);
+}
+
 /// Clients count as recovered once they reach this share of their rate before the fault.
 inline constexpr double kBackAt = 0.8;
 

@@ -20,10 +20,6 @@ using report::Report;
 
 namespace {
 
-double in_seconds(milliseconds time) {
-  return round_to(static_cast<double>(time.count()) / 1'000, 1);
-}
-
 std::string unseen(const Evidence& evidence, UnseenPart what) {
   const auto* first = evidence.coverage.first(what);
   return first == nullptr ? "" : first->sentence;
