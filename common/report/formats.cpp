@@ -167,6 +167,7 @@ Entry entry_of(const Report& report) {
   Entry entry{report.id,      report.title,      report.state,
               report.outcome, report.started_at, report.started_at};
   entry.result = result_of(report);
+  entry.headline = answer_of(report).headline;
   if (report.experiment) entry.experiment = report.experiment->name;
   for (const auto& fault : report.faults) {
     if (!fault.ended_at) {

@@ -75,7 +75,8 @@ struct Entry {
   std::optional<WallTime> ended_at;            ///< Of the last fault.
   std::optional<std::string> experiment = {};  ///< Its name, if the report is of a run.
   RunResult result = RunResult::open;
-  FAULTLINE_FIELDS(id, title, state, outcome, started_at, ended_at, experiment, result);
+  std::string headline = {};  ///< Whether the cluster survived, and what was lost.
+  FAULTLINE_FIELDS(id, title, state, outcome, started_at, ended_at, experiment, result, headline);
 };
 [[nodiscard]] Entry entry_of(const Report& report);
 /// As ReportList in the schema.

@@ -55,7 +55,7 @@ test('the latency is the worst of the last five seconds', () => {
 
 test('without the probe, the first number counts queries and says where it comes from', () => {
   const off = at(0, (it) => (it.judgement.clients.source = 'cluster'));
-  expect(numbers(off)[0]).toBe('Failed queries: 0 %, by node metrics');
+  expect(numbers(off)[0]).toBe('Failed queries: 0 %, node metrics');
 });
 
 test('what is not known is a dash, and not zero or the last value', () => {

@@ -77,6 +77,8 @@ test('of many nodes, those in trouble come first, and the filter takes several w
   expect(ids('').slice(0, 2)).toEqual([150, 1]);
   expect(ids('n15')).toEqual([15]);
   expect(ids('US-c down')).toEqual([150]);
+  Object.assign(nodes[149] ?? {}, { membership: 'dead' });
+  expect(ids('')[0], 'a dead node without replicas is no trouble').toBe(1);
 });
 
 test('an answer is withdrawn when a node changes, and not when time passes', () => {
@@ -95,4 +97,19 @@ test('a scenario that breaks one place can move to each place of its kind', () =
   expect(placesFor(order('Rolling restart'), fleet(6))).toEqual([]);
   const [step] = movedTo(order('Lose a region'), 'region=eu').steps;
   expect(step?.faults?.[0]?.select).toMatchObject({ locality: 'region=eu', mode: 'all' });
+});
+
+test('the list of scenarios says which region the last run has lost', async () => {
+  history.replaceState(null, '', '/?tab=tests');
+  const snapshot = healthySnapshot();
+  snapshot.nodes = fleet(6);
+  const desk = await open(snapshot);
+  const headline = 'The cluster survived the loss of region us';
+  const report = { title: '', state: 'complete', outcome: 'met', result: 'passed' } as const;
+  const times = { started_at_ms: snapshot.timestamp, ended_at_ms: snapshot.timestamp };
+  const experiment = kScenarios.find((one) => one.title === 'Lose a region')?.order.name ?? null;
+  desk.tests.reports = [{ id: 'e-1.1', ...report, ...times, experiment, headline }];
+  await tick();
+  const row = screen.getByRole('button', { name: 'Lose a region' }).closest('li');
+  expect(row?.textContent).toContain(headline);
 });

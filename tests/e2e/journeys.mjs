@@ -386,7 +386,7 @@ journey(
     await page.button("Can I stop a node?").waitFor({ timeout: kSettleMs });
     await page.untilHeadline(/^All is well/, kSettleMs);
     assert.equal(await page.button("Heal everything").count(), 0);
-    await page.untilText(page.number("clients"), /by node metrics/);
+    await page.untilText(page.number("clients"), /node metrics/);
     await page.button("Can I stop a node?").click();
     await page.button("n2").click();
     await page.untilText(page.answer, /^Yes /);

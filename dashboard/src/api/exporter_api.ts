@@ -68,6 +68,7 @@ export interface ReportEntry {
   started_at_ms: number;
   ended_at_ms: number | null;
   experiment?: string | null;
+  headline?: string;
 }
 
 /** As in schema/report.schema.json, without what the page does not use. */

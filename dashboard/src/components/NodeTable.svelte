@@ -4,7 +4,7 @@
   import type { Node, Snapshot } from '../stream/types';
   import { count, duration, kUnknown, plural, since } from '../view/format';
   import { membersOf, stateOf } from '../view/node_state';
-  import { kAnswerLooks, kFewNodes, listedNodes, zoneOf } from '../view/operate';
+  import { awaitsRemoval, kAnswerLooks, kFewNodes, listedNodes, zoneOf } from '../view/operate';
   import type { Colour } from '../view/words';
   import Icon from './Icon.svelte';
 
@@ -30,7 +30,7 @@
 
   function colourOf(node: Node): Colour {
     const { code, gone, ours, unsure } = stateOf(node);
-    if (desk.isOld) return 'plain';
+    if (desk.isOld || awaitsRemoval(node)) return 'plain';
     if (gone) return ours ? 'did' : 'hurt';
     if (unsure) return 'plain';
     return code === 'live' ? 'good' : 'risk';

@@ -4,13 +4,14 @@
   import { lookOf } from '../view/expectations';
   import { plural, since } from '../view/format';
   import { isRunning } from '../view/run';
-  import { inOrder, kScenarios, type Scenario } from '../view/scenarios';
+  import { inOrder, kScenarios, placesFor, type Scenario } from '../view/scenarios';
 
   /** Lists the scenarios, each with its last result and report. A title chooses the scenario. */
   const desk = useDesk();
   const { tests, cluster } = desk;
   const all = $derived(inOrder([...kScenarios, ...tests.saved], desk.whyNotHere));
   const impossible = $derived(all.filter((one) => desk.whyNotHere(one) !== null));
+  const nodes = $derived(cluster.snapshot?.nodes ?? []);
   const running = $derived(cluster.snapshot?.experiments?.find(isRunning));
 </script>
 
@@ -32,6 +33,10 @@
           {:else if report}
             {#if look}<span class={['say', look.tone]}>{look.sign} {look.word}</span>{/if}
             {since(report.started_at_ms, cluster.serverNow)}
+            <!-- A pass for one zone or region says nothing about the others. -->
+            {#if report.headline && placesFor(one.order, nodes).length > 1}
+              <br />{report.headline}.
+            {/if}
           {:else if tests.reports}No report yet{/if}
         </p>
         {#if report}

@@ -63,7 +63,7 @@ function clients(scene: Scene): Figure {
   const { source = 'none' } = snapshot.judgement?.clients ?? {};
   const failing = failingShare(scene);
   const { failed, term } = clientsOf(snapshot);
-  const notes = { probe: '', cluster: 'by node metrics', none: snapshot.clients?.reason ?? '' };
+  const notes = { probe: '', cluster: 'node metrics', none: snapshot.clients?.reason ?? '' };
   return {
     ...kClients,
     label: failed,

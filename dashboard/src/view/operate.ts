@@ -24,8 +24,14 @@ export function zoneOf(node: Node): string {
   return tiersOf(node.locality).slice(0, 2).join('-');
 }
 
+/** Returns whether the node only waits to be decommissioned: it is dead, and holds no replicas. */
+export function awaitsRemoval(node: Node): boolean {
+  return (node.membership ?? 'member') !== 'member' && !stateOf(node).ours;
+}
+
 function troubleOf(node: Node): number {
   const { gone, code, stage = 'none' } = stateOf(node);
+  if (awaitsRemoval(node)) return 0;
   if (gone) return 3;
   if (code !== 'live' || hasCut(node)) return 2;
   return stage === 'reserved' || stage === 'catching_up' ? 1 : 0;

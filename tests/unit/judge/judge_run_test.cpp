@@ -175,6 +175,8 @@ TEST_F(RunOfOnePause, NothingIsMetInAClusterWithAnotherId) {
   EXPECT_THAT(states(report), ElementsAre(kUnsure, kUnsure, kUnsure, kUnsure));
   EXPECT_THAT(report.unseen.at(0).sentence, HasSubstr("a cluster with another id"));
   EXPECT_EQ(report::entry_of(report).result, RunResult::cannot_tell);
+  EXPECT_TRUE(
+      report::entry_of(report).headline.starts_with("Cannot tell whether the cluster survives"));
 }
 
 TEST_F(RunOfOnePause, ANodeThatAnswersAndStaysNotLiveMayHaveBeenCutOff) {
