@@ -185,15 +185,18 @@ std::string label_names(std::string_view labels) {
 std::string render_documentation() {
   std::string text =
       "# Metrics of faultline-exporter\n\n"
-      "Printed from `exporter/metrics/catalogue.hpp`; a test holds this page to it\n"
-      "(`FAULTLINE_REWRITE=1` rewrites it). *info*: a gauge that is always 1 and says something\n"
-      "in its labels. *states*: one gauge for each state, 1 for the one that holds. What is not\n"
-      "known is absent, never 0; Prometheus then marks the series stale.\n\n"
-      "`/metrics` has all of them, for the main cluster; `/probe?target=NAME` those of one cluster "
-      "of\n"
-      "`--targets.file`, without what is about the exporter (`faultline_build_info`,\n"
-      "`faultline_stream_…`, `process_…`). What other exporters call `probe_success` is "
-      "`faultline_up`.\nchaosd has [metrics of its own](../chaosd/metrics/README.md).\n\n"
+      "This page lists every metric of the exporter. A value that is not known is left out, and "
+      "is\n"
+      "never reported as 0. Prometheus then marks the series as stale. The kind *info* is a gauge\n"
+      "that is always 1, and has its information in the labels. The kind *states* is one gauge "
+      "for\n"
+      "each state, which is 1 for the current state and 0 for the others.\n\n"
+      "`/metrics` has all of them, for the main cluster. `/probe?target=NAME` has those of one\n"
+      "cluster of `--targets.file`, without the metrics about the exporter itself\n"
+      "(`faultline_build_info`, `faultline_stream_…` and `process_…`). What other exporters call\n"
+      "`probe_success` is `faultline_up`. chaosd has [metrics of its own]"
+      "(../chaosd/metrics/README.md).\n\n"
+      "<!-- A test writes this page from exporter/metrics/catalogue.hpp. -->\n\n"
       "| Metric | Kind | Labels | What it says |\n|---|---|---|---|\n";
   for (const auto& metric : metrics::kCatalogue) {
     text += "| `" + std::string{metric.name} + "` | " + std::string{to_string(metric.kind)} +
