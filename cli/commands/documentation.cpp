@@ -56,12 +56,11 @@ void add_completion(Program& program) {
 }
 
 void add_manual(Program& program) {
-  program.add_offline(
-      "manual", "Print the man page; read it with `faultline manual | man -l -`", [&program] {
-        const auto page = manual_page(program.definitions(), config::program_version());
-        print_out(page);
-        return static_cast<int>(kOk);
-      });
+  program.add_offline("manual", "Print the man page", [&program] {
+    const auto page = manual_page(program.definitions(), config::program_version());
+    print_out(page);
+    return static_cast<int>(kOk);
+  });
 }
 
 }  // namespace faultline::cli

@@ -255,20 +255,20 @@ void add_rolling_restart(Program& program) {
           "Go on with an interrupted run, which has printed this time")
       ->type_name("TIME");
   add_duration(command, "--wait", flags->options.rules.wait,
-               "How long to wait for each yes, and for each batch to catch up")
+               "How long to wait until a batch can stop, and until it has caught up")
       ->default_str("10m");
   add_duration(command, "--command-timeout", flags->options.command_timeout,
                "How long your command may take")
       ->default_str("10m");
   add_duration(command, "--pause", flags->options.pause,
                "Watch the nodes for this long between batches, and stop if one goes down");
-  add_duration(command, "--stable", flags->options.stable, "How long each yes must hold");
+  add_duration(command, "--stable", flags->options.stable,
+               "How long can-i must say yes before each batch");
   command.add_flag("--reboot", flags->options.rules.reboots,
                    "Your command reboots the machine: it may exit with 255, and act later");
   flags->direct.add_to(command);
   command.footer(
-      "Your command follows --, and runs without a shell:\n"
-      "  faultline rolling-restart -- ssh {host} sudo systemctl restart securecockroachdb\n"
+      "Your command follows --, and runs without a shell.\n"
       "It may contain {id}, {host}, {pod}, {namespace} and {locality.KEY}.\n"
       "It exits with 0 if every node has restarted and caught up, or has been waited for because\n"
       "its Raft metrics cannot tell. It exits with 1 if something went wrong or a node was left\n"

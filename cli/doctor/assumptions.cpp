@@ -284,7 +284,7 @@ struct AssumptionTest {
 constexpr auto kAssumptionTests = std::to_array<AssumptionTest>({
     {"key_coverage", "the range descriptors cover all keys", test_key_coverage},
     {"range_counts", "the descriptors agree with the nodes' own counts", test_range_counts},
-    {"gauges_on_pages", "every Raft metric is on the nodes' pages", test_gauges_on_pages},
+    {"gauges_on_pages", "each node serves every Raft metric over HTTP", test_gauges_on_pages},
     {"gauges_in_sql", "every Raft metric can be read over SQL", test_gauges_in_sql},
     {"liveness_pace", "every node renews its liveness record at the assumed pace",
      test_liveness_pace},
@@ -309,6 +309,8 @@ Assumption test_question(ClusterSource& cluster, const ClusterSnapshot& state) {
   return assumption;
 }
 
+constexpr const char* kNeedsUrl = "that needs --url";
+
 std::string_view words_of(Outcome outcome) {
   if (outcome == Outcome::holds) return "holds";
   return outcome == Outcome::does_not_hold ? "does not hold" : "cannot be tested here";
@@ -329,7 +331,7 @@ std::vector<Assumption> test_assumptions(ClusterSource& cluster, DirectSource* d
   all.reserve(kAssumptionTests.size() + 1);
   for (const auto& each : kAssumptionTests)
     all.push_back({each.name, each.claim, Outcome::cannot_be_tested,
-                   direct == nullptr ? "that needs --url" : "the cluster was not read"});
+                   direct == nullptr ? kNeedsUrl : "the cluster was not read"});
   if (direct == nullptr || !state || state->nodes.empty()) {
     all.push_back(test_question(cluster, state ? *state : ClusterSnapshot{}));
     return all;
@@ -382,10 +384,16 @@ std::vector<Check> check_assumptions(const std::vector<Assumption>& assumptions,
 std::string assumptions_text(const std::vector<Assumption>& assumptions, Paint paint) {
   std::vector<std::vector<Cell>> rows{{{"RESULT"}, {"WHAT A YES ASSUMES"}}};
   for (const auto& one : assumptions) {
+    if (one.detail == kNeedsUrl) continue;
     const auto other = one.outcome == Outcome::does_not_hold ? Tone::bad : Tone::faint;
     rows.push_back(
         {{std::string{words_of(one.outcome)}, one.outcome == Outcome::holds ? Tone::good : other},
          {sentence_of(one)}});
+  }
+  const auto untested = std::ranges::count(assumptions, kNeedsUrl, &Assumption::detail);
+  if (untested > 0) {
+    rows.push_back({{"not tested", Tone::faint},
+                    {counted(untested, "more assumption") + "; `doctor --url URL` tests them"}});
   }
   return table(rows, paint);
 }

@@ -3,6 +3,7 @@
 #include <array>
 #include <memory>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "cli/program/guide.hpp"
@@ -43,7 +44,8 @@ constexpr auto kGuides = std::to_array<Guide>({
     {"release", kAsk, "release n3"},
     {"restart-plan", kAsk, "restart-plan\nrestart-plan --max-parallel 2"},
     {"rolling-restart", kAsk,
-     "rolling-restart --dry-run -- ssh {host} sudo systemctl restart cockroach"},
+     "rolling-restart --dry-run -- ./restart.sh {host}\nrolling-restart -- ssh {host} sudo "
+     "systemctl restart cockroach"},
     {"survival", kAsk, "survival\nsurvival --require zone --database bank"},
     {"fault", kBreak,
      "fault kill n2 --for 30s\nfault net.latency n4 n5 --set latency_ms=100 --for 1m\nfault pause "
@@ -65,13 +67,36 @@ constexpr auto kGuides = std::to_array<Guide>({
     {"version", kOther, "version"},
 });
 
+/// Returns a footer with its sentences broken anew to fit 80 columns. A line that ends a sentence
+/// stays the end of a line. Indented lines are examples and tables, and stay as they are.
+std::string footer_text(std::string_view footer) {
+  const auto is_prose = [](std::string_view line) { return !line.empty() && line.front() != ' '; };
+  const auto lines = split(footer, '\n');
+  std::string text;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    std::string line{lines[i]};
+    while (is_prose(line) && !line.ends_with('.') && i + 1 < lines.size() && is_prose(lines[i + 1]))
+      line.append(" ").append(lines[++i]);
+    text += (is_prose(line) ? wrapped(line, 0, Tone::plain, {}) : line) + "\n";
+  }
+  return footer.empty() ? "" : text;
+}
+
 /// Lists a command's own commands first, by group, and its flags after them.
 class CommandsFirst final : public CLI::Formatter {
  public:
   std::string make_help(const CLI::App* app, std::string name,
                         CLI::AppFormatMode mode) const override {
     return make_description(app) + make_usage(app, std::move(name)) + commands_text(*app) +
-           make_positionals(app) + make_groups(app, mode) + "\n" + make_footer(app);
+           make_positionals(app) + make_groups(app, mode) + "\n" + footer_text(app->get_footer());
+  }
+
+  std::string make_option(const CLI::Option* option, bool is_positional) const override {
+    const auto width = get_column_width() - 2;
+    auto name = "  " + make_option_name(option, is_positional) + make_option_opts(option);
+    const auto own_line = name.size() > width ? std::exchange(name, {}) + "\n" : "";
+    name.resize(width, ' ');
+    return own_line + table({{{name}, {make_option_desc(option)}}}, {});
   }
 
  private:

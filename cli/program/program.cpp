@@ -25,7 +25,8 @@ constexpr const char* kExitCodes = R"(Exit codes:
   0    done; the answer is yes
   1    the answer is no, or something is wrong
   2    invalid input
-  3    could not run: a daemon does not answer, or refuses; the answer is unknown, or cannot be written
+  3    could not run: a daemon does not answer or refuses, the answer is
+       unknown, or the output cannot be written
   4    a fault may not be reverted
   130  interrupted with Ctrl-C
 

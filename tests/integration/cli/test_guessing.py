@@ -54,6 +54,13 @@ def test_each_command_has_examples_whose_flags_exist():
                 assert flag in known + run("help").stdout, example
 
 
+def test_the_help_fits_80_columns_but_for_commands_and_flags():
+    for command in ["", *commands()]:
+        for line in run(*command.split(), "--help").stdout.splitlines():
+            is_one_piece = line.startswith(("  faultline ", "  -", "Usage: "))
+            assert len(line) <= 80 or is_one_piece, (command, line)
+
+
 def test_the_help_of_fault_lists_kinds_and_parameters():
     assert re.search(r"net\.latency +latency_ms", run("fault", "--help").stdout)
     assert "faultline fault kill n2" in run("kill", "n2").stderr
