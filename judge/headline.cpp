@@ -328,9 +328,10 @@ Found nodes_catch_up(const Facts& facts) {
 
 Found replicas_are_missing(const Facts& facts) {
   if (facts.sample.available) return std::nullopt;
-  const std::string title = facts.sample.underreplicated > 0
-                                ? "Ranges miss a replica; " + availability_words(facts)
-                                : "Available, but degraded";
+  const auto& cuts = facts.snapshot.connectivity.sentence;
+  std::string title = cuts.empty() ? "Available, but degraded" : capital(cuts);
+  if (facts.sample.underreplicated > 0)
+    title = "Ranges miss a replica; " + availability_words(facts);
   return Headline{Code::replicas_missing, Tone::risk, false, title, facts.verdict(), {}};
 }
 

@@ -3,6 +3,7 @@
   import Icon from './Icon.svelte';
   import MaintenanceLine from './MaintenanceLine.svelte';
   import Numbers from './Numbers.svelte';
+  import WithCode from './WithCode.svelte';
 
   /** Says in one sentence and four numbers how the cluster is doing. */
   const desk = useDesk();
@@ -15,7 +16,7 @@
       <span class={['sign', { unsure: headline.unsure }]}><Icon name={headline.icon} /></span>
       <div>
         <h1 data-testid="headline" data-tone={desk.tone}>{headline.title}</h1>
-        <p class="quiet" data-testid="detail">{headline.text}</p>
+        <p class="quiet" data-testid="detail"><WithCode text={headline.text} /></p>
       </div>
     </div>
     <Numbers />

@@ -3,7 +3,7 @@
   import { useDesk } from '../state/context';
   import type { Node, Snapshot } from '../stream/types';
   import { count, duration, kUnknown, plural, since } from '../view/format';
-  import { membersOf, stateOf } from '../view/node_state';
+  import { hasCut, membersOf, stateOf } from '../view/node_state';
   import { awaitsRemoval, kAnswerLooks, kFewNodes, listedNodes, zoneOf } from '../view/operate';
   import type { Colour } from '../view/words';
   import Icon from './Icon.svelte';
@@ -33,7 +33,7 @@
     if (desk.isOld || awaitsRemoval(node)) return 'plain';
     if (gone) return ours ? 'did' : 'hurt';
     if (unsure) return 'plain';
-    return code === 'live' ? 'good' : 'risk';
+    return code === 'live' && !hasCut(node) ? 'good' : 'risk';
   }
 </script>
 
@@ -97,7 +97,8 @@
               {#if sign}<span aria-hidden="true">{sign}</span>{:else}<i class="dot"></i>{/if}
               {word}
             </span>
-            {#if changed}<span class="quiet wide">since {since(changed, now)}</span>{/if}
+            {#if !gone && hasCut(node)}<span class="quiet">with a cut link</span>
+            {:else if changed}<span class="quiet wide">since {since(changed, now)}</span>{/if}
           </td>
           <td class="number num wide">{count(node.ranges)}</td>
           <td class="number num wide">{count(node.leader_ranges)}</td>

@@ -133,7 +133,7 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes) {
   if (std::ranges::any_of(nodes.views, awaits_removal))
     advice += ". If only dead nodes are missing there, decommission them";
   return {ConditionState::fails, evidence.counted_at,
-          "{nodes} cannot connect to every node that is up", advice};
+          "{nodes} cannot connect to some of the nodes that are up", advice};
 }
 
 /// Applies the rule that evidence from before a node's last disturbance allows no yes.

@@ -39,6 +39,13 @@ TEST(HeldHeadline, DoesNotCallTablesAvailableWhileACutIsBeingMade) {
   EXPECT_EQ(held_at(script, 3).title, "Isolate n3: writes may wait");
 }
 
+TEST(HeldHeadline, NamesACutBetweenLiveNodes) {
+  Script script;
+  script.verdict = "degraded";
+  script.more["connectivity"]["sentence"] = "n1 and n3 cannot see each other";
+  EXPECT_EQ(held_at(script.skip(0), 2).title, "n1 and n3 cannot see each other");
+}
+
 TEST(HeldHeadline, EndsWhenTheNodeHasCaughtUp) {
   Script script;
   script.more["healing"]["catch_up"] = {{"state", "behind"}, {"nodes", {2}}};
