@@ -16,9 +16,7 @@ namespace {
 std::vector<Candidate> localities_in(const ClusterSnapshot& state) {
   std::set<std::string> tiers;
   for (const auto& node : state.nodes) {
-    const auto zone = zone_of(node.locality);
-    const auto last = zone.substr(zone.rfind(',') + 1);
-    tiers.insert(last.substr(0, last.find('=') + 1) + place_name(zone));
+    tiers.insert(place_tier(zone_of(node.locality)));
     tiers.insert(region_of(node.locality));
   }
   std::vector<Candidate> names;

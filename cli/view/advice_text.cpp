@@ -7,6 +7,7 @@
 
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
+#include "common/cluster/node_names.hpp"
 
 namespace faultline::cli {
 
@@ -163,7 +164,7 @@ std::string cannot_know_lines(const Decommission& advice) {
 std::string restart_plan_text(const RestartPlan& plan, Paint paint) {
   std::vector<std::vector<Cell>> rows{{{"BATCH"}, {"ZONE"}, {"NODES"}}};
   for (const auto& batch : plan.batches) {
-    const auto zone = batch.zone.value_or("");
+    const auto zone = place_tier(batch.zone.value_or(""));
     rows.push_back(
         {{std::to_string(rows.size())}, {zone.empty() ? "-" : zone}, {node_list(batch.nodes)}});
   }

@@ -106,10 +106,7 @@ bool versions_differ(const ClusterSnapshot& state) {
 /// Returns the node's zone, or what else its locality has, as `--locality` takes it.
 std::string place_word(const NodeView& node) {
   const auto zone = zone_of(node.locality);
-  const auto tiers = split(zone.empty() ? std::string_view{node.locality} : zone, ',');
-  if (node.locality.empty()) return "";
-  return std::string{trimmed(tiers.back().substr(0, tiers.back().find('=') + 1))} +
-         place_name(zone.empty() ? node.locality : zone);
+  return place_tier(zone.empty() ? node.locality : zone);
 }
 
 /// Lists the nodes. The three sources of a status follow for each node that is not well.

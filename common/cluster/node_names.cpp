@@ -218,10 +218,23 @@ Result<std::size_t> find_named(const std::vector<NamedNode>& nodes, std::string_
 }
 
 std::string place_name(std::string_view tiers) {
+  std::vector<std::string_view> values;
+  for (const auto tier : split(tiers, ',')) {
+    const auto value = trimmed(tier.substr(tier.find('=') + 1));
+    // A cloud's zone, such as us-east-1a, names its region already. A zone az1 in region az does
+    // not.
+    if (!values.empty() && value.starts_with(values.back()) && contains(value, "-"))
+      values.pop_back();
+    values.push_back(value);
+  }
   std::string name;
-  for (const auto tier : split(tiers, ','))
-    name.append(name.empty() ? "" : "-").append(trimmed(tier.substr(tier.find('=') + 1)));
+  for (const auto value : values) name.append(name.empty() ? "" : "-").append(value);
   return name;
+}
+
+std::string place_tier(std::string_view tiers) {
+  const auto last = trimmed(tiers.substr(tiers.rfind(',') + 1));
+  return std::string{short_key(last)} + (last.empty() ? "" : "=") + place_name(tiers);
 }
 
 bool has_tiers(std::string_view locality, const std::vector<std::string>& tiers) {
@@ -231,7 +244,7 @@ bool has_tiers(std::string_view locality, const std::vector<std::string>& tiers)
     const auto tier = trimmed(untrimmed);
     so_far.append(so_far.empty() ? "" : ",").append(tier);
     spellings.emplace_back(tier);
-    spellings.push_back(std::string{tier.substr(0, tier.find('=') + 1)} + place_name(so_far));
+    spellings.push_back(place_tier(so_far));
   }
   return std::ranges::all_of(
       tiers, [&](const std::string& tier) { return std::ranges::count(spellings, tier) > 0; });

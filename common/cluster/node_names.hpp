@@ -67,6 +67,15 @@ struct PodName {
 /// Returns the name by which people know a place: "eu-b" for "region=eu,zone=b".
 [[nodiscard]] std::string place_name(std::string_view tiers);
 
+/// Returns one tier that selects the place, as `--locality` takes it: "zone=eu-b".
+[[nodiscard]] std::string place_tier(std::string_view tiers);
+
+/// Returns a tier's key without the prefix of a Kubernetes label, such as topology.kubernetes.io/.
+[[nodiscard]] inline std::string_view short_key(std::string_view tier) {
+  const auto key = trimmed(tier.substr(0, tier.find('=')));
+  return key.substr(key.rfind('/') + 1);
+}
+
 /// Returns whether `locality` has every one of `tiers`, such as "zone=b". A tier may also have the
 /// place's whole name, as in "zone=eu-b".
 [[nodiscard]] bool has_tiers(std::string_view locality, const std::vector<std::string>& tiers);
@@ -78,9 +87,7 @@ struct PodName {
   std::string tiers;
   for (const auto tier : split(locality, ',')) {
     tiers.append(tiers.empty() ? "" : ",").append(trimmed(tier));
-    // Kubernetes' labels are used as keys, too: topology.kubernetes.io/zone.
-    const auto key = trimmed(tier.substr(0, tier.find('=')));
-    if (std::ranges::count(keys, lower(key.substr(key.rfind('/') + 1))) > 0) return tiers;
+    if (std::ranges::count(keys, lower(short_key(tier))) > 0) return tiers;
   }
   return "";
 }

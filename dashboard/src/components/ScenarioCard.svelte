@@ -2,7 +2,7 @@
   import { useDesk } from '../state/context';
   import type { Snapshot } from '../stream/types';
   import { shortNamesOf, sizeOf } from '../view/expectations';
-  import { tiersOf } from '../view/grid';
+  import { placeName } from '../view/locality';
   import { stepName } from '../view/run';
   import { movedTo, placesFor, type Scenario } from '../view/scenarios';
   import { capital } from '../view/words';
@@ -46,7 +46,7 @@
   <div class="chips" role="group" aria-label="Where">
     {#each places as one (one)}
       <button class="chip" type="button" aria-pressed={one === place} onclick={() => (picked = one)}
-        >{tiersOf(one).join('-')}</button
+        >{placeName(one)}</button
       >
     {/each}
   </div>

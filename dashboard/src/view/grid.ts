@@ -1,6 +1,7 @@
 import type { Node, Ranges, Snapshot, TableRanges } from '../stream/types';
 import { count } from './format';
 import { countByTable, type Marks } from './marks';
+import { placeOf } from './locality';
 import { goneNodes, membersOf, stateOf } from './node_state';
 import { withSharedRange } from './shared_range';
 
@@ -19,29 +20,21 @@ export interface Row {
 const kRowsMax = 12;
 const kZonesMax = 18;
 
-/** The values of a locality: "region=eu,zone=a" has eu and a. */
-export function tiersOf(locality: string): string[] {
-  return locality
-    .split(',')
-    .map((tier) => tier.slice(tier.indexOf('=') + 1))
-    .filter(Boolean);
-}
-
 export function rowsOf(nodes: Node[]): Row[] {
   const sorted = membersOf(nodes)
-    .map((node) => ({ id: node.node_id, tiers: tiersOf(node.locality) }))
-    .sort((a, b) => compare(a.tiers[0], b.tiers[0]) || a.id - b.id);
+    .map((node) => ({ id: node.node_id, ...placeOf(node.locality) }))
+    .sort((a, b) => compare(a.region, b.region) || a.id - b.id);
   if (sorted.length <= kRowsMax)
-    return sorted.map(({ id, tiers }) => ({
+    return sorted.map(({ id, region, zone }) => ({
       key: `n${id}`,
       name: `n${id}`,
       nodes: [id],
-      region: tiers[0] ?? '',
-      place: tiers.join('-'),
+      region,
+      place: zone || region,
     }));
-  const zones = grouped(sorted, (tiers) => tiers.slice(0, 2).join('-'));
+  const zones = grouped(sorted, ({ region, zone }) => zone || region);
   if (zones.length > 1 && zones.length <= kZonesMax) return zones;
-  const regions = grouped(sorted, (tiers) => tiers[0] ?? '');
+  const regions = grouped(sorted, ({ region }) => region);
   if (regions.length > 1 && regions.length <= kZonesMax) return regions;
   // Without useful localities, as many nodes in each row.
   const each = Math.ceil(sorted.length / 10);
@@ -52,21 +45,15 @@ export function rowsOf(nodes: Node[]): Row[] {
   });
 }
 
-function grouped(
-  nodes: { id: number; tiers: string[] }[],
-  nameOf: (tiers: string[]) => string,
+function grouped<Placed extends { id: number; region: string }>(
+  nodes: Placed[],
+  nameOf: (node: Placed) => string,
 ): Row[] {
   const rows = new Map<string, Row>();
-  for (const { id, tiers } of nodes) {
-    const name = nameOf(tiers);
-    const row = rows.get(name) ?? {
-      key: name,
-      name,
-      nodes: [],
-      region: tiers[0] ?? '',
-      place: '',
-    };
-    row.nodes.push(id);
+  for (const node of nodes) {
+    const name = nameOf(node);
+    const row = rows.get(name) ?? { key: name, name, nodes: [], region: node.region, place: '' };
+    row.nodes.push(node.id);
     rows.set(name, row);
   }
   return [...rows.values()].sort((a, b) => compare(a.name, b.name));

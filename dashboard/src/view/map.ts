@@ -1,7 +1,7 @@
 import type { Fault, Node, Side, Snapshot } from '../stream/types';
 import { entryOf } from './catalogue';
 import { count, percent } from './format';
-import { tiersOf } from './grid';
+import { placeOf } from './locality';
 import { openFaultsOf } from './node_state';
 import { readingOf, type Reading } from './steady_clients';
 import type { Write } from './write';
@@ -17,23 +17,19 @@ export interface Region extends Zone {
   zones: Zone[];
 }
 
-function zoneName([region = '', zone = '']: string[]): string {
-  return zone === '' || zone.startsWith(region) ? zone : `${region}-${zone}`;
-}
-
 /**
  * Groups the nodes by region and zone. Only the locality counts, so a fault moves no node. The
  * region with the lowest node id comes first. Without a locality the names are empty.
  */
 export function regionsOf(nodes: Node[]): Region[] {
-  const byName = (members: Node[], nameOf: (tiers: string[]) => string) => {
-    const name = (node: Node) => nameOf(tiersOf(node.locality));
+  const byName = (members: Node[], level: 'region' | 'zone') => {
+    const name = (node: Node) => placeOf(node.locality)[level];
     return [...new Set(members.map(name))]
       .sort()
       .map((one) => [one, members.filter((node) => name(node) === one)] as const);
   };
-  const regions = byName(nodes, ([region = '']) => region).map(([name, members]) => {
-    const zones = byName(members, zoneName).map(([zone, own]) => {
+  const regions = byName(nodes, 'region').map(([name, members]) => {
+    const zones = byName(members, 'zone').map(([zone, own]) => {
       return { name: zone, nodes: own.map((node) => node.node_id) };
     });
     return { name, zones, nodes: zones.flatMap((zone) => zone.nodes) };

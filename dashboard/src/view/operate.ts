@@ -1,7 +1,7 @@
 import type { AdviceAnswer } from '../api/exporter_api';
 import type { Node, Snapshot } from '../stream/types';
-import { tiersOf } from './grid';
 import type { IconName } from './icons';
+import { placeOf } from './locality';
 import { hasCut, stateOf } from './node_state';
 import type { Colour } from './words';
 
@@ -21,7 +21,8 @@ export function situationOf({ verdict, nodes, connectivity }: Snapshot): string 
 }
 
 export function zoneOf(node: Node): string {
-  return tiersOf(node.locality).slice(0, 2).join('-');
+  const { region, zone } = placeOf(node.locality);
+  return zone || region;
 }
 
 /** Returns whether the node only waits to be decommissioned: it is dead, and holds no replicas. */

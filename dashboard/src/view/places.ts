@@ -1,7 +1,7 @@
 import type { Fault, Node } from '../stream/types';
 import { entryOf } from './catalogue';
 import { list, nodeNames } from './format';
-import { tiersOf } from './grid';
+import { placeOf } from './locality';
 import { membersOf } from './node_state';
 import { faultName } from './words';
 
@@ -22,18 +22,16 @@ export interface Places {
 
 export function placesOf(nodes: Node[]): Places {
   const known = membersOf(nodes);
-  const by = (tiers: number) => {
+  const by = (level: 'region' | 'zone') => {
     const places = new Map<string, number[]>();
     for (const node of known) {
-      const own = tiersOf(node.locality);
-      if (own.length < tiers) continue;
-      const name = own.slice(0, tiers).join('-');
-      places.set(name, [...(places.get(name) ?? []), node.node_id]);
+      const name = placeOf(node.locality)[level];
+      if (name) places.set(name, [...(places.get(name) ?? []), node.node_id]);
     }
     return [...places].map(([name, ids]) => ({ name, nodes: ids }));
   };
-  const regions = by(1);
-  const zones = by(2);
+  const regions = by('region');
+  const zones = by('zone');
   return {
     nodes: known.map((node) => ({ name: `n${node.node_id}`, nodes: [node.node_id] })),
     // One region is the whole cluster; a zone with one node is that node.

@@ -3,7 +3,7 @@ import type { History } from '../stream/history';
 import type { Experiment, Snapshot } from '../stream/types';
 import { entryOf } from './catalogue';
 import { duration, list } from './format';
-import { tiersOf } from './grid';
+import { placeName } from './locality';
 import { faultNameIn, placeNames } from './places';
 import { groupsOf, isOpen, startOf } from './words';
 
@@ -114,7 +114,7 @@ export function stepsNear({ experiment, steps }: Run): Step[] {
 function whom({ node_id: id, target, select }: FaultOrder, snapshot: Snapshot): string {
   const ids = id ? [id] : select?.node_ids;
   if (ids) return placeNames(snapshot.nodes, ids);
-  if (select?.locality) return tiersOf(String(select.locality)).join('-');
+  if (select?.locality) return placeName(String(select.locality));
   if (select?.mode === 'all' && Object.values(select).filter(Boolean).length === 1)
     return 'all nodes';
   return typeof target === 'string' ? target : 'a node';

@@ -104,5 +104,21 @@ TEST(NodeNames, AnAmbiguousNameIsRefusedWithItsCandidates) {
   EXPECT_EQ(find_named(nodes, "db").error().code, ErrorCode::conflict);
 }
 
+TEST(PlaceTier, IsShortAndSelectsOnlyItsOwnZone) {
+  const std::vector<std::pair<std::string, std::string>> zones{
+      {"region=eu,zone=b", "zone=eu-b"},
+      {"region=us,zone=b", "zone=us-b"},
+      {"region=az,zone=az1", "zone=az-az1"},
+      {"region=ca,zone=az1", "zone=ca-az1"},
+      {"cloud=gce,region=us-east1,az=us-east1-b", "az=gce-us-east1-b"},
+      {"topology.kubernetes.io/region=eu-1,topology.kubernetes.io/zone=eu-1a", "zone=eu-1a"}};
+  for (const auto& [locality, tier] : zones) {
+    EXPECT_EQ(place_tier(locality), tier);
+    for (const auto& other : zones)
+      EXPECT_EQ(has_tiers(other.first, {tier}), other.first == locality) << other.first;
+  }
+  EXPECT_EQ(place_tier(""), "");
+}
+
 }  // namespace
 }  // namespace faultline
