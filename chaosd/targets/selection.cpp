@@ -52,16 +52,16 @@ bool has_labels(const TargetInfo& target, const std::map<std::string, std::strin
 
 /// A tier that no target has.
 Status check_tier(const std::string& tier, const std::vector<Candidate>& candidates) {
-  std::set<std::string_view> known;
+  std::set<std::string> places;
   for (const auto& one : candidates) {
-    for (const auto& its : split(one.locality, ',')) known.insert(trimmed(its));
+    if (has_tiers(one.locality, {tier})) return kDone;
+    const auto zone = zone_of(one.locality);
+    places.insert({region_of(one.locality), place_tier(zone.empty() ? one.locality : zone)});
   }
-  if (known.contains(tier)) return kDone;
+  places.erase("");
   std::string all;
-  for (const auto one : known) all.append(all.empty() ? "; use one of " : ", ").append(one);
-  if (known.empty() || (known.size() == 1 && known.contains(""))) {
-    all = "; none is known to have one: start the nodes with --locality";
-  }
+  for (const auto& one : places) all.append(all.empty() ? "; use one of " : ", ").append(one);
+  if (places.empty()) all = "; none is known to have one: start the nodes with --locality";
   return invalid("no target has the locality " + tier + all, "/select/locality");
 }
 

@@ -90,8 +90,8 @@
             >
           </th>
           <td>{zoneOf(node) || kUnknown}</td>
-          <td class="wide quiet"><code>{node.address}</code></td>
-          <td class="wide quiet">{node.version || kUnknown}</td>
+          <td class="wide quiet address" title={node.address}><code>{node.address}</code></td>
+          <td class="wide quiet version" title={node.version}>{node.version || kUnknown}</td>
           <td>
             <span class="say">
               {#if sign}<span aria-hidden="true">{sign}</span>{:else}<i class="dot"></i>{/if}
@@ -148,6 +148,24 @@
     color: var(--quiet);
     font-size: var(--small);
     font-weight: 400;
+  }
+  /* Long names give way, and the answers stay in view if the table must scroll all the same. */
+  .address,
+  .version {
+    max-width: 8.5rem;
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
+  .address {
+    max-width: max(9.5rem, 100vw - 72rem);
+  }
+  tr > :last-child {
+    position: sticky;
+    right: calc(-1 * var(--pad));
+    background: inherit;
+  }
+  :where(tr) {
+    background: var(--page);
   }
   .status {
     width: 22%;

@@ -71,6 +71,12 @@ TEST(Selection, ATierMustMatchCompletely) {
               ElementsAre("error: /select/locality"));
 }
 
+TEST(Selection, AZoneCanHaveTheNameThatFaultlinePrints) {
+  const auto by_tiers = chosen_by([](auto& s) { s.locality = {"region=eu", "zone=b"}; });
+  EXPECT_THAT(by_tiers, ElementsAre(testing::StartsWith("n")));
+  EXPECT_EQ(chosen_by([](auto& s) { s.locality = {"zone=eu-b"}; }), by_tiers);
+}
+
 TEST(Selection, MostLeasesIsAlwaysTheSameSingleTarget) {
   EXPECT_THAT(chosen_by([](auto& s) { s.role = NodeRole::most_leases; }), ElementsAre("n2"));
   EXPECT_THAT(chosen_by([](auto& s) {
