@@ -249,7 +249,7 @@ paths:
                   under_replicated: 25
                   system_ranges: []
                   can_lose_nodes_after: 0
-                  sentence: Killing n2 takes quorum from 14 of 65 ranges
+                  sentence: Killing n2 would cost 14 ranges their quorum
         "400": {$ref: "#/components/responses/Malformed"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}

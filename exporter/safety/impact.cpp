@@ -323,10 +323,6 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
   return impact;
 }
 
-std::string none_or_some(std::int64_t count, const std::string& noun) {
-  return count == 0 ? "no " + noun + "s" : counted(count, noun);
-}
-
 std::string doing(ImpactFault fault) {
   switch (fault) {
     case ImpactFault::kill: return "killing";
@@ -348,8 +344,10 @@ std::string sentence_of(const Impact& impact) {
   if (!impact.quorum_lost) {
     return "Unknown what " + act(impact) + " would do: " + impact.reason;
   }
-  std::string text =
-      act(impact) + " takes quorum from " + none_or_some(*impact.quorum_lost, "range");
+  const auto lost = *impact.quorum_lost;
+  std::string text = act(impact) + " would cost " +
+                     (lost == 0 ? "no range" : counted(lost, "range")) +
+                     (lost > 1 ? " their quorum" : " its quorum");
   if (!impact.system_ranges.empty()) {
     text += " (";
     for (const auto& name : impact.system_ranges) text += name + ", ";
@@ -358,9 +356,9 @@ std::string sentence_of(const Impact& impact) {
   if (std::ranges::count(impact.system_ranges, "liveness") > 0) {
     text += "; without liveness records the whole cluster stops";
   }
-  if (impact.lease_lost) text += "; " + none_or_some(*impact.lease_lost, "lease") + " lost";
+  if (impact.lease_lost > 0) text += "; " + counted(*impact.lease_lost, "lease") + " would be lost";
   if (*impact.under_replicated > 0) {
-    text += "; " + counted(*impact.under_replicated, "range") + " with one replica less";
+    text += "; " + counted(*impact.under_replicated, "range") + " would lose a replica";
   }
   if (*impact.quorum_lost_already > 0) {
     text += "; " + counted(*impact.quorum_lost_already, "range") + " already without quorum";

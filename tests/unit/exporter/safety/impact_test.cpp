@@ -124,8 +124,8 @@ TEST(Impact, NamesTheSystemsRangesThatAreLostAndListsThemFirst) {
   EXPECT_EQ(answer.ranges[0].range_id, 92);
   EXPECT_EQ(answer.placement_age, milliseconds{500});
   EXPECT_EQ(answer.sentence,
-            "Killing n1 takes quorum from 2 ranges (liveness); without liveness records the whole "
-            "cluster stops; 7 leases lost");
+            "Killing n1 would cost 2 ranges their quorum (liveness); without liveness records the "
+            "whole cluster stops; 7 leases would be lost");
 }
 
 TEST(Impact, NamesTheTablesOfUsers) {
