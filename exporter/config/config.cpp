@@ -101,10 +101,12 @@ void add_gate_flags(config::Options& options, GateOptions& to) {
               is_one_of({"off", "warn", "enforce"}));
   options.add("gate.listen-address", to.listen_address, "Where the gate listens", listen_complaint);
   options.add("gate.cert-file", to.cert_file, "The gate's certificate", is_readable_file());
-  options.add("gate.key-file", to.key_file, "Its key", is_readable_file());
-  options.add("gate.client-ca-file", to.client_ca_file, "CA of the only callers that are let in",
+  options.add("gate.key-file", to.key_file, "The key of the gate's certificate",
               is_readable_file());
-  options.add("gate.namespace", to.space, "Namespace of the nodes; default: the login's",
+  options.add("gate.client-ca-file", to.client_ca_file,
+              "Accept only callers with a certificate from this CA", is_readable_file());
+  options.add("gate.namespace", to.space,
+              "Namespace of the nodes; default: that of the service account or the kubeconfig",
               object_name_complaint);
   options.add_list("gate.pod-label", to.pod_labels, "Label of the nodes' pods",
                    [](const std::string& label) -> std::string {
@@ -191,7 +193,7 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
   add_gate_flags(options, to.gate);
   options.add("log.level", to.log.level, "Log only messages of this severity or higher",
               is_one_of({"debug", "info", "warn", "error"}));
-  options.add("log.format", to.log.format, "How log lines look", is_one_of({"logfmt", "json"}));
+  options.add("log.format", to.log.format, "Format of the log", is_one_of({"logfmt", "json"}));
   if (const auto code = options.parse(argc, argv)) return *code;
   if (listen.size() > 1) {
     return complain({ErrorCode::invalid, "--web.listen-address has " +
