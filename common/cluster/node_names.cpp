@@ -221,8 +221,7 @@ std::string place_name(std::string_view tiers) {
   std::vector<std::string_view> values;
   for (const auto tier : split(tiers, ',')) {
     const auto value = trimmed(tier.substr(tier.find('=') + 1));
-    // A cloud's zone, such as us-east-1a, names its region already. A zone az1 in region az does
-    // not.
+    // A cloud's zone, such as us-east-1a, names its region already, but zone az1 in az does not.
     if (!values.empty() && value.starts_with(values.back()) && contains(value, "-"))
       values.pop_back();
     values.push_back(value);
