@@ -99,8 +99,14 @@ WallTime since_when(const LinkPair& pair, const Connectivity* before, const Repo
   return std::min(since, now);
 }
 
+/// Returns whether the node's process has just begun to answer. Connections that failed while it
+/// was away are still counted for some seconds, and look like cuts.
+bool may_be_reconnecting(const NodeView& node, WallTime now) {
+  return node.process.state == ProcessState::reachable && node.process.since > now - kCutHold;
+}
+
 void fill_row(NodeView& node, const std::vector<NodeView>& nodes, const NodeStatuses& statuses,
-              const std::vector<LinkPair>& cuts, bool clear) {
+              const std::vector<LinkPair>& cuts, bool clear, WallTime now) {
   const bool whole = nodes.size() <= kWholeRowsMax;
   for (const auto& peer : nodes) {
     if (peer.id == node.id || !is_member(peer)) continue;
@@ -109,7 +115,8 @@ void fill_row(NodeView& node, const std::vector<NodeView>& nodes, const NodeStat
     if (is_gone(peer)) {
       link.state = LinkState::down;
     } else if (std::find(cuts.begin(), cuts.end(), pair) != cuts.end()) {
-      link.state = LinkState::cut;
+      if (!may_be_reconnecting(node, now) && !may_be_reconnecting(peer, now))
+        link.state = LinkState::cut;
     } else if (node.connectivity.peers_lost && (clear || *node.connectivity.peers_lost == 0)) {
       link.state = LinkState::connected;
     }
@@ -176,7 +183,7 @@ Connectivity fill_connectivity(std::vector<NodeView>& nodes, const PeerCounter& 
   if (const auto* part = fresh(readings.kv_status, now, kKvStatusAgeMax)) {
     for (const auto& status : part->nodes) statuses.emplace(status.node, &status);
   }
-  for (auto& node : nodes) fill_row(node, nodes, statuses, cuts, clear);
+  for (auto& node : nodes) fill_row(node, nodes, statuses, cuts, clear, now);
   connectivity.sentence = words_of_cuts(connectivity.cuts, nodes, now);
   return connectivity;
 }

@@ -155,7 +155,7 @@ TEST(Links, ASplitIsNamedBySides) {
 
 TEST(Connectivity, TwoNodesThatCannotSeeEachOtherAreNamedAfterTheHold) {
   test::ToyCluster cluster{5, 65};
-  cluster.watch(seconds{1});
+  cluster.watch(seconds{11});
   cluster.cut(2, 4);
   const auto& early = cluster.look();
   EXPECT_EQ(early.verdict.state, VerdictState::available) << "it may pass";
@@ -170,6 +170,17 @@ TEST(Connectivity, TwoNodesThatCannotSeeEachOtherAreNamedAfterTheHold) {
   EXPECT_THAT(late.verdict.sentence, HasSubstr("; n2 and n4 cannot see each other"));
   cluster.mend(2, 4);
   EXPECT_EQ(cluster.look().verdict.state, VerdictState::available);
+}
+
+TEST(Connectivity, ANodeThatIsBackIsNotCalledCutOffWhileItsPeersConnectAgain) {
+  test::ToyCluster cluster{5, 65};
+  cluster.watch(seconds{11});
+  cluster.set(2, test::ToyCluster::State::killed);
+  cluster.watch(seconds{15});
+  cluster.set(2, test::ToyCluster::State::up);
+  for (const int peer : {1, 3, 4, 5}) cluster.cut(2, peer);
+  EXPECT_EQ(cluster.watch(seconds{2}).nodes[1].connectivity.peers[0].state, LinkState::unknown);
+  EXPECT_EQ(cluster.watch(seconds{10}).nodes[1].connectivity.peers[0].state, LinkState::cut);
 }
 
 /// n2 and n4 of five report a cut for the first time, and for how long it has lasted.
