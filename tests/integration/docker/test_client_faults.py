@@ -81,6 +81,11 @@ class Shop:
         assert netns.fingerprint(self.name) == self.before and "degraded" not in ended
         return ended["hits"]
 
+    def activity(self):
+        """Says where each session comes from and what it does. The relay has the node's address."""
+        row = "concat_ws(' ', client_addr, state, wait_event, now() - state_change)"
+        return self.ask(f"SELECT string_agg({row}, '; ') FROM pg_stat_activity")
+
     def sessions(self):
         return self.ask("SELECT count(*) FROM pg_stat_activity WHERE client_port > 0") - 1
 
@@ -154,7 +159,11 @@ def await_payments(shop):
 def test_each_ambiguous_commit_is_a_duplicate_row(shop, driver, way, reply, tmp_path):
     with session_of_peer(shop), paying(shop, driver, way, tmp_path) as errors:
         fault = shop.inject("client.ambiguous", percent=10, reply=reply)
-        until(lambda: len(errors()) > 120, 120, "the client has met the fault")
+        try:
+            until(lambda: len(errors()) > 120, 120, "the client has met the fault")
+        except AssertionError:
+            print(f"{len(errors())} errors", shop.bench.fault(fault), shop.activity(), sep="\n")
+            raise
         hits = shop.end(fault)
         await_payments(shop)
     assert shop.ask("SELECT count(*) - count(DISTINCT paid) FROM payments") == hits["commits"] > 50
