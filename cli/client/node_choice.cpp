@@ -115,7 +115,7 @@ std::string note_on_zones(const ClusterSnapshot& state, const std::vector<std::s
   if (regions.size() < 2 || zone == locality.end()) return "";
   return printable(*zone + " takes the zones " + listed(std::vector(zones.begin(), zones.end())) +
                    ", which are in different regions. For one of them, give " +
-                   zone->substr(0, zone->find('=') + 1) + *zones.begin() + ".");
+                   std::string{short_key(*zone)} + "=" + *zones.begin() + ".");
 }
 
 }  // namespace faultline::cli
