@@ -299,6 +299,7 @@ void visit_fields(const ClusterSnapshot&, const Visit& field) {
   field("reservations", &ClusterSnapshot::reservations);
   field("delayed_stops", &ClusterSnapshot::delayed_stops);
   field("alerts", &ClusterSnapshot::alerts);
+  field("table_checks", &ClusterSnapshot::table_checks);
   // It follows from the snapshots that are sent.
   field("judgement", &ClusterSnapshot::judgement, kCanWait);
 }

@@ -18,6 +18,7 @@
 #include "common/cluster/names.hpp"
 #include "common/cluster/rebuild.hpp"
 #include "common/cluster/states.hpp"
+#include "common/cluster/table_checks.hpp"
 
 namespace faultline {
 
@@ -251,7 +252,7 @@ struct Healing {
   std::optional<Replacement> replacement = {};  ///< Empty: no node that held replicas is down.
 };
 
-/// What the ranges without quorum belong to, by the descriptors.
+/// What is unavailable: the tables that are silent, and what the ranges without quorum belong to.
 struct Outage {
   std::optional<std::int64_t> tables_total;  ///< The user's tables; the probe's is none of them.
   std::int64_t tables_unavailable = 0;
@@ -362,7 +363,8 @@ struct ClusterSnapshot {
   Judgement judgement;                         ///< Written by judge.
   std::vector<Reservation> reservations = {};  ///< Oldest first.
   std::vector<DelayedStop> delayed_stops = {};
-  std::optional<AlertsView> alerts = {};  ///< Empty without --prometheus.address.
+  std::optional<AlertsView> alerts = {};         ///< Empty without --prometheus.address.
+  std::optional<TableChecks> table_checks = {};  ///< Empty without --collector.tables.
 };
 
 using SnapshotPtr = std::shared_ptr<const ClusterSnapshot>;

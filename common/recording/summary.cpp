@@ -52,7 +52,12 @@ Summary::Entry Summary::entry_of(const json& snapshot) {
   const auto typed = wire::read_snapshot(summary);  // The rest is only passed on.
   copy_fields<&All::cluster, &All::connectivity, &All::experiments, &All::ranges_total,
               &All::ranges_unavailable, &All::ranges_underreplicated, &All::ranges_without_lease,
-              &All::judgement>(snapshot, summary);
+              &All::table_checks, &All::judgement>(snapshot, summary);
+  if (const auto checks = summary.find(key_of<&All::table_checks>());
+      checks != summary.end() && checks->is_object()) {
+    forget_fields<&TableChecks::checked_at>(*checks);
+    (*checks)[key_of<&TableChecks::tables>()] = json::array();
+  }
 
   const bool has_probe = typed.clients_balanced.valid;
   const auto& load_key = has_probe ? key_of<&All::clients_balanced>() : key_of<&All::traffic>();
