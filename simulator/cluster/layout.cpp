@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "common/base/text.hpp"
+
 namespace faultline::sim::cluster {
 namespace {
 
@@ -121,6 +123,12 @@ std::string table_key(std::int64_t table_id) {
   if (table_id <= 109) return byte(0x88 + table_id);
   if (table_id <= 0xff) return "f6" + byte(table_id);
   return "f7" + byte(table_id >> 8) + byte(table_id);
+}
+
+std::int64_t table_of_key(const std::string& key) {
+  const auto first = parse_integer(key.substr(0, 2), 16).value_or(0);
+  if (first <= 0xf5) return first - 0x88;
+  return parse_integer(key.substr(2, static_cast<std::size_t>(first - 0xf5) * 2), 16).value_or(-1);
 }
 
 std::string row_key(const std::string& kind, std::int64_t number) {

@@ -25,6 +25,8 @@ constexpr std::int64_t kFirstDescriptorId = 104;
 [[nodiscard]] std::vector<Descriptor> system_ranges();
 /// First key of a table, in hex.
 [[nodiscard]] std::string table_key(std::int64_t table_id);
+/// Returns the id of the table that a key in hexadecimal lies in, or a negative number.
+[[nodiscard]] std::int64_t table_of_key(const std::string& key);
 [[nodiscard]] std::string row_key(const std::string& kind, std::int64_t number);
 
 }  // namespace faultline::sim::cluster

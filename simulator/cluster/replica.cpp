@@ -116,6 +116,9 @@ void Replica::reply(NodeNumber to, KvReply reply) {
 // A read waits for the write before it, so that it never returns uncommitted data.
 void Replica::serve(const KvRequest& request) {
   switch (request.op) {
+    case KvOp::lease_info:
+      if (!lapsed_) return serve_read(request);
+      [[fallthrough]];
     case KvOp::read:
     case KvOp::lease:
     case KvOp::scatter:

@@ -98,12 +98,13 @@ struct Copy {
 };
 
 enum class KvOp : std::uint8_t {
-  read,       ///< Rows by keys, or by prefix.
-  write,      ///< Conditional puts, and deletes.
-  increment,  ///< Adds `amount` to counters and returns the new values.
-  lease,      ///< Returns the leaseholder. Takes the lease if there is no valid one.
-  transfer,   ///< Gives the lease to `target`.
-  scatter,    ///< As `lease`, and the leaseholder scatters the range.
+  read,        ///< Rows by keys, or by prefix.
+  write,       ///< Conditional puts, and deletes.
+  increment,   ///< Adds `amount` to counters and returns the new values.
+  lease,       ///< Returns the leaseholder. Takes the lease if there is no valid one.
+  transfer,    ///< Gives the lease to `target`.
+  scatter,     ///< As `lease`, and the leaseholder scatters the range.
+  lease_info,  ///< As `lease`, but like LeaseInfo it waits for no write.
 };
 
 /// "*" has no condition, "" requires that the key does not exist, any other text that value.

@@ -271,6 +271,22 @@ FleetCatalog::FleetCatalog(const FleetPlan& plan, std::int64_t node, cluster::Ti
   }
 }
 
+// The dead nodes of a fleet have been dead for long, so their ranges' breakers have tripped.
+std::int64_t FleetCatalog::lease_holder(const sql::Context& /*context*/, const std::string& key) {
+  cluster::RangeNumber range = 1;
+  for (auto last = plan_.options().ranges; range < last;) {
+    const auto middle = (range + last + 1) / 2;
+    if (plan_.descriptor(middle).start_key <= key) {
+      range = middle;
+    } else {
+      last = middle - 1;
+    }
+  }
+  const auto store = plan_.leaseholder(plan_.placement(range));
+  if (store == 0 || plan_.lost()) throw sql::failure("58C00", "replica unavailable");
+  return store;
+}
+
 sql::NodeIdentity FleetCatalog::identity() const {
   return tables::identity_of(*plan_.options().profile, node_);
 }

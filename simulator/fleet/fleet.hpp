@@ -39,6 +39,7 @@ class FleetCatalog final : public sql::Catalog {
   std::optional<std::string> cluster_setting(const std::string& name) const override;
   void set_cluster_setting(const sql::Context& context, const std::string& name,
                            const std::string& value) override;
+  std::int64_t lease_holder(const sql::Context& context, const std::string& key) override;
 
  private:
   const FleetPlan& plan_;

@@ -132,10 +132,7 @@ sql::Micros moment_of(std::string_view bytes, std::int64_t unit) {
 Type parameter_type(std::uint32_t oid) { return facts_of(oid).type; }
 
 sql::Value from_text_format(std::string_view text, std::uint32_t oid) {
-  const Type type = parameter_type(oid);
-  if (type == Type::bytes && text.starts_with("\\x"))
-    return sql::from_hex(std::string(text.substr(2)));
-  return sql::from_text(text, type);
+  return sql::from_text(text, parameter_type(oid));
 }
 
 sql::Value from_binary(std::string_view bytes, std::uint32_t oid) {
@@ -156,6 +153,7 @@ sql::Value from_binary(std::string_view bytes, std::uint32_t oid) {
     case Type::decimal: return decimal_text(bytes);
     case Type::timestamp:
     case Type::timestamptz: return moment_of(bytes, oid == kDateOid ? kDayMicros : 1);
+    case Type::bytes: return std::string(bytes);
     default: return sql::from_text(bytes, type);
   }
 }

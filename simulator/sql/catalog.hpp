@@ -225,6 +225,11 @@ class Catalog {
                              const std::string& /*table*/, const std::vector<Row>& /*span*/) {
     throw failure("0A000", "the simulated server has no ranges here");
   }
+  /// Returns the store with the lease of the range that holds a key, which is given in hexadecimal.
+  [[nodiscard]] virtual std::int64_t lease_holder(const Context& /*context*/,
+                                                  const std::string& /*key*/) {
+    throw failure("0A000", "the simulated server has no ranges here");
+  }
   virtual void change_roles(const Context& /*context*/, const RoleChange& /*change*/) {
     throw failure("0A000", "unimplemented: this catalog keeps no roles");
   }

@@ -180,9 +180,11 @@ Value from_text(std::string_view text, Type type) {
     case Type::int8_array:
     case Type::text_array:
     case Type::int2vector: throw unsupported("an array as text");
+    case Type::bytes:
+      if (text.starts_with("\\x")) return from_hex(std::string(text.substr(2)));
+      break;
     case Type::text:
     case Type::name:
-    case Type::bytes:
     case Type::unknown: break;
   }
   return std::string(text);

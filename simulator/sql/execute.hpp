@@ -112,6 +112,8 @@ struct Located {
 };
 /// Throws 42P01 when there is no such table.
 [[nodiscard]] Located locate(const Runtime& runtime, const std::vector<std::string>& path);
+/// Throws 42501 if allow_unsafe_internals is off.
+void check_internals_are_open(const Runtime& runtime);
 /// The path as the server writes it in messages.
 [[nodiscard]] std::string written(const std::vector<std::string>& path);
 

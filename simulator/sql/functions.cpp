@@ -76,6 +76,11 @@ Value is_in_search_path(const Runtime& runtime, const Arguments&) {
   return runtime.settings.get("search_path").value_or("").find("public") != std::string::npos;
 }
 
+Value lease_holder(const Runtime& runtime, const Arguments& values) {
+  check_internals_are_open(runtime);
+  return runtime.catalog.lease_holder(runtime.context, to_hex(std::get<std::string>(values[0])));
+}
+
 const std::vector<Function>& functions() {
   static const std::vector<Function> kFunctions{
       {"now",
@@ -94,6 +99,7 @@ const std::vector<Function>& functions() {
        [](const Runtime& runtime, const Arguments&) -> Value {
          return runtime.catalog.identity().node_id;
        }},
+      {"crdb_internal.lease_holder", {Type::bytes}, Type::int8, lease_holder},
       {"pg_sleep", {Type::float8}, Type::boolean, pg_sleep},
       {"array_to_string", {Type::int8_array, Type::text}, Type::text, array_to_string},
       {"array_length", {Type::int8_array, Type::int8}, Type::int8, array_length},

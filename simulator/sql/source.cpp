@@ -117,14 +117,7 @@ bool is_supported_internal(const std::string& name) {
 void check_unsafe(const Runtime& runtime, const Located& table) {
   const bool internal = table.schema == "crdb_internal" && !is_supported_internal(table.name);
   const bool system = table.schema == "public" && table.database == "system";
-  if (!internal && !system) return;
-  if (runtime.settings.get("allow_unsafe_internals") != "off") return;
-  Failure refused = failure("42501", "Access to crdb_internal and system is restricted.");
-  refused.error.hint =
-      "These interfaces are unsupported in production. To proceed, set the session variable "
-      "allow_unsafe_internals = true (not recommended), or contact Cockroach Labs for a supported "
-      "alternative.";
-  throw refused;
+  if (internal || system) check_internals_are_open(runtime);
 }
 
 /// Gossip and the key-value layer belong to the system virtual cluster (cockroach#54252).
@@ -233,6 +226,16 @@ Relation relation(Runtime& runtime, const std::vector<Source>& from,
     made = joined(runtime, std::move(made), one_source(runtime, from[at]), from[at]);
   }
   return made;
+}
+
+void check_internals_are_open(const Runtime& runtime) {
+  if (runtime.settings.get("allow_unsafe_internals") != "off") return;
+  Failure refused = failure("42501", "Access to crdb_internal and system is restricted.");
+  refused.error.hint =
+      "These interfaces are unsupported in production. To proceed, set the session variable "
+      "allow_unsafe_internals = true (not recommended), or contact Cockroach Labs for a supported "
+      "alternative.";
+  throw refused;
 }
 
 }  // namespace faultline::sim::sql

@@ -47,9 +47,12 @@ std::string pretty(std::int64_t table, const std::vector<Value>& from) {
 }
 
 /// In hex, and in the order of the keys. The bytes of the values are not those of a real server.
+std::string row_start_key(std::int64_t table, const std::string& prefix) {
+  return cluster::table_key(table) + "8912" + sql::to_hex(prefix);
+}
+
 std::string start_key(std::int64_t table, const std::vector<Value>& from) {
-  const std::string key = cluster::table_key(table);
-  return from.empty() ? key : key + "8912" + sql::to_hex(key_prefix(from));
+  return from.empty() ? cluster::table_key(table) : row_start_key(table, key_prefix(from));
 }
 
 /// Gives new ranges of this node replicas on others, each on another pair. True: all have them.
@@ -198,6 +201,22 @@ std::vector<std::string> ClusterCatalog::list_tables(std::string_view database) 
     if (record && record->database == database) names.push_back(record->schema.name);
   }
   return names;
+}
+
+// The table's record stands for the gateway's cached descriptors, so meta2 is not read. A table has
+// one index, so the keys of later indexes lie in its last range.
+std::int64_t ClusterCatalog::lease_holder(const Context& context, const std::string& key) {
+  const auto id = cluster::table_of_key(key);
+  const auto text = engine_.with([&](Node& node) {
+    return node.gossip().value(cluster::row_key("table", id), cluster::wall_now());
+  });
+  const auto record = text ? decode_table(*text) : std::nullopt;
+  if (!record) throw failure("0A000", "the simulated server finds only the keys of users' tables");
+  cluster::KvRequest request{.range = record->range, .op = cluster::KvOp::lease_info};
+  for (const auto& split : record->splits) {
+    if (row_start_key(id, split.from) <= key) request.range = split.range;
+  }
+  return ask_range(engine_, context, request).store;
 }
 
 bool ClusterCatalog::has_database(std::string_view database) const {

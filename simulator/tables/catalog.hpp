@@ -37,6 +37,7 @@ class ClusterCatalog final : public sql::Catalog {
                    const std::vector<Row>& keys) override;
   void scatter_table(const Context& context, const std::string& database, const std::string& table,
                      const std::vector<Row>& span) override;
+  std::int64_t lease_holder(const Context& context, const std::string& key) override;
   void change_roles(const Context& context, const sql::RoleChange& change) override;
 
  private:
