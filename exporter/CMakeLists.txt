@@ -15,7 +15,7 @@ faultline_library(faultline_exporter_observe
     observe/nodes/connectivity.cpp observe/nodes/inventory.cpp observe/nodes/liveness.cpp observe/nodes/lost_peers.cpp
     observe/nodes/membership.cpp observe/nodes/node_fields.cpp observe/nodes/nodes.cpp observe/nodes/standing.cpp
     observe/quorum/descriptors.cpp observe/quorum/lost_stores.cpp observe/quorum/opinions.cpp observe/quorum/quorum.cpp
-    observe/verdict/outage.cpp observe/verdict/verdict.cpp
+    observe/verdict/outage.cpp observe/verdict/verdict.cpp observe/verdict/measured_tables.cpp
     probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp
     questions/ask.cpp
     reservations/reservation_store.cpp reservations/reservation_table.cpp reservations/reservations.cpp
@@ -27,6 +27,7 @@ faultline_library(faultline_exporter_observe
     sources/alerts.cpp sources/label_matcher.cpp sources/vars_text.cpp sources/voter_groups.cpp
     sql/access.cpp sql/cells.cpp sql/connection_url.cpp sql/dialect.cpp sql/keys.cpp sql/login.cpp sql/open_connections.cpp
     sql/pqxx_connection.cpp sql/pqxx_session.cpp sql/session_options.cpp sql/session_pool.cpp sql/system_cluster.cpp
+    tables/check_gateways.cpp tables/table_checker.cpp tables/table_keys.cpp
   LINKS faultline_judge faultline_http PkgConfig::PQXX)
 
 faultline_library(faultline_exporter

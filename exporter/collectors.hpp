@@ -134,6 +134,14 @@ struct Collectors {
     };
   }
 
+  /// Returns a session for table checks. It goes to the virtual cluster that listed the ranges.
+  std::unique_ptr<sql::AsyncSession> dial_for_tables(const std::string& address) {
+    auto options = options_with(sources::TableChecker::kTimeout);
+    options.limits = sql::kSmallAnswers;
+    if (system_cluster.is_needed()) options.settings.emplace_back(sql::SystemCluster::kSetting);
+    return std::make_unique<sql::PqxxSession>(address, options, shared.book, stop);
+  }
+
   sources::GatewaySession session(const std::string& owner, milliseconds statement,
                                   milliseconds attempt, bool is_witness = false) {
     const auto limits = is_witness ? sql::kSmallAnswers : sql::AnswerLimits{};
@@ -216,10 +224,21 @@ struct Collectors {
   sources::KvTier<sources::KvStatusPart> status_tier{status_source, status_session, clock};
   Collector<sources::KvStatusPart> kv_status{links, "kv_status", status_tier, kKvStatus};
 
-  sources::Probe probe{{collect.probe_writes_per_second(), collect.probe_timeout, boot},
+  sources::Probe probe{{collect.probe_writes_per_second(), collect.probe_timeout, boot,
+                        cluster.collect_tables ? 1U : 0U},
                        {roster, dial_async(collect.probe_timeout * 7 / 8),
                         dial_async(kPatientStatement), clock, [this] { news.ring(); }},
                        make_logger(logs + ".probe")};
+
+  sources::TableChecker tables{
+      cluster.included_tables,
+      {roster, observer_clock, [this](const auto& address) { return dial_for_tables(address); },
+       [this] {
+         const auto reading = placement.reading();
+         return reading ? reading->part : nullptr;
+       },
+       [this] { return audience.is_there(clock.steady()); }, [this] { news.ring(); }},
+      make_logger(logs + ".tables")};
 
   /// A node that is cut off accepts the statement, and lets it time out.
   sources::Roster lease_gateways{{}, {}};
@@ -250,7 +269,8 @@ struct Collectors {
             kv_status.reading(),
             cluster.collect_probe ? std::optional{probe.latest()} : std::nullopt,
             observer_clock.set_by(),
-            std::move(of_alerts)};
+            std::move(of_alerts),
+            cluster.collect_tables ? std::optional{tables.latest()} : std::nullopt};
   }
 };
 

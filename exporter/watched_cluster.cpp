@@ -40,6 +40,7 @@ observe::Observer::Wiring wiring_of(Collectors& collectors, questions::Reservati
   std::vector<poll::Pace*> all;
   for (auto* collector : collectors.links.all) all.push_back(&collector->pace());
   std::erase(all, &collectors.alerts.pace());
+  if (collectors.cluster.collect_tables) all.push_back(&collectors.tables);
   return {[&collectors] { return collectors.readings(); },
           std::move(all),
           {&collectors.process.pace(), &collectors.metrics.pace(), &collectors.witness.pace()},
@@ -119,6 +120,7 @@ void WatchedCluster::read_again(const questions::ImpactQuestion& question) {
   collectors_->gossip.pace().hurry();
   collectors_->witness.pace().hurry();
   if (!basis) return;
+  if (config_.collect_tables) collectors_->tables.hurry();
   if (basis->looks.lacks_ranges(asked, now)) collectors_->placement.pace().hurry();
   if (now < collectors_->next_gauges.load()) return;
   const bool pages = basis->lacks_pages(asked);
@@ -142,6 +144,7 @@ void WatchedCluster::start() {
   observer_.start();
   for (auto* collector : collectors_->links.all) collector->start();
   if (config_.collect_probe) collectors_->probe.start();
+  if (config_.collect_tables) collectors_->tables.start();
   collectors_->lease_desk.start();
 }
 
@@ -154,6 +157,7 @@ void WatchedCluster::stop() {
   for (auto* collector : collectors_->links.all) collector->request_stop();
   collectors_->stop.ring();
   collectors_->probe.request_stop();
+  collectors_->tables.request_stop();
   collectors_->lease_desk.request_stop();
   observer_.stop();
 }

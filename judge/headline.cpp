@@ -69,6 +69,17 @@ Found no_node_answers(const Facts& facts) {
   return Headline{Code::unreachable, Tone::hurt, false, "No node answers", facts.verdict(), {}};
 }
 
+/// Says how many of the unavailable tables are measured to be so, if any table is measured.
+std::string measured_sentence(const Facts& facts) {
+  const auto& checks = facts.snapshot.table_checks;
+  if (!checks || checks->tables_silent == 0) return "";
+  const auto computed = facts.sample.outage.tables_unavailable - checks->tables_silent;
+  if (computed == 0)
+    return checks->tables_silent == 1 ? " It does not answer." : " They do not answer.";
+  return " Of these, " + report::count(checks->tables_silent, "does", "do") + " not answer, and " +
+         report::count(computed, "more has", "more have") + " a range without quorum.";
+}
+
 /// Reports a loss of quorum, and names the user's tables first.
 Found quorum_is_lost(const Facts& facts) {
   const auto& sample = facts.sample;
@@ -89,6 +100,7 @@ Found quorum_is_lost(const Facts& facts) {
     if (number > kListed)
       names.push_back(is_lower_bound ? "more" : report::with_commas(number - kListed) + " more");
     if (number > 2) headline.text += " The tables are " + listed(names) + ".";
+    headline.text += measured_sentence(facts);
     if (!outage.tables_total) headline.text += " Other tables may share these ranges.";
   } else if (outage.tables_total > 0) {
     headline.text += " No range of your tables has lost quorum.";
@@ -97,6 +109,22 @@ Found quorum_is_lost(const Facts& facts) {
   if (outage.probe_table) headline.text += " The probe's table is affected.";
   headline.text = trimmed(headline.text);
   return headline;
+}
+
+/// Reports tables that are measured to be unavailable, although no loss of quorum is counted.
+Found tables_are_silent(const Facts& facts) {
+  const auto& checks = facts.snapshot.table_checks;
+  if (!checks || checks->tables_silent == 0) return std::nullopt;
+  const auto& outage = facts.snapshot.outage;
+  const auto number = outage.tables_unavailable;
+  // After a loss of quorum, the outage goes on until the tables answer again.
+  return Headline{
+      facts.shown.code == Code::quorum_lost ? Code::quorum_lost : Code::quorum_suspected,
+      Tone::hurt,
+      false,
+      table_words(outage.tables, number) + (number == 1 ? " is" : " are") + " unavailable",
+      facts.verdict() + " " + sentence(checks->sentence),
+      facts.nodes};
 }
 
 Found quorum_is_suspected(const Facts& facts) {
@@ -127,8 +155,10 @@ Found reads_were_stale(const Facts& facts) {
 /// Applies from the loss of a node until clients are served again. Whether clients fail meanwhile
 /// depends on the leases that the node held, so both cases have the same words.
 Found leases_move(const Facts& facts) {
-  const bool goes_on =
-      facts.shown.code == Code::leases_moving && (facts.failing || !facts.sample.without_quorum);
+  const auto& checks = facts.snapshot.table_checks;
+  const bool tables_pause = checks && checks->tables_paused > 0;
+  const bool goes_on = facts.shown.code == Code::leases_moving &&
+                       (facts.failing || tables_pause || !facts.sample.without_quorum);
   const bool is_new = facts.shown.code != Code::node_down || facts.shown.nodes != facts.nodes;
   if (facts.nodes.empty() || !(goes_on || (facts.leases_held && is_new))) return std::nullopt;
   const bool hurts = facts.failing || (goes_on && facts.shown.tone == Tone::hurt);
@@ -451,10 +481,11 @@ std::string starting_sentence(const Facts& facts) {
 
 /// The first of these rules that applies gives the headline.
 constexpr std::array kRules{
-    no_node_answers, quorum_is_lost, quorum_is_suspected, reads_were_stale,    one_side_writes,
-    nodes_reconnect, leases_move,    writes_stall,        clients_have_errors, replicas_are_rebuilt,
-    node_is_down,    gauges_lag,     nodes_catch_up,      is_not_known,        replicas_are_missing,
-    fault_is_open,   scenario_runs,  node_is_leaving};
+    no_node_answers,  quorum_is_lost,      tables_are_silent,    quorum_is_suspected,
+    reads_were_stale, one_side_writes,     nodes_reconnect,      leases_move,
+    writes_stall,     clients_have_errors, replicas_are_rebuilt, node_is_down,
+    gauges_lag,       nodes_catch_up,      is_not_known,         replicas_are_missing,
+    fault_is_open,    scenario_runs,       node_is_leaving};
 
 /// Fills in `nodes`, `who` and `leases_held` from the snapshot.
 void name_nodes(Facts& facts) {
@@ -493,6 +524,7 @@ Headline as_held(Headline held, const Headline& now, const Facts& facts) {
   if (held.code > now.code && held.code >= HeadlineCode::node_down && has_quorum && !still_down) {
     held.text = "That was a moment ago. The latest readings are better; checking that this lasts.";
     if (held.code == HeadlineCode::quorum_lost) held.title = "Quorum was lost";
+    if (held.code == HeadlineCode::quorum_suspected) held.title = "Some ranges did not answer";
   }
   return held;
 }
@@ -500,7 +532,8 @@ Headline as_held(Headline held, const Headline& now, const Facts& facts) {
 /// Returns whether a held headline is wrong by now: it has an old count of an ongoing outage, calls
 /// tables available while that is unknown, or calls a node down that is back.
 bool is_refuted(const Headline& held, const Facts& facts) {
-  if (held.code == HeadlineCode::quorum_lost) return facts.sample.without_quorum > 0;
+  if (held.code == HeadlineCode::quorum_lost)
+    return facts.sample.without_quorum > 0 || facts.snapshot.outage.tables_unavailable > 0;
   if (held.code == HeadlineCode::replicas_missing)
     return facts.snapshot.judgement.tables_with_quorum == Availability::unknown;
   const auto is_back = [&](NodeId id) {

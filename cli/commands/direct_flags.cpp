@@ -114,6 +114,8 @@ Result<std::unique_ptr<DirectSource>> DirectFlags::source(const Session& session
   cluster.chaosd_address.clear();
   cluster.prometheus.reset();
   cluster.collect_probe = false;  // It writes.
+  // A command ends too soon to tell a silent table from a lease that moves.
+  cluster.collect_tables = false;
   if (cluster.sql.size() > 1) {
     // There is little time to ask: the first address should not be one that hangs.
     net::AddressBook book;

@@ -139,6 +139,17 @@ Check check_source(const SourceHealth& source) {
           "without it, this is not known: " + lost_without(source.name)};
 }
 
+/// Says how much the table checks measure, in place of a line about their source.
+Check check_tables(const TableChecks& tables) {
+  if (!tables.disagreement.empty()) {
+    return {Finding::problem, "measurement and computation disagree: " + tables.disagreement,
+            "stop no node, and save `faultline doctor --url URL --capture FILE` for a bug report"};
+  }
+  if (tables.problem.empty()) return {Finding::ok, lower(tables.sentence), ""};
+  return {Finding::warning, lower(tables.sentence) + ": " + tables.problem,
+          "whether a table is available is only computed while it is not measured"};
+}
+
 /// One line for each reason, with the kinds of fault that it keeps from running.
 std::vector<Check> check_fault_kinds(const api::Capabilities& capabilities) {
   // A runtime that does not answer has its own line, and nothing is known of its kinds.
@@ -272,8 +283,9 @@ std::vector<Check> check_exporter(const Result<ClusterSnapshot>& state, const Se
   for (const auto& node : state->nodes) checks.push_back(check_node(*state, node, advice));
   for (auto& check : check_versions(*state)) checks.push_back(std::move(check));
   for (const auto& source : state->sources) {
-    if (!source.grant) checks.push_back(check_source(source));
+    if (!source.grant && source.name != "tables") checks.push_back(check_source(source));
   }
+  if (state->table_checks) checks.push_back(check_tables(*state->table_checks));
   return checks;
 }
 

@@ -69,6 +69,7 @@ Child Wiring::exporter() const {
   if (!chaosd_program.empty()) {
     child.argv.insert(child.argv.end(), {"--chaosd.address=" + on_loopback(chaosd_port),
                                          "--chaosd.token-file=" + folder + kViewerTokenFile});
+    if (!own_variable("FAULTLINE_COLLECTOR_TABLES")) child.argv.emplace_back("--collector.tables");
   }
   return child;
 }

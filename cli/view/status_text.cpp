@@ -1,5 +1,6 @@
 #include "cli/view/status_text.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <set>
 
@@ -60,6 +61,40 @@ std::string summary(const ClusterSnapshot& state) {
          known(judged.ranges_without_quorum) + " without quorum, " +
          known(state.ranges_underreplicated) + " under-replicated" +
          (state.cluster.simulated ? "; simulated cluster" : "");
+}
+
+/// Returns the lines that tell measured from computed, and say how much is measured.
+std::string table_checks_text(const ClusterSnapshot& state, Paint paint) {
+  const auto& unavailable = state.outage.tables;
+  if (!state.table_checks) {
+    return unavailable.empty()
+               ? ""
+               : "That is computed from where the replicas are; no table was asked.\n";
+  }
+  const auto& checks = *state.table_checks;
+  std::vector<std::vector<Cell>> rows{{{"TABLE"}, {"MEASURED"}, {"COMPUTED"}}};
+  for (const auto& one : checks.tables) {
+    const bool is_unavailable = std::ranges::count(unavailable, one.name) > 0;
+    const bool is_silent = one.state == TableState::silent;
+    Cell measured{one.state == TableState::answers ? "answers" : "unknown"};
+    if (one.silence && (is_silent || one.state == TableState::paused)) {
+      measured = {(is_silent ? "no answer for " : "paused for ") +
+                      duration_text(state.at - one.silence->since),
+                  is_silent ? Tone::bad : Tone::warning};
+    } else if (!is_unavailable) {
+      continue;
+    }
+    Cell quorum{one.has_quorum ? "has quorum" : "unknown"};
+    if (one.has_quorum == false || (is_unavailable && !is_silent))
+      quorum = {"no quorum", Tone::bad};
+    rows.push_back({{one.name}, measured, quorum});
+  }
+  auto text = rows.size() > 1 ? table(rows, paint) : "";
+  text +=
+      printable(checks.sentence + (checks.problem.empty() ? "" : ": " + checks.problem)) + ".\n";
+  if (!checks.disagreement.empty())
+    text += paint(Tone::warning, printable(checks.disagreement) + ".") + "\n";
+  return text;
 }
 
 /// Returns the line on the rebuilding of replicas, or an empty string if no node stays down.
@@ -233,6 +268,7 @@ std::string status_text(const ClusterSnapshot& state, Paint paint) {
   std::string text = paint(tone_of(headline), headline.title) + "\n";
   if (!headline.text.empty()) text += printable(headline.text) + "\n";
   for (const auto& harm : harm_of(state)) text += paint(Tone::bad, harm) + "\n";
+  text += table_checks_text(state, paint);
   if (const auto failing = failing_text(state.judgement, true); !failing.empty()) {
     text += paint(Tone::bad, failing) + "\n";
   }

@@ -7,7 +7,9 @@
 
 #include "common/base/text.hpp"
 #include "common/net/http_service.hpp"
+#include "exporter/sources/leaseholders.hpp"
 #include "exporter/sql/connection_url.hpp"
+#include "exporter/tables/table_keys.hpp"
 
 namespace faultline::exporter {
 
@@ -171,12 +173,21 @@ Status read_prometheus(ClusterConfig& config) {
   return Error{ErrorCode::invalid, "--prometheus.match needs --prometheus.address"};
 }
 
+Status check_included_tables(const ClusterConfig& config) {
+  const auto count = config.included_tables.size();
+  if (count <= sources::kTableKeysMax) return kDone;
+  return Error{ErrorCode::invalid, "--tables.include names " + std::to_string(count) +
+                                       " tables; name at most " +
+                                       std::to_string(sources::kTableKeysMax)};
+}
+
 }  // namespace
 
 bool ClusterConfig::operator==(const ClusterConfig& other) const {
   const auto parts = [](const ClusterConfig& one) {  // The token follows its file.
     return std::tie(one.sql, one.http, one.login, one.session_settings, one.chaosd_address,
-                    one.collect_probe, one.catch_up_limit, one.given);
+                    one.collect_probe, one.collect_tables, one.included_tables, one.catch_up_limit,
+                    one.given);
   };
   return parts(*this) == parts(other);
 }
@@ -220,6 +231,14 @@ void add_cluster_flags(config::Options& options, ClusterConfig& to) {
                      "Act as if there were no --prometheus.address until it has answered once");
   options.add_switch("collector.probe", to.collect_probe,
                      "Write and read through every node, in a database of its own");
+  options.add_switch("collector.tables", to.collect_tables,
+                     "Ask up to 32 ranges of your tables whether they answer; reads no rows");
+  options.add_list("tables.include", to.included_tables,
+                   "Table that is always asked, as database.table; turns --collector.tables on",
+                   [](const std::string& text) {
+                     const auto name = sources::parse_table_name(text);
+                     return name ? "" : name.error().message;
+                   });
   options.add_duration(
       "catch-up.limit", to.catch_up_limit,
       "Rely on nodes after waiting this long, even if the Raft metrics do not show "
@@ -237,6 +256,8 @@ const std::vector<ClusterFlag>& cluster_flags() {
                                                {"chaosd.address"},
                                                {"chaosd.token-file", true},
                                                {"collector.probe"},
+                                               {"collector.tables"},
+                                               {"tables.include"},
                                                {"url"},
                                                {"catch-up.limit"},
                                                {"cockroach.http-cert-name"},
@@ -258,6 +279,8 @@ Status complete(ClusterConfig& config, const config::Options& options) {
   if (status) status = read_into(login.password, "cockroach.password-file", given.password_file);
   if (status) status = read_into(config.chaosd_token, "chaosd.token-file", given.token_file);
   if (status) status = read_prometheus(config);
+  if (status) status = check_included_tables(config);
+  if (!options.given("collector.tables")) config.collect_tables = !config.included_tables.empty();
   if (!given.names_user && login.password.empty()) {
     login.user = sql::user_of_certificate(login.certs_dir).value_or(login.user);
   }

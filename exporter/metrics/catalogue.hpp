@@ -130,6 +130,15 @@ inline constexpr Metric kCatalogue[] = {
      "Reads through the node that missed an acknowledged write, which a later read found: must "
      "stay 0.",
      "probe"},
+    {"faultline_tables", Kind::gauge, "state",
+     "The user's tables by the result of their checks: answers, paused, silent, or unknown if they "
+     "are not measured. The first three are absent while no table is measured.",
+     "tables"},
+    {"faultline_table_ranges_measured", Kind::gauge, "",
+     "Ranges of the user's tables that have a current result of a check; 32 at most.", "tables"},
+    {"faultline_table_silence_seconds", Kind::gauge, "table",
+     "For how long the table has not answered its checks; 0 while it answers. 64 tables at most.",
+     "tables"},
     {"faultline_node_peers_lost", Kind::gauge, "node_id",
      "Peers that the node has no working connection to by its own gauges; absent when unknown."},
     {"faultline_connectivity_valid", Kind::gauge, "",

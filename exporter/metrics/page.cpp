@@ -240,6 +240,29 @@ void add_ledger(Page& page, const LedgerCounts& counts) {
   page.add("faultline_probe_writes_phantom_total", {}, counts.phantom);
 }
 
+void add_table_checks(Page& page, const TableChecks& checks, WallTime now) {
+  const auto count = [&](TableState state, std::int64_t tables) {
+    page.add("faultline_tables", {{"state", std::string{to_string(state)}}}, tables);
+  };
+  page.add("faultline_table_ranges_measured", {}, checks.ranges_measured);
+  if (checks.tables_total)
+    count(TableState::unknown, *checks.tables_total - checks.tables_measured);
+  if (checks.tables_measured == 0) return;
+  count(TableState::answers, checks.tables_measured - checks.tables_paused - checks.tables_silent);
+  count(TableState::paused, checks.tables_paused);
+  count(TableState::silent, checks.tables_silent);
+  // Two tables whose names have dots can be printed alike, and must not give a series twice.
+  std::map<std::string, double> silences;
+  for (const auto& table : checks.tables) {
+    if (table.state == TableState::unknown) continue;
+    auto& lasted = silences[table.name];
+    if (table.silence && table.state != TableState::answers)
+      lasted = age(table.silence->since, now);
+  }
+  for (const auto& [name, lasted] : silences)
+    page.add("faultline_table_silence_seconds", {{"table", name}}, lasted);
+}
+
 void add_faults(Page& page, const ClusterSnapshot& snapshot) {
   std::map<std::string_view, std::int64_t> by_state;
   // Two faults of one kind on one target, as one that ended and the next, are one series.
@@ -298,6 +321,7 @@ std::vector<MetricFamily> cluster_families(const ClusterSnapshot* snapshot,
     add_probe(page, node);
   }
   if (snapshot->ledger) add_ledger(page, *snapshot->ledger);
+  if (snapshot->table_checks) add_table_checks(page, *snapshot->table_checks, now);
   page.add("faultline_connectivity_valid", {}, snapshot->connectivity.valid);
   if (snapshot->connectivity.valid) {
     page.add("faultline_connectivity_cut_pairs", {}, snapshot->connectivity.cuts.size());

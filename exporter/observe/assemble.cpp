@@ -213,6 +213,8 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto evidence = gather_evidence(before.evidence, nodes, opinions, readings, catch_up_limit, now);
   opinions.stalls = std::move(evidence.stalls);
   opinions.catch_up = std::move(evidence.catch_up);
+  auto tables = measure_tables(before.tables, readings, opinions, evidence.records, now);
+  opinions.silent_tables = tables.evidence.silent;
   auto verdict =
       judge(nodes.counts, opinions, nodes.connectivity.sentence, nodes.remarks, last_verdict, now);
   auto basis =
@@ -224,7 +226,9 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto contents =
       count_contents(before.contents, snapshot.ranges_total ? basis.placement : nullptr);
   snapshot.cluster.contents = contents.contents;
-  snapshot.outage = outage_of(snapshot, basis);
+  snapshot.outage = outage_of(snapshot, basis, tables.silent);
+  snapshot.table_checks = std::move(tables.checks);
+  basis.tables = std::move(tables.evidence);
   auto replacement = follow_replacement(before.replacement, snapshot, basis, readings);
   basis.rebuilt_on = replacement.rebuilt_on;
   basis.time_until_store_dead = snapshot.cluster.time_until_store_dead;
@@ -239,7 +243,7 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   return {std::move(snapshot),
           {before.previous, std::move(inventory), std::move(nodes.kept), std::move(opinions.kept),
            std::move(load), std::move(pace), std::move(evidence.kept), std::move(contents),
-           std::move(replacement), readings.clock_set_by},
+           std::move(replacement), readings.clock_set_by, std::move(tables.kept)},
           std::move(basis),
           opinions.descriptors_wanted};
 }

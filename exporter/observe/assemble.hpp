@@ -9,6 +9,7 @@
 #include "exporter/observe/nodes/inventory.hpp"
 #include "exporter/observe/nodes/nodes.hpp"
 #include "exporter/observe/quorum/opinions.hpp"
+#include "exporter/observe/verdict/measured_tables.hpp"
 
 namespace faultline::observe {
 
@@ -24,6 +25,7 @@ struct Memory {
   CountedContents contents = {};
   ReplacementMemory replacement = {};
   milliseconds clock_set_by{0};  ///< As it was when `previous` was made.
+  TableMemory tables = {};
 };
 
 struct Assembled {

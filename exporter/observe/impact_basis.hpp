@@ -69,6 +69,14 @@ struct GaugeTimes {
   WallTime returned_at = {};  ///< The last return of any node.
 };
 
+/// Holds what the table checks mean for a safety answer. A text is empty if it concerns no table.
+struct TableEvidence {
+  std::string measured = {};  ///< Says how many tables are measured.
+  std::string paused = {};    ///< Says which tables did not answer their last check.
+  std::string silent = {};    ///< "bank.accounts does not answer through n1 and n4".
+  SteadyTime checked_at = SteadyTime::max();  ///< As in `TableChecks`, but by the steady clock.
+};
+
 /// Holds some nodes for each range id.
 using NodesByRange = std::map<std::int64_t, std::vector<NodeId>>;
 
@@ -96,6 +104,7 @@ struct ImpactBasis {
   std::optional<milliseconds> time_until_store_dead = {};  ///< Empty: the setting was not read.
   /// The replicas that were made in place of a node that is still down. It may be null.
   std::shared_ptr<const NodesByRange> rebuilt_on = {};
+  TableEvidence tables = {};
 
   /// Returns whether a question needs the nodes' pages to be read again.
   [[nodiscard]] bool lacks_pages(SteadyTime asked) const {

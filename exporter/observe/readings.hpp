@@ -13,6 +13,7 @@
 #include "exporter/sources/node_metrics.hpp"
 #include "exporter/sources/placement.hpp"
 #include "exporter/sources/process.hpp"
+#include "exporter/tables/table_checker.hpp"
 
 namespace faultline::observe {
 
@@ -31,6 +32,7 @@ struct Readings {
   /// time to get the wall clock's. See observer_clock.hpp.
   milliseconds clock_set_by{0};
   std::optional<poll::Reading<sources::AlertsPart>> alerts = std::nullopt;
+  std::optional<poll::Reading<sources::TablesPart>> tables = std::nullopt;
 };
 
 // How old a part may be and still count as current. Placement is kept past its limit through an
@@ -41,6 +43,7 @@ inline constexpr milliseconds kGossipAgeMax{10'000};
 inline constexpr milliseconds kContainersAgeMax{8'500};  ///< The long poll and 3.5 s.
 inline constexpr milliseconds kProbeAgeMax{10'000};      ///< Writes get 8 s at most.
 inline constexpr milliseconds kAlertsAgeMax{40'000};
+inline constexpr milliseconds kTablesAgeMax = sources::TableChecker::kRest * 3 / 2;
 inline constexpr milliseconds kClusterLogAgeMax{60'000};
 inline constexpr milliseconds kKvStatusAgeMax{90'000};
 inline constexpr milliseconds kPlacementAgeMax{300'000};
@@ -70,6 +73,7 @@ void visit_sources(const Readings& readings, const Visit& source) {
   source("cluster_log", readings.cluster_log, kClusterLogAgeMax);
   source("probe", readings.probe, kProbeAgeMax);
   source("alerts", readings.alerts, kAlertsAgeMax);
+  source("tables", readings.tables, kTablesAgeMax);
 }
 
 /// Returns the last good part, of any age; null if the source is off or was never read.

@@ -6,8 +6,6 @@
 
 #include "exporter/sql/cells.hpp"
 
-#include <poll.h>
-
 namespace faultline::sources {
 
 namespace {
@@ -120,10 +118,7 @@ void Probe::wait(SteadyTime until) const {
   for (const auto& [id, lane] : lanes_) {
     until = std::min({until, lane->pool.add_waits(waits), lane->checks.add_waits(waits)});
   }
-  std::vector<pollfd> sockets{{stop_.descriptor(), POLLIN, 0}};
-  for (const auto& wait : waits) sockets.push_back({wait.socket, wait.events, 0});
-  const int timeout = std::min(poll_ms(until, wiring_.clock.steady()), 1'000);
-  (void)::poll(sockets.data(), sockets.size(), timeout);
+  sql::await_answers(waits, stop_, until, wiring_.clock);
 }
 
 SteadyTime Probe::step() {
@@ -206,7 +201,7 @@ void Probe::send_due(Lane& lane, SteadyTime now) {
     }
     const auto open =
         lane.pool.open() + lane.checks.open() + table_.open_through(lane.pool.address());
-    if (open >= kOpenMax) return;
+    if (open + options_.open_elsewhere >= kOpenMax) return;
     switch (due.operation) {
       case ProbeOperation::select: select(lane); break;
       case ProbeOperation::write: write(lane); break;
@@ -220,8 +215,8 @@ void Probe::send_due(Lane& lane, SteadyTime now) {
 void Probe::give_up(Lane& lane, const Due& due) {
   if (lane.worked_at >= due.since) return;
   note(lane, due.operation,
-       {Error{ErrorCode::timeout,
-              std::to_string(kOpenMax) + " statements are waiting for an answer"}});
+       {Error{ErrorCode::timeout, std::to_string(kOpenMax - options_.open_elsewhere) +
+                                      " statements are waiting for an answer"}});
   if (due.operation != ProbeOperation::write) return;
   ++lane.writes.tried;
   ++lane.writes.failed;

@@ -43,9 +43,10 @@ struct ProbePart {
 };
 
 struct ProbeOptions {
-  double rate = 4;             ///< Writes per node and second.
-  milliseconds timeout{2000};  ///< The deadline of one statement.
-  std::string writer;          ///< Names this run in the table: letters, digits and dashes.
+  double rate = 4;                 ///< Writes per node and second.
+  milliseconds timeout{2000};      ///< The deadline of one statement.
+  std::string writer;              ///< Names this run in the table: letters, digits and dashes.
+  std::size_t open_elsewhere = 0;  ///< So many of `Probe::kOpenMax` are left to other sources.
 };
 
 /// A small, steady load on the cluster, as clients cause it: writes through each node, and now and

@@ -6,6 +6,7 @@
 
 #include "common/base/text.hpp"
 #include "exporter/safety/remedy.hpp"
+#include "exporter/tables/table_checker.hpp"
 
 namespace faultline::questions {
 
@@ -251,6 +252,22 @@ std::optional<Checked> voters_are_healthy(Inquiry& in) {
                     "no overload, full disk, clock offset or crash loop shows on ");
 }
 
+/// An answer proves nothing about quorum, so this can only prevent a yes. It has no part while no
+/// table is measured. During a fault leases move, so chaosd's plans do not wait for a pause to end.
+std::optional<Checked> tables_answer(Inquiry& in) {
+  using sources::TableChecker;
+  const auto& tables = in.basis.tables;
+  if (tables.measured.empty()) return std::nullopt;
+  if (!tables.silent.empty())
+    return Checked{fails, tables.silent, {}, ReasonCode::unsettled, {}, {}, false};
+  if (!needs_renewal(in.basis, in.question)) return std::nullopt;
+  if (!tables.paused.empty()) return Checked{unknown, tables.paused, {}, ReasonCode::unsettled};
+  if (tables.checked_at >= in.question.asked - TableChecker::kFast)
+    return Checked{holds, tables.measured};
+  const bool is_late = in.question.waited > TableChecker::kDeadline;
+  return Checked{is_late ? assumed : unknown, "not all tables could be checked again in time"};
+}
+
 std::optional<Checked> cluster_is_settled(Inquiry& in) {
   const auto& verdict = in.basis.verdict;
   if (verdict.state == VerdictState::available || verdict.state == VerdictState::degraded)
@@ -387,6 +404,7 @@ constexpr auto kRequirements = std::to_array<Requirement>({
      Needed::for_yes},
     {"voters_healthy", "no remaining node is overloaded or about to fail", voters_are_healthy,
      Needed::for_yes},
+    {"tables_answer", "the tables that are measured answer", tables_answer, Needed::for_yes},
     {kNotReserved, "nobody has reserved a remaining node for maintenance", voters_are_not_reserved,
      Needed::unless_outage},
     {"cluster_settled", "nothing shows an outage", cluster_is_settled, Needed::unless_outage},

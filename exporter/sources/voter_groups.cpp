@@ -51,7 +51,32 @@ bool VoterGroups::add(RangeRow range) {
   auto& last = ends_.try_emplace(key, Ends{start.is_table_start}).first->second.last;
   last = {range.id, std::string{start.name}, key, group};
   if (is_named) named_.push_back(last);
+  const IndexStart added{key, range.id, static_cast<std::uint32_t>(start.index.value_or(1)), group};
+  if (is_users && (start.index || start.is_table_start))
+    note_index_start(added, start.name == range.name);
+  last_added_ = added;
   return true;
+}
+
+void VoterGroups::note_index_start(IndexStart start, bool is_exact) {
+  if (!index_starts_.empty() && index_starts_.back().table == start.table &&
+      index_starts_.back().index == start.index) {
+    if (is_exact) index_starts_.back() = start;
+    return;
+  }
+  const auto& holder = is_exact ? start : last_added_;
+  index_starts_.push_back({start.table, holder.range, start.index, holder.group});
+}
+
+std::vector<IndexStart> VoterGroups::index_starts(std::int64_t table) const {
+  auto own = std::ranges::lower_bound(index_starts_, table, {}, &IndexStart::table);
+  std::vector<IndexStart> starts;
+  for (; own != index_starts_.end() && own->table == table; ++own) starts.push_back(*own);
+  const auto* shared = shared_range(table);
+  if (shared != nullptr && (starts.empty() || starts.front().index != 1))
+    starts.insert(starts.begin(),
+                  {table, shared->id, 1, static_cast<std::uint32_t>(shared->group)});
+  return starts;
 }
 
 void VoterGroups::give_to_system(std::int64_t table) {
@@ -121,6 +146,10 @@ void VoterGroups::shrink() {
   lookup_ = std::vector<std::uint32_t>{};
   last_share_ = std::vector<std::uint32_t>{};
   for (auto& [id, table] : tables_) table.shares.shrink_to_fit();
+  std::ranges::sort(index_starts_, {}, [](const IndexStart& one) {
+    return std::pair{one.table, one.index};
+  });
+  index_starts_.shrink_to_fit();
 }
 
 StoreReplicas VoterGroups::replicas_on(StoreId store) const {

@@ -71,6 +71,14 @@ struct KnownRange {
 /// Returns the range that `share.example` identifies, which must not be 0.
 [[nodiscard]] KnownRange example_of(std::int64_t table, const TableShare& share);
 
+/// Identifies the range that holds the first key of an index.
+struct IndexStart {
+  std::int64_t table = 0;
+  std::int64_t range = 0;
+  std::uint32_t index = 0;
+  std::uint32_t group = 0;
+};
+
 /// Counts the ranges that begin in one table, in total and by VoterGroup.
 struct TableGroups {
   std::int64_t ranges = 0;
@@ -115,6 +123,8 @@ class VoterGroups {
   [[nodiscard]] const KnownRange& last_range(std::int64_t table) const {
     return ends_.at(table).last;
   }
+  /// Returns where the first index of a table begins, and each other in which a range begins.
+  [[nodiscard]] std::vector<IndexStart> index_starts(std::int64_t table) const;
   /// Returns the first `kNamedMax` ranges in key order, which include the system ranges.
   [[nodiscard]] const std::vector<KnownRange>& named() const { return named_; }
   /// Returns up to `most` ranges beyond `named()`: one for each wanted table and group.
@@ -137,6 +147,8 @@ class VoterGroups {
     KnownRange last = {};
   };
 
+  /// Notes that a range begins in an index: at its first key if `is_exact`, and otherwise later.
+  void note_index_start(IndexStart start, bool is_exact);
   void append_slots(std::vector<StoreId> stores, std::int64_t StoreReplicas::*count);
   /// Merges the last group into an equal earlier one, if any, and returns the group's index.
   std::uint32_t merge_last();
@@ -152,6 +164,8 @@ class VoterGroups {
   std::map<std::int64_t, TableGroups> tables_;
   std::map<std::int64_t, Ends> ends_;  ///< By table, also of those that were given to the system.
   std::vector<KnownRange> named_;
+  std::vector<IndexStart> index_starts_;  ///< In key order.
+  IndexStart last_added_;
   std::vector<std::uint32_t> lookup_;      ///< A hash table of group + 1; 0 is a free place.
   std::vector<std::uint32_t> last_share_;  ///< By group: its latest index in a table's `shares`.
 };

@@ -54,7 +54,9 @@ Error refusal_in_our_words(const Refusal& refusal) {
                 "setting sql.override.allow_unsafe_internals.enabled",
             .cause = ErrorCause::internals_closed};
   }
-  if (refusal.sqlstate == "42501") {
+  // No documented grant allows a function of crdb_internal, so the server's own words stay.
+  if (refusal.sqlstate == "42501" &&
+      !refusal.statement.starts_with("SELECT crdb_internal.lease_holder(")) {
     return {ErrorCode::forbidden,
             "the user " + refusal.user + " may not " + deed_of(refusal.statement) + ": run " +
                 grant_for(refusal.statement, message, refusal.user, refusal.version)};

@@ -63,7 +63,7 @@ KeyPrefix key_prefix(std::string_view key) {
     prefix.table = take_key_id(rest);
     prefix.is_table_start = rest.empty() || rest == "/1";
     if (prefix.table) {
-      take_key_id(rest);
+      prefix.index = take_key_id(rest);
     } else {
       take_key_word(rest, {"/SystemConfigSpan/Start", "/Max"});
     }

@@ -16,6 +16,7 @@ struct KeyPrefix {
   std::optional<std::int64_t> tenant = {};  ///< Empty: the system's virtual cluster.
   std::optional<std::int64_t> table = {};
   bool is_table_start = false;  ///< No row of the table comes before the key.
+  std::optional<std::int64_t> index = {};
 };
 
 /// Returns the part of `key` that is known not to be a value. An unknown kind of key gets no name.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <poll.h>
+
 namespace faultline::sql {
 
 SessionPool::SessionPool(std::string address, AsyncFactory dial, std::size_t limit,
@@ -68,6 +70,14 @@ SteadyTime SessionPool::add_waits(std::vector<AsyncSession::Wait>& waits) const 
     next = std::min(next, wait.socket >= 0 ? slot.deadline : clock_.steady() + kLookup);
   }
   return next;
+}
+
+bool await_answers(const std::vector<AsyncSession::Wait>& waits, const poll::Wakeup& wakeup,
+                   SteadyTime until, const Clock& clock) {
+  std::vector<pollfd> sockets{{wakeup.descriptor(), POLLIN, 0}};
+  for (const auto& wait : waits) sockets.push_back({wait.socket, wait.events, 0});
+  (void)::poll(sockets.data(), sockets.size(), std::min(poll_ms(until, clock.steady()), 1'000));
+  return sockets.front().revents != 0;
 }
 
 }  // namespace faultline::sql

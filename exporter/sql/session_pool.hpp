@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/base/clock.hpp"
+#include "common/poll/wakeup.hpp"
 #include "exporter/sql/sql_session.hpp"
 
 namespace faultline::sql {
@@ -58,5 +59,10 @@ class SessionPool {
   const Clock& clock_;
   std::vector<Slot> slots_;  ///< The first idle one is used, so the last ones become superfluous.
 };
+
+/// Waits until a socket is ready, `wakeup` rings or `until` comes, and for a second at most.
+/// Returns whether `wakeup` has rung, without taking that ring.
+bool await_answers(const std::vector<AsyncSession::Wait>& waits, const poll::Wakeup& wakeup,
+                   SteadyTime until, const Clock& clock);
 
 }  // namespace faultline::sql

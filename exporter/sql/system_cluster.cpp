@@ -96,10 +96,9 @@ class SystemCluster::Following final : public Session {
 
 SessionFactory SystemCluster::sessions(const SessionOptions& options, net::AddressBook& book,
                                        const poll::Wakeup& stop) {
-  const std::string system_setting = "cluster=system";
-  if (is_asked_for(options, system_setting)) needed_ = true;
+  if (is_asked_for(options, kSetting)) needed_ = true;
   auto in_system = options;
-  in_system.settings.push_back(system_setting);
+  in_system.settings.emplace_back(kSetting);
   return [this, options, in_system, &book,
           &stop](const std::string& address) -> std::unique_ptr<Session> {
     auto as_given = std::make_unique<PqxxSession>(address, options, book, stop);

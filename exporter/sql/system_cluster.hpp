@@ -14,6 +14,9 @@ namespace faultline::sql {
 /// cluster, and because its users are not those of `main`. Any thread.
 class SystemCluster {
  public:
+  /// The session setting that selects the system virtual cluster.
+  static constexpr auto kSetting = "cluster=system";
+
   /// Returns a factory of sessions that follow `options` until a virtual cluster refuses any one of
   /// them. From that statement on, all use the system virtual cluster. If `options` name a cluster,
   /// the sessions stay there. This object, `book` and `stop` outlive the sessions.

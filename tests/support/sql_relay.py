@@ -48,6 +48,7 @@ class Handler(socketserver.StreamRequestHandler):
                 if kind == b"Q":
                     self.statement = body[:-1].decode()
                     self.server.statements.append(self.statement)
+                    body = self.server.rewrite(self.statement).encode() + b"\0"
                 node.sendall(message(kind, body))
 
     def pass_answers(self, node):
@@ -69,6 +70,7 @@ class SqlRelay(socketserver.ThreadingTCPServer):
     starts, so that the node advertises the relay's address.
 
     `change(statement, cells)` returns the cells to pass on, or None to drop the row.
+    `rewrite(statement)` returns the statement that the node gets.
     """
 
     daemon_threads = True
@@ -78,6 +80,7 @@ class SqlRelay(socketserver.ThreadingTCPServer):
         super().__init__((HOST, 0), Handler)
         self.node, self.statements = (HOST, node.sql_port), []
         self.change = lambda _statement, cells: cells
+        self.rewrite = lambda statement: statement
         self.address = f"{HOST}:{self.server_address[1]}"
         node.more_flags += (f"--advertise-sql-addr={self.address}",)
         threading.Thread(target=self.serve_forever, args=(0.1,), daemon=True).start()

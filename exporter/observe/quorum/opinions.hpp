@@ -55,8 +55,9 @@ struct Opinions {
 
   std::map<NodeId, std::int64_t> stores_missing = {};  ///< By node, where it is known.
   std::vector<MissingStore> missing_stores = {};
-  CatchUp catch_up = {};  ///< Set by `assemble`, because it needs the rest.
-  Stalls stalls = {};     ///< The same.
+  CatchUp catch_up = {};           ///< Set by `assemble`, because it needs the rest.
+  Stalls stalls = {};              ///< The same.
+  std::string silent_tables = {};  ///< Also set by `assemble`: which tables do not answer.
   StoreOwners owners = {};
   bool descriptors_wanted = false;  ///< They are worth reading at once.
   OpinionMemory kept = {};

@@ -1,6 +1,7 @@
 #include "exporter/observe/verdict/outage.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <utility>
 
@@ -35,25 +36,13 @@ bool stops_probe(const sources::VoterGroups& groups, std::int64_t id, const Atte
   return lost > 0;
 }
 
-}  // namespace
-
-Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis) {
-  constexpr std::size_t kNamedMax = 20;
+/// Returns what the ranges without quorum belong to, with the names of all those tables.
+Outage computed_outage(const ClusterSnapshot& snapshot, const ImpactBasis& basis) {
   const auto& computed = snapshot.verdict.computed;
   if (!basis.placement || !computed.valid || computed.ranges_unavailable == 0) return {};
   const auto& placement = *basis.placement;
   const auto& groups = placement.groups;
-  // The nodes in doubt are up, unless the verdict's count has needed them to be down.
-  const auto may_run = [&](NodeId id) {
-    return std::ranges::any_of(basis.nodes, [&](const NodeRecord& one) {
-      return one.id == id && (one.up || one.in_doubt);
-    });
-  };
-  const Seating seating{groups, basis.stores};
-  const bool spares_them =
-      std::ranges::any_of(basis.nodes, &NodeRecord::in_doubt) &&
-      count_quorum(placement, basis.stores, may_run).without_quorum == computed.ranges_unavailable;
-  const auto up = spares_them ? seating.attendance(may_run) : seating.attendance(up_nodes(basis));
+  const auto up = counted_attendance(computed, placement, basis.stores, basis.nodes);
   const auto is_lost = [&](const auto& some) { return !has_quorum(groups[some.group], up); };
   std::set<std::string> system;
   for (const auto& range : groups.named()) {
@@ -69,6 +58,35 @@ Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis) {
   for (const auto& [id, table] : groups.tables()) {
     if (placement.is_of_probe(id)) outage.probe_table |= stops_probe(groups, id, up);
   }
+  return outage;
+}
+
+}  // namespace
+
+// The nodes in doubt are up, unless the verdict's count has needed them to be down.
+Attendance counted_attendance(const Opinion& computed, const sources::PlacementPart& placement,
+                              const StoreOwners& stores, const std::vector<NodeRecord>& nodes) {
+  std::set<NodeId> up;
+  std::set<NodeId> may_be_up;
+  for (const auto& node : nodes) {
+    if (node.up) up.insert(node.id);
+    if (node.up || node.in_doubt) may_be_up.insert(node.id);
+  }
+  const auto may_run = [&](NodeId id) { return may_be_up.contains(id); };
+  const bool spares_them =
+      may_be_up != up &&
+      count_quorum(placement, stores, may_run).without_quorum == computed.ranges_unavailable;
+  return Seating{placement.groups, stores}.attendance(spares_them ? may_be_up : up);
+}
+
+Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis,
+                 const std::vector<std::string>& silent) {
+  constexpr std::size_t kNamedMax = 20;
+  auto outage = computed_outage(snapshot, basis);
+  const auto computed = std::exchange(outage.tables, {});
+  if (computed.empty() && !silent.empty()) outage.tables_total = snapshot.cluster.contents.tables;
+  std::ranges::set_union(computed, silent, std::back_inserter(outage.tables));
+  outage.tables_unavailable = std::ssize(outage.tables);
   outage.tables.resize(std::min(outage.tables.size(), kNamedMax));
   return outage;
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
@@ -7,8 +8,16 @@
 
 namespace faultline::observe {
 
-/// Returns the tables and system functions that the ranges without quorum belong to. Pure.
-[[nodiscard]] Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis);
+/// Returns which stores were up in the count of `computed`. Pure.
+[[nodiscard]] Attendance counted_attendance(const Opinion& computed,
+                                            const sources::PlacementPart& placement,
+                                            const StoreOwners& stores,
+                                            const std::vector<NodeRecord>& nodes);
+
+/// Returns the tables and system functions that the ranges without quorum belong to, and also the
+/// `silent` tables, whose names are sorted. Pure.
+[[nodiscard]] Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis,
+                               const std::vector<std::string>& silent = {});
 
 /// Predicts how many ranges are still affected as each open fault ends as planned. Pure.
 [[nodiscard]] std::vector<Outlook> outlook_of(const ClusterSnapshot& snapshot,

@@ -196,6 +196,13 @@ Finding find(const NodeCounts& nodes, const Opinions& opinions, const std::strin
 Verdict judge(const NodeCounts& nodes, const Opinions& opinions, const std::string& cuts,
               const std::string& remarks, const Verdict* previous, WallTime now) {
   auto finding = find(nodes, opinions, cuts, remarks);
+  // A measured outage holds whatever was computed. A measured answer changes nothing, because a
+  // leaseholder can answer without a quorum.
+  if (!opinions.silent_tables.empty() && finding.state != VerdictState::unavailable &&
+      finding.state != VerdictState::unreachable) {
+    finding = {VerdictState::unavailable, "Unavailable: " + opinions.silent_tables, true};
+    finding.add(cuts);
+  }
   if (const auto lost = opinions.writes_lost; lost > 0) {
     // The sentence keeps a loss. The state does not: it would hide what happens next, for good.
     finding.add(counted(lost, "acknowledged write") + " of the probe " +

@@ -121,8 +121,9 @@ TEST(Metrics, EveryCollectorKeepsWhatIsFromSeveralAndWhatIsItsOwn) {
 }
 
 TEST(Catalogue, EveryCollectorThatAMetricNamesExists) {
-  const std::set<std::string_view> collectors{"process",    "metrics",   "gossip",      "placement",
-                                              "containers", "kv_status", "cluster_log", "probe"};
+  const std::set<std::string_view> collectors{"process",     "metrics",    "gossip",
+                                              "placement",   "containers", "kv_status",
+                                              "cluster_log", "probe",      "tables"};
   for (const auto& metric : kCatalogue) {
     EXPECT_TRUE(metric.collector.empty() || collectors.contains(metric.collector)) << metric.name;
   }

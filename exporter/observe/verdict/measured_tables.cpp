@@ -1,0 +1,234 @@
+#include "exporter/observe/verdict/measured_tables.hpp"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "common/report/sentences.hpp"
+#include "exporter/observe/verdict/outage.hpp"
+#include "exporter/observe/verdict/verdict.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+using sources::KeySet;
+using sources::TableChecker;
+
+/// The computation learns of a cut or a return within this time, so a difference lasts no longer.
+constexpr milliseconds kDisagreesAfter = 2 * kHold;
+
+/// Holds the state of one key, and the evidence for it.
+struct JudgedKey {
+  TableState state = TableState::unknown;
+  std::optional<bool> has_quorum = {};
+  std::optional<TableSilence> silence = {};
+  std::vector<NodeId> witnesses = {};
+  bool disagrees = false;
+};
+
+/// Returns the gateways whose failures say something about the range. A node that is not up beside
+/// others that are may be cut off itself.
+std::vector<NodeId> witnesses_among(std::vector<NodeId> gateways,
+                                    const std::vector<NodeRecord>& nodes) {
+  if (std::ranges::none_of(nodes, &NodeRecord::up)) return gateways;
+  std::erase_if(gateways, [&](NodeId id) {
+    const auto node = std::ranges::find(nodes, id, &NodeRecord::id);
+    return node == nodes.end() || !node->up;
+  });
+  return gateways;
+}
+
+/// Returns whether a silence is an outage. It is one at once if the range has no quorum. Otherwise
+/// it must outlast the move of a lease. The failures of a single gateway may be its own, so they
+/// must last until a cut would be known.
+bool has_become_outage(const JudgedKey& key) {
+  if (key.has_quorum == false) return true;
+  const auto lasted = key.silence->failed_at - key.silence->since;
+  return !key.witnesses.empty() && lasted >= (key.witnesses.size() > 1 ? kHold : 2 * kHold);
+}
+
+/// Sets the state of a key that has answered before. A failing key is asked all the time, so its
+/// state is known for as long as any check has a result: `is_asking`.
+void judge_key(JudgedKey& key, const sources::KeyResults& results, bool is_asking, KeyMemory& kept,
+               WallTime now) {
+  if (results.is_failing() && is_asking && has_become_outage(key))
+    kept.outage_since = key.silence->since;
+  if (key.silence) key.silence->is_outage = kept.outage_since == key.silence->since;
+  if (!results.is_failing()) {
+    if (now - *results.answered_at <= kTablesAgeMax) key.state = TableState::answers;
+  } else if (is_asking) {
+    key.state = key.silence->is_outage ? TableState::silent : TableState::paused;
+  }
+  const bool differs = (key.state == TableState::silent && key.has_quorum == true) ||
+                       (key.state == TableState::answers && key.has_quorum == false);
+  if (!differs) return kept.disagrees_since.reset();
+  kept.disagrees_since = kept.disagrees_since.value_or(now);
+  const auto seen_at = results.is_failing() ? key.silence->failed_at : *results.answered_at;
+  key.disagrees = seen_at - *kept.disagrees_since >= kDisagreesAfter;
+}
+
+/// Gives a table the worst state of its keys, and the silence that matters most: one that goes on,
+/// the earliest outage first, and otherwise the one that ended last.
+CheckedTable checked_table(const sources::CoveredTable& covered,
+                           const std::vector<JudgedKey>& keys) {
+  const auto weight = [](const TableSilence& one) {
+    return std::tuple{one.back_at.value_or(WallTime::max()), one.is_outage, -to_ms(one.since)};
+  };
+  CheckedTable table{.name = "", .ranges = covered.ranges};
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    if (!covered.keys.test(i)) continue;
+    const auto& key = keys[i];
+    ++table.ranges_asked;
+    table.state = std::max(table.state, key.state);
+    if (table.has_quorum != false) table.has_quorum = key.has_quorum;
+    if (key.silence && (!table.silence || weight(*key.silence) > weight(*table.silence)))
+      table.silence = key.silence;
+  }
+  return table;
+}
+
+std::vector<std::string> tables_of_keys(const sources::KeyChoice& choice, KeySet keys) {
+  std::vector<std::string> names;
+  for (const auto& table : choice.tables) {
+    if ((table.keys & keys).any()) names.push_back(choice.placement->table_name(table.id));
+  }
+  std::ranges::sort(names);
+  return names;
+}
+
+/// Returns words such as "bank.accounts does" or "3 tables do".
+std::string tables_with_verb(const std::vector<std::string>& names, const char* one,
+                             const char* many) {
+  return judge::table_words(names, std::ssize(names)) + " " + (names.size() == 1 ? one : many);
+}
+
+std::string disagreement_of(const sources::KeyChoice& choice, KeySet silent, KeySet answering) {
+  std::string text;
+  if (silent.any()) {
+    text = tables_with_verb(tables_of_keys(choice, silent), "does", "do") +
+           " not answer, although a quorum is computed from where the replicas are";
+  }
+  if (answering.none()) return text;
+  return text + (text.empty() ? "" : "; ") +
+         tables_with_verb(tables_of_keys(choice, answering), "still answers", "still answer") +
+         ", although no quorum is computed; a leaseholder can answer while writes wait";
+}
+
+/// Says why tables that should be measured are not.
+std::string problem_of(const poll::Reading<sources::TablesPart>& reading) {
+  if (!reading.health.off.empty()) return reading.health.off;
+  if (!reading.health.ok) return reading.health.took_ms ? reading.health.error : "";
+  const auto& [choice, results] = *reading.part;
+  std::string text;
+  KeySet never;
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    if (results[i].answered_at || results[i].error.empty()) continue;
+    never.set(i);
+    text = " not answered since the checks began (" + results[i].error + ")";
+  }
+  if (never.any()) text.insert(0, tables_with_verb(tables_of_keys(*choice, never), "has", "have"));
+  if (choice->not_found.empty()) return text;
+  return text + (text.empty() ? "" : "; ") + "--tables.include names " + listed(choice->not_found) +
+         ", but the exporter's user sees no such table";
+}
+
+std::string coverage_of(const TableChecks& checks) {
+  if (checks.tables_total == 0) return "There is no table of yours to measure";
+  if (checks.tables_measured == 0) return "No table is measured";
+  const auto part_of = [](std::int64_t part, std::optional<std::int64_t> all, const char* one,
+                          const char* many) {
+    return (all ? report::with_commas(part) + " of " : "") +
+           report::count(all.value_or(part), one, many);
+  };
+  return part_of(checks.tables_measured, checks.tables_total, "table", "tables") +
+         (checks.tables_measured == 1 ? " is" : " are") + " measured, in " +
+         part_of(checks.ranges_measured, checks.ranges_total, "range", "ranges");
+}
+
+/// Adds the tables and their counts to `measured`.
+void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey>& keys,
+                   MeasuredTables& measured) {
+  constexpr std::size_t kListedMax = 2 * sources::kTableKeysMax;
+  auto& checks = *measured.checks;
+  KeySet known;
+  KeySet paused;
+  KeySet silent;
+  KeySet disagreeing;
+  std::set<NodeId> witnesses;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    known[i] = keys[i].state != TableState::unknown;
+    paused[i] = keys[i].state == TableState::paused;
+    silent[i] = keys[i].state == TableState::silent;
+    disagreeing[i] = keys[i].disagrees;
+    if (silent[i]) witnesses.insert(keys[i].witnesses.begin(), keys[i].witnesses.end());
+  }
+  for (const auto& table : choice.tables) {
+    if ((table.keys & known).any()) ++checks.tables_measured;
+    if ((table.keys & paused).any() && (table.keys & silent).none()) ++checks.tables_paused;
+    if (checks.tables.size() == kListedMax) continue;
+    checks.tables.push_back(checked_table(table, keys));
+    checks.tables.back().name = choice.placement->table_name(table.id);
+  }
+  std::ranges::sort(checks.tables, {}, &CheckedTable::name);
+  if (choice.placement->names_known != sources::NamesKnown::some)
+    checks.tables_total = choice.tables_total;
+  checks.ranges_total = choice.ranges_total;
+  checks.ranges_measured = static_cast<std::int64_t>(known.count());
+  checks.disagreement = disagreement_of(choice, disagreeing & silent, disagreeing & ~silent);
+  if (paused.any()) {
+    measured.evidence.paused =
+        tables_with_verb(tables_of_keys(choice, paused), "has", "have") + " not answered just now";
+  }
+  if (silent.none()) return;
+  measured.silent = tables_of_keys(choice, silent);
+  checks.tables_silent = std::ssize(measured.silent);
+  measured.evidence.silent = tables_with_verb(measured.silent, "does", "do") + " not answer";
+  if (!witnesses.empty())
+    measured.evidence.silent += " through " + node_names({witnesses.begin(), witnesses.end()});
+}
+
+}  // namespace
+
+MeasuredTables measure_tables(const TableMemory& before, const Readings& readings,
+                              const Opinions& opinions, const std::vector<NodeRecord>& nodes,
+                              WallTime now) {
+  MeasuredTables measured;
+  if (!readings.tables) return measured;
+  auto& checks = measured.checks.emplace();
+  checks.problem = problem_of(*readings.tables);
+  if (const auto* part = last_good(readings.tables)) {
+    const auto& choice = *part->choice;
+    const auto& computed = opinions.computed;
+    const bool is_asking = fresh(readings.tables, now, 4 * TableChecker::kDeadline) != nullptr;
+    std::optional<Attendance> up;
+    if (computed.valid && computed.ranges_unavailable > 0)
+      up = counted_attendance(computed, *choice.placement, opinions.owners, nodes);
+    std::vector<JudgedKey> keys(choice.keys.size());
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      const auto& results = part->results[i];
+      const auto& [hex, table, group] = choice.keys[i];
+      auto& key = keys[i];
+      if (computed.valid) key.has_quorum = !up || has_quorum(choice.placement->groups[group], *up);
+      if (!results.answered_at) continue;
+      key.silence = results.silence;
+      if (results.is_failing()) key.witnesses = witnesses_among(key.silence->gateways, nodes);
+      auto& kept = measured.kept[hex];
+      if (before.contains(hex)) kept = before.at(hex);
+      judge_key(key, results, is_asking, kept, now);
+      if (key.state == TableState::unknown || results.checked_at >= measured.evidence.checked_at)
+        continue;
+      measured.evidence.checked_at = results.checked_at;
+      checks.checked_at = results.is_failing() ? key.silence->failed_at : *results.answered_at;
+    }
+    sum_up_tables(choice, keys, measured);
+  }
+  checks.sentence = coverage_of(checks);
+  if (checks.tables_measured > 0) measured.evidence.measured = checks.sentence;
+  return measured;
+}
+
+}  // namespace faultline::observe

@@ -1,0 +1,220 @@
+// The table checks in virtual time, from the statements to the headline and the answer of can-i.
+#include "exporter/tables/table_checker.hpp"
+
+#include <gmock/gmock.h>
+
+#include "common/base/text.hpp"
+#include "exporter/metrics/page.hpp"
+#include "judge/judge.hpp"
+#include "tests/unit/exporter/safety/asked_cluster.hpp"
+
+namespace faultline::test::table_checker {
+namespace {
+
+using sources::Answering;
+using sources::TableChecker;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+constexpr auto kFirstKey = "ec89";  // That of table 100, the first of the cluster's 11.
+
+/// Says how a node answers a statement, and after what time.
+struct Response {
+  Result<sql::Rows> rows = sql::Rows{{"1"}};
+  milliseconds after{0};
+};
+Response error_with(const char* state, milliseconds after = {}) {
+  return {Error{ErrorCode::upstream, state, "", SqlState{state}}, after};
+}
+Response timed_out() { return error_with("57014", TableChecker::kTimeout); }
+
+/// A cluster of five nodes, whose SQL sessions answer as `respond` says.
+struct CheckedCluster : Clock {
+  [[nodiscard]] WallTime wall() const override { return asked.toy.now; }
+  [[nodiscard]] SteadyTime steady() const override { return asked.steady; }
+
+  AskedCluster asked{5, 3};
+  std::function<Response(int node, const std::string& statement)> respond =
+      [](int, const std::string&) { return Response{}; };
+  std::vector<std::string> statements;
+  std::set<int> nodes_asked;
+};
+
+class ScriptedSession final : public sql::AsyncSession {
+ public:
+  ScriptedSession(CheckedCluster& cluster, int node) : cluster_(cluster), node_(node) {}
+  void start(const std::string& statement, Deadline /*deadline*/) override {
+    cluster_.statements.push_back(statement);
+    cluster_.nodes_asked.insert(node_);
+    response_ = contains(statement, "node_id") ? Response{sql::Rows{{std::to_string(node_)}}}
+                                               : cluster_.respond(node_, statement);
+    due_ = cluster_.steady() + response_.after;
+  }
+  std::optional<Result<sql::Rows>> poll() override {
+    if (cluster_.steady() < due_) return std::nullopt;
+    return response_.rows;
+  }
+  [[nodiscard]] bool was_sent() const override { return true; }
+  [[nodiscard]] Wait waits_for() const override { return {}; }
+
+ private:
+  CheckedCluster& cluster_;
+  int node_;
+  Response response_;
+  SteadyTime due_;
+};
+
+class TableChecking : public testing::Test {
+ protected:
+  TableChecking() {
+    reach_nodes(Answering::ready);
+    checker.set_fast(true);
+    asked.bend = [this](observe::Readings& all) {
+      checker.step();
+      all.tables = checker.latest();
+    };
+  }
+
+  /// The address of a node is its number, and "0" is a load balancer.
+  void reach_nodes(Answering how) {
+    std::vector<sources::Member> members{{{}, "0", {}, Answering::answers}};
+    for (int id = 1; id <= 5; ++id) members.push_back({NodeId{id}, std::to_string(id), {}, how});
+    roster.set(members);
+  }
+  void respond_for_first_table(const Response& response) {
+    cluster.respond = [=](int, const std::string& statement) {
+      return contains(statement, kFirstKey) ? response : Response{};
+    };
+  }
+  [[nodiscard]] const ClusterSnapshot& snapshot() const { return *asked.toy.memory.previous; }
+  [[nodiscard]] TableChecks checks() const {
+    return snapshot().table_checks.value_or(TableChecks{});
+  }
+  [[nodiscard]] CheckedTable first() const { return checks().tables.at(0); }
+  [[nodiscard]] TableSilence silence() const { return first().silence.value_or(TableSilence{}); }
+  ImpactAnswer can_stop() { return asked.ask({NodeId{2}}).answer; }
+
+  CheckedCluster cluster;
+  AskedCluster& asked = cluster.asked;
+  sources::Roster roster{{}, {}};
+  int balanced = 0;
+  TableChecker checker{{},
+                       {roster, cluster,
+                        [this](const std::string& address) {
+                          const int node = address == "0" ? ++balanced : std::stoi(address);
+                          return std::make_unique<ScriptedSession>(cluster, node);
+                        },
+                        [this] { return asked.toy.basis.placement; }, [] { return false; }, [] {}},
+                       make_logger("test")};
+};
+
+TEST_F(TableChecking, AKeyIsAskedEverySecondDuringChangesAndTwiceAMinuteAtRest) {
+  asked.watch(10s);
+  EXPECT_EQ(cluster.statements.at(0), "SELECT crdb_internal.lease_holder('\\xec89'::BYTES)");
+  EXPECT_EQ(cluster.statements.size(), 11 * 10);
+  checker.set_fast(false);
+  asked.watch(60s);
+  EXPECT_EQ(cluster.statements.size(), 11 * 12);
+  EXPECT_EQ(checks().sentence, "11 tables are measured, in 11 of 11 ranges");
+}
+
+TEST_F(TableChecking, ALeaseThatMovesIsAPauseBetweenItsBounds) {
+  asked.watch(3s);
+  const auto began = cluster.wall();
+  respond_for_first_table(timed_out());
+  asked.watch(10s);
+  EXPECT_EQ(first().state, TableState::paused);
+  EXPECT_EQ(snapshot().verdict.state, VerdictState::available);
+  const auto ended = cluster.wall();
+  respond_for_first_table({});
+  EXPECT_EQ(can_stop(), ImpactAnswer::yes);
+  EXPECT_FALSE(silence().is_outage);
+  EXPECT_TRUE(silence().answered_at <= began && began <= silence().since);
+  EXPECT_TRUE(silence().failed_at <= ended && ended <= silence().back_at);
+}
+
+TEST_F(TableChecking, ASilentTableIsAnOutageWhateverTheGaugesSay) {
+  asked.watch(3s);
+  respond_for_first_table(timed_out());
+  asked.watch(3s);
+  EXPECT_NE(can_stop(), ImpactAnswer::yes);
+  asked.watch(12s);
+  EXPECT_EQ(snapshot().verdict.sentence,
+            "Unavailable: table 100 does not answer through n1, n3 and n5");
+  auto judged = snapshot();
+  judge::Judge{}.see(judged);
+  EXPECT_EQ(judged.judgement.headline.title, "table 100 is unavailable");
+  EXPECT_THAT(metrics::render_cluster(&judged, {}, judged.at),
+              HasSubstr("faultline_tables{state=\"silent\"} 1"));
+  EXPECT_NE(can_stop(), ImpactAnswer::yes);
+  EXPECT_EQ(checks().disagreement, "");
+  asked.watch(35s);
+  EXPECT_THAT(checks().disagreement, HasSubstr("table 100 does not answer, although a quorum"));
+  EXPECT_THAT(cluster.nodes_asked, ElementsAre(1, 3, 5));
+  respond_for_first_table({});
+  asked.watch(4s);
+  EXPECT_TRUE(silence().is_outage);
+  EXPECT_EQ(can_stop(), ImpactAnswer::yes);
+}
+
+TEST_F(TableChecking, AnAnswerDoesNotOverruleAComputedLossOfQuorum) {
+  asked.watch(3s);
+  asked.toy.set(4, ToyCluster::State::killed);
+  asked.toy.set(5, ToyCluster::State::killed);
+  asked.watch(50s);
+  EXPECT_EQ(snapshot().verdict.state, VerdictState::unavailable);
+  EXPECT_GT(snapshot().outage.tables_unavailable, 0);
+  EXPECT_EQ(checks().tables_silent, 0);
+  EXPECT_THAT(checks().disagreement, HasSubstr("although no quorum is computed"));
+}
+
+TEST_F(TableChecking, AKeyThatHasNeverAnsweredIsUnknown) {
+  respond_for_first_table(error_with("22023"));
+  asked.watch(40s);
+  EXPECT_EQ(first().state, TableState::unknown);
+  EXPECT_EQ(checks().problem, "table 100 has not answered since the checks began (22023)");
+  EXPECT_EQ(can_stop(), ImpactAnswer::yes);
+}
+
+TEST_F(TableChecking, ARefusalIsExplainedAndSeldomRepeated) {
+  cluster.respond = [](int, const std::string&) { return error_with("42883"); };
+  asked.watch(50s);
+  EXPECT_EQ(checks().sentence, "No table is measured");
+  EXPECT_EQ(checks().problem, "the server refuses crdb_internal.lease_holder (42883)");
+  EXPECT_EQ(cluster.statements.size(), 6);
+  EXPECT_EQ(can_stop(), ImpactAnswer::yes);
+}
+
+TEST_F(TableChecking, GatewaysThatHangSayNothingAboutTables) {
+  asked.watch(3s);
+  cluster.respond = [](int, const std::string&) {
+    return Response{Error{ErrorCode::timeout, "no answer"}, TableChecker::kDeadline};
+  };
+  asked.watch(50s);
+  EXPECT_EQ(checks().tables_measured, 0);
+  EXPECT_EQ(snapshot().verdict.state, VerdictState::available);
+  EXPECT_THAT(cluster.nodes_asked, ElementsAre(1, 2, 3, 4, 5));
+}
+
+TEST_F(TableChecking, TwoGatewaysThatAreCutOffMakeNoOutage) {
+  asked.watch(3s);
+  cluster.respond = [](int node, const std::string&) {
+    return node == 3 ? Response{} : timed_out();
+  };
+  for (int second = 0; second < 40; ++second) {
+    asked.watch(1s);
+    ASSERT_EQ(checks().tables_silent, 0);
+  }
+}
+
+TEST_F(TableChecking, BehindALoadBalancerTheGatewaysNameThemselves) {
+  reach_nodes(Answering::silent);
+  asked.watch(3s);
+  respond_for_first_table(error_with("58C00"));
+  asked.watch(18s);
+  EXPECT_EQ(first().state, TableState::silent);
+  EXPECT_THAT(silence().gateways, ElementsAre(NodeId{1}, NodeId{2}));
+}
+
+}  // namespace
+}  // namespace faultline::test::table_checker
