@@ -6,6 +6,8 @@ import pathlib
 import re
 import sys
 
+from board_colours import colour_faults
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 CATALOGUE = ROOT / "exporter/metrics/catalogue.hpp"
 CHAOSD_PAGE, CHAOSD_DOC = ROOT / "chaosd/metrics/page.cpp", ROOT / "chaosd/metrics/README.md"
@@ -112,6 +114,7 @@ def panel_faults(panels):
             continue
         if not panel.get("description") or not panel.get("targets"):
             yield f"panel {title!r} needs a description and a query"
+        yield from (f"panel {title!r} {fault}" for fault in colour_faults(panel))
         unit = panel["fieldConfig"]["defaults"].get("unit")
         if unit not in UNITS:
             yield f"panel {title!r}: unit {unit!r} is not one of {sorted(UNITS)}"

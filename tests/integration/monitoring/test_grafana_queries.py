@@ -11,6 +11,7 @@ import pytest
 import yaml
 
 import picture
+import truth
 import wire
 from cluster import HOST, OPERATOR, ROOT, Daemon, Stand, free_ports, until
 
@@ -87,12 +88,14 @@ class Prometheus:
 def watched(tmp_path_factory):
     """Three nodes, one of them paused by chaosd, seen by Prometheus before and after."""
     directory = tmp_path_factory.mktemp("grafana")
-    with Stand(directory, exporter_extra=["--collector.probe"]) as stand:
+    with Stand(directory, exporter_extra=["--collector.probe", "--collector.tables"]) as stand:
+        truth.ask(stand.cluster.node(1), "CREATE TABLE defaultdb.orders (id INT8 PRIMARY KEY)", 60)
         prometheus = Prometheus(directory, stand.exporter.address, [node.http_address for node in stand.cluster.nodes])
         prometheus.daemon.start(seconds=30)
         try:
             picture.await_settled(stand)
             until(lambda: prometheus.query('faultline_verdict{state="available"} == 1'), 20, "Prometheus has seen it available")
+            until(lambda: prometheus.query("faultline_table_silence_seconds"), 90, "and a measured table")
             api = wire.Chaos(stand.chaosd.url, OPERATOR)
             api.inject("pause", "crdb-3", 300)
             until(lambda: prometheus.query("faultline_fault_active == 1"), 20, "and with a fault")
