@@ -78,6 +78,7 @@ void Allocator::step(bool draining, bool is_hurried) {
     return;
   }
   if (!host_.live(host_.self())) return;
+  if (now >= visit_at_) step_scanner();
   if (now >= replicate_at_) {
     replicate_at_ = now + host_.timing().of(0.1);
     const bool quick_only = now < repair_at_;
@@ -104,6 +105,34 @@ void Allocator::step(bool draining, bool is_hurried) {
     scan_at_ = now + host_.timing().of(8);
     scan();
   }
+}
+
+// As in pkg/kv/kvserver/scanner.go and storeReplicaVisitor: one replica a second, or all of them in
+// ten minutes, in a new random order each time. Only such a visit notices a dead replica.
+void Allocator::step_scanner() {
+  const auto& replicas = host_.replicas();
+  const auto pause = 600.0 / std::max(600.0, static_cast<double>(replicas.size()));
+  visit_at_ = host_.now() + host_.timing().of(pause);
+  has_scanner_ = host_.setting("crdbsim.replica_scanner.enabled", "false") == "true";
+  if (!has_scanner_ || replicas.empty()) return;
+  if (unvisited_.empty()) {
+    for (const auto& [range, replica] : replicas) unvisited_.push_back(range);
+  }
+  const auto next =
+      unvisited_.begin() +
+      static_cast<std::ptrdiff_t>(host_.random() * static_cast<double>(unvisited_.size()));
+  const auto visited = replicas.find(*next);
+  queued_.erase(*next);
+  if (visited != replicas.end() && has_dead_replica(visited->second->descriptor()))
+    queued_.insert(*next);
+  unvisited_.erase(next);
+}
+
+bool Allocator::has_dead_replica(const Descriptor& range) const {
+  return std::ranges::any_of(range.replicas, [&](NodeNumber node) {
+    const StoreLoad* load = store_on(range, node);
+    return load != nullptr && load->dead;
+  });
 }
 
 bool Allocator::can_take(const StoreLoad& load) {
@@ -186,6 +215,9 @@ std::optional<Allocator::Choice> Allocator::choose_in(const Replica& replica,
 bool Allocator::replicate(Replica& replica, bool quick_only) {
   const auto choice = choose(replica);
   if (!choice) return false;
+  if (has_scanner_ && has_dead_replica(replica.descriptor()) &&
+      !queued_.contains(choice->next.range))
+    return false;
   const StoreNumber here = replica.descriptor().store_on(host_.self());
   if (choice->next.store_on(host_.self()) == 0) {
     // The removed replica is the leader. The next leader removes it.
@@ -447,7 +479,7 @@ const StoreLoad* Allocator::best_target(const Descriptor& range, NodeNumber leav
   std::pair<std::int64_t, std::int64_t> best_rank;
   for (const auto& [id, load] : stores_) {
     const StoreNumber taken = range.store_on(load.node);
-    if (!can_take(load) || !host_.in_zone(load.node, zone)) continue;
+    if (!can_take(load) || load.is_full || !host_.in_zone(load.node, zone)) continue;
     if (taken == id || (taken != 0 && load.node != leaves)) continue;
     const std::pair rank{diversity(range, leaves, load), -load.ranges};
     if (best != nullptr && rank <= best_rank) continue;
@@ -561,7 +593,7 @@ std::optional<Allocator::Choice> Allocator::random_move(const Descriptor& range)
   const StoreLoad* from = store_on(range, *any_of(range.replicas));
   const StoreLoad& to = any_of(stores_)->second;
   const Zone zone = host_.zone(range.range);
-  const bool may_have = range.store_on(to.node) == 0 && can_take(to) &&
+  const bool may_have = range.store_on(to.node) == 0 && can_take(to) && !to.is_full &&
                         host_.in_zone(to.node, zone) && serves_shares(range, zone, from->node, to);
   if (!may_have || from->node == host_.self()) return std::nullopt;
   if (diversity(range, from->node, to) < diversity(range, from->node, *from)) return std::nullopt;

@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,6 +24,7 @@ struct StoreLoad {
   bool leaving = false;  ///< Its node is being decommissioned.
   std::string locality;
   bool reachable = false;
+  bool is_full = false;  ///< It takes leases, but no replicas.
   bool operator==(const StoreLoad&) const = default;
 };
 
@@ -108,6 +110,9 @@ class Allocator {
   void drain();
   void give_lease(Replica& replica, const StoreLoad& target);
   void scan();
+  /// Moves the replica scanner on, if crdbsim.replica_scanner.enabled is set.
+  void step_scanner();
+  [[nodiscard]] bool has_dead_replica(const Descriptor& range) const;
   [[nodiscard]] const StoreLoad* store(StoreNumber id) const;
   /// The store of the node's replica of that range.
   [[nodiscard]] const StoreLoad* store_on(const Descriptor& range, NodeNumber node) const {
@@ -126,6 +131,10 @@ class Allocator {
   RangeNumber turn_ = 0, scan_turn_ = 0;
   std::map<StoreNumber, std::int64_t> purgatory_;
   std::map<RangeNumber, bool> scattering_;  ///< With whether a move was considered.
+  bool has_scanner_ = false;
+  Time visit_at_ = 0;
+  std::vector<RangeNumber> unvisited_;  ///< What is left of the scanner's pass.
+  std::set<RangeNumber> queued_;        ///< The ranges that had a dead replica at their last visit.
   std::uint64_t log_count_ = 0;
 };
 

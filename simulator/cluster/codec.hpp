@@ -20,7 +20,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Change, sets_lease, lease, sets_descriptor, d
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Copy, promised, accepted, index, state)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeDescriptor, node, address, sql_address, http_address,
                                    locality, started_at, build_tag, server_version)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StoreDescriptor, store, node, ranges, leases)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StoreDescriptor, store, node, ranges, leases, is_full)
 
 /// The value in `text`; nothing if it is invalid. Does not throw.
 template <class T>

@@ -158,7 +158,11 @@ void Node::publish_stores(bool at_once) {
   store_at_ = now_ + timing_.of(1);
   for (OwnStore& own : own_stores_) {
     if (own.id == 0) continue;
-    const StoreDescriptor next{own.id, self_, replicas_on(own.id), allocator_.leases_held(own.id)};
+    // FractionUsed in pkg/roachpb/metadata.go leaves out the files of other programs.
+    const double used = gauges_.value("capacity.used", own.id);
+    const bool is_full = used > 0.95 * (used + gauges_.value("capacity.available", own.id));
+    const StoreDescriptor next{own.id, self_, replicas_on(own.id), allocator_.leases_held(own.id),
+                               is_full};
     if (!at_once && next.ranges == own.shown.ranges && next.leases == own.shown.leases) continue;
     own.shown = next;
     known_stores_[own.id] = self_;
@@ -200,6 +204,7 @@ std::vector<StoreLoad> Node::stores() const {
     if (const auto said = gossip_.value(key, now_, decode_store)) {
       load.ranges = said->ranges;
       load.leases = said->leases;
+      load.is_full = said->is_full;
     }
     if (auto known = gossip_.value(row_key("node", node), now_, decode_node)) {
       load.locality = std::move(known->locality);

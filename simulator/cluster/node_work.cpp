@@ -199,8 +199,10 @@ void Node::count_store(const OwnStore& own, const StoreCount& found) {
       {"queue.raftsnapshot.pending", std::max<std::int64_t>(followers.in_snapshot - 1, 0)},
       {"livebytes", found.bytes},
       {"capacity", own.capacity},
-      {"capacity.available", std::min(kDiskFreeBytes, own.capacity - found.bytes)},
-      {"capacity.used", found.bytes},
+      {"capacity.available",
+       std::clamp<std::int64_t>(own.capacity - found.bytes, 0, kDiskFreeBytes)},
+      // Even an empty store has files, and 0 would mean that their size is not known.
+      {"capacity.used", std::max<std::int64_t>(found.bytes, 1)},
       {"kv.replica_circuit_breaker.num_tripped_replicas", tripped},
       {"requests.slow.lease", slow_leases}};
   for (const auto& [name, value] : values) gauges_.set(name, own.id, static_cast<double>(value));

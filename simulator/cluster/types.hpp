@@ -157,6 +157,7 @@ struct StoreDescriptor {
   StoreNumber store = 0;
   NodeNumber node = 0;
   std::int64_t ranges = 0, leases = 0;
+  bool is_full = false;
 };
 
 struct NodeDescriptor {

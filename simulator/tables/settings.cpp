@@ -46,6 +46,9 @@ const std::vector<Setting>& all_settings() {
        "only in the simulator: how far behind the gauges show a follower that keeps pace"},
       {"crdbsim.range_scan.delay", "0s", 'd', false,
        "only in the simulator: how much longer a read of crdb_internal.ranges_no_leases takes"},
+      {"crdbsim.replica_scanner.enabled", "false", 'b', false,
+       "only in the simulator: a dead replica is replaced only after the replica scanner has "
+       "visited its range, as in CockroachDB"},
       {"crdbsim.shared_ranges.enabled", "false", 'b', false,
        "only in the simulator: a new table lies in the last range, and gets none of its own"},
       {"crdbsim.unsafe_reads.enabled", "false", 'b', false,

@@ -247,6 +247,43 @@ TEST(Cluster, DrainingGivesAllLeasesAwayWithinTwoSeconds) {
   EXPECT_EQ(total(cluster.leases()), 44);
 }
 
+// Recorded: 21 ranges took 66 s, with about 64 replicas on a store.
+TEST(Cluster, TheScannerFindsTheLastDeadReplicaInItsSecondPass) {
+  SmallCluster cluster(4);
+  cluster.run(60);
+  ASSERT_TRUE(
+      cluster.write(1, kSystemConfigRange, "setting/server.time_until_store_dead.seconds", "30"));
+  ASSERT_TRUE(
+      cluster.write(1, kSystemConfigRange, "setting/crdbsim.replica_scanner.enabled", "true"));
+  const auto replicas = [&] { return static_cast<double>(cluster.node(1).replicas().size()); };
+  const double first_pass = replicas();
+  cluster.run(15);
+  cluster.kill(4);
+  cluster.run(30);
+  const double took = cluster.run_until(200, [&] {
+    return std::ranges::all_of(std::array{1, 2, 3}, [&](int node) {
+      return std::ranges::all_of(cluster.node(node).replicas(), [](const auto& entry) {
+        return entry.second->descriptor().store_on(4) == 0;
+      });
+    });
+  });
+  EXPECT_GT(took, first_pass);
+  EXPECT_LT(took, 2 * replicas());
+}
+
+TEST(Cluster, AStoreIsFullByItsOwnDataAlone) {
+  SmallCluster cluster(3);
+  cluster.run(20);
+  cluster.kill(2);
+  cluster.start(2, -1, 1);
+  cluster.kill(3);
+  cluster.start(3, -1, 100 * kDiskFreeBytes);
+  cluster.run(40);
+  const auto stores = cluster.node(1).stores();
+  ASSERT_EQ(stores.size(), 3U);
+  for (const auto& store : stores) EXPECT_EQ(store.is_full, store.node == cluster.node(2).self());
+}
+
 TEST(Cluster, ReplicasOfADeadNodeAreReplacedOnlyWhereThereIsRoom) {
   SmallCluster cluster(5);
   cluster.run(60);

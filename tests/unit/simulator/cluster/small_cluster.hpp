@@ -73,7 +73,7 @@ class SmallCluster {
   MemoryStore& store(int i, int which = 0) { return stores_[{i, which}]; }
 
   /// `lost`: one of its stores that it is not given this time.
-  void start(int i, int lost = -1) {
+  void start(int i, int lost = -1, std::int64_t capacity = kDiskBytes) {
     NodeConfig config;
     config.address = address(i);
     config.sql_address = config.address;
@@ -87,6 +87,7 @@ class SmallCluster {
     for (int which = 0; which < stores_per_node_; ++which) {
       if (which != lost) disks.push_back({&store(i, which), store(i, which).saved, {}});
     }
+    for (auto& disk : disks) disk.capacity = capacity;
     nodes_[i] = std::make_unique<Node>(config, std::move(disks), now_);
     for (auto& [other, node] : nodes_) {
       if (other == i) continue;
