@@ -11,7 +11,7 @@ faultline_library(faultline_exporter_observe
     observe/evidence/links.cpp observe/evidence/node_health.cpp observe/evidence/node_record.cpp observe/evidence/raft_backlog.cpp
     observe/evidence/range_service.cpp observe/evidence/records.cpp observe/evidence/disturbances.cpp observe/evidence/store_gauges.cpp
     observe/evidence/gauge_times.cpp observe/evidence/stuck_writes.cpp observe/evidence/usual_backlog.cpp
-    observe/healing/free_nodes.cpp observe/healing/healing.cpp observe/healing/replacement.cpp
+    observe/healing/places.cpp observe/healing/healing.cpp observe/healing/replacement.cpp
     observe/nodes/connectivity.cpp observe/nodes/inventory.cpp observe/nodes/liveness.cpp observe/nodes/lost_peers.cpp
     observe/nodes/membership.cpp observe/nodes/node_fields.cpp observe/nodes/nodes.cpp observe/nodes/standing.cpp
     observe/quorum/descriptors.cpp observe/quorum/lost_stores.cpp observe/quorum/opinions.cpp observe/quorum/quorum.cpp

@@ -32,7 +32,7 @@ bool will_be_dead(const LostNode& lost, const NodeView& node, const ClusterSnaps
 }
 
 /// Returns whether the cluster has declared the node dead. Its liveness may show that some seconds
-/// after the copying has begun, and shows another state if the node is being decommissioned.
+/// after the copying has begun.
 bool is_given_up(const LostNode& lost, const NodeView& node, WallTime now) {
   const bool has_begun = lost.left < lost.replicas;
   return node.liveness.state == Liveness::dead ||
@@ -81,14 +81,20 @@ RebuildSample sample_from(const Replacement& counts, const ClusterSnapshot& snap
   if (rebuild.stage == RebuildStage::returned) {
     for (const auto& lost : counts.lost) rebuild.nodes.push_back(lost.node_id);
   } else if (rebuild.stage != RebuildStage::unknown) {
-    rebuild.advice = advice_on_places(counts, named_nodes(rebuild.nodes, snapshot.nodes).name);
+    // The replicas of a node that is being decommissioned need a place even if it returns.
+    const auto& places = snapshot.healing.places;
+    const bool is_leaving =
+        places &&
+        std::ranges::find_first_of(rebuild.nodes, places->decommissioning) != rebuild.nodes.end();
+    rebuild.advice =
+        advice_on_places(counts, is_leaving ? "" : named_nodes(rebuild.nodes, snapshot.nodes).name);
   }
   return sample;
 }
 
-std::string more_nodes(const Replacement& counts) {
-  return (counts.nodes_needed > 1 ? std::to_string(counts.nodes_needed) + " nodes" : "a node") +
-         (counts.needed_in.empty() ? "" : " in " + counts.needed_in);
+std::string nodes_in(std::int64_t nodes, const std::string& place) {
+  return (nodes > 1 ? std::to_string(nodes) + " nodes" : "a node") +
+         (place.empty() ? "" : " in " + place);
 }
 
 }  // namespace
@@ -169,21 +175,43 @@ std::string no_free_node_words(std::int64_t number) {
   return report::count(number, "copy has", "copies have") + " no free node";
 }
 
+std::string locality_words(const std::string& tiers) {
+  std::string words;
+  for (const auto tier : split(tiers, ',')) words.append(words.empty() ? "" : ", ").append(tier);
+  std::ranges::replace(words, '=', ' ');
+  return words;
+}
+
+std::string localities_of(const std::vector<NodesNeeded>& needed) {
+  std::vector<std::string> names;
+  for (const auto& one : needed) {
+    if (!one.locality.empty()) names.push_back(locality_words(one.locality));
+  }
+  return listed(names);
+}
+
+std::string more_nodes(const std::vector<NodesNeeded>& needed) {
+  std::vector<std::string> parts;
+  parts.reserve(needed.size());
+  for (const auto& one : needed) parts.push_back(nodes_in(one.nodes, locality_words(one.locality)));
+  return parts.empty() ? "a node" : listed(parts);
+}
+
 std::string advice_on_places(const Replacement& counts, const std::string& down) {
   const auto bring_back = "Bring " + down + " back";
   std::string text;
-  if (counts.without_quorum > 0) {
-    text = copies(counts.without_quorum) + " cannot be rebuilt without quorum.";
-    return down.empty() ? text : text + " " + bring_back + ".";
-  }
+  if (counts.without_quorum > 0)
+    return copies(counts.without_quorum) + " cannot be rebuilt without quorum.";
   if (counts.without_free_node > 0) {
     const bool is_one = counts.without_free_node == 1;
     text = copies(counts.without_free_node) +
            (counts.only_system_ranges ? " of system ranges" : "") + (is_one ? " has" : " have") +
            " no free node, because " +
-           (counts.needed_in.empty() ? "the copies of a range must be on different nodes. "
-                                     : "some ranges seem confined to " + counts.needed_in + ". ") +
-           (down.empty() ? "Add " : bring_back + ", or add ") + more_nodes(counts) + ".";
+           (counts.needed_in.empty()
+                ? "the copies of a range must be on different nodes. "
+                : "some ranges seem confined to " + counts.needed_in + kInferredLocality + ". ") +
+           (down.empty() ? "Add " : bring_back + ", or add ") +
+           nodes_in(counts.nodes_needed, counts.needed_in) + ".";
   }
   if (counts.not_taken > 0) {
     text += " The cluster does not rebuild " + copies(counts.not_taken) +

@@ -12,11 +12,12 @@ steady-state:
 
 method:
   - faults:
-      - {kind: kill, select: {role: most_leases, mode: one}, duration_s: 900}
+      - {kind: kill, select: {role: most_leases, mode: one}, duration_s: 1800}
     revert_when: rebuilt
 
 expect:
   ranges_without_quorum: 0
   writes_lost: 0
-  rebuilt_within_s: 600
+  # 5 minutes until the node is dead, two passes of the replica scanner of up to 10 minutes each, and the last copies.
+  rebuilt_within_s: 1740
   healed_within_s: 180

@@ -1258,7 +1258,7 @@ components:
         caveats:
           type: array
           items: {type: string}
-          description: Where a fault does not do quite what its name says, such as clients that it cannot reach. They need no acceptance.
+          description: Where a fault does not do quite what its name says, such as clients that it cannot reach, or where a time may be too short for the rebuilding. They need no acceptance.
         conditions:
           type: array
           description: The conditions of the exporter's answer, as in impact.schema.json. Empty if it gave none.

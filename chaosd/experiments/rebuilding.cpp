@@ -7,6 +7,7 @@
 
 #include "common/base/log.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/timings.hpp"
 
 namespace faultline::chaos {
 
@@ -76,10 +77,19 @@ std::string why_no_place(const Outage& outage, const Impact& impact) {
       outage.nodes.size() == 1 ? "a node" : "nodes", outage.nodes.size() == 1 ? 6 : 9);
 }
 
-/// Refuses a time that is over before the cluster begins to rebuild anything.
+/// Refuses a time that is over before the cluster begins to rebuild anything. Warns in `plan` of
+/// one that may be over before the replica scanner has visited every range.
 Status check_time(const char* key, std::chrono::seconds time, const Impact& impact,
-                  const std::string& field) {
+                  const std::string& field, Plan& plan) {
   const auto dead_after = std::chrono::ceil<std::chrono::seconds>(*impact.time_until_store_dead);
+  const auto scans = std::chrono::ceil<std::chrono::seconds>(
+      timings::kScannerPassesMax * impact.scanner_pass.value_or(milliseconds{0}));
+  if (time < dead_after + scans) {
+    plan.caveats.push_back(fmt::format(
+        "{} is {}, but a healthy CockroachDB cluster of this size can need over {} s: {} s until a "
+        "node is dead, and {} s for two passes of the replica scanner",
+        key, time.count(), (dead_after + scans).count(), dead_after.count(), scans.count()));
+  }
   if (time > dead_after) return kDone;
   return Error{ErrorCode::unsupported,
                fmt::format("{} is {}, but this cluster begins to rebuild replicas only after {} s; "
@@ -88,7 +98,8 @@ Status check_time(const char* key, std::chrono::seconds time, const Impact& impa
                field};
 }
 
-Status check_outage(const Outage& outage, const Expectations& expect, Exporter& exporter) {
+Status check_outage(const Outage& outage, const Expectations& expect, Exporter& exporter,
+                    Plan& plan) {
   const auto impact = exporter.impact({outage.nodes, ImpactFault::kill, {}, true}, false);
   if (const auto unknown = what_is_unknown(impact); !unknown.empty()) {
     return Error{
@@ -102,10 +113,10 @@ Status check_outage(const Outage& outage, const Expectations& expect, Exporter& 
     const bool is_lasting = state && state->down.empty() && state->under_replicated == 0;
     return Error{is_lasting ? ErrorCode::unsupported : ErrorCode::conflict, why, outage.field};
   }
-  if (auto fits = check_time("duration_s", outage.duration, *impact, outage.field); !fits)
+  if (auto fits = check_time("duration_s", outage.duration, *impact, outage.field, plan); !fits)
     return fits;
   if (!expect.rebuilt_within) return kDone;
-  return check_time("rebuilt_within_s", *expect.rebuilt_within, *impact, kExpectationField);
+  return check_time("rebuilt_within_s", *expect.rebuilt_within, *impact, kExpectationField, plan);
 }
 
 }  // namespace
@@ -118,7 +129,7 @@ bool keeps_node_down(FaultKind kind) {
 // The steps that must rebuild are those with `revert_when`. If there is none, `rebuilt_within_s` is
 // about the steps that keep a node down for longest.
 Status check_rebuilding(const Expectations& expect, const std::vector<ExperimentStep>& steps,
-                        const std::vector<std::optional<Plan>>& plans, Exporter* exporter) {
+                        std::vector<std::optional<Plan>>& plans, Exporter* exporter) {
   const bool has_revert_when =
       std::ranges::any_of(steps, [](const auto& step) { return step.revert_when.has_value(); });
   if (!has_revert_when && !expect.rebuilt_within) return kDone;
@@ -137,11 +148,11 @@ Status check_rebuilding(const Expectations& expect, const std::vector<Experiment
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const bool must_rebuild =
         has_revert_when ? steps[i].revert_when.has_value() : time_down(steps[i]) == longest_down;
-    const auto& plan = plans[i];
+    auto& plan = plans[i];
     if (!must_rebuild || !plan) continue;
     const auto outage = outage_of(steps[i], *plan);
     if (!outage) return outage.error();
-    if (auto possible = check_outage(*outage, expect, *exporter); !possible) return possible;
+    if (auto possible = check_outage(*outage, expect, *exporter, *plan); !possible) return possible;
   }
   return kDone;
 }

@@ -24,10 +24,10 @@ inline constexpr std::string_view kNeedsNodeDown =
 /// unless the exporter says that they can be. `plans` has an entry for each step, and a step whose
 /// entry is empty is not checked against the cluster. `exporter` may be null. The error is
 /// `unsupported` if this cluster cannot do it, and `conflict` if that is unknown or may change.
+/// A step whose time may be too short for a healthy cluster gets a caveat in its plan.
 [[nodiscard]] Status check_rebuilding(const Expectations& expect,
                                       const std::vector<ExperimentStep>& steps,
-                                      const std::vector<std::optional<Plan>>& plans,
-                                      Exporter* exporter);
+                                      std::vector<std::optional<Plan>>& plans, Exporter* exporter);
 
 /// Says when the replicas of a step's nodes have been rebuilt. The runner's thread owns it.
 ///

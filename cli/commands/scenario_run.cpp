@@ -90,6 +90,19 @@ Result<client::Received<api::ExperimentPlan>> plans_from(Session& session, const
   return in_terms_of_file(scenario, plans.error());
 }
 
+/// Prints the caveats of a scenario that limits the time of a rebuilding. Returns false if chaosd
+/// cannot plan the scenario yet.
+bool warn_of_rebuilding(Session& session, const Scenario& scenario) {
+  if (!scenario.experiment.expect.rebuilt_within) return true;
+  const auto plans = plans_from(session, scenario, kNoForecast);
+  if (!plans) return false;
+  for (const auto& step : plans->steps) {
+    if (!step.plan) continue;
+    for (const auto& caveat : step.plan->caveats) session.say(caveat_text(caveat));
+  }
+  return true;
+}
+
 }  // namespace
 
 RunEnd ScenarioRunner::dry_run(const Scenario& scenario) {
@@ -224,6 +237,7 @@ Result<client::Received<api::ExperimentRecord>> ScenarioRunner::begin(
   if (auto alone = check_alone(); !alone) return alone.error();
   auto order = scenario.order;
   bool has_accepted = false;
+  bool has_warned = false;
   const SteadyTime deadline = from_now(options_.steady_timeout);
   bool waiting = false;
   while (true) {
@@ -234,6 +248,7 @@ Result<client::Received<api::ExperimentRecord>> ScenarioRunner::begin(
       continue;
     }
     const bool may_become_safe = !has_accepted && !is_past(deadline) && may_be_new(session_);
+    has_warned = has_warned || warn_of_rebuilding(session_, scenario);
     auto created = session_.chaosd().create_experiment(order);
     if (created) return created;
     const Error error = in_terms_of_file(scenario, created.error());

@@ -96,12 +96,14 @@ struct Impact {
   std::optional<milliseconds> time_until_store_dead = {};
   std::string rebuild = {};         ///< Says what happens to their replicas if the nodes stay down.
   bool waiting_is_useless = false;  ///< The answer stays the same until somebody acts.
+  /// How long the largest store takes to look at each of its replicas once.
+  std::optional<milliseconds> scanner_pass = {};
   static constexpr int kVersion = 1;
   FAULTLINE_FIELDS(boot, at, valid, reason, placement_age, nodes, fault, from, ranges_total,
                    lease_lost, quorum_lost, quorum_lost_already, under_replicated, system_ranges,
                    ranges, truncated, can_lose_nodes_after, sentence, tables, answer,
                    answer_sentence, reasons, wait_for, note, pending, conditions, without_free_node,
-                   time_until_store_dead, rebuild, waiting_is_useless);
+                   time_until_store_dead, rebuild, waiting_is_useless, scanner_pass);
 };
 
 }  // namespace faultline

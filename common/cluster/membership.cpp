@@ -16,8 +16,8 @@ std::string why_no_members(const std::vector<NodeView>& nodes) {
   add(NodeMembership::dead, "is dead and holds no replicas", "are dead and hold no replicas");
   add(NodeMembership::never_joined, "has never joined the cluster",
       "have never joined the cluster");
-  add(NodeMembership::decommissioning, "is dead, and its decommissioning was not finished",
-      "are dead, and their decommissioning was not finished");
+  add(NodeMembership::decommissioning, "is down, and its decommissioning was not finished",
+      "are down, and their decommissioning was not finished");
   return text;
 }
 

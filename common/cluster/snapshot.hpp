@@ -97,6 +97,9 @@ struct NodeLiveness {
   std::optional<WallTime> read_at;
   std::string disagreement = {};  ///< What two gateways report, where they differ; else empty.
   std::optional<WallTime> disagreement_since = {};
+  /// While gossip calls the node not live although its record holds: when the first such record
+  /// expires. It is not in the stream.
+  std::optional<WallTime> denied_record = {};
 };
 
 struct NodeProcess {
@@ -250,6 +253,7 @@ struct Healing {
   std::optional<WallTime> done_at;     ///< The forecast.
   CatchUp catch_up = {};
   std::optional<Replacement> replacement = {};  ///< Empty: no node that held replicas is down.
+  std::optional<Places> places = {};  ///< Empty: no node is down or leaving, or it is not known.
 };
 
 /// What is unavailable: the tables that are silent, and what the ranges without quorum belong to.

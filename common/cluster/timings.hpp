@@ -32,6 +32,15 @@ inline constexpr milliseconds kStoreDeadAfter{300'000};
 /// `server.time_after_store_suspect`.
 inline constexpr milliseconds kStoreSuspectFor{30'000};
 
+/// A store's replica scanner aims to visit all its replicas in this time, with a pause between
+/// these limits after each one. See `defaultScanInterval` and its neighbours in
+/// pkg/server/config.go.
+inline constexpr milliseconds kScannerPass{600'000};
+inline constexpr milliseconds kScannerPauseMin{10};
+inline constexpr milliseconds kScannerPauseMax{1'000};
+/// Each pass has a new random order, so a replica can wait for almost this many passes.
+inline constexpr int kScannerPassesMax = 2;
+
 // These times are derived from the ones above, and shared by several rules.
 
 /// This long after a node has stopped, its liveness record has expired by every node's clock.

@@ -175,14 +175,15 @@ CopyPace moved(CopyPace pace, milliseconds by) {
 
 /// Adds the forecast to a snapshot with wall times, because the ends of faults and the deaths of
 /// nodes are wall times. `before` and the result are by the observer's clock.
-CopyPace add_healing(ClusterSnapshot& snapshot, const ImpactBasis& basis,
-                     const Inventory& inventory, const ReplacementMemory& replacement,
-                     const CopyPace& before, milliseconds clock_set_by) {
+CopyPace add_healing(ClusterSnapshot& snapshot, ImpactBasis& basis, const Inventory& inventory,
+                     const ReplacementMemory& replacement, const CopyPace& before,
+                     milliseconds clock_set_by) {
   const auto plan = with_copies_made(
       plan_healing(snapshot, basis, inventory.time_until_store_dead()), replacement.ahead);
   if (snapshot.ranges_underreplicated) *snapshot.ranges_underreplicated -= plan.copied_by_gauges;
   const auto pace = follow_pace(moved(before, clock_set_by), plan, basis, snapshot.at);
   snapshot.healing = forecast_healing(snapshot, plan, pace);
+  basis.not_replaced = nodes_not_replaced(plan, pace, snapshot.at);
   if (auto counts = replacement_of(replacement, snapshot)) {
     for (auto& node : counts->lost) {
       node.down_since += clock_set_by;
@@ -240,12 +241,16 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto pace =
       add_healing(snapshot, basis, inventory, replacement, before.pace, readings.clock_set_by);
   snapshot.healing = with_catch_up(std::move(snapshot.healing), opinions.catch_up);
-  return {std::move(snapshot),
-          {before.previous, std::move(inventory), std::move(nodes.kept), std::move(opinions.kept),
-           std::move(load), std::move(pace), std::move(evidence.kept), std::move(contents),
-           std::move(replacement), readings.clock_set_by, std::move(tables.kept)},
-          std::move(basis),
-          opinions.descriptors_wanted};
+  const bool is_placed = snapshot.ranges_total && snapshot.verdict.computed.valid;
+  auto places = is_placed ? follow_places(before.places, basis) : PlacesMemory{};
+  snapshot.healing.places = places.places;
+  return {
+      std::move(snapshot),
+      {before.previous, std::move(inventory), std::move(nodes.kept), std::move(opinions.kept),
+       std::move(load), std::move(pace), std::move(places), std::move(evidence.kept),
+       std::move(contents), std::move(replacement), readings.clock_set_by, std::move(tables.kept)},
+      std::move(basis),
+      opinions.descriptors_wanted};
 }
 
 }  // namespace faultline::observe

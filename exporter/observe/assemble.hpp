@@ -21,6 +21,7 @@ struct Memory {
   OpinionMemory opinions;
   LoadMemory load;
   CopyPace pace = {};
+  PlacesMemory places = {};
   EvidenceMemory evidence = {};
   CountedContents contents = {};
   ReplacementMemory replacement = {};

@@ -105,6 +105,8 @@ struct ImpactBasis {
   /// The replicas that were made in place of a node that is still down. It may be null.
   std::shared_ptr<const NodesByRange> rebuilt_on = {};
   TableEvidence tables = {};
+  /// The dead nodes whose replicas the cluster has stopped replacing, although nodes are free.
+  std::set<NodeId> not_replaced = {};
 
   /// Returns whether a question needs the nodes' pages to be read again.
   [[nodiscard]] bool lacks_pages(SteadyTime asked) const {

@@ -4,7 +4,8 @@
 
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
-#include "exporter/observe/healing/free_nodes.hpp"
+#include "exporter/observe/healing/healing.hpp"
+#include "exporter/observe/healing/places.hpp"
 #include "judge/rebuild.hpp"
 
 namespace faultline::questions {
@@ -42,6 +43,7 @@ Impact with_rebuild_forecast(Impact impact, const observe::ImpactBasis& basis) {
   }
   const auto places = observe::find_places(basis, {impact.nodes.begin(), impact.nodes.end()});
   impact.without_free_node = places.total - places.to_come();
+  impact.scanner_pass = observe::scanner_pass(basis);
   impact.rebuild = rebuild_sentences(impact, places);
   return impact;
 }

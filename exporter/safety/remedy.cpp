@@ -7,7 +7,8 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
-#include "exporter/observe/healing/free_nodes.hpp"
+#include "exporter/observe/healing/places.hpp"
+#include "judge/rebuild.hpp"
 
 namespace faultline::questions {
 
@@ -62,7 +63,7 @@ class CauseFinder {
         seating_(basis.placement->groups, basis.stores),
         lasting_(lasting_nodes(refusal, basis)),
         lasts_(seating_.attendance(lasting_)),
-        free_nodes_(basis, seating_, observe::nodes_that_take_replicas(basis)) {}
+        places_(basis) {}
 
   [[nodiscard]] Causes find() && {
     const auto objects_now = refusal_.test_with(refusal_.present);
@@ -83,7 +84,7 @@ class CauseFinder {
  private:
   [[nodiscard]] Shortage shortage_of(const VoterGroup& group) const {
     const auto voters = observe::voters_up(group, lasts_);
-    const auto free = free_nodes_.count(group);
+    const auto free = places_.of_range(group).free_for_voters;
     if (!observe::has_quorum(group, lasts_)) return Shortage::quorum_gone;
     if (voters + free < kVotersToLoseOne) return Shortage::no_free_node;
     if (voters < std::ssize(group.voters) && free > 0) return Shortage::voter_lost;
@@ -98,18 +99,16 @@ class CauseFinder {
     const auto shortage = shortage_of(group);
     if (causes_.shortage && *causes_.shortage <= shortage) return;
     causes_.shortage = shortage;
-    causes_.locality = free_nodes_.confinement(group);
+    causes_.locality = judge::locality_words(places_.confinement(group));
   }
 
   void add_needed_nodes(const VoterGroup& group) {
-    const bool has_no_place = free_nodes_.count(group) <= 0;
+    const bool has_no_place = places_.of_range(group).voters_without_place > 0;
     for (const auto slot : group.voters) {
       const auto& node = seating_.node(slot);
       if (!node || lasts_[slot] == 0 || refusal_.present.contains(*node)) continue;
       causes_.needed.insert(*node);
-      // A range with more voters can go on without a replacement.
-      if (has_no_place && std::ssize(group.voters) <= kVotersToLoseOne)
-        causes_.trapped.insert(*node);
+      if (has_no_place) causes_.trapped.insert(*node);
     }
   }
 
@@ -118,7 +117,7 @@ class CauseFinder {
   observe::Seating seating_;
   std::set<NodeId> lasting_;
   observe::Attendance lasts_;
-  observe::FreeNodes free_nodes_;
+  observe::ReplicaPlaces places_;
   Causes causes_;
 };
 

@@ -6,8 +6,11 @@
 groups:
   - name: cockroachdb
     rules:
+      # A large disk that other programs fill is no emergency while the store has room to double, and 10 GiB.
       - alert: CockroachDiskFull
-        expr: capacity_available{store!=""} / capacity{store!=""} < 0.1
+        expr: >-
+          capacity_available{store!=""} / capacity{store!=""} < 0.1
+          unless capacity_available{store!=""} > capacity_used{store!=""} > 10 * 1024 ^ 3
         for: 10m
         keep_firing_for: 5m
         labels:

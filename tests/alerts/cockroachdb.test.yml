@@ -296,3 +296,22 @@ tests:
       - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[30h]))
         eval_time: 26h
         exp_samples: []
+
+  - name: a large shared disk is full only when the store itself runs short
+    interval: 1m
+    input_series:
+      - {series: 'capacity{cluster="prod",instance="n1:8080",store="1"}', values: '1800e9x30'}
+      - {series: 'capacity_available{cluster="prod",instance="n1:8080",store="1"}', values: '65e9x30'}
+      - {series: 'capacity_used{cluster="prod",instance="n1:8080",store="1"}', values: '1e9x30'}
+      - {series: 'capacity{cluster="prod",instance="n1:8080",store="2"}', values: '1800e9x30'}
+      - {series: 'capacity_available{cluster="prod",instance="n1:8080",store="2"}', values: '65e9x30'}
+      - {series: 'capacity_used{cluster="prod",instance="n1:8080",store="2"}', values: '900e9x30'}
+      - {series: 'capacity{cluster="prod",instance="n1:8080",store="3"}', values: '1800e9x30'}
+      - {series: 'capacity_available{cluster="prod",instance="n1:8080",store="3"}', values: '5e9x30'}
+      - {series: 'capacity_used{cluster="prod",instance="n1:8080",store="3"}', values: '1e9x30'}
+    promql_expr_test:
+      - expr: count by (store) (ALERTS{alertname="CockroachDiskFull",alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{store="2"}', value: 1}
+          - {labels: '{store="3"}', value: 1}

@@ -745,7 +745,7 @@ export interface Plan {
    */
   checking?: boolean;
   /**
-   * Where a fault does not do quite what its name says, such as clients that it cannot reach. They need no acceptance.
+   * Where a fault does not do quite what its name says, such as clients that it cannot reach, or where a time may be too short for the rebuilding. They need no acceptance.
    */
   caveats?: string[];
   /**

@@ -32,6 +32,75 @@ export type Alerts = {
   selections: AlertSelection1[];
 } | null;
 /**
+ * What the exporter has measured by asking ranges of the user's tables for their leaseholders. null: --collector.tables is off.
+ */
+export type TableChecks = {
+  /**
+   * Says how many tables and ranges are measured.
+   */
+  sentence: string;
+  /**
+   * Says why tables that should be measured are not. Empty if there is no such table.
+   */
+  problem: string;
+  /**
+   * The user's tables. null: unknown.
+   */
+  tables_total: number | null;
+  /**
+   * The ranges of the user's tables. null: unknown.
+   */
+  ranges_total: number | null;
+  /**
+   * The tables whose state is not unknown. The next counts speak only of these.
+   */
+  tables_measured: number;
+  ranges_measured: number;
+  tables_paused: number;
+  tables_silent: number;
+  /**
+   * Every measured range has the result of a check that was sent at this time or later.
+   */
+  checked_at_ms: number | null;
+  /**
+   * By name. There are at most 64, with at least one for each range that is asked. Empty in the summary of a recording.
+   */
+  tables: CheckedTable[];
+  /**
+   * Says where measurement and computation have differed for 30 s or more. Empty if they have not.
+   */
+  disagreement: string;
+} | null;
+/**
+ * The present or else the last period in which a table did not answer. It began between answered_at_ms and since_ms, and ended between failed_at_ms and back_at_ms. null: there was none.
+ */
+export type TableSilence = {
+  /**
+   * When the last check before it was sent.
+   */
+  answered_at_ms: number;
+  /**
+   * When the first check without an answer was sent.
+   */
+  since_ms: number;
+  /**
+   * When the latest check without an answer was sent.
+   */
+  failed_at_ms: number;
+  /**
+   * When the next answer came. null until then.
+   */
+  back_at_ms: number | null;
+  /**
+   * The nodes through which the table did not answer.
+   */
+  gateways: number[];
+  /**
+   * The table has been silent, and not only paused.
+   */
+  is_outage: boolean;
+} | null;
+/**
  * The alerts of the user's Prometheus in an incident, compared with its outages. Alerts that were active before it, and those with the severity info or none, do not count.
  */
 export type AlertFindings = {
@@ -151,6 +220,7 @@ export interface Snapshot {
   reservations?: Reservation[];
   delayed_stops?: DelayedStop[];
   alerts?: Alerts;
+  table_checks?: TableChecks;
   judgement?: Judgement;
 }
 export interface Cluster {
@@ -350,7 +420,7 @@ export interface Node {
    */
   stores: Store[] | null;
   /**
-   * Only a member counts in the cluster's figures, verdict and answers. dead and never_joined: the node holds no replicas, and was not decommissioned. decommissioning: it is dead, and its decommissioning was not finished. Older recordings lack this field; there, every node is a member whose liveness is not decommissioned.
+   * Only a member counts in the cluster's figures, verdict and answers. dead and never_joined: the node holds no replicas, and was not decommissioned. decommissioning: it is down and holds no replicas, and its decommissioning was not finished. Older recordings lack this field; there, every node is a member whose liveness is not decommissioned.
    */
   membership?: 'member' | 'dead' | 'never_joined' | 'decommissioning' | 'decommissioned';
   /**
@@ -664,7 +734,8 @@ export interface Source {
     | 'kv_status'
     | 'cluster_log'
     | 'probe'
-    | 'alerts';
+    | 'alerts'
+    | 'tables';
   /**
    * The last read succeeded.
    */
@@ -1002,6 +1073,10 @@ export interface Healing {
   done_at_ms: number | null;
   catch_up?: CatchUp;
   /**
+   * Omitted or null: no node is down or being decommissioned, or the range descriptors are not known.
+   */
+  places?: Places | null;
+  /**
    * Omitted or null: no node that held replicas is down, or the range descriptors are not known.
    */
   replacement?: Replacement | null;
@@ -1030,6 +1105,38 @@ export interface CatchUp {
    * Raft log entries that all followers together are behind. null: unknown, or nothing is waited for.
    */
   entries_behind: number | null;
+}
+/**
+ * Says whether the replicas of the nodes that are down or being decommissioned can go elsewhere. Zone configurations are not read.
+ */
+export interface Places {
+  /**
+   * The nodes whose decommissioning has begun and is not finished. They may be down.
+   */
+  decommissioning?: number[];
+  /**
+   * The nodes with a replica that no other node can take.
+   */
+  stranded?: number[];
+  /**
+   * The new nodes that would give every replica a place.
+   */
+  needed?: NodesNeeded[];
+  /**
+   * The nodes whose decommissioning risks no quorum, and leaves enough nodes for their replicas.
+   */
+  removable?: number[];
+  /**
+   * The nodes that take no replicas only because their stores are full.
+   */
+  full?: number[];
+}
+export interface NodesNeeded {
+  nodes?: number;
+  /**
+   * Tiers such as region=eu, inferred from where the replicas are. Empty: anywhere.
+   */
+  locality?: string;
 }
 /**
  * Counts the replicas of nodes that are down: those that the cluster has replaced, and those that it cannot replace. It stays for 15 s after the last of these nodes has returned, if any replica was replaced.
@@ -1193,7 +1300,7 @@ export interface AlertExpectation {
   step?: number;
 }
 /**
- * What the ranges without quorum belong to, by the descriptors.
+ * What is unavailable: the tables that are silent in table_checks, and what the ranges without quorum belong to by the descriptors.
  */
 export interface Outage {
   /**
@@ -1379,6 +1486,26 @@ export interface AlertSelection1 {
    * Alerts that became active at this time or before may be left out.
    */
   cut_at_ms: number | null;
+}
+/**
+ * What was measured of one table.
+ */
+export interface CheckedTable {
+  /**
+   * database.table
+   */
+  name: string;
+  /**
+   * paused: it does not answer, but a lease may only be moving. silent: that has lasted too long, so it is an outage. unknown: it was not asked lately, or has never answered.
+   */
+  state: 'unknown' | 'answers' | 'paused' | 'silent';
+  ranges: number;
+  ranges_asked: number;
+  /**
+   * Computed for the ranges that are asked. null: unknown.
+   */
+  has_quorum: boolean | null;
+  silence: TableSilence;
 }
 /**
  * Recordings of earlier releases do not have it.

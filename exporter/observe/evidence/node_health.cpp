@@ -6,44 +6,63 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/store_gauges.hpp"
+#include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 
 namespace faultline::observe {
 
 namespace {
 
-/// CockroachDB calls a store full when a twentieth is left, and the node stops when nothing is. The
-/// same share of its files is left to a node that is about to run out of them.
+/// A node is about to run out of files or of disk space when a twentieth is left.
 constexpr std::int64_t kLastShare = 20;
+/// A twentieth of a large disk that other programs fill is plenty, until it is less than this.
+constexpr std::int64_t kLastDiskBytes = std::int64_t{1} << 30U;
 /// A node stops itself at 80 % of --max-offset, for which the documentation goes as low as 250 ms.
 constexpr std::chrono::nanoseconds kClockOffsetTooLarge = milliseconds{200};
 /// A node stops itself when a write to its disk takes 20 s, and counts one of 5 s as slow.
 constexpr std::chrono::minutes kSlowDiskCountsFor{1};
 
 bool has_full_store(const NodeView& node, const Readings& readings) {
-  const auto is_full = [](std::int64_t available, std::int64_t capacity) {
-    return capacity > 0 && available < capacity / kLastShare;
+  const auto is_full = [](const sources::StoreSpace& space) {
+    return space.capacity > 0 &&
+           (room_on(space) <= 0 ||
+            space.available < std::min(kLastDiskBytes, space.capacity / kLastShare));
   };
   if (node.stores) {
     return std::ranges::any_of(*node.stores, [&](const StoreView& store) {
-      return is_full(store.available_bytes, store.capacity_bytes);
+      return is_full({store.capacity_bytes, store.available_bytes, store.used_bytes});
     });
   }
   const auto* placement = last_good(readings.placement);
   return placement != nullptr && std::ranges::any_of(placement->stores, [&](const auto& store) {
            if (store.second != node.id) return false;
            const auto space = placement->space.find(store.first);
-           return space != placement->space.end() &&
-                  is_full(space->second.available, space->second.capacity);
+           return space != placement->space.end() && is_full(space->second);
          });
 }
 
-std::vector<std::string> signs_in(const sources::NodeVars& vars) {
+/// Returns the offset from which a clock counts as far off. Nodes estimate their offsets as if both
+/// directions of a link were equally slow, so half of an injected delay looks like an offset.
+std::chrono::nanoseconds clock_offset_limit(const Readings& readings, WallTime now) {
+  auto limit = kClockOffsetTooLarge;
+  const auto* chaos = last_good(readings.containers);
+  if (chaos == nullptr) return limit;
+  for (const auto& fault : chaos->faults) {
+    const auto shows_until = fault.ended_at.value_or(fault.expires_at) + timings::kReturnTakesMax;
+    if (fault.delay && now + readings.clock_set_by < shows_until)
+      limit = std::max(limit, kClockOffsetTooLarge + (*fault.delay / 2));
+  }
+  return limit;
+}
+
+std::vector<std::string> signs_in(const sources::NodeVars& vars,
+                                  std::chrono::nanoseconds offset_limit) {
   std::vector<std::string> signs;
   if (vars.stores_overloaded > 0)
     signs.emplace_back("the storage of {nodes} is overloaded (admission.io.overload)");
-  if (vars.clock_offset_nanos >= kClockOffsetTooLarge.count())
+  if (vars.clock_offset_nanos >= offset_limit.count())
     signs.emplace_back("the clock of {nodes} is far off (clock-offset.meannanos)");
   if (vars.files_max > 0 && vars.files_open > *vars.files_max - (*vars.files_max / kLastShare))
     signs.emplace_back("{nodes} can open hardly any more files (sys.fd.open)");
@@ -55,11 +74,12 @@ std::vector<std::string> signs_in(const sources::NodeVars& vars) {
 void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& readings,
                         WallTime now) {
   auto before = std::exchange(watches_, {});
+  const auto offset_limit = clock_offset_limit(readings, now);
   for (const auto& node : nodes) {
     if (!may_be_up(node)) continue;
     auto& watch = watches_[node.id] = std::move(before[node.id]);
     const auto gauges = gauges_of(node.id, readings, now);
-    auto signs = gauges ? signs_in(*gauges->values) : std::vector<std::string>{};
+    auto signs = gauges ? signs_in(*gauges->values, offset_limit) : std::vector<std::string>{};
     if (const auto count = gauges ? gauges->values->slow_disk_operations : std::nullopt) {
       if (*count > watch.slow_disk_operations.value_or(*count)) watch.disk_was_slow_at = now;
       watch.slow_disk_operations = count;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
-#include <string_view>
 #include <utility>
 
 #include <spdlog/fmt/fmt.h>
@@ -11,7 +10,7 @@
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/events/diff.hpp"
-#include "exporter/observe/healing/free_nodes.hpp"
+#include "exporter/observe/healing/places.hpp"
 #include "judge/node_status.hpp"
 
 namespace faultline::observe {
@@ -25,7 +24,7 @@ constexpr milliseconds kReturnTakes{5'000};
 constexpr milliseconds kBeginsBefore = timings::kRecordHoldsMax;
 /// Recorded: one range every 1 to 3 s on each node.
 constexpr milliseconds kPerRangeAndNode{2'000};
-/// Without progress for so long, the ranges left have no place to go.
+/// Without progress for so long, the ranges that the scanner has visited have no place to go.
 constexpr milliseconds kStalledAfter{90'000};
 /// A rate counts as measured when the copying has been followed for this long.
 constexpr milliseconds kMeasuredAfter{4'000};
@@ -72,9 +71,10 @@ std::pair<Remedy, std::optional<WallTime>> remedy_of(const std::vector<Vacancy>&
 
 void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, Vacancy>& absent) {
   const auto& groups = basis.placement->groups;
-  const Seating seating{groups, basis.stores};
-  const auto up = seating.attendance(up_nodes(basis));
-  const FreeNodes free_nodes{basis, seating, {plan.takers.begin(), plan.takers.end()}};
+  const ReplicaPlaces places{basis};
+  const auto& seating = places.seating();
+  const auto up = seating.attendance(places.roles().up);
+  plan.takers = std::ssize(places.roles().takers);
   std::vector<Remedied*> remedied_in(groups.size());
   std::vector<Vacancy> absences;
   for (std::size_t i = 0; i < groups.size(); ++i) {
@@ -85,10 +85,7 @@ void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, 
       if (up[slot] == 0) absences.push_back(node ? absent[*node] : Vacancy{});
     }
     if (absences.empty()) continue;
-    // A non-voter can be promoted in place of a voter.
-    const auto promoted = std::ranges::count_if(
-        group.others, [&](sources::Slot slot) { return !group.moving && up[slot] != 0; });
-    const bool is_room = free_nodes.count(group) + promoted >= std::ssize(absences);
+    const bool is_room = places.of_range(group).voters_without_place == 0;
     const auto [remedy, at] = remedy_of(absences, has_quorum(group, up), is_room);
     auto& remedied = *(remedied_in[i] = &plan.remedies[remedy]);
     remedied.ranges += group.ranges;
@@ -100,11 +97,7 @@ void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, 
   }
   for (const auto& range : groups.named()) {
     auto* remedied = remedied_in[range.group];
-    if (remedied == nullptr || remedied->range) continue;
-    remedied->range = range.id;
-    for (const auto slot : groups[range.group].voters) {
-      if (const auto& node = seating.node(slot)) remedied->replicas.insert(*node);
-    }
+    if (remedied != nullptr && !remedied->range) remedied->range = range.id;
   }
 }
 
@@ -137,11 +130,15 @@ const Remedied* copied_now(const HealingPlan& plan, WallTime now) {
 /// Returns when the ranges of `copied` will have their new replicas.
 WallTime copies_done_at(const Remedied& copied, const HealingPlan& plan, const CopyPace& pace,
                         WallTime now) {
-  const auto nodes = static_cast<std::int64_t>(std::max<std::size_t>(1, plan.takers.size()));
+  const auto nodes = std::max<std::int64_t>(1, plan.takers);
   const auto per_range =
       pace.per_range.value_or(std::max(kPerRangeAndNode, plan.snapshot_takes) / nodes);
   const auto from = has_begun(copied, now) ? pace.moved_at : *copied.at - kBeginsBefore;
-  return std::max(from + copied.ranges * per_range, now + per_range);
+  // A rate that was measured includes the wait for the scanner.
+  const auto found_at = pace.is_measured && has_begun(copied, now)
+                            ? now
+                            : *copied.at - kBeginsBefore + plan.scanner_pass;
+  return std::max({from + copied.ranges * per_range, now + per_range, found_at});
 }
 
 /// Notes that only `left` ranges were still to be copied at `at`.
@@ -163,40 +160,6 @@ std::string clock_text(milliseconds left) {
   return fmt::format("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60);
 }
 
-std::set<std::string> tiers_of(const ClusterSnapshot& snapshot, NodeId id) {
-  std::set<std::string> tiers;
-  for (const auto& node : snapshot.nodes) {
-    if (node.id != id) continue;
-    std::string_view left = node.locality;
-    while (!left.empty()) {
-      const auto comma = std::min(left.find(','), left.size());
-      tiers.emplace(left.substr(0, comma));
-      left.remove_prefix(std::min(comma + 1, left.size()));
-    }
-  }
-  return tiers;
-}
-
-/// What all replicas of the range have in common and no free node has, such as "zone b"; empty:
-/// nothing.
-std::string missing_tier(const HealingPlan& plan, const Remedied& waiting,
-                         const ClusterSnapshot& snapshot) {
-  std::set<std::string> shared;
-  for (const auto id : waiting.replicas) {
-    const auto tiers = tiers_of(snapshot, id);
-    if (id == *waiting.replicas.begin()) shared = tiers;
-    std::erase_if(shared, [&](const std::string& tier) { return !tiers.contains(tier); });
-  }
-  for (const auto id : plan.takers) {
-    if (waiting.replicas.contains(id)) continue;
-    for (const auto& tier : tiers_of(snapshot, id)) shared.erase(tier);
-  }
-  if (shared.empty()) return {};
-  auto tier = *shared.begin();
-  std::replace(tier.begin(), tier.end(), '=', ' ');
-  return tier;
-}
-
 /// By a fault that is still open.
 bool is_held_down(const Remedied& some, const ClusterSnapshot& snapshot) {
   return std::any_of(some.nodes.begin(), some.nodes.end(), [&](NodeId id) {
@@ -206,8 +169,8 @@ bool is_held_down(const Remedied& some, const ClusterSnapshot& snapshot) {
 }
 
 /// Returns one remedy in words, such as "n2 counts as dead in 3:10, then 53 ranges are copied".
-std::string clause(Remedy remedy, const Remedied& some, const HealingPlan& plan,
-                   const ClusterSnapshot& snapshot, const std::optional<WallTime>& done_at) {
+std::string clause(Remedy remedy, const Remedied& some, const ClusterSnapshot& snapshot,
+                   const std::optional<WallTime>& done_at) {
   const auto now = snapshot.at;
   const bool one = some.ranges == 1;
   const bool one_node = some.nodes.size() == 1;
@@ -234,11 +197,9 @@ std::string clause(Remedy remedy, const Remedied& some, const HealingPlan& plan,
              " fewer live replicas than the zone configuration asks for";
     case Remedy::no_room:
       return ranges + (one ? " waits" : " wait") + " for " + nodes + ": no other node is free";
-    case Remedy::not_taken: {
-      const auto tier = missing_tier(plan, some, snapshot);
-      return ranges + (one ? " waits" : " wait") + ": no free node " +
-             (tier.empty() ? "that its zone configuration allows" : "in " + tier);
-    }
+    case Remedy::not_taken:
+      return ranges + (one ? " waits" : " wait") +
+             ": no free node that its zone configuration allows";
     case Remedy::no_quorum:
       return ranges + (one ? " has" : " have") + " no quorum until " +
              (one_node ? nodes : "one of " + nodes) + " returns";
@@ -248,13 +209,19 @@ std::string clause(Remedy remedy, const Remedied& some, const HealingPlan& plan,
 
 }  // namespace
 
+milliseconds scanner_pass(const ImpactBasis& basis) {
+  std::int64_t most = 0;
+  for (const auto& store : basis.placement->groups.stores())
+    most = std::max(most, store.voters + store.others);
+  return std::clamp(timings::kScannerPass, most * timings::kScannerPauseMin,
+                    most * timings::kScannerPauseMax);
+}
+
 HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& basis,
                          milliseconds time_until_store_dead) {
   HealingPlan plan;
   if (basis.placement == nullptr || snapshot.ranges_underreplicated == 0) return plan;
   const auto up = up_nodes(basis);
-  const auto takers = nodes_that_take_replicas(basis);
-  plan.takers.assign(takers.begin(), takers.end());
   std::map<NodeId, Vacancy> absent;
   for (const auto& node : snapshot.nodes) {
     if (up.contains(node.id)) continue;
@@ -266,6 +233,7 @@ HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& bas
   }
   add_remedies(plan, basis, absent);
   plan.snapshot_takes = time_of_snapshot(*basis.placement);
+  plan.scanner_pass = scanner_pass(basis);
   return plan;
 }
 
@@ -292,11 +260,19 @@ CopyPace follow_pace(CopyPace pace, const HealingPlan& plan, const ImpactBasis& 
     pace = {pace.placement, left, left, now, now, pace.per_range};  // A node has returned.
   }
   pace.read_at = basis.placement_read_at.value_or(now);
+  pace.scanner_pass = plan.scanner_pass;
   return pace;
 }
 
 bool is_copying(const CopyPace& pace) {
-  return pace.left > 0 && pace.read_at - pace.moved_at < kStalledAfter;
+  const bool may_be_unvisited = pace.read_at - pace.began_at <
+                                kBeginsBefore + (timings::kScannerPassesMax * pace.scanner_pass);
+  return pace.left > 0 && (pace.read_at - pace.moved_at < kStalledAfter || may_be_unvisited);
+}
+
+std::set<NodeId> nodes_not_replaced(const HealingPlan& plan, const CopyPace& pace, WallTime now) {
+  const auto* copied = copied_now(plan, now);
+  return copied == nullptr || is_copying(pace) ? std::set<NodeId>{} : copied->nodes;
 }
 
 Replacement with_pace(Replacement counts, const HealingPlan& plan, const CopyPace& pace,
@@ -366,7 +342,7 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
   healing.done_at = done_at;
   for (const auto& [remedy, some] : plan.remedies) {
     if (!healing.sentence.empty()) healing.sentence += "; ";
-    healing.sentence += clause(remedy, some, plan, snapshot, done_at);
+    healing.sentence += clause(remedy, some, snapshot, done_at);
   }
   return healing;
 }

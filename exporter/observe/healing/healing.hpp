@@ -6,7 +6,6 @@
 #include <optional>
 #include <set>
 #include <utility>
-#include <vector>
 
 #include "common/cluster/snapshot.hpp"
 #include "exporter/observe/impact_basis.hpp"
@@ -29,17 +28,21 @@ struct Remedied {
   std::int64_t ranges = 0;
   std::set<NodeId> nodes;      ///< Where the missing replicas are.
   std::optional<WallTime> at;  ///< When the last of these nodes returns, or counts as dead.
-  // One of the ranges.
-  std::optional<std::int64_t> range = {};
-  std::set<NodeId> replicas = {};
+  std::optional<std::int64_t> range = {};  ///< One of the ranges.
 };
 
 struct HealingPlan {
   std::map<Remedy, Remedied> remedies;
-  std::vector<NodeId> takers;         ///< Nodes that new replicas may go to.
+  std::int64_t takers = 0;            ///< Nodes that new replicas may go to.
   milliseconds snapshot_takes{0};     ///< Of a range of average size.
   std::int64_t copied_by_gauges = 0;  ///< The ranges that `with_copies_made` has taken off.
+  milliseconds scanner_pass{0};
 };
+
+/// Returns how long the replica scanner of the largest store takes to visit all its replicas. A
+/// range gets a new replica only after such a visit. `basis` must have range descriptors. Pure.
+[[nodiscard]] milliseconds scanner_pass(const ImpactBasis& basis);
+
 /// Which range gets its missing replicas how. A node returns by itself only if a fault stopped it.
 /// Pure.
 [[nodiscard]] HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& basis,
@@ -61,6 +64,7 @@ struct CopyPace {
   /// When `left` first became less, and its value then. Copying may begin later than `began_at`.
   std::optional<std::pair<WallTime, std::int64_t>> first_move = {};
   bool is_measured = false;  ///< `per_range` was measured between two moves of this copying.
+  milliseconds scanner_pass{0};
 };
 /// One run later. Pure.
 [[nodiscard]] CopyPace follow_pace(CopyPace pace, const HealingPlan& plan, const ImpactBasis& basis,
@@ -68,6 +72,10 @@ struct CopyPace {
 
 /// Replicas are being made, and no read of the descriptors has shown that this has stopped.
 [[nodiscard]] bool is_copying(const CopyPace& pace);
+
+/// Returns the dead nodes whose replicas have a free node and are no longer being copied. Pure.
+[[nodiscard]] std::set<NodeId> nodes_not_replaced(const HealingPlan& plan, const CopyPace& pace,
+                                                  WallTime now);
 
 /// When all ranges will have all their replicas again, and what that waits for. `snapshot` is
 /// complete but for that. Pure.

@@ -8,7 +8,6 @@
 
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/store_gauges.hpp"
-#include "exporter/observe/healing/free_nodes.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 #include "exporter/observe/ranges.hpp"
 
@@ -212,7 +211,7 @@ void count_gauges(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
     last_loss = std::max(last_loss, lost->second.down_since);
   }
   for (const auto& view : snapshot.nodes) {
-    if (!memory.up.contains(view.id) || !view.ranges) continue;
+    if (!memory.roles.up.contains(view.id) || !view.ranges) continue;
     const auto now = std::clamp<std::int64_t>(*view.ranges, 0, sources::VoterGroups::kRangesMax);
     auto& before = memory.replicas_before.try_emplace(view.id, now).first->second;
     if (!has_begun) before = now;
@@ -220,7 +219,7 @@ void count_gauges(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
     memory.gained[view.id] = now - before;
   }
   const auto missing = underreplicated_by_gauges(
-      memory.up, last_loss + timings::kRecordExpiredAfter, readings, snapshot.at);
+      memory.roles.up, last_loss + timings::kRecordExpiredAfter, readings, snapshot.at);
   if (!has_begun || !missing) return;
   auto ahead = memory.places.total - *missing;
   if (*missing > 0) ahead = std::min(ahead, all_gained - rebuilt_by_descriptors(memory));
@@ -232,7 +231,7 @@ void count_gauges(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
 ReplacementMemory follow_replacement(ReplacementMemory memory, const ClusterSnapshot& snapshot,
                                      const ImpactBasis& basis, const Readings& readings) {
   if (!snapshot.ranges_total || basis.placement == nullptr) return memory;
-  auto up = up_nodes(basis);
+  const auto up = up_nodes(basis);
   if (memory.lost.empty() && up.size() == basis.nodes.size()) return {};
   const bool is_new_read = memory.counted != basis.placement;
   if (is_new_read && memory.counted != nullptr) count_descriptors(memory, basis);
@@ -241,11 +240,10 @@ ReplacementMemory follow_replacement(ReplacementMemory memory, const ClusterSnap
   if (memory.lost.empty()) return {};
   memory.counted = basis.placement;
   const auto down = still_down(memory);
-  auto takers = nodes_that_take_replicas(basis);
-  if (is_new_read || up != memory.up || takers != memory.takers) {
+  auto roles = roles_of(basis);
+  if (is_new_read || roles != memory.roles) {
     memory.places = find_places(basis, down);
-    memory.up = std::move(up);
-    memory.takers = std::move(takers);
+    memory.roles = std::move(roles);
   }
   if (down.empty()) return memory;
   if (is_large(*basis.placement)) count_gauges(memory, snapshot, readings);

@@ -8,6 +8,7 @@
 
 #include "common/cluster/snapshot.hpp"
 #include "common/cluster/timings.hpp"
+#include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/impact_basis.hpp"
 #include "exporter/observe/readings.hpp"
 
@@ -33,9 +34,8 @@ struct ReplacementMemory {
   /// In a large cluster: how many more replicas are rebuilt by the gauges than by `counted`.
   std::int64_t ahead = 0;
 
-  Replacement places;       ///< The result of `find_places`, which visits every range.
-  std::set<NodeId> up;      ///< The nodes that were up when `places` was computed.
-  std::set<NodeId> takers;  ///< The nodes that took replicas then.
+  Replacement places;  ///< The result of `find_places`, which visits every range.
+  NodeRoles roles;     ///< As they were when `places` was computed.
 };
 
 /// Returns `memory` one run of the observer later. `snapshot` has its nodes and ranges.

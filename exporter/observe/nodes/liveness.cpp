@@ -6,6 +6,7 @@
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
+#include "exporter/observe/nodes/membership.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 #include "exporter/sql/dialect.hpp"
 #include "judge/node_status.hpp"
@@ -147,15 +148,27 @@ bool is_cut_ordered(const Readings& readings) {
   });
 }
 
-/// A witness that was just cut off sees the records of the others expire, some before its own. So a
-/// node that reports itself live is. Before v23.1 gossip calls a node not live earlier than its
-/// record does; that is believed unless chaosd has cut some nodes off.
-bool is_wrongly_lost(const NodeLiveness& liveness, const SelfReport& report,
-                     const std::vector<Witness>& witnesses, const Readings& readings) {
+/// Returns whether a node that reports itself live is so, although a witness calls it lost.
+///
+/// A witness that was just cut off sees the records of the others expire, some before its own. But
+/// a node that has long been lost must renew its record, because a new node may have its address.
+///
+/// Before v23.1, `is_live` turns false seconds before the record expires. That is believed until
+/// the node renews its record, unless chaosd has cut some nodes off. It is not believed of a later
+/// release, whose healthy nodes a v22.2 gateway calls not live.
+bool is_wrongly_lost(const NodeView& node, const NodeView* before, const NodeLiveness& liveness,
+                     const SelfReport& report, const std::vector<Witness>& witnesses,
+                     const Readings& readings) {
   if (!report.live() || !is_lost(liveness)) return false;
-  return is_cut_ordered(readings) || std::ranges::any_of(witnesses, [&](const Witness& witness) {
-           return witness.view->witness == liveness.witness &&
-                  liveness.expires_at <= witness.view->database_now;
+  if (liveness.denied_record) {
+    return liveness.expires_at > liveness.denied_record || is_cut_ordered(readings) ||
+           sql::parse_build_tag(node.version) >= sql::ServerVersion{23, 1, 0};
+  }
+  return before == nullptr || !is_lost(before->liveness) ||
+         std::ranges::any_of(witnesses, [&](const Witness& witness) {
+           const auto* row = row_of(*witness.view, node.id);
+           return row != nullptr &&
+                  witness.view->database_now - row->expires_at < timings::kRecordExpiredAfter;
          });
 }
 
@@ -259,16 +272,15 @@ NodeLiveness liveness_of(const sources::GossipRow& row, const Witness& witness,
     liveness.reason = expired_text(ago);
     liveness.next_state = Liveness::dead;
     liveness.next_at = row.expires_at + time_until_store_dead;
-  } else if (row.membership == sources::Membership::decommissioning) {
-    liveness.state = dead ? Liveness::decommissioned : Liveness::decommissioning;
-    if (!dead) {
-      liveness.reason = "its replicas are moving to other nodes";
-      liveness.next_state = Liveness::decommissioned;
-    }
   } else if (dead) {
     liveness.state = Liveness::dead;
     liveness.reason = expired_text(ago);
+  } else if (row.membership == sources::Membership::decommissioning) {
+    liveness.state = Liveness::decommissioning;
+    liveness.reason = "its replicas are moving to other nodes";
+    liveness.next_state = Liveness::decommissioned;
   } else if (row.is_live == false) {
+    liveness.denied_record = row.expires_at;
     liveness.state = Liveness::suspect;
     liveness.reason =
         node_name(witness.view->witness) + " reports it not live; " + expires_text(-ago);
@@ -288,7 +300,9 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
                    const Inventory& inventory, const Readings& readings, WallTime now) {
   auto liveness = judge_liveness(node.id, witnesses, report, inventory.time_until_store_dead());
   node.is_live = is_live_of(node.id, witnesses);
-  if (is_wrongly_lost(liveness, report, witnesses, readings)) {
+  if (liveness.denied_record && before != nullptr && before->liveness.denied_record)
+    liveness.denied_record = before->liveness.denied_record;
+  if (is_wrongly_lost(node, before, liveness, report, witnesses, readings)) {
     liveness = as_live(std::move(liveness));
     node.is_live = true;
   } else if (before != nullptr &&
@@ -297,6 +311,11 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
     liveness = before->liveness;
     node.is_live = before->is_live;
   }
+  // DB Console calls such a node decommissioned even while ranges wait for it.
+  if (liveness.state == Liveness::dead &&
+      membership_of(node.id, readings) == sources::Membership::decommissioning &&
+      has_ended_empty(node.id, liveness, inventory.directory, readings))
+    liveness.state = Liveness::decommissioned;
   liveness = with_return(std::move(liveness), before == nullptr ? nullptr : &before->liveness,
                          node.version, inventory.time_after_store_suspect, now);
   node.liveness = with_times(std::move(liveness), before, now);
@@ -321,7 +340,7 @@ bool has_current_record(NodeId id, const std::vector<Witness>& witnesses, WallTi
 bool is_being_decommissioned(const NodeView& node, const Readings& readings) {
   const auto state = node.liveness.state;
   return state == Liveness::decommissioning ||
-         (state == Liveness::suspect &&
+         ((state == Liveness::suspect || state == Liveness::dead) &&
           membership_of(node.id, readings) == sources::Membership::decommissioning);
 }
 

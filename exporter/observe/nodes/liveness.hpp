@@ -50,7 +50,7 @@ struct Witness {
 
 /// DB Console's state of one record, as CockroachDB computes it (LivenessStatus), except that a
 /// node that gossip_nodes calls not live is suspect before its record expires: that is seconds
-/// earlier. Pure. `since` is left empty.
+/// earlier. A dead node whose decommissioning is not finished is dead. Pure. `since` is left empty.
 [[nodiscard]] NodeLiveness liveness_of(const sources::GossipRow& row, const Witness& witness,
                                        milliseconds time_until_store_dead);
 

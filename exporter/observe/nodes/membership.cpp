@@ -39,6 +39,12 @@ bool were_read_after_its_end(const NodeLiveness& liveness, const Readings& readi
 
 }  // namespace
 
+bool has_ended_empty(NodeId id, const NodeLiveness& liveness, const Directory& directory,
+                     const Readings& readings) {
+  return holds_replicas(id, directory, readings) == false &&
+         were_read_after_its_end(liveness, readings);
+}
+
 NodeMembership decide_membership(const NodeView& node, const NodeView* before,
                                  const Directory& directory, const Readings& readings) {
   const auto& liveness = node.liveness;
@@ -48,12 +54,13 @@ NodeMembership decide_membership(const NodeView& node, const NodeView* before,
     return is_marked ? NodeMembership::decommissioned : NodeMembership::decommissioning;
   const auto last = before == nullptr ? NodeMembership::member : before->membership;
   if (last == NodeMembership::decommissioned) return last;
-  const auto holds = holds_replicas(node.id, directory, readings);
-  if (holds == true) return NodeMembership::member;
+  if (holds_replicas(node.id, directory, readings) == true) return NodeMembership::member;
   if (liveness.epoch == 0) return NodeMembership::never_joined;
   const bool is_dead = liveness.state == Liveness::dead;
-  if (is_dead && holds == false && were_read_after_its_end(liveness, readings))
-    return NodeMembership::dead;
+  if (has_ended_empty(node.id, liveness, directory, readings)) {
+    if (is_being_decommissioned(node, readings)) return NodeMembership::decommissioning;
+    if (is_dead) return NodeMembership::dead;
+  }
   return is_dead || !liveness.witness ? last : NodeMembership::member;
 }
 

@@ -5,12 +5,18 @@
 
 namespace faultline::observe {
 
+/// Returns whether descriptors that were read after the node's liveness record expired do not name
+/// it.
+[[nodiscard]] bool has_ended_empty(NodeId id, const NodeLiveness& liveness,
+                                   const Directory& directory, const Readings& readings);
+
 /// Decides whether a node is a member. All other code reads the result through `is_member`.
 ///
 /// CockroachDB lists a node until somebody decommissions it, which may be never. No range needs a
-/// node that is dead and holds no replica, or that has never written a liveness record. Such a node
-/// is no member until it renews its record. While nobody can be trusted about the node, the last
-/// decision stands. `node` has its liveness, and `before` may be null. Pure.
+/// node that holds no replica and is dead, or has stopped while it was being decommissioned, or has
+/// never written a liveness record. Such a node is no member until it renews its record. While
+/// nobody can be trusted about the node, the last decision stands. `node` has its liveness, and
+/// `before` may be null. Pure.
 [[nodiscard]] NodeMembership decide_membership(const NodeView& node, const NodeView* before,
                                                const Directory& directory,
                                                const Readings& readings);

@@ -37,6 +37,11 @@ def test_six_nodes_rebuild_the_replicas_and_then_the_fault_ends(
         refused = demo.run(*RUN, too_short, seconds=300)
         assert refused.returncode == 3, refused
         assert f"{key} is 40, but" in refused.stderr and "after 45 s" in refused.stderr
+    too_short.write_text(
+        re.sub(r"rebuilt_within_s: \d+", "rebuilt_within_s: 60", SHIPPED.read_text())
+    )
+    assert "two passes of the replica scanner" in demo.run(*RUN, too_short, "--dry-run").stdout
+    assert "replica scanner" not in demo.run(*RUN, SHIPPED, "--dry-run").stdout
     assert faults_of(demo) == []
 
     junit = tmp_path / "junit.xml"

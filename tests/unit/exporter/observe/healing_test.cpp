@@ -171,7 +171,6 @@ struct Copying : testing::Test {
     for (std::int64_t id = 1; id <= 5; ++id) {
       auto& node = snapshot.nodes.emplace_back();
       node.id = NodeId{id};
-      node.locality = id <= 3 ? "region=eu,zone=b" : "region=eu,zone=c";
       node.liveness.state = id == 2 ? Liveness::dead : Liveness::live;
       node.liveness.expires_at = dead_at - seconds{300};
     }
@@ -185,7 +184,8 @@ struct Copying : testing::Test {
 TEST_F(Copying, IsForecastFromItsOwnSpeed) {
   const auto began = look(20, dead_at, dead_at - seconds{5});
   EXPECT_EQ(began.state, HealingState::copying);
-  EXPECT_EQ(began.sentence, "20 ranges are being copied, about 0:10 left");
+  EXPECT_EQ(began.sentence, "20 ranges are being copied, about 0:11 left")
+      << "a pass of 20 s, from 9 s ago";
   const auto later = look(15, dead_at + seconds{30}, dead_at + seconds{30});
   EXPECT_EQ(later.done_at, dead_at + seconds{120}) << "five in 30 s";
   EXPECT_EQ(look(15, dead_at + seconds{35}, dead_at + seconds{30}).done_at, dead_at + seconds{120});
@@ -199,10 +199,16 @@ TEST_F(Copying, ThatDoesNotGoOnIsBlockedByAZoneConfiguration) {
   EXPECT_EQ(look(1, dead_at + seconds{10}, dead_at + seconds{10}).state, HealingState::copying);
   const auto stalled = look(1, dead_at + seconds{101}, dead_at + seconds{100});
   EXPECT_EQ(stalled.state, HealingState::blocked);
-  EXPECT_EQ(stalled.sentence, "r26 waits: no free node in zone b");
-  for (auto& node : snapshot.nodes) node.locality.clear();
-  EXPECT_EQ(look(1, dead_at + seconds{102}, dead_at + seconds{100}).sentence,
-            "r26 waits: no free node that its zone configuration allows");
+  EXPECT_EQ(stalled.sentence, "r26 waits: no free node that its zone configuration allows");
+}
+
+TEST_F(Copying, TakesOnePassOfTheScannerAndIsNotBlockedBeforeTwo) {
+  EXPECT_EQ(look(700, dead_at, dead_at).done_at, dead_at + seconds{600 - 9});
+  const auto state_after = [&](seconds time) {
+    return look(700, dead_at + time, dead_at + time).state;
+  };
+  EXPECT_EQ(state_after(seconds{1'190}), HealingState::copying);
+  EXPECT_EQ(state_after(seconds{1'210}), HealingState::blocked);
 }
 
 TEST_F(Copying, IsUnknownWhileTheNumbersDoNotAgree) {

@@ -80,7 +80,7 @@ INSTANTIATE_TEST_SUITE_P(
                    {}},
         RecordCase{"leaving and away", -10, 1, kLeaving, false, Liveness::suspect, Liveness::dead,
                    290},
-        RecordCase{"leaving and dead", -301, 1, kLeaving, false, Liveness::decommissioned, {}, {}},
+        RecordCase{"leaving and dead", -301, 1, kLeaving, false, Liveness::dead, {}, {}},
         RecordCase{"left, still up", 5, 1, kLeft, false, Liveness::decommissioning, {}, {}},
         RecordCase{"left", -10, 1, kLeft, false, Liveness::decommissioned, {}, {}}));
 

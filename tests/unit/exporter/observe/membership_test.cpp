@@ -146,5 +146,66 @@ TEST(DeadNode, IsAMemberUntilItsLastReplicaIsGoneAndStaysTheStory) {
   EXPECT_TRUE(is_member(judged.nodes.at(4)));
 }
 
+TEST(LeavingNode, ThatDiesIsAMemberWhileADescriptorNamesIt) {
+  for (const bool dies_first : {false, true}) {
+    AskedCluster cluster;
+    if (!dies_first) cluster.toy.decommission(3, sources::Membership::decommissioning);
+    cluster.watch(2s);
+    cluster.toy.set(3, ToyCluster::State::killed);
+    cluster.pass(320s);
+    cluster.watch(2s);
+    cluster.toy.decommission(3, sources::Membership::decommissioning);
+    cluster.watch(2s);
+    const auto& snapshot = *cluster.toy.memory.previous;
+    EXPECT_EQ(snapshot.cluster.nodes_expected, 3);
+    EXPECT_EQ(snapshot.nodes.at(2).liveness.state, Liveness::dead) << "FaultlineNodeDown reads it";
+    EXPECT_EQ(snapshot.healing.places, (Places{{NodeId{3}}, {NodeId{3}}, {{1, ""}}, {}, {}}));
+    EXPECT_THAT(cluster.ask({NodeId{1}}).wait_for, HasSubstr("recommission"));
+  }
+}
+
+TEST(LeavingNode, ThatIsSwitchedOffWhenEmptyIsNotMissed) {
+  ToyCluster cluster{4, 30};
+  cluster.decommission(4, sources::Membership::decommissioning);
+  cluster.move_off(4);
+  cluster.watch(2s);
+  cluster.set(4, ToyCluster::State::killed);
+  const auto& snapshot = cluster.watch(30s);
+  EXPECT_EQ(snapshot.nodes.at(3).membership, NodeMembership::decommissioning);
+  EXPECT_EQ(snapshot.verdict.state, VerdictState::available);
+  cluster.advance(300s);
+  EXPECT_EQ(cluster.look().nodes.at(3).liveness.state, Liveness::decommissioned);
+}
+
+TEST(DeadNode, IsNotRevivedByAProcessThatIsReadyAtItsAddress) {
+  AskedCluster cluster;
+  cluster.watch(2s);
+  const auto all_ready = cluster.toy.readings.process->part;
+  cluster.toy.set(3, ToyCluster::State::killed);
+  cluster.pass(320s);
+  cluster.watch(2s);
+  cluster.bend = [&](observe::Readings& all) { all.process->part = all_ready; };
+  cluster.watch(1s);
+  EXPECT_EQ(cluster.toy.memory.previous->nodes.at(2).liveness.state, Liveness::dead);
+}
+
+TEST(ReadyNode, ThatRenewsItsRecordIsLiveWhateverIsLiveSays) {
+  for (const auto& [version, time] : {std::pair{"v23.1.0", 1s}, {"v22.2.0", 40s}}) {
+    AskedCluster cluster;
+    bool is_live = true;
+    cluster.bend_gossip([&is_live, tag = version](sources::GossipView& view) {
+      view.rows.at(2).is_live = is_live;
+      view.rows.at(2).build_tag = tag;
+    });
+    cluster.watch(70s);
+    const auto before = cluster.ask({NodeId{2}});
+    ASSERT_EQ(before.answer, ImpactAnswer::yes) << before.answer_sentence;
+    is_live = false;
+    cluster.watch(time);
+    EXPECT_EQ(cluster.toy.memory.previous->nodes.at(2).liveness.state, Liveness::live) << version;
+    EXPECT_EQ(cluster.ask({NodeId{2}}).answer, ImpactAnswer::yes) << version;
+  }
+}
+
 }  // namespace
 }  // namespace faultline::test::membership

@@ -88,6 +88,39 @@ TEST_F(Trouble, ADiskThatHasStalledCountsForAMinute) {
   EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
 }
 
+TEST_F(Trouble, ADiskThatOthersFillCountsOnlyInItsLastGibibyte) {
+  constexpr std::int64_t kMiB = std::int64_t{1} << 20U;
+  for (const std::int64_t free_mib : {65'000, 900}) {
+    cluster.bend = [=](observe::Readings& all) {
+      auto part = *all.placement->part;
+      part.stores[StoreId{12}] = NodeId{2};
+      part.space[StoreId{12}] = {1'800'000 * kMiB, free_mib * kMiB, 50 * kMiB};
+      all.placement->part = std::make_shared<const sources::PlacementPart>(std::move(part));
+    };
+    EXPECT_EQ(cluster.stop(3).answer == ImpactAnswer::yes, free_mib > 900);
+  }
+}
+
+TEST_F(Trouble, AnInjectedDelayExplainsAClockOffsetOfHalfItsSize) {
+  FaultView fault;
+  fault.kind = FaultKind::net_latency;
+  fault.state = FaultState::active;
+  fault.node_id = NodeId{2};
+  fault.expires_at = cluster.toy.now + 1h;
+  fault.delay = 600ms;
+  cluster.bend = [&](observe::Readings& all) {
+    all.containers = poll::Reading<ChaosView>{
+        std::make_shared<const ChaosView>(ChaosView{"c-1", 1, {}, {fault}}),
+        {true, "", {}, cluster.toy.now, 1.0},
+        1};
+  };
+  for (const std::chrono::nanoseconds offset : {300ms, 550ms}) {
+    cluster.show([=](auto, Vars& vars) { vars.clock_offset_nanos = offset.count(); });
+    watch(2s);
+    EXPECT_EQ(cluster.toy.basis.nodes.at(1).health.allows_yes(), offset == 300ms);
+  }
+}
+
 TEST_F(Trouble, ADiskThatIsAlmostFullPreventsAYesUntilTheOperatorsLimit) {
   cluster.toy.catch_up_limit = 2min;
   cluster.bend = [](observe::Readings& all) {

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/observe/healing/free_nodes.hpp"
+#include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/ranges.hpp"
 #include "exporter/safety/rebuild_forecast.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
@@ -256,6 +256,7 @@ TEST(ReplacementInToyCluster, SaysWhenTheClusterDoesNotTakeItsFreeNodes) {
   EXPECT_EQ(cluster.look().healing.replacement.value_or(Replacement{}).to_come(), 30);
   cluster.advance(seconds{100});
   EXPECT_EQ(cluster.look().healing.replacement.value_or(Replacement{}).not_taken, 30);
+  EXPECT_EQ(if_decommissioned(cluster.basis, {NodeId{2}}).in_doubt, 30);
 }
 
 TEST(ReplacementInToyCluster, FollowsTheGaugesOfALargeClusterUntilTheDescriptorsConfirmThem) {

@@ -78,6 +78,47 @@ TEST(Decommission, RangesWithMoreReplicasThanNodesGoOnWithFewer) {
               HasSubstr("1 range of your tables would go on with fewer replicas: only 3"));
 }
 
+TEST(Decommission, NoRangeShrinksWithoutALiveVoterToSpare) {
+  auto cluster = with_one_table(5);
+  cluster.add("/Table/107", {1, 2, 3, 4, 5});
+  EXPECT_THAT(said_of(cluster, {4, 5}), StartsWith("yes"));
+  cluster.node(5).up = false;
+  EXPECT_THAT(said_of(cluster, {5}), StartsWith("yes"));
+  const auto refuses = StartsWith("no: 1 range would shrink with no live voter to spare");
+  cluster.known.absences = {{NodeId{4}, ReasonCode::reserved}};
+  EXPECT_THAT(said_of(cluster, {5}), refuses);
+  cluster.known.absences.clear();
+  cluster.node(4).up = false;
+  EXPECT_THAT(said_of(cluster, {4}), refuses);
+  EXPECT_THAT(said_of(cluster, {4, 5}), refuses);
+  EXPECT_THAT(removal_of(cluster, {4, 5}).wait_for, StartsWith("Add 2 nodes. Wait"));
+}
+
+TEST(Decommission, ADeadVoterNeedsAFreeNodeToo) {
+  auto cluster = with_one_table(4);
+  cluster.node(2).up = false;
+  EXPECT_THAT(said_of(cluster, {3}), StartsWith("no"));
+  EXPECT_THAT(removal_of(cluster, {3}).wait_for, testing::Not(HasSubstr("num_replicas")));
+}
+
+TEST(Decommission, ARegionWithoutAFreeNodeOrWithoutRoomIsNoYes) {
+  LaidOut cluster{{"region=eu", "region=eu", "region=eu", "region=us", "region=us", "region=us"}};
+  cluster.add("/Table/106", {1, 2, 3}, {4});
+  EXPECT_THAT(said_of(cluster, {3}), testing::MatchesRegex("unknown: .*region eu .inferred.*"));
+  EXPECT_THAT(removal_of(cluster, {3}).wait_for, StartsWith("Add a node in region eu."));
+  EXPECT_THAT(said_of(cluster, {4}), StartsWith("yes"));
+  cluster.node(6).locality = "region=eu";
+  EXPECT_THAT(said_of(cluster, {3}), StartsWith("yes"));
+  cluster.use(6, 90);
+  EXPECT_THAT(said_of(cluster, {3}), HasSubstr("can only go to n6"));
+}
+
+TEST(Decommission, ARegionThatARangeAvoidsIsNotCountedOn) {
+  LaidOut cluster{{"region=eu", "region=eu", "region=ap", "region=us"}};
+  cluster.add("/Table/106", {1, 2, 3});
+  EXPECT_THAT(said_of(cluster, {2}), StartsWith("unknown: the cluster does not use"));
+}
+
 TEST(Decommission, TheDataMustFitWhereItCanGo) {
   auto cluster = with_one_table(4);
   cluster.use(3, 50);
@@ -91,7 +132,8 @@ TEST(Decommission, TheDataMustFitWhereItCanGo) {
   five.use(4, 99);
   EXPECT_THAT(said_of(five, {3}), StartsWith("yes"));
   five.use(5, 99);
-  EXPECT_THAT(said_of(five, {3}), HasSubstr("only go to full nodes"));
+  EXPECT_THAT(said_of(five, {3}), testing::MatchesRegex("no: .*n4 and n5 are full"));
+  EXPECT_EQ(removal_of(five, {3}).wait_for, "Add a node, or disk space on n4 and n5");
 }
 
 TEST(Decommission, WhatIsNotKnownIsNoYes) {

@@ -1,0 +1,112 @@
+"""`status` and `can-i` agree on where replicas can go, and the cluster does what they say."""
+
+import contextlib
+import pathlib
+import subprocess
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+import truth
+import wire
+from cluster import BIN, Cluster, exporter, is_simulated, until
+from faultline_cli import faultline
+from local import parts
+
+# mypy: allow-untyped-calls
+pytestmark = pytest.mark.skipif(not is_simulated(), reason="it runs the simulator's commands")
+
+
+class Scene:
+    """Holds a cluster and its exporter. Nodes are given by their place in the list, from 1."""
+
+    def __init__(self, directory: pathlib.Path, regions: str) -> None:
+        localities = [f"region={region}" for region in regions.split()]
+        self.cluster = Cluster(directory, len(localities), localities=localities)
+        self.exporter = exporter(directory, self.cluster.nodes)
+
+    @contextlib.contextmanager
+    def running(self) -> Iterator["Scene"]:
+        with contextlib.closing(self.cluster), contextlib.ExitStack() as stack:
+            self.cluster.start()
+            self.sql("SET CLUSTER SETTING server.time_until_store_dead = '25s'")
+            stack.callback(self.exporter.stop)
+            self.exporter.start(ready="/-/ready", seconds=60)
+            self.await_words("Yes", "can-i", "stop", self.cluster.node(1).address)
+            yield self
+
+    def sql(self, statement: str) -> None:
+        truth.ask(self.cluster.node(1), statement, seconds=60)
+
+    def node(self, number: int) -> Any:
+        address = self.cluster.node(number).address
+        return next(n for n in wire.state(self.exporter)["nodes"] if n["sql_address"] == address)
+
+    def name(self, number: int) -> str:
+        return f"n{self.node(number)['node_id']}"
+
+    def decommission(self, number: int) -> None:
+        command = ["node", "decommission", str(self.node(number)["node_id"]), "--wait=none"]
+        host = f"--host={self.cluster.node(1).address}"
+        subprocess.run([BIN / "crdbsim", *command, "--insecure", host], timeout=60, check=True)
+
+    def await_words(self, words: str, *command: str) -> str:
+        """Repeats a command of `faultline` until its output has the words, and returns that."""
+
+        def output() -> str:
+            text = faultline(*command, code=None, FAULTLINE_EXPORTER=self.exporter.url)
+            print(text)
+            text = " ".join(text.split())
+            return str(text) if words in text else ""
+
+        return str(until(output, 120, f"{command} says {words!r}", every=2))
+
+
+def test_five_voters_shrink_only_with_a_live_one_to_spare(tmp_path: pathlib.Path) -> None:
+    with Scene(tmp_path, "a b c d e").running() as scene:
+        first = scene.cluster.node(1)
+        scene.sql("ALTER RANGE default CONFIGURE ZONE USING num_replicas = 5")
+        until(lambda: set(map(len, truth.placement(first).values())) == {5}, 180, "five voters")
+        scene.cluster.kill(4)
+        scene.cluster.kill(5)
+        question = ["can-i", "decommission", scene.name(5)]
+        assert "Add 2 nodes" in scene.await_words(
+            "no live voter to spare", *question, scene.name(4)
+        )
+        scene.await_words("no live voter to spare", *question)
+        assert "add " in scene.await_words("No", "can-i", "stop", scene.name(3)).lower()
+        scene.cluster.restart(4)
+        scene.await_words("Yes", *question)
+        scene.decommission(5)
+        until(lambda: scene.node(5)["membership"] == "decommissioning", 300, "it is empty", every=1)
+
+
+def test_a_leaving_node_that_dies_stays_a_member(tmp_path: pathlib.Path) -> None:
+    with Scene(tmp_path, "a b c").running() as scene:
+        scene.decommission(3)
+        scene.cluster.kill(3)
+        until(lambda: scene.node(3)["liveness"]["state"] == "dead", 90, "it is dead", every=1)
+        assert "add a node" in scene.await_words("2 of 3 nodes up", "status").lower()
+
+
+def test_a_table_in_one_region_needs_a_free_node_there(tmp_path: pathlib.Path) -> None:
+    with Scene(tmp_path, "eu eu eu us us us").running() as scene:
+        scene.sql("CREATE TABLE defaultdb.pinned (k INT PRIMARY KEY)")
+        scene.sql("ALTER TABLE defaultdb.pinned CONFIGURE ZONE USING constraints = '[+region=eu]'")
+        question = ["can-i", "decommission", scene.name(3)]
+        scene.await_words("Add a node in region eu", *question)
+        scene.cluster.kill(3)
+        scene.await_words("a node in region eu", "status")
+        assert "inferred" in scene.await_words("Add a node in region eu", *question)
+
+
+def test_a_large_shared_disk_is_healthy(
+    tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(parts, "store_flag", lambda path: f"--store=path={path},size=1800GiB")
+    with Scene(tmp_path, "a b c d").running() as scene:
+        [store] = until(lambda: scene.node(2)["stores"], 120, "the disk is known", every=1)
+        assert store["available_bytes"] < store["capacity_bytes"] / 20
+        scene.await_words("Yes", "can-i", "decommission", scene.name(4))
+        scene.await_words("All is well", "status")
