@@ -844,7 +844,7 @@ paths:
     post:
       operationId: originalStart
       tags: [original]
-      summary: Revert the active fault of a node. Without one, start or resume it
+      summary: Revert the active faults of a node, and start or resume it
       x-faultline-role: operator
       parameters:
         - {$ref: "#/components/parameters/IdempotencyKey"}

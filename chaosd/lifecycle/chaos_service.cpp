@@ -344,7 +344,14 @@ Result<StartOutcome> ChaosService::start(const std::string& name) {
       [&](const FaultRecord& record) { return record.target_id == target->id; },
       "undone on request");
   if (!undone.empty()) outcome.fault = undone.front();
-  if (outcome.fault && !outcome.fault->has_lost_node()) return outcome;
+  // The end of a fault brings a node back only if such a fault can have stopped it.
+  const auto may_have_stopped_it = [](const FaultView& fault) {
+    const auto& row = row_of(fault.kind);
+    return row.effect == NodeEffect::stops || row.may_end_process;
+  };
+  const bool stays_down =
+      target->state != ContainerState::running && std::ranges::none_of(undone, may_have_stopped_it);
+  if (outcome.fault && !outcome.fault->has_lost_node() && !stays_down) return outcome;
   if (auto asked = ledger_.request_start(target->id, target->name); !asked) return asked.error();
   return outcome;
 }

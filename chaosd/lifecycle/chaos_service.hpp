@@ -109,7 +109,7 @@ class ChaosService {
   [[nodiscard]] ServiceMode mode() const { return limits_.mode; }
   [[nodiscard]] const std::string& run() const { return run_; }
   [[nodiscard]] LedgerStats ledger_stats() const { return ledger_.stats(); }
-  /// The original call: undoes the open faults of the target, or starts it if there are none.
+  /// The original call: undoes the open faults of the target, and starts it if that does not.
   Result<StartOutcome> start(const std::string& target);
 
   [[nodiscard]] std::chrono::seconds default_duration() const { return limits_.default_duration; }

@@ -175,6 +175,17 @@ TEST_F(TwoFaults, ARestartOfChaosdKeepsBothAndUndoesBoth) {
   EXPECT_EQ(world.fingerprint(), before);
 }
 
+TEST_F(TwoFaults, TheOriginalStartAlsoStartsANodeThatItsFaultDidNotStop) {
+  life->inject(FaultKind::cpu_throttle, "n1");
+  life->work();
+  world.at("n1").state = ContainerState::exited;
+  life->watch.step();
+  ASSERT_TRUE(life->service.start("n1"));
+  life->work();
+  EXPECT_TRUE(life->service.faults(true).empty());
+  EXPECT_EQ(world.at("n1").state, ContainerState::running);
+}
+
 TEST_F(TwoFaults, TheOriginalStartUndoesAllThatIsOpenOnTheTarget) {
   life->inject(FaultKind::cpu_throttle, "n1");
   life->work();
