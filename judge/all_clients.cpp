@@ -38,7 +38,7 @@ AllClientsNow all_clients_now(const ClientRow& row, const ClusterSnapshot& snaps
   } else if (now.failed_share > 0 && !failing.empty()) {
     now.where = failing.size() < row.sides.size() ? "all " + listed(failing) : "on every side";
   } else if (row.figures.source == ClientSource::probe && snapshot.outage.tables_unavailable > 0) {
-    now.where = "in its own table";
+    now.where = "in a separate table";
   }
   return now;
 }

@@ -296,6 +296,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
     }
   }
   judgement.headline = headlines_.next(snapshot, sample, reconnection_);
+  judgement.recent_clients = node_clients_.recent(snapshot);
   judgement.not_healed = why_not_healed(sample, snapshot);
   judgement.healed = judgement.not_healed.empty();
   judgement.next = expected_next(snapshot);

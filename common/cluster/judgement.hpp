@@ -113,6 +113,14 @@ struct AllClientsNow {
   bool operator==(const AllClientsNow&) const = default;
 };
 
+/// Sums up all clients over the same few seconds as each node's `NodeStatus::clients`.
+struct RecentClients {
+  std::optional<double> failed_share;
+  bool in_outage = false;  ///< Data is unavailable, so successes do not show that clients are well.
+  FAULTLINE_FIELDS(failed_share, in_outage);
+  bool operator==(const RecentClients&) const = default;
+};
+
 /// Says how long the clients on one side of a partition failed, over the whole incident.
 struct SideAffected {
   std::vector<NodeId> nodes;
@@ -319,12 +327,13 @@ struct Judgement {
   std::optional<MaintenanceView> maintenance = {};
   std::optional<Rebuild> rebuild = {};    ///< Empty while no node that held replicas is down.
   std::optional<NextAction> action = {};  ///< Empty while nothing is wrong.
+  std::optional<RecentClients> recent_clients = {};
   static constexpr std::array kLeftOutIfEmpty{
-      "healed",      "not_healed",  "writes",  "tables_with_quorum",
-      "all_clients", "maintenance", "rebuild", "action"};
+      "healed",      "not_healed", "writes", "tables_with_quorum", "all_clients",
+      "maintenance", "rebuild",    "action", "recent_clients"};
   FAULTLINE_FIELDS(headline, clients, ranges_without_quorum, at_least, partitioned, next, incident,
                    partition, healed, not_healed, writes, tables_with_quorum, all_clients,
-                   maintenance, rebuild, action);
+                   maintenance, rebuild, action, recent_clients);
   bool operator==(const Judgement&) const = default;
 };
 

@@ -1549,6 +1549,7 @@ export interface Judgement {
    * One for each side of partition, in their order; without sides, one for the whole cluster.
    */
   writes?: WriteOutcomes[];
+  recent_clients?: RecentClients;
   all_clients?: AllClientsNow;
   /**
    * Omitted or null: there has been none in the last 15 minutes.
@@ -1939,6 +1940,19 @@ export interface WriteOutcomes {
    * To a range that is listed as unavailable.
    */
   without_quorum: 'commits' | 'waits' | 'unsure';
+}
+/**
+ * All clients in the last 4 seconds, which are also those of each node's status.clients.
+ */
+export interface RecentClients {
+  /**
+   * The mean of all_clients.failed_share; null while that is.
+   */
+  failed_share: number | null;
+  /**
+   * Some data is unavailable, or the headline still says so. Statements that succeed then do not show that clients are well.
+   */
+  in_outage: boolean;
 }
 /**
  * The period of clients, with the probe's writes on every side of a partition: no load balancer moves clients across it.

@@ -171,6 +171,35 @@ TEST(FiguresOfClients, TheNodesAddUpToTheShareOfTheSameSecond) {
   expect(3, 0, {ClientsCode::succeed, 0, false});
 }
 
+TEST(FiguresOfClients, TheNodesAndTheirSumCoverTheSameSeconds) {
+  Script script;
+  script.skip(-4).run(0).fault("f-1", "net.latency", 2, 0, 30);
+  const auto expect = [&](int second, double share) {
+    const auto now = judged(script.run(second).text).back();
+    EXPECT_EQ(now.judgement.recent_clients, (RecentClients{share, false})) << second;
+    for (const auto& node : now.nodes) EXPECT_EQ(node.status.clients.value().failed_share, share);
+  };
+  for (auto& node : script.nodes) node.rate = 2;  // The other writes hang.
+  expect(1, 0.2);
+  expect(4, 0.8);
+  for (auto& node : script.nodes) node.rate = 10;
+  expect(6, 0.4);
+  expect(8, 0);
+}
+
+TEST(FiguresOfClients, WritesThatSucceedBesideAnUnavailableTableAreNoGoodNews) {
+  Script script;
+  const auto at = [&](int second) {
+    return judged(script.run(second).text).back().judgement.recent_clients;
+  };
+  set_lost(script.skip(0).run(1), 9);
+  script.more["outage"] = {{"tables_unavailable", 1}, {"tables", {"a.b"}}};
+  EXPECT_EQ(at(5), (RecentClients{0, true}));
+  set_lost(script, 0);
+  script.more.erase("outage");
+  EXPECT_EQ(at(30), (RecentClients{0, false}));
+}
+
 TEST(FiguresOfClients, AHeadlineThatIsHeldBesideBetterFiguresSaysSo) {
   Script script;
   script.nodes[0].errors = 5;
@@ -196,7 +225,7 @@ TEST(FiguresOfClients, SuccessesFromBeforeAnOutageAreNotShownBesideIt) {
   EXPECT_EQ(first.judgement.all_clients.value().failed_share, std::nullopt);
   EXPECT_EQ(first.nodes[0].status.clients_now.value().code, ClientsCode::unknown);
   EXPECT_EQ(judged(script.run(3).text).back().judgement.all_clients,
-            (AllClientsNow{0, "in its own table"}));
+            (AllClientsNow{0, "in a separate table"}));
 }
 
 TEST(DeltaOfAJudgement, EmptiesATextThatIsLeftOut) {

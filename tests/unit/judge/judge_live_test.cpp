@@ -298,9 +298,15 @@ TEST(NodeStatus, ClientsAreNotCalledWellInALuckySecond) {
   EXPECT_EQ(clients_of(script.run(5), 1), (ClientsOfNode{ClientsCode::some_fail, 0.75, false}));
   EXPECT_EQ(clients_of(script.run(8), 1).code, ClientsCode::succeed);
   script.nodes[0].rate = 0;
-  EXPECT_EQ(clients_of(script.run(12), 1).code, ClientsCode::idle);
+  EXPECT_EQ(clients_of(script.run(12), 1).code, ClientsCode::all_fail) << "their writes hang";
   script.probe = false;
   EXPECT_EQ(clients_of(script.run(13), 1).code, ClientsCode::unknown);
+}
+
+TEST(NodeStatus, ClientsThatNeverWroteAreIdle) {
+  Script script;
+  script.nodes[0].rate = 0;
+  EXPECT_EQ(clients_of(script.run(4), 1).code, ClientsCode::idle);
 }
 
 TEST(NodeStatus, ClientsThatWaitAreLeftOutOnlyWhileAnotherNodeServes) {
