@@ -18,7 +18,10 @@ export default defineConfig({
     cssTarget: ['chrome123', 'edge123', 'firefox120', 'safari17.5'],
     // The content security policy forbids data: URLs.
     assetsInlineLimit: 0,
-    modulePreload: { polyfill: false },
+    modulePreload: false,
+    // Reports carry the one script and the one style sheet that lie directly in assets/.
+    cssCodeSplit: false,
+    rolldownOptions: { output: { chunkFileNames: 'assets/later/[name]-[hash].js' } },
   },
   server: {
     proxy: {

@@ -15,6 +15,7 @@ for (const [, path] of html.matchAll(/(?:src|href)="\.\/([^"]+\.(?:js|css))"/g))
   sizes[kind] += gzipSync(file, { level: 9 }).length;
   // Reports carry both inline (common/report/page.hpp).
   if (/<\/?(script|style)/i.test(file)) problems.push(`${path} cannot be put into a report`);
+  if (/\b(from|import)\s*["'`]\.\//.test(file)) problems.push(`${path} needs another script to start`);
 }
 for (const [kind, budget] of Object.entries(kBudget)) {
   console.log(`${kind}: ${(sizes[kind] / 1024).toFixed(1)} KB gzip of ${budget / 1024} KB`);
@@ -26,7 +27,7 @@ if (sizes.js === 0 || sizes.css === 0)
 if (/<script(?![^>]*\ssrc=)|<style|\sstyle=|\son\w+=/.test(html))
   problems.push('index.html has inline code or style');
 const assets = (await readdir(new URL('assets/', dist))).map((name) => name.replace(/.*\./, ''));
-if (assets.sort().join() !== 'css,js')
+if (assets.sort().join() !== 'css,js,later')
   problems.push('assets/ must have one script and one style sheet, which reports carry');
 for (const problem of problems) console.error(`${fileURLToPath(dist)}: ${problem}`);
 process.exit(problems.length > 0 ? 1 : 0);

@@ -30,8 +30,10 @@ export function licencesPlugin() {
     name: 'faultline-licences',
     generateBundle(_options, bundle) {
       for (const chunk of Object.values(bundle)) {
-        if (chunk.type !== 'chunk') continue;
-        const licences = licencesOf(chunk.moduleIds);
+        if (chunk.type !== 'chunk' || !chunk.isEntry) continue;
+        const licences = licencesOf(
+          Object.values(bundle).flatMap((one) => (one.type === 'chunk' ? one.moduleIds : [])),
+        );
         for (const [name, source] of licences) {
           const fileName = `licences/npm-${name.replace('/', '-')}.txt`;
           this.emitFile({ type: 'asset', fileName, source });

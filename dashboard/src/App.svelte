@@ -8,11 +8,11 @@
   import { kFavicon } from './view/page_title';
   import Announcements from './components/Announcements.svelte';
   import Banner from './components/Banner.svelte';
+  import { later } from './components/later.svelte';
   import OperateView from './components/OperateView.svelte';
   import Picture from './components/Picture.svelte';
   import Question from './components/Question.svelte';
   import Side from './components/Side.svelte';
-  import TestsView from './components/TestsView.svelte';
   import TimeAxis from './components/TimeAxis.svelte';
   import TimeBar from './components/TimeBar.svelte';
   import TopBar from './components/TopBar.svelte';
@@ -92,7 +92,7 @@
   <Banner />
   <main>
     {#if desk.view.tab === 'operate'}<OperateView />
-    {:else if desk.view.tab === 'tests' && !desk.offline}<TestsView />
+    {:else if desk.view.tab === 'tests' && !desk.offline}{#if later.parts}<later.parts.TestsView />{/if}
     {:else}<Picture />{/if}
     <div class="time"><TimeAxis /><TimeBar /></div>
   </main>
@@ -148,7 +148,7 @@
   /* The buttons, or the lesson in their place, are fixed to the bottom. */
   @media (max-width: 700px) {
     .page main .time {
-      --names: 6.5rem;
+      --names: 6.75rem;
     }
     .page {
       padding-bottom: 3.75rem;

@@ -5,6 +5,7 @@ import { besidePage } from './api/beside_page';
 import { ChaosApi } from './api/chaos_api';
 import { ExporterApi } from './api/exporter_api';
 import App from './App.svelte';
+import { later } from './components/later.svelte';
 import { Desk } from './state/desk.svelte';
 import { batched } from './stream/batch';
 import { ClusterFeed, kProtocol } from './stream/feed';
@@ -19,6 +20,7 @@ else void live();
 async function live(): Promise<void> {
   const target = document.getElementById('app');
   if (!target) throw new Error('index.html has no #app');
+  if (!(await isSharedCopy(target))) return;
   const desk = new Desk(new ChaosApi(), new ExporterApi());
   const dial = () => new WebSocket(besidePage('/ws').replace(/^http/, 'ws'), kProtocol);
   const feed = new ClusterFeed({ dial, listener: batched(desk.listener) });
@@ -26,6 +28,17 @@ async function live(): Promise<void> {
   // With its data the page is rendered once instead of four times, and does not flicker.
   await Promise.race([desk.ready(), new Promise((late) => setTimeout(late, kBlankMsMax))]);
   mount(App, { target, props: { desk, feed } });
+  await later.load();
+}
+
+/**
+ * Says whether this copy of the script is the one that the second script will import. If the page's
+ * address contains a login, the browser runs two copies: first with the login, and then without it.
+ */
+async function isSharedCopy({ dataset }: HTMLElement): Promise<boolean> {
+  const copy = (dataset['copies'] = String(Number(dataset['copies'] ?? 0) + 1));
+  await import(/* @vite-ignore */ import.meta.url);
+  return dataset['copies'] === copy;
 }
 
 /** A report (common/report) carries this script and its recording. Its link replays the run here. */

@@ -5,7 +5,7 @@ import { clientsAt } from '../src/view/map';
 import { figuresOf } from '../src/view/numbers';
 import { writesOf } from '../src/view/write';
 import { node } from './fixtures';
-import { accounts, five, split } from './map_scenes';
+import { accounts, five } from './map_scenes';
 import { sceneOf } from './scenes';
 
 const noteOf = (id: string, snapshot: Snapshot, ranges = accounts()) =>
@@ -34,15 +34,28 @@ test('a write does not enter through a node that is still reconnecting', () => {
   expect(writes(n1CutOff())[0]?.gateway).toBe(5);
 });
 
-test('clients that succeed beside a write that waits are said to use other data', () => {
-  const snapshot = five(split);
-  Object.assign(node(snapshot, 1).status ?? {}, { clients_now: { code: 'succeed' } });
-  const textBeside = (ranges = accounts({ state: 'underreplicated' })) =>
-    clientsAt(node(snapshot, 1), snapshot, writes(snapshot, ranges)).text;
-  expect(textBeside()).toBe('writes succeed');
-  expect(textBeside(accounts({ replicas: [3, 4, 5], state: 'unavailable' }))).toBe(
-    'Other tables work',
-  );
+test('clients whose test writes succeed are not called well in an outage', () => {
+  const stateWith = (in_outage: boolean) => {
+    const snapshot = five();
+    Object.assign(snapshot.judgement ?? {}, { recent_clients: { failed_share: 0, in_outage } });
+    Object.assign(node(snapshot, 1).status ?? {}, { clients: { code: 'succeed' } });
+    return clientsAt(node(snapshot, 1), snapshot).state;
+  };
+  expect([false, true].map(stateWith)).toEqual(['well', 'partly']);
+});
+
+test('the banner and the nodes show the same seconds, also in an old recording', () => {
+  const snapshot = five();
+  const share = (failed_share: number) => ({ code: 'some_fail', failed_share });
+  const shown = () => [
+    figuresOf(sceneOf([snapshot]))[2]?.value,
+    clientsAt(node(snapshot, 1), snapshot).text,
+  ];
+  Object.assign(node(snapshot, 1).status ?? {}, { clients: share(0.4), clients_now: share(0.7) });
+  Object.assign(snapshot.judgement ?? {}, { all_clients: share(0.7) });
+  expect(shown()).toEqual(['70', '70 % fail']);
+  Object.assign(snapshot.judgement ?? {}, { recent_clients: share(0.4) });
+  expect(shown()).toEqual(['40', '40 % fail']);
 });
 
 test('a write is not said to lack a majority once most replicas answer again', () => {

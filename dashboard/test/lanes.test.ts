@@ -1,15 +1,17 @@
 import { expect, test } from 'vitest';
 import { failedFor, lanesOf } from '../src/view/lanes';
-import { spanOf } from '../src/view/span';
-import { at, incident, kZero, outage, sceneOf } from './scenes';
+import { clockTicksOf, spanOf } from '../src/view/span';
+import { absencesOf } from '../src/view/trouble_bars';
+import { node } from './fixtures';
+import { at, incident, kZero, line, measured, outage, sceneOf } from './scenes';
 
 const kSpan = { from: kZero - 10_000, to: kZero + 60_000 };
 
-test('there are three lanes, which are the first three numbers, and more on request', () => {
+test('without measured tables there are three lanes, and more on request', () => {
   const names = (isAll: boolean) =>
     lanesOf(sceneOf([at(0)]), kSpan, null, isAll).map((lane) => lane.name);
-  expect(names(false)).toEqual(['Failed writes', 'Latency, p99', 'Under-replicated']);
-  expect(names(true).slice(3)).toEqual(['Without quorum', 'No leaseholder', 'Probe writes']);
+  expect(names(false)).toEqual(['Failed test writes', 'Latency, p99', 'Under-replicated']);
+  expect(names(true).slice(3)).toEqual(['Without quorum', 'No leaseholder', 'Test writes']);
 });
 
 test('a lane names its peak, and a lane that stayed at zero names none', () => {
@@ -38,4 +40,53 @@ test('the axis holds still during a fault, and grows before now reaches its end'
   const spanAt = (second: number) => spanOf(sceneOf([outage(second)]));
   expect(spanAt(40)).toEqual(spanAt(1));
   expect(spanAt(59).to).toBeGreaterThan(kZero + 70_000);
+});
+
+test('the lane Tables tells answers, a pause, an outage and no measurement apart', () => {
+  const all = [
+    measured(0),
+    ...(['answers', 'paused', 'silent', 'answers'] as const).map((state, index) =>
+      measured(index + 1, state, 'answers'),
+    ),
+  ];
+  const texts = all.map(
+    (_, last) => lanesOf(sceneOf(all.slice(0, last + 1)), kSpan, null)[0]?.peak?.text,
+  );
+  expect(texts).toEqual([
+    'None is measured now',
+    '2 of 4 tables asked, and no answer missed',
+    '1 paused',
+    '1 of 2 does not answer',
+    '1 gave no answer',
+  ]);
+  expect(sceneOf(all).history.column('silent')).toEqual([null, 0, null, 1, 0]);
+});
+
+test('the ticks of the clock are round times of day', () => {
+  const from = new Date(2027, 0, 2, 11, 33, 20).getTime();
+  expect(clockTicksOf({ from, to: from + 150_000 }, 3).map(({ name }) => name)).toEqual([
+    '11:34',
+    '11:35',
+  ]);
+});
+
+test('a node that failed by itself has a bar, also after its return, and one that we killed has none', () => {
+  const story = [line(0, 'node_gone', ''), line(20, 'node_back', '')].map((one) => ({
+    ...one,
+    nodes: [2],
+  }));
+  const down = at(9, (it) => {
+    node(it, 2).status = {
+      code: 'down',
+      gone: true,
+      unsure: false,
+      ours: false,
+      gone_since_ms: kZero,
+    };
+    it.judgement.incident = incident({ story: story.slice(0, 1) });
+  });
+  const back = at(30, (it) => (it.judgement.incident = incident({ story })));
+  expect(absencesOf(sceneOf([down]), kSpan)).toMatchObject([{ name: 'n2 down for 0:09' }]);
+  expect(absencesOf(sceneOf([back]), kSpan)).toMatchObject([{ from: kZero, to: kZero + 20_000 }]);
+  expect(absencesOf(sceneOf([outage(9), back]), kSpan)).toEqual([]);
 });

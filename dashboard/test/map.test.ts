@@ -37,7 +37,7 @@ const without = (...ids: number[]) => five((it) => ids.forEach((id) => down(it, 
 describe('the large number of writes that fail', () => {
   const shown = (snapshot: Snapshot) => {
     Object.assign(snapshot.judgement ?? {}, { incident: incident() });
-    const [clients] = figuresOf(sceneOf([snapshot]));
+    const [, , clients] = figuresOf(sceneOf([snapshot]));
     return [`${clients?.value} ${clients?.unit}`, clients?.note];
   };
 
@@ -196,7 +196,7 @@ describe('the map', () => {
     expect(summary(unsure())).toMatchObject({ text: 'Cannot tell which tables work' });
     expect(summary(five(split)).text).toBe('The table works in region eu only');
     expect(summary(without(2, 3), accounts({ state: 'unavailable' }))).toMatchObject({
-      text: '1 table unavailable',
+      text: '1 of 1 table unavailable',
       stopped: [{ name: 'bank.accounts' }],
     });
   });

@@ -8,54 +8,33 @@ const numbers = (...snapshots: Snapshot[]) =>
     [`${label}: ${value} ${unit}`.trim(), note].filter(Boolean).join(', '),
   );
 
-/** Returns a snapshot for each second, in which these shares of all writes fail. */
-const failing = (...shares: number[]) =>
-  shares.map((share, second) =>
-    at(second, ({ judgement }) => {
-      judgement.all_clients = { failed_share: share, where: '' };
-    }),
-  );
-
 test('the four numbers keep their labels from the first moment through an outage', () => {
   expect(numbers(at(0))).toEqual([
-    'Failed writes: 0 %',
-    'Latency, p99: 21 ms',
-    'Under-replicated: 0 of 65',
+    'Unavailable ranges: 0 of 65',
+    'Under-replicated: 0 ranges',
+    'Failed test writes: 0 %',
     'Can still lose: 1 node',
   ]);
   expect(numbers(outage(9))).toEqual([
-    'Failed writes: 20 %',
-    'Latency, p99: 48 ms',
-    'Under-replicated: 65 of 65',
+    'Unavailable ranges: 0 of 65',
+    'Under-replicated: 65 ranges',
+    'Failed test writes: 20 %',
     'Can still lose: 0 nodes',
   ]);
   const labels = figuresOf(sceneOf([at(0)])).map(({ label }) => label);
   expect(kNoFigures.map(({ label }) => label)).toEqual(labels);
 });
 
-test('ranges without quorum stand under the under-replicated ones, also as a lower bound', () => {
+test('ranges without quorum are the first number, also as a lower bound', () => {
   const lost = (atLeast: boolean) =>
     outage(9, (it) => Object.assign(it.judgement, { ranges_without_quorum: 3, at_least: atLeast }));
-  expect(numbers(lost(false))[2]).toBe('Under-replicated: 65 of 65, 3 without quorum');
-  expect(numbers(lost(true))[2]).toBe('Under-replicated: 65 of 65, 3+ without quorum');
+  expect(numbers(lost(false))[0]).toBe('Unavailable ranges: 3 of 65');
+  expect(numbers(lost(true))[0]).toBe('Unavailable ranges: 3+ of 65');
 });
 
-test('the first failed writes show at once, and one good second does not hide an outage', () => {
-  expect(numbers(...failing(0, 0, 0, 0, 0.4))[0]).toBe('Failed writes: 40 %');
-  expect(numbers(...failing(0.5, 0, 0.5, 0.5, 0))[0]).toBe('Failed writes: 30 %');
-  expect(numbers(...failing(0.5, 0.5, 0.5, 0, 0))[0]).toBe('Failed writes: 0 %');
-});
-
-test('the latency is the worst of the last five seconds', () => {
-  const slow = (...values: number[]) =>
-    values.map((ms, second) => at(second, (it) => (it.judgement.clients.p99_ms = ms)));
-  expect(numbers(...slow(9, 900, 9, 9))[1]).toBe('Latency, p99: 900 ms');
-  expect(numbers(...slow(900, 9, 9, 9, 9, 9, 9))[1]).toBe('Latency, p99: 9 ms');
-});
-
-test('without the probe, the first number counts queries and says where it comes from', () => {
+test('without the probe, the third number counts queries and says where it comes from', () => {
   const off = at(0, (it) => (it.judgement.clients.source = 'cluster'));
-  expect(numbers(off)[0]).toBe('Failed queries: 0 %, node metrics');
+  expect(numbers(off)[2]).toBe('Failed queries: 0 %, node metrics');
 });
 
 test('what is not known is a dash, and not zero or the last value', () => {

@@ -2,10 +2,13 @@ import { render, screen } from '@testing-library/svelte';
 import { tick } from 'svelte';
 import { beforeEach, expect, test, vi } from 'vitest';
 import App from '../src/App.svelte';
+import { later as secondScript } from '../src/components/later.svelte';
 import type { Snapshot } from '../src/stream/types';
 import { listedNodes, situationOf } from '../src/view/operate';
 import { kScenarios, movedTo, placesFor } from '../src/view/scenarios';
 import { deskWith, fakeFetch, healthySnapshot, idleFeed, node } from './fixtures';
+
+await secondScript.load();
 
 vi.mock('../src/components/axis_plot', () => ({
   AxisPlot: class {

@@ -3,6 +3,7 @@ import axe from 'axe-core';
 import { tick } from 'svelte';
 import { beforeEach, expect, test, vi } from 'vitest';
 import App from '../src/App.svelte';
+import { later as secondScript } from '../src/components/later.svelte';
 import type { Snapshot } from '../src/stream/types';
 import {
   capabilities,
@@ -14,7 +15,9 @@ import {
   json,
   snapshotWith,
 } from './fixtures';
-import { at, incident, kZero, outage } from './scenes';
+import { at, incident, kZero, measured, outage } from './scenes';
+
+await secondScript.load();
 
 // happy-dom has no canvas. What is drawn is checked in tests/e2e.
 vi.mock('../src/components/axis_plot', () => ({
@@ -309,4 +312,48 @@ test('the first screen explains its words, and every mark after one click', asyn
   await tick();
   for (const name of ['Gateway', 'p99', 'Under-replicated', '★', '+', 'Dead', 'Amber'])
     expect(meaning(name)).toMatch(/\w+ \w+/);
+});
+
+test.each(['cluster', 'operate'] as const)('%s tells measured tables from computed ones', async (tab) => {
+  const snapshot = measured(28, 'silent', 'answers', 'paused');
+  const tables = ['bank.t0', 'bank.t1'];
+  snapshot.outage = { tables_total: 4, tables_unavailable: 3, tables, system: [], probe_table: false };
+  open(snapshot).desk.openTab(tab);
+  await tick();
+  const listed = (name: string) => screen.getByRole('list', { name }).textContent;
+  expect(listed('Measured')).toBe('bank.t0 no answer for 28 s');
+  expect(listed('Computed')).toBe('bank.t1 no quorum');
+  expect(document.getElementById('table-list')?.textContent).toMatch(/And 1 more.\s+3 of 4 tables/);
+  expect(screen.getByTestId('number-unavailable').textContent).toMatch(/^1\+/);
+});
+
+test('a silence whose start was not seen is a span', async () => {
+  const snapshot = measured(12, 'silent');
+  Object.assign(snapshot.table_checks?.tables[0]?.silence ?? {}, { answered_at_ms: kZero - 30_000 });
+  open(snapshot);
+  await tick();
+  expect(screen.getByRole('list', { name: 'Measured' }).textContent).toContain('for 12–42 s');
+});
+
+test('a pause is no outage, and problems of the measurement are shown without one', async () => {
+  const snapshot = measured(2, 'paused');
+  Object.assign(snapshot.table_checks ?? {}, { problem: 'It is refused', disagreement: 'They differ' });
+  open(snapshot);
+  await tick();
+  expect(screen.queryByText('Unavailable tables')).toBeNull();
+  expect(document.getElementById('table-list')?.textContent).toMatch(/It is refused.*They differ/);
+});
+
+test.each([['/', 3], ['/?watch=1', 0]])('at %s, %i cards have Stop or Start', async (address, amount) => {
+  history.replaceState(null, '', address);
+  open(outage(9));
+  await tick();
+  expect(screen.getAllByTestId('leases')).toHaveLength(3);
+  expect(screen.queryAllByRole('button', { name: /^(Stop|Start) n/ })).toHaveLength(amount);
+});
+
+test('Tests begins with the loss of one node', async () => {
+  open(healthySnapshot()).desk.openTab('tests');
+  await tick();
+  expect(button('Lose one node').getAttribute('aria-pressed')).toBe('true');
 });

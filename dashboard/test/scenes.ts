@@ -1,6 +1,6 @@
 import type { ExperimentOrder } from '../src/api/chaos_api';
 import { History } from '../src/stream/history';
-import type { Fault, Incident, Judgement, Ranges, Snapshot, StoryLine } from '../src/stream/types';
+import type { CheckedTable, Fault, Incident, Judgement, Ranges, Snapshot, StoryLine } from '../src/stream/types';
 import { sceneOf as sceneAt, type Scene } from '../src/view/scene';
 import { healthySnapshot, killFault, node } from './fixtures';
 
@@ -114,5 +114,22 @@ export function outage(seconds: number, change: (snapshot: Judged) => void = () 
     it.judgement.next = [line(60, 'fault_ended', 'n2 starts again')];
     it.judgement.incident = incident();
     change(it);
+  });
+}
+
+/** The tables bank.t0, bank.t1 and so on are measured to be in these states, of 4 in all. */
+export function measured(seconds: number, ...states: CheckedTable['state'][]): Snapshot {
+  const having = (state: string) => states.filter((one) => one === state).length;
+  const times = { answered_at_ms: kZero, since_ms: kZero, failed_at_ms: kZero, back_at_ms: null };
+  return at(seconds, (it) => {
+    it.table_checks = {
+      sentence: `${states.length} of 4 tables are measured`, problem: '', disagreement: '',
+      tables_total: 4, ranges_total: 4, tables_measured: states.length, ranges_measured: states.length,
+      tables_paused: having('paused'), tables_silent: having('silent'), checked_at_ms: it.timestamp,
+      tables: states.map((state, index) => ({
+        name: `bank.t${index}`, state, ranges: 1, ranges_asked: 1, has_quorum: true,
+        silence: state === 'answers' ? null : { ...times, gateways: [1, 2], is_outage: state === 'silent' },
+      })),
+    };
   });
 }

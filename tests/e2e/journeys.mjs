@@ -14,8 +14,10 @@ import {
   kLaptop,
   standsStill,
 } from "./looks.mjs";
+import { Clients } from "./lib/clients.mjs";
 import { until } from "./lib/stage.mjs";
 import { sameNumbers } from "./same_numbers.mjs";
+import { startAfterFailure, stopAndStart } from "./stop_and_start.mjs";
 
 const kAllIds = [1, 2, 3, 4, 5];
 /** Liveness records hold for up to 9 s; leases and replicas settle after that. */
@@ -43,9 +45,10 @@ journey("the page shows a healthy cluster without errors", async (page) => {
   assert.equal(await icon.getAttribute("href"), "./ok.svg");
   assert.match(
     await page.text(page.tab.locator("header")),
-    /Simulated cluster/,
+    /CockroachDB, simulated/,
   );
-  assert.match(await page.figure("ranges"), /^0 of \d+/);
+  assert.match(await page.figure("unavailable"), /^0 of \d+/);
+  assert.match(await page.figure("ranges"), /^0 ranges/);
   assert.match(await page.figure("margin"), /^1 node/);
   await noFindings(page, "healthy");
   for (const tab of ["Operate", "Tests"]) {
@@ -135,6 +138,23 @@ journey(
     await healthy(page);
   },
 );
+
+journey(
+  "Stop on two cards names the tables that hang, and Start brings them back",
+  async (page, stage) => {
+    await healthy(page);
+    const clients = Clients.local(stage.build, (await stage.state()).nodes);
+    await stopAndStart(page, stage.url, clients, () => fitsLaptop(page));
+    await healthy(page);
+  },
+);
+
+journey("a node that failed by itself has a button Start", async (page, stage) => {
+  await healthy(page);
+  process.kill(await stage.pidOfNode(4), "SIGKILL");
+  await startAfterFailure(page, 4);
+  await healthy(page);
+});
 
 journey("a slow link shows its delay before and after the click", async (page) => {
   await healthy(page);

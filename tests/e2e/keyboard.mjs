@@ -1,4 +1,4 @@
-// Pauses a node from the map with three presses of Tab, looks at it, and heals it.
+// Pauses a node from the map with four presses of Tab, looks at it, and heals it.
 import { strict as assert } from 'node:assert';
 import { until } from './lib/stage.mjs';
 
@@ -19,14 +19,14 @@ export async function pauseByKeys(page, stage) {
   await page.tab.goto(stage.url);
   await (await able).finished();
   await page.untilWord(2, 'Live');
-  await press('Tab', 'Enter', 'Tab', 'Enter');
+  await press('Tab', 'Enter', 'Tab', 'Tab', 'Enter');
   await hasFocus(page.tab.getByRole('radio', { name: 'Kill' }));
   await press('ArrowRight', 'Tab');
   await planned(page.button('Pause n2 for 30 s'));
   assert.deepEqual(await page.axeFindings('menu'), []);
   await page.button('Pause n2 for 30 s').press('Enter');
   await page.untilWord(2, 'Paused');
-  await hasFocus(page.row(2));
+  await hasFocus(page.row(2).getByRole('button', { name: /other faults/ }));
   await press('2');
   await page.untilText(page.tab.getByTestId('facts'), /Paused/);
   assert.deepEqual(await page.axeFindings('node'), []);

@@ -67,7 +67,7 @@ async function noFindings(page, name) {
 /** The steps of one play, in their order. Each begins where the one before has ended. */
 class Play {
   constructor(page, stage, nodes) {
-    Object.assign(this, { page, stage, clients: new Clients(stage.build, nodes) });
+    Object.assign(this, { page, stage, clients: Clients.local(stage.build, nodes) });
     this.nodes = nodes.map((node) => node.node_id);
   }
 

@@ -84,7 +84,7 @@ async function filmRebuilding(page) {
   await page.untilText(page.tab.getByTestId("plan"), /No table would.*dead/);
   await film(2_000);
   await page.tab.getByRole("button", { name: "Leave n2 dead for" }).click();
-  await page.row(2).blur();
+  await page.tab.locator("#node-2").blur();
   await untilStage(page, "waiting");
   await filmStage("waiting", 4_000);
   await filmStage("copying", 1_500);

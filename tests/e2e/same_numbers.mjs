@@ -48,7 +48,7 @@ async function compare(page, stage, id) {
   const affected = row('clients affected for');
   assert.deepEqual(
     (await page.tab.getByTestId('failed-for').allInnerTexts()).map((text) => text.trim()),
-    report.clients.affected_ms > 0 ? [`Probe writes failed for ${affected}.`] : [],
+    report.clients.affected_ms > 0 ? [`Test writes failed for ${affected}.`] : [],
   );
   assert.ok(Math.abs(millisecondsOf(affected) - report.clients.affected_ms) <= 500, status);
   assert.ok(markdown.includes(affected.replace('at least ', '')), markdown);

@@ -2,7 +2,7 @@
   import { deathsOf } from '../view/forecast';
   import { timeOfDay } from '../view/format';
   import type { Scene } from '../view/scene';
-  import { ticksOf, type Span } from '../view/span';
+  import { clockTicksOf, ticksOf, type Span } from '../view/span';
   import { rowTop, textWidth, type AxisScale } from './axis_scale';
 
   /** The times under the axis, and the lines of the present moment and of each node's death. */
@@ -12,8 +12,10 @@
     scale: AxisScale;
     nowName: string;
     hovered: number | null;
+    /** The ticks are times of day, and not times since the first fault. */
+    byClock: boolean;
   }
-  const { scene, span, scale, nowName, hovered }: Props = $props();
+  const { scene, span, scale, nowName, hovered, byClock }: Props = $props();
   const { x, width, floor, em } = $derived(scale);
 
   const now = $derived(x(scene.now));
@@ -21,10 +23,17 @@
   /** Each label is left out if one before it in this list has taken its place. */
   const labels = $derived.by(() => {
     const dead = width < em * 36 ? 'dead' : 'declared dead';
+    const ticks = byClock
+      ? clockTicksOf(span, width / (em * 8))
+      : ticksOf(span, scene, width / (em * 6));
     const wanted = [
-      ...deaths.map((at) => ({ at, name: dead, kind: 'dead' })),
+      ...deaths.map((at) => ({
+        at,
+        name: byClock ? `dead at ${timeOfDay(at)}` : dead,
+        kind: 'dead',
+      })),
       { at: scene.now, name: nowName, kind: 'present' },
-      ...ticksOf(span, scene, width / (em * 6)).map((tick) => ({ ...tick, kind: 'tick' })),
+      ...ticks.map((tick) => ({ ...tick, kind: 'tick' })),
     ];
     const placed: { key: string; name: string; kind: string; left: number; half: number }[] = [];
     for (const { at, name, kind } of wanted) {
@@ -32,7 +41,13 @@
       const left = Math.max(half - em, Math.min(x(at), width - half + em / 2));
       const isInside = kind === 'tick' ? left === x(at) : x(at) >= 0 && x(at) <= width;
       if (isInside && placed.every((one) => Math.abs(one.left - left) >= one.half + half))
-        placed.push({ key: kind + (kind === 'dead' ? at : name), name, kind, left, half });
+        placed.push({
+          key: kind + (kind === 'dead' || (byClock && kind === 'tick') ? at : name),
+          name,
+          kind,
+          left,
+          half,
+        });
     }
     return placed;
   });

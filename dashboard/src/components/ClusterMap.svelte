@@ -6,8 +6,8 @@
   import { emptyPlaceOf, rebuildBarOf } from '../view/rebuild_bar';
   import { crackOf } from '../view/wires';
   import { capital } from '../view/words';
+  import { later } from './later.svelte';
   import MapClients from './MapClients.svelte';
-  import MapMenu from './MapMenu.svelte';
   import MapNode from './MapNode.svelte';
   import MapPath from './MapPath.svelte';
   import RebuildBar from './RebuildBar.svelte';
@@ -22,7 +22,7 @@
   let height = $state.raw(0);
   let menu = $state.raw<{ place: Place; anchor: HTMLElement } | null>(null);
 
-  const { snapshot, regions, order, writes, squares, clients } = $derived(desk.followed);
+  const { snapshot, regions, order, squares, latencies } = $derived(desk.followed);
   const room = $derived(
     stage && width > 0
       ? { width, height, em: parseFloat(getComputedStyle(stage).fontSize) }
@@ -52,7 +52,7 @@
       : null;
   });
 
-  const hasMenus = $derived(!desk.isPast && !desk.watchOnly && !desk.offline);
+  const hasMenus = $derived(desk.canAct);
   function press(chosen: Place, { currentTarget }: MouseEvent): void {
     if (!hasMenus) return desk.open('node', chosen.nodes);
     // The menu and the break panel would each plan a fault, so close the panel.
@@ -68,7 +68,7 @@
 
 <section class={['map', { old: desk.isOld }]} aria-label="Map of the cluster" data-testid="map">
   <div
-    class={['stage', { wrapped: isWrapped }]}
+    class={['stage', { wrapped: isWrapped, columns: layout.hasColumns }]}
     style:--card-width="{layout.cardWidth}px"
     style:--card-padding="{layout.cardPadding}px"
     style:--card-gap="{layout.cardGap}px"
@@ -109,7 +109,7 @@
                   <div class="column">
                     {#if !isWrapped}<MapClients
                         {id}
-                        clients={clientsAt(node, snapshot, writes, clients.get(id))}
+                        clients={clientsAt(node, snapshot, latencies.get(id))}
                         isShort={isDense}
                       />{/if}
                     <MapNode
@@ -154,9 +154,9 @@
       {#if bar}<RebuildBar {bar} />{:else}<MapPath {layout} em={room.em} {cuts} />{/if}
     </div>
   </div>
-  {#if menu}
+  {#if menu && later.parts}
     {#key menu}
-      <MapMenu place={menu.place} anchor={menu.anchor} close={() => (menu = null)} />
+      <later.parts.MapMenu place={menu.place} anchor={menu.anchor} close={() => (menu = null)} />
     {/key}
   {/if}
 </section>
@@ -179,7 +179,7 @@
   }
   @media (max-width: 1100px) {
     .stage {
-      min-height: 31em;
+      min-height: 34em;
     }
   }
   .old .stage {
@@ -288,6 +288,12 @@
   .wrapped .nodes {
     grid-auto-flow: row;
     grid-template-columns: repeat(var(--across), minmax(0, 1fr));
+  }
+  .columns .regions {
+    --across: 1;
+    display: grid;
+    grid-template-columns: repeat(3, minmax(0, 1fr));
+    gap: var(--card-gap);
   }
   .wrapped .place {
     margin: 0;

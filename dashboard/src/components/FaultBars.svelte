@@ -14,7 +14,7 @@
     });
     const places = namePlaces(boxes, x(now), width);
     return boxes.map(({ bar, row, left, end, name }, index) => {
-      const until = { over: end, open: Math.min(end, x(now)), planned: left }[bar.state];
+      const until = { over: end, trouble: end, open: Math.min(end, x(now)), planned: left }[bar.state];
       const done = bar.state === 'planned' ? 0 : Math.max(2, until - left);
       const rest = Math.max(0, end - left - done);
       const box = { bar, name: bar.name, top: rowTop(row, em), left, done, rest };
@@ -39,11 +39,11 @@
 
 {#each shown as { bar, top } (bar.key)}
   {#if bar.state !== 'planned' && x(bar.from) >= 0}
-    <i class="start" style:left="{x(bar.from)}px" style:top="{top}px" style:height="{floor - top}px"
+    <i class={['start', bar.state]} style:left="{x(bar.from)}px" style:top="{top}px" style:height="{floor - top}px"
     ></i>
   {/if}
 {/each}
-<ul aria-label="Faults" data-testid="bars">
+<ul aria-label="Faults and events" data-testid="bars">
   {#each shown as { bar, name, top, left, done, rest, place, planned } (bar.key)}
     <li class={bar.state} style:top="{top}px" style:left="{left}px">
       {#if done > 0}<i class="done" style:width="{done}px"></i>{/if}
@@ -62,6 +62,14 @@
   li,
   li > * {
     position: absolute;
+  }
+  .trouble {
+    --did: var(--hurt);
+    --did-bar: var(--hurt);
+  }
+  .trouble .inside {
+    color: var(--page);
+    background: var(--hurt);
   }
   .start {
     border-left: 1px solid var(--did);

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { tick } from 'svelte';
   import { useDesk } from '../state/context';
   import { count } from '../view/format';
   import { toneOf } from '../view/node_card';
@@ -23,23 +24,12 @@
     snapshot?.nodes.find((node) => squares?.nodes.get(node.node_id)?.isSilent),
   );
 
-  let stopped = $state.raw<HTMLElement>();
-  let isListed = $state.raw(false);
-  function closeFromOutside({ target }: Event): void {
-    if (!stopped?.contains(target as Element)) isListed = false;
-  }
-  function close(): void {
-    isListed = false;
-    stopped?.querySelector('button')?.focus();
-  }
-  function onkeydown(event: KeyboardEvent): void {
-    if (event.key !== 'Escape' || !isListed) return;
-    event.stopPropagation();
-    close();
+  async function showList(): Promise<void> {
+    desk.open('story');
+    await tick();
+    document.getElementById('table-list')?.focus();
   }
 </script>
-
-<svelte:document onpointerdown={closeFromOutside} onfocusin={closeFromOutside} />
 
 {#if table}
   <div class="button follow">
@@ -60,32 +50,9 @@
   </div>
 {/if}
 {#if summary && summary.stopped.length > 0}
-  <div class="tables" bind:this={stopped}>
-    <button
-      type="button"
-      class="hurt t"
-      data-testid="tables"
-      aria-expanded={isListed}
-      onclick={() => (isListed = !isListed)}
-      {onkeydown}><Icon name="no" />{summary.text}<Icon name="down" /></button
-    >
-    {#if isListed}
-      <ul class="list" aria-label="Unavailable tables">
-        {#each summary.stopped as { name } (name)}
-          <li>
-            <button
-              type="button"
-              {onkeydown}
-              onclick={() => {
-                desk.show({ follow: name });
-                close();
-              }}><span class="name">{name}</span><span class="quiet end">Follow</span></button
-            >
-          </li>
-        {/each}
-      </ul>
-    {/if}
-  </div>
+  <button type="button" class="tables bare" data-testid="tables" onclick={showList}
+    ><span class="say hurt"><Icon name="no" /><u>{summary.text}</u></span></button
+  >
 {:else if summary}
   <p class={['tables say', desk.isOld ? 'plain' : summary.tone]} data-testid="tables">
     {#if desk.isOld}As of the last data: {summary.text.toLowerCase()}{:else}<Icon
@@ -108,8 +75,7 @@
 {/if}
 
 <style>
-  .follow,
-  .tables > button {
+  .follow {
     position: relative;
     flex: none;
     height: var(--tools);
@@ -134,32 +100,9 @@
     outline-offset: 2px;
   }
   .tables {
-    position: relative;
     flex: none;
-  }
-  .list {
-    position: absolute;
-    top: calc(100% + 0.375rem);
-    z-index: 6;
-    min-width: 100%;
-    max-height: 18rem;
-    padding: 0.25rem;
-    overflow: auto;
-    border: 1px solid var(--edge);
-    border-radius: 0.625rem;
-    background: var(--card);
-    box-shadow: 0 0.5rem 1.5rem #0003;
-  }
-  .list button {
-    gap: 1.5rem;
-    width: 100%;
-    height: var(--tools);
-    padding: 0 0.5rem;
-    border: 0;
-    outline-offset: -2px;
-  }
-  .list button:hover {
-    background: var(--hurt-soft);
+    justify-content: start;
+    text-underline-offset: 0.25em;
   }
   .key {
     --square: 0.75rem;

@@ -36,8 +36,8 @@
   {@const tone = lane.tone === 'none' ? 'plain' : lane.tone}
   {#if lane.peak}
     {@const { left, top } = placeOf(lane, lane.peak)}
-    <p class={['t peak', tone]} style:left="{left}px" style:top="{top}px">
-      <span class="sr-only">{lane.name}, at most:</span>
+    <p class={['t peak', lane.peak.tone ?? tone]} style:left="{left}px" style:top="{top}px">
+      <span class="sr-only">{lane.name}:</span>
       <span data-testid="peak-{lane.column}">{lane.peak.text}</span>
     </p>
   {/if}
@@ -65,7 +65,13 @@
     white-space: nowrap;
   }
   .peak {
-    padding-left: 0.6em;
+    margin-left: 0.45em;
+    padding-inline: 0.15em;
+    /* Lines that cross the text end just before its letters. */
+    text-shadow:
+      1px 0 1px var(--page),
+      -1px 0 1px var(--page),
+      0 0 2px var(--page);
   }
   i {
     width: 0.6em;

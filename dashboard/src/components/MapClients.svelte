@@ -12,7 +12,9 @@
   const { state, text, short } = $derived(clients);
   /** A longer label needs the room of the people. */
   const kLettersMax = 14;
-  const tone = $derived({ well: 'good', hurt: 'hurt', did: 'did', away: 'plain' }[state]);
+  const tone = $derived(
+    { well: 'good', partly: 'risk', hurt: 'hurt', did: 'did', away: 'plain' }[state],
+  );
 </script>
 
 <p class={['clients', tone]} title="The clients of n{id}" data-testid="clients-n{id}">
@@ -25,7 +27,7 @@
     </svg>
   {/if}
   {#if state === 'hurt'}<span class="t"><Icon name="no" /></span>{/if}
-  <span class={{ say: state === 'hurt' || state === 'did' }}>{isShort ? short : text}</span>
+  <span class={{ say: state !== 'well' && state !== 'away' }}>{isShort ? short : text}</span>
   {#if state === 'well'}<span class="t"><Icon name="ok" /></span>{/if}
 </p>
 

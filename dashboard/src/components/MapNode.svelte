@@ -3,12 +3,13 @@
   import type { Node, Snapshot } from '../stream/types';
   import { count } from '../view/format';
   import type { Layout } from '../view/map_layout';
-  import { cardStateOf, hindranceOf, sumOf, toneOf } from '../view/node_card';
+  import { amountOf, cardStateOf, containerOf, hindranceOf, toneOf } from '../view/node_card';
   import { versionsDiffer } from '../view/node_state';
   import Icon from './Icon.svelte';
+  import NodeSwitch from './NodeSwitch.svelte';
   import Square from './Square.svelte';
 
-  /** Draws the card of a node: its state, and a square for each of its replicas. */
+  /** Draws the card of a node: its state, a square for each replica, its counts and its button. */
   interface Props {
     node: Node;
     snapshot: Snapshot;
@@ -26,7 +27,8 @@
   const tone = $derived(toneOf(node, snapshot));
   const holding = $derived(followed.squares?.nodes.get(id));
   const status = $derived(cardStateOf(node, holding));
-  const sum = $derived(holding && sumOf(holding));
+  const replicas = $derived(holding?.replicas ?? null);
+  const container = $derived(containerOf(node));
   const hindrance = $derived(hindranceOf(node, snapshot));
   const { isDense } = $derived(layout);
   const isLive = $derived(status.word === 'Live');
@@ -34,7 +36,7 @@
   const version = $derived(versionsDiffer(snapshot) ? node.version.split('-')[0] : '');
   /** What stands beside the number of replicas: the most urgent of these. */
   const extra = $derived.by((): [text: string, tone: string] | null => {
-    if (holding?.stuck) return [`${count(holding.stuck)} wait`, 'hurt'];
+    if (holding?.stuck) return [`✕ ${count(holding.stuck)}`, 'hurt'];
     if (hindrance) return [hindrance, 'did'];
     if (holding?.rebuilt) return [`+${count(holding.rebuilt)}`, 'good'];
     return version ? [version, 'plain'] : null;
@@ -44,11 +46,15 @@
 {#snippet word()}
   <span data-testid="word">{(isDense && kShortWords[status.word]) || status.word}</span>
 {/snippet}
+{#snippet remark()}
+  {#if extra}<b class={['extra t', extra[1]]}>{extra[0]}</b>{/if}
+{/snippet}
 
-<button
-  type="button"
-  id="node-{id}"
+<div
+  role="group"
+  aria-label="n{id}"
   class={[
+    'card',
     tone,
     {
       dense: isDense,
@@ -62,10 +68,17 @@
   title="n{id}{zone && ` in ${zone}`}. {status.word}: {status.meaning}."
   data-node={id}
   data-testid="row-n{id}"
-  aria-haspopup={expanded === null ? undefined : 'dialog'}
-  aria-expanded={expanded}
-  {onclick}
 >
+  <button
+    type="button"
+    class="more"
+    id="node-{id}"
+    aria-label="n{id}, {status.word}: {expanded === null ? 'details' : 'other faults and details'}"
+    aria-haspopup={expanded === null ? undefined : 'dialog'}
+    aria-expanded={expanded}
+    {onclick}
+    >{#if expanded !== null && !isDense}<Icon name="more" />{/if}</button
+  >
   <span class="top">
     <b>n{id}</b>
     {#if !isDense}<span class={['zone', { spare: !isLive }]}>{zone}</span>{/if}
@@ -83,31 +96,59 @@
     {/each}
   </span>
   <span class="sum">
-    {#if isDense}<b class={['t', { 'sr-only': isLive }]}>{@render word()}</b>{/if}
-    <span
-      class={['amount', { t: isOff, 'sr-only': isDense && isLive && hindrance }]}
-      data-testid="replicas"
-      >{isDense || (extra && extra[0].length > 4) ? sum?.short : sum?.text}</span
-    >
-    {#if extra && (isLive || !isDense)}<b class={['extra t', extra[1]]}>{extra[0]}</b>{/if}
+    <span class="line">
+      <span class="amount" data-testid="replicas"
+        >{isDense || (extra && extra[0].length > 5)
+          ? `${count(replicas)} repl.`
+          : amountOf(replicas, 'replica')}</span
+      >
+      {#if !isDense}{@render remark()}{/if}
+    </span>
+    <span class="line">
+      <span class="amount" data-testid="leases">{amountOf(node.leader_ranges, 'lease')}</span>
+      {#if isDense}<b class={['t', { 'sr-only': isLive }]}>{@render word()}</b>{/if}
+      {#if container}<code class="extra t" data-testid="container">{container}</code>
+      {:else if isDense}{@render remark()}{/if}
+    </span>
   </span>
-</button>
+  <NodeSwitch {id} />
+</div>
 
 <style>
-  button {
+  .card {
+    position: relative;
+    display: flex;
     flex-direction: column;
-    align-items: stretch;
-    gap: 0.65em;
-    width: 100%;
-    height: auto;
+    gap: 0.45em;
     /* The border is part of the padding that the layout has planned. */
-    padding: 0.75em calc(var(--card-padding) - 1px);
+    padding: 0.7em calc(var(--card-padding) - 1px);
+    border: 1px solid var(--edge);
     border-radius: 0.9em;
     color: var(--quiet);
+    background: var(--card);
     box-shadow: var(--shadow);
-    font-size: 1em;
-    font-weight: 400;
-    text-align: left;
+    white-space: nowrap;
+  }
+  /* A click anywhere on the card opens its menu, except on Stop or Start. */
+  .more {
+    position: absolute;
+    inset: -1px;
+    z-index: 1;
+    align-items: end;
+    justify-content: end;
+    height: auto;
+    padding: 1em var(--card-padding);
+    border-color: transparent;
+    border-radius: inherit;
+    color: inherit;
+    background: none;
+  }
+  .more:hover {
+    border-color: var(--lead);
+  }
+  .card > :global(.switch) {
+    z-index: 1;
+    align-self: start;
   }
   .hindered {
     border-color: var(--did);
@@ -129,11 +170,11 @@
     box-shadow: 0 0 0 1px var(--ink);
   }
   .top,
-  .sum {
+  .line {
     display: flex;
     align-items: center;
     gap: 0.4em;
-    height: 1.45em;
+    height: 1.35em;
   }
   .top > b {
     color: var(--ink);
@@ -179,6 +220,9 @@
     flex: none;
     margin-left: auto;
   }
+  code {
+    font-size: 0.9em;
+  }
   .extra.plain {
     font-weight: 400;
   }
@@ -190,12 +234,22 @@
     gap: 0;
   }
   .dense .sum {
-    flex-direction: column;
-    align-items: flex-start;
-    gap: 0;
-    height: 2.8em;
+    height: 5.2em;
+    overflow: hidden;
+    font-size: var(--tiny);
+    line-height: 1.3;
   }
-  .dense .sum > b {
+  .dense .line {
+    display: grid;
+    gap: 0;
+    height: auto;
+  }
+  .dense > :global(button.switch) {
+    width: 100%;
+    padding: 0;
+    font-size: var(--tiny);
+  }
+  .dense .line > * {
     max-width: 100%;
     margin-left: 0;
     overflow: hidden;
@@ -205,6 +259,7 @@
     white-space: normal;
   }
   .wrapped {
+    --switch-height: 2rem;
     gap: 0.3em;
     padding-block: 0.45em;
     border-radius: 0.8em;

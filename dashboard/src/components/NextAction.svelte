@@ -1,12 +1,20 @@
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import type { NextAction, Remark } from '../stream/types';
   import { countdown, timeOfDay } from '../view/format';
   import { zoneOf } from '../view/operate';
   import type { Scene } from '../view/scene';
+  import NodeSwitch from './NodeSwitch.svelte';
   import WithCode from './WithCode.svelte';
 
   /** Tells an operator what to do next and on which machine, what is at risk, and what comes. */
-  const { action, scene }: { action: NextAction; scene: Scene } = $props();
+  interface Props {
+    action: NextAction;
+    scene: Scene;
+    /** Stands right under the step, where it is seen without scrolling. */
+    children: Snippet;
+  }
+  const { action, scene, children }: Props = $props();
   const kMachinesMax = 3;
   const machines = $derived(
     scene.snapshot.nodes.filter((node) => node.address && action.nodes.includes(node.node_id)),
@@ -34,9 +42,11 @@
   {#each machines.slice(0, kMachinesMax) as node (node.node_id)}
     <p class="row small machine">
       <b>n{node.node_id}</b><code>{node.address}</code><span class="quiet end">{zoneOf(node)}</span>
+      <NodeSwitch id={node.node_id} onlyStart />
     </p>
   {/each}
 </section>
+{@render children()}
 {@render part('At risk', action.risk, '')}
 {@render part(
   'If you do nothing',
@@ -57,7 +67,8 @@
     color: var(--tone);
   }
   .machine {
-    padding: 0.3125rem 0.75rem;
+    gap: 0.5rem;
+    padding: 0.3125rem 0.5rem;
     border: 1px solid var(--line);
     border-radius: 0.5rem;
     overflow-wrap: anywhere;

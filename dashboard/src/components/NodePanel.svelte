@@ -4,10 +4,11 @@
   import { entryOf } from '../view/catalogue';
   import { duration } from '../view/format';
   import { disagreementOf, factsOf, nextOf } from '../view/node_facts';
-  import { hasCut, openFaultsOf, stateOf, targetOf } from '../view/node_state';
+  import { hasCut, openFaultsOf, stateOf } from '../view/node_state';
   import { faultName } from '../view/words';
   import Answer from './Answer.svelte';
   import Mesh from './Mesh.svelte';
+  import NodeSwitch from './NodeSwitch.svelte';
   import Term from './Term.svelte';
 
   /** The five things about a node that are easily confused; or the nodes of a zone. */
@@ -25,10 +26,6 @@
   const odd = $derived(node ? disagreementOf(node, facts, now) : null);
   const next = $derived(node ? nextOf(node, now) : '');
   const faults = $derived(node && snapshot ? openFaultsOf(node, snapshot.faults) : []);
-  const target = $derived(node && snapshot ? targetOf(node, snapshot) : null);
-  const isDown = $derived(
-    target !== null && ['exited', 'paused', 'created'].includes(target.state),
-  );
 
   const quick = $derived(kQuick.filter((kind) => desk.faults.supports(kind)));
 
@@ -68,17 +65,13 @@
   {/if}
   {#if node.liveness.disagreement}<p class="t risk">{node.liveness.disagreement}.</p>{/if}
   {#if hasCut(node)}<Mesh {snapshot} />{/if}
-  {#if !scene?.past && !desk.watchOnly}
+  {#if desk.canAct}
     {#each faults as fault (fault.id)}
       <button class="go" type="button" onclick={() => desk.faults.undo(fault)}
         >End “{faultName(fault)}” now</button
       >
     {/each}
-    {#if faults.length === 0 && isDown && target}
-      <button class="go" type="button" onclick={() => desk.faults.start(target.name)}
-        >Start n{node.node_id}</button
-      >
-    {/if}
+    <NodeSwitch id={node.node_id} onlyStart />
     {#if desk.whyNoFaults === null}
       <div class="chips" role="group" aria-label="Faults for n{node.node_id}">
         {#each quick as kind (kind)}

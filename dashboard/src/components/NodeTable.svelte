@@ -4,9 +4,17 @@
   import type { Node, Snapshot } from '../stream/types';
   import { count, duration, kUnknown, plural, since } from '../view/format';
   import { hasCut, membersOf, stateOf } from '../view/node_state';
-  import { awaitsRemoval, kAnswerLooks, kFewNodes, listedNodes, zoneOf } from '../view/operate';
+  import {
+    awaitsRemoval,
+    isCounted,
+    kAnswerLooks,
+    kFewNodes,
+    listedNodes,
+    zoneOf,
+  } from '../view/operate';
   import type { Colour } from '../view/words';
   import Icon from './Icon.svelte';
+  import NodeSwitch from './NodeSwitch.svelte';
 
   /** Lists the nodes. A name opens the node's details, and its answer asks anew whether it can stop. */
   interface Props {
@@ -120,6 +128,9 @@
                   <span class="wide">(needed by {plural(said.ranges, 'range')})</span>
                 {/if}
               </button>
+            {:else}
+              <NodeSwitch {id} onlyStart />
+              {#if !isCounted(node)}<span class="quiet small">Not counted</span>{/if}
             {/if}
           </td>
         </tr>
@@ -127,7 +138,7 @@
     </tbody>
   </table>
   <p class="quiet small age" data-testid="evidence-age">
-    {#if age}The answers rest on evidence up to {age} old. Choose one to ask anew.{/if}
+    {#if age}Checked up to {age} ago. Choose an answer to ask again.{/if}
   </p>
 </div>
 

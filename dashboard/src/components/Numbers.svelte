@@ -35,7 +35,7 @@
   dl {
     flex: none;
     display: grid;
-    grid-template-columns: 7.25rem 7.25rem minmax(9.25rem, max-content) 6.5rem;
+    grid-template-columns: minmax(10.25rem, max-content) minmax(8rem, max-content) 8.25rem 6.5rem;
     margin-right: -0.75rem;
     padding-top: 0.5rem;
     color: var(--quiet);
@@ -45,6 +45,23 @@
   div {
     min-width: 0;
   }
+  div:first-child {
+    margin-right: 1.25rem;
+    border-right: 1px solid var(--edge);
+  }
+  div:first-child dt {
+    color: var(--ink);
+    font-weight: 500;
+  }
+  div:first-child b {
+    font-size: var(--figure);
+  }
+  /* Keeps the larger first number on the same line as the others. */
+  dd::before {
+    content: '';
+    display: inline-block;
+    height: calc(var(--figure) * 0.9);
+  }
   dd {
     padding-right: 0.25rem;
     line-height: 1.15;
@@ -52,6 +69,7 @@
   b {
     color: var(--ink);
     font-size: var(--head);
+    line-height: 0;
     letter-spacing: -0.02em;
   }
   b.t {
@@ -78,10 +96,21 @@
   }
   @media (max-width: 700px) {
     dl {
-      grid-template-columns: 1fr 1fr 1.27fr 1fr;
+      grid-template-columns: 1.3fr 1.1fr 1.1fr 1fr;
       font-size: min(var(--tiny), 3.4vw);
     }
-    dd {
+    div:first-child {
+      margin-right: 0.75rem;
+    }
+    dt :global(button) {
+      width: 5.8em;
+      text-align: left;
+      white-space: normal;
+    }
+    dd,
+    small {
+      height: auto;
+      min-height: 1.2em;
       white-space: normal;
     }
   }

@@ -5,17 +5,18 @@
   import { isActive } from '../view/scene';
   import AskPanel from './AskPanel.svelte';
   import ExperimentSteps from './ExperimentSteps.svelte';
+  import { later } from './later.svelte';
   import MaintenanceNodes from './MaintenanceNodes.svelte';
   import Mesh from './Mesh.svelte';
-  import NextAction from './NextAction.svelte';
   import Reservations from './Reservations.svelte';
-  import ScenarioList from './ScenarioList.svelte';
   import Story from './Story.svelte';
   import Suggestions from './Suggestions.svelte';
+  import TableList from './TableList.svelte';
 
   /** The sections of the side column while no panel is open. */
   const desk = useDesk();
   const scene = $derived(desk.scene);
+  const { hasTableNews } = $derived(desk.followed);
   const tab = $derived(desk.view.tab);
   /** The map draws a cut only if it forms sides. */
   const hasUndrawnCut = $derived(
@@ -31,9 +32,14 @@
 </script>
 
 {#if scene && tab === 'tests' && !desk.offline}
-  <section><ScenarioList /></section>
+  <section>
+    {#if later.parts}<later.parts.ScenarioList />{/if}
+  </section>
 {:else if scene}
-  {#if desk.action}<NextAction action={desk.action} {scene} />
+  {#if tab !== 'operate' && hasTableNews}<TableList {scene} />{/if}
+  {#if desk.action}{#if later.parts}<later.parts.NextAction action={desk.action} {scene}
+        ><Story {scene} /></later.parts.NextAction
+      >{/if}
   {:else if tab === 'operate' && !scene.past}
     <section>
       <h2 class="cap">Can I stop it?</h2>
@@ -48,6 +54,7 @@
   {/if}
   {#if scene.run}<section><ExperimentSteps run={scene.run} {scene} /></section>{/if}
   {#if tab !== 'operate' && hasUndrawnCut}<section><Mesh snapshot={scene.snapshot} /></section>{/if}
-  <Story {scene} />
+  {#if !desk.action}<Story {scene} />{/if}
   {#if tab === 'cluster' && isCalm}<Suggestions />{/if}
+  {#if !hasTableNews}<TableList {scene} />{/if}
 {/if}

@@ -11,7 +11,9 @@
     element.showModal();
   }
 
-  function accept(): void {
+  function accept({ detail: clicks }: MouseEvent): void {
+    // The dialog may have opened under the pointer between the two halves of a double click.
+    if (clicks > 1) return;
     void faults.question?.accept();
     dialog?.close();
   }
@@ -59,6 +61,9 @@
   ul {
     margin: 0.8rem 0 1.4rem;
     line-height: 1.45;
+  }
+  li + li {
+    margin-top: 0.5em;
   }
   div {
     display: flex;

@@ -2,8 +2,8 @@
   import { tick } from 'svelte';
   import { useDesk } from '../state/context';
   import AskPanel from './AskPanel.svelte';
-  import BreakPanel from './BreakPanel.svelte';
   import HelpPanel from './HelpPanel.svelte';
+  import { later } from './later.svelte';
   import LessonCard from './LessonCard.svelte';
   import NodePanel from './NodePanel.svelte';
   import Overview from './Overview.svelte';
@@ -41,22 +41,24 @@
     if (panel === 'story') details?.blur();
     else details?.focus();
   }
-  /** The lesson would invite somebody to kill another node. */
-  const isMaintained = $derived(
-    desk.scene?.maintenance?.ended_at_ms === null && !desk.lesson.hasBegun,
+  /** In a maintenance or an outage, the lesson would invite somebody to kill another node. */
+  const isIllTimed = $derived(
+    (desk.scene?.maintenance?.ended_at_ms === null || desk.followed.unavailable !== null) && !desk.lesson.hasBegun,
   );
   const isTaught = $derived(
     desk.hasLesson &&
       desk.preferences.lesson &&
       panel === 'story' &&
       !faults.isRunning &&
-      !isMaintained,
+      !isIllTimed,
   );
 </script>
 
 <aside aria-label="Lesson, story and details">
   {#if faults.error}
     <p class="notice t hurt" role="alert" data-testid="error">{faults.error}</p>
+  {:else if later.hasFailed}
+    <p class="notice t hurt" role="alert">A part of the web UI did not load. Reload the page.</p>
   {:else if !replay.tape && desk.whyNoFaults && !desk.watchOnly && cluster.snapshot}
     <p class="notice t plain" id="why-not" data-testid="why-not">{desk.whyNoFaults}</p>
   {/if}
@@ -79,7 +81,7 @@
           <h2>{kTitles[panel]}</h2>
           <button class="bare" type="button" onclick={() => desk.open('story')}>Close</button>
         </div>
-        {#if panel === 'break'}<BreakPanel />
+        {#if panel === 'break'}{#if later.parts}<later.parts.BreakPanel />{/if}
         {:else if panel === 'ask'}<AskPanel />
         {:else if panel === 'node'}<NodePanel />
         {:else}<HelpPanel />{/if}
@@ -154,6 +156,12 @@
       order: 2;
       border-block: 1px solid var(--line);
       overflow: visible;
+    }
+    /* The button that caused an error may be far down the page. */
+    [role='alert'] {
+      position: sticky;
+      top: 0;
+      z-index: 3;
     }
     .notice,
     .opened,

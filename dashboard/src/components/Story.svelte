@@ -4,7 +4,7 @@
   import { ago, stopwatch, timeOfDay } from '../view/format';
   import { failedFor } from '../view/lanes';
   import { isActive, zeroOf, type Scene } from '../view/scene';
-  import { briefOf, colourOf, isEstimate, storyOf, type Line } from '../view/story';
+  import { briefOf, colourOf, isEstimate, latestOf, storyOf, type Line } from '../view/story';
   import { clientsOf } from '../view/words';
 
   /** Tells the current or the last incident line by line, and then what is expected. */
@@ -12,9 +12,15 @@
   const desk = useDesk();
   /** What is expected stands beside the next action already. */
   const all = $derived(storyOf(scene).filter((line) => !line.next || !desk.action?.outlook.title));
-  const brief = $derived(scene.maintenance ? [] : briefOf(all, desk.view.wall ? 1 : undefined));
+  /** An operator reads the time of day, and the newest line first. */
+  const byClock = $derived(desk.view.tab === 'operate');
+  const brief = $derived.by(() => {
+    if (scene.maintenance) return [];
+    return desk.action ? latestOf(all) : briefOf(all, desk.view.wall ? 1 : undefined);
+  });
   let isWhole = $state.raw(false);
-  const lines = $derived(isWhole ? all : brief);
+  const told = $derived(isWhole ? all : brief);
+  const lines = $derived(byClock ? [...told].reverse() : told);
   const incident = $derived(scene.incident);
   const isOver = $derived(incident && (incident.healed_at_ms ?? incident.closed_at_ms) !== null);
   const start = $derived(incident?.started_at_ms ?? scene.now);
@@ -25,7 +31,6 @@
   );
   /** An empty story would take the lesson's room, or deny the trouble that an action is about. */
   const isLeftOut = $derived(all.length === 0 && (isTaught || desk.action !== null));
-  const byClock = $derived(desk.view.tab === 'operate');
   let heading = $state.raw<HTMLElement>();
 
   function end({ open }: Line): void {

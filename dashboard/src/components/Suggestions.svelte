@@ -46,7 +46,7 @@
     {#if scenarios.length > 0}
       <h2 class="cap">Or run a scenario</h2>
       {#each scenarios as one (one.title)}
-        <button type="button" onclick={() => desk.openTab('tests')}
+        <button type="button" onclick={() => {desk.tests.chosen = one.order.name; desk.openTab('tests');}}
           >{one.title}<span class="quiet">{duration(lengthOf(one.order.steps) * 1_000)}</span
           ></button
         >

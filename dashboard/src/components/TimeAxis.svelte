@@ -7,6 +7,7 @@
   import { restartBarsOf } from '../view/maintenance';
   import { isActive } from '../view/scene';
   import { momentOf, spanOf } from '../view/span';
+  import { absencesOf, outagesOf } from '../view/trouble_bars';
   import { AxisPlot, type AxisListener, type Drawing, type PlacedLane } from './axis_plot';
   import { rowTop, textWidth } from './axis_scale';
   import AlertLanes from './AlertLanes.svelte';
@@ -42,7 +43,9 @@
 
   /** The bars of a maintenance name the nodes, so the names of its faults get no more rows. */
   const room = (name: string) => (scene?.maintenance ? 0 : textWidth(name, em) / pxPerMs);
-  const bars = $derived(!scene || !span || !pxPerMs ? [] : barsOf(scene, span, room));
+  const operates = $derived(desk.view.tab === 'operate');
+  const troubles = $derived(scene && span ? [...absencesOf(scene, span), ...(operates ? outagesOf(scene) : [])] : []);
+  const bars = $derived(!scene || !span || !pxPerMs ? [] : barsOf(scene, span, room, troubles));
   const faultRows = $derived(Math.max(0, ...bars.map((bar) => bar.row + 1)));
   const restarts = $derived(scene && span ? restartBarsOf(scene, span, faultRows) : []);
   const rows = $derived(Math.max(faultRows, ...restarts.map((bar) => bar.row + 1)));
@@ -118,11 +121,12 @@
 <section
   aria-labelledby="time-title"
   style:--more-lanes={hasAll && nodeId === null ? 3 : 0}
+  style:--least={scene?.snapshot.table_checks ? '10.5rem' : '8.75rem'}
   style:--more-rows={Math.min(kRowsMax, Math.max(1, rows)) - 1}
 >
   <h2 id="time-title" class="sr-only">Faults and their effects on one time axis</h2>
   <div class="names">
-    <span class="first">{scene?.maintenance ? 'Restarts' : 'Faults'}</span>
+    <span class="first">{scene?.maintenance ? 'Restarts' : operates || troubles.length > 0 ? 'Events' : 'Faults'}</span>
     {#each lanes as lane (lane.column)}
       <span class="lane" style:top="{lane.base}px"><Term term={lane.term} text={lane.name} /></span>
     {/each}
@@ -145,7 +149,7 @@
     <div bind:this={element} data-testid="axis"></div>
     {#if scene && span}
       <div class="over">
-        <AxisTicks {scene} {span} {scale} {nowName} {hovered} />
+        <AxisTicks {scene} {span} {scale} {nowName} {hovered} byClock={operates} />
         {#if rows === 0}<p class="none quiet">None in this time</p>{/if}
         <FaultBars {bars} now={scene.now} {scale} />
         {#if restarts.length > 0}<RestartBars bars={restarts} {scale} />{/if}
@@ -171,9 +175,9 @@
     position: relative;
     display: grid;
     grid-template-columns: var(--names) minmax(0, 1fr);
-    /* A second row of bars only adds what the three lanes cannot spare. */
+    /* A second row of bars only adds what the main lanes cannot spare. */
     height: calc(
-      max(var(--axis), 8.75rem + var(--more-rows) * 1.4rem) + var(--more-lanes) * 1.75rem - 1px
+      max(var(--axis), var(--least) + var(--more-rows) * 1.4rem) + var(--more-lanes) * 1.75rem - 1px
     );
     padding: 0.75rem var(--pad) 0.375rem;
   }
@@ -242,7 +246,7 @@
   }
   @media (max-width: 1100px) {
     section {
-      --axis: 12.5rem;
+      --axis: 14.5rem;
     }
   }
   @media (max-width: 700px) {

@@ -24,7 +24,7 @@
   }
 
   function skip(): void {
-    document.querySelector<HTMLElement>('[data-testid^="row-"]')?.focus();
+    document.querySelector<HTMLElement>('[id^="node-"], button[data-testid^="row-"]')?.focus();
   }
 </script>
 
@@ -51,7 +51,7 @@
   </nav>
   <div class="row where">
     {#if past && !desk.offline && replay.source}<span class="file">{replay.source}</span>{/if}
-    {#if isSimulated}<span>Simulated cluster</span>{/if}
+    {#if isSimulated}<span>CockroachDB, simulated</span>{/if}
     {#if desk.watchOnly}<span class="say plain"><Icon name="eye" />Watch only</span>{/if}
     <span class="row mode">
       <i class={['dot', { off: mode !== 'Live' }]}></i>

@@ -87,7 +87,7 @@ export class AxisPlot {
       series: [{}, ...lanes.map((_, index) => this.#series(index))],
       hooks: {
         drawClear: [() => this.#drawBases()],
-        draw: [() => this.#drawZeros(), () => this.#drawForecasts()],
+        draw: [() => this.#drawZeros(), () => this.#drawPauses(), () => this.#drawForecasts()],
         setSelect: [(plot) => this.#select(plot)],
         setCursor: [(plot) => this.#hover(plot)],
       },
@@ -150,6 +150,14 @@ export class AxisPlot {
       }
       this.#stroke(index, lines, palette.page, kLinePx * 2); // It erases the lane's own colour.
       this.#stroke(index, lines, palette.new, kLinePx);
+    });
+  }
+
+  #drawPauses(): void {
+    const { lanes, palette } = this.#drawing;
+    lanes.forEach(({ pauses = [] }, index) => {
+      const lines = pauses.map(({ from, to, value }): Point[] => [[from, 0], [from, value], [to, value], [to, 0]]);
+      this.#stroke(index, lines, palette.risk, kLinePx);
     });
   }
 

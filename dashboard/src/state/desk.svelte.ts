@@ -20,6 +20,7 @@ import { FaultDesk } from './fault_desk.svelte';
 import { Followed } from './followed.svelte';
 import { Lesson } from './lesson.svelte';
 import { LiveHistory } from './live_history.svelte';
+import { NodeSwitches } from './node_switches.svelte';
 import { Preferences } from './preferences.svelte';
 import { Replay } from './replay.svelte';
 import { Tests } from './tests.svelte';
@@ -42,6 +43,7 @@ export class Desk {
     () => this.#follow,
     () => this.marked,
   );
+  readonly switches: NodeSwitches = new NodeSwitches(this);
   readonly lesson: Lesson;
   readonly tests: Tests;
   readonly exporter: ExporterApi;
@@ -129,6 +131,8 @@ export class Desk {
   });
 
   readonly isPast: boolean = $derived(this.scene?.past ?? false);
+  /** The page shows the present, and may offer to change it. */
+  readonly canAct: boolean = $derived.by(() => !this.isPast && !this.watchOnly && !this.offline);
   /** What is shown as live may be out of date. */
   readonly isOld: boolean = $derived.by(() => !this.isPast && this.cluster.stale);
   /** What an operator should do now, if the page speaks to one. */

@@ -25,6 +25,7 @@ export interface Question {
   title: string;
   reasons: string[];
   accept: () => Promise<void>;
+  cancel?: () => void;
 }
 
 /** Sends an order, with the hash of its plan if that was accepted. */
@@ -99,6 +100,17 @@ export class FaultDesk {
     return known.some((one) => one.kind === kind && one.support !== 'unsupported');
   }
 
+  whyUnsupported(kind: FaultKind): string | null {
+    const found = this.capabilities?.faults.find((one) => one.kind === kind);
+    return found?.support === 'unsupported' ? `${found.reason}.` : null;
+  }
+
+  /** Shows and announces an error. */
+  fail(sentence: string): void {
+    this.error = stop(sentence);
+    this.#say(this.error);
+  }
+
   change(change: Partial<Draft>): void {
     this.draft = { ...this.draft, ...change };
     this.error = null;
@@ -139,7 +151,7 @@ export class FaultDesk {
     const outcome = await this.api.plan(order, !asks);
     this.busy = false;
     if (!isWanted()) return;
-    if (!outcome.ok) return this.#fail(`${title} failed: ${outcome.sentence}`);
+    if (!outcome.ok) return this.fail(`${title} failed: ${outcome.sentence}`);
     const { plan_hash: hash, guard, forecast, checking } = outcome.value;
     // A plan that is still checking has the risk of an unknown impact, which nobody means to accept.
     const shown = checking ? undefined : hash;
@@ -169,7 +181,7 @@ export class FaultDesk {
     }
     const plan = requiredPlan(outcome.body);
     if (plan) this.#ask(title, plan.reasons, plan.hash, send, done);
-    else this.#fail(`${title} failed: ${outcome.sentence}`);
+    else this.fail(`${title} failed: ${outcome.sentence}`);
     return false;
   }
 
@@ -181,16 +193,25 @@ export class FaultDesk {
     await this.order(`Run “${experiment.name}”`, send, done);
   }
 
+  /** Shows the risks, and returns whether the user accepts them. */
+  confirm(title: string, reasons: string[]): Promise<boolean> {
+    this.dismiss();
+    return new Promise((answer) => {
+      const accept = async () => {
+        this.question = null;
+        answer(true);
+      };
+      this.question = { title, reasons, accept, cancel: () => answer(false) };
+    });
+  }
+
   dismiss(): void {
+    this.question?.cancel?.();
     this.question = null;
   }
 
   async undo(fault: Pick<Fault, 'id'>): Promise<boolean> {
     return this.order('Ending the fault', () => this.api.undo(fault.id));
-  }
-
-  async start(target: string): Promise<void> {
-    await this.order(`Starting ${target}`, () => this.api.startTarget(target));
   }
 
   async healAll(): Promise<void> {
@@ -212,6 +233,7 @@ export class FaultDesk {
       this.question = null;
       await this.order(title, send, done, hash);
     };
+    this.dismiss();
     this.question = { title, reasons, accept };
   }
 
@@ -220,7 +242,7 @@ export class FaultDesk {
     clearTimeout(this.#timer);
     const request = (this.#request += 1);
     const order = orderOf(this.draft, this.#allNodes);
-    const problem = this.#whyUnsupported() ?? fieldProblem(this.draft);
+    const problem = this.whyUnsupported(this.draft.kind) ?? fieldProblem(this.draft);
     if (!order || problem) {
       this.planned = problem ? { state: 'refused', sentence: problem } : { state: 'none' };
       return;
@@ -237,11 +259,6 @@ export class FaultDesk {
     }, afterMs);
   }
 
-  #whyUnsupported(): string | null {
-    const found = this.capabilities?.faults.find((one) => one.kind === this.draft.kind);
-    return found?.support === 'unsupported' ? `${found.reason}.` : null;
-  }
-
   async #follow(id: string | null): Promise<void> {
     this.#running = id;
     this.definition = null;
@@ -255,10 +272,5 @@ export class FaultDesk {
   async #loadCapabilities(): Promise<void> {
     const outcome = await this.api.capabilities();
     if (outcome.ok) this.capabilities = outcome.value;
-  }
-
-  #fail(sentence: string): void {
-    this.error = stop(sentence);
-    this.#say(this.error);
   }
 }

@@ -4,8 +4,8 @@ import type { Marks } from '../view/marks';
 import { membersOf } from '../view/node_state';
 import type { Scene } from '../view/scene';
 import { squaresOf, type Squares } from '../view/squares';
-import { SteadyClients, type Reading } from '../view/steady_clients';
-import { looksOf, tellingTable, worstRange, type TableLook } from '../view/tables';
+import { SteadyLatency } from '../view/steady_latency';
+import { looksOf, tellingTable, unavailableOf, worstRange, type TableLook } from '../view/tables';
 import { writesOf, type Write } from '../view/write';
 
 /** Tracks the table that the map and the lesson follow. The clock alone does not update it. */
@@ -13,7 +13,7 @@ export class Followed {
   readonly #scene: () => Scene | null;
   readonly #chosen: () => string | null;
   readonly #marked: () => Marks;
-  readonly #steady = new SteadyClients();
+  readonly #steady = new SteadyLatency();
 
   constructor(scene: () => Scene | null, chosen: () => string | null, marked: () => Marks) {
     this.#scene = scene;
@@ -27,6 +27,12 @@ export class Followed {
   /** The ids of the nodes as the map shows them, from left to right. */
   readonly order: number[] = $derived(this.regions.flatMap((region) => region.nodes));
   readonly tables: TableLook[] = $derived(this.snapshot ? looksOf(this.snapshot, this.ranges) : []);
+  readonly unavailable = $derived(this.snapshot && unavailableOf(this.tables, this.snapshot));
+  /** The list of tables has more to say than how much is measured, and so comes first. */
+  readonly hasTableNews: boolean = $derived.by(() => {
+    const checks = this.snapshot?.table_checks;
+    return Boolean(this.unavailable || checks?.problem || checks?.disagreement);
+  });
 
   readonly table: TableLook | null = $derived.by(() => {
     const named = (name: string | null) => this.tables.find((one) => one.name === name);
@@ -44,6 +50,6 @@ export class Followed {
     const leaseholders = this.writes.map((write) => write.leaseholder);
     return snapshot && squaresOf(snapshot, ranges, { range, leaseholders, marked: this.#marked() });
   });
-  /** How the clients of each node fare, smoothed over the snapshots that were shown. */
-  readonly clients: Map<number, Reading> = $derived(this.#steady.follow(this.snapshot));
+  /** The latency of each node's clients, smoothed over the snapshots that were shown. */
+  readonly latencies: Map<number, number> = $derived(this.#steady.follow(this.snapshot));
 }

@@ -3,7 +3,7 @@ import type { Experiment, Fault, Incident, Maintenance, Snapshot } from './types
 
 /** What is kept of every snapshot; for nodes under `nodeColumn`. */
 export type Column =
-  'failing' | 'p99' | 'rate' | 'unavailable' | 'underreplicated' | 'unled' | 'leases';
+  'failing' | 'p99' | 'rate' | 'unavailable' | 'underreplicated' | 'unled' | 'leases' | 'silent' | 'paused';
 export type Values = (number | null)[];
 
 /** While the numbers of the whole cluster do not change, there is one row a second. */
@@ -75,14 +75,15 @@ export class History {
     return most;
   }
 
-  /** The times in which a column is above zero. */
-  spells(name: string): { from: number; to: number }[] {
-    const values = this.column(name);
+  /** The times in which one of these columns is above zero. */
+  spells(...names: string[]): { from: number; to: number }[] {
+    const columns = names.map((name) => this.column(name));
+    const isAbove = (row: number) => columns.some((values) => values[row]);
     const spells: { from: number; to: number }[] = [];
     this.#at.forEach((at, row) => {
       const last = spells.at(-1);
-      if (last && values[row - 1]) last.to = at;
-      else if (values[row]) spells.push({ from: at, to: at });
+      if (last && isAbove(row - 1)) last.to = at;
+      else if (isAbove(row)) spells.push({ from: at, to: at });
     });
     return spells;
   }
@@ -194,7 +195,11 @@ type Row = Map<string, number | null>;
 
 function clusterRow(snapshot: Snapshot): Row {
   const { judgement } = snapshot;
+  const checks = snapshot.table_checks?.tables_measured ? snapshot.table_checks : null;
   return new Map<Column, number | null>([
+    // A pause is no outage, but neither is it a time in which every table answered.
+    ['silent', checks && (checks.tables_silent || (checks.tables_paused ? null : 0))],
+    ['paused', checks && (checks.tables_silent ? 0 : checks.tables_paused)],
     ['failing', failingNow(snapshot)],
     ['p99', judgement?.clients.p99_ms ?? null],
     ['rate', judgement?.clients.rate ?? null],

@@ -2,15 +2,16 @@ import { entryOf } from './catalogue';
 import { faultNameIn } from './places';
 import type { Scene } from './scene';
 import type { Span } from './span';
+import type { Trouble } from './trouble_bars';
 import { groupsOf, isOpen, startOf } from './words';
 
-/** On the time axis: faults of one kind that start and end together, or a step that is to come. */
+/** On the time axis: faults of one kind that start and end together, a step to come, or trouble. */
 export interface Bar {
   key: string;
   name: string;
   /** Where there is no room for the name. */
   word: string;
-  state: 'over' | 'open' | 'planned';
+  state: 'over' | 'open' | 'planned' | 'trouble';
   from: number;
   to: number;
   row: number;
@@ -43,9 +44,11 @@ function allBars({ snapshot, history, now, past, run }: Scene): Omit<Bar, 'row'>
 }
 
 /** Each bar is in the first row that has room for it and its name. `room`: the time that a name covers. */
-export function barsOf(scene: Scene, span: Span, room: (name: string) => number): Bar[] {
+export function barsOf(scene: Scene, span: Span, room: (name: string) => number, troubles: Trouble[] = []): Bar[] {
   const rows: { barEnd: number; nameEnd: number }[] = [];
-  return allBars(scene).flatMap((bar) => {
+  const red = troubles.map((one, index) => ({ ...one, key: `trouble-${index}`, word: '', state: 'trouble' as const }));
+  const all = [...allBars(scene), ...red].sort((a, b) => a.from - b.from);
+  return all.flatMap((bar) => {
     const { name, from, to } = bar;
     if (to < span.from || from > span.to) return [];
     let row = rows.findIndex((one) => one.nameEnd <= from);
@@ -72,7 +75,7 @@ export function namePlaces(boxes: Box[], now: number, width: number): Place[] {
   const taken: number[] = [];
   return boxes.map(({ row, left, end, name }, index) => {
     const next = boxes.slice(index + 1).find((one) => one.row === row)?.left ?? width;
-    const after = Math.min(next, now >= end ? now : width) - end;
+    const after = Math.min(next, now > end ? now : width) - end;
     const before = left - Math.max(taken[row] ?? 0, now <= left ? now : 0);
     const place =
       name <= end - left ? 'inside' : name <= after ? 'after' : name <= before ? 'before' : 'none';

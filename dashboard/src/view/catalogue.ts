@@ -32,6 +32,8 @@ export interface FaultEntry {
   does: string;
   /** The node may well cope with it, although its plan counts the node as lost. */
   onlyHinders: boolean;
+  /** It ends or freezes the node's process. */
+  stopsNode: boolean;
   /** Whether it takes other nodes as its peers: none, optional or required. */
   peers: string;
   fields: Field[];
@@ -165,6 +167,7 @@ export const kFaults = (Object.keys(kWords) as FaultKind[]).map((kind): FaultEnt
     word,
     does,
     onlyHinders,
+    stopsNode: family === rows.stop.family,
     peers,
     fields: drains ? [kGrace] : fields,
     choices: offered,

@@ -1,7 +1,9 @@
 import type { Headline as Judged, Judgement } from '../stream/types';
 import { drillOf } from './alerts';
-import { since } from './format';
+import { nodeNames, since } from './format';
 import type { IconName } from './icons';
+import { membersOf } from './node_state';
+import { isCounted } from './operate';
 import { isActive, type Scene } from './scene';
 import { momentOf } from './span';
 import { stop, type Colour, type Tone } from './words';
@@ -35,7 +37,9 @@ export function headlineOf(scene: Scene): Headline {
 export function forOperator(headline: Headline, { snapshot, now }: Scene): Headline {
   const action = snapshot.judgement?.action;
   if (!action) return headline;
-  const text = stop(snapshot.verdict.sentence);
+  const others = membersOf(snapshot.nodes).flatMap((node) => (isCounted(node) ? [] : node.node_id));
+  const without = others.length > 0 ? ` That leaves out ${nodeNames(others)} (down, without replicas).` : '';
+  const text = stop(snapshot.verdict.sentence) + without;
   if (!action.unplanned) return { ...headline, text };
   const when = action.since_ms === null ? '' : `, since ${since(action.since_ms, now)}`;
   const alarm = headline.unsure ? {} : ({ colour: 'hurt', icon: 'no' } as const);

@@ -10,6 +10,8 @@ export const kIcons = {
   bell: 'M3 11.5h10l-1.3-2V6.7a3.7 3.7 0 0 0-7.4 0v2.8zM6.8 13.5h2.4',
   bolt: 'M9 2 4 9h4l-1 5 5-7H8z',
   eye: 'M1.5 8Q4 3.8 8 3.8T14.5 8Q12 12.2 8 12.2T1.5 8M8 6.5a1.5 1.5 0 1 0 .01 0',
+  more: 'M3 8h.2M8 8h.2M13 8h.2',
+  clock: 'M8 2.5a5.5 5.5 0 1 0 .01 0M8 5v3.2l2 1.2',
   play: 'M5.5 3.5v9l7-4.5z',
   pause: 'M5.5 4v8M10.5 4v8',
 } as const;

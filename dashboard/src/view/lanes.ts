@@ -1,9 +1,9 @@
 import { kGapMs, nodeColumn, type Column, type Values } from '../stream/history';
-import type { Incident } from '../stream/types';
+import type { Incident, TableChecks } from '../stream/types';
 import { count, percent, plural } from './format';
 import type { Scene } from './scene';
 import type { Span } from './span';
-import { clientsOf, type Term, type Tone } from './words';
+import { clientsOf, type Colour, type Term, type Tone } from './words';
 
 /** One effect on the time axis. */
 export interface Lane {
@@ -19,6 +19,8 @@ export interface Lane {
   format: (value: number) => string;
   /** A lane names its peak in place of a scale. null: it has no value above zero. */
   peak: Peak | null;
+  /** The times in which tables only paused, each with their number. They are drawn in amber. */
+  pauses?: (Span & { value: number })[];
 }
 
 /** The highest value that a lane shows, and the time from its rise to its fall. */
@@ -29,6 +31,8 @@ export interface Peak extends Span {
   text: string;
   /** The lane never left its usual level. */
   isCalm: boolean;
+  /** The colour of the text, if it is not that of the lane. */
+  tone?: Colour;
 }
 
 /** A lane before its values are known. Its top is never below `least`. */
@@ -51,14 +55,16 @@ const kLatency: Plan = {
   least: 80,
   format: (ms) => `${count(Math.round(ms))} ms`,
 };
-const kMissing = rangesLane('underreplicated', 'Under-replicated', 'underreplicated', 'risk', 1.7);
+const kTables: Plan = {
+ column: 'silent', name: 'Tables', term: 'tables', tone: 'hurt', share: 1, least: 4, format: (some) => `${count(some)} gave no answer` };
+const kMissing = rangesLane('underreplicated', 'Under-replicated', 'underreplicated', 'risk', 1.4);
 const kUnavailable = rangesLane('unavailable', 'Without quorum', 'quorum', 'hurt');
 const kUnled = rangesLane('unled', 'No leaseholder', 'unled', 'risk');
 const kLeases = rangesLane('leases', 'Leases', 'leaseholder', 'none', 1.7);
 /** A lane without a colour is at least this many times as high as its lowest value. */
 const kHeadroom = 3;
 
-/** Three lanes, which are the first three numbers; with `isAll`, also the others. */
+/** Returns the main lanes, with that of the tables if they are measured; with `isAll`, all lanes. */
 export function lanesOf(scene: Scene, span: Span, nodeId: number | null, isAll = false): Lane[] {
   const { name, failed, term } = clientsOf(scene.snapshot);
   const clients = { term, share: 1 };
@@ -72,9 +78,33 @@ export function lanesOf(scene: Scene, span: Span, nodeId: number | null, isAll =
     const rate: Plan = { ...clients, column: 'rate', name, tone: 'none', least: 1, format };
     plans.push(kUnavailable, kUnled, rate);
   }
-  return plans.map((plan) =>
+  const lanes = plans.map((plan) =>
     laneOf(plan, nodeId === null ? plan.column : nodeColumn(nodeId, plan.column), scene, span),
   );
+  const checks = nodeId === null && scene.snapshot.table_checks;
+  return checks ? [tablesLane(checks, scene, span), ...lanes] : lanes;
+}
+
+/** Returns the lane of the tables that did not answer. It names an outage, or else a pause. */
+function tablesLane(checks: NonNullable<TableChecks>, scene: Scene, span: Span): Lane {
+  const { tables_measured: measured, tables_total: total, tables_silent: silent } = checks;
+  const { history, now } = scene;
+  const paused = laneOf({ ...kTables, format: (some) => `${count(some)} paused` }, 'paused', scene, span);
+  const lane = laneOf({ ...kTables, least: paused.max }, 'silent', scene, span);
+  const pauses = history
+    .spells('paused')
+    .map((spell) => ({ ...spell, value: Math.min(lane.max, history.highest('paused', spell.from, spell.to)) }));
+  const present = { from: now, to: now, plateau: { from: now, to: now }, value: silent };
+  let peak: Peak | null = lane.peak ?? (paused.peak && { ...paused.peak, tone: 'risk' });
+  if (silent > 0) {
+    const text = `${count(silent)} of ${count(measured)} ${silent === 1 ? 'does' : 'do'} not answer`;
+    peak = { ...present, text, isCalm: false };
+  } else if (!peak) {
+    const some = measured === total ? plural(measured, 'table') : `${count(measured)} of ${count(total)} tables`;
+    const text = measured === 0 ? 'None is measured now' : `${some} asked, and no answer missed`;
+    peak = { ...present, text, isCalm: true, tone: 'plain' };
+  }
+  return { ...lane, peak, pauses };
 }
 
 function laneOf({ least, ...plan }: Plan, column: string, scene: Scene, span: Span): Lane {

@@ -13,7 +13,9 @@ export const kLegend: Record<string, Entry[]> = {
   'More words': [
     ['Cluster', 'nodes that work together as one database'],
     ['Region, zone', 'where a node stands; a region has one or more zones'],
-    ['Probe', 'a test client that writes through every node'],
+    ['Probe', 'the client that sends the test writes, to a table of its own, through every node'],
+    ['Measured', 'the exporter asked the table itself'],
+    ['Computed', 'derived from where the replicas are, and which nodes are up'],
     ['Committed', 'stored by a quorum, so the write counts'],
     ['Lease', 'the right to lead a range'],
     ['Non-voter', 'a replica that does not count for quorum'],

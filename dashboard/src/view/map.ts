@@ -1,10 +1,9 @@
-import type { Fault, Node, Side, Snapshot } from '../stream/types';
+import { recentClients, recentClientsOf } from '../stream/load';
+import type { ClientsOfNode, Fault, Node, Side, Snapshot } from '../stream/types';
 import { entryOf } from './catalogue';
 import { count, percent } from './format';
 import { placeOf } from './locality';
 import { openFaultsOf } from './node_state';
-import { readingOf, type Reading } from './steady_clients';
-import type { Write } from './write';
 
 /** Larger clusters are shown as the grid of ranges. */
 export const kMapNodesMax = 15;
@@ -51,7 +50,8 @@ export function cracksOf(order: number[], sides: Side[]): [number, number][] {
 
 /** The label of a node's clients, in full and for a narrow card. */
 export interface Clients {
-  state: 'well' | 'hurt' | 'away' | 'did';
+  /** `partly`: what is measured succeeds, but some data is unavailable. */
+  state: 'well' | 'partly' | 'hurt' | 'away' | 'did';
   text: string;
   short: string;
 }
@@ -70,21 +70,16 @@ function clientsHitBy({ kind, hits }: Fault): Clients {
 
 /**
  * Returns the label for a node's clients, as the exporter judges them by the probe's writes or else
- * by the node's statements. `writes` are the writes that the map draws beside them.
+ * by the node's statements.
  */
-export function clientsAt(
-  node: Node,
-  snapshot: Snapshot,
-  writes: Write[] = [],
-  { code, failedShare, medianMs }: Reading = readingOf(node, snapshot),
-): Clients {
-  const waits = writes.some((one) => one.outcome === 'waits' && one.reach.includes(node.node_id));
+export function clientsAt(node: Node, snapshot: Snapshot, medianMs?: number): Clients {
+  const { code = 'unknown', failed_share: failed } = recentClientsOf(node, snapshot) ?? {};
   const what = snapshot.judgement?.clients.source === 'cluster' ? 'queries' : 'writes';
-  const share = percent(code === 'some_fail' ? Math.min(99, 100 * failedShare) : null);
-  const ms = medianMs === null ? '' : `${count(Math.ceil(medianMs))} ms`;
-  const words: Record<Reading['code'], [Clients['state'], text: string, short: string]> = {
-    succeed: waits
-      ? ['well', 'Other tables work', 'others']
+  const share = percent(code === 'some_fail' ? Math.min(99, 100 * (failed ?? 0)) : null);
+  const ms = medianMs === undefined ? '' : `${count(Math.ceil(medianMs))} ms`;
+  const words: Record<ClientsOfNode['code'], [Clients['state'], text: string, short: string]> = {
+    succeed: recentClients(snapshot).in_outage
+      ? ['partly', 'some may wait', 'may wait']
       : ['well', ms ? `clients, ${ms}` : `${what} succeed`, ms || 'ok'],
     some_fail: ['hurt', `${share} fail`, share],
     all_fail: ['hurt', `${what} fail`, 'fail'],

@@ -1,7 +1,7 @@
 /** The height of the path or the bar under the cards. */
 const kFootEm = { least: 8.3, most: 11.5 };
-/** The region's name, the clients, and a card's padding and two lines of words. */
-const kAroundSquaresEm = { wide: 11, dense: 12 };
+/** The region's name, the clients, and a card's padding, words and button. */
+const kAroundSquaresEm = { wide: 13.8, dense: 16 };
 const kPhoneEm = 42;
 const kWideCardEm = 9.2;
 const kWideNodesMax = 6;
@@ -29,6 +29,8 @@ export interface Layout {
   middles: number[];
   /** How many cards a row of a wrapped map has. */
   across: number;
+  /** Each region of a wrapped map is one column. */
+  hasColumns: boolean;
   columns: number;
   /** The distance from one row of squares to the next, and from one column to the next. */
   pitch: number;
@@ -63,10 +65,13 @@ function gridOf({ room, most }: Amounts, width: number, heightMax: number, pitch
 
 function wrappedLayout(regions: number[], squares: Amounts, { width, em }: Room): Layout {
   const largest = Math.max(...regions);
-  const across = Math.max(2, largest === 4 || largest > 6 ? 4 : Math.min(3, largest));
+  const hasColumns = regions.length === 3 && largest <= 2;
+  const across = hasColumns
+    ? 3
+    : Math.max(2, largest === 4 || largest > 6 ? 4 : Math.min(3, largest));
   const [cardGap, cardPadding] = [0.55 * em, 0.6 * em];
   const cardWidth = Math.max(3 * em, (width - (across - 1) * cardGap) / across);
-  const heightMax = (across === 2 ? 4.4 : 6.2) * em;
+  const heightMax = (across === 2 || hasColumns ? 4.4 : 6.2) * em;
   const grid = gridOf(squares, cardWidth - 2 * cardPadding, heightMax, 1.1 * em);
   const sizes = { cardWidth, cardPadding, cardGap, regionGap: 0.6 * em };
   return {
@@ -75,6 +80,7 @@ function wrappedLayout(regions: number[], squares: Amounts, { width, em }: Room)
     ...sizes,
     ...grid,
     across,
+    hasColumns,
     middles: [],
     footHeight: 0,
   };
@@ -112,5 +118,13 @@ export function layoutOf(regions: number[], squares: Amounts, room: Room): Layou
     return Array.from({ length: size }, (_, index) => first + index * (cardWidth + cardGap));
   });
   const sizes = { cardWidth, cardPadding, cardGap, regionGap, footHeight };
-  return { isWrapped: false, isDense: !isWide, ...sizes, ...grid, middles, across: cards };
+  return {
+    isWrapped: false,
+    isDense: !isWide,
+    ...sizes,
+    ...grid,
+    middles,
+    across: cards,
+    hasColumns: false,
+  };
 }

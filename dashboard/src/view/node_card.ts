@@ -1,12 +1,12 @@
 import type { Fault, Node, Snapshot } from '../stream/types';
 import { entryOf } from './catalogue';
-import { count, plural } from './format';
+import { count, kUnknown, plural } from './format';
 import { kNodeWords, openFaultsOf, stateOf } from './node_state';
 import type { Holding } from './squares';
 import { isOpen, type Colour } from './words';
 
 /** A node needs some seconds to return after its fault has ended. It has not failed by itself. */
-const kReturnMs = 20_000;
+export const kReturnMs = 20_000;
 
 function isOurDoing(node: Node, { faults, timestamp }: Snapshot): boolean {
   const { ours, code } = stateOf(node);
@@ -37,7 +37,9 @@ export function toneOf(node: Node, snapshot: Snapshot): Colour {
 
 /** Returns the words for a fault that leaves the node running, such as "+100 ms" or "Slow disk". */
 export function hindranceOf(node: Node, { faults }: Snapshot): string {
-  const own = openFaultsOf(node, faults).filter(({ kind }) => entryOf(kind).family !== 'clients');
+  const own = openFaultsOf(node, faults).filter(
+    ({ kind }) => entryOf(kind).family !== 'clients' && !entryOf(kind).stopsNode,
+  );
   const fault = own.find((one) => one.delay_ms) ?? own[0];
   if (!fault || stateOf(node).gone) return '';
   if (fault.delay_ms) return `+${count(fault.delay_ms)} ms`;
@@ -56,12 +58,12 @@ export function delayBetween({ faults, nodes }: Snapshot, one: number, other: nu
   return added(one, other) + added(other, one);
 }
 
-/** Says how many replicas a card shows, in full and for a narrow card. */
-export function sumOf({ replicas, replaced, isSilent }: Holding): { text: string; short: string } {
-  if (replicas === null) return { text: 'replicas not known', short: '?' };
-  const amount = count(replicas);
-  if (replaced > 0 && replicas === 0) return { text: 'all replaced', short: '0 left' };
-  if (replaced > 0) return { text: `${amount} to replace`, short: `${amount} left` };
-  if (isSilent && replicas > 0) return { text: `${amount} out of reach`, short: amount };
-  return { text: plural(replicas, 'replica'), short: amount };
+/** Returns "53 replicas", or with a dash if the amount is not known. */
+export function amountOf(amount: number | null, noun: string): string {
+  return amount === null ? `${kUnknown} ${noun}s` : plural(amount, noun);
+}
+
+/** Returns the state of a node's container, if it is known not to run. */
+export function containerOf({ container: { state } }: Node): string {
+  return state === 'running' || state === 'unknown' ? '' : state;
 }

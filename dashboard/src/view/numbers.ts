@@ -1,5 +1,4 @@
-import type { Column } from '../stream/history';
-import { failingNow } from '../stream/load';
+import { recentClients } from '../stream/load';
 import type { Snapshot } from '../stream/types';
 import { count, kUnknown, nodeNames, percent } from './format';
 import { nodesAt } from './node_state';
@@ -9,7 +8,7 @@ import { clientsOf, type Term, type Tone } from './words';
 
 /** One of the banner's four numbers. Each keeps its place, its label and its unit. */
 export interface Figure {
-  id: 'clients' | 'speed' | 'ranges' | 'margin';
+  id: 'unavailable' | 'ranges' | 'clients' | 'margin';
   label: string;
   term: Term;
   value: string;
@@ -20,8 +19,8 @@ export interface Figure {
 }
 
 const kBlank = { value: kUnknown, unit: '', tone: 'none', note: '' } as const;
-const kClients: Figure = { ...kBlank, id: 'clients', label: 'Failed writes', term: 'probe' };
-const kSpeed: Figure = { ...kBlank, id: 'speed', label: 'Latency, p99', term: 'p99' };
+const kClients: Figure = { ...kBlank, id: 'clients', label: 'Failed test writes', term: 'probe' };
+const kUnavailable: Figure = { ...kBlank, id: 'unavailable', label: 'Unavailable ranges', term: 'unavailable' };
 const kRanges: Figure = {
   ...kBlank,
   id: 'ranges',
@@ -31,37 +30,33 @@ const kRanges: Figure = {
 const kMargin: Figure = { ...kBlank, id: 'margin', label: 'Can still lose', term: 'margin' };
 
 /** Before anything is known: the places are there already. */
-export const kNoFigures = [kClients, kSpeed, kRanges, kMargin];
-
-/** Latency is the worst of this time, and failures are its mean, so that neither flickers. */
-const kSmoothMs = 5_000;
+export const kNoFigures = [kUnavailable, kRanges, kClients, kMargin];
 
 export function figuresOf(scene: Scene): Figure[] {
-  return [clients(scene), speed(scene), ranges(scene), margin(scene)];
+  return [unavailable(scene), ranges(scene), clients(scene), margin(scene)];
 }
 
-/** The known values of a column in the last seconds. They change once a second at most. */
-function recent({ history, now }: Scene, column: Column): number[] {
-  const [values, end] = [history.column(column), Math.floor(now / 1_000) * 1_000];
-  const seconds = Array.from({ length: kSmoothMs / 1_000 }, (_, back) => end - back * 1_000);
-  return seconds.flatMap((at) => values[history.rowAt(at)] ?? []);
+function unavailable({ snapshot }: Scene): Figure {
+  const { ranges_total: total, judgement, table_checks: checks } = snapshot;
+  const lost = judgement?.ranges_without_quorum ?? null;
+  const unit = total === null ? '' : `of ${count(total)}`;
+  // A table that does not answer has such a range, whatever was computed.
+  if (!lost && checks?.tables_silent)
+    return { ...kUnavailable, value: '1+', unit, tone: 'hurt', note: 'measured' };
+  if (lost === null) return { ...kUnavailable, note: 'not known now' };
+  return {
+    ...kUnavailable,
+    value: `${count(lost)}${lost && judgement?.at_least ? '+' : ''}`,
+    unit,
+    tone: lost ? 'hurt' : 'none',
+    note: judgement?.partition ? 'on the larger side' : '',
+  };
 }
 
-/** The first failure shows at once. After that, the share is the mean since failures began. */
-function failingShare(scene: Scene): number | null {
-  const present = failingNow(scene.snapshot);
-  if (present === null) return null;
-  const shares = recent(scene, 'failing');
-  while (shares.at(-1) === 0) shares.pop();
-  // One second without a failure does not end an outage, but two do.
-  if (present === 0 && !shares[0] && !shares[1]) return 0;
-  return shares.length > 0 ? shares.reduce((sum, one) => sum + one) / shares.length : present;
-}
-
-function clients(scene: Scene): Figure {
-  const { snapshot } = scene;
+function clients({ snapshot }: Scene): Figure {
   const { source = 'none' } = snapshot.judgement?.clients ?? {};
-  const failing = failingShare(scene);
+  const { failed_share: share } = recentClients(snapshot);
+  const failing = share === null ? null : 100 * share;
   const { failed, term } = clientsOf(snapshot);
   const notes = { probe: '', cluster: 'node metrics', none: snapshot.clients?.reason ?? '' };
   return {
@@ -82,33 +77,16 @@ function leftOut({ nodes }: Snapshot): string {
   return ids.length > 0 ? `except ${placeNames(nodes, ids)}` : '';
 }
 
-function speed(scene: Scene): Figure {
-  const { snapshot } = scene;
-  const { p99_ms: present = null, rate = null } = snapshot.judgement?.clients ?? {};
-  if (present === null) {
-    const none = failingNow(snapshot) ? 'none succeeded' : 'no statements';
-    return { ...kSpeed, note: rate === 0 ? none : '' };
-  }
-  const values = recent(scene, 'p99');
-  const p99 = values.length > 0 ? Math.max(...values) : present;
-  return { ...kSpeed, value: p99 < 1 ? '<1' : count(Math.round(p99)), unit: 'ms' };
-}
-
-/** Ranges without quorum are worse than under-replicated ones, so the note counts them. */
 function ranges({ snapshot, ranges: listed }: Scene): Figure {
-  const { ranges_underreplicated: missing, ranges_total: total, judgement } = snapshot;
-  const lost = judgement?.ranges_without_quorum ?? null;
-  const isOnMap = listed?.tables.some((table) => table.underreplicated > 0) ?? true;
-  let note = missing && !isOnMap ? 'at the last count' : '';
-  if (lost === null) note = 'quorum not known';
-  if (missing === null) note = 'not known now';
-  if (lost) note = `${count(lost)}${judgement?.at_least ? '+' : ''} without quorum`;
+  const missing = snapshot.ranges_underreplicated;
+  if (missing === null) return { ...kRanges, note: 'not known now' };
+  const isOnMap = listed?.tables.some((table) => table.underreplicated + table.unavailable > 0) ?? true;
   return {
     ...kRanges,
     value: count(missing),
-    unit: missing === null || total === null ? '' : `of ${count(total)}`,
-    tone: lost ? 'hurt' : missing ? 'risk' : 'none',
-    note,
+    unit: missing === 1 ? 'range' : 'ranges',
+    tone: missing ? 'risk' : 'none',
+    note: missing && !isOnMap ? 'at the last count' : '',
   };
 }
 

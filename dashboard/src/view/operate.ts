@@ -25,9 +25,14 @@ export function zoneOf(node: Node): string {
   return zone || region;
 }
 
+/** Returns whether the cluster's figures, such as "3 of 5 nodes", include the node. */
+export function isCounted({ membership = 'member' }: Node): boolean {
+  return membership === 'member';
+}
+
 /** Returns whether the node only waits to be decommissioned: it is dead, and holds no replicas. */
 export function awaitsRemoval(node: Node): boolean {
-  return (node.membership ?? 'member') !== 'member' && !stateOf(node).ours;
+  return !isCounted(node) && !stateOf(node).ours;
 }
 
 function troubleOf(node: Node): number {

@@ -31,9 +31,15 @@ export function whyNotHere(
   return missing?.reason ?? null;
 }
 
-/** What can run here first, and the short ones before the long ones. */
+/** The scenario to begin with: it is the simplest, and every cluster should pass it. */
+const kFirstTitle = 'Lose one node';
+
+/** What can run here first, and after the one to begin with, the short ones before the long ones. */
 export function inOrder(all: Scenario[], whyNot: (one: Scenario) => string | null): Scenario[] {
-  const rank = (one: Scenario) => (whyNot(one) === null ? Number(isOpenEnded(one.order.steps)) : 2);
+  const rank = (one: Scenario) => {
+    if (whyNot(one) !== null) return 2;
+    return one.title === kFirstTitle ? -1 : Number(isOpenEnded(one.order.steps));
+  };
   return [...all].sort(
     (a, b) => rank(a) - rank(b) || lengthOf(a.order.steps) - lengthOf(b.order.steps),
   );

@@ -74,6 +74,22 @@ function padded({ from, to }: Span): Span {
   return { from: from - margin, to: to + margin };
 }
 
+/** Returns the round time between two ticks, for about `count` of them. */
+function stepOf({ from, to }: Span, count: number): number {
+  const wanted = (to - from) / Math.max(2, count);
+  return kStepsMs.find((one) => one >= wanted) ?? wanted;
+}
+
+/** Returns round times of day, in the browser's time zone. */
+export function clockTicksOf({ from, to }: Span, count: number): Tick[] {
+  const step = stepOf({ from, to }, count);
+  const midnight = new Date(from).setHours(0, 0, 0, 0);
+  const ticks: Tick[] = [];
+  for (let at = midnight + Math.ceil((from - midnight) / step) * step; at <= to; at += step)
+    ticks.push({ at, name: timeOfDay(at).slice(0, step < 60_000 ? 8 : 5) });
+  return ticks;
+}
+
 /** Round times since the first fault; without one, before now. */
 export function ticksOf({ from, to }: Span, scene: Scene, count: number): Tick[] {
   const { incident, now } = scene;
@@ -81,8 +97,7 @@ export function ticksOf({ from, to }: Span, scene: Scene, count: number): Tick[]
     incident && incident.started_at_ms > from - (to - from) && incident.started_at_ms < to;
   const quiet = !scene.maintenance && (scene.past ? !incident : !near || !isActive(scene));
   const zero = quiet ? now : (zeroOf(scene) ?? now);
-  const wanted = (to - from) / Math.max(2, count);
-  const step = kStepsMs.find((one) => one >= wanted) ?? wanted;
+  const step = stepOf({ from, to }, count);
   const ticks: Tick[] = [];
   for (let at = zero + Math.ceil((from - zero) / step) * step; at <= to; at += step) {
     const since = at - zero;

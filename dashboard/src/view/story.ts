@@ -86,6 +86,18 @@ const kWeights: Partial<Record<StoryLine['code'], number>> = {
   writes_proven: 1,
 };
 
+/** Says whether a line is never folded away. */
+function isAlarm({ next, code }: Line): boolean {
+  return !next && (kWeights[code] ?? 0) > 6;
+}
+
+/** Returns the last few things that have happened, and every alarm before them. */
+export function latestOf(lines: Line[]): Line[] {
+  const kLatest = 4;
+  const past = lines.filter((line) => !line.next);
+  return past.filter((line, index) => index >= past.length - kLatest || isAlarm(line));
+}
+
 /**
  * At most eight of the lines, in their order, under the faults that caused them. Of one kind the
  * last line counts; an earlier cause keeps one result; of what is expected, the first.
@@ -105,7 +117,6 @@ export function briefOf(lines: Line[], causesMax = 3): Line[] {
   };
   const heaviest = (some: Line[]) => [...some].reverse().sort((a, b) => weight(b) - weight(a));
   const kindOf = ({ code, nodes }: Line) => (code === 'fault_ended' ? code + nodes.join() : code);
-  const isAlarm = (line: Line) => weight(line) > 6;
   const wanted = groups.flatMap((group, index) => {
     const age = groups.length - 1 - index;
     const [cause] = group.filter((line) => line.code === 'fault_began');

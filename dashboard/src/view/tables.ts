@@ -1,5 +1,5 @@
-import type { Range, Ranges, Snapshot, TableRanges } from '../stream/types';
-import { count, plural } from './format';
+import type { CheckedTable, Range, Ranges, Snapshot, TableRanges } from '../stream/types';
+import { count, duration, plural } from './format';
 import { placesOf } from './places';
 import { withSharedRange } from './shared_range';
 
@@ -37,9 +37,15 @@ function tablesOf(ranges: Ranges | null): TableRanges[] {
   return [own, named].find((some) => some.length > 0) ?? all;
 }
 
+/** Returns the tables that were asked and have not answered for longer than a pause. */
+export function silentTables({ table_checks: checks }: Snapshot): CheckedTable[] {
+  return checks?.tables.filter(({ state }) => state === 'silent') ?? [];
+}
+
 /** Returns the worst state that the exporter reports for the table, in `ranges` or `snapshot`. */
 function stateOf(table: TableRanges, snapshot: Snapshot, ranges: Ranges): TableLook['state'] {
   if (table.unavailable > 0 || snapshot.outage?.tables.includes(table.name)) return 'unavailable';
+  if (silentTables(snapshot).some(({ name }) => name === table.name)) return 'unavailable';
   const judged = (ranges.reason === '' && snapshot.judgement?.tables_with_quorum) || 'unknown';
   return judged === 'available' && table.underreplicated > 0 ? 'degraded' : judged;
 }
@@ -100,18 +106,63 @@ export function tallyOf(looks: TableLook[]): { stopped: number; working: number 
 /** Sums up the tables in one line. `stopped` lists those that do not work. */
 export function summaryOf(
   looks: TableLook[],
-  { judgement }: Snapshot,
+  { judgement, table_checks: checks }: Snapshot,
 ): { text: string; tone: 'good' | 'risk' | 'hurt' | 'plain'; stopped: TableLook[] } {
   const stopped = looks.filter(({ state }) => state === 'unavailable');
   const isOne = looks.length === 1;
   const all = isOne ? 'The table' : `All ${count(looks.length)} tables`;
   if (stopped.length > 0)
-    return { text: `${plural(stopped.length, 'table')} unavailable`, tone: 'hurt', stopped };
+    return {
+      text: `${count(stopped.length)} of ${plural(looks.length, 'table')} unavailable`,
+      tone: 'hurt',
+      stopped,
+    };
+  if (checks?.tables_paused)
+    return { text: `${plural(checks.tables_paused, 'table')} paused`, tone: 'risk', stopped };
   if (looks.some(({ state }) => state === 'unknown'))
     return { text: 'Cannot tell which tables work', tone: 'plain', stopped };
-  if (!looks.some(({ state }) => state === 'one_side'))
-    return { text: `${all}${isOne ? ' is' : ''} available`, tone: 'good', stopped };
+  if (!looks.some(({ state }) => state === 'one_side')) {
+    const isMeasured = checks?.tables_measured === looks.length;
+    const [one, many] = isMeasured ? ['answers', 'answer'] : ['is available', 'available'];
+    return { text: `${all} ${isOne ? one : many}`, tone: 'good', stopped };
+  }
   const large = judgement?.partition?.sides[0]?.name;
   const where = large?.startsWith('region ') ? `in ${large}` : 'on the larger side';
   return { text: `${all} ${isOne ? 'works' : 'work'} ${where} only`, tone: 'risk', stopped };
+}
+
+/** Lists the unavailable tables by how that is known. A table with both is listed as measured. */
+export interface UnavailableTables {
+  measured: CheckedTable[];
+  computed: string[];
+  /** How many of the computed tables still answer where they are asked. */
+  answering: number;
+  /** How many more tables are unavailable than are listed. */
+  more: number;
+}
+
+const kComputedListedMax = 50;
+
+/** Returns the unavailable tables, or null if there are none. */
+export function unavailableOf(looks: TableLook[], snapshot: Snapshot): UnavailableTables | null {
+  const { outage, table_checks: checks } = snapshot;
+  const measured = silentTables(snapshot);
+  const stopped = looks.flatMap(({ name, state }) => (state === 'unavailable' ? name : []));
+  const names = new Set([...(outage?.tables ?? []), ...stopped]);
+  for (const { name } of measured) names.delete(name);
+  const total = Math.max(outage?.tables_unavailable ?? 0, measured.length + names.size);
+  if (total === 0) return null;
+  const computed = [...names].sort().slice(0, kComputedListedMax);
+  const answering =
+    checks?.tables.filter(({ name, state }) => state === 'answers' && names.has(name)).length ?? 0;
+  return { measured, computed, answering, more: total - measured.length - computed.length };
+}
+
+/** Says how long a table has not answered: as a span, if it went unasked for a while before that. */
+export function silenceOf({ silence }: CheckedTable, now: number): string {
+  const kUnaskedMsMax = 6_000;
+  if (!silence) return 'no answer';
+  const [least, most] = [now - silence.since_ms, now - silence.answered_at_ms];
+  if (most - least <= kUnaskedMsMax) return `no answer for ${duration(least)}`;
+  return `no answer for ${Math.max(0, Math.floor(least / 1_000))}–${Math.ceil(most / 1_000)} s`;
 }

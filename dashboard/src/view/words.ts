@@ -51,8 +51,9 @@ export function startOf(fault: Fault): number {
 }
 
 export function capital(word: string): string {
-  // The name of a node stays as it is: n5.
-  return Number.parseInt(word.charAt(1)) >= 0 ? word : word.charAt(0).toUpperCase() + word.slice(1);
+  // The name of a node or a table stays as it is: n5, bank.cards.
+  const isName = Number.parseInt(word.charAt(1)) >= 0 || word.split(' ')[0]?.slice(0, -1).includes('.');
+  return isName ? word : word.charAt(0).toUpperCase() + word.slice(1);
 }
 
 /** With one full stop at its end. */
@@ -64,7 +65,7 @@ export function stop(sentence: string): string {
 export function clientsOf({ judgement }: Snapshot): { name: string; failed: string; term: Term } {
   return judgement?.clients.source === 'cluster'
     ? { name: 'Statements', failed: 'Failed queries', term: 'cluster' }
-    : { name: 'Probe writes', failed: 'Failed writes', term: 'probe' };
+    : { name: 'Test writes', failed: 'Failed test writes', term: 'probe' };
 }
 
 /** The words of the database, explained on hover, focus and touch. */
@@ -76,6 +77,8 @@ export const kGlossary = {
   leaseholder: 'The replica that serves the reads and writes of its range.',
   quorum:
     'More than half of the voting replicas of a range. Without it, the range cannot be read or written.',
+  unavailable: 'Ranges without quorum: most of their replicas are out of reach, so reads and writes of their rows wait.',
+  tables: 'Tables that did not answer when the exporter asked them. Amber is a pause of a few seconds, as when a lease moves. Red is an outage.',
   underreplicated:
     'Ranges with a replica on a node that is down. They still work; the cluster makes new replicas after a while.',
   unled:

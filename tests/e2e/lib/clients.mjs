@@ -8,21 +8,31 @@ const kAnswerMs = 20_000;
 const kWaitsMs = 4_000;
 
 export class Clients {
-  #program;
-  #addresses;
+  #commandOf;
   #nextId = 1_000;
   /** The rows that the database has acknowledged: { table, id }. */
   acknowledged = [];
 
-  constructor(build, nodes) {
-    this.#program = `${build}/bin/crdbsim`;
-    this.#addresses = new Map(nodes.map((node) => [node.node_id, node.sql_address]));
+  /** `commandOf` returns the command line of a SQL shell that connects to a node. */
+  constructor(commandOf) {
+    this.#commandOf = commandOf;
+  }
+
+  /** Returns clients of nodes on this machine. */
+  static local(build, nodes) {
+    const addressOf = (id) => nodes.find((node) => node.node_id === id).sql_address;
+    return new Clients((id) => [
+      `${build}/bin/crdbsim`,
+      'sql',
+      '--insecure',
+      `--host=${addressOf(id)}`,
+    ]);
   }
 
   /** Its output; null if it fails or takes too long. */
   async ask(node, statement, timeout = kAnswerMs) {
-    const words = ['sql', '--insecure', `--host=${this.#addresses.get(node)}`, '-e', statement];
-    const run = promisify(execFile)(this.#program, words, { timeout, killSignal: 'SIGKILL' });
+    const [program, ...words] = [...this.#commandOf(node), '-e', statement];
+    const run = promisify(execFile)(program, words, { timeout, killSignal: 'SIGKILL' });
     return run.then(({ stdout }) => stdout).catch(() => null);
   }
 

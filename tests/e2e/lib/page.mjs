@@ -99,7 +99,7 @@ export class Page {
   get answer() {
     return this.tab.getByTestId("answer");
   }
-  /** One of the four: clients, speed, ranges, margin. */
+  /** One of the four: unavailable, ranges, clients, margin. */
   number(id) {
     return this.tab.getByTestId(`number-${id}`);
   }

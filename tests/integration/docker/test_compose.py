@@ -154,19 +154,27 @@ def test_init_and_secrets_ran_once_and_a_second_up_changes_nothing(stack):
     assert stack.chaos("v1/targets").status == 200  # With the tokens of the first time.
 
 
+def run_in_browser(script: str, url: str) -> None:
+    if not shutil.which("chromium") and not shutil.which("chromium-browser"):
+        pytest.skip("chromium is not installed")
+    subprocess.run([ROOT / "tools/build", "e2e"], check=True)
+    done = subprocess.run([ROOT / "tools/with_node", "node", ROOT / "tests/e2e" / script, url],
+                          capture_output=True, text=True, timeout=600)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_stop_on_two_of_three_cards_names_the_tables_that_hang_and_start_ends_that(stack: Stack) -> None:
+    run_in_browser("containers.mjs", stack.url)
+
+
 def test_the_profile_five_adds_two_nodes(stack):
     stack.up("five")
     stack.first_snapshot(lambda s: len(s["nodes"]) == 5 and all(n["is_live"] for n in s["nodes"]), 90, "five live nodes")
 
 
 def test_a_partition_is_planned_shown_and_healed_on_the_page(stack):
-    if not shutil.which("chromium") and not shutil.which("chromium-browser"):
-        pytest.skip("chromium is not installed")
     stack.up("five")
-    subprocess.run([ROOT / "tools/build", "e2e"], check=True)
-    done = subprocess.run([ROOT / "tools/with_node", "node", ROOT / "tests/e2e/partition.mjs", stack.url],
-                          capture_output=True, text=True, timeout=600)
-    assert done.returncode == 0, done.stdout + done.stderr
+    run_in_browser("partition.mjs", stack.url)
 
 
 def test_the_profile_wal_failover_adds_a_node_that_is_a_target(stack):

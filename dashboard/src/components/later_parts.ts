@@ -1,0 +1,8 @@
+// The components of the second script. Neither the first picture nor a report may need them.
+export { default as BreakPanel } from './BreakPanel.svelte';
+export { default as MapMenu } from './MapMenu.svelte';
+export { default as NextAction } from './NextAction.svelte';
+export { default as RestartPlan } from './RestartPlan.svelte';
+export { default as ScenarioList } from './ScenarioList.svelte';
+export { default as SurvivalTable } from './SurvivalTable.svelte';
+export { default as TestsView } from './TestsView.svelte';

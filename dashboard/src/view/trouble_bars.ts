@@ -1,0 +1,69 @@
+import type { Incident } from '../stream/types';
+import { nodeNames, stopwatch } from './format';
+import { kReturnMs, toneOf } from './node_card';
+import { membersOf, stateOf } from './node_state';
+import { isCounted } from './operate';
+import type { Scene } from './scene';
+import type { Span } from './span';
+import { startOf } from './words';
+
+/** A red bar on the time axis: nodes that failed by themselves, or an outage. */
+export interface Trouble extends Span {
+  name: string;
+}
+
+/** Nodes that fail within this time share a bar. */
+const kTogetherMs = 5_000;
+
+/** Returns the nodes that are away now without a fault: the last to go, and all earlier ones. */
+function presentAbsences({ snapshot, now }: Scene, span: Span): Trouble[] {
+  const away = membersOf(snapshot.nodes).flatMap((node) => {
+    const { gone_since_ms: from, code } = stateOf(node);
+    if (!from || toneOf(node, snapshot) !== 'hurt') return [];
+    return isCounted(node) || from > span.from ? { id: node.node_id, from, code } : [];
+  });
+  const lately = Math.max(...away.map(({ from }) => from)) - kTogetherMs;
+  return [away.filter(({ from }) => from < lately), away.filter(({ from }) => from >= lately)]
+    .filter((group) => group.length > 0)
+    .map((group) => {
+      const from = Math.max(...group.map((one) => one.from));
+      const word = group.every(({ code }) => code === 'down' || code === 'dead') ? 'down' : 'away';
+      const names = nodeNames(group.map(({ id }) => id));
+      return { from, to: now, name: `${names} ${word} for ${stopwatch(now - from)}` };
+    });
+}
+
+/** Returns the absences in an incident's story that have ended, and that began without a fault. */
+function pastAbsences({ story, closed_at_ms: closed }: Incident, scene: Scene): Trouble[] {
+  const { history, snapshot, now } = scene;
+  const faults = [...history.faults.values()];
+  return story.flatMap(({ code, nodes, at_ms: from }, index) => {
+    if (code !== 'node_gone') return [];
+    if (faults.some((one) => startOf(one) <= from && from < (one.ended_at_ms ?? from) + kReturnMs))
+      return [];
+    const returns = story.slice(index).filter((line) => line.code === 'node_back');
+    const ended = nodes.flatMap((id) => {
+      const back = returns.find((line) => line.nodes.includes(id))?.at_ms;
+      const isGone = snapshot.nodes.some((node) => node.node_id === id && node.status?.gone);
+      return from > now || (isGone && (back ?? Infinity) > now)
+        ? []
+        : { id, to: back ?? closed ?? now };
+    });
+    const name = `${nodeNames(ended.map(({ id }) => id))} not live`;
+    return ended.length > 0 ? { from, to: Math.max(...ended.map(({ to }) => to)), name } : [];
+  });
+}
+
+/** Returns the times in which nodes were away although nobody broke them. */
+export function absencesOf(scene: Scene, span: Span): Trouble[] {
+  if (scene.maintenance) return []; // A maintenance has its own bars.
+  const past = [...scene.history.incidents.values()].flatMap((one) => pastAbsences(one, scene));
+  return [...past, ...presentAbsences(scene, span)];
+}
+
+/** Returns the times in which ranges had no quorum, or tables did not answer. */
+export function outagesOf({ history, now, past }: Scene): Trouble[] {
+  return history.spells('unavailable', 'silent').map(({ from, to }) => {
+    return { from, to: !past && to === history.to ? now : to, name: 'Data unavailable' };
+  });
+}

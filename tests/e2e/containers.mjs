@@ -1,0 +1,44 @@
+// Stop and Start on the cards of containers:
+//   node containers.mjs URL    of the compose file with three nodes (tests/integration/docker/test_compose.py)
+import { strict as assert } from 'node:assert';
+import { execFile } from 'node:child_process';
+import { mkdir } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { Clients } from './lib/clients.mjs';
+import { Page } from './lib/page.mjs';
+import { startAfterFailure, stopAndStart } from './stop_and_start.mjs';
+
+const kSettleMs = 120_000;
+const pictures = fileURLToPath(new URL('../../build/e2e/containers', import.meta.url));
+await mkdir(pictures, { recursive: true });
+const docker = async (...words) => (await promisify(execFile)('docker', words)).stdout.trim();
+
+const url = process.argv[2];
+const page = await Page.open(url, pictures);
+try {
+  await page.untilHeadline(/^All is well/, kSettleMs);
+  const { targets } = await (await fetch(`${url}/api/v1/state`)).json();
+  const nameOf = (id) => targets.find((target) => target.node_id === id).name;
+  // No SQL port is published, so the clients run in the nodes' containers.
+  const program = await docker('inspect', '--format={{.Path}}', nameOf(1));
+  const sql = [program, 'sql', '--insecure', '--host=127.0.0.1:26257'];
+  const clients = new Clients((id) => ['docker', 'exec', nameOf(id), ...sql]);
+  const tables = ['accounts', 'cards'].map(
+    (name) => `TABLE bank.${name} (id INT8 PRIMARY KEY, note STRING)`,
+  );
+  for (const what of ['DATABASE bank', ...tables])
+    await docker('exec', nameOf(1), ...sql, '-e', `CREATE ${what}`);
+  await stopAndStart(page, url, clients);
+  await page.untilHeadline(/^All is well/, kSettleMs);
+  await docker('stop', nameOf(2));
+  await startAfterFailure(page, 2);
+  await page.untilHeadline(/^All is well/, kSettleMs);
+  assert.deepEqual(page.complaints, []);
+} catch (error) {
+  await page.picture('failed');
+  await fetch(`${url}/api/chaos/v1/heal`, { method: 'POST' });
+  throw error;
+} finally {
+  await page.close();
+}
