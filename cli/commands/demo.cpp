@@ -85,6 +85,11 @@ std::string demo_tour(const launch::DemoCluster& cluster, const launch::Wiring& 
   constexpr int kNodesToRebuild = 6;  // The system ranges have five replicas.
   const char* const scenario =
       cluster.nodes_count >= kNodesToRebuild ? "lose-node-for-good" : "lose-one-node";
+  const char* const too_few = cluster.nodes_count >= kNodesToRebuild
+                                  ? ""
+                                  : "  These are too few nodes to rebuild every replica of a dead "
+                                    "node. To see that, start\n"
+                                    "  the demo with --nodes 6.\n";
   return "  " + std::to_string(cluster.nodes_count) +
          " SIMULATED CockroachDB nodes; n1 is crdb-1, and so on. The database bank has " +
          std::to_string(launch::bank_tables_count()) +
@@ -92,9 +97,10 @@ std::string demo_tour(const launch::DemoCluster& cluster, const launch::Wiring& 
          "  with three replicas each. A node that is down for " +
          std::to_string(cluster.dead_after.count()) +
          " s is declared dead here;\n"
-         "  CockroachDB's default is 5 minutes (server.time_until_store_dead).\n  Try:      " +
-         command + " run " + scenario + " --report report.html" + "\n  psql:     " + enter +
-         "psql postgresql://root@" + launch::on_loopback(cluster.sql_port) +
+         "  CockroachDB's default is 5 minutes (server.time_until_store_dead).\n" +
+         too_few + "  Try:      " + command + " run " + scenario + " --report report.html" +
+         "\n  psql:     " + enter + "psql postgresql://root@" +
+         launch::on_loopback(cluster.sql_port) +
          "/bank\n  Metrics:  " + (enter.empty() ? "" : enter + "curl -s ") + "http://" +
          launch::on_loopback(wiring.exporter_port) + "/metrics\n  Logs:     " + wiring.folder +
          "/*.log\n";
