@@ -229,7 +229,7 @@ void AlertExpectations::add(const Sample& sample, const Incident& incident) {
       if (watch.is_cut_off) continue;
       // An outage that outlasts the faults is theirs. One that begins after all has settled is not:
       // the next step's outage can be seen a moment before its fault.
-      const bool outage_lasts = sample.without_quorum > 0 && !has_settled(watch);
+      const bool outage_lasts = sample.has_outage() && !has_settled(watch);
       watch.ended_at = !scope.end     ? std::nullopt
                        : outage_lasts ? std::optional{sample.at}
                                       : std::max(watch.ended_at, scope.end);

@@ -30,14 +30,25 @@ void add_sentence(std::string& text, const std::string& more) {
   if (!more.empty()) text += (text.empty() ? "" : " ") + more + (more.ends_with('.') ? "" : ".");
 }
 
+WallTime latest_end(const OutagePeriod& outage) { return outage.ended_by.value_or(outage.to); }
+
+/// Says how long after the start of the outage `at` is.
+std::string time_into(const OutagePeriod& outage, WallTime at) {
+  const auto most = outage.began_after ? std::optional{at - *outage.began_after} : std::nullopt;
+  return span_of(std::max(at, outage.from) - outage.from, most).text;
+}
+
 }  // namespace
 
 std::vector<StoryLine> AlertStory::add(const Sample& sample, const Incident& incident,
-                                       const Effect& effect, bool after_gap) {
-  follow_outage(sample, effect, after_gap);
+                                       const OutageTimes& outages) {
+  set_outages(outages);
   for (const WallTime change : incident.changes())
     troubled_until_ = std::max(troubled_until_, change);
-  if (!outages_.empty()) troubled_until_ = std::max(troubled_until_, outages_.back().to);
+  if (!outages_.empty())
+    troubled_until_ = std::max(
+        troubled_until_,
+        outages_.back().ended_by.value_or(sample.has_outage() ? sample.at : troubled_until_));
   const auto* view = sample.alerts.get();
   is_on_ |= view != nullptr;
   if (!is_on_) return {};
@@ -49,16 +60,9 @@ std::vector<StoryLine> AlertStory::add(const Sample& sample, const Incident& inc
   return lines;
 }
 
-/// The lengths come from `effect`, so that they add up to the report's time without quorum.
-void AlertStory::follow_outage(const Sample& sample, const Effect& effect, bool after_gap) {
-  const auto total = effect.without_quorum();
-  if (is_unavailable_) outages_.back().to += total - unavailable_;
-  unavailable_ = total;
-  if (after_gap || sample.without_quorum == 0) is_unavailable_ = false;
-  if (is_unavailable_ || sample.without_quorum.value_or(0) == 0) return;
-  is_unavailable_ = true;
-  if (outages_.size() >= AlertTrack::kSpansMax) outages_.pop_back();
-  outages_.push_back({sample.at, sample.at});
+void AlertStory::set_outages(const OutageTimes& outages) {
+  times_ = outages;
+  outages_ = outages.periods();
 }
 
 std::vector<TimeSpan> AlertStory::firing() const {
@@ -73,28 +77,22 @@ std::vector<TimeSpan> AlertStory::firing() const {
   return all;
 }
 
-std::optional<WallTime> AlertStory::notice_of(TimeSpan outage) const {
+std::optional<WallTime> AlertStory::notice_of(const OutagePeriod& outage) const {
   // An alert that fires once the next outage has begun is a notice of that one.
-  const auto next = std::ranges::upper_bound(outages_, outage.from, {}, &TimeSpan::from);
-  const auto until =
-      next == outages_.end() ? WallTime::max() : std::max(next->from, outage.to + track_.lag());
+  const auto next = std::ranges::upper_bound(outages_, outage.from, {}, &OutagePeriod::from);
+  const auto until = next == outages_.end() ? WallTime::max()
+                                            : std::max(next->began_after.value_or(next->from),
+                                                       latest_end(outage) + track_.lag());
   for (const auto& span : firing()) {
     if (span.to > outage.from && span.from < until) return span.from;
   }
   return std::nullopt;
 }
 
-milliseconds AlertStory::unalerted() const {
-  const auto spans = firing();
-  milliseconds sum{0};
-  for (auto [from, to] : outages_) {
-    for (const auto& span : spans) {
-      if (span.from > from) sum += std::min(span.from, to) - from;
-      from = std::clamp(span.to, from, to);
-    }
-    sum += to - from;
-  }
-  return sum;
+DurationSpan AlertStory::unalerted() const {
+  OutageTimes rest = times_;
+  for (const auto& span : firing()) rest.remove(span);
+  return rest.total();
 }
 
 std::string AlertStory::name_of_alert_at(WallTime fired) const {
@@ -115,8 +113,9 @@ std::string AlertStory::sentence_of(const AlertHistory& alert, bool is_over) con
     return "pending, and needs " + hold_words(alert);
   if (!fired) return track_.pending_words(alert);
   auto text = "fired at " + report::offset_text(*fired - track_.start());
-  for (const auto& [from, to] : outages_) {
-    if (from <= *fired && *fired <= to) text += ", " + duration(*fired - from) + " into the outage";
+  for (const auto& outage : outages_) {
+    if (outage.from <= *fired && *fired <= outage.to)
+      text += ", " + time_into(outage, *fired) + " into the outage";
   }
   return text;
 }
@@ -128,33 +127,34 @@ bool AlertStory::is_awaited(WallTime now) const {
 }
 
 void AlertStory::judge_outages(AlertFindings& findings, bool is_over) const {
-  const auto whole = std::chrono::round<std::chrono::seconds>(unavailable_);
-  findings.title = (is_unavailable_ && !is_over ? "Data has been unavailable for "
-                                                : "Data was unavailable for ") +
-                   duration(whole.count() > 0 ? whole : unavailable_) + ".";
-  const auto gap = track_.gap_in({outages_.front().from, outages_.back().to + track_.lag()});
-  if (gap.empty()) findings.unalerted = unalerted();
-  const auto missed = std::ranges::count_if(outages_, [&](auto one) { return !notice_of(one); });
   const auto& first = outages_.front();
+  const WallTime end = latest_end(outages_.back());
+  const bool goes_on = !outages_.back().ended_by && !is_over;
+  findings.title = (goes_on ? "Data has been unavailable for " : "Data was unavailable for ") +
+                   times_.total().text + ".";
+  const auto gap = track_.gap_in({first.began_after.value_or(first.from), end + track_.lag()});
+  if (gap.empty()) findings.unalerted = unalerted().at_least;
+  const auto missed =
+      std::ranges::count_if(outages_, [&](const auto& one) { return !notice_of(one); });
   const auto notice = notice_of(first);
   if (notice) findings.delay = {std::min(first.from, *notice), *notice};
   const std::string alert = track_.earlier().empty() ? "alert" : "new alert";
   if (missed == 0) {
     findings.outcome = AlertOutcome::fired;
-    add_sentence(findings.title,
-                 *notice <= first.from ? "An alert was firing when that began"
-                 : gap.empty() ? "The first alert fired after " + duration(*notice - first.from)
-                               : "An alert fired after " + duration(*notice - first.from));
+    add_sentence(findings.title, notice <= first.began_after ? "An alert was firing when that began"
+                                 : gap.empty()
+                                     ? "The first alert fired after " + time_into(first, *notice)
+                                     : "An alert fired after " + time_into(first, *notice));
     add_sentence(findings.text, "That was " + name_of_alert_at(*notice));
-    if (*notice > first.to) {
+    if (first.ended_by && notice > first.ended_by) {
       add_sentence(findings.text, "Data was available again by then");
     } else if (findings.unalerted >= std::chrono::seconds{1}) {
-      add_sentence(findings.text, "For " + duration(*findings.unalerted) +
-                                      " data was unavailable while none fired");
+      add_sentence(findings.text,
+                   "For " + unalerted().text + " data was unavailable while none fired");
     }
-  } else if (!gap.empty() || (is_over && !track_.has_evaluated(outages_.back().to))) {
+  } else if (!gap.empty() || (is_over && !track_.has_evaluated(end))) {
     add_sentence(findings.title, "Cannot tell whether an alert fired");
-  } else if (!is_over && (is_unavailable_ || !track_.has_evaluated(outages_.back().to))) {
+  } else if (!is_over && (goes_on || !track_.has_evaluated(end))) {
     findings.outcome = AlertOutcome::open;
     add_sentence(findings.title, "No " + alert + " has fired yet");
   } else {
@@ -213,7 +213,7 @@ std::string AlertStory::remarks(bool has_fired) const {
 
 std::optional<AlertFindings> AlertStory::findings(bool is_over) const {
   if (!is_on_) return std::nullopt;
-  AlertFindings findings{.outages = outages_, .alerts = track_.alerts()};
+  AlertFindings findings{.outages = times_.sure(), .alerts = track_.alerts()};
   if (track_.rules()) findings.read_until = track_.seen_until();
   for (const auto& gap : track_.gaps()) findings.unseen.push_back(gap.time);
   for (auto& alert : findings.alerts) alert.sentence = sentence_of(alert, is_over);

@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "judge/alert_track.hpp"
-#include "judge/effect.hpp"
 #include "judge/incident.hpp"
+#include "judge/outage_times.hpp"
 #include "judge/sample.hpp"
 
 namespace faultline::judge {
@@ -16,21 +16,21 @@ class AlertStory {
  public:
   explicit AlertStory(WallTime started) : track_(started) {}
 
-  /// Takes a sample that `effect` has taken already, and returns the new lines of the story.
-  std::vector<StoryLine> add(const Sample& sample, const Incident& incident, const Effect& effect,
-                             bool after_gap);
+  /// Takes a sample and the outages until then, and returns the new lines of the story.
+  std::vector<StoryLine> add(const Sample& sample, const Incident& incident,
+                             const OutageTimes& outages);
+  void set_outages(const OutageTimes& outages);
   /// Returns whether the report must wait, because Prometheus may not have noticed all yet.
   [[nodiscard]] bool is_awaited(WallTime now) const;
   /// Returns nothing if the exporter reads no alerts. `is_over`: no sample will follow.
   [[nodiscard]] std::optional<AlertFindings> findings(bool is_over) const;
 
  private:
-  void follow_outage(const Sample& sample, const Effect& effect, bool after_gap);
   /// Returns the spans in which alerts that count were firing, by their start.
   [[nodiscard]] std::vector<TimeSpan> firing() const;
   /// Returns when the first alert fired that was firing during `outage`, or just after it.
-  [[nodiscard]] std::optional<WallTime> notice_of(TimeSpan outage) const;
-  [[nodiscard]] milliseconds unalerted() const;
+  [[nodiscard]] std::optional<WallTime> notice_of(const OutagePeriod& outage) const;
+  [[nodiscard]] DurationSpan unalerted() const;
   [[nodiscard]] std::string name_of_alert_at(WallTime fired) const;
   [[nodiscard]] std::string sentence_of(const AlertHistory& alert, bool is_over) const;
   void judge_outages(AlertFindings& findings, bool is_over) const;
@@ -39,10 +39,9 @@ class AlertStory {
 
   AlertTrack track_;
   bool is_on_ = false;
-  std::vector<TimeSpan> outages_;
-  milliseconds unavailable_{0};  ///< The length of all outages.
-  WallTime troubled_until_;      ///< The last end of a fault or an outage.
-  bool is_unavailable_ = false;
+  OutageTimes times_;
+  std::vector<OutagePeriod> outages_;  ///< The periods of `times_`.
+  WallTime troubled_until_;            ///< The last end of a fault or an outage.
   std::size_t lines_count_ = 0;
 };
 

@@ -17,7 +17,6 @@ constexpr milliseconds kBetweenLooks{2'000};
 /// If no node is live for longer than this, the liveness range may have lost its quorum in a
 /// partition that nobody has reported.
 constexpr milliseconds kLapseMax = timings::kLivenessLapseMax;
-constexpr std::size_t kUnseenMax = 50;
 
 /// Returns why the time between two samples is a gap, or an empty string if it is not.
 std::string why_gap(const Sample& before, const Sample& sample, const Incident& incident) {
@@ -69,8 +68,13 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
   const bool lapses = sample.quorum == Quorum::settling && sample.none_live;
   lapse_since_ = lapses ? std::optional{lapse_since_.value_or(sample.at)} : std::nullopt;
   const bool is_long_lapse = lapses && sample.at - *lapse_since_ >= kLapseMax;
-  if (sample.quorum == Quorum::unseen || sample.quorum == Quorum::suspected) {
-    suspected_ = (doubt_since_ && suspected_) || sample.quorum == Quorum::suspected;
+  // Tables answer some seconds after their quorum is back, which casts no doubt on that quorum.
+  is_in_outage_ = sample.without_quorum > 0 || (is_in_outage_ && sample.has_outage());
+  const bool is_suspected =
+      sample.quorum == Quorum::suspected && !(is_in_outage_ && sample.quorum_computed);
+  if (sample.quorum == Quorum::unseen || is_suspected) {
+    had_silence_ = (doubt_since_ && had_silence_) || sample.tables_silent() > 0;
+    suspected_ = (doubt_since_ && suspected_) || is_suspected;
     const bool began_in_doubt =
         why.empty() && before->at <= started_ && before->quorum == Quorum::unseen;
     if (!doubt_since_) doubt_since_ = began_in_doubt ? started_ : sample.at;
@@ -128,8 +132,9 @@ void Coverage::finish(WallTime to, WallTime healed, ClientSource source) {
 void Coverage::end_doubt(WallTime to) {
   if (doubt_since_ && (suspected_ || to - *doubt_since_ > kBetweenLooks)) {
     add(*doubt_since_, to, UnseenPart::quorum,
-        suspected_ ? "there may have been an outage in that time"
-                   : "it was not known which nodes were up, or where the replicas were");
+        suspected_ && had_silence_ ? "tables did not answer, but no loss of quorum was computed"
+        : suspected_               ? "there may have been an outage in that time"
+                     : "it was not known which nodes were up, or where the replicas were");
   }
   doubt_since_.reset();
 }

@@ -12,6 +12,9 @@ namespace faultline::judge {
 /// While all is well there is a snapshot every ten seconds; a longer pause is a gap.
 inline constexpr milliseconds kGap{12'000};
 
+/// Only so many unseen periods of one kind are kept.
+inline constexpr std::size_t kUnseenMax = 50;
+
 /// Returns whether the time between two samples was not seen, whatever began in it.
 [[nodiscard]] bool is_gap(const Sample& before, const Sample& sample);
 /// Returns whether anything but writes went unseen, which makes durations and peaks lower bounds.
@@ -50,6 +53,8 @@ class Coverage {
   WallTime clients_until_;
   std::optional<WallTime> doubt_since_;  ///< Since when quorum has been unknown.
   bool suspected_ = false;               ///< A loss of quorum was suspected in that time.
+  bool had_silence_ = false;             ///< A table was silent in that time.
+  bool is_in_outage_ = false;            ///< Quorum is lost, or a table has been silent ever since.
   std::optional<WallTime> lapse_since_;  ///< Since when the verdict settles with no node live.
   std::optional<WallTime> unwitnessed_since_;  ///< The start of a lapse, until all nodes are live.
   bool had_witness_ = false;

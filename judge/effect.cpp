@@ -12,10 +12,17 @@ void Effect::add(const Sample& sample, bool after_gap) {
     if (after_gap) seems_back_.reset();
   }
   last_ = sample.at;
-  if (after_gap || sample.outage.tables_unavailable == 0) tables_lost_since_.reset();
+  is_silent = sample.tables_silent() > 0;
+  if (is_silent) silent_at = sample.at;
+  if (sample.has_outage()) {
+    tables_max = std::max(tables_max, sample.outage.tables_unavailable);
+    for (const auto& table : sample.outage.tables) {
+      if (tables.size() < kTablesMax) tables.insert(table);
+    }
+  }
   if (sample.without_quorum > 0) add_loss(sample);
   if (sample.without_quorum == 0 && !quorum_since) quorum_since = seems_back_.value_or(sample.at);
-  if (sample.quorum != Quorum::settling || !sample.quorum_computed) {
+  if (sample.without_quorum || !sample.seems_to_have_quorum()) {
     seems_back_.reset();
   } else if (!seems_back_) {
     seems_back_ = sample.at;
@@ -36,16 +43,7 @@ void Effect::add_loss(const Sample& sample) {
     at_least = sample.at_least;
     ranges_at_peak = sample.ranges;
   }
-  tables_max = std::max(tables_max, sample.outage.tables_unavailable);
-  if (sample.outage.tables_unavailable > 0) {
-    if (!tables_lost_since_) tables_lost_since_ = sample.at;
-    tables_unavailable_longest =
-        std::max(tables_unavailable_longest, sample.at - *tables_lost_since_);
-  }
   uncounted |= sample.at_least;
-  for (const auto& table : sample.outage.tables) {
-    if (tables.size() < kTablesMax) tables.insert(table);
-  }
   system.insert(sample.outage.system.begin(), sample.outage.system.end());
 }
 

@@ -20,7 +20,7 @@ class Effect {
 
   /// Returns the mean failed share of the periods with failures, or nothing if it is unknown.
   [[nodiscard]] std::optional<double> failed_share() const;
-  /// Returns how long at least one range had no quorum.
+  /// Returns how long ranges were counted to have no quorum. `DowntimeMeter` has the bounds.
   [[nodiscard]] milliseconds without_quorum() const;
 
   std::optional<double> failed_share_max;  ///< The failed share of the worst period.
@@ -38,9 +38,10 @@ class Effect {
   /// Since when all ranges have had quorum, and all replicas. Empty if they do not, or if unknown.
   std::optional<WallTime> quorum_since;
   std::optional<WallTime> replicated_since;
-  std::set<std::string> tables;  ///< Tables that were unavailable, up to `kTablesMax`.
-  std::int64_t tables_max = 0;   ///< The most tables that were unavailable at once.
-  milliseconds tables_unavailable_longest{0};  ///< The longest unbroken table outage.
+  std::set<std::string> tables;       ///< Tables that were unavailable, up to `kTablesMax`.
+  std::int64_t tables_max = 0;        ///< The most tables that were unavailable at once.
+  std::optional<WallTime> silent_at;  ///< When a table was last silent.
+  bool is_silent = false;
   std::set<std::string> system;
   AllClientsMeter all_clients;
 
@@ -51,7 +52,6 @@ class Effect {
   WallTime last_;
   milliseconds lost_before_{0};
   std::optional<WallTime> lost_since_;
-  std::optional<WallTime> tables_lost_since_;
   /// Since when the range descriptors have shown quorum while the nodes' gauges lag behind. If the
   /// gauges come to agree, quorum counts as back from this time.
   std::optional<WallTime> seems_back_;

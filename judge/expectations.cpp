@@ -120,9 +120,34 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
         duration(limit);
   }
   if (report.clients.all) finding.expectation.sentence.insert(0, "behind a load balancer, ");
-  if (finding.lacks.empty() && evidence.effect.tables_unavailable_longest > limit) {
-    finding.lacks = "tables that the probe does not write to were unavailable for " +
-                    duration(evidence.effect.tables_unavailable_longest);
+  const auto outage = evidence.outages.of_tables.longest();
+  if (finding.lacks.empty() && (!outage.at_most || outage.at_most > limit))
+    finding.lacks = "tables that the probe does not write to were unavailable for " + outage.text;
+  return finding;
+}
+
+/// Checks `tables_back_within_s`. It is met by the upper end of the longest wait, and broken by the
+/// lower end. A limit between the two cannot be decided.
+Finding tables_back(std::chrono::seconds limit, const Report& report, const Evidence& evidence) {
+  const Outages& outages = evidence.outages;
+  const DurationSpan& wait = outages.longest_wait;
+  Finding finding{{"tables_back_within_s", limit.count(), {}, {}, ""}, wait.at_least > limit};
+  const auto deciding = finding.broken ? wait.at_least : wait.at_most;
+  if (deciding) finding.expectation.actual = in_seconds(*deciding);
+  finding.expectation.sentence =
+      (outages.downtime.tables.empty() ? "no table was seen to stop, but one may have for "
+                                       : "the longest wait for a table was ") +
+      wait.text + (outages.all_measured ? "" : " (not all ranges were measured)") +
+      "; expected within " + duration(limit);
+  finding.is_seen = evidence.last_end.has_value();
+  finding.lacks = unseen(evidence, UnseenPart::everything);
+  if (!finding.lacks.empty()) return finding;
+  if (!report.ranges.without_quorum_max || report.unseen.size() >= kUnseenMax) {
+    finding.lacks = "too little is known of the ranges' quorum";
+  } else if (!wait.at_most) {
+    finding.lacks = "the start or the end of an outage was not seen";
+  } else if (wait.at_most > limit) {
+    finding.lacks = "the wait may have been shorter or longer than the limit";
   }
   return finding;
 }
@@ -287,6 +312,7 @@ void check_expectations(Report& report, const Expectations& expect, const Eviden
   if (const auto most = expect.writes_lost) add(writes_kept(*most, report, evidence));
   if (const auto most = expect.stale_reads) add(reads_fresh(*most, report, evidence));
   if (const auto time = expect.clients_back_within) add(clients_back(*time, report, evidence));
+  if (const auto time = expect.tables_back_within) add(tables_back(*time, report, evidence));
   if (const auto time = expect.healed_within) add(healed(*time, report, evidence));
   if (const auto time = expect.rebuilt_within) add(rebuilt(*time, report, evidence));
   if (const auto most = expect.p99) add(fast_enough(*most, report, evidence));

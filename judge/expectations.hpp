@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "judge/coverage.hpp"
+#include "judge/downtime.hpp"
 #include "judge/effect.hpp"
 #include "judge/rebuild_story.hpp"
 #include "judge/window.hpp"
@@ -27,6 +28,7 @@ struct Evidence {
   std::optional<WallTime> last_end;  ///< When the last fault ended; empty if it has not.
   bool waited = false;               ///< The run went on after its last fault.
   const Effect& effect;
+  const Outages& outages;
   bool overlapped = false;  ///< A fault that is not part of the run ended later.
   RebuildResult rebuild = {};
   std::vector<Finding> alerts = {};

@@ -5,6 +5,7 @@
 
 #include "common/cluster/membership.hpp"
 #include "common/cluster/timings.hpp"
+#include "common/report/checks.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/expectations.hpp"
 #include "judge/titles.hpp"
@@ -143,7 +144,7 @@ bool IncidentTracker::has_findings() const {
     return one.what == UnseenPart::clients;
   };
   return (all.writes && all.writes->lost > 0) || (all.reads && all.reads->stale > 0) ||
-         all.ranges.without_quorum_max > 0 || !std::ranges::all_of(all.unseen, is_of_clients);
+         report::has_outage(all) || !std::ranges::all_of(all.unseen, is_of_clients);
 }
 
 void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>& nodes) {
@@ -165,6 +166,7 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
   }
   if (!begun) {
     at_start_ = sample;
+    downtime_.add_earlier(sample);
     if (sample.without_quorum) lost_ = sample.without_quorum;
     window_.add(sample, incident_, false, false);
     return;
@@ -189,7 +191,9 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
       shown_.insert(fault.id.value);
   }
   tell(sample, nodes);
-  for (auto& line : alerts_.add(sample, incident_, effect_, after_gap))
+  downtime_.add(sample, incident_, after_gap, other_causes_.since().has_value());
+  outages_ = downtime_.result(coverage_.unseen());
+  for (auto& line : alerts_.add(sample, incident_, outages_.of_data))
     story_.append(std::move(line));
   expected_alerts_.add(sample, incident_);
   // Nothing more can be learnt of a run that has ended early.
@@ -251,6 +255,8 @@ void IncidentTracker::measure_faults(const Sample& sample, const ClientRow* row,
 void IncidentTracker::close(WallTime at) {
   closed_at_ = at;
   coverage_.finish(window_.to, window_.well_since.value_or(window_.to), source_);
+  outages_ = downtime_.result(coverage_.unseen());
+  alerts_.set_outages(outages_.of_data);
   write_check_.finish(incident_.started_at, window_.to, coverage_);
   story_.add_unseen(coverage_.unseen());
   const auto& writes = write_check_.writes();
@@ -279,6 +285,9 @@ report::Fault IncidentTracker::fault_of(const FaultView& view) const {
   }
   // A fault whose end was never seen is still open as far as the recording shows.
   const auto ended = faultline::is_open(view.state) ? std::nullopt : view.ended_at;
+  auto outages = outages_.of_data;
+  outages.remove({WallTime::min(), view.created_at});
+  outages.remove({next_after(view, incident_), WallTime::max()});
   return {view.id.value,
           view.kind,
           view.target,
@@ -288,7 +297,8 @@ report::Fault IncidentTracker::fault_of(const FaultView& view) const {
           ended,
           view.state,
           view.reason,
-          view.hits ? report::describe(*view.hits) : effect_text(own.until_next, source_, partly),
+          view.hits ? report::describe(*view.hits)
+                    : effect_text(own.until_next, outages, source_, partly),
           score,
           view.simulated,
           is_open() ? "" : doubt_about(view, incident_, partly || shown_.contains(view.id.value)),
@@ -339,6 +349,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
                 {effect_.tables.begin(), effect_.tables.end()},
                 {effect_.system.begin(), effect_.system.end()}};
   if (effect_.without_quorum_max) all.ranges.without_quorum = effect_.without_quorum();
+  all.downtime = outages_.downtime;
   all.writes = write_check_.writes();
   consistency_.write_to(all);
   all.story = story_.lines();
@@ -350,16 +361,18 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   const auto last_end = overlapped ? own_end : any_end;
   check_expectations(
       all, run != nullptr ? run->expect : Expectations{},
-      {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_, overlapped,
-       rebuild_.result_for(incident_, run),
+      {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_, outages_,
+       overlapped, rebuild_.result_for(incident_, run),
        run != nullptr ? expected_alerts_.findings_of(*run) : std::vector<Finding>{}});
-  write_title(all, {incident_, run, other_causes_, place_}, effect_);
+  write_title(all, {incident_, run, other_causes_, place_}, effect_, outages_);
   all.summary += rebuild_.summary(started);
   return all;
 }
 
 IncidentView IncidentTracker::view() const {
   auto all = figures(incident_.runs.empty() ? nullptr : &incident_.runs.front());
+  auto note = report::result_note(all);
+  if (all.downtime) all.downtime->tables.clear();
   return {
       all.id,
       incident_.has_report(),
@@ -385,7 +398,9 @@ IncidentView IncidentTracker::view() const {
       all.writes && all.writes->read_back == true ? Count{all.writes->acknowledged} : std::nullopt,
       std::move(all.phases),
       std::move(all.clients.all),
-      std::move(all.alerts)};
+      std::move(all.alerts),
+      std::move(all.downtime),
+      std::move(note)};
 }
 
 std::vector<std::string> IncidentTracker::notes() const {

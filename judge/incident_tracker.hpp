@@ -11,6 +11,7 @@
 #include "judge/alert_expectations.hpp"
 #include "judge/alert_story.hpp"
 #include "judge/consistency.hpp"
+#include "judge/downtime.hpp"
 #include "judge/effect.hpp"
 #include "judge/other_causes.hpp"
 #include "judge/phases.hpp"
@@ -48,7 +49,7 @@ class IncidentTracker {
   /// Returns whether the incident's results are final.
   [[nodiscard]] bool is_closed() const { return closed_at_.has_value(); }
 
-  /// Returns whether writes were lost, reads were stale or ranges had no quorum, or that is unseen.
+  /// Returns whether writes were lost, reads were stale or data was unavailable, or that is unseen.
   [[nodiscard]] bool has_findings() const;
 
   /// Returns the incident as a snapshot's judgement shows it.
@@ -92,6 +93,8 @@ class IncidentTracker {
   std::optional<WallTime> ranges_hit_at_;
   Coverage coverage_;
   Effect effect_;
+  DowntimeMeter downtime_;
+  Outages outages_;  ///< The result of `downtime_` as of the last sample.
   std::map<std::string, FaultEffect> fault_effects_;
   std::set<std::string> shown_;  ///< The faults whose effect the database has shown.
   Dips dips_;

@@ -135,7 +135,7 @@ RecoveryPhase Phases::noticed(const report::Report& report) const {
   return phase;
 }
 
-/// The probe sees only its own ranges, so clients are not back while any range lacks quorum.
+/// The probe sees only its own ranges, so clients are not back while any data is unavailable.
 RecoveryPhase Phases::clients_back(const report::Report& report, const Effect& effect) const {
   auto phase = new_phase(PhaseCode::clients_back, "Clients back", "none failed",
                          "when " + client_words(report.clients.source) + " stopped failing");
@@ -151,6 +151,12 @@ RecoveryPhase Phases::clients_back(const report::Report& report, const Effect& e
     all.fine_since = is_fine ? std::max(all.fine_since, effect.quorum_since) : std::nullopt;
     all.wrong_at = all.wrong_at.value_or(report.started_at);
   }
+  if (effect.silent_at) {
+    phase.meaning += " and no table was silent";
+    const bool is_fine = !effect.is_silent && (all.fine_since || !all.wrong_at);
+    all.fine_since = is_fine ? std::max(all.fine_since, effect.silent_at) : std::nullopt;
+    all.wrong_at = all.wrong_at.value_or(report.started_at);
+  }
   if (all.fine_since && failing_until_ > *all.fine_since) {
     phase.meaning += ", apart from single seconds, the last at " +
                      report::offset_text(failing_until_ - report.started_at);
@@ -158,7 +164,7 @@ RecoveryPhase Phases::clients_back(const report::Report& report, const Effect& e
   phase = all.date(std::move(phase), report);
   const auto& cut = report.clients.all;
   const bool is_one_cut = cut && cut->sides.size() == 2 && all.times == 1;
-  if (phase.after && is_one_cut && effect.without_quorum_max == 0 &&
+  if (phase.after && is_one_cut && effect.without_quorum_max == 0 && !effect.silent_at &&
       cut->sides.front().affected - cut->sides.back().affected > kGoodNewsAfter) {
     phase.text += " " + cut->sides.front().where;
   }

@@ -82,9 +82,20 @@ struct Sample {
   std::optional<LoadRow> load;  ///< The probe's load if the probe is on, else the nodes' own.
   report::Cluster cluster;
   std::vector<PlaceLoss> losses;
-  std::shared_ptr<const AlertsView> alerts;  ///< Null if the exporter reads no alerts.
-  std::optional<Partition> partition;        ///< Set by the judge.
-  std::optional<RebuildSample> rebuild;      ///< Set by the judge.
+  std::shared_ptr<const AlertsView> alerts;   ///< Null if the exporter reads no alerts.
+  std::optional<Partition> partition;         ///< Set by the judge.
+  std::optional<RebuildSample> rebuild;       ///< Set by the judge.
+  std::shared_ptr<const TableChecks> checks;  ///< Null if the exporter asks no tables.
+
+  [[nodiscard]] std::int64_t tables_silent() const { return checks ? checks->tables_silent : 0; }
+  /// Returns whether data is computed or measured to be unavailable.
+  [[nodiscard]] bool has_outage() const { return without_quorum > 0 || tables_silent() > 0; }
+  /// Returns whether every range has quorum, though the gauges or a table may not show that yet.
+  [[nodiscard]] bool seems_to_have_quorum() const {
+    const bool lags =
+        quorum == Quorum::settling || (quorum == Quorum::suspected && tables_silent() > 0);
+    return without_quorum == 0 || (quorum_computed && lags);
+  }
 };
 
 /// Returns the sample of a snapshot whose nodes have their status. `shift` is added to its times.

@@ -125,6 +125,7 @@ void Story::add(const Sample& sample, const Effect& effect, const ClientRow* cli
         {*at, LineCode::cut_mended, Tone::none, "All nodes can connect to each other again"});
   }
   add_ranges(sample, effect);
+  add_tables(sample);
   add_clients(sample, effect, clients);
   std::ranges::stable_sort(news_, {}, &StoryLine::at);
   for (auto& line : std::exchange(news_, {})) append(std::move(line));
@@ -187,6 +188,40 @@ void Story::add_ranges(const Sample& sample, const Effect& effect) {
     news_.push_back(
         {since, LineCode::replicas_back, Tone::none, "All ranges have all their replicas again"});
   }
+}
+
+/// Tells of a silence at once, and of a pause only when it is over, because it may become a
+/// silence.
+void Story::add_tables(const Sample& sample) {
+  constexpr auto kSilent = static_cast<std::int64_t>(TableState::silent);
+  if (!sample.checks) return;
+  const bool was_silent = tables_.severity == kSilent;
+  WallTime since = sample.at;
+  bool all_answer = sample.checks->tables_measured > 0;
+  for (const auto& table : sample.checks->tables) {
+    if (table.state >= TableState::paused) {
+      tables_.severity = std::max(tables_.severity, static_cast<std::int64_t>(table.state));
+      waiting_.insert(table.name);
+    }
+    if (table.state == TableState::silent && table.silence)
+      since = std::min(since, table.silence->since);
+    all_answer &= table.state == TableState::answers || !waiting_.contains(table.name);
+  }
+  if (const auto silent = sample.tables_silent(); silent > 0 && !was_silent) {
+    news_.push_back(
+        line_with_count(sample.at, LineCode::tables_silent, Tone::hurt, silent,
+                        "Measured: at least " + report::count(silent, "table does", "tables do") +
+                            " not answer (since " + report::offset_text(since - started_) + ")"));
+  }
+  const auto at = tables_.has_mended(all_answer, sample.at);
+  if (!at) return;
+  const auto waited = std::ssize(std::exchange(waiting_, {}));
+  news_.push_back(
+      was_silent
+          ? StoryLine{*at, LineCode::tables_back, Tone::none, "Every measured table answers again"}
+          : line_with_count(*at, LineCode::tables_paused, Tone::none, waited,
+                            "Measured: " + report::count(waited, "table answers", "tables answer") +
+                                " again after a pause"));
 }
 
 void Story::add_clients(const Sample& sample, const Effect& effect, const ClientRow* clients) {

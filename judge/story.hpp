@@ -47,6 +47,7 @@ class Story {
 
   void add_nodes(const Sample& sample, const std::vector<NodeView>& nodes);
   void add_ranges(const Sample& sample, const Effect& effect);
+  void add_tables(const Sample& sample);
   void add_clients(const Sample& sample, const Effect& effect, const ClientRow* clients);
   /// Marks this line about the fault as told, and returns whether it is new.
   bool tells(const FaultView& fault, LineCode code) {
@@ -61,6 +62,8 @@ class Story {
   Topic cuts_;
   Topic quorum_;
   Topic replicas_;
+  Topic tables_;  ///< Its severity is the worst `TableState` since all tables last answered.
+  std::set<std::string> waiting_;      ///< The tables that have not answered in that time.
   std::size_t gone_when_counted_ = 0;  ///< Nodes gone at the last line about missing replicas.
   Topic clients_;
   WallTime clients_failed_at_;

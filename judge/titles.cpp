@@ -132,10 +132,10 @@ std::string spread_words(const Report& report, milliseconds sum) {
   return back && (sum > *back || *back - sum > kOnePeriod) ? " in all" : "";
 }
 
-std::string quorum_words(const Effect& effect, bool partly) {
+/// Counts the ranges without quorum. `time` is " for 29 to 33 s", or empty.
+std::string quorum_words(const Effect& effect, const std::string& time) {
   const auto most = effect.without_quorum_max.value_or(0);
   const std::string least = effect.at_least ? "at least " : "";
-  const auto time = lasted(effect.without_quorum(), partly);
   if (!effect.count_varied) {
     return least + count(most, "range", "ranges") + " without quorum" + time;
   }
@@ -145,13 +145,17 @@ std::string quorum_words(const Effect& effect, bool partly) {
 /// Says what the faults did, as a sentence without its subject. The user's tables come first.
 std::string did(const Report& report, const Effect& effect, bool partly) {
   const auto& clients = report.clients;
+  const auto* span = report::outage_span(report);
+  const auto outage = span != nullptr ? " for " + span->text : "";
   if (const auto& tables = report.ranges.tables; !tables.empty()) {
     const bool may_be_more = tables.size() == Effect::kTablesMax && effect.count_varied;
     const auto number = std::max(effect.tables_max, std::ssize(tables));
     return (may_be_more ? "made at least " : "made ") + table_words(tables, number) +
-           " unavailable, with " + quorum_words(effect, partly);
+           " unavailable" + outage +
+           (effect.without_quorum_max > 0 ? ", with " + quorum_words(effect, "") : "");
   }
-  if (effect.without_quorum_max > 0) return "left " + quorum_words(effect, partly);
+  if (effect.without_quorum_max > 0) return "left " + quorum_words(effect, outage);
+  if (span != nullptr) return "made data unavailable" + outage;
   if (const auto time = failed_for(effect); time.count() > 0) {
     return "stopped " + share_words(effect, clients.source) + lasted(time, partly) +
            spread_words(report, time);
@@ -163,6 +167,8 @@ std::string did(const Report& report, const Effect& effect, bool partly) {
   }
   if (hits.connections > 0) return report::describe(hits);
   if (partly) return "was not seen in full";
+  if (report.downtime && report.downtime->paused)
+    return "paused tables for " + report.downtime->paused->text;
   if (!report::doubt_in(report).empty()) return "tested nothing, as far as the database shows";
   constexpr double kSlower = 2;
   constexpr double kLeastMs = 10;  // Below this latency, a ratio is noise.
@@ -202,11 +208,20 @@ std::string sides_sentence(const Report& report) {
          " of the probe through " + side.name + " failed.";
 }
 
-std::string probe_limit_sentence(const Report& report, const Effect& effect) {
+/// Waits until the times are final, so that a summary does not change with every second.
+std::string outage_sentence(const Report& report, const Downtime& downtime) {
+  const auto goes_on = [](const auto& span) { return span && !span->at_most; };
+  const bool waits = report.state == report::State::running &&
+                     (goes_on(downtime.unavailable) || goes_on(downtime.paused));
+  return waits || downtime.sentence.empty() ? "" : " " + downtime.sentence;
+}
+
+std::string probe_limit_sentence(const Report& report, const Effect& effect,
+                                 const Outages& outages) {
   if (std::ranges::any_of(report.faults, spares_node, &report::Fault::kind))
     return " Faults of clients spare the probe, so only your checks show what they did.";
   const bool understates = report.clients.source == ClientSource::probe &&
-                           effect.tables_unavailable_longest > failed_for(effect) + kGoodNewsAfter;
+                           outages.of_tables.total().at_least > failed_for(effect) + kGoodNewsAfter;
   return understates
              ? " The probe writes only to its own table, so it did not see the whole outage."
              : "";
@@ -230,7 +245,8 @@ std::string loss_sentence(const Report& report) {
 
 }  // namespace
 
-std::string effect_text(const Effect& effect, ClientSource source, bool partly) {
+std::string effect_text(const Effect& effect, const OutageTimes& outages, ClientSource source,
+                        bool partly) {
   std::string text;
   if (const auto time = failed_for(effect); time.count() > 0) {
     text = share_words(effect, source) + " failed" + lasted(time, partly);
@@ -239,19 +255,23 @@ std::string effect_text(const Effect& effect, ClientSource source, bool partly) 
     text = source == ClientSource::probe ? "none of the probe's writes through other nodes failed"
                                          : "no statements failed";
   }
-  if (effect.without_quorum_max) {
+  if (effect.without_quorum_max || effect.silent_at) {
+    const auto time = " for " + outages.total().text;
     text += text.empty() ? "" : "; ";
-    text += effect.without_quorum_max > 0 ? quorum_words(effect, partly) : "every range had quorum";
+    text += effect.without_quorum_max > 0 ? quorum_words(effect, time)
+            : effect.silent_at            ? "tables did not answer" + time
+                                          : "every range had quorum";
   }
   if (text.empty()) return "unknown";
   return partly ? "as far as seen, " + text : text;
 }
 
-void write_title(Report& report, const Causes& causes, const Effect& effect) {
+void write_title(Report& report, const Causes& causes, const Effect& effect,
+                 const Outages& outages) {
   const Incident& incident = causes.incident;
-  report.summary = now_sentence(report) + doubt_sentence(report) + other_causes_sentence(causes) +
-                   sides_sentence(report) + probe_limit_sentence(report, effect) +
-                   loss_sentence(report);
+  report.summary = now_sentence(report) + outage_sentence(report, outages.downtime) +
+                   doubt_sentence(report) + other_causes_sentence(causes) + sides_sentence(report) +
+                   probe_limit_sentence(report, effect, outages) + loss_sentence(report);
   if (report.state == report::State::running) {
     report.title = cause_of(causes) + ": in progress";
   } else if (incident.faults.empty() && incident.has_report()) {

@@ -26,6 +26,8 @@ std::string trouble_of(const Sample& sample, bool clients_below) {
   if (sample.without_quorum > 0) {
     return count(*sample.without_quorum, "range has", "ranges have") + " no quorum";
   }
+  if (sample.tables_silent() > 0)
+    return count(sample.tables_silent(), "table does", "tables do") + " not answer";
   if (sample.quorum == Quorum::suspected) return "at least one range seems to have no quorum";
   if (clients_below) return "clients have less than 80 % of their rate before";
   if (sample.underreplicated > 0) {

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
-# Nodes 4 and 5 lose the connection to all other nodes for 30 s.
+# The nodes of region us lose the connection to all other nodes for 30 s. Write the locality of a minority of yours.
 #
-# Watch: both sides run. Ranges with two replicas on the small side (the demo of five nodes has none) stop for the clients of the large one. No read returns old data.
+# Watch: both sides run. The large side keeps every table, unless a range has most of its replicas on the small one. No read returns old data.
 # Learn: after a split only the side with the majority of the nodes goes on. Clients must be able to reach that side.
 title: Cut off a minority of the nodes
 accept: [quorum_loss]
@@ -12,9 +12,10 @@ steady-state:
 
 method:
   - faults:
-      - {kind: net.partition, select: {node_ids: [4, 5], mode: all}, duration_s: 30}
+      - {kind: net.partition, select: {locality: region=us, mode: all}, duration_s: 30}
 
 expect:
   writes_lost: 0
   stale_reads: 0
+  tables_back_within_s: 25
   healed_within_s: 180

@@ -1386,6 +1386,7 @@ components:
         writes_lost: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: The number of the probe's acknowledged writes that may be lost.}
         stale_reads: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: The number of the probe's reads that may miss a write which another node had acknowledged.}
         clients_back_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The time from the first fault until clients are back at 80 percent of their earlier rate."}
+        tables_back_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The longest time for which one table may not serve, in an outage or while a lease moves. That time is a span, and only its upper end can meet the limit."}
         healed_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "After the last fault has ended, all ranges have all replicas and the cluster is called available. That includes the 30 s in which a node that has returned is suspect."}
         rebuilt_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The time from the first fault until the replicas of the dead nodes are rebuilt on other nodes. It includes the time until the cluster declares them dead."}
         p99_ms: {type: [integer, "null"], minimum: 1, maximum: 3600000, description: "The p99 latency of the probe's successful writes, in the worst second from the first fault to the end of the report."}

@@ -97,6 +97,7 @@ ComparedRows compared(const report::Report& one, bool by_phases) {
                {"p99 latency before", or_unknown(clients.p99_before_ms, report::latency)},
                {"p99 latency at worst", or_unknown(clients.p99_max_ms, report::latency)},
                {"ranges without quorum", figure(2)},
+               {"data unavailable for", figure(3)},
                {"acknowledged writes lost", figure(4)}});
   return rows;
 }
@@ -111,6 +112,7 @@ std::string report_text(const report::Report& report, Paint paint) {
   if (!answer.warning.empty()) text += paint(Tone::warning, answer.warning) + "\n";
   text += alert_lines(report.alerts, paint);
   if (report.phases) text += printable(report::phases_line(report.phases)) + "\n";
+  if (report.downtime) text += printable(report.downtime->basis) + "\n";
   for (const auto& one : report::findings_of(report)) text += paint(Tone::warning, one) + "\n";
   text += expectation_lines(report.expectations, paint) +
           user_checks_text(report::checks_of(report), paint) + "\n";
@@ -146,8 +148,9 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
                      "\n" + alert_lines(incident.alerts, paint);
   if (incident.phases) text += printable(report::phases_line(incident.phases)) + "\n";
   if (!incident.expectations.empty()) {
-    text += result_line(incident.result,
-                        report::result_text(incident.result, incident.expectations), paint);
+    auto words = report::result_text(incident.result, incident.expectations);
+    if (!incident.result_note.empty()) words += " " + incident.result_note;
+    text += result_line(incident.result, words, paint);
   }
   for (const auto& one : incident.unseen) {
     text += paint(Tone::warning, "Missing: " + one.sentence + ".") + "\n";
@@ -160,14 +163,20 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
     return number > 0 || incident.writes_checked ? report::with_commas(number)
                                                  : "0 found; not all are read back";
   };
+  const auto outage = incident.downtime ? incident.downtime->unavailable : std::nullopt;
+  if (outage) text += "  " + padded("data unavailable for", 32) + printable(outage->text) + "\n";
+  // The clients of an unavailable table wait, and the figures of clients need not show them.
+  const char* const clients = !outage                ? "clients affected for"
+                              : incident.writes_lost ? "the probe's writes failed for"
+                                                     : "statements failed for";
   if (incident.all_clients) {
     const auto by_side = [](const AllClients& all) { return printable(all.sentence); };
-    row("clients affected for", incident.all_clients, by_side, partly);
+    row(clients, incident.all_clients, by_side, partly);
   } else {
-    row("clients affected for", incident.clients_affected, report::duration, partly);
+    row(clients, incident.clients_affected, report::duration, partly);
   }
   row("ranges without quorum, at worst", incident.without_quorum_max, report::with_commas, partly);
-  row("some had no quorum for", incident.without_quorum, report::duration, partly);
+  if (!outage) row("some had no quorum for", incident.without_quorum, report::duration, partly);
   row("the probe's writes lost", incident.writes_lost, lost, false);
   constexpr std::size_t kLinesMost = 10;
   const auto end = std::span{incident.story}.last(std::min(kLinesMost, incident.story.size()));

@@ -105,10 +105,12 @@ struct Expectations {
   std::optional<double> writes_failed_percent = {};           ///< At most, of the whole run.
   std::optional<std::chrono::seconds> rebuilt_within = {};    ///< After the first fault.
   std::optional<std::vector<AlertExpectation>> alerts = {};
-  static constexpr std::array kLeftOutIfEmpty{"stale_reads", "p99_ms", "writes_failed_percent",
-                                              "rebuilt_within_s", "alerts"};
+  std::optional<std::chrono::seconds> tables_back_within = {};  ///< After each has stopped.
+  static constexpr std::array kLeftOutIfEmpty{"stale_reads",      "p99_ms", "writes_failed_percent",
+                                              "rebuilt_within_s", "alerts", "tables_back_within_s"};
   FAULTLINE_FIELDS(ranges_without_quorum, writes_lost, clients_back_within, healed_within,
-                   stale_reads, p99, writes_failed_percent, rebuilt_within, alerts);
+                   stale_reads, p99, writes_failed_percent, rebuilt_within, alerts,
+                   tables_back_within);
   bool operator==(const Expectations&) const = default;
 };
 

@@ -10,6 +10,7 @@
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
 #include "common/cluster/alerts.hpp"
+#include "common/cluster/downtime.hpp"
 #include "common/cluster/maintenance.hpp"
 #include "common/cluster/names.hpp"
 #include "common/cluster/rebuild.hpp"
@@ -77,7 +78,7 @@ FAULTLINE_ENUM(LineCode, fault_began, fault_ended, fault_failed, fault_overdue, 
                node_back, cut, cut_mended, quorum_lost, quorum_back, replicas_missing,
                replicas_back, clients_fail, clients_back, writes_lost, writes_proven, unseen,
                stale_reads, node_dead, copying, rebuilt, no_free_node, clients_slow, alert_pending,
-               alert_firing, alert_resolved);
+               alert_firing, alert_resolved, tables_silent, tables_back, tables_paused);
 
 /// One line in the timeline of an incident, or one event that is expected next.
 struct StoryLine {
@@ -270,11 +271,15 @@ struct IncidentView {
   std::optional<std::vector<RecoveryPhase>> phases = {};
   std::optional<AllClients> all_clients = {};  ///< Empty if there was no partition.
   std::optional<AlertFindings> alerts = {};    ///< Empty if the exporter reads no alerts.
-  static constexpr std::array kLeftOutIfEmpty{"phases", "all_clients", "alerts"};
+  std::optional<Downtime> downtime = {};
+  std::string result_note = {};  ///< Explains a pass in spite of an outage.
+  static constexpr std::array kLeftOutIfEmpty{"phases", "all_clients", "alerts", "downtime",
+                                              "result_note"};
   FAULTLINE_FIELDS(id, has_report, started_at, healed_at, closed_at, title, summary,
                    clients_affected, clients_back, failed_share_max, p99_before_ms, without_quorum,
                    without_quorum_max, writes_lost, at_least, result, expectations, unseen, story,
-                   reads_checked, stale_reads, writes_checked, all_clients, phases, alerts);
+                   reads_checked, stale_reads, writes_checked, all_clients, phases, alerts,
+                   downtime, result_note);
   bool operator==(const IncidentView&) const = default;
 };
 

@@ -104,6 +104,13 @@ bool has_gap(const Report& report, UnseenPart part) {
   });
 }
 
+/// Says how long data was unavailable. Earlier releases stored only the time that they had seen.
+std::string outage_time(const Report& report) {
+  if (const auto* span = outage_span(report)) return span->text;
+  const auto& seen = report.ranges.without_quorum;
+  return seen ? "at least " + duration(*seen) : "";
+}
+
 /// Says whether the cluster has survived, and what stopped or why that is not known.
 struct Fate {
   std::optional<bool> survived;
@@ -115,15 +122,14 @@ Fate fate_of(const Report& report) {
   if (report.writes && report.writes->lost > 0)
     return {false,
             count(report.writes->lost, "confirmed write was", "confirmed writes were") + " lost."};
-  if (ranges.without_quorum_max > 0) {
+  if (has_outage(report)) {
     const auto tables = std::ssize(ranges.tables);
     std::string what = "Some data was";
     if (tables > 0)
       what = tables > 2 ? "At least " + counted(tables, "table") : listed(ranges.tables);
     if (tables > 0) what += tables == 1 ? " was" : " were";
-    return {false, what + " unavailable" +
-                       (ranges.without_quorum ? " for " + duration(*ranges.without_quorum) : "") +
-                       "."};
+    const auto time = outage_time(report);
+    return {false, what + " unavailable" + (time.empty() ? "" : " for " + time) + "."};
   }
   if (report.state == State::running) return {std::nullopt, "The test is not over."};
   if (!ranges.without_quorum_max || has_gap(report, UnseenPart::quorum))
@@ -164,8 +170,11 @@ KeyFigure disruption(const Report& report) {
   const std::string what = clients.source == ClientSource::probe ? "test writes" : "statements";
   const bool is_partly = has_gap(report, UnseenPart::clients);
   const auto outage = report.ranges.without_quorum.value_or(milliseconds{0});
-  if (outage > failed_for.value_or(milliseconds{0}))
-    return {duration(outage), kLabel, "Some data could be neither read nor written.", false};
+  if (outage_span(report) != nullptr || outage > failed_for.value_or(milliseconds{0}))
+    return {outage_time(report), kLabel, "Some data could be neither read nor written.", false};
+  const auto paused = report.downtime ? report.downtime->paused : std::nullopt;
+  if (paused && paused->at_least > failed_for.value_or(milliseconds{0}))
+    return {paused->text, kLabel, "That was the longest pause of a table."};
   if (!failed_for || (is_partly && failed_for->count() == 0))
     return {"?", kLabel, "What clients experienced was not measured all the time."};
   if (failed_for->count() == 0) return {"0 s", kLabel, "None of the " + what + " failed.", true};

@@ -44,7 +44,7 @@ struct Answer {
 };
 
 /// Returns the answer of a report of any release. A cluster has survived if every range was seen to
-/// keep its quorum, and no write was lost. Pure.
+/// keep its quorum, no table was silent, and no write was lost. Pure.
 [[nodiscard]] Answer answer_of(const Report& report);
 
 /// Returns the answer's losses as a table of text.

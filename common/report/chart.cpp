@@ -165,12 +165,27 @@ std::string span_bar(const Axis& axis, std::string_view look, TimeSpan span, int
          std::to_string(height) + "\"/>";
 }
 
-/// Draws the outages, and below them a lane for each alert. Its name stands above its bars, because
-/// it is often too long for the first column.
+/// Draws the outages, and in a pale colour the time that they may have lasted beyond that.
+std::string outage_row(const Report& report, const Axis& axis) {
+  std::string bars;
+  if (report.downtime) {
+    for (const auto& [began_after, from, to, ended_by] : report.downtime->periods) {
+      const TimeSpan widest{began_after.value_or(report.from), ended_by.value_or(report.to)};
+      bars += span_bar(axis, "maybe", widest, 4, 14) + span_bar(axis, "outage", {from, to}, 4, 14);
+    }
+  } else if (report.alerts) {
+    for (const auto& span : report.alerts->outages) bars += span_bar(axis, "outage", span, 4, 14);
+  }
+  if (bars.empty()) return "";
+  const auto* span = outage_span(report);
+  return row("Data unavailable", span != nullptr ? span->text : "",
+             svg(kLaneHeight, "When data was unavailable", start_lines(report, axis) + bars));
+}
+
+/// Draws a lane for each alert. Its name stands above its bars, because it is often too long for
+/// the first column.
 std::string alert_rows(const Report& report, const Axis& axis, const AlertFindings& findings) {
   constexpr int kHeight = 34;
-  std::string outages;
-  for (const auto& span : findings.outages) outages += span_bar(axis, "outage", span, 4, 14);
   const int height = std::max(1, static_cast<int>(findings.alerts.size())) * kHeight;
   std::string lanes;
   for (const auto& span : findings.unseen) lanes += span_bar(axis, "gap", span, 0, height);
@@ -192,11 +207,7 @@ std::string alert_rows(const Report& report, const Axis& axis, const AlertFindin
   const char* const legend = !findings.alerts.empty()  ? "solid: firing"
                              : findings.unseen.empty() ? "none"
                                                        : "not all seen";
-  return (outages.empty()
-              ? ""
-              : row("Data unavailable", "",
-                    svg(kLaneHeight, findings.title, start_lines(report, axis) + outages))) +
-         row("Alerts", legend, svg(height, findings.title, lanes));
+  return row("Alerts", legend, svg(height, findings.title, lanes));
 }
 
 /// The line through the points as steps; in pieces where values are unknown. `area`: down to 0.
@@ -320,6 +331,7 @@ std::string axis_row(const Report& report, const Axis& axis) {
 std::string charts(const Report& report) {
   const Axis axis{report};
   std::string rows = fault_row(report, axis);
+  rows += outage_row(report, axis);
   if (report.alerts) rows += alert_rows(report, axis, *report.alerts);
   for (const auto& check : checks_of(report)) rows += check_row(report, axis, check);
   for (const auto& kind : kCharts) {

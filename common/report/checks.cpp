@@ -61,6 +61,11 @@ const std::vector<Check>& checks_of(const Report& report) {
   return report.checks ? *report.checks : kNoChecks;
 }
 
+std::string result_note(const Report& report) {
+  const bool is_allowed = result_of(report) == RunResult::passed && has_outage(report);
+  return is_allowed ? "Data was unavailable, which this scenario allows." : "";
+}
+
 std::string result_text(const Report& report) {
   const RunResult result = result_of(report);
   const CheckState deciding = result == RunResult::passed   ? CheckState::passed
@@ -71,7 +76,8 @@ std::string result_text(const Report& report) {
   for (const auto& part : check_counts(checks_of(report), deciding)) {
     text += (contains(text, ":") ? ", " : ": ") + part;
   }
-  return text + ".";
+  const auto note = result_note(report);
+  return text + "." + (note.empty() ? "" : " " + note);
 }
 
 std::string result_text(const Unreported& run) {

@@ -167,6 +167,7 @@ Entry entry_of(const Report& report) {
   Entry entry{report.id,      report.title,      report.state,
               report.outcome, report.started_at, report.started_at};
   entry.result = result_of(report);
+  entry.result_note = result_note(report);
   entry.headline = answer_of(report).headline;
   if (report.experiment) entry.experiment = report.experiment->name;
   for (const auto& fault : report.faults) {
@@ -191,6 +192,7 @@ std::string to_markdown(const Report& report) {
             (alerts->text.empty() ? "" : " " + cell(alerts->text));
   text += "\n\n" + cell(report.summary) + "\n\n";
   if (report.phases) text += cell(phases_line(report.phases)) + "\n\n";
+  if (report.downtime) text += cell(report.downtime->basis) + "\n\n";
   for (const auto& finding : findings_of(report)) text += cell(finding) + "\n\n";
   for (const auto& figure : figures_of(report)) {
     text += "- **" + cell(figure.text()) + "** " + cell(figure.label) + "\n";
@@ -212,6 +214,7 @@ std::string to_junit(const Report& report) {
   std::string output = result_text(report) + "\n" + report.title + ". " + report.summary;
   if (report.alerts) output += "\n" + report.alerts->title + " " + report.alerts->text;
   if (report.phases) output += "\n" + phases_line(report.phases);
+  if (report.downtime) output += "\n" + report.downtime->basis;
   for (const auto& finding : findings_of(report)) output += "\n" + finding;
   for (const auto& one : report.expectations) {
     output += "\n" + promise_text(one) + ": " + state_text(one) + "; " + one.sentence;

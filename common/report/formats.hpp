@@ -76,7 +76,10 @@ struct Entry {
   std::optional<std::string> experiment = {};  ///< Its name, if the report is of a run.
   RunResult result = RunResult::open;
   std::string headline = {};  ///< Whether the cluster survived, and what was lost.
-  FAULTLINE_FIELDS(id, title, state, outcome, started_at, ended_at, experiment, result, headline);
+  std::string result_note = {};
+  static constexpr std::array kLeftOutIfEmpty{"result_note"};
+  FAULTLINE_FIELDS(id, title, state, outcome, started_at, ended_at, experiment, result, headline,
+                   result_note);
 };
 [[nodiscard]] Entry entry_of(const Report& report);
 /// As ReportList in the schema.

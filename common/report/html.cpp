@@ -83,7 +83,7 @@ figcaption { margin-top: 10px; color: var(--quiet) }
 .charts td { padding: 0; line-height: 0 }
 .charts svg { display: block }
 .fault { fill: var(--ours) }
-.outage { fill: var(--bad) } .firing { fill: var(--ink) } .pending { fill: var(--soft); stroke: var(--quiet); stroke-dasharray: 3 2 }
+.outage { fill: var(--bad) } .maybe { fill: var(--bad); opacity: .3 } .firing { fill: var(--ink) } .pending { fill: var(--soft); stroke: var(--quiet); stroke-dasharray: 3 2 }
 .name { fill: var(--ink); stroke: var(--page); stroke-width: 4; paint-order: stroke; font: 12px system-ui, "DejaVu Sans", sans-serif } tr:has(.name) th { vertical-align: top }
 .start { stroke: var(--ours); stroke-width: 2 }
 .on, .beside { fill: var(--on-ours); font: 600 12.5px system-ui, "DejaVu Sans", sans-serif }
@@ -252,6 +252,7 @@ std::string to_html(const Report& report, const Replay* replay) {
       opening(answer.headline, replay, result_of(report), result_text(report), origin_of(report)) +
       answer_html(report, answer, links) + "<h2 id=\"details\">" + words(report.title) + "</h2>\n" +
       paragraph("summary", report.summary);
+  if (report.downtime) text += paragraph("summary", report.downtime->basis);
   for (const auto& finding : findings_of(report)) text += paragraph("finding", finding);
   text += figures(report) + phase_list(report) + "<div class=\"frame\">\n" + charts(report) +
           "</div>\n";

@@ -239,14 +239,15 @@ struct Report {
   std::optional<std::vector<RecoveryPhase>> phases = {};
   std::optional<Layout> layout = {};
   std::optional<AlertFindings> alerts = {};  ///< Empty if the exporter read no alerts.
+  std::optional<Downtime> downtime = {};
   static constexpr std::array kLeftOutIfEmpty{"result", "checks", "closed_at_ms", "unseen",
                                               "story",  "reads",  "partitions",   "phases",
-                                              "layout", "alerts"};
+                                              "layout", "alerts", "downtime"};
   static constexpr int kVersion = 1;
   FAULTLINE_FIELDS(id, title, summary, state, reason, outcome, cluster, from, to, started_at,
                    healed_at, experiment, faults, times, clients, ranges, writes, expectations,
                    series, events, notes, result, closed_at, unseen, story, reads, partitions,
-                   checks, phases, layout, alerts);
+                   checks, phases, layout, alerts, downtime);
 };
 
 /// Also of a report of an earlier release, which only has `outcome`.
@@ -258,6 +259,16 @@ struct Report {
   if (report.outcome == Outcome::met) return RunResult::passed;
   if (report.state == State::running) return RunResult::open;
   return report.expectations.empty() ? RunResult::nothing_checked : RunResult::cannot_tell;
+}
+
+/// Returns how long data was unavailable, or null if it was not or the report has no such span.
+[[nodiscard]] inline const DurationSpan* outage_span(const Report& report) {
+  return report.downtime && report.downtime->unavailable ? &*report.downtime->unavailable : nullptr;
+}
+
+/// Returns whether data was seen to be unavailable, in a report of any release.
+[[nodiscard]] inline bool has_outage(const Report& report) {
+  return report.ranges.without_quorum_max > 0 || outage_span(report) != nullptr;
 }
 
 /// Whether `id` is that of the report, or of one of its faults.

@@ -87,6 +87,18 @@ Table alert_table(const Report& report) {
   return table;
 }
 
+Table downtime_table(const Report& report) {
+  Table table{"Your tables", {"Table", "Unavailable for", "Longest pause", "How we know"}, {}};
+  if (!report.downtime) return table;
+  for (const auto& one : report.downtime->tables) {
+    std::string how = one.measured ? "Measured: no answer." : "";
+    if (one.computed) how += std::string{how.empty() ? "" : " "} + "Computed: no quorum.";
+    table.rows.push_back({one.name, one.unavailable ? one.unavailable->text : "",
+                          one.paused ? one.paused->text : "", how});
+  }
+  return table;
+}
+
 Table story_table(const Report& report) {
   Table table{"Timeline", {"At", "What happened"}, {}};
   for (const auto& line : report.story) {
@@ -204,6 +216,8 @@ std::vector<std::string> findings_of(const Report& report) {
                                                : "Among the tables that were unavailable: ") +
                   listed(tables) + ".");
   }
+  if (report.downtime && !report.downtime->disagreement.empty())
+    all.push_back(report.downtime->disagreement);
   for (const auto& note : report.notes) {
     // The notes have the missing seconds too, with a capital letter.
     const auto repeats = [&](const UnseenPeriod& one) {
@@ -220,6 +234,7 @@ std::string promise_text(const Expectation& expectation) {
   const auto most = expectation.expected;
   const auto within = " within " + duration(std::chrono::seconds{most});
   if (name == "clients_back_within_s") return "Clients are back" + within;
+  if (name == "tables_back_within_s") return "Every table is back" + within;
   if (name == "healed_within_s") return "The cluster heals" + within;
   if (name == "rebuilt_within_s") return "The copies are rebuilt" + within;
   if (name == "ranges_without_quorum") {
@@ -271,14 +286,18 @@ std::vector<Figure> figures_of(const Report& report) {
   const bool clients_unseen = is_unseen(report, UnseenPart::clients);
   const bool quorum_unseen = is_unseen(report, UnseenPart::quorum);
   const std::string of_all = ranges.total ? "of " + with_commas(*ranges.total) + " " : "";
+  const auto* outage = outage_span(report);
+  const char* const of_probe = has_outage(report) ? "of failed writes in the probe's own table"
+                                                  : "clients affected, by the probe";
   std::vector<Figure> all{
       figure(clients.all ? clients.all->failed_share : clients.failed_share, percent,
              is_probe ? "of the probe's writes failed" : "of statements failed", clients_unseen),
       figure(clients.all ? clients.all->affected : clients.affected, duration,
-             is_probe ? "clients affected, by the probe" : "clients affected", clients_unseen),
+             is_probe ? of_probe : "clients affected", clients_unseen),
       figure(ranges.without_quorum_max, with_commas, of_all + "ranges without quorum, at worst",
              quorum_unseen),
-      figure(ranges.without_quorum, duration, "of lost quorum", quorum_unseen),
+      outage != nullptr ? Figure{outage->text, "with data unavailable"}
+                        : figure(ranges.without_quorum, duration, "of lost quorum", quorum_unseen),
       figure(report.writes ? std::optional{report.writes->lost} : std::nullopt, with_commas,
              "of the probe's writes lost", !report.writes || report.writes->read_back == false)};
   if (report.reads) {
@@ -297,8 +316,8 @@ std::vector<Table> tables_of(const Report& report) {
   std::vector<Table> all;
   for (auto& table :
        {expectation_table(report), check_table(checks_of(report)), alert_table(report),
-        story_table(report), partition_table(report), fault_table(report), time_table(report),
-        client_table(report), event_table(report)}) {
+        downtime_table(report), story_table(report), partition_table(report), fault_table(report),
+        time_table(report), client_table(report), event_table(report)}) {
     if (!table.rows.empty()) all.push_back(table);
   }
   return all;

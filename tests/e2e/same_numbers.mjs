@@ -45,7 +45,9 @@ async function compare(page, stage, id) {
       report.writes.lost,
     ],
   );
-  const affected = row('clients affected for');
+  const outage = report.downtime.unavailable?.text;
+  assert.equal(row('  data unavailable for'), outage);
+  const affected = row(outage ? "  the probe's writes failed for" : 'clients affected for');
   assert.deepEqual(
     (await page.tab.getByTestId('failed-for').allInnerTexts()).map((text) => text.trim()),
     report.clients.affected_ms > 0 ? [`Test writes failed for ${affected}.`] : [],

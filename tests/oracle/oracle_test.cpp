@@ -114,6 +114,7 @@ std::vector<std::string> must_occur() {
                          "can-i yes, in a calm under load"});
   all.insert(all.end(), {"reserved stop", "reserved stop, after the exporter's restart",
                          "an operator waits for another"});
+  all.emplace_back("span compared");
   all.insert(all.end(), kNames<Mishap>.begin(), kNames<Mishap>.end());
   for (const std::string name :
        {"ranges_without_quorum", "writes_lost", "clients_back_within_s", "healed_within_s"}) {

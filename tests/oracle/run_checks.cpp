@@ -57,13 +57,14 @@ std::string against_quorum(const Stage& stage, Span faults) {
   return unless_seen(stage, faults);
 }
 
+bool moves_clock(const Happening& each) {
+  return each.what == Mishap::clock_back || each.what == Mishap::clock_forward;
+}
+
 /// Until the end of the report, where a steady clock allows to place it.
 Span span_of_report(const History& history, const Stage& stage, const report::Report& run) {
   auto span = span_of_faults(history);
-  const auto jumps = [](const Happening& each) {
-    return each.what == Mishap::clock_back || each.what == Mishap::clock_forward;
-  };
-  if (std::ranges::any_of(history.happenings, jumps)) return span;
+  if (std::ranges::any_of(history.happenings, moves_clock)) return span;
   span.to = std::max(span.to, stage.now() - (stage.clock().wall() - run.to) - history.step);
   return span;
 }
@@ -144,6 +145,24 @@ bool has_short_hidden_cut(const History& history) {
   });
 }
 
+/// Checks that the span of a report's outage contains the true time without quorum.
+void check_span(const History& history, const Stage& stage, const report::Report& run,
+                Findings& findings) {
+  const auto* said = report::outage_span(run);
+  if (said == nullptr || std::ranges::any_of(history.happenings, moves_clock)) return;
+  const auto window = span_of_report(history, stage, run);
+  milliseconds lost{0};
+  for (const auto& now : stage.moments()) {
+    if (now.at >= window.from && now.at <= window.to && now.without_quorum > 0)
+      lost += history.step;
+  }
+  ++findings.counts["span compared"];
+  if (said->at_least > lost + kResolution || said->at_most.value_or(lost) < lost - history.step) {
+    findings.broken.push_back("ranges had no quorum for " + time_text(lost) +
+                              "; said: " + said->text);
+  }
+}
+
 }  // namespace
 
 std::optional<report::Report> closed_report(const Stage& stage) {
@@ -158,6 +177,7 @@ void check_result(const History& history, const Stage& stage, const report::Repo
                   Findings& findings) {
   const std::string result{to_string(result_of(run))};
   ++findings.counts["run " + result];
+  check_span(history, stage, run, findings);
   std::string said;
   for (const auto& each : run.expectations) {
     said += "\n    " + each.name + ": " + each.sentence;

@@ -185,6 +185,10 @@ export interface Expectations {
    */
   clients_back_within_s?: number | null;
   /**
+   * The longest time for which one table may not serve, in an outage or while a lease moves. That time is a span, and only its upper end can meet the limit.
+   */
+  tables_back_within_s?: number | null;
+  /**
    * After the last fault has ended, all ranges have all replicas and the cluster is called available. That includes the 30 s in which a node that has returned is suspect.
    */
   healed_within_s?: number | null;

@@ -115,11 +115,11 @@ export type AlertFindings = {
    */
   delay: TimeSpan | null;
   /**
-   * How long data was unavailable while no alert fired. null without an outage, or if alerts were not seen meanwhile.
+   * How long data surely was unavailable while no alert fired. null without an outage, or if alerts were not seen meanwhile.
    */
   unalerted_ms: number | null;
   /**
-   * When ranges had no quorum.
+   * When data surely was unavailable. downtime has the bounds.
    */
   outages: TimeSpan[];
   /**
@@ -131,6 +131,20 @@ export type AlertFindings = {
    */
   unseen: TimeSpan[];
   read_until_ms: number | null;
+} | null;
+/**
+ * The bounds of a duration whose start and end were not seen exactly. null: no such time was seen.
+ */
+export type DurationSpan = {
+  at_least_ms: number;
+  /**
+   * null: it goes on, or one of its ends has no bound.
+   */
+  at_most_ms: number | null;
+  /**
+   * Such as 26 to 31 s, rounded outwards.
+   */
+  text: string;
 } | null;
 
 /**
@@ -1283,6 +1297,10 @@ export interface Expectations {
    */
   alerts?: AlertExpectation[];
   /**
+   * The longest time for which one table may not serve, in an outage or while a lease moves. That time is a span, and only its upper end can meet the limit. Omitted if it is not asked for.
+   */
+  tables_back_within_s?: number | null;
+  /**
    * All replicas of the nodes that the run took down are rebuilt on other nodes within this time after the first fault. Omitted if it is not asked for.
    */
   rebuilt_within_s?: number | null;
@@ -1654,7 +1672,10 @@ export interface StoryLine {
     | 'clients_slow'
     | 'alert_pending'
     | 'alert_firing'
-    | 'alert_resolved';
+    | 'alert_resolved'
+    | 'tables_silent'
+    | 'tables_back'
+    | 'tables_paused';
   /**
    * did: a fault or its end; risk: one step from an outage; hurt: clients suffer.
    */
@@ -1698,7 +1719,7 @@ export interface Incident {
   failed_share_max: number | null;
   p99_before_ms: number | null;
   /**
-   * How long some range had no quorum.
+   * How long some range was counted to have no quorum. It lacks the time until that was noticed, which downtime includes.
    */
   without_quorum_ms: number | null;
   without_quorum_max: number | null;
@@ -1714,6 +1735,11 @@ export interface Incident {
   expectations: Check[];
   unseen: Unseen[];
   alerts?: AlertFindings;
+  downtime?: Downtime;
+  /**
+   * Explains a pass in spite of an outage. Omitted otherwise.
+   */
+  result_note?: string;
   /**
    * Always the same five. Absent without a fault, and in what earlier releases stored.
    */
@@ -1752,6 +1778,7 @@ export interface Check {
     | 'p99_ms'
     | 'writes_failed_percent'
     | 'rebuilt_within_s'
+    | 'tables_back_within_s'
     | 'alerts.fires_within_s'
     | 'alerts.resolves_within_s'
     | 'alerts.silent';
@@ -1820,6 +1847,58 @@ export interface AlertSpan {
    * null: it lasted until read_until_ms.
    */
   to_ms: number | null;
+}
+/**
+ * The outages and pauses of an incident. Data is unavailable while a range is computed to have no quorum, or a table is measured to be silent. paused is the longest time for which a table did not answer without that being an outage. Releases before 0.6.0 omit it.
+ */
+export interface Downtime {
+  unavailable: DurationSpan;
+  paused: DurationSpan;
+  /**
+   * States both times; empty if there is neither.
+   */
+  sentence: string;
+  /**
+   * Says how much was measured, and what was computed.
+   */
+  basis: string;
+  /**
+   * Says where measurement and computation differed for long; else empty.
+   */
+  disagreement: string;
+  /**
+   * The outages in order. Omitted if there is none.
+   */
+  periods?: OutagePeriod[];
+  /**
+   * The affected tables that are known by name. Only reports have it.
+   */
+  tables?: TableDowntime[];
+}
+/**
+ * An outage that began between began_after_ms and from_ms, and ended between to_ms and ended_by_ms. null is unknown.
+ */
+export interface OutagePeriod {
+  began_after_ms: number | null;
+  from_ms: number;
+  to_ms: number;
+  ended_by_ms: number | null;
+}
+/**
+ * How long one table did not serve, and how that is known. unavailable is the sum of its outages, and paused its longest pause.
+ */
+export interface TableDowntime {
+  name: string;
+  unavailable: DurationSpan;
+  paused: DurationSpan;
+  /**
+   * Its checks got no answer.
+   */
+  measured: boolean;
+  /**
+   * One of its ranges had no quorum by the range descriptors.
+   */
+  computed: boolean;
 }
 /**
  * A step of the recovery. noticed is the first time that it happened, the others are the last.

@@ -44,6 +44,7 @@ const kShortNames: Record<Limit, (limit: number) => string> = {
   stale_reads: (most) => (most === 0 ? 'no stale read' : plural(most, 'stale read')),
   clients_back_within_s: (seconds) => `clients back within ${duration(seconds * 1_000)}`,
   healed_within_s: (seconds) => `healed within ${duration(seconds * 1_000)}`,
+  tables_back_within_s: (seconds) => `tables back within ${duration(seconds * 1_000)}`,
   rebuilt_within_s: (seconds) => `replicas rebuilt within ${duration(seconds * 1_000)}`,
   p99_ms: (most) => `p99 at most ${most} ms`,
   writes_failed_percent: (most) =>

@@ -37,6 +37,7 @@ export function storyOf(scene: Scene): Line[] {
 const kGoodNews: StoryLine['code'][] = [
   'clients_back',
   'quorum_back',
+  'tables_back',
   'replicas_back',
   'node_back',
   'cut_mended',
@@ -74,6 +75,9 @@ const kWeights: Partial<Record<StoryLine['code'], number>> = {
   clients_slow: 4,
   clients_back: 4,
   quorum_back: 3,
+  tables_silent: 3,
+  tables_back: 2,
+  tables_paused: 1,
   replicas_back: 3,
   copying: 2,
   node_gone: 2,

@@ -82,7 +82,9 @@ def test_a_starter_rule_misses_a_lost_quorum(launch: Any, tmp_path: pathlib.Path
     scenario.write_text(LOSE_QUORUM)
     done = demo.run(*RUN, scenario, seconds=1200)
     assert done.returncode == 1, done
-    assert re.search(r"Data was unavailable for \d+ s\. No alert fired\.", done.stdout), done.stdout
+    assert re.search(
+        r"Data was unavailable for (\d+|up) to \d+ s\. No alert fired\.", done.stdout
+    ), done.stdout
     assert re.search(r"not met +UnavailableRanges fires within 20 s.*did not fire", done.stdout)
     assert re.search(r"not met .*InstanceDown was pending for \d+ s of its 15 min", done.stdout)
 

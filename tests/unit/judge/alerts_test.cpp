@@ -88,7 +88,8 @@ constexpr const char* kSilent = R"({"silent": true})";
 TEST_F(Drill, SaysHowLongDataWasUnavailableBeforeAnAlertFired) {
   set_active(7, 40, 10s);
   const auto found = findings();
-  EXPECT_EQ(found.title, "Data was unavailable for 26 s. The first alert fired after 12 s.");
+  EXPECT_EQ(found.title,
+            "Data was unavailable for 24 to 37 s. The first alert fired after 12 to 17 s.");
   EXPECT_EQ(found.unalerted, 12s);
   EXPECT_THAT(found.alerts.at(0).spans,
               ::testing::ElementsAre(AlertSpan{AlertState::pending, second(7), second(17)},
@@ -101,7 +102,7 @@ TEST_F(Drill, NamesTheOutageForWhichNoAlertFiredInEveryFormat) {
   for (const auto format : kNames<report::Format>) {
     const auto text =
         report::write(report, parse_enum<report::Format>(format).value_or(report::Format::json));
-    EXPECT_THAT(text, HasSubstr("Data was unavailable for 26 s. No alert fired.")) << format;
+    EXPECT_THAT(text, HasSubstr("Data was unavailable for 24 to 37 s. No alert fired.")) << format;
     EXPECT_THAT(text, HasSubstr("Down was pending for 28 s of its 10 min.")) << format;
   }
   EXPECT_THAT(report::to_html(report), HasSubstr("&lt;b&gt;n2&lt;/b&gt;"));

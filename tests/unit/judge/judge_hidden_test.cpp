@@ -211,7 +211,7 @@ TEST_F(QuietRun, ClientsAreNotCalledBackWhileTheUsersTablesAreUnavailable) {
   set_lost(script, 0);
   const auto report = ended_at(20);
   EXPECT_EQ(report.result, RunResult::cannot_tell);
-  EXPECT_THAT(report.expectations.at(0).sentence, HasSubstr("were unavailable for 19 s"));
+  EXPECT_THAT(report.expectations.at(0).sentence, HasSubstr("were unavailable for 9 to 27 s"));
 }
 
 }  // namespace

@@ -169,7 +169,8 @@ TEST_F(LoseOneNode, ANodeThatIsFrozenByHandIsASecondCause) {
   kill();
   lose_n1(paused);
   const auto made = recover();
-  EXPECT_EQ(made.title, "Killing n2 while n1 was paused left 4 ranges without quorum for 10 s");
+  EXPECT_EQ(made.title,
+            "Killing n2 while n1 was paused left 4 ranges without quorum for 9 to 27 s");
   EXPECT_THAT(
       report::to_markdown(made),
       HasSubstr("+11 s | Another cause, which no fault of this run explains: n1 was paused"));

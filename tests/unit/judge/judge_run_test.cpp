@@ -110,7 +110,7 @@ TEST_F(RunOfOnePause, WhatWasSeenBrokenFailsAlthoughTimeIsMissing) {
   end();
   const auto report = until(40);
   EXPECT_EQ(report.result, RunResult::failed);
-  EXPECT_EQ(report.title, "Pausing n2 left 3 ranges without quorum for at least 2 s");
+  EXPECT_EQ(report.title, "Pausing n2 left 3 ranges without quorum for 2 to 21 s");
 }
 
 TEST_F(RunOfOnePause, ALossThatIsFoundAfterTheWindowCounts) {
@@ -341,7 +341,8 @@ TEST(Run, APeakIsNotSaidToHaveLastedAndEachForecastIsOfTheRangesThatItAdds) {
   set_lost(script, 0);
   const auto report = make_report(script.run(185).text).value();
   EXPECT_EQ(report.title,
-            "Losing three nodes left some ranges without quorum for 2 min 51 s (75 at the worst)");
+            "Losing three nodes left some ranges without quorum for 2 min 50 s to 2 min 58 s (75 "
+            "at the worst)");
   for (const auto& fault : report.faults)
     EXPECT_EQ(fault.forecast.result, "as forecast") << fault.id;
 }

@@ -63,7 +63,7 @@ TEST(Report, QuorumIsBackWhenTheDescriptorsSaySoIfTheGaugesAgreeLater) {
     return report_of(story.run(45).text);
   };
   EXPECT_EQ(quorum_back(true).times.quorum, seconds{21});
-  EXPECT_NE(quorum_back(true).faults.at(0).effect.find("quorum for 20 s"), std::string::npos);
+  EXPECT_NE(quorum_back(true).faults.at(0).effect.find("quorum for 19 to 27 s"), std::string::npos);
   EXPECT_EQ(quorum_back(false).times.quorum, seconds{30});
 }
 
@@ -157,12 +157,12 @@ TEST(Report, FaultsThatOverlapAreOneReportUnderEachId) {
   story.verdict = "available";
   story.run(75);
   const auto report = report_of(story.text, "f-2");
-  EXPECT_EQ(report.title, "Losing two nodes left 4 ranges without quorum for 30 s");
+  EXPECT_EQ(report.title, "Losing two nodes left 4 ranges without quorum for 29 to 43 s");
   ASSERT_EQ(report.faults.size(), 2);
   EXPECT_EQ(report.faults[0].effect,
             "none of the probe's writes through other nodes failed; every range had quorum");
   EXPECT_EQ(report.faults[1].effect,
-            "10 % of the probe's writes failed for 30 s; 4 ranges without quorum for 30 s");
+            "10 % of the probe's writes failed for 30 s; 4 ranges without quorum for 29 to 37 s");
   EXPECT_EQ(report.times.quorum, seconds{37});
   EXPECT_EQ(to_json_text(report), to_json_text(report_of(story.text, "f-1")));
   EXPECT_EQ(make_report(story.text, "f-3").error().code, ErrorCode::not_found);
