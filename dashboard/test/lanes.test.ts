@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { failedFor, lanesOf } from '../src/view/lanes';
 import { clockTicksOf, spanOf } from '../src/view/span';
-import { absencesOf } from '../src/view/trouble_bars';
+import { absencesOf, outagesOf } from '../src/view/trouble_bars';
 import { node } from './fixtures';
 import { at, incident, kZero, line, measured, outage, sceneOf } from './scenes';
 
@@ -89,4 +89,26 @@ test('a node that failed by itself has a bar, also after its return, and one tha
   expect(absencesOf(sceneOf([down]), kSpan)).toMatchObject([{ name: 'n2 down for 0:09' }]);
   expect(absencesOf(sceneOf([back]), kSpan)).toMatchObject([{ from: kZero, to: kZero + 20_000 }]);
   expect(absencesOf(sceneOf([outage(9), back]), kSpan)).toEqual([]);
+});
+
+test('the bar of an outage has the judge’s span', () => {
+  const unavailable = { at_least_ms: 26_000, at_most_ms: 31_000, text: '26 to 31 s' };
+  const periods = [{ began_after_ms: 0, from_ms: 3_000, to_ms: 29_000, ended_by_ms: 31_000 }];
+  const downtime = {
+    unavailable,
+    periods,
+    paused: null,
+    sentence: '',
+    basis: '',
+    disagreement: '',
+  };
+  const snapshot = at(40, (it) => (it.judgement.incident = incident({ downtime })));
+  expect(outagesOf(sceneOf([snapshot]))).toEqual([
+    {
+      from: 3_000,
+      to: 29_000,
+      name: 'Data unavailable for 26 to 31 s',
+      bounds: { from: 0, to: 31_000 },
+    },
+  ]);
 });

@@ -357,3 +357,15 @@ test('Tests begins with the loss of one node', async () => {
   await tick();
   expect(button('Lose one node').getAttribute('aria-pressed')).toBe('true');
 });
+
+test('a pass in spite of an outage says that the scenario allowed it', async () => {
+  const note = 'Data was unavailable, which this scenario allows.';
+  open(
+    at(9, (it) => {
+      Object.assign(it, { experiments: [{ id: 'e-1', run: 1, name: 'Two kills', state: 'done' }] });
+      it.judgement.incident = incident({ id: 'e-1.1', result: 'passed', result_note: note });
+    }),
+  );
+  await tick();
+  expect(screen.getByRole('region', { name: 'Verdict' }).textContent).toContain(`Passed ${note}`);
+});

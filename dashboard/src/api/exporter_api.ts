@@ -65,6 +65,8 @@ export interface ReportEntry {
   state: 'running' | 'complete' | 'incomplete';
   outcome: 'met' | 'not_met' | 'none';
   result?: Incident['result'];
+  /** Explains a pass in spite of an outage. */
+  result_note?: string;
   started_at_ms: number;
   ended_at_ms: number | null;
   experiment?: string | null;

@@ -66,6 +66,7 @@
           dayAndTime(report.started_at_ms),
           kState[report.state],
           resultOf(report),
+          report.result_note,
         ]
           .filter(Boolean)
           .join(' · ')}

@@ -33,6 +33,7 @@
           {:else if report}
             {#if look}<span class={['say', look.tone]}>{look.sign} {look.word}</span>{/if}
             {since(report.started_at_ms, cluster.serverNow)}
+            {#if report.result_note}<br />{report.result_note}{/if}
             <!-- A pass for one zone or region says nothing about the others. -->
             {#if report.headline && placesFor(one.order, nodes).length > 1}
               <br />{report.headline}.

@@ -3,7 +3,7 @@
   import { useDesk } from '../state/context';
   import type { Incident } from '../stream/types';
   import { kCheckLooks, kResultLooks, shortNameOf } from '../view/expectations';
-  import { capital } from '../view/words';
+  import { capital, stop } from '../view/words';
 
   /** Shows a scenario's result in one word, followed by each expectation with its figure. */
   const { incident, name }: { incident: Incident; name: string } = $props();
@@ -23,10 +23,20 @@
   <h2 class={['t', look.tone]}>
     <span aria-hidden="true">{look.sign}</span> <span data-testid="result">{look.word}</span>
   </h2>
+  {#if incident.result_note}<p data-testid="result-note"><b>{incident.result_note}</b></p>{/if}
   <p class="small">
     Scenario “{name}”
     {#if result !== 'open' && expectations.length > 0}<b>{tally}</b>{/if}
   </p>
+  {#if incident.downtime?.sentence}
+    <p data-testid="downtime">
+      {incident.downtime.sentence}
+      <span class="quiet">{stop(capital(incident.downtime.basis))}</span>
+    </p>
+  {/if}
+  {#if incident.downtime?.disagreement}<p class="t risk">
+      {stop(capital(incident.downtime.disagreement))}
+    </p>{/if}
   {#if incident.phases && result !== 'open'}
     <p class="small phases" data-testid="phases">
       {#each incident.phases as { code, name, text, meaning }, index (code)}

@@ -75,15 +75,14 @@ export class History {
     return most;
   }
 
-  /** The times in which one of these columns is above zero. */
-  spells(...names: string[]): { from: number; to: number }[] {
-    const columns = names.map((name) => this.column(name));
-    const isAbove = (row: number) => columns.some((values) => values[row]);
+  /** The times in which a column is above zero. */
+  spells(name: string): { from: number; to: number }[] {
+    const values = this.column(name);
     const spells: { from: number; to: number }[] = [];
     this.#at.forEach((at, row) => {
       const last = spells.at(-1);
-      if (last && isAbove(row - 1)) last.to = at;
-      else if (isAbove(row)) spells.push({ from: at, to: at });
+      if (last && values[row - 1]) last.to = at;
+      else if (values[row]) spells.push({ from: at, to: at });
     });
     return spells;
   }

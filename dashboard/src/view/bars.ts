@@ -6,7 +6,7 @@ import type { Trouble } from './trouble_bars';
 import { groupsOf, isOpen, startOf } from './words';
 
 /** On the time axis: faults of one kind that start and end together, a step to come, or trouble. */
-export interface Bar {
+export interface Bar extends Pick<Trouble, 'bounds'> {
   key: string;
   name: string;
   /** Where there is no room for the name. */
@@ -70,12 +70,15 @@ export interface Box {
 
 export type Place = 'inside' | 'after' | 'before' | 'none';
 
+/** A bar that goes on ends at its last reading, which is a little before `now`. */
+const kLagPx = 40;
+
 /** Names stand in their bars, or beside them where the row is free. No name crosses the line of `now`. */
 export function namePlaces(boxes: Box[], now: number, width: number): Place[] {
   const taken: number[] = [];
   return boxes.map(({ row, left, end, name }, index) => {
     const next = boxes.slice(index + 1).find((one) => one.row === row)?.left ?? width;
-    const after = Math.min(next, now > end ? now : width) - end;
+    const after = Math.min(next, now > end + kLagPx ? now : width) - end;
     const before = left - Math.max(taken[row] ?? 0, now <= left ? now : 0);
     const place =
       name <= end - left ? 'inside' : name <= after ? 'after' : name <= before ? 'before' : 'none';

@@ -10,6 +10,8 @@ import { startOf } from './words';
 /** A red bar on the time axis: nodes that failed by themselves, or an outage. */
 export interface Trouble extends Span {
   name: string;
+  /** The longest that it may have lasted, if its start and end were not seen exactly. */
+  bounds?: Span;
 }
 
 /** Nodes that fail within this time share a bar. */
@@ -61,9 +63,17 @@ export function absencesOf(scene: Scene, span: Span): Trouble[] {
   return [...past, ...presentAbsences(scene, span)];
 }
 
-/** Returns the times in which ranges had no quorum, or tables did not answer. */
-export function outagesOf({ history, now, past }: Scene): Trouble[] {
-  return history.spells('unavailable', 'silent').map(({ from, to }) => {
-    return { from, to: !past && to === history.to ? now : to, name: 'Data unavailable' };
-  });
+/** Returns the outages as the judge bounds them. Earlier releases only counted ranges. */
+export function outagesOf({ history }: Scene): Trouble[] {
+  const name = 'Data unavailable';
+  const downtimes = [...history.incidents.values()].flatMap(({ downtime }) => downtime ?? []);
+  if (downtimes.length === 0) return history.spells('unavailable').map((one) => ({ ...one, name }));
+  return downtimes.flatMap(({ periods = [], unavailable }) =>
+    periods.map(({ from_ms: from, to_ms: to, began_after_ms: first, ended_by_ms: last }) => ({
+      from,
+      to,
+      name: unavailable && periods.length === 1 ? `${name} for ${unavailable.text}` : name,
+      bounds: { from: first ?? from, to: last ?? to },
+    })),
+  );
 }
