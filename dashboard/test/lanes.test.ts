@@ -88,6 +88,9 @@ test('a node that failed by itself has a bar, also after its return, and one tha
   const back = at(30, (it) => (it.judgement.incident = incident({ story })));
   expect(absencesOf(sceneOf([down]), kSpan)).toMatchObject([{ name: 'n2 down for 0:09' }]);
   expect(absencesOf(sceneOf([back]), kSpan)).toMatchObject([{ from: kZero, to: kZero + 20_000 }]);
+  const twice = story.flatMap((one) => [one, { ...one, nodes: [3], at_ms: one.at_ms + 500 }]);
+  const both = at(30, (it) => (it.judgement.incident = incident({ story: twice })));
+  expect(absencesOf(sceneOf([both]), kSpan)).toMatchObject([{ name: 'Loss of n2 and n3' }]);
   expect(absencesOf(sceneOf([outage(9), back]), kSpan)).toEqual([]);
 });
 

@@ -84,7 +84,7 @@
       {#each isWhole ? listed : listed.slice(0, kFewNodes) as node (node.node_id)}
         {@const id = node.node_id}
         {@const { sign, word, gone, gone_since_ms: went } = stateOf(node)}
-        {@const changed = word === 'Live' ? node.started_at_ms : went}
+        {@const changed = word === 'Live' ? node.started_at_ms : gone && went}
         {@const colour = colourOf(node)}
         {@const said = answers.get(id)}
         <tr class={[colour, { gone, chosen: desk.view.nodes.includes(id) }]}>

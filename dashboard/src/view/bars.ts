@@ -73,7 +73,7 @@ export type Place = 'inside' | 'after' | 'before' | 'none';
 /** A bar that goes on ends at its last reading, which is a little before `now`. */
 const kLagPx = 40;
 
-/** Names stand in their bars, or beside them where the row is free. No name crosses the line of `now`. */
+/** Names stand in their bars, or beside them where the row is free. They avoid the line of `now`. */
 export function namePlaces(boxes: Box[], now: number, width: number): Place[] {
   const taken: number[] = [];
   return boxes.map(({ row, left, end, name }, index) => {

@@ -35,24 +35,23 @@ function presentAbsences({ snapshot, now }: Scene, span: Span): Trouble[] {
     });
 }
 
+type Absence = Span & { nodes: number[] };
+
 /** Returns the absences in an incident's story that have ended, and that began without a fault. */
-function pastAbsences({ story, closed_at_ms: closed }: Incident, scene: Scene): Trouble[] {
+function pastAbsences({ story, closed_at_ms: closed }: Incident, scene: Scene): Absence[] {
   const { history, snapshot, now } = scene;
   const faults = [...history.faults.values()];
+  const isExplained = (at: number) =>
+    faults.some((one) => startOf(one) <= at && at < (one.ended_at_ms ?? at) + kReturnMs);
   return story.flatMap(({ code, nodes, at_ms: from }, index) => {
-    if (code !== 'node_gone') return [];
-    if (faults.some((one) => startOf(one) <= from && from < (one.ended_at_ms ?? from) + kReturnMs))
-      return [];
+    if (code !== 'node_gone' || from > now || isExplained(from)) return [];
     const returns = story.slice(index).filter((line) => line.code === 'node_back');
-    const ended = nodes.flatMap((id) => {
-      const back = returns.find((line) => line.nodes.includes(id))?.at_ms;
+    return nodes.flatMap((id) => {
+      // The story tells of a return a little late, and not at all once its incident is closed.
+      const to = returns.find((line) => line.nodes.includes(id))?.at_ms ?? (closed ? null : now);
       const isGone = snapshot.nodes.some((node) => node.node_id === id && node.status?.gone);
-      return from > now || (isGone && (back ?? Infinity) > now)
-        ? []
-        : { id, to: back ?? closed ?? now };
+      return to === null || (isGone && to >= now) ? [] : { nodes: [id], from, to };
     });
-    const name = `${nodeNames(ended.map(({ id }) => id))} not live`;
-    return ended.length > 0 ? { from, to: Math.max(...ended.map(({ to }) => to)), name } : [];
   });
 }
 
@@ -60,7 +59,18 @@ function pastAbsences({ story, closed_at_ms: closed }: Incident, scene: Scene): 
 export function absencesOf(scene: Scene, span: Span): Trouble[] {
   if (scene.maintenance) return []; // A maintenance has its own bars.
   const past = [...scene.history.incidents.values()].flatMap((one) => pastAbsences(one, scene));
-  return [...past, ...presentAbsences(scene, span)];
+  // Absences that overlap share a bar, so that any number of them takes one row.
+  const joined: Absence[] = [];
+  for (const one of past.sort((a, b) => a.from - b.from)) {
+    const last = joined.at(-1);
+    if (!last || last.to < one.from) joined.push(one);
+    else
+      Object.assign(last, { to: Math.max(last.to, one.to), nodes: [...last.nodes, ...one.nodes] });
+  }
+  return [
+    ...joined.map((one) => ({ ...one, name: `Loss of ${nodeNames([...new Set(one.nodes)])}` })),
+    ...presentAbsences(scene, span),
+  ];
 }
 
 /** Returns the outages as the judge bounds them. Earlier releases only counted ranges. */
